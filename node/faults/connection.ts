@@ -188,7 +188,8 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
   #transmit(bytes: Bytes): boolean {
     if (this.#inner.status !== 'open') return true
     try {
-      return this.#inner.send(bytes)
+      // In one piece: TCP makes a system call and a packet for each part of a list, and Noise's length prefix is one.
+      return this.#inner.send(bytes.subarray())
     } catch (error) {
       this.log('could not send - %s', error instanceof Error ? error.message : String(error))
       return true

@@ -1,6 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { multiaddrConnectionPair } from '@libp2p/utils'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { PING_INTERVAL_MS } from '../keep-alive.ts'
+import { MAX_STREAM_WINDOW_BYTES } from './limits.ts'
 import { muxer } from './muxer.ts'
 
 test('a connection that closes while a stream is being opened ends the stream, not the process', async () => {
@@ -16,4 +18,41 @@ test('a connection that closes while a stream is being opened ends the stream, n
   await delay(10)
   expect(stream.status).not.toBe('open')
   expect(uncaught).toEqual([])
+})
+
+/** A stream whose other end reads everything and sends no data. */
+async function oneWayStream() {
+  vi.useFakeTimers({ toFake: ['performance'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const [ours, theirs] = multiaddrConnectionPair({ delay: 0 })
+  const factory = muxer({ enableKeepAlive: false, streamOptions: { maxStreamWindowSize: MAX_STREAM_WINDOW_BYTES } })()
+  let unread = 0
+  factory.createStreamMuxer(theirs).addEventListener('stream', ({ detail }) =>
+    detail.addEventListener('message', ({ data }) => {
+      unread -= data.byteLength
+    }),
+  )
+  const stream = await factory.createStreamMuxer(ours).createStream()
+  const deliver = async (bytes: number): Promise<void> => {
+    unread += bytes
+    stream.send(new Uint8Array(bytes))
+    await vi.waitUntil(() => unread === 0, { timeout: 30_000, interval: 0 })
+  }
+  await deliver(1)
+  return { deliver, answers: vi.spyOn(theirs, 'send') }
+}
+
+test('small messages get no window update, unless the connection would be silent', async () => {
+  const { deliver, answers } = await oneWayStream()
+  for (let count = 0; count < 20; count++) await deliver(200)
+  expect(answers).not.toHaveBeenCalled()
+  vi.advanceTimersByTime(PING_INTERVAL_MS)
+  await deliver(200)
+  expect(answers).toHaveBeenCalledOnce()
+})
+
+test('a stream carries several times its window', async () => {
+  const { deliver, answers } = await oneWayStream()
+  await deliver(3 * MAX_STREAM_WINDOW_BYTES)
+  expect(answers).toHaveBeenCalled()
 })

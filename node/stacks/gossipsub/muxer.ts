@@ -1,20 +1,39 @@
-// Yamux that tolerates a closed connection. It sends in microtasks, where the error of a closed connection is not caught: a
-// connection that was closed while a stream was being opened ended the process. (Similar: libp2p/js-libp2p#3415, #3512.)
-import type { MessageStream, StreamMuxerFactory } from '@libp2p/interface'
+// Yamux with two changes: it tolerates a closed connection, and it does not answer every frame with a window update.
+import type { MessageStream, StreamMuxer, StreamMuxerFactory } from '@libp2p/interface'
 import { type YamuxMuxerInit, yamux } from '@libp2p/yamux'
+import { PING_INTERVAL_MS } from '../keep-alive.ts'
 
-/** Drops what Yamux sends after its connection was closed. Its streams close as usual. */
+/** A stream reports what it has read in steps of at least this share of its window. */
+const WINDOW_STEP = 1 / 8
+
+/** Members of Yamux that are not in libp2p's interface. muxer.test.ts fails when an upgrade changes them. */
+interface MuxerInternals {
+  send(data: unknown): boolean
+  _newStream(...args: unknown[]): StreamInternals
+}
+interface StreamInternals {
+  readonly maxStreamWindowSize: number
+  recvWindow: number
+  readonly recvWindowCapacity: number
+  sendWindowUpdate(): void
+}
+
 export function muxer(init: YamuxMuxerInit): () => StreamMuxerFactory {
   const factoryOf = yamux(init)
   return () => {
     const factory = factoryOf()
     return {
       protocol: factory.protocol,
-      createStreamMuxer: connection => factory.createStreamMuxer(ignoringSendAfterClose(connection)),
+      createStreamMuxer: connection =>
+        withFewWindowUpdates(factory.createStreamMuxer(ignoringSendAfterClose(connection))),
     }
   }
 }
 
+/**
+ * Drops what Yamux sends after its connection was closed. It sends in microtasks, where the error is not caught and would end
+ * the process. (Similar: libp2p/js-libp2p#3415, #3512.)
+ */
 function ignoringSendAfterClose(connection: MessageStream): MessageStream {
   const send = connection.send.bind(connection)
   connection.send = data => {
@@ -26,4 +45,34 @@ function ignoringSendAfterClose(connection: MessageStream): MessageStream {
     }
   }
   return connection
+}
+
+/**
+ * An update for every frame doubles the packets of gossip. Here a stream grants its largest window at once and renews it in
+ * steps. A connection that has nothing else to send still sends updates: on a narrow link the peer's pings wait behind its data,
+ * and it would take our silence for a dead link.
+ */
+function withFewWindowUpdates(muxer: StreamMuxer): StreamMuxer {
+  const internals = muxer as unknown as MuxerInternals
+  const send = internals.send.bind(muxer)
+  const newStream = internals._newStream.bind(muxer)
+  let sentAt = performance.now()
+  internals.send = data => {
+    sentAt = performance.now()
+    return send(data)
+  }
+  internals._newStream = (...args) => {
+    const stream = newStream(...args)
+    const update = stream.sendWindowUpdate.bind(stream)
+    // The first update opens or accepts the stream.
+    let isFirst = true
+    stream.recvWindow = stream.maxStreamWindowSize
+    stream.sendWindowUpdate = () => {
+      const isDue = stream.recvWindow - stream.recvWindowCapacity >= WINDOW_STEP * stream.recvWindow
+      if (isFirst || isDue || performance.now() - sentAt >= PING_INTERVAL_MS) update()
+      isFirst = false
+    }
+    return stream
+  }
+  return muxer
 }
