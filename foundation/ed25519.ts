@@ -1,5 +1,5 @@
 // Keys of ed25519 in the form that Node's cryptography takes, from their raw bytes.
-import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto'
+import { createPrivateKey, createPublicKey, type KeyObject, sign } from 'node:crypto'
 
 const KEY_BYTES = 32
 /** DER of a key up to its raw bytes (RFC 8410): PKCS #8 and SubjectPublicKeyInfo. */
@@ -17,3 +17,17 @@ export const publicKeyOf = (raw: Uint8Array): KeyObject =>
 /** The 32 bytes of the public key that belongs to a private one. */
 export const rawPublicKeyOf = (key: KeyObject): Buffer =>
   createPublicKey(key).export({ format: 'der', type: 'spki' }).subarray(-KEY_BYTES)
+
+export interface SigningKey {
+  readonly publicKey: Uint8Array
+  sign(message: Uint8Array): Uint8Array
+}
+
+/** The ed25519 key of a 32-byte seed (64 hex digits). Signatures are deterministic (RFC 8032). */
+export function signingKey(seedHex: string): SigningKey {
+  const key = privateKeyOf(seedHex)
+  return {
+    publicKey: new Uint8Array(rawPublicKeyOf(key)),
+    sign: message => new Uint8Array(sign(null, message, key)),
+  }
+}

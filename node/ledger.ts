@@ -1,6 +1,7 @@
 // Everything that happens to the chain: import, votes, the pool, production and load. It knows no peers, and reports to the
 // network through `ChainListener`.
 
+import { type SigningKey, signingKey } from '../foundation/ed25519.ts'
 import { toHex } from './chain/hex.ts'
 import {
   type Block,
@@ -32,7 +33,7 @@ import { serveReaders } from './syncer/readers.ts'
 import { GossipValidator, type ValidatorParts } from './validation/gossip-validator.ts'
 import { type ImportEvents, Importer } from './validation/importer.ts'
 import { Mempool } from './validation/mempool.ts'
-import { type SigningKey, signingKey, Verifier } from './validation/verifier.ts'
+import { Verifier } from './validation/verifier.ts'
 import { VoteProcessor } from './validation/vote-processor.ts'
 
 /** So long a miner waits until the blocks that have arrived are executed: other validators must not be able to stop it. */

@@ -1,5 +1,5 @@
 // Bundles the programs into dist/: a bundled node process starts in half the time of an unbundled one.
-import { readdirSync, rmSync } from 'node:fs'
+import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { build } from 'esbuild'
 
@@ -26,7 +26,7 @@ const options = {
   sourcemap: false,
   logLevel: 'warning',
   // Ink loads React's developer tools only with DEV=true.
-  external: ['classic-level', 'react-devtools-core'],
+  external: ['classic-level', 'sodium-native', 'react-devtools-core'],
   plugins: [httpWithoutClient],
   // CommonJS dependencies (express) call require at run time.
   banner: {
@@ -34,11 +34,27 @@ const options = {
   },
 }
 
-await build({
-  ...options,
+/** V8 keeps the source of a program in memory, and one other character in a comment makes that two bytes for each. */
+const asAscii = text =>
+  text.replace(/[\u0080-\uffff]/g, unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
+
+async function bundle(own) {
+  const result = await build({ ...options, ...own, write: false })
+  mkdirSync(OUT_FOLDER, { recursive: true })
+  for (const { path, text } of result.outputFiles) {
+    // A node that starts meanwhile must not read half a program.
+    const draft = `${path}.${process.pid}`
+    writeFileSync(draft, asAscii(text))
+    renameSync(draft, path)
+  }
+  return result
+}
+
+await bundle({
   entryPoints: {
     node: 'node/main.ts',
     'pause-child': 'node/lifecycle/pause-child.ts',
+    'signature-worker': 'node/validation/signature-worker.ts',
     companion: 'companion/main.ts',
     operator: 'operator/kubernetes/main.ts',
     runner: 'operator/kubernetes/runner/main.ts',
@@ -61,19 +77,22 @@ const standIns = new Map(
     'node/stacks/kademlia/zstd.ts': 'zstd',
     'node/tls/certificate.ts': 'certificate',
     'node/tls/handshake.ts': 'handshake',
+    'node/validation/signature.ts': 'signature',
+    'node/validation/signature-thread.ts': 'signature',
   }),
 )
-await build({
-  ...options,
+await bundle({
   entryPoints: { sim: 'sim/main.ts' },
   plugins: [
     httpWithoutClient,
     {
       name: 'stand-ins',
       setup: ({ onResolve }) => {
-        onResolve({ filter: /./ }, ({ path, resolveDir }) => {
+        onResolve({ filter: /./ }, ({ path, resolveDir, importer }) => {
           const name = standIns.get(path.startsWith('.') ? relative(process.cwd(), join(resolveDir, path)) : path)
-          return name && { path: join(process.cwd(), `sim/stand-ins/${name}.ts`) }
+          const standIn = name && join(process.cwd(), `sim/stand-ins/${name}.ts`)
+          // A stand-in may use the module that it replaces.
+          return standIn && standIn !== importer ? { path: standIn } : undefined
         })
       },
     },
@@ -81,8 +100,7 @@ await build({
 })
 // Split into parts: the code for clusters takes longer to load than all the rest, and is loaded only when needed.
 const PART_PREFIX = 'trellis-part-'
-const { metafile } = await build({
-  ...options,
+const { metafile } = await bundle({
   entryPoints: { trellis: 'tui/main.ts' },
   define: { 'process.env.NODE_ENV': '"production"' },
   splitting: true,

@@ -1,7 +1,7 @@
 // Collects the files of the images: `node image-files.ts SOURCE TARGET`. The Dockerfile runs it on the base image, so that the
-// libraries and the native addon match the image's platform. Writes below TARGET
+// libraries and the native addons match the image's platform. Writes below TARGET
 //   runtime/    Node, the libraries it has loaded, the users
-//   node/       the bundles of the node and of companions, and the native package, which cannot be bundled
+//   node/       the bundles of the node and of companions, and the native packages, which cannot be bundled
 //   operator/   the bundles of the operator and of the runner
 //   agent/      the net agent's bundle, and the programs of the base that it runs, if BASE has them
 // Imports nothing from the repository, of which only the files that the Dockerfile copies are present.
@@ -12,15 +12,14 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
-  readFileSync,
+  readdirSync,
   realpathSync,
-  statSync,
   writeFileSync,
 } from 'node:fs'
 import { createRequire } from 'node:module'
-import { basename, dirname, join, relative, resolve } from 'node:path'
+import { dirname, join, relative, resolve } from 'node:path'
 
-const NATIVE_PACKAGE = 'classic-level'
+const NATIVE_PACKAGES = ['classic-level', 'sodium-native']
 /** The unprivileged user of distroless images, as which operator/kubernetes runs nodes. */
 const USER = 65_532
 
@@ -36,7 +35,7 @@ const require = createRequire(join(modules, '_'))
 function copy(from: string, to: string): void {
   mkdirSync(dirname(to), { recursive: true })
   copyFileSync(realpathSync(from), to)
-  chmodSync(to, /\.(js|node)$|LICENSE$/.test(to) ? 0o644 : 0o755)
+  chmodSync(to, /\.(js|json|node|md)$|LICENSE$/.test(to) ? 0o644 : 0o755)
 }
 
 function write(path: string, text: string): void {
@@ -83,32 +82,21 @@ function kernelTools(folder: string): void {
     if (existsSync(tables)) cpSync(tables, join(folder, tables), { recursive: true, dereference: true })
 }
 
-/** The native package and its dependencies: code, licences, and the prebuilt addon for this platform. */
-function nativePackage(folder: string): void {
-  const pending = [NATIVE_PACKAGE]
-  for (const name of pending) {
-    const from = join(modules, name)
-    const file = join(from, 'package.json')
-    if (!existsSync(file)) throw new Error(`${from} is missing: run \`npm ci\`; name it in .dockerignore, too`)
-    const { dependencies = {} } = JSON.parse(readFileSync(file, 'utf8')) as { dependencies?: Record<string, string> }
-    for (const next of Object.keys(dependencies)) if (!pending.includes(next)) pending.push(next)
-    const wanted = (path: string) => {
-      const [top = ''] = relative(from, path).split('/')
-      if (['node_modules', 'deps', 'test', 'types', 'prebuilds'].includes(top)) return false
-      return statSync(path).isDirectory() || /\.js$|^package\.json$|^licen[cs]e/i.test(basename(path))
-    }
-    cpSync(from, join(folder, 'node_modules', name), { recursive: true, filter: wanted })
-  }
-  const { path } = require('node-gyp-build') as { path: (folder: string) => string }
-  const addon = path(join(modules, NATIVE_PACKAGE))
-  copy(addon, join(folder, relative(source!, addon)))
+/** What was loaded of the native packages and their dependencies, with the manifest and the licence of each. */
+function nativePackages(folder: string): void {
+  const loaded = Object.keys(require.cache).filter(file => file.startsWith(modules))
+  const packages = new Set(loaded.map(file => join(modules, relative(modules, file).split('/')[0]!)))
+  const papers = [...packages].flatMap(root =>
+    readdirSync(root).flatMap(name => (/^package\.json$|^licen[cs]e/i.test(name) ? [join(root, name)] : [])),
+  )
+  for (const file of [...loaded, ...papers]) copy(file, join(folder, relative(source!, file)))
 }
 
-// Load the addon first, so that its libraries are among the loaded ones.
-require(NATIVE_PACKAGE)
+// Load the addons first, so that their libraries are among the loaded ones. A module that is not found is missing in .dockerignore.
+for (const name of NATIVE_PACKAGES) require(name)
 runtime(join(target, 'runtime'))
-bundle(['node', 'companion', 'pause-child'], join(target, 'node'))
-nativePackage(join(target, 'node'))
+bundle(['node', 'companion', 'pause-child', 'signature-worker'], join(target, 'node'))
+nativePackages(join(target, 'node'))
 bundle(['operator', 'runner'], join(target, 'operator'))
 bundle(['agent'], join(target, 'agent/app'))
 kernelTools(join(target, 'agent'))

@@ -34,7 +34,7 @@ interface Manifest {
 /** What the command reads at run time, and what npm shows. */
 const packageFiles = ['bin/trellis', 'examples', 'charts/trellis', 'LICENSE', 'README.md']
 /** The other bundles run in images. */
-const commandBundle = /^(trellis|node|pause-child|sim)\b/
+const commandBundle = /^(trellis|node|companion|pause-child|signature-worker|sim)\b/
 
 /** Replaces `folder`. Its files are named in docs/install.md. */
 export async function writeRelease(folder: string, { images }: { images: boolean }): Promise<void> {
@@ -64,8 +64,8 @@ async function stagePackage(folder: string, manifest: Manifest): Promise<void> {
   for (const path of [...packageFiles, ...bundles.map(file => `dist/${file}`)])
     cpSync(join(root, path), join(folder, path), { recursive: true })
   const { scripts: _scripts, devDependencies: _devDependencies, dependencies, ...rest } = manifest
-  // The one package that tools/build.mjs leaves out of the bundles and that is needed.
-  const native = { 'classic-level': dependencies['classic-level'] }
+  // Native packages cannot be bundled.
+  const native = { 'classic-level': dependencies['classic-level'], 'sodium-native': dependencies['sodium-native'] }
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify({ ...rest, dependencies: native }, null, 2)}\n`)
 }
 

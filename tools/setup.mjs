@@ -20,7 +20,7 @@ const have = existsSync(stamp) ? readFileSync(stamp, 'utf8') : ''
 
 if (have !== wanted) {
   console.error('trellis: installing dependencies (npm ci) ...')
-  // No package of the closure needs its install script: classic-level and esbuild ship prebuilt binaries.
+  // No package of the closure needs its install script: classic-level, sodium-native and esbuild ship prebuilt binaries.
   const result = spawnSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'], {
     cwd: root,
     stdio: ['ignore', 2, 2],

@@ -1,7 +1,7 @@
 // The load role: signed transfers at a steady rate from the accounts the testnet's seed funded for this node.
 
+import { type SigningKey, signingKey } from '../../foundation/ed25519.ts'
 import type { SignedTransaction, Transaction } from '../chain/types.ts'
-import { type SigningKey, signingKey } from '../validation/verifier.ts'
 
 /** Interval of the generator's timer; each time it sends the transactions due since the last. */
 const TICK_MS = 50

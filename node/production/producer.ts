@@ -1,4 +1,6 @@
 // Block production: on every new head a validator draws its ticket, waits as long as the lottery demands, and builds.
+
+import type { SigningKey } from '../../foundation/ed25519.ts'
 import {
   type Block,
   type Chain,
@@ -8,7 +10,6 @@ import {
   type SignedTransaction,
   toHex,
 } from '../chain/index.ts'
-import type { SigningKey } from '../validation/verifier.ts'
 
 export interface ProducerParts {
   readonly chain: Chain

@@ -1,4 +1,6 @@
 // Casts this validator's finality votes. A vote is on disk before it is sent: a restart must not vote against itself.
+
+import type { SigningKey } from '../../foundation/ed25519.ts'
 import {
   type Chain,
   decodeVote,
@@ -9,7 +11,6 @@ import {
   voteSigningRoot,
 } from '../chain/index.ts'
 import type { Store } from '../store/store.ts'
-import type { SigningKey } from '../validation/verifier.ts'
 
 export class Voter {
   readonly #chain: Chain

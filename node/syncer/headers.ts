@@ -1,4 +1,4 @@
-// Validates headers for the scheduler: the chain's rules, then the signatures on the thread pool.
+// Validates headers for the scheduler: the chain's rules, then the signatures.
 import type { Chain, SignatureJob } from '../chain/index.ts'
 import type { SyncEffect, SyncEvent } from '../sync/events.ts'
 

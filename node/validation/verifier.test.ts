@@ -1,6 +1,10 @@
-import { expect, test } from 'vitest'
+import { ed25519 } from '@noble/curves/ed25519.js'
+import { bytesToNumberLE, numberToBytesLE } from '@noble/curves/utils.js'
+import { describe, expect, test } from 'vitest'
+import { signingKey } from '../../foundation/ed25519.ts'
 import type { SignatureJob } from '../chain/types.ts'
-import { signingKey, Verifier } from './verifier.ts'
+import { SignatureThread } from './signature-thread.ts'
+import { Verifier } from './verifier.ts'
 
 const key = signingKey('01'.repeat(32))
 const job = (index: number): SignatureJob => {
@@ -10,16 +14,34 @@ const job = (index: number): SignatureJob => {
 const forged = (index: number): SignatureJob => ({ ...job(index), signature: job(index + 1).signature })
 const good = (count: number): SignatureJob[] => Array.from({ length: count }, (_, index) => job(index))
 
-test.each([
-  ['nothing', [], true],
-  ['one', good(1), true],
-  ['more than the pool is given at a time', good(300), true],
-  ['a forged one at the end', [...good(300), forged(1)], false],
-  ['a forged one at the beginning', [forged(1), ...good(300)], false],
-  ['an unparsable key alone', [{ ...job(0), publicKey: new Uint8Array(31) }], false],
-  ['an unparsable key among good ones', [...good(5), { ...job(0), publicKey: new Uint8Array(31) }, ...good(5)], false],
-] satisfies [string, SignatureJob[], boolean][])('%s', async (_, jobs, expected) => {
-  expect(await new Verifier().verify(jobs)).toBe(expected)
+const { signature } = job(0)
+const unreduced = numberToBytesLE(bytesToNumberLE(signature.subarray(32)) + ed25519.Point.Fn.ORDER, 32)
+const many = good(600)
+
+const thread = new SignatureThread()
+describe.each([
+  ['the main thread', new Verifier([])],
+  ['another thread', thread],
+  ['both', new Verifier([thread])],
+])('signatures verified by %s', (_, verifier) => {
+  test.each([
+    ['nothing', [], true],
+    ['one', good(1), true],
+    ['many slices', many, true],
+    ['a forged one at the end', [...many, forged(1)], false],
+    ['a forged one at the beginning', [forged(1), ...many], false],
+    ['a short key alone', [{ ...job(0), publicKey: new Uint8Array(31) }], false],
+    ['a short key among good ones', [...good(5), { ...job(0), publicKey: new Uint8Array(31) }, ...many], false],
+    ['a byte after a good signature', [{ ...job(0), signature: Buffer.concat([signature, new Uint8Array(1)]) }], false],
+    ['a key of small order', [{ ...job(0), publicKey: ed25519.Point.ZERO.toBytes() }], false],
+    [
+      'an S that is not reduced',
+      [{ ...job(0), signature: Buffer.concat([signature.subarray(0, 32), unreduced]) }],
+      false,
+    ],
+  ] satisfies [string, SignatureJob[], boolean][])('%s', async (_, jobs, expected) => {
+    expect(await verifier.verify(jobs)).toBe(expected)
+  })
 })
 
 test('batches at the same time keep their own results, and small batches do not wait for large ones', async () => {

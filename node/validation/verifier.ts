@@ -1,99 +1,86 @@
-// Verifies ed25519 signatures on libuv's thread pool, so that the event loop stays free and all cores are used.
-
-import { type KeyObject, sign, verify } from 'node:crypto'
-import { dropOldest } from '../../foundation/bounded-map.ts'
-import { privateKeyOf, publicKeyOf, rawPublicKeyOf } from '../../foundation/ed25519.ts'
-import { toHex } from '../chain/hex.ts'
+// Verifies signatures in short slices between the other events of the node. When many wait, as during a sync, threads help.
 import type { SignatureJob } from '../chain/types.ts'
+import { isSigned } from './signature.ts'
+import { type SignatureThread, signatureThreads } from './signature-thread.ts'
 
-/** Parsed public keys kept; parsing one costs about a fifth of a verification. */
-const MAX_CACHED_KEYS = 8_192
-
-/** Signatures in the thread pool at one time: enough to keep its threads busy during a long turn of the event loop. */
-const MAX_IN_FLIGHT = 128
+/** Signatures in one turn of the event loop, or in one message to a thread: about 3 ms. */
+const SLICE_JOBS = 50
+/** Slices that a thread gets ahead, so that it stays busy during a long turn of the event loop. */
+const SLICES_PER_THREAD = 8
+/** The main thread verifies fewer waiting signatures sooner than a thread starts. */
+const MIN_JOBS_FOR_THREADS = 512
 /** Batches up to this size come first: they are headers and votes, which other nodes wait for. */
 const URGENT_JOBS = 4
 
 interface Batch {
-  readonly jobs: readonly SignatureJob[]
-  readonly resolve: (good: boolean) => void
-  next: number
+  readonly resolve: (isValid: boolean) => void
+  /** Signatures that are not known to be valid yet. */
   open: number
-  good: boolean
+  isForged: boolean
 }
 
-/**
- * The pool is shared with the store, whose reads and writes must not wait behind the thousands of signatures of a
- * synchronisation; so only a few are in the pool at a time. The rest wait in a queue, which the importer's limits bound.
- */
-export class Verifier {
-  readonly #keys = new Map<string, KeyObject>()
-  readonly #waiting: Batch[] = []
-  #inFlight = 0
+interface Slice {
+  readonly batch: Batch
+  readonly jobs: readonly SignatureJob[]
+}
 
-  /** True when every signature holds. An unparsable key counts as a bad signature. */
+/** The limits of the importer and of gossip bound its queues. */
+export class Verifier {
+  readonly #threads: readonly SignatureThread[]
+  readonly #urgent: Slice[] = []
+  readonly #bulk: Slice[] = []
+  #waitingJobs = 0
+
+  constructor(threads: readonly SignatureThread[] = signatureThreads()) {
+    this.#threads = threads
+  }
+
+  /**
+   * True when every signature is valid. After an invalid one the rest is skipped. Each result is an event of its own, so that
+   * one caller has acted on it before the next continues.
+   */
   verify(jobs: readonly SignatureJob[]): Promise<boolean> {
     if (jobs.length === 0) return Promise.resolve(true)
     return new Promise(resolve => {
-      const batch = { jobs, resolve, next: 0, open: jobs.length, good: true }
-      if (jobs.length <= URGENT_JOBS) this.#waiting.unshift(batch)
-      else this.#waiting.push(batch)
-      this.#fill()
+      const batch = { resolve, open: jobs.length, isForged: false }
+      const queue = jobs.length <= URGENT_JOBS ? this.#urgent : this.#bulk
+      for (let at = 0; at < jobs.length; at += SLICE_JOBS) queue.push({ batch, jobs: jobs.slice(at, at + SLICE_JOBS) })
+      if (this.#waitingJobs === 0) setImmediate(() => this.#work())
+      this.#waitingJobs += jobs.length
     })
   }
 
-  #fill(): void {
-    while (this.#inFlight < MAX_IN_FLIGHT) {
-      const batch = this.#waiting[0]
-      if (batch === undefined) return
-      const { publicKey, message, signature } = batch.jobs[batch.next++]!
-      if (batch.next === batch.jobs.length) this.#waiting.shift()
-      const key = this.#key(publicKey)
-      if (key === undefined) {
-        close(batch, false)
-        continue
-      }
-      this.#inFlight++
-      verify(null, message, key, signature, (error, ok) => {
-        this.#inFlight--
-        close(batch, error === null && ok)
-        this.#fill()
-      })
+  #work(): void {
+    for (const thread of this.#threads) this.#feed(thread)
+    for (let done = 0; done < SLICE_JOBS; ) {
+      const slice = this.#take(this.#urgent) ?? this.#take(this.#bulk)
+      if (slice === undefined) break
+      settle(slice, slice.jobs.every(isSigned))
+      done += slice.jobs.length
+    }
+    if (this.#waitingJobs > 0) setImmediate(() => this.#work())
+  }
+
+  #feed(thread: SignatureThread): void {
+    if (thread.pending === 0 && this.#waitingJobs < MIN_JOBS_FOR_THREADS) return
+    while (thread.pending < SLICES_PER_THREAD) {
+      const slice = this.#take(this.#bulk)
+      if (slice === undefined) return
+      void thread.verify(slice.jobs).then(isValid => settle(slice, isValid))
     }
   }
 
-  /** Undefined when the bytes are no key. */
-  #key(raw: Uint8Array): KeyObject | undefined {
-    const id = toHex(raw)
-    const known = this.#keys.get(id)
-    if (known) return known
-    let key: KeyObject
-    try {
-      key = publicKeyOf(raw)
-    } catch {
-      return undefined
+  #take(queue: Slice[]): Slice | undefined {
+    for (let slice = queue.shift(); slice; slice = queue.shift()) {
+      this.#waitingJobs -= slice.jobs.length
+      if (!slice.batch.isForged) return slice
     }
-    this.#keys.set(id, key)
-    dropOldest(this.#keys, MAX_CACHED_KEYS)
-    return key
+    return undefined
   }
 }
 
-function close(batch: Batch, good: boolean): void {
-  if (!good) batch.good = false
-  if (--batch.open === 0) batch.resolve(batch.good)
-}
-
-export interface SigningKey {
-  readonly publicKey: Uint8Array
-  sign(message: Uint8Array): Uint8Array
-}
-
-/** The ed25519 key of a 32-byte seed (64 hex digits). Signatures are deterministic (RFC 8032). */
-export function signingKey(seedHex: string): SigningKey {
-  const key = privateKeyOf(seedHex)
-  return {
-    publicKey: new Uint8Array(rawPublicKeyOf(key)),
-    sign: message => new Uint8Array(sign(null, message, key)),
-  }
+function settle({ batch, jobs }: Slice, isValid: boolean): void {
+  if (isValid) batch.open -= jobs.length
+  else batch.isForged = true
+  if (batch.isForged || batch.open === 0) setImmediate(batch.resolve, !batch.isForged)
 }

@@ -1,11 +1,11 @@
 // Signs the canary transactions of a chaos run, from the accounts that the genesis funds for them.
 import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
 import type { CanarySource } from '../../chaos/runner/target.ts'
+import { signingKey } from '../../foundation/ed25519.ts'
 import { genesisBlock } from '../../node/chain/genesis.ts'
 import { transactionRoot } from '../../node/chain/roots.ts'
 import { encodeTransaction } from '../../node/chain/ssz.ts'
 import type { Transaction } from '../../node/chain/types.ts'
-import { signingKey } from '../../node/validation/verifier.ts'
 import type { ExpandedTestnet } from './spec.ts'
 
 /** More than load nodes pay, so that a canary's delay is caused by the network and not by the fee market. */

@@ -85,16 +85,27 @@ test('the package runs a testnet and writes below HOME only', { timeout: 5 * MAX
   copyFileSync(join(release, `trellis-${version}.tgz`), archive)
   await run('npm', 'install', '--global', '--ignore-scripts', archive)
   expect(await run('trellis', '--version')).toBe(`${version}\n`)
-  for (const path of ['examples/quickstart.yaml', 'examples/chaos', 'charts/trellis/templates/crds/testnets.yaml'])
+  for (const path of [
+    'dist/signature-worker.js',
+    'examples/quickstart.yaml',
+    'examples/chaos',
+    'charts/trellis/templates/crds/testnets.yaml',
+  ])
     expect(existsSync(join(packageFolder, path)), path).toBe(true)
 
   const file = join(home, 'testnet.yaml')
   writeFileSync(file, testnetYaml('installed', { miner: 3 }, '{ blockInterval: 1s }'))
-  try {
-    await run('trellis', 'up', file, '--detach')
-    expect(JSON.parse(await run('trellis', 'status', '-o', 'json'))).toMatchObject([{ name: 'installed' }])
-  } finally {
-    await run('trellis', 'down', 'installed')
+  // Our own nodes, and another program behind companions.
+  for (const [name, path] of Object.entries({
+    installed: file,
+    exec: join(packageFolder, 'examples/clients/exec.yaml'),
+  })) {
+    await run('trellis', 'up', path, '--detach')
+    try {
+      expect(JSON.parse(await run('trellis', 'status', '-o', 'json'))).toMatchObject([{ name }])
+    } finally {
+      await run('trellis', 'down', name)
+    }
   }
   expect(JSON.parse(await run('trellis', 'status', '-o', 'json'))).toEqual([])
   expect(await filesOutside(home)).toEqual(before)

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseResources } from '../../api/kinds.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import { signingKey } from '../../foundation/ed25519.ts'
 import {
   type Address,
   Chain,
@@ -19,7 +20,6 @@ import {
 import { castVotes, makeBlock, signTransaction, type TestKey } from '../../node/chain/testing.ts'
 import { Snapshots, saveCertificates } from '../../node/store/restore.ts'
 import { Store } from '../../node/store/store.ts'
-import { signingKey } from '../../node/validation/verifier.ts'
 import { expand } from '../../operator/testnet/expand.ts'
 import type { ExpandedTestnet } from '../../operator/testnet/spec.ts'
 
