@@ -7,8 +7,7 @@ import { cacheFolder } from './tools/cache-folder.ts'
 process.env.NODE_COMPILE_CACHE ??= join(cacheFolder(), 'compiled')
 
 const shared = { pool: 'forks' as const, testTimeout: 120_000, hookTimeout: 120_000 }
-// Whole networks on a machine that others may use too: a test that fails runs once more, and the output marks it as retried.
-const networks = { ...shared, testTimeout: 360_000, hookTimeout: 360_000, retry: 1 }
+const networks = { ...shared, testTimeout: 360_000, hookTimeout: 360_000 }
 
 // `npm test` runs `unit` and `everyday`, `npm run test:all` runs everything. Unit and property tests are beside the code
 // they test; tests with whole networks of processes are in test/. A project begins when the one before it has ended.
@@ -63,7 +62,7 @@ export default defineConfig({
           exclude: [everydayTests],
           globalSetup: ['test/cluster/api-tier.setup.ts'],
           // They wait for most of their time, as do those of the next project.
-          maxWorkers: 3,
+          maxWorkers: 5,
           sequence: { groupOrder: 2 },
         },
       },
@@ -73,7 +72,7 @@ export default defineConfig({
           name: 'process',
           include: ['test/**/*.test.ts'],
           exclude: ['test/cluster/**', everydayTests, apiTests, kernelTests, ...judgingTests],
-          maxWorkers: 2,
+          maxWorkers: 3,
           sequence: { groupOrder: 3 },
         },
       },
@@ -82,7 +81,7 @@ export default defineConfig({
           ...networks,
           name: 'judging',
           include: judgingTests,
-          maxWorkers: 1,
+          maxWorkers: 3,
           sequence: { groupOrder: 5 },
         },
       },

@@ -1,7 +1,7 @@
 // Clients that do not work: the command names the cause.
 import { chmodSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { test as base, describe, expect } from 'vitest'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { clientYaml, hasClient, processesOf } from './testnet.ts'
 
@@ -11,13 +11,16 @@ const exec = (settings: object): string =>
 
 const hasCometbft = await hasClient('cometbft')
 
-describe('status or `up` says what is wrong with a client that', () => {
-  let cli: CommandLine
-  beforeAll(() => {
-    cli = commandLine()
-  })
-  afterAll(() => cli.remove())
+const test = base.extend<{ cli: CommandLine }>({
+  cli: async ({ task: _ }, use) => {
+    const cli = commandLine()
+    await use(cli)
+    await cli.remove()
+  },
+})
 
+// Most of them wait until the command gives up.
+describe.concurrent('status or `up` says what is wrong with a client that', () => {
   const refusals: readonly { does: string; client: string; script?: string; says: string }[] = [
     {
       does: 'is not in PATH',
@@ -73,9 +76,9 @@ require('node:http').createServer((_, response) => response.end('<html>hello</ht
       says: 'error reading GenesisDoc',
     },
   ]
-  test.each(refusals.filter(({ client }) => hasCometbft || client.includes('"exec"')))(
+  test.for(refusals.filter(({ client }) => hasCometbft || client.includes('"exec"')))(
     '$does',
-    async ({ client, script, says }) => {
+    async ({ client, script, says }, { cli }) => {
       if (script) chmodSync(join(cli.folder, cli.file('client', script)), 0o755)
       const file = cli.file(
         'bad.yaml',
@@ -92,7 +95,7 @@ require('node:http').createServer((_, response) => response.end('<html>hello</ht
     },
   )
 
-  test.skipIf(!hasCometbft)('knows none of its peers', async () => {
+  test.skipIf(!hasCometbft)('knows none of its peers', async ({ cli }) => {
     const client = '{ files: { config/config.toml: { p2p: { persistent_peers: "" } } } }'
     await cli.up(
       clientYaml('cometbft', 'lonely', `    - { name: validator, role: miner, count: 2, client: ${client} }`),

@@ -1,13 +1,12 @@
-// `node test/cluster/main.ts build | up [NODES] | load ARCHIVE | down | test [arguments of vitest]`. `build` builds the
-// programs of Kubernetes once per machine. `load` imports an image into every node. `test` uses the cluster of KUBECONFIG if
-// that is set, else it starts one and takes it down again.
+// `node test/cluster/main.ts up [NODES] | load ARCHIVE | down | test [arguments of vitest]`. `load` imports an image into every
+// node. `test` uses the cluster of KUBECONFIG if that is set, else it starts one and takes it down again.
 import { spawn } from 'node:child_process'
+
 import { down, up } from './cluster.ts'
 import { loadImages } from './cluster-components.ts'
 import { defaultState } from './cluster-plan.ts'
 import { runningNodes } from './cluster-process.ts'
 import { asEnvironment, type Given, notInstallableWith, notOurMachinesWith } from './given.ts'
-import { kubeBinaries } from './kube-binary.ts'
 import { prepared, programs } from './preparation.ts'
 
 /** Draining one, or losing it, needs another. */
@@ -28,10 +27,7 @@ function vitest(given: Partial<Given>): Promise<number> {
   })
 }
 
-if (command === 'build') {
-  const found = await kubeBinaries(tell)
-  if ('missing' in found) tell(`tests against an API server will be skipped: ${found.missing}`)
-} else if (command === 'up') {
+if (command === 'up') {
   const cluster = await up({ nodes: Number(args[0] ?? 1), tell })
   console.log(cluster.kubeconfig)
 } else if (command === 'load' && args[0]) {
@@ -52,6 +48,6 @@ else if (command === 'test') {
     }
   }
 } else {
-  console.error('usage: node test/cluster/main.ts build | up [NODES] | load ARCHIVE | down | test [ARGUMENTS]')
+  console.error('usage: node test/cluster/main.ts up [NODES] | load ARCHIVE | down | test [ARGUMENTS]')
   process.exitCode = 3
 }

@@ -46,7 +46,6 @@ export default defineConfig({
         // Of order 0, what has one worker would run after all others.
         sequence: { groupOrder: index + 1 },
         testTimeout: 600_000,
-        retry: 1,
         hookTimeout: 600_000,
       },
     })),

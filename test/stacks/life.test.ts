@@ -101,8 +101,7 @@ describe.each(stacks)('a testnet on the stack %s', stack => {
   })
 
   it('synchronizes a node that joins late', async () => {
-    // Tried again, it is there already.
-    if (!network.running().includes('late-0')) await network.start('late-0')
+    await network.start('late-0')
     await healthy()
     await until('it is up to date', 30_000, async () => (await network.status('late-0')).sync.state === 'idle')
   })

@@ -77,7 +77,7 @@ class ForeignClient {
 }
 
 // On a busy machine the client may not run for four seconds, and is then disconnected as dead: one retry.
-describe.skipIf('missing' in python)('a client in Python', { retry: 1 }, () => {
+describe.skipIf('missing' in python)('a client in Python', () => {
   let folder: string
   let victim: TestNode
   let honest: TestNode
