@@ -4,17 +4,16 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { scrape } from '../support/metrics.ts'
 import { describeStatuses, Network, until } from '../support/network.ts'
 import { type HeardEvent, NodeEvents } from '../support/node-events.ts'
-import { against, type Bench, percentile, type Row } from './row.ts'
+import { against, type Bench, type BenchOptions, percentile, type Row } from './row.ts'
 
-const nodes = 20
-const linkMs = 50
-const cases = [
+export const NODES = 20
+export const LINK_MS = 50
+export const deliveryCases = {
   // A block without transactions weighs 0.3 KiB.
-  { size: '1 KiB', rate: 1, payload: '600B', peer: { p50: 105, p99: 161, duplicates: 7.18 } },
-  { size: '100 KiB', rate: 2, payload: '50KiB', peer: { p50: 377, p99: 636, duplicates: 5.47 } },
-]
+  small: { size: '1 KiB', rate: 1, payload: '600B' },
+  large: { size: '100 KiB', rate: 2, payload: '50KiB' },
+}
 const watchMs = { short: 40_000, long: 120_000 }
-const others = 'go-libp2p-pubsub'
 
 const testnet = (rate: number, payload: string): string => `
 apiVersion: trellis.dev/v1alpha1
@@ -22,77 +21,86 @@ kind: Testnet
 metadata: { name: delivery }
 spec:
   network:
-    links: [{ delay: ${linkMs}ms }]
+    links: [{ delay: ${LINK_MS}ms }]
   load: { rate: ${rate}, payload: ${payload} }
   groups:
     - { name: boot, role: bootstrap }
     - { name: miner, role: miner, count: 4 }
-    - { name: full, role: full, count: ${nodes - 6} }
+    - { name: full, role: full, count: ${NODES - 6} }
     - { name: load, role: load }
 `
 
-export const delivery: Bench = async ({ long, say }) => {
+export const delivery: Bench = async options => {
   const rows: Row[] = []
-  for (const { size, rate, payload, peer } of cases) {
-    const network = await Network.create(testnet(rate, payload))
-    const events = new NodeEvents()
-    try {
-      await network.start()
-      await until(
-        'a mesh everywhere',
-        90_000,
-        async () => {
-          const statuses = await network.statuses()
-          return (
-            statuses.length === nodes && statuses.every(({ mesh, head }) => (mesh.block ?? 0) >= 4 && head.height > 5)
-          )
-        },
-        500,
-        async () => describeStatuses(await network.statuses()),
-      )
-      // Grafting settles within some heartbeats.
-      await delay(10_000)
-      await events.follow(network, 'mesh,block', true)
-      const before = await totals(network)
-      const from = Date.now()
-      await delay(long ? watchMs.long : watchMs.short)
-      const after = await totals(network)
-      const measured = deliveries(events.heard, from, new Map(network.nodes.map(node => [node.config.name, node.name])))
-      const spread = after.firsts - before.firsts
-      const duplicates = (after.duplicates - before.duplicates) / spread
-      const [delays, floors] = [measured.map(({ delayMs }) => delayMs), measured.map(({ floorMs }) => floorMs)]
-      say(`${size}: ${delays.length} deliveries, ${duplicates.toFixed(2)} duplicates each`)
-      for (const p of [50, 99] as const)
-        rows.push(
-          against(percentile(floors, p), {
-            name: `delivery of ${size}, p${p}`,
-            value: percentile(delays, p),
-            unit: 'ms',
-            ...(p === 99 && { aim: '<= 1.25 x floor' }),
-            note: `${delays.length} deliveries; floor: hops x ${linkMs} ms`,
-            peer: { name: others, value: p === 50 ? peer.p50 : peer.p99 },
-          }),
-        )
+  for (const blocks of Object.values(deliveryCases)) {
+    const { size } = blocks
+    const { delays, floors, duplicates, sentKiB } = await measureDelivery(blocks, options)
+    for (const p of [50, 99] as const)
       rows.push(
-        {
-          name: `duplicates per delivery, ${size}`,
-          value: duplicates,
-          unit: 'messages',
-          peer: { name: others, value: peer.duplicates },
-        },
-        {
-          name: `sent per node and block, ${size}`,
-          value: (after.sentBytes - before.sentBytes) / nodes / Math.max(1, spread / (nodes - 1)) / 1_024,
-          unit: 'KiB',
-          note: 'everything on the wire: blocks, transactions, votes, control, encryption',
-        },
+        against(percentile(floors, p), {
+          name: `delivery of ${size}, p${p}`,
+          value: percentile(delays, p),
+          unit: 'ms',
+          ...(p === 99 && { aim: '<= 1.25 x floor' }),
+          note: `${delays.length} deliveries; floor: hops x ${LINK_MS} ms`,
+        }),
       )
-    } finally {
-      events.stop()
-      await network.stop()
-    }
+    rows.push(
+      {
+        name: `duplicates per delivery, ${size}`,
+        value: duplicates,
+        unit: 'messages',
+      },
+      {
+        name: `sent per node and block, ${size}`,
+        value: sentKiB,
+        unit: 'KiB',
+        note: 'everything on the wire: blocks, transactions, votes, control, encryption',
+      },
+    )
   }
   return rows
+}
+
+/** Delay and floor of each delivery in milliseconds, duplicates for each, and what a node sent for each block. */
+export async function measureDelivery(
+  { size, rate, payload }: typeof deliveryCases.small,
+  { long, say }: BenchOptions,
+) {
+  const network = await Network.create(testnet(rate, payload))
+  const events = new NodeEvents()
+  try {
+    await network.start()
+    await until(
+      'a mesh everywhere',
+      90_000,
+      async () => {
+        const statuses = await network.statuses()
+        return (
+          statuses.length === NODES && statuses.every(({ mesh, head }) => (mesh.block ?? 0) >= 4 && head.height > 5)
+        )
+      },
+      500,
+      async () => describeStatuses(await network.statuses()),
+    )
+    // Grafting settles within some heartbeats.
+    await delay(10_000)
+    await events.follow(network, 'mesh,block', true)
+    const before = await totals(network)
+    const from = Date.now()
+    await delay(long ? watchMs.long : watchMs.short)
+    const after = await totals(network)
+    const measured = deliveries(events.heard, from, new Map(network.nodes.map(node => [node.config.name, node.name])))
+    const spread = after.firsts - before.firsts
+    const duplicates = (after.duplicates - before.duplicates) / spread
+    const [delays, floors] = [measured.map(({ delayMs }) => delayMs), measured.map(({ floorMs }) => floorMs)]
+    say(`${size}: ${delays.length} deliveries, ${duplicates.toFixed(2)} duplicates each`)
+    const sentKiB = (after.sentBytes - before.sentBytes) / NODES / Math.max(1, spread / (NODES - 1)) / 1_024
+    return { delays, floors, duplicates, sentKiB }
+  } finally {
+    events.stop()
+    await network.stop()
+  }
 }
 
 interface Delivery {
@@ -117,7 +125,7 @@ function deliveries(heard: readonly HeardEvent[], from: number, names: ReadonlyM
     const producer = producers.get(event.hash)
     if (producer === undefined) continue
     const hops = distance(mesh, producer, node)
-    if (hops !== undefined) found.push({ delayMs: event.delayMs, floorMs: hops * linkMs })
+    if (hops !== undefined) found.push({ delayMs: event.delayMs, floorMs: hops * LINK_MS })
   }
   return found
 }

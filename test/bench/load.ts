@@ -5,7 +5,7 @@ import { canarySigner } from '../../operator/testnet/canary.ts'
 import { Network, untilAgreed } from '../support/network.ts'
 import { NodeEvents } from '../support/node-events.ts'
 import { cpuSeconds } from './process-usage.ts'
-import { type Bench, percentile, type Row } from './row.ts'
+import { type Bench, type BenchOptions, percentile, type Row } from './row.ts'
 
 const ladder = [250, 500, 750, 1_000, 1_500, 2_000, 3_000]
 const stepMs = { short: 15_000, long: 30_000 }
@@ -32,10 +32,11 @@ interface Step {
   readonly cpuPerNode: number
 }
 
-export const load: Bench = async ({ long, say }) => {
+/** The last of these rates that the network sustains, and the first that it does not. */
+export async function climbLadder(rates: readonly number[], { long, say }: BenchOptions) {
   let best: Step | undefined
   let failed: Step | undefined
-  for (const rate of ladder) {
+  for (const rate of rates) {
     const step = await climb(rate, long ? stepMs.long : stepMs.short)
     say(
       `${rate} tx/s offered: ${step.committed.toFixed(0)} committed, p50 ${step.p50.toFixed(0)} p99 ${step.p99.toFixed(0)} ms, ` +
@@ -47,6 +48,11 @@ export const load: Bench = async ({ long, say }) => {
     }
     best = step
   }
+  return { best, failed }
+}
+
+export const load: Bench = async options => {
+  const { best, failed } = await climbLadder(ladder, options)
   const rows: Row[] = []
   if (best)
     rows.push(
@@ -56,7 +62,6 @@ export const load: Bench = async ({ long, say }) => {
         value: Math.min(best.offered, best.committed),
         unit: 'transactions/s',
         note: `${best.offered} offered, ${best.cpuPerNode.toFixed(0)} % of a core per node`,
-        peer: { name: 'CometBFT without signatures 2,500 to', value: 4_000 },
       },
       { name: 'latency at that load, p50', value: best.p50, unit: 'ms', aim: '<= 2 blocks' },
       { name: 'latency at that load, p99', value: best.p99, unit: 'ms' },

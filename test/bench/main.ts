@@ -17,6 +17,7 @@ import type { Bench } from './row.ts'
 import { stacks } from './stacks.ts'
 import { startup } from './startup.ts'
 import { sync } from './sync.ts'
+import { versus } from './versus/index.ts'
 import { watch } from './watch.ts'
 
 const benches: Readonly<Record<string, Bench>> = {
@@ -34,6 +35,7 @@ const benches: Readonly<Record<string, Bench>> = {
   metrics,
   operator,
   agent,
+  versus,
   'chaos-cluster': chaosCluster,
 }
 
@@ -41,8 +43,8 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { long: { type: 'boolean', default: false }, 'dry-run': { type: 'boolean', default: false } },
 })
-/** Only when named: `cluster`, `chaos-cluster` and `operator` bring a Kubernetes up, all but the last need root, as `agent` does. */
-const special = new Set(['cluster', 'chaos-cluster', 'operator', 'agent'])
+/** Only when named: `cluster`, `chaos-cluster` and `operator` bring a Kubernetes up, all but the last need root, as `agent` and `versus` do. */
+const special = new Set(['cluster', 'chaos-cluster', 'operator', 'agent', 'versus'])
 const names = positionals.length > 0 ? positionals : Object.keys(benches).filter(name => !special.has(name))
 const unknown = names.filter(name => !(name in benches))
 if (unknown.length > 0) {

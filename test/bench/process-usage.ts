@@ -24,3 +24,9 @@ export async function memory(pid: number | undefined): Promise<Memory> {
   const mebibytes = (field: string): number => Number(new RegExp(`${field}:\\s+(\\d+)`).exec(text)?.[1]) / 1_024
   return { resident: mebibytes('VmRSS'), anonymous: mebibytes('RssAnon') }
 }
+
+/** Resident memory, of which pages that several processes share count in equal parts. */
+export async function proportionalMiB(pid: number): Promise<number> {
+  const text = await readFile(`/proc/${pid}/smaps_rollup`, 'utf8').catch(() => '')
+  return Number(/^Pss:\s+(\d+)/m.exec(text)?.[1]) / 1_024
+}

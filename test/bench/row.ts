@@ -6,7 +6,7 @@ export interface Row {
   readonly unit: string
   /** What the hardware or the network would allow, in the same unit, measured in the same run unless `note` says so. */
   readonly floor?: number
-  /** value / floor. For rates 1 is perfect and less is worse; for times 1 is perfect and more is worse. */
+  /** value / floor, or / peer. For rates 1 is perfect and less is worse; for times 1 is perfect and more is worse. */
   readonly ratio?: number
   /** What the project set out to reach, as text: `<= 2 s`. */
   readonly aim?: string

@@ -14,8 +14,6 @@ const cases = [
 ]
 const peerCounts = [1, 4]
 const payloadBytes = 64
-/** Baselines on this kind of machine: docs/benchmarks.md says how they were taken. */
-const others = { name: 'CometBFT 151, geth', value: 158 }
 
 export const sync: Bench = async ({ long, say }) => {
   const rows: Row[] = []
@@ -75,7 +73,6 @@ function rowsOf(
     ratio: floor / seconds,
     note: `serving took ${Math.round((100 * servingCpu) / cpu)} % of the processor time`,
     ...(transactions > 0 && { aim: '>= 0.8 of the floor' }),
-    ...(transactions === 100 && { peer: others }),
   }
   if (transactions === 0) return [blockRow]
   const rate: Row = {
@@ -96,7 +93,7 @@ function rowsOf(
 }
 
 /** The node `full-0` begins with nothing; `full-1` and so on have the chain. The miner is not started: nothing is added. */
-async function syncOnce(chain: PreparedChain, peers: number): Promise<SyncRun> {
+export async function syncOnce(chain: PreparedChain, peers: number): Promise<SyncRun> {
   const network = await Network.create(chain.yaml)
   const servers = Array.from({ length: peers }, (_, index) => `full-${index + 1}`)
   try {

@@ -1,0 +1,87 @@
+// The quickstart of this checkout or of an older commit, run through its own command.
+import { existsSync } from 'node:fs'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { $ } from 'zx'
+import type { StackName } from '../../../api/stacks.ts'
+import type { Verdict } from '../../../api/verdict.ts'
+import { findByArgument } from '../../../operator/local/process-identity.ts'
+import { cacheFolder } from '../../../tools/cache-folder.ts'
+import type { TestnetReport } from '../../../tui/model/testnet-summary.ts'
+import { until } from '../../cluster/until.ts'
+import { temporaryRoot } from '../../local/testnet-folder.ts'
+import { cpuSeconds, proportionalMiB } from '../process-usage.ts'
+import { median } from '../row.ts'
+
+/** Until most code that runs often is compiled. */
+const WARM_UP_MS = 25_000
+const WATCH_MS = 20_000
+
+/** The folder of that commit, installed and built once per machine. */
+export async function checkoutOf(commit: string): Promise<string> {
+  const folder = join(cacheFolder(), `commit-${commit}`)
+  if (existsSync(join(folder, 'dist/trellis.js'))) return folder
+  await mkdir(folder, { recursive: true })
+  await $`git archive ${commit} | tar -x -C ${folder}`
+  await $({ cwd: folder, quiet: true })`node tools/setup.mjs && node tools/build.mjs`
+  return folder
+}
+
+interface Quickstart {
+  readonly convergedAfterSeconds: number
+  readonly nodePids: readonly number[]
+  /** Resolves to the standard output, whatever the exit code. */
+  trellis(...args: string[]): Promise<string>
+}
+
+async function withQuickstart<T>(
+  checkout: string,
+  stack: StackName,
+  use: (running: Quickstart) => Promise<T>,
+): Promise<T> {
+  const { root, remove } = temporaryRoot()
+  const run = $({ cwd: checkout, env: { ...process.env, TRELLIS_HOME: join(root, 'state') }, quiet: true })
+  const trellis = async (...args: string[]) => (await run({ nothrow: true })`bin/trellis ${args}`).stdout
+  const file = join(root, 'quickstart.yaml')
+  const example = await readFile(join(checkout, 'examples/quickstart.yaml'), 'utf8')
+  await writeFile(file, example.replace('stack: gossipsub', `stack: ${stack}`))
+  try {
+    const began = performance.now()
+    await run`bin/trellis up ${file} --detach`
+    await until('it converges', { withinMs: 120_000, everyMs: 250 }, async () => {
+      const { conditions } = JSON.parse(await trellis('status', 'quickstart', '-o', 'json')) as TestnetReport
+      return conditions.some(({ name, holds }) => name === 'Converged' && holds)
+    })
+    const convergedAfterSeconds = (performance.now() - began) / 1_000
+    const nodePids = findByArgument(argument => argument.startsWith(root) && argument.endsWith('config.json')).map(
+      ({ pid }) => pid,
+    )
+    return await use({ convergedAfterSeconds, nodePids, trellis })
+  } finally {
+    await trellis('down', 'quickstart')
+    remove()
+  }
+}
+
+/** The time from `trellis up` to Converged, and the median node's share of a core and proportional set size. */
+export const quickstartCost = (checkout: string) =>
+  withQuickstart(checkout, 'gossipsub', async ({ convergedAfterSeconds, nodePids }) => {
+    await delay(WARM_UP_MS)
+    const before = await Promise.all(nodePids.map(cpuSeconds))
+    await delay(WATCH_MS)
+    const after = await Promise.all(nodePids.map(cpuSeconds))
+    return {
+      convergedAfterSeconds,
+      cpuPercent: (100_000 * median(after.map((seconds, index) => seconds - before[index]!))) / WATCH_MS,
+      memoryMiB: median(await Promise.all(nodePids.map(proportionalMiB))),
+    }
+  })
+
+/** Seconds to one head after examples/partition-halves.yaml. @throws Error unless the run passes */
+export const healSeconds = (checkout: string, stack: StackName): Promise<number> =>
+  withQuickstart(checkout, stack, async ({ trellis }) => {
+    const verdict = JSON.parse(await trellis('chaos', 'run', 'examples/partition-halves.yaml', '-o', 'json')) as Verdict
+    if (verdict.result !== 'passed') throw new Error(`${stack}: ${verdict.result}: ${verdict.reason}`)
+    return verdict.findings.find(({ id }) => id === 'one-head')!.figures.tookMs! / 1_000
+  })

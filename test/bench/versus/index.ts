@@ -1,0 +1,108 @@
+// Trellis beside other projects and beside an older build of itself, in turns on the same cores.
+import { stacks } from '../../../api/stacks.ts'
+import { packageFolder } from '../../../operator/local/program.ts'
+import { prepareChain } from '../../support/prepared-chain.ts'
+import { deliveryCases, LINK_MS, measureDelivery, NODES } from '../delivery.ts'
+import { climbLadder } from '../load.ts'
+import { type Bench, percentile, type Row } from '../row.ts'
+import { syncOnce } from '../sync.ts'
+import { checkoutOf, healSeconds, quickstartCost } from './builds.ts'
+import { buildPeers, cometbftLoad, cometbftSync, pubsubDelivery } from './peers.ts'
+
+/** The build from which the aims were set. */
+const OLDER_COMMIT = '3724c63'
+const SYNC_BLOCKS = 2_000
+const rates = [1_000, 1_500, 2_500, 4_000]
+
+const beside = (name: string, value: number, row: Omit<Row, 'peer' | 'ratio'>): Row => ({
+  ...row,
+  peer: { name, value },
+  ratio: row.value / value,
+})
+
+const sync: Bench = async () => {
+  const chain = await prepareChain({ blocks: SYNC_BLOCKS, transactionsPerBlock: 100, payloadBytes: 64, fullNodes: 5 })
+  try {
+    const fromOne = SYNC_BLOCKS / (await syncOnce(chain, 1)).seconds
+    const theirs = await cometbftSync(SYNC_BLOCKS)
+    const fromFour = SYNC_BLOCKS / (await syncOnce(chain, 4)).seconds
+    const unit = 'blocks/s'
+    return [
+      beside('CometBFT', theirs, { name: 'sync of blocks with 100 transactions', value: fromOne, unit, aim: '>= 1.5' }),
+      beside('from one peer', fromOne, { name: 'the same from four peers', value: fromFour, unit, aim: '>= 1' }),
+    ]
+  } finally {
+    await chain.remove()
+  }
+}
+
+const load: Bench = async options => {
+  const value = (await climbLadder(rates, options)).best?.offered ?? 0
+  const note = `the highest of ${rates.join(', ')}`
+  return [
+    beside('CometBFT', await cometbftLoad(rates), {
+      name: 'sustained load',
+      note,
+      value,
+      unit: 'transactions/s',
+      aim: '>= 1',
+    }),
+  ]
+}
+
+const delivery: Bench = async options => {
+  const aims = { small: { 50: '<= 1', 99: '<= 1.1' }, large: { 50: '<= 1.2', 99: '<= 1.2' } }
+  const theirs = await pubsubDelivery(NODES, LINK_MS)
+  const rows: Row[] = []
+  for (const kind of ['small', 'large'] as const) {
+    const { delays } = await measureDelivery(deliveryCases[kind], options)
+    for (const p of [50, 99] as const) {
+      const name = `delivery of ${deliveryCases[kind].size} to ${NODES} nodes, p${p}`
+      rows.push(
+        beside('go-libp2p-pubsub', theirs[kind][`p${p}_ms`], {
+          name,
+          value: percentile(delays, p),
+          unit: 'ms',
+          aim: aims[kind][p],
+        }),
+      )
+    }
+  }
+  return rows
+}
+
+const quickstart: Bench = async () => {
+  const older = await quickstartCost(await checkoutOf(OLDER_COMMIT))
+  const ours = await quickstartCost(packageFolder())
+  const row = (figure: keyof typeof ours, name: string, unit: string, aim: string): Row =>
+    beside(`commit ${OLDER_COMMIT}:`, older[figure], { name, value: ours[figure], unit, aim })
+  return [
+    row('cpuPercent', 'quickstart: CPU of a node', '% of a core', '<= 0.5'),
+    row('memoryMiB', 'quickstart: proportional set size of a node', 'MiB', '<= 0.6'),
+    row('convergedAfterSeconds', 'quickstart: from `trellis up` to Converged', 's', '<= 0.5'),
+  ]
+}
+
+const heal: Bench = async () => {
+  const rows: Row[] = []
+  for (const stack of stacks)
+    rows.push({
+      name: `quickstart: heal on ${stack}`,
+      value: await healSeconds(packageFolder(), stack),
+      unit: 's',
+      aim: '<= 2 s',
+    })
+  return rows
+}
+
+export const versus: Bench = async options => {
+  await buildPeers(options.say)
+  const rows: Row[] = []
+  for (const part of [quickstart, sync, load, delivery, heal]) {
+    const measured = await part(options)
+    for (const { name, value, unit, ratio } of measured)
+      options.say(`${name}: ${value.toFixed(1)} ${unit}${ratio === undefined ? '' : `, ratio ${ratio.toFixed(2)}`}`)
+    rows.push(...measured)
+  }
+  return rows
+}
