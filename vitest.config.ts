@@ -35,7 +35,7 @@ export default defineConfig({
         test: {
           ...shared,
           name: 'unit',
-          include: ['{api,foundation,clients,companion,node,operator,chaos,tui,tools,dashboards}/**/*.test.ts'],
+          include: ['{api,foundation,clients,companion,node,operator,chaos,sim,tui,tools,dashboards}/**/*.test.ts'],
           exclude: [apiTests],
           // Files share their modules: to load these anew for each file takes as long as the tests.
           isolate: false,

@@ -47,6 +47,10 @@ export function installChance(): void {
   Math.random = random
   Object.defineProperty(globalThis.crypto, 'getRandomValues', { value: fill, configurable: true })
   Object.assign(crypto, {
+    randomFillSync: (bytes: Uint8Array, offset = 0, size = bytes.length - offset) => {
+      fill(bytes.subarray(offset, offset + size))
+      return bytes
+    },
     randomBytes: (size: number, done?: Done<Buffer>) => {
       const bytes = fill(Buffer.alloc(size))
       if (done === undefined) return bytes

@@ -16,8 +16,12 @@ export interface SimulatedProcess {
   /** From 1 on. Equal processes of two runs have equal numbers. */
   readonly id: number
   state: ProcessState
-  /** Events that came while it was paused. */
-  readonly held: SimulatedTimer[]
+  /** Events that are due and wait because it is paused or busy, the oldest first. */
+  readonly waiting: SimulatedTimer[]
+  /** Virtual time at which it has done the work of its events so far. */
+  busyUntil: number
+  /** Makes it look at the waiting events again. */
+  wakeUp: SimulatedTimer | undefined
 }
 
 export class SimulatedTimer {
@@ -64,7 +68,7 @@ let lastProcess = 0
 const timers = new Heap<SimulatedTimer>((a, b) => (a.at !== b.at ? a.at < b.at : a.order < b.order))
 
 export function createProcess(): SimulatedProcess {
-  return { id: ++lastProcess, state: 'running', held: [] }
+  return { id: ++lastProcess, state: 'running', waiting: [], busyUntil: 0, wakeUp: undefined }
 }
 
 /** Runs the experiment, and everything before the first event. */
@@ -91,7 +95,7 @@ export function schedule(
 /** As SIGKILL: none of its events runs any more. */
 export function end(process: SimulatedProcess): void {
   process.state = 'ended'
-  process.held.length = 0
+  process.waiting.length = 0
 }
 
 /** As SIGSTOP: its events wait. */
@@ -103,10 +107,18 @@ export function pause(process: SimulatedProcess): void {
 export function resume(process: SimulatedProcess): void {
   if (process.state !== 'paused') return
   process.state = 'running'
-  for (const timer of process.held.splice(0)) {
-    timer.at = now
-    timers.push(timer)
-  }
+  wakeWhenFree(process)
+}
+
+/** The running event takes this much more CPU time: later events of its process, such as sending, wait for it. */
+export function spend(ms: number): void {
+  current.busyUntil = Math.max(now, current.busyUntil) + ms
+}
+
+function wakeWhenFree(process: SimulatedProcess): void {
+  if (process.wakeUp !== undefined || process.waiting.length === 0) return
+  process.wakeUp = new SimulatedTimer(Math.max(now, process.busyUntil), process, () => {})
+  timers.push(process.wakeUp)
 }
 
 /**
@@ -139,26 +151,34 @@ export function play(isOver: () => boolean): Promise<void> {
   return promise
 }
 
+/** Advances the time to the next event whose process is free to run it. */
+function nextEvent(): SimulatedTimer | undefined {
+  for (let timer = timers.pop(); timer; timer = timers.pop()) {
+    const { process } = timer
+    if (timer.run === undefined || process.state === 'ended') continue
+    now = timer.at
+    if (timer === process.wakeUp) process.wakeUp = undefined
+    else process.waiting.push(timer)
+    if (process.state === 'paused') continue
+    const event = process.busyUntil <= now ? process.waiting.shift() : undefined
+    wakeWhenFree(process)
+    if (event?.run) return event
+  }
+  return undefined
+}
+
 /** False when there is no event. */
 function runNext(): boolean {
-  for (;;) {
-    const timer = timers.pop()
-    if (timer === undefined) return false
-    const { process, run } = timer
-    if (run === undefined || process.state === 'ended') continue
-    if (process.state === 'paused') {
-      process.held.push(timer)
-      continue
-    }
-    now = Math.max(now, timer.at)
-    current = process
-    if (timer.everyMs === undefined) timer.run = undefined
-    else {
-      timer.at = now + timer.everyMs
-      timer.order = lastOrder++
-      timers.push(timer)
-    }
-    run()
-    return true
+  const timer = nextEvent()
+  if (timer?.run === undefined) return false
+  const { process, run, everyMs } = timer
+  current = process
+  if (everyMs === undefined) timer.run = undefined
+  else {
+    timer.at = now + everyMs
+    timer.order = lastOrder++
+    timers.push(timer)
   }
+  run()
+  return true
 }

@@ -23,6 +23,7 @@ import { experimentOn } from '../operator/testnet/heal-time.ts'
 import { nodeConfigs } from '../operator/testnet/node-config.ts'
 import { setSeed } from './chance.ts'
 import { play, runner, schedule } from './clock.ts'
+import { guardAgainstRealWorld } from './guard.ts'
 import { fetch } from './stand-ins/http-listener.ts'
 import { World } from './world.ts'
 
@@ -132,6 +133,7 @@ process.on('unhandledRejection', fail)
 const job = JSON.parse(readFileSync(process.argv[2] ?? '', 'utf8')) as SimulationJob
 setSeed(job.seed)
 globalThis.fetch = fetch as typeof globalThis.fetch
+guardAgainstRealWorld(fail)
 let isDone = false
 schedule(runner, 0, () => {
   simulate(job).then(() => {

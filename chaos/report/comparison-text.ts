@@ -1,6 +1,7 @@
 // The runs of a matrix as one table for a terminal, with the reason below each run that did not pass.
 import type { Comparison } from '../../api/verdict.ts'
 import { comparisonTable, FIGURES, tallyText } from './comparison.ts'
+import { distributionLines } from './distribution.ts'
 import { aligned, type LineOptions, page, resultLines, wrap } from './lines.ts'
 
 const INDENT = '     '
@@ -21,12 +22,14 @@ export function comparisonText(comparison: Comparison, options: LineOptions): st
       ? []
       : wrap(verdict.reason, columns - INDENT.length).map(line => `${INDENT}${line}`)),
   ])
+  const onlySeedsDiffer = comparison.runs.every(({ values }) => Object.keys(values).join() === 'seed')
   return `${[
     ...(fits ? [title] : []),
     ...lines,
     '',
     ...wrap(FIGURES, columns),
     '',
+    ...(onlySeedsDiffer ? distributionLines(comparison.runs) : []),
     ...resultLines(comparison, tallyText(comparison), options),
   ].join('\n')}\n`
 }

@@ -5,6 +5,7 @@ import {
   type FindingId,
   type PhaseFigures,
   type Result,
+  type Verdict,
   worst,
 } from '../../api/verdict.ts'
 import { percentText, plural, resultWords, span } from '../verdict/wording.ts'
@@ -49,15 +50,17 @@ export function comparisonTable({ runs }: Comparison): string[][] {
   ]
 }
 
+/** Undefined when the run did not measure it. */
+export const figureOf = ({ findings }: Verdict, id: FindingId, name: string): number | undefined =>
+  findings.find(finding => finding.id === id)?.figures[name]
+
 function figuresOf({ verdict }: ComparedRun): string[] {
-  const figure = (id: FindingId, name: string): number | undefined =>
-    verdict.findings.find(finding => finding.id === id)?.figures[name]
   const during: PhaseFigures | undefined = verdict.phases.find(({ name }) => name === 'during')
   const unless = (value: number | null | undefined, text: (value: number) => string): string =>
     value === null || value === undefined ? '-' : text(value)
   return [
-    unless(figure('one-head', 'tookMs'), span),
-    unless(figure('reorg-depth', 'deepestBlocks'), String),
+    unless(figureOf(verdict, 'one-head', 'tookMs'), span),
+    unless(figureOf(verdict, 'reorg-depth', 'deepestBlocks'), String),
     unless(during?.blockRate, percentText),
     unless(during?.lag, String),
   ]

@@ -13,6 +13,10 @@ const servers = new Map<string, Listening>()
 
 export async function listen(handler: RequestListener, { host = '', port }: ListenOptions): Promise<RunningServer> {
   const server = createServer({ connectionsCheckingInterval: 2 ** 31 - 1 }, handler)
+  // Node renews the date of its answers with a real timer.
+  server.prependListener('request', (_, response) => {
+    response.sendDate = false
+  })
   const address = `${host}:${port}`
   servers.set(address, { server, process: currentProcess() })
   const owner = currentProcess()

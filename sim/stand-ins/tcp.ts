@@ -3,7 +3,8 @@ import { type Connection, type Listener, type Transport, TypedEventEmitter, tran
 import { AbstractMultiaddrConnection } from '@libp2p/utils'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { Uint8ArrayList } from 'uint8arraylist'
-import { currentProcess, type SimulatedProcess, schedule } from '../clock.ts'
+import { currentProcess, type SimulatedProcess, schedule, spend } from '../clock.ts'
+import { costMs, messageCostMs } from '../costs.ts'
 
 /** One way between processes of one machine. Links of the testnet add their delays on top, as in real nodes. */
 const WAY_MS = 0.1
@@ -45,6 +46,7 @@ class MemoryConnection extends AbstractMultiaddrConnection {
   readonly #process = currentProcess()
   other: MemoryConnection | undefined
   #written: Uint8Array[] = []
+  #isNew = true
   #isPaused = false
   /** Not read yet, while it is paused. */
   #received: Uint8Array[] = []
@@ -77,10 +79,14 @@ class MemoryConnection extends AbstractMultiaddrConnection {
     if (parts.length === 0) return
     this.#written = []
     const bytes = parts.length === 1 ? parts[0]! : new Uint8Array(Buffer.concat(parts))
+    spend(messageCostMs(bytes.byteLength))
     this.#tell(other => other.#take(bytes))
   }
 
   #take(bytes: Uint8Array): void {
+    // Not before the first bytes: a dial that is refused or cut off has no handshakes.
+    spend(messageCostMs(bytes.byteLength) + (this.#isNew ? costMs.connection : 0))
+    this.#isNew = false
     if (!this.#isPaused) {
       this.onData(bytes)
       return

@@ -8,7 +8,7 @@ import { valuesOf } from '../../api/experiment-matrix.ts'
 import { MAX_INPUT_CHARS } from '../../api/parse.ts'
 import { protocolOf, type Testnet } from '../../api/testnet.ts'
 import type { ComparedRun, Verdict } from '../../api/verdict.ts'
-import { compare } from '../../chaos/report/comparison.ts'
+import { compare, figureOf } from '../../chaos/report/comparison.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
@@ -152,7 +152,7 @@ async function runAll(
 
 /** How to repeat the slowest run, and each that did not pass. `command`: without the seed. */
 function replays(runs: readonly ComparedRun[], command: string): string[] {
-  const tookMs = ({ findings }: Verdict): number => findings.find(({ id }) => id === 'one-head')?.figures.tookMs ?? 0
+  const tookMs = (verdict: Verdict): number => figureOf(verdict, 'one-head', 'tookMs') ?? 0
   const slowest = runs.reduce((a, b) => (tookMs(b.verdict) > tookMs(a.verdict) ? b : a))
   const shown = runs.filter(run => run === slowest || run.verdict.result !== 'passed')
   return shown.map(({ values, verdict }) => {

@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { $ } from 'zx'
 import type { StackName } from '../../../api/stacks.ts'
 import type { Verdict } from '../../../api/verdict.ts'
+import { figureOf } from '../../../chaos/report/comparison.ts'
 import { findByArgument } from '../../../operator/local/process-identity.ts'
 import { cacheFolder } from '../../../tools/cache-folder.ts'
 import type { TestnetReport } from '../../../tui/model/testnet-summary.ts'
@@ -83,5 +84,5 @@ export const healSeconds = (checkout: string, stack: StackName): Promise<number>
   withQuickstart(checkout, stack, async ({ trellis }) => {
     const verdict = JSON.parse(await trellis('chaos', 'run', 'examples/partition-halves.yaml', '-o', 'json')) as Verdict
     if (verdict.result !== 'passed') throw new Error(`${stack}: ${verdict.result}: ${verdict.reason}`)
-    return verdict.findings.find(({ id }) => id === 'one-head')!.figures.tookMs! / 1_000
+    return figureOf(verdict, 'one-head', 'tookMs')! / 1_000
   })

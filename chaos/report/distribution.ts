@@ -1,0 +1,44 @@
+// How heal times and reorg depths are distributed over runs that differ only in their seed.
+import type { ComparedRun, FindingId } from '../../api/verdict.ts'
+import { plural, quantile, span } from '../verdict/wording.ts'
+import { figureOf } from './comparison.ts'
+
+const MAX_BARS = 8
+const BAR_COLUMNS = 24
+
+const figures: readonly { title: string; finding: FindingId; name: string; text: (value: number) => string }[] = [
+  { title: 'Time to heal', finding: 'one-head', name: 'tookMs', text: span },
+  { title: 'Reorg depth', finding: 'reorg-depth', name: 'deepestBlocks', text: String },
+]
+
+/** For each figure that several runs have: a summary, a histogram and an empty line. */
+export function distributionLines(runs: readonly ComparedRun[]): string[] {
+  return figures.flatMap(({ title, finding, name, text }) => {
+    const values = runs.flatMap(({ verdict }) => figureOf(verdict, finding, name) ?? [])
+    if (values.length < 2) return []
+    const [median, worst] = [quantile(values, 0.5)!, Math.max(...values)].map(value => text(value))
+    const without = values.length < runs.length ? `; not measured in ${plural(runs.length - values.length, 'run')}` : ''
+    return [`${title}: median ${median}, worst ${worst}${without}`, ...histogram(values, text), '']
+  })
+}
+
+/** One line for each range of values, named by its upper end. */
+export function histogram(values: readonly number[], text: (value: number) => string): string[] {
+  const [least, most] = [Math.min(...values), Math.max(...values)]
+  const step = roundStep((most - least) / (MAX_BARS - 1))
+  const barOf = (value: number): number => Math.ceil(value / step)
+  const bars = Array.from({ length: barOf(most) - barOf(least) + 1 }, (_, index) => barOf(least) + index)
+  const counts = bars.map(bar => values.filter(value => barOf(value) === bar).length)
+  const labels = bars.map(bar => text(bar * step))
+  const width = Math.max(...labels.map(label => label.length))
+  return counts.map((count, index) => {
+    const bar = '█'.repeat(Math.ceil((BAR_COLUMNS * count) / Math.max(...counts)))
+    return `  up to ${labels[index]!.padStart(width)} │${bar} ${count}`
+  })
+}
+
+/** The first of 1, 2, 5, 10, 20 ... that is not smaller. */
+function roundStep(least: number): number {
+  const power = 10 ** Math.floor(Math.log10(Math.max(1, least)))
+  return power * [1, 2, 5, 10].find(factor => factor * power >= least)!
+}

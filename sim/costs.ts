@@ -1,0 +1,16 @@
+/**
+ * CPU time of a simulated node's work in milliseconds, rounded from profiles of real nodes. The table is fixed, because measured
+ * times would differ from run to run.
+ */
+export const costMs = {
+  /** Verifying it, and decoding, hashing and executing what it signs. */
+  signature: 0.1,
+  /** One write to a connection, or one read. */
+  message: 0.1,
+  /** Encrypting or decrypting it, copying and hashing. */
+  kibibyte: 0.01,
+  /** All handshakes of a new one, at each end. */
+  connection: 10,
+} as const
+
+export const messageCostMs = (bytes: number): number => costMs.message + (costMs.kibibyte * bytes) / 1_024
