@@ -103,9 +103,8 @@ describe.skipIf(missing)('a pasted file', () => {
   test.each([
     ['marked', true, [], /was ignored/, 'x', /no experiment has run yet/],
     ['unmarked', false, [], /was ignored/, 'x', /no experiment has run yet/],
-    // ctrl-u clears the line. A pause in the middle may make an escape of it a key, which closes the prompt; a second one leads
-    // to the list of testnets.
-    ['into a command', true, [':'], /^ :…|❯ quick/m, 'C-u', /^ :▏/m],
+    // ctrl-u clears the line.
+    ['into a command', true, [':'], /^ :…/m, 'C-u', /^ :▏/m],
   ])('%s: it does nothing, and costs little', async (_name, marked, before, begun, key, effect) => {
     const screen = await watch()
     await screen.keys(...before)
@@ -122,7 +121,6 @@ describe.skipIf(missing)('a pasted file', () => {
       { timeout: 90_000, interval: 200 },
     )
     expect((await memory(pid)).resident - resident).toBeLessThan(60)
-    // An escape of the pasted text may have closed the prompt by now; then this key leads back to the list of testnets.
     await screen.keys('Escape')
     await screen.shows(/● live\n[\s\S]*❯ (boot-0|quick) [\s\S]*q quit/)
     expect(await screen.program()).toBe(pid)

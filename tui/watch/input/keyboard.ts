@@ -46,6 +46,6 @@ export class Keyboard {
     clearTimeout(this.#timer)
     const emit = (inputs: readonly Input[]): void => inputs.forEach(this.#options.onInput)
     emit(this.#parser.push(String(data), performance.now()))
-    if (this.#parser.undecided) this.#timer = setTimeout(() => emit(this.#parser.flush(performance.now())), ESCAPE_MS)
+    if (this.#parser.undecided) this.#timer = setTimeout(() => emit(this.#parser.flush()), ESCAPE_MS)
   }
 }

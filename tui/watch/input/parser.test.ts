@@ -5,7 +5,7 @@ import { type Input, InputParser, MAX_PASTE } from './parser.ts'
 /** The input from chunks that arrive at once, followed by silence. */
 function parsed(...chunks: readonly string[]): Input[] {
   const parser = new InputParser()
-  return [...chunks.flatMap(chunk => parser.push(chunk, 0)), ...parser.flush(50)]
+  return [...chunks.flatMap(chunk => parser.push(chunk, 0)), ...parser.flush()]
 }
 const names = (...chunks: readonly string[]): string[] =>
   parsed(...chunks).flatMap(input => (input.kind === 'keys' ? input.names : [`paste ${input.text}`]))
@@ -36,7 +36,7 @@ test('a sequence in pieces is one key, and a lone escape is esc', () => {
   const parser = new InputParser()
   expect(parser.push('\u001b', 0)).toEqual([])
   expect(parser.undecided).toBe(true)
-  expect(parser.flush(25)).toEqual([{ kind: 'keys', names: ['esc'], alone: true }])
+  expect(parser.flush()).toEqual([{ kind: 'keys', names: ['esc'], alone: true }])
   expect(parser.undecided).toBe(false)
 })
 
@@ -88,4 +88,10 @@ describe('pasted text is not read as keys', () => {
         },
       ),
     ))
+})
+
+test('an escape at the end of a piece of a paste is no key, however late the next piece is', () => {
+  const parser = new InputParser()
+  parser.push(`${'text '.repeat(200)}\u001b`, 0)
+  expect(parser.flush()).toEqual([{ kind: 'paste', text: '\u001b' }])
 })

@@ -23,6 +23,7 @@ const PASTE_ENDS = '\u001b[201~'
 export class InputParser {
   /** The beginning of an incomplete sequence. */
   #rest = ''
+  #readAt = 0
   /** The text of an unfinished paste; undefined between pastes. */
   #paste: string | undefined
   #pastedAt = Number.NEGATIVE_INFINITY
@@ -36,6 +37,7 @@ export class InputParser {
   push(chunk: string, now: number): Input[] {
     const found: Input[] = []
     if (this.#paste !== undefined && now - this.#pastedAt > LOST_END_MS) found.push(this.#endPaste())
+    this.#readAt = now
     let left = this.#rest + chunk
     this.#rest = ''
     while (left !== '') {
@@ -57,11 +59,11 @@ export class InputParser {
     return found
   }
 
-  /** Treats undecided input as keys. */
-  flush(now: number): Input[] {
+  /** Takes undecided input for complete. What counts is when it was read: on a busy machine this call comes late. */
+  flush(): Input[] {
     const text = this.#rest
     this.#rest = ''
-    return text === '' ? [] : [this.#typed(text, now)]
+    return text === '' ? [] : [this.#typed(text, this.#readAt)]
   }
 
   #endPaste(): Input {
