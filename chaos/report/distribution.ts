@@ -1,7 +1,8 @@
 // How heal times and reorg depths are distributed over runs that differ only in their seed.
 import type { ComparedRun, FindingId } from '../../api/verdict.ts'
-import { plural, quantile, span } from '../verdict/wording.ts'
+import { median, plural, span } from '../verdict/wording.ts'
 import { figureOf } from './comparison.ts'
+import { roundStep } from './round-step.ts'
 
 const MAX_BARS = 8
 const BAR_COLUMNS = 24
@@ -16,16 +17,19 @@ export function distributionLines(runs: readonly ComparedRun[]): string[] {
   return figures.flatMap(({ title, finding, name, text }) => {
     const values = runs.flatMap(({ verdict }) => figureOf(verdict, finding, name) ?? [])
     if (values.length < 2) return []
-    const [median, worst] = [quantile(values, 0.5)!, Math.max(...values)].map(value => text(value))
     const without = values.length < runs.length ? `; not measured in ${plural(runs.length - values.length, 'run')}` : ''
-    return [`${title}: median ${median}, worst ${worst}${without}`, ...histogram(values, text), '']
+    return [
+      `${title}: median ${text(median(values)!)}, worst ${text(Math.max(...values))}${without}`,
+      ...histogram(values, text),
+      '',
+    ]
   })
 }
 
 /** One line for each range of values, named by its upper end. */
 export function histogram(values: readonly number[], text: (value: number) => string): string[] {
   const [least, most] = [Math.min(...values), Math.max(...values)]
-  const step = roundStep((most - least) / (MAX_BARS - 1))
+  const step = roundStep(Math.max(1, (most - least) / (MAX_BARS - 1)))
   const barOf = (value: number): number => Math.ceil(value / step)
   const bars = Array.from({ length: barOf(most) - barOf(least) + 1 }, (_, index) => barOf(least) + index)
   const counts = bars.map(bar => values.filter(value => barOf(value) === bar).length)
@@ -35,10 +39,4 @@ export function histogram(values: readonly number[], text: (value: number) => st
     const bar = '█'.repeat(Math.ceil((BAR_COLUMNS * count) / Math.max(...counts)))
     return `  up to ${labels[index]!.padStart(width)} │${bar} ${count}`
   })
-}
-
-/** The first of 1, 2, 5, 10, 20 ... that is not smaller. */
-function roundStep(least: number): number {
-  const power = 10 ** Math.floor(Math.log10(Math.max(1, least)))
-  return power * [1, 2, 5, 10].find(factor => factor * power >= least)!
 }

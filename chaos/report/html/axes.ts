@@ -1,5 +1,6 @@
 // Scales, ticks and the frame that all charts over time share: one width, one time axis, the faults as background bands.
 import type { Observations } from '../../verdict/observations.ts'
+import { roundStep } from '../round-step.ts'
 import { element, textElement } from './markup.ts'
 
 export const WIDTH = 960
@@ -34,8 +35,7 @@ export function timeAxis({ began, ended, injecting, rounds }: Observations): Tim
 export function ticks(from: number, to: number, count: number): number[] {
   const rough = (to - from) / Math.max(1, count)
   if (!(rough > 0)) return [from]
-  const magnitude = 10 ** Math.floor(Math.log10(rough))
-  const step = [1, 2, 5, 10].map(factor => factor * magnitude).find(candidate => candidate >= rough)!
+  const step = roundStep(rough)
   const list: number[] = []
   for (let value = Math.ceil(from / step) * step; value <= to + step / 1e6; value += step)
     list.push(Math.round(value / step) * step)
