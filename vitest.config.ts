@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
+import { inOrder } from './test/in-order.ts'
 import SlowestFiles from './test/slowest-files.ts'
 import { cacheFolder } from './tools/cache-folder.ts'
 
@@ -16,7 +17,7 @@ const networks = { ...shared, testTimeout: 360_000, hookTimeout: 360_000 }
 const apiTests = '**/*.api.test.ts'
 const kernelTests = '**/*.kernel.test.ts'
 const everydayTests = 'test/everyday/**'
-// What judges how a network heals, or measures it, has the machine to itself.
+// What judges how a network heals, or measures it, does not run beside tests that start hundreds of processes.
 const judgingTests = [
   'test/clients/faults.test.ts',
   'test/local/{judge,repeat}.test.ts',
@@ -27,9 +28,23 @@ const judgingTests = [
   'test/stacks/life.test.ts',
   'test/watch/partition.test.ts',
 ]
+// They start first, so that no project ends with one long file on an idle machine.
+const longestTests = [
+  'chaos/adversary/adversary',
+  'test/everyday/simulated',
+  'test/operator/command.api',
+  'test/operator/crash.api',
+  'test/process/kill',
+  'test/process/simulated-campaign',
+  'test/clients/faults',
+  'test/stacks/life',
+  'test/process/chaos',
+].map(name => `${name}.test.ts`)
+
 export default defineConfig({
   test: {
     reporters: ['default', new SlowestFiles()],
+    sequence: { sequencer: inOrder(longestTests) },
     projects: [
       {
         test: {
@@ -62,7 +77,7 @@ export default defineConfig({
           exclude: [everydayTests],
           globalSetup: ['test/cluster/api-tier.setup.ts'],
           // They wait for most of their time, as do those of the next project.
-          maxWorkers: 5,
+          maxWorkers: 4,
           sequence: { groupOrder: 2 },
         },
       },

@@ -11,7 +11,7 @@ import { mintToken } from '../../chaos/agent/token.ts'
 import type { Answer, Endpoint } from './endpoint.ts'
 import type { Host } from './namespaces.ts'
 
-const program = fileURLToPath(new URL('../../chaos/agent/main.ts', import.meta.url))
+const program = fileURLToPath(new URL('../../dist/agent.js', import.meta.url))
 const PORT = 7_075
 /** Root with one capability, as in the agent's pod. */
 const onlyNetAdmin = ['setpriv', '--bounding-set=-all,+net_admin', '--inh-caps=-all', '--no-new-privs']

@@ -1,6 +1,5 @@
-import { basename } from 'node:path'
 import { defineConfig } from 'vitest/config'
-import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { inOrder } from '../in-order.ts'
 
 // Cases share the cluster, and most of their time is waiting. They run in phases: what everything else relies on; what can
 // go on side by side; what kills the operator; what takes machines, the operator or the definitions away, and at the very
@@ -11,13 +10,6 @@ const last = ['chaos-changes', 'machines', 'deletion', 'permissions']
 
 const files = (names: readonly string[]): string[] => names.map(name => `cases/${name}.test.ts`)
 const order = [...first, ...killing, ...last]
-const place = ({ moduleId }: TestSpecification): number => order.indexOf(basename(moduleId, '.test.ts'))
-
-class InOrder extends BaseSequencer {
-  override async sort(found: TestSpecification[]): Promise<TestSpecification[]> {
-    return found.toSorted((a, b) => place(a) - place(b) || a.moduleId.localeCompare(b.moduleId))
-  }
-}
 
 interface Phase {
   readonly name: string
@@ -37,7 +29,7 @@ const phases: readonly Phase[] = [
 export default defineConfig({
   test: {
     root: 'test/cluster',
-    sequence: { sequencer: InOrder },
+    sequence: { sequencer: inOrder(files(order)) },
     projects: phases.map((phase, index) => ({
       test: {
         ...phase,

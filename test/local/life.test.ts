@@ -200,7 +200,7 @@ test('a ttl ends a testnet in the foreground and in the background, and nothing 
   const before = record('behind')
   expect(await cli.run('up', file)).toMatchObject({
     code: 0,
-    stderr: expect.stringContaining('brief is down: its ttl is'),
+    stderr: expect.stringContaining('brief is down: its ttl has expired'),
   })
   await eventually(() => folders().length === 0, folders)
   expect(alive(before)).toBe(0)

@@ -15,7 +15,7 @@ import { until } from '../cluster/until.ts'
 const host = `127.91.${(process.pid >> 8) & 255}.${process.pid & 255 || 1}`
 const ports = { p2p: 4001, websocket: 4002, http: 8080, admin: 8081 }
 const adminToken = 'the token of the test'
-const main = join(import.meta.dirname, '../../node/main.ts')
+const main = join(import.meta.dirname, '../../dist/node.js')
 /** A shell is the first process, like the pause process of a pod. */
 const ownNamespace = ['unshare', '--pid', '--fork', '--kill-child', '--mount-proc', 'sh', '-c', '"$@" & wait $!', 'sh']
 

@@ -49,6 +49,8 @@ function ordinaryUser(home: string) {
     PATH: [join(prefix, 'bin'), ...path].join(delimiter),
     npm_config_prefix: prefix,
     npm_config_globalconfig: execFileSync('npm', ['config', 'get', 'globalconfig'], { encoding: 'utf8' }).trim(),
+    // A registry behind a proxy may have a certificate authority of its own.
+    NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS,
     npm_config_fetch_retries: '0',
     // npm keeps compiled code in the folder for temporary files.
     NODE_DISABLE_COMPILE_CACHE: '1',
@@ -77,7 +79,10 @@ test('the package runs a testnet and writes below HOME only', { timeout: 5 * MAX
     () => undefined,
     (error: Error) => error.message,
   )
-  if (problem !== undefined) return skip(`the user nobody cannot reach the npm registry: ${problem}`)
+  if (problem !== undefined) {
+    console.log(`skipped: the user nobody cannot reach the npm registry: ${problem}`)
+    return skip()
+  }
   const before = await filesOutside(home)
 
   const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string }

@@ -30,7 +30,7 @@ function runner(apiPort: number, metricsPort: number): { readonly lines: string[
   const config = { clusters: [cluster], users, contexts: [context], 'current-context': 'c' }
   writeFileSync(kubeconfig, JSON.stringify({ apiVersion: 'v1', kind: 'Config', ...config }))
   const args = ['--namespace', 'team', '--experiment', 'cut', '--metrics-port', String(metricsPort)]
-  const program = resolve(import.meta.dirname, '../../operator/kubernetes/runner/main.ts')
+  const program = resolve(import.meta.dirname, '../../dist/runner.js')
   const child = spawn(process.execPath, [program, ...args], {
     env: { ...process.env, KUBECONFIG: kubeconfig, KUBERNETES_SERVICE_HOST: '' },
     stdio: ['ignore', 'pipe', 'inherit'],

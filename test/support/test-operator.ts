@@ -91,7 +91,7 @@ export interface OperatorProcess {
 
 const programs = {
   /** The program itself. */
-  main: '../../operator/kubernetes/main.ts',
+  main: '../../dist/operator.js',
   /** The same with quick elections and polls. */
   quick: '../fixtures/quick-operator.ts',
 } as const

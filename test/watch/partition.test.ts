@@ -7,7 +7,7 @@ import { TmuxScreen, tmuxMissing } from './tmux.ts'
 
 const missing = tmuxMissing()
 if (missing) console.log(`skipped, a partition in the dashboard: ${missing}`)
-const program = resolve(import.meta.dirname, '../../tui/main.ts')
+const program = resolve(import.meta.dirname, '../../dist/trellis.js')
 
 test.skipIf(missing)(
   'starts a partition of real nodes and shows it and its heal',

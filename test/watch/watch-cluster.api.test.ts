@@ -15,7 +15,7 @@ import { TmuxScreen, tmuxMissing } from './tmux.ts'
 const tier = inject('apiTier')
 const missing = tier.missing ?? tmuxMissing()
 if (missing) console.log(`skipped, the dashboard of a cluster: ${missing}`)
-const program = resolve(import.meta.dirname, '../../tui/main.ts')
+const program = resolve(import.meta.dirname, '../../dist/trellis.js')
 
 const files = temporaryRoot()
 let cluster: SimulatedCluster

@@ -10,7 +10,7 @@ import { type Size, TmuxScreen, tmuxMissing } from './tmux.ts'
 
 const missing = tmuxMissing()
 if (missing) console.log(`skipped, the dashboard in a terminal: ${missing}`)
-const program = resolve(import.meta.dirname, '../../tui/main.ts')
+const program = resolve(import.meta.dirname, '../../dist/trellis.js')
 const usual: Size = { columns: 100, rows: 30 }
 
 const { root, remove } = temporaryRoot()
