@@ -110,7 +110,7 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     reconcile: (key, signal) => testnets.reconcile(key, signal),
     metrics,
     concurrency: config.concurrency,
-    isSmall: key => testnets.isReported(key),
+    isSmall: key => !testnets.isNew(key),
     onError: (key, error, retryInMs) => log.warn('reconciliation failed', { testnet: key, error, retryInMs }),
   })
 

@@ -173,3 +173,21 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
     await net.until('nothing is left', async () => (await net.objects()).length === 0)
   })
 })
+
+test.skipIf(tier.missing !== undefined)('a change of a testnet does not wait for the creation of others', async () => {
+  const { net, namespace, proxy } = await serveNamespace(cluster, { concurrency: 2 })
+  await net.apply()
+  await net.ready()
+  const isOfNew = ({ path }: { readonly path: string }) => path.includes('/new-')
+  const lift = proxy.inject({ match: isOfNew, fault: { kind: 'silence' } })
+  const others = Array.from({ length: 10 }, (_, index) => new TestnetHandle(cluster, namespace, `new-${index}`))
+  for (const other of others) await other.apply()
+  await net.until('the creation has begun', async () => proxy.requests.some(isOfNew))
+
+  await net.patch({ suspend: true })
+  await net.becomes('Provisioned', 'False', 'Suspended', 10_000)
+
+  for (const other of others) await other.remove()
+  lift()
+  proxy.cut(isOfNew)
+})

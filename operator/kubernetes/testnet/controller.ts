@@ -115,10 +115,10 @@ export class TestnetController {
     return { requeueAfterMs: earliest(final.requeueAfterMs, refusedMs) }
   }
 
-  /** Whether the status is about the present spec, so that the objects of that spec have been applied. */
-  isReported(key: string): boolean {
-    const { metadata, status } = this.#stored(key) ?? {}
-    return status?.observedGeneration === metadata?.generation
+  /** Whether the testnet has no status yet, so that all of its objects are still to be created. */
+  isNew(key: string): boolean {
+    const stored = this.#stored(key)
+    return stored !== undefined && stored.status?.observedGeneration === undefined
   }
 
   /** The current state of a testnet; undefined when there is none or its spec is invalid. */

@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, describe, expect, test } from 'vitest'
 import { type AskOptions, askNode, MAX_ANSWER_BYTES, type PollTarget } from '../../ask-node.ts'
-import { ANSWER_WITHIN_MS, NodePoller, pollIntervalMs } from './poller.ts'
+import { ANSWER_WITHIN_MS, NodePoller, pollIntervalMs, slowdown } from './poller.ts'
 
 const status = (name: string, height: number) => ({
   name,
@@ -192,4 +192,14 @@ describe('rounds', () => {
     })
     expect(await promise).toBe('n/net')
   })
+})
+
+test.each([
+  { testnets: 10, nodes: 8, intervalMs: 500, factor: 1 },
+  { testnets: 1, nodes: 5_000, intervalMs: 10_000, factor: 1 },
+  { testnets: 500, nodes: 3, intervalMs: 2_000, factor: 1.5 },
+  { testnets: 500, nodes: 3, intervalMs: 500, factor: 6 },
+])('$testnets testnets of $nodes nodes are polled every $factor times $intervalMs ms', ({ testnets, nodes, intervalMs, factor }) => {
+  const targets = Array.from({ length: nodes }, (_, index) => ({ name: `f-${index}`, host: '127.0.0.1', port: 1 }))
+  expect(slowdown(Array.from({ length: testnets }, () => ({ targets, intervalMs })))).toBeCloseTo(factor)
 })

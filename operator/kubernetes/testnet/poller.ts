@@ -37,6 +37,13 @@ export interface PollAssignment {
   readonly apartMs: number
 }
 
+/** The factor, at least 1, by which all intervals grow so that all testnets together keep to the request limit of one. */
+export function slowdown(assignments: Iterable<Pick<PollAssignment, 'targets' | 'intervalMs'>>): number {
+  let load = 0
+  for (const { targets, intervalMs } of assignments) load += (targets.length * MS_A_NODE) / intervalMs
+  return Math.max(1, load)
+}
+
 interface Round {
   /** When it ended, milliseconds since the epoch. */
   readonly endedAt: number
@@ -144,7 +151,7 @@ export class NodePoller {
   #arm(key: string, course: Course): void {
     if (course.asking) return
     clearTimeout(course.timer)
-    const { intervalMs } = course.following
+    const intervalMs = course.following.intervalMs * slowdown(this.#courses.values().map(({ following }) => following))
     // Spreads the rounds of testnets that were created together.
     const jittered = intervalMs * (0.9 + 0.2 * this.#rng())
     const latest = course.history.at(-1)
