@@ -12,7 +12,7 @@ COPY dist /build/dist
 COPY node_modules /build/node_modules
 RUN ["/usr/local/bin/node", "/build/image-files.ts", "/build", "/image"]
 
-# Both images begin with this layer: a machine that runs both stores it once.
+# All three images begin with this layer, so a machine stores it once.
 FROM scratch AS runtime
 COPY --from=files /image/runtime/ /
 ENV PATH=/usr/local/bin
@@ -21,7 +21,7 @@ WORKDIR /app
 
 FROM runtime AS node
 COPY --from=files /image/node/ /app/
-# What a node process runs with stands in operator/local/program.ts; `npm run images` gives it here.
+# `npm run images` passes the settings that local nodes have (operator/local/program.ts).
 ARG NODE_OPTIONS
 ARG MALLOC_ARENA_MAX
 ENV NODE_OPTIONS=${NODE_OPTIONS} MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX}

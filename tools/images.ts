@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, utimes } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { $ } from 'zx'
+import { $, ProcessOutput } from 'zx'
 import { nodeEnvironment, nodeFlags } from '../operator/local/program.ts'
 import { cacheFolder } from './cache-folder.ts'
 import { canInstall } from './debian-packages.ts'
@@ -33,7 +33,7 @@ const programs: Readonly<Record<ImageName, readonly string[]>> = {
 export interface BuiltImage {
   /** `trellis-node:0.1.0`, as the chart names it */
   readonly reference: string
-  /** An OCI archive that `docker load` accepts, too. */
+  /** An archive for containerd and `docker load`. From buildah, and from Docker 25 or newer, it is an OCI archive too. */
   readonly archive: string
   /** Of the archive, whose layers are compressed: what a pull transfers. */
   readonly bytes: number
@@ -43,7 +43,7 @@ export interface ImageOptions {
   readonly tell?: (line: string) => void
   /** The version by default. */
   readonly tag?: string
-  /** Of the sources, for the label; not told, the images of two commits with the same sources are the same. */
+  /** The commit, for a label. Without it, two commits with the same sources give the same images. */
   readonly revision?: string
   /** Further labels: an image of the same program with another digest. */
   readonly labels?: Readonly<Record<string, string>>
@@ -97,7 +97,7 @@ function buildArguments(name: ImageName, revision: string | undefined): string[]
 }
 
 function key(name: ImageName, options: readonly string[]): string {
-  const hash = createHash('sha256').update(JSON.stringify([baseKey(), options]))
+  const hash = createHash('sha256').update(JSON.stringify([canInstall() ? baseKey() : BASE_DOCKERFILE, options]))
   const bundles = programs[name].map(program => `dist/${program}.js`)
   for (const file of ['Dockerfile', 'tools/image-files.ts', 'package-lock.json', ...bundles])
     hash.update(readFileSync(join(root, file)))
@@ -144,7 +144,7 @@ const fullName = (reference: string): string => `docker.io/library/${reference}`
 async function containerProgram(): Promise<string> {
   for (const program of ['docker', 'podman'])
     if ((await $({ quiet: true, nothrow: true })`${program} info`).exitCode === 0) return program
-  throw new Error('building images needs Docker or Podman, or root on Debian')
+  throw new Error('building images needs Docker or Podman, but neither `docker info` nor `podman info` succeeds')
 }
 
 /** Node's slim image with the programs of the net agent. */
@@ -175,5 +175,11 @@ async function removeOld(folder: string, name: ImageName): Promise<void> {
 
 if (import.meta.main) {
   const [tag = version] = process.argv.slice(2)
-  console.log(JSON.stringify(await buildImages({ tell: line => console.error(line), tag }), null, 2))
+  try {
+    console.log(JSON.stringify(await buildImages({ tell: line => console.error(line), tag }), null, 2))
+  } catch (error) {
+    // `trellis install` quotes the last lines, so they must be the reason and not a stack trace.
+    console.error((error instanceof ProcessOutput && error.stderr) || (error as Error).message)
+    process.exitCode = 1
+  }
 }

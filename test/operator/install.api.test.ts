@@ -69,6 +69,18 @@ describe.skipIf('missing' in helm)('trellis install', () => {
     expect(cli.read('loaded')).toBe('nodeoperatoragent')
   })
 
+  test('uses the images that a registry already has', async () => {
+    const { stdout } = await cli.run('install', '--no-images', '--registry', 'ghcr.io/me', '--dry-run')
+    expect(stdout).toMatch(/^helm upgrade .*nodes.image.repository=ghcr.io\/me\/trellis-node,/)
+  })
+
+  test('uninstall in another namespace does not claim to have removed the operator', async () => {
+    expect(await cli.run('uninstall', '-n', 'default')).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^there is no release trellis in namespace default/),
+    })
+  })
+
   test('uninstall says what stays', async () => {
     expect(await cli.run('uninstall')).toMatchObject({
       code: 0,

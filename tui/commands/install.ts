@@ -67,8 +67,15 @@ async function uninstall(options: PlaceOptions, terminal: Terminal): Promise<voi
   const { remainingTestnets } = await import('../install/remaining.ts')
   await withHelm(options, terminal, async (cluster, progress, signal) => {
     progress.update('removing the operator')
-    const line = helmLine(options, ['uninstall', RELEASE, '--ignore-not-found', '--wait'])
-    await runShellLine(line, { env: terminal.env, signal, onLine: text => progress.update(text) })
+    const line = helmLine(options, ['uninstall', RELEASE, '--wait'])
+    try {
+      await runShellLine(line, { env: terminal.env, signal, onLine: text => progress.update(text) })
+    } catch (error) {
+      if (!(error instanceof UsageError && error.message.includes('release: not found'))) throw error
+      progress.clear()
+      const namespace = options.namespace ?? INSTALL_NAMESPACE
+      return terminal.out(`there is no release ${RELEASE} in namespace ${namespace}; -n chooses another namespace`)
+    }
     const remaining = await remainingTestnets(cluster, signal)
     progress.clear()
     terminal.out(`the operator is removed; ${remaining}`)

@@ -1,6 +1,5 @@
 // Helm command lines for the operator's release.
 import type { PlaceOptions } from '../commands/place.ts'
-import type { ImagesByName } from './image-origin.ts'
 import { shellLine } from './shell-line.ts'
 
 export const RELEASE = 'trellis'
@@ -17,10 +16,10 @@ export const helmLine = ({ context, namespace, kubeconfig }: PlaceOptions, words
   )
 
 /** Options that set the images. They replace tags and digests that an earlier release had. */
-export function imageValues(images: ImagesByName, registry: string | undefined): string[] {
+export function imageValues(tag: string, registry: string | undefined): string[] {
   const keys = { operator: 'image', node: 'nodes.image', agent: 'agent.image' } as const
   return Object.entries(keys).flatMap(([name, key]) => {
-    const [repository, tag] = images[name as keyof typeof keys].reference.split(':')
+    const repository = `trellis-${name}`
     const place = registry === undefined ? repository : `${registry}/${repository}`
     return ['--set', `${key}.repository=${place},${key}.tag=${tag},${key}.digest=`]
   })

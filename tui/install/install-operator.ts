@@ -1,6 +1,4 @@
 // The steps of `trellis install`: images, Helm, and the wait for the operator.
-import { createHash } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { packageFolder } from '../../operator/local/program.ts'
 import type { PlaceOptions } from '../commands/place.ts'
@@ -12,7 +10,7 @@ import { candidatePrograms, chooseDelivery } from './image-delivery.ts'
 import { builtImages, type ImagesByName, imageOrigin } from './image-origin.ts'
 import { clusterMachines } from './machines.ts'
 import { waitForOperator } from './operator-start.ts'
-import { isInPath, runShellLine } from './shell-line.ts'
+import { findInPath, runShellLine } from './shell-line.ts'
 
 const READY_MS = 120_000
 
@@ -57,7 +55,11 @@ export async function installOperator(
 
   const deliver = async (folder: string | undefined): Promise<ImagesByName> => {
     const { machines, architecture } = await clusterMachines(cluster, signal)
-    const programs = new Set(candidatePrograms.filter(program => isInPath(program, env)))
+    const programs = new Map<string, string>()
+    for (const program of candidatePrograms) {
+      const path = findInPath(program, env)
+      if (path !== undefined) programs.set(program, path)
+    }
     const asRoot = process.getuid?.() === 0
     const delivery = chooseDelivery({ machines, programs, asRoot, registry, loadWith: options.loadWith })
     if ('problem' in delivery) throw new UsageError(delivery.problem, delivery.fix)
@@ -72,16 +74,13 @@ export async function installOperator(
   const images = options.images === false ? undefined : await deliver(options.images)
   const values = [
     ...(options.values === undefined ? [] : ['--values', options.values]),
-    ...(images ? imageValues(images, registry) : []),
-    // Restarts the operator when its image has changed under the same name.
-    ...(images && !dryRun
-      ? ['--set-string', `podAnnotations.trellis\\.dev/image=${digest(images.operator.archive)}`]
-      : []),
+    ...(images || registry !== undefined ? imageValues(version, registry) : []),
+    // Replaces the operator's pod: its image may have changed under the same name, or it may wait for minutes before it
+    // looks again for an image that was missing.
+    ...(images && !dryRun ? ['--set-string', `podAnnotations.trellis\\.dev/images-loaded-at=${new Date().toISOString()}`] : []),
   ]
   const chart = shownPath(join(packageFolder(), 'charts/trellis'))
   const upgrade = ['upgrade', '--install', RELEASE, chart, '--create-namespace', '--reset-then-reuse-values']
   await run(helmLine(options, [...upgrade, ...values]), `operator installed in namespace ${namespace}`)
   if (!dryRun) await waitForOperator(cluster, { namespace, release: RELEASE, timeoutMs }, output.update, signal)
 }
-
-const digest = (file: string): string => createHash('sha256').update(readFileSync(file)).digest('hex').slice(0, 16)

@@ -5,6 +5,7 @@ import { ApiError, ConnectionError } from '../../operator/kubernetes/runtime/api
 import { type Event, type Json, type Pod, resource, resources } from '../../operator/kubernetes/runtime/resource.ts'
 import { findingsByPod } from '../../operator/kubernetes/testnet/causes.ts'
 import type { CauseReason } from '../../operator/kubernetes/testnet/pod-problem.ts'
+import { madeAt } from '../../operator/kubernetes/testnet/pods.ts'
 import { UsageError } from '../exit-codes.ts'
 import type { Cluster } from '../source/cluster/connect.ts'
 import { OPERATOR_LABEL } from '../source/cluster/operator-service.ts'
@@ -45,9 +46,12 @@ export function operatorState({ deployment, pods, warnings }: OperatorObjects, n
   if (refused)
     return {
       isReady: false,
-      problem: { what: `its pod is refused: ${refused.message}`, fix: 'change what refuses it' },
+      problem: { what: `its pod is refused: ${refused.message}`, fix: 'change that quota or policy, or install into another namespace with -n' },
     }
-  const [first] = findingsByPod({ pods, claims: [], warnings, lostMachines: new Map() }, now)
+  // A pod of an earlier install that failed stays until the new one is ready.
+  const newest = Math.max(...pods.map(madeAt))
+  const current = pods.filter(pod => madeAt(pod) === newest)
+  const [first] = findingsByPod({ pods: current, claims: [], warnings, lostMachines: new Map() }, now)
   if (!first) return { isReady: false }
   const [pod, { reason, what }] = first
   const command = reason === 'CrashLoop' || reason === 'ProbeFailing' ? 'logs' : 'describe pod'
