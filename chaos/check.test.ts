@@ -115,7 +115,7 @@ test('refuses a fault that ends after the run, the kernel injector and another t
     'spec.faults[0].duration: the fault ends 25s after the start, but the run allows 10s; end it within 10s or raise spec.duration',
   )
   expect(problemsOf(document(fault, '  injector: kernel\n'))[0]).toContain('needs net agents')
-  expect(problemsOf(document(fault, '  repeat: 3\n'))[0]).toContain('no process stays to start the runs')
+  expect(problemsOf(document(fault, '  repeat: 3\n'))[0]).toContain('no operator to start the runs')
   expect(problemsOf(document(fault, '  schedule: {cron: 99 3 * * *}\n'))[0]).toBe(
     'spec.schedule.cron: `99 3 * * *` is not a cron expression: Invalid value for minute: 99; write minute, hour, day of month, month and day of week, for example `30 3 * * *`',
   )

@@ -161,7 +161,7 @@ export function checkForMachine(document: ChaosExperiment): RuleViolation[] {
       violations.push({
         path: ['spec', field],
         atKey: true,
-        message: `works in clusters only: on this machine no process stays to start the runs`,
+        message: `works in clusters only: this machine has no operator to start the runs`,
         fix: 'remove it for a single run, or apply the experiment to a cluster',
       })
   return [...violations, ...violationsInRuns(document, ({ experiment }) => checkRunForMachine(experiment))]

@@ -192,7 +192,7 @@ function rateWarnings(
     {
       fatal: false,
       fault: name,
-      text: `${rateText(action.rate, 6)} will slow nothing: a link of this testnet needs about ${rateText(needed)}; choose less than that, or more load`,
+      text: `${rateText(action.rate, 6)} will have no effect: a link of this testnet needs about ${rateText(needed)}; choose less than that, or more load`,
     },
   ]
 }

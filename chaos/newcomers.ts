@@ -23,7 +23,7 @@ export interface Newcomer {
   readonly answeredAt?: number
   /** Start of its first process, by its own clock. */
   readonly startedAt?: number
-  /** Start of its newest process, which may have to begin anew. */
+  /** Start of its newest process, which may have to start over. */
   readonly restartedAt?: number
   /** The highest head of its newest process until it followed the chain, and when it first had that head. */
   readonly height: number

@@ -17,7 +17,7 @@ const VOTING_MS = 200
 const CATCH_UP_MS = 30_000
 /** A peer is dropped when it has not answered a ping for this time (p2p/conn). */
 const SILENT_MS = 45_000
-/** First it dials so often, so far apart; up to 3 s at random and the 20 s of a handshake that nobody answers come on top (p2p/switch). */
+/** Number and interval of its first redials. Each may take 3 s of jitter and a handshake timeout of 20 s more (p2p/switch). */
 const QUICK_DIALS = 20
 const DIALS_APART_MS = 5_000
 const DIAL_MS = DIALS_APART_MS + 3_000 + 20_000

@@ -162,7 +162,7 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
       if (!/^[\x20-\x7e]+$/.test(text)) return { kind: 'malformed', reason: 'it is no printable text' }
       const printed = (await run(client.submit, { transaction: text })).trim()
       const id = hash.safeParse(printed)
-      if (!id.success) throw new Error(`the command \`submit\` printed no id of a transaction: ${shown(printed)}`)
+      if (!id.success) throw new Error(`the command \`submit\` printed no transaction id: ${shown(printed)}`)
       return { kind: 'accepted', id: id.data }
     },
     async transaction(id): Promise<TransactionView | undefined> {
@@ -172,7 +172,7 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
         const finalized = height <= (latest.finalized?.height ?? 0)
         if (now?.hash === hash) return { id, state: 'included', block: hash, height, finalized }
       }
-      throw new HttpError('busy', 'this client does not say which transactions wait')
+      throw new HttpError('busy', 'this client does not report pending transactions')
     },
     async start() {},
   }

@@ -1,4 +1,4 @@
-// Feeds the series of api/metrics/testnet.ts. Gauges are set anew before every scrape, so that those of deleted testnets
+// Feeds the series of api/metrics/testnet.ts. Gauges are reset before every scrape, so that those of deleted testnets
 // disappear; outcomes of experiments are counted once.
 
 import { type TestnetMetrics, testnetMetrics } from '../api/metrics/testnet.ts'

@@ -27,7 +27,7 @@ export function readTestnetFile(
   if (name === undefined) return { testnet, written: { metadata, spec } }
   if (!testnetSchema.shape.metadata.shape.name.safeParse(name).success) {
     throw new UsageError(
-      `--name ${JSON.stringify(name)} is not a valid name of a testnet`,
+      `--name ${JSON.stringify(name)} is not a valid testnet name`,
       'use at most 30 lowercase letters, digits and dashes',
     )
   }

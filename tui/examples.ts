@@ -89,10 +89,10 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
   ],
   check: [
     example('trellis check', 'can this machine run testnets?'),
-    example('trellis check --context -o json', 'can the cluster, and do you have the permissions?'),
+    example('trellis check --context -o json', 'can the cluster run testnets, and do you have the permissions?'),
   ],
   install: [
-    example('trellis install --context kind-kind', 'in a cluster of kind, which gets the images'),
+    example('trellis install --context kind-kind', 'in a kind cluster; the images are loaded into it'),
     example('trellis install --registry ghcr.io/me/trellis', 'for a cluster that pulls them from a registry'),
     example("trellis install --load-with 'microk8s images import'", 'with the command of another tool'),
     example('trellis install --dry-run', 'only print the commands'),

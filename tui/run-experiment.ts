@@ -65,7 +65,7 @@ export async function takeTurn(
   if ('release' in got) return got.release
   const { experiment, pid } = got.heldBy
   throw new UsageError(
-    `${experiment} (process ${pid}) already runs on testnet ${name}, and only one experiment at a time can`,
+    `${experiment} (process ${pid}) already runs on testnet ${name}, and only one experiment can run at a time`,
     `wait for it, end it with \`trellis chaos abort ${name}\`, or write \`whenBusy: queue\` into spec`,
   )
 }

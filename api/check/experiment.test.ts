@@ -116,12 +116,12 @@ test.each<[string, string, string, string?]>([
     '  duration: 10s\n',
   ],
   [
-    'a fault that there is none of',
+    'an unknown fault',
     '{ field: faults.fra.duration, values: [10s] }',
     '7: spec.matrix[0].field: `spec.faults` has no item named `fra`; did you mean `far`?',
   ],
   [
-    'a field that there is none of',
+    'an unknown field',
     '{ field: faults.far.select.percnt, values: [10%] }',
     '7: spec.matrix[0].field: `spec.faults[0].select` has no field `percnt`; did you mean `percent`?',
   ],

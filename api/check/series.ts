@@ -18,7 +18,7 @@ export function checkSeries({ metadata: { name }, spec }: Pick<ChaosExperiment, 
     violations.push({
       path: ['spec', 'schedule', 'timeZone'],
       message: `\`${timeZone}\` is not a known time zone`,
-      fix: 'write a name of the IANA database, for example `UTC` or `Europe/Berlin`',
+      fix: 'write an IANA time zone, for example `UTC` or `Europe/Berlin`',
     })
   if (problem?.of === 'date')
     violations.push({

@@ -294,7 +294,7 @@ export const bad: readonly BadCase[] = [
     '`protocol: cometbft`',
   ),
   one(
-    'a client that there is none of',
+    'an unknown client',
     testnetText({ ...cometbft, groups: [{ ...validators, client: 'comet' }] }),
     'spec.groups[0].client',
     'is not one of',

@@ -27,11 +27,11 @@ const NOT_YET = 'it is not part of this version: remove it'
 const WHOLE_TESTNET = 'it is set once for the whole testnet, under `spec.load`; nodes of role load share it'
 
 const IN_LAYERS = 'write it in `spec.defaults` or in a group'
-const SAME_IN_GROUP = 'all nodes of a group have the same: put this node into a separate group'
+const SAME_IN_GROUP = 'it is the same for all nodes of a group: put this node into a separate group'
 
 /** The fix by path; `*` stands for any one part, `=x` at the end for a value instead of a field. */
 const hints: readonly (readonly [pattern: string, fix: string])[] = [
-  ['status', 'a file describes what to run, not how it runs: remove it'],
+  ['status', 'a file describes what to run, not its status: remove it'],
   ['spec.observability', NOT_YET],
   ['spec.network.websocket', 'the websocket stack has no parameters: write `stack: websocket`'],
   ['spec.defaults.network', 'write network parameters of the whole testnet in `spec.network`'],

@@ -165,7 +165,7 @@ describe('shaper', () => {
     expect(shaper.nextAt()).toBe(10 + waits)
   })
 
-  test('a drop holds bytes on their way, and sends them anew when it ends', () => {
+  test('a drop holds bytes on their way, and sends them again when it ends', () => {
     const shaper = new Shaper<Piece>()
     shaper.relink({ drop: false, delayMs: 50 }, 0)
     shaper.put({ byteLength: 1, index: 0 }, 0, never)

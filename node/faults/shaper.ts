@@ -98,7 +98,7 @@ export class Shaper<T extends { readonly byteLength: number }> {
 
   /**
    * Changes the link. Pieces that the line has sent are on their way, and take as long as the new link says; the others
-   * are sent anew, and after a drop all of them set out now, in order. `line`: the one that all connections with the
+   * are sent again, and after a drop all of them set out now, in order. `line`: the one that all connections with the
    * same node use while it has a rate.
    */
   relink(link: Link, now: number, line = freeLine()): void {

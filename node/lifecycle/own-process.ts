@@ -73,11 +73,11 @@ export function ownProcess({ dataDir, adminToken, servers }: OwnProcessOptions):
 async function untilReady(child: ChildProcess): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const timer = setTimeout(
-    () => reject(new Error('the child that was to stop this process did not start')),
+    () => reject(new Error('the child process that pauses this node did not start')),
     READY_WITHIN_MS,
   )
   child.once('message', (message: FromPauseChild) => message.kind === 'ready' && resolve())
   child.once('error', reject)
-  child.once('exit', code => reject(new Error(`the child that was to stop this process ended with code ${code}`)))
+  child.once('exit', code => reject(new Error(`the child process that pauses this node ended with code ${code}`)))
   await promise.finally(() => clearTimeout(timer))
 }

@@ -27,7 +27,7 @@ export interface BookEntry {
   lastAttempt: number | null
   /** Failed dials since the last success. */
   failures: number
-  /** 0..1, drawn anew at each failure: spreads the redials of nodes that lost the same peer. */
+  /** 0..1, drawn again at each failure: spreads the redials of nodes that lost the same peer. */
   jitter: number
   /** When the connection was lost; null while connected, or after either side closed it on purpose. */
   lostAt: number | null

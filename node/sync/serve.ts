@@ -93,7 +93,7 @@ function answer(
     case 'bodies': {
       const hashes = request(decodeBodiesRequest, value => value.length)
       const { body } = readers
-      if (!body) throw new RequestRefused('unknown', 'a light node has no bodies: ask a full one')
+      if (!body) throw new RequestRefused('unknown', 'a light node has no bodies: ask a full node')
       return bodyFrames(body, hashes)
     }
     case 'finality': {
@@ -107,7 +107,7 @@ function answer(
     case 'proofs': {
       const wanted = request(decodeProofRequest, () => 1)
       const { prove } = readers
-      if (!prove) throw new RequestRefused('unknown', 'a light node serves no proofs: ask a full one')
+      if (!prove) throw new RequestRefused('unknown', 'a light node serves no proofs: ask a full node')
       return proofFrames(prove, wanted)
     }
   }

@@ -14,8 +14,8 @@ const HANDSHAKE_MS = 5_000
 /** Our status goes to one peer at most this often, however our head moves. */
 const PUSH_INTERVAL_MS = 250
 /**
- * How many peers are told of a head that a sync or a reorg brought. They tell as many, and the next block shows it to the
- * rest: if every node told all its peers, a healing network would be overloaded.
+ * How many peers are notified of a new head after a sync or a reorg. Each notifies as many, and the next block shows it to the
+ * rest: if every node notified all its peers, a healing network would be overloaded.
  */
 const PUSHED_TO = 3
 /** How long the answer to a wrong peer's status may take to leave before the connection is closed. */

@@ -107,7 +107,7 @@ async function askFinality(
   const bytes = encodeFinalityRequest(fromHeight)
   for await (const frame of stack.request(peer, 'finality', bytes, { timeoutMs: REQUEST_MAX_MS, signal })) {
     if (++count > MAX_CERTIFICATES_PER_ANSWER)
-      throw new DecodeError('oversized', 'more certificates than an answer has')
+      throw new DecodeError('oversized', 'more certificates than an answer may have')
     if (!(await addCertificate(frame))) throw new DecodeError('malformed', 'a certificate that proves nothing')
   }
   return { kind: 'finality-end', request }

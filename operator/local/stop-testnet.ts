@@ -30,7 +30,7 @@ export async function stopTestnet(testnet: LocalTestnet, progress: (text: string
       signalProcess(supervisor, 'SIGTERM')
     }
     if (!(await areGone([supervisor], SUPERVISOR_GRACE_MS))) {
-      progress(`the supervisor does not end, killing it`)
+      progress(`the supervisor did not exit; killing it`)
       signalProcess(supervisor, 'SIGKILL')
       await areGone([supervisor], STOP_GRACE_MS)
     }

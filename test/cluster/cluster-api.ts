@@ -97,7 +97,7 @@ export async function remove(kind: ApiResource, name: ObjectName, options: Chang
     })
 }
 
-/** The JSON at a path of the API server. A pod that is gone answers nobody, and through the server not even with a refusal. */
+/** The JSON at a path of the API server. A request that the server forwards to a deleted pod is never answered. */
 export async function ask<T>(path: string, withinMs = 5_000): Promise<T> {
   return (await api().send({ method: 'GET', path, deadlineMs: withinMs, signal })) as T
 }

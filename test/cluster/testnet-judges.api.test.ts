@@ -22,7 +22,7 @@ const taken: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     [
       'a client of another project for our own chain',
-      'a client that there is none of',
+      'an unknown client',
       'a client of another protocol',
       'commands for a client that has a preset',
       'a file outside the data of a node',

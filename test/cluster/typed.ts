@@ -1,4 +1,4 @@
-// A shell as somebody has who follows the README: kubectl, helm and our command in PATH, a namespace that is the current one.
+// The shell of a user who follows the README: kubectl, helm and our command are in PATH, and the namespace is set.
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'

@@ -81,7 +81,7 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
     ['a clock wrong both ways', experiment({ clock: { ahead: '1s', behind: '1s' } }), 'either ahead or behind'],
     ['a clock wrong by too much', experiment({ clock: { ahead: '61m' } }), 'at most 1h'],
     ['turns too far apart', experiment({ kill: { stagger: '61m' } }), 'at most 1h'],
-    ['a way to be busy that there is none of', experiment(halves, { whenBusy: 'fight' }), 'Unsupported value'],
+    ['an unknown value of whenBusy', experiment(halves, { whenBusy: 'fight' }), 'Unsupported value'],
     ['no runs at all', experiment(halves, { repeat: 0 }), 'greater than or equal to 1'],
     ['a schedule without its times', experiment(halves, { schedule: {} }), 'Required value'],
     [
@@ -99,7 +99,7 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
       }),
       'Duplicate value',
     ],
-    ['a kill that there is none of', experiment({ kill: { how: 'machine' } }), 'Unsupported value'],
+    ['an unknown way to kill', experiment({ kill: { how: 'machine' } }), 'Unsupported value'],
     [
       'runs whose names would be too long',
       { ...experiment(halves, { repeat: 2 }), metadata: { name: 'a'.repeat(45) } },

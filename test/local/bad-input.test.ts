@@ -60,7 +60,7 @@ const cases: Case[] = [
     name: 'bad --name',
     files: { 'a.yaml': good },
     args: ['up', 'a.yaml', '--name', 'A b'],
-    says: /--name "A b" is not a valid name of a testnet; use at most/,
+    says: /--name "A b" is not a valid testnet name; use at most/,
   },
   {
     name: 'bad --timeout',

@@ -130,7 +130,7 @@ function push(registry: string, programs: DeliveryInput['programs']): Delivery {
     return { to, commandFor }
   }
   const program = ['docker', 'podman'].find(name => programs.has(name))
-  if (!program) return { problem: 'there is no program that can push images', fix: 'install skopeo, Docker or Podman' }
+  if (!program) return { problem: 'no program that can push images is in PATH', fix: 'install skopeo, Docker or Podman' }
   const commandFor = (image: Image): string =>
     [
       shellLine(program, 'load', '-i', image.archive),

@@ -58,7 +58,7 @@ export function peersChart(
     if (last) points.push({ at: axis.to, value: last.value })
     lines.push({ name: 'across the cut', style: 'l1', points, steps: true })
   }
-  return lineChart('Peers per node, and connections between nodes that the cut parts', observations, lines, axis, 0)
+  return lineChart('Peers per node, and connections across the cut', observations, lines, axis, 0)
 }
 
 function lineChart(

@@ -57,7 +57,7 @@ export function peersSection(observations: Observations, axis: TimeAxis): string
     note(
       across
         ? 'Connections across the cut carry nothing during it, but count until a node closes them.'
-        : 'Without a partition, or events of connections across it, only peers per node are shown.',
+        : 'Without a partition, or without connection events across it, only peers per node are shown.',
     ),
   )
 }

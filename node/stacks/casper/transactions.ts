@@ -40,7 +40,7 @@ export class Transactions {
     const { genesis, holdings, events } = this.#init
     try {
       const item = decodeBlockItem(content)
-      if (blockHash(item.header.message) !== hash) throw new Error('another block than the one offered')
+      if (blockHash(item.header.message) !== hash) throw new Error('not the block that was offered')
       const assembly = new BlockAssembly(item, genesis, holdings.transaction)
       if (!(await this.#fill(assembly, hash, from, others.slice(0, MAX_SOURCES - 1)))) return undefined
       const block = assembly.finish()

@@ -62,7 +62,7 @@ describe('an experiment that waits', () => {
       /has not reported that/,
     ],
     [
-      'a group there is none of',
+      'an unknown group',
       {},
       { faults: [{ ...cut, select: { groups: ['minerz'] } }] },
       ['Inconclusive', 'Invalid'],

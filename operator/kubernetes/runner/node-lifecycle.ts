@@ -78,7 +78,7 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
     resume: async (node, signal) => await undo(node, '/pause', signal),
     restart: async (node, signal, build) => {
       if (build === undefined) return await ask(node, 'POST', '/restart', signal)
-      if (build && build.image === undefined) throw new Error('in a cluster, another build is another image')
+      if (build && build.image === undefined) throw new Error('in a cluster, `replace` needs `image`')
       const last = await lastOf(node, signal, false)
       return (await changeImage(node, build?.image ?? null, signal)) ? last : { pid: null }
     },

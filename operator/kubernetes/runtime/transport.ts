@@ -107,7 +107,7 @@ export class Transport {
       }
     } catch (error) {
       signal.throwIfAborted()
-      if (late) throw new ConnectionError(`${method} ${path}: no whole answer within ${deadlineMs} ms`)
+      if (late) throw new ConnectionError(`${method} ${path}: no complete answer within ${deadlineMs} ms`)
       if (isConnectionFault(error))
         throw new ConnectionError(`${method} ${path}: ${(error as Error).message}`, { cause: error })
       throw error

@@ -86,7 +86,7 @@ export function clusterSource(
           pods.map(each => each.node),
         )
         throw new UsageError(
-          node === undefined ? 'no node is named' : `${name} has no pod of a node ${node}`,
+          node === undefined ? 'no node is named' : `${name} has no pod for node ${node}`,
           nearest ? `did you mean ${nearest}?` : `${cluster.command(`nodes ${name}`)} lists them`,
         )
       }

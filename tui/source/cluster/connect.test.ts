@@ -132,7 +132,7 @@ describe('refused', () => {
     [
       'an invalid namespace',
       () => refused({ namespace: 'A/b', kubeconfig: kubeconfig('c', { current: 'kind', contexts }) }),
-      /-n "A\/b" is not a valid name of a namespace/,
+      /-n "A\/b" is not a valid namespace name/,
     ],
     [
       'a file that is not a kubeconfig',

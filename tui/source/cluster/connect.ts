@@ -51,7 +51,7 @@ export function connect(choice: ClusterChoice, program: string, env: NodeJS.Proc
   const namespace = choice.namespace ?? found.namespace ?? (inPod ? ownNamespace() : undefined) ?? 'default'
   if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(namespace))
     throw new UsageError(
-      `-n ${JSON.stringify(namespace)} is not a valid name of a namespace`,
+      `-n ${JSON.stringify(namespace)} is not a valid namespace name`,
       'use at most 63 lowercase letters, digits and dashes',
     )
   let api: Api

@@ -59,7 +59,7 @@ async function chosenPods(
     pods.map(each => each.node),
   )
   throw new UsageError(
-    `${name} has no pod of a node ${node}`,
+    `${name} has no pod for node ${node}`,
     nearest ? `did you mean ${nearest}?` : `see ${cluster.command(`nodes ${name}`)}`,
   )
 }

@@ -27,7 +27,7 @@ export class Keyboard {
     from.setRawMode(true)
     to.write(MARK_PASTES)
     from.resume()
-    // What ended while nobody listened does not say so again.
+    // A stream that ended without a listener does not emit the event again.
     if (from.readableEnded || from.destroyed) onEnd()
   }
 
