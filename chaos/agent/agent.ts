@@ -1,7 +1,7 @@
 // The agent: keeps link rows in force while their leases last and removes them afterwards, one change at a time. It writes the
 // state file before it changes the kernel, so that an agent killed in between can bring the kernel to the state in the file.
 import type { Link, LinkRow } from '../../api/link.ts'
-import { Injected, type PartCounts, totalOf } from './injected.ts'
+import { KernelRules, type PartCounts, totalOf } from './kernel-rules.ts'
 import { Leases, type LeasesState, type Now } from './leases.ts'
 import { MAX_CLASSES, MAX_ENDED, MAX_MEMBERS } from './limits.ts'
 import { AgentMeters } from './metrics.ts'
@@ -44,7 +44,7 @@ export interface AgentOptions {
 
 export class Agent {
   readonly #options: AgentOptions
-  readonly #injected = new Injected()
+  readonly #rules = new KernelRules()
   readonly #ended = new Map<string, { readonly experiment: string; readonly row: RowReport }>()
   #leases: Leases
   /** Rows the kernel holds. */
@@ -56,7 +56,7 @@ export class Agent {
   #waiting = 0
   readonly meters = new AgentMeters(
     () => this.#held(),
-    () => this.#exclusively(async () => (await this.#injected.read()).meters),
+    () => this.#exclusively(async () => (await this.#rules.read()).meters),
   )
 
   private constructor(options: AgentOptions, leases: LeasesState, numbering: Numbering) {
@@ -69,7 +69,7 @@ export class Agent {
   static async start(options: AgentOptions): Promise<Agent> {
     const { leases, numbering } = await loadState(options.stateFile)
     const agent = new Agent(options, leases, numbering)
-    await agent.#injected.takeUp()
+    await agent.#rules.takeUp()
     await agent.#exclusively(() => agent.#sync())
     agent.#primitives = await preflight()
     return agent
@@ -157,7 +157,7 @@ export class Agent {
     }
     await saveState(this.#options.stateFile, { leases: this.#leases.state(), numbering: plan.numbering })
     const over = await this.#over(plan)
-    await this.#injected.apply(plan, () => now().monotonic)
+    await this.#rules.apply(plan, () => now().monotonic)
     this.#numbering = plan.numbering
     this.#reported = this.#leases.active()
     this.meters.lapsed(lapsed)
@@ -186,8 +186,8 @@ export class Agent {
     const active = new Set(this.#leases.active().map(({ experiment, row }) => rowKey(experiment, row.id)))
     const gone = this.#reported.filter(({ experiment, row }) => !active.has(rowKey(experiment, row.id)))
     const stays = new Set(next.parts.map(({ key }) => key))
-    if (gone.length === 0 && this.#injected.plan.parts.every(({ key }) => stays.has(key))) return []
-    const { counts, meters } = await this.#injected.read()
+    if (gone.length === 0 && this.#rules.plan.parts.every(({ key }) => stays.has(key))) return []
+    const { counts, meters } = await this.#rules.read()
     this.meters.counted(meters)
     return gone.map(({ experiment, row }) => ({
       experiment,
@@ -213,7 +213,7 @@ export class Agent {
   }
 
   async #report(experiment: string): Promise<Report> {
-    const counts = await this.#injected.counts()
+    const counts = await this.#rules.counts()
     const active = this.#leases.active().filter(row => row.experiment === experiment)
     const rows = active.map(({ row }) => reportRow(experiment, row, counts))
     const names = new Set(rows.map(({ id }) => id))

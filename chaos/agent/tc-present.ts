@@ -49,12 +49,12 @@ export function parseClasses(text: string): Set<number> {
   return new Set([...text.matchAll(ours)].map(([, minor]) => Number.parseInt(minor ?? '', 16)))
 }
 
-export type Found =
+export type DeviceState =
   | { readonly kind: 'present'; readonly present: Present }
   | { readonly kind: 'foreign'; readonly root: string }
 
 /** The agent's objects on the device; `foreign` when its root is the scheduler of another program. */
-export function presentOf(qdiscs: readonly Qdisc[], classes: ReadonlySet<number>): Found {
+export function presentOf(qdiscs: readonly Qdisc[], classes: ReadonlySet<number>): DeviceState {
   const root = qdiscs.find(({ parent }) => parent === 'root')
   const ours = root?.kind === 'htb' && root.handle === Number.parseInt(ROOT_HANDLE, 16)
   if (root && !ours && root.handle !== 0) return { kind: 'foreign', root: root.kind }

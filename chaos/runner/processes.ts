@@ -64,12 +64,12 @@ export class Processes {
 
   /** Does nothing to a node that is down: it gets a new process anyway. */
   restart(node: string): Promise<ProcessAct> {
-    return this.#anew(node, driver => driver.restart(node, this.#always))
+    return this.#startAgain(node, driver => driver.restart(node, this.#always))
   }
 
   /** As `restart`, with another build until it is restored. */
   replace(node: string, until: number, build: Build): Promise<ProcessAct> {
-    return this.#anew(node, driver => driver.restart(node, this.#always, { ...build, until }))
+    return this.#startAgain(node, driver => driver.restart(node, this.#always, { ...build, until }))
   }
 
   restore(node: string): Promise<void> {
@@ -80,7 +80,7 @@ export class Processes {
   }
 
   /** Starts another process, which is paused if the node is to be. */
-  #anew(node: string, start: (driver: Lifecycle) => Promise<ProcessAct>): Promise<ProcessAct> {
+  #startAgain(node: string, start: (driver: Lifecycle) => Promise<ProcessAct>): Promise<ProcessAct> {
     return this.#next(node, async (driver, { kills, pauses }) => {
       if (kills.length > 0) return noProcess
       const acted = await start(driver)

@@ -66,7 +66,7 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     ...(electionTimes && { times: electionTimes }),
     onNote: note => {
       show(note)
-      tellLeader(log, note)
+      logElection(log, note)
     },
   })
   const writer = new Writer(api, leader)
@@ -173,7 +173,7 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
 
 const nothing: OutsideView = { testnets: [], experiments: [] }
 
-function tellLeader(log: Log, note: LeaderNote): void {
+function logElection(log: Log, note: LeaderNote): void {
   if (note.kind === 'leading') log.info('leading', { transitions: note.transitions })
   else if (note.kind === 'following') log.info('following', { leader: note.holder })
   else if (note.kind === 'lost') log.warn('lost the lease: another process may lead')

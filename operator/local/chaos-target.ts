@@ -5,7 +5,7 @@ import type { ChaosTarget } from '../../chaos/runner/target.ts'
 import { canarySource } from '../testnet/canary.ts'
 import { expand } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
-import { askNode } from './control-client.ts'
+import { controlNode } from './control-client.ts'
 import { isAlive } from './process-identity.ts'
 import { readRecord, type TestnetRecord } from './record.ts'
 
@@ -31,14 +31,14 @@ export function chaosTarget(folder: string, record: TestnetRecord): ChaosTarget 
     ...(isOwn && { clocks }),
     testnet: testnetFacts(expanded, node => hosts.get(node) ?? '', record.createdAt),
     lifecycle: {
-      kill: (node, { until, wipe }) => askNode(folder, node, 'kill', { until, wipe }),
-      revive: async node => void (await askNode(folder, node, 'revive')),
-      pause: (node, until) => askNode(folder, node, 'pause', { until }),
-      resume: async node => void (await askNode(folder, node, 'resume')),
+      kill: (node, { until, wipe }) => controlNode(folder, node, 'kill', { until, wipe }),
+      revive: async node => void (await controlNode(folder, node, 'revive')),
+      pause: (node, until) => controlNode(folder, node, 'pause', { until }),
+      resume: async node => void (await controlNode(folder, node, 'resume')),
       restart: (node, _signal, build) =>
         build === null
-          ? askNode(folder, node, 'restore')
-          : askNode(folder, node, 'restart', { command: build?.command, until: build?.until }),
+          ? controlNode(folder, node, 'restore')
+          : controlNode(folder, node, 'restart', { command: build?.command, until: build?.until }),
     },
     canaries: canarySource(expanded),
     changes: async () => restartedSince(begun, readRecord(folder)),

@@ -27,7 +27,7 @@ export async function askRecord(folder: string): Promise<TestnetRecord> {
  * Resolves when the action is done, with the process that it ended or paused. Throws LocalError, `refused` when the
  * supervisor could not do it.
  */
-export async function askNode(
+export async function controlNode(
   folder: string,
   node: string,
   action: NodeAction,

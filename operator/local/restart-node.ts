@@ -1,7 +1,7 @@
 // `trellis restart`: restarts one node of a running testnet, with or without its data.
 import { pause } from '../../foundation/pause.ts'
 import { restartAdvice, upAdvice } from './advice.ts'
-import { askNode, askRecord } from './control-client.ts'
+import { askRecord, controlNode } from './control-client.ts'
 import { LocalError } from './errors.ts'
 import { claimed } from './experiment-claim.ts'
 import { cannotRun } from './record.ts'
@@ -37,7 +37,7 @@ export async function restartNode(
       `experiment ${running.experiment} runs on testnet ${name}, and a restart would invalidate its result`,
       `wait for it, end it with \`trellis chaos abort ${name}\`, or add --force`,
     )
-  await askNode(folder, node, 'restart', { wipe, byHand: true })
+  await controlNode(folder, node, 'restart', { wipe, byHand: true })
   const deadline = Date.now() + READY_WITHIN_MS
   for (;;) {
     const now = (await askRecord(folder)).nodes.find(each => each.name === node)

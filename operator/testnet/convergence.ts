@@ -3,7 +3,7 @@ import type { TestnetCondition } from '../../api/conditions.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { MAX_LAG_BLOCKS } from '../../chaos/convergence.ts'
 import { plural, pluralIs } from '../../chaos/verdict/wording.ts'
-import { followers, type Headed, headGroups } from './head-groups.ts'
+import { followers, type HeadStatus, headGroups } from './head-groups.ts'
 
 /** The part of a node's status that conditions depend on. */
 export type StatusExcerpt = Pick<
@@ -182,7 +182,7 @@ function convergence(answers: NetworkAnswers, { blockIntervalMs }: ChainTerms, h
 }
 
 /** One chain, and heads at most `maxLag` blocks apart. */
-export function oneChain(answered: readonly Headed[], maxLag: number): ConditionState {
+export function oneChain(answered: readonly HeadStatus[], maxLag: number): ConditionState {
   if (answered.length === 0) return noAnswer([])
   const following = followers(answered)
   if (following.length === 0) return withoutStore(answered)

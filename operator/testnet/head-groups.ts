@@ -10,13 +10,13 @@ export interface ForkedHeadGroup extends Group {
   readonly forkDepth: number | null
 }
 
-export type Headed = Pick<NodeStatus, 'name' | 'head' | 'recent' | 'storeFailure'>
+export type HeadStatus = Pick<NodeStatus, 'name' | 'head' | 'recent' | 'storeFailure'>
 
 /** The nodes whose heads count. One that cannot store data still reports its last head, which would look like a fork. */
-export const followers = <T extends Pick<Headed, 'storeFailure'>>(statuses: readonly T[]): T[] =>
+export const followers = <T extends Pick<HeadStatus, 'storeFailure'>>(statuses: readonly T[]): T[] =>
   statuses.filter(({ storeFailure }) => storeFailure === undefined)
 
-export const chainView = ({ name, head, recent }: Headed): NodeChain => ({
+export const chainView = ({ name, head, recent }: HeadStatus): NodeChain => ({
   name,
   height: head.height,
   recent: recent[0]?.hash === head.hash ? recent.map(({ hash }) => hash) : [head.hash],
@@ -26,7 +26,7 @@ export const chainView = ({ name, head, recent }: Headed): NodeChain => ({
  * The chains of the `followers`, the highest head first. Nodes that differ only at the tip are one group, because that is
  * normal in healthy networks.
  */
-export function headGroups(statuses: readonly Headed[]): ForkedHeadGroup[] {
+export function headGroups(statuses: readonly HeadStatus[]): ForkedHeadGroup[] {
   // Chains are compared once for each head, because thousands of nodes may share one.
   const byHead = Map.groupBy(followers(statuses), ({ head }) => head.hash)
   const views = [...byHead.values()].map(([first]) => chainView(first!))

@@ -42,7 +42,12 @@ export function manyTestnets(count: number, { say }: BenchOptions): Promise<Row[
     await allReady(operator, count, say)
     const rows: Row[] = [
       { name: `creation until all are Ready, ${size}`, value: (performance.now() - began) / 1_000, unit: 's' },
-      { name: `status after a new spec while the others are created, ${size}`, value: early, unit: 's', aim: '<= 10 s' },
+      {
+        name: `status after a new spec while the others are created, ${size}`,
+        value: early,
+        unit: 's',
+        aim: '<= 10 s',
+      },
       ...(await steadyState(operator, size, STEADY_MS)),
     ]
     for (const [name, change] of Object.entries(changes)) {

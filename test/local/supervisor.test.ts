@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
 import { WIPE_FILE } from '../../api/wipe.ts'
-import { askNode, askStop } from '../../operator/local/control-client.ts'
+import { askStop, controlNode } from '../../operator/local/control-client.ts'
 import { isAlive } from '../../operator/local/process-identity.ts'
 import { type NodeRecord, readRecord, type TestnetRecord } from '../../operator/local/record.ts'
 import { nodeLogFile, testnetFolder } from '../../operator/local/state-folder.ts'
@@ -170,26 +170,26 @@ test('control: kill leaves a node down until start, pause and resume keep the pr
   const pid = (): number | undefined => it.node('good-0')?.process?.pid
   const first = pid()
 
-  expect(await askNode(it.folder, 'good-0', 'pause')).toEqual({ pid: first })
-  expect(await askNode(it.folder, 'good-0', 'pause')).toEqual({ pid: null })
+  expect(await controlNode(it.folder, 'good-0', 'pause')).toEqual({ pid: first })
+  expect(await controlNode(it.folder, 'good-0', 'pause')).toEqual({ pid: null })
   expect(it.node('good-0')?.state).toBe('paused')
-  await askNode(it.folder, 'good-0', 'resume')
+  await controlNode(it.folder, 'good-0', 'resume')
   await eventually(() => it.node('good-0')?.state === 'ready', it.last)
   expect(pid()).toBe(first)
 
-  expect(await askNode(it.folder, 'good-0', 'kill')).toEqual({ pid: first })
-  expect(await askNode(it.folder, 'good-0', 'kill')).toEqual({ pid: null })
-  expect(await askNode(it.folder, 'good-0', 'pause')).toEqual({ pid: null })
+  expect(await controlNode(it.folder, 'good-0', 'kill')).toEqual({ pid: first })
+  expect(await controlNode(it.folder, 'good-0', 'kill')).toEqual({ pid: null })
+  expect(await controlNode(it.folder, 'good-0', 'pause')).toEqual({ pid: null })
   expect(it.node('good-0')).toMatchObject({ state: 'killed', process: null })
-  expect(await askNode(it.folder, 'good-0', 'restart')).toEqual({ pid: null })
+  expect(await controlNode(it.folder, 'good-0', 'restart')).toEqual({ pid: null })
   await eventually(() => it.node('good-0')?.state === 'ready', it.last)
 
   const second = pid()
-  await askNode(it.folder, 'good-0', 'pause')
-  expect(await askNode(it.folder, 'good-0', 'restart')).toEqual({ pid: second })
+  await controlNode(it.folder, 'good-0', 'pause')
+  expect(await controlNode(it.folder, 'good-0', 'restart')).toEqual({ pid: second })
   await eventually(() => it.node('good-0')?.state === 'ready', it.last)
   expect(new Set([first, second, pid()]).size).toBe(3)
-  await expect(askNode(it.folder, 'nobody', 'kill')).rejects.toThrow('has no node nobody')
+  await expect(controlNode(it.folder, 'nobody', 'kill')).rejects.toThrow('has no node nobody')
 })
 
 test('control: kills and pauses last until their end, and a node to wipe is marked', async () => {
@@ -197,12 +197,12 @@ test('control: kills and pauses last until their end, and a node to wipe is mark
   await eventually(it.ready, it.last)
   const until = Date.now() + 40 * 24 * 3_600_000
   const [first, second] = processes(it.last())
-  expect(await askNode(it.folder, 'good-0', 'kill', { until, wipe: true })).toEqual({ pid: first?.pid })
-  expect(await askNode(it.folder, 'good-1', 'pause', { until })).toEqual({ pid: second?.pid })
+  expect(await controlNode(it.folder, 'good-0', 'kill', { until, wipe: true })).toEqual({ pid: first?.pid })
+  expect(await controlNode(it.folder, 'good-1', 'pause', { until })).toEqual({ pid: second?.pid })
   expect(readdirSync(`${it.folder}/nodes/good-0/data`).sort()).toEqual(['started', WIPE_FILE])
   // Both are as they were, and a nearer end counts from when it is said.
-  expect(await askNode(it.folder, 'good-0', 'kill', { until: Date.now() + 100 })).toEqual({ pid: null })
-  expect(await askNode(it.folder, 'good-1', 'pause', { until: Date.now() + 100 })).toEqual({ pid: null })
+  expect(await controlNode(it.folder, 'good-0', 'kill', { until: Date.now() + 100 })).toEqual({ pid: null })
+  expect(await controlNode(it.folder, 'good-1', 'pause', { until: Date.now() + 100 })).toEqual({ pid: null })
   await eventually(() => it.last()?.nodes.every(({ state }) => state === 'ready'), it.last)
 })
 

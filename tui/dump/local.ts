@@ -64,7 +64,7 @@ export async function dumpLocal(
     const log = nodeLogFile(folder, node.name)
     addLog(archive, `nodes/${node.name}/node.log`, log)
     addLog(archive, `nodes/${node.name}/node.log.1`, `${log}.1`)
-    await addAnswers(archive, `nodes/${node.name}`, askNode(node), { streams: true })
+    await addAnswers(archive, `nodes/${node.name}`, readerOf(node), { streams: true })
   })
 }
 
@@ -74,7 +74,7 @@ async function addPicture(testnet: LocalTestnet, record: TestnetRecord | undefin
   archive.value('nodes.json', nodeRows(record?.nodes ?? [], observation.nodes))
 }
 
-const askNode =
+const readerOf =
   ({ address: { host, http } }: NodeRecord): Ask =>
   async path => {
     const limit = new AbortController()

@@ -38,7 +38,18 @@ export type Delivery =
   | { readonly to: string; readonly commandFor: (image: Image) => string }
   | { readonly problem: string; readonly fix: string }
 
-export const candidatePrograms = ['kind', 'minikube', 'k3d', 'k3s', 'k0s', 'microk8s', 'ctr', 'skopeo', 'docker', 'podman'] as const
+export const candidatePrograms = [
+  'kind',
+  'minikube',
+  'k3d',
+  'k3s',
+  'k0s',
+  'microk8s',
+  'ctr',
+  'skopeo',
+  'docker',
+  'podman',
+] as const
 type Program = (typeof candidatePrograms)[number]
 
 /** A command that loads the archive after it. */
@@ -101,7 +112,8 @@ function clusterLoader({ name, providerId, labels, runtime }: Machine): Loader |
 
 /** For a node that is this machine. Some distributions bring their own containerd, which a plain `ctr` does not reach. */
 function runtimeLoader({ name, version, labels, runtime }: Machine): Loader | undefined {
-  if (runtime.startsWith('docker://')) return { to: `Docker of ${name}`, command: ['docker', 'load', '-i'], needsRoot: true }
+  if (runtime.startsWith('docker://'))
+    return { to: `Docker of ${name}`, command: ['docker', 'load', '-i'], needsRoot: true }
   if (!runtime.startsWith('containerd://')) return undefined
   const importWith = (...ctr: Loader['command']): Loader => ({
     to: `containerd of ${name}`,
@@ -130,7 +142,8 @@ function push(registry: string, programs: DeliveryInput['programs']): Delivery {
     return { to, commandFor }
   }
   const program = ['docker', 'podman'].find(name => programs.has(name))
-  if (!program) return { problem: 'no program that can push images is in PATH', fix: 'install skopeo, Docker or Podman' }
+  if (!program)
+    return { problem: 'no program that can push images is in PATH', fix: 'install skopeo, Docker or Podman' }
   const commandFor = (image: Image): string =>
     [
       shellLine(program, 'load', '-i', image.archive),

@@ -77,7 +77,9 @@ export async function installOperator(
     ...(images || registry !== undefined ? imageValues(version, registry) : []),
     // Replaces the operator's pod: its image may have changed under the same name, or it may wait for minutes before it
     // looks again for an image that was missing.
-    ...(images && !dryRun ? ['--set-string', `podAnnotations.trellis\\.dev/images-loaded-at=${new Date().toISOString()}`] : []),
+    ...(images && !dryRun
+      ? ['--set-string', `podAnnotations.trellis\\.dev/images-loaded-at=${new Date().toISOString()}`]
+      : []),
   ]
   const chart = shownPath(join(packageFolder(), 'charts/trellis'))
   const upgrade = ['upgrade', '--install', RELEASE, chart, '--create-namespace', '--reset-then-reuse-values']

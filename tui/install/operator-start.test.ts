@@ -34,7 +34,15 @@ test.each<[string, Partial<OperatorObjects>]>([
   ['the Deployment has just changed', { deployment: deployment({ observedGeneration: 1 }) }],
   ['a pod of the last version still runs', { deployment: deployment({ replicas: 2 }) }],
   ['the container is being created', { pods: [pod(waiting('ContainerCreating'))] }],
-  ['a new pod starts beside one that failed', { pods: [{ ...pod(waiting('ImagePullBackOff')), metadata: { name: 'old', creationTimestamp: '2025-12-31T23:00:00Z' } }, pod(waiting('ContainerCreating'))] }],
+  [
+    'a new pod starts beside one that failed',
+    {
+      pods: [
+        { ...pod(waiting('ImagePullBackOff')), metadata: { name: 'old', creationTimestamp: '2025-12-31T23:00:00Z' } },
+        pod(waiting('ContainerCreating')),
+      ],
+    },
+  ],
 ])('is not ready when %s', (_when, objects) => expect(stateOf(objects)).toEqual({ isReady: false }))
 
 test.each<[string, Partial<OperatorObjects>, RegExp, RegExp]>([

@@ -46,7 +46,10 @@ export function operatorState({ deployment, pods, warnings }: OperatorObjects, n
   if (refused)
     return {
       isReady: false,
-      problem: { what: `its pod is refused: ${refused.message}`, fix: 'change that quota or policy, or install into another namespace with -n' },
+      problem: {
+        what: `its pod is refused: ${refused.message}`,
+        fix: 'change that quota or policy, or install into another namespace with -n',
+      },
     }
   // A pod of an earlier install that failed stays until the new one is ready.
   const newest = Math.max(...pods.map(madeAt))

@@ -70,7 +70,10 @@ export function planChaos(world: ChaosWorld, { runner }: Settings, now: number):
     if (holder !== undefined && holder !== metadata.name) {
       const refuse = spec.whenBusy === 'refuse'
       const fix = refuse ? ': create it again when that is over, or write `whenBusy: queue`' : ''
-      return { refuse, message: `${holder} uses testnet ${world.testnet}, and only one experiment can run at a time${fix}` }
+      return {
+        refuse,
+        message: `${holder} uses testnet ${world.testnet}, and only one experiment can run at a time${fix}`,
+      }
     }
     // It lifts its faults and ends soon.
     return leaving === undefined

@@ -107,7 +107,7 @@ function endPhase(
       return { phase: 'Passed', reason: 'Healed' }
     case 'failed':
       return { phase: 'Failed', reason: 'ExpectationsNotMet' }
-    default:
+    case 'inconclusive':
       return inconclusive(steady ? 'NotProven' : 'NoSteadyState')
   }
 }

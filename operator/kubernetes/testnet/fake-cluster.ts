@@ -140,7 +140,7 @@ export class FakeCluster {
   }
 
   /** Ticks until nothing changes any more. @throws Error with the state when that does not happen */
-  settle(seen: (miniature: FakeCluster) => void = () => undefined): void {
+  settle(seen: (cluster: FakeCluster) => void = () => undefined): void {
     for (let ticks = 0; ticks < MAX_TICKS; ticks++) {
       this.tick()
       seen(this)

@@ -199,7 +199,10 @@ test.each([
   { testnets: 1, nodes: 5_000, intervalMs: 10_000, factor: 1 },
   { testnets: 500, nodes: 3, intervalMs: 2_000, factor: 1.5 },
   { testnets: 500, nodes: 3, intervalMs: 500, factor: 6 },
-])('$testnets testnets of $nodes nodes are polled every $factor times $intervalMs ms', ({ testnets, nodes, intervalMs, factor }) => {
-  const targets = Array.from({ length: nodes }, (_, index) => ({ name: `f-${index}`, host: '127.0.0.1', port: 1 }))
-  expect(slowdown(Array.from({ length: testnets }, () => ({ targets, intervalMs })))).toBeCloseTo(factor)
-})
+])(
+  '$testnets testnets of $nodes nodes are polled every $factor times $intervalMs ms',
+  ({ testnets, nodes, intervalMs, factor }) => {
+    const targets = Array.from({ length: nodes }, (_, index) => ({ name: `f-${index}`, host: '127.0.0.1', port: 1 }))
+    expect(slowdown(Array.from({ length: testnets }, () => ({ targets, intervalMs })))).toBeCloseTo(factor)
+  },
+)

@@ -124,11 +124,11 @@ class WatchedTestnet {
   }
 
   /** Its record, which is read again only after a change. @throws Error with the reason when the testnet does not run */
-  running({ anew = false } = {}): { readonly testnet: LocalTestnet; readonly record: TestnetRecord } {
+  running({ reread = false } = {}): { readonly testnet: LocalTestnet; readonly record: TestnetRecord } {
     const stat = statSync(recordFile(this.folder), { throwIfNoEntry: false })
     const stamp = `${stat?.mtimeMs} ${stat?.size} ${stat?.ino}`
     // A testnet whose supervisor was found dead is checked every time.
-    const known = !anew && this.#read?.stamp === stamp && this.#read.found?.standing === 'running'
+    const known = !reread && this.#read?.stamp === stamp && this.#read.found?.standing === 'running'
     if (!known || this.#turn++ % STANDING_ROUNDS === 0) this.#read = { stamp, found: findTestnet(this.root, this.name) }
     const { found } = this.#read
     if (!found) throw new Error(`there is no testnet ${this.name} on this machine`)
@@ -154,7 +154,7 @@ async function round(
   watched.silent = [...now.nodes.values()].every(status => status === null)
   if (watched.silent) {
     // Throws when the testnet has ended: the last picture then stays on screen.
-    watched.running({ anew: true })
+    watched.running({ reread: true })
     // A single silent round may be this process's fault: it was stopped, or got no processor time.
     if (!wasSilent) return
   }

@@ -22,7 +22,7 @@ export interface PartCounts {
 export const totalOf = ({ links }: Pick<PartCounts, 'links'>, tallied: keyof LinkCount): Count =>
   links.values().reduce((sum, link) => add(sum, link[tallied]), noCount)
 
-export class Injected {
+export class KernelRules {
   #plan: KernelPlan = planKernel([], noNumbers)
   #content: TableContent = emptyTable
   /** The script that declared the table's chains and sets; undefined when unknown. */
