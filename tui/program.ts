@@ -103,7 +103,7 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
 
 /** Fits a line of 80 columns; `exitCodeTexts` is more precise. */
 const EXIT_CODES = `
-Exit codes: 0 passed or done, 1 failed, 2 inconclusive, 3 usage, 130 interrupted.`
+Exit codes: 0 passed or done, 1 failed, 2 inconclusive, 3 usage, 130 interrupted`
 
 /** Commands that work only on this machine. */
 const localCommands: ReadonlySet<string> = new Set(['demo', 'supervise'])
