@@ -100,7 +100,8 @@ describe('rounds', () => {
     const stop = new AbortController()
     stops.push(stop)
     const wake: (() => void)[] = []
-    const poller = new NodePoller({ signal: stop.signal, onRound: () => wake.shift()?.() })
+    // By this clock the rounds are exactly 40 ms apart, however busy the machine is.
+    const poller = new NodePoller({ signal: stop.signal, now: () => height * 40, onRound: () => wake.shift()?.() })
     const next = () => new Promise<void>(resolve => wake.push(resolve))
     const heights = () =>
       [poller.rounds('n/net').earlier, poller.rounds('n/net').latest].map(
@@ -116,8 +117,7 @@ describe('rounds', () => {
     const [earlier, latest] = heights() as [number, number]
     expect(latest).toBe(12)
     // The newest round that is at least 160 ms old.
-    expect(latest - earlier).toBeGreaterThanOrEqual(3)
-    expect(latest - earlier).toBeLessThanOrEqual(7)
+    expect(latest - earlier).toBe(4)
     poller.forget('n/net')
     expect(heights()).toEqual([undefined, undefined])
   })
