@@ -20,6 +20,7 @@ import { countAnswers, countNotes, observeInformer, runtimeMetrics, showLeader }
 import { informerChecks, operate } from './runtime/operate.ts'
 import type { ApiResource } from './runtime/resource.ts'
 import { Writer } from './runtime/writer.ts'
+import { batchMs } from './testnet/batching.ts'
 import { TestnetController } from './testnet/controller.ts'
 import { NodePoller, type PollTimes } from './testnet/poller.ts'
 import { TestnetReadSource } from './testnet/read-source.ts'
@@ -72,7 +73,9 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
   const writer = new Writer(api, leader)
   const recorder = new EventRecorder(writer, metrics, identity, closed.signal)
   const changed = (key: string) => {
-    controller.add(key)
+    const delayMs = batchMs(testnets.nodeCount(key))
+    if (delayMs > 0) controller.addAfter(key, delayMs)
+    else controller.add(key)
     source.changed(key)
   }
   const poller = new NodePoller({ onRound: changed, signal: closed.signal })

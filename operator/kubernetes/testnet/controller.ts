@@ -121,6 +121,11 @@ export class TestnetController {
     return stored !== undefined && stored.status?.observedGeneration === undefined
   }
 
+  /** The nodes that the testnet should have, by its status. */
+  nodeCount(key: string): number {
+    return this.#stored(key)?.status?.nodes?.desired ?? 0
+  }
+
   /** The current state of a testnet; undefined when there is none or its spec is invalid. */
   world(key: string): TestnetWorld | undefined {
     const stored = this.#stored(key)
