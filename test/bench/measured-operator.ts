@@ -67,6 +67,7 @@ export async function withOperator(measure: (operator: MeasuredOperator) => Prom
 export async function steadyState(operator: MeasuredOperator, size: string, forMs: number): Promise<Row[]> {
   const before = await usage(operator)
   await delay(forMs)
+  operator.assertRunning()
   const after = await usage(operator)
   const used = (field: keyof typeof before) => after[field] - before[field]
   return [

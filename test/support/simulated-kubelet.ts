@@ -23,6 +23,8 @@ export class SimulatedKubelet {
   readonly #pods: Informer<Pod>
   readonly #running = new Map<string, Running>()
   readonly #busy = new Map<string, Promise<void>>()
+  /** Versions of pods that were bound. The store may still have them, and each further attempt would be refused. */
+  readonly #bound = new WeakSet<Pod>()
   readonly #again = new Set<string>()
   readonly #chains = new Map<string, SimulatedChain>()
   readonly #machines: readonly string[]
@@ -117,6 +119,7 @@ export class SimulatedKubelet {
       })
       return
     }
+    if (this.#bound.has(pod)) return
     if (!pod.spec?.nodeName) {
       const machines = this.#machines.filter(name => !this.#lost.has(name))
       const machine = machines[this.#next++ % machines.length]!
@@ -128,6 +131,7 @@ export class SimulatedKubelet {
       }
       const path = objectPath(resources.pods, pod.metadata, 'binding')
       await this.#api.send({ method: 'POST', path, body, signal: this.#stop.signal })
+      this.#bound.add(pod)
       return
     }
     if (this.#running.has(key)) return
@@ -138,7 +142,10 @@ export class SimulatedKubelet {
       return await this.#say(pod, statusOf(pod, '', waiting('ImagePullBackOff', `Back-off pulling image "${image}"`)))
     if (image.startsWith('crash')) return await this.#say(pod, statusOf(pod, '127.0.0.1', crashing))
     await this.#listen(pod, entry)
-    await this.#say(pod, statusOf(pod, entry.address, image.startsWith('never') ? unready : ready))
+    await this.#say(pod, statusOf(pod, entry.address, image.startsWith('never') ? unready : ready)).catch(
+      // Without a status the pod starts again at the next retry.
+      () => this.#end(key),
+    )
   }
 
   async #end(key: string): Promise<void> {
