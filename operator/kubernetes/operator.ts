@@ -20,6 +20,7 @@ import { countAnswers, countNotes, observeInformer, runtimeMetrics, showLeader }
 import { informerChecks, operate } from './runtime/operate.ts'
 import type { ApiResource } from './runtime/resource.ts'
 import { Writer } from './runtime/writer.ts'
+import { batchMs } from './testnet/batching.ts'
 import { TestnetController } from './testnet/controller.ts'
 import { NodePoller, type PollTimes } from './testnet/poller.ts'
 import { TestnetReadSource } from './testnet/read-source.ts'
@@ -66,13 +67,15 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     ...(electionTimes && { times: electionTimes }),
     onNote: note => {
       show(note)
-      tellLeader(log, note)
+      logElection(log, note)
     },
   })
   const writer = new Writer(api, leader)
   const recorder = new EventRecorder(writer, metrics, identity, closed.signal)
   const changed = (key: string) => {
-    controller.add(key)
+    const delayMs = batchMs(testnets.nodeCount(key))
+    if (delayMs > 0) controller.addAfter(key, delayMs)
+    else controller.add(key)
     source.changed(key)
   }
   const poller = new NodePoller({ onRound: changed, signal: closed.signal })
@@ -110,7 +113,7 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     reconcile: (key, signal) => testnets.reconcile(key, signal),
     metrics,
     concurrency: config.concurrency,
-    isSmall: key => testnets.isReported(key),
+    isSmall: key => !testnets.isNew(key),
     onError: (key, error, retryInMs) => log.warn('reconciliation failed', { testnet: key, error, retryInMs }),
   })
 
@@ -173,7 +176,7 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
 
 const nothing: OutsideView = { testnets: [], experiments: [] }
 
-function tellLeader(log: Log, note: LeaderNote): void {
+function logElection(log: Log, note: LeaderNote): void {
   if (note.kind === 'leading') log.info('leading', { transitions: note.transitions })
   else if (note.kind === 'following') log.info('following', { leader: note.holder })
   else if (note.kind === 'lost') log.warn('lost the lease: another process may lead')

@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, describe, expect, test } from 'vitest'
 import { type AskOptions, askNode, MAX_ANSWER_BYTES, type PollTarget } from '../../ask-node.ts'
-import { ANSWER_WITHIN_MS, NodePoller, pollIntervalMs } from './poller.ts'
+import { ANSWER_WITHIN_MS, NodePoller, pollIntervalMs, slowdown } from './poller.ts'
 
 const status = (name: string, height: number) => ({
   name,
@@ -100,7 +100,8 @@ describe('rounds', () => {
     const stop = new AbortController()
     stops.push(stop)
     const wake: (() => void)[] = []
-    const poller = new NodePoller({ signal: stop.signal, onRound: () => wake.shift()?.() })
+    // By this clock the rounds are exactly 40 ms apart, however busy the machine is.
+    const poller = new NodePoller({ signal: stop.signal, now: () => height * 40, onRound: () => wake.shift()?.() })
     const next = () => new Promise<void>(resolve => wake.push(resolve))
     const heights = () =>
       [poller.rounds('n/net').earlier, poller.rounds('n/net').latest].map(
@@ -116,8 +117,7 @@ describe('rounds', () => {
     const [earlier, latest] = heights() as [number, number]
     expect(latest).toBe(12)
     // The newest round that is at least 160 ms old.
-    expect(latest - earlier).toBeGreaterThanOrEqual(3)
-    expect(latest - earlier).toBeLessThanOrEqual(7)
+    expect(latest - earlier).toBe(4)
     poller.forget('n/net')
     expect(heights()).toEqual([undefined, undefined])
   })
@@ -193,3 +193,16 @@ describe('rounds', () => {
     expect(await promise).toBe('n/net')
   })
 })
+
+test.each([
+  { testnets: 10, nodes: 8, intervalMs: 500, factor: 1 },
+  { testnets: 1, nodes: 5_000, intervalMs: 10_000, factor: 1 },
+  { testnets: 500, nodes: 3, intervalMs: 2_000, factor: 1.5 },
+  { testnets: 500, nodes: 3, intervalMs: 500, factor: 6 },
+])(
+  '$testnets testnets of $nodes nodes are polled every $factor times $intervalMs ms',
+  ({ testnets, nodes, intervalMs, factor }) => {
+    const targets = Array.from({ length: nodes }, (_, index) => ({ name: `f-${index}`, host: '127.0.0.1', port: 1 }))
+    expect(slowdown(Array.from({ length: testnets }, () => ({ targets, intervalMs })))).toBeCloseTo(factor)
+  },
+)
