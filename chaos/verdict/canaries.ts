@@ -6,19 +6,21 @@ import { finding, plural, shortHash } from './wording.ts'
 const { measured, unmeasured, unknown } = finding('canaries', 'Transactions kept')
 
 export function canaries(observations: Observations): Finding {
-  const { record } = observations
+  const { record, stopped } = observations
   const { lostTransactions } = record.experiment.heal
   const allowed = lostTransactions ?? 0
   const limit = `at most ${allowed} lost, none twice`
   const fail = lostTransactions === undefined ? unknown : unmeasured
   if (record.canaryAccounts === 0) return fail('the testnet has no accounts for canary transactions', { limit })
+  // No node takes one while faults keep all of them down.
+  if (record.canaries.length === 0) return fail('no canary transaction was sent', { limit })
   const sent = record.canaries.filter(({ fate }) => fate !== 'refused')
   const refused = record.canaries.length - sent.length
   if (sent.length === 0)
-    return unmeasured(
-      refused > 0 ? `all ${plural(refused, 'canary transaction')} refused` : 'no canary transaction was sent',
-      { limit, evidence: record.canaries.flatMap(({ node, refused }) => (refused ? [`${node}: ${refused}`] : [])) },
-    )
+    return unmeasured(`all ${plural(refused, 'canary transaction')} refused`, {
+      limit,
+      evidence: record.canaries.flatMap(({ node, refused }) => (refused ? [`${node}: ${refused}`] : [])),
+    })
   const count = (fate: string): number => sent.filter(canary => canary.fate === fate).length
   const [included, pool, lost, doubled, unclear] = ['included', 'pool', 'lost', 'doubled', 'unknown'].map(count) as [
     number,
@@ -31,7 +33,8 @@ export function canaries(observations: Observations): Finding {
   const moved = sent.filter(({ duringFault, fate }) => duringFault === 'included' && fate === 'pool').length
   // Nodes keep waiting transactions in memory. Without a limit, those that ended with their node are no fault of the network.
   const withNode = sent.filter(
-    ({ fate, node, submittedAt }) => fate === 'lost' && wasEndedSince(observations, node, submittedAt),
+    ({ fate, node, submittedAt }) =>
+      fate === 'lost' && (stopped.has(node) || wasEndedSince(observations, node, submittedAt)),
   ).length
   const figures = { sent: sent.length, included, inPool: pool, lost, doubled, unclear, refused }
   const evidence = sent

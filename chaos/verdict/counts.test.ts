@@ -73,9 +73,17 @@ describe('canaries', () => {
     const result = finding('canaries', change)
     expect([result.passed, result.value]).toEqual([passed, expect.stringContaining(value)])
   })
-  test('missing accounts matter only with a limit', () => {
+  test('one that is lost with a node paused until the end matters only with a limit', () => {
+    const paused = all(fate('lost'), action('pause', ['a']), run => {
+      run.experiment = { ...run.experiment, faults: [{ ...run.experiment.faults[0]!, durationMs: null }] }
+      Object.assign(run.windows[0]!, { targets: ['a'], liftedAt: null, endedAt: null })
+    })
+    expect(finding('canaries', paused).passed).toBe(false)
+    expect(finding('canaries', all(paused, heal({ lostTransactions: undefined }))).passed).toBe(true)
+  })
+  test.each([0, 4])('that none was sent from %d accounts matters only with a limit', accounts => {
     const none: RecordChange = run => {
-      run.canaryAccounts = 0
+      run.canaryAccounts = accounts
       run.canaries = []
     }
     expect(judgeWith(none).result).toBe('inconclusive')
