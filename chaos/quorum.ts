@@ -21,3 +21,14 @@ export function hasQuorum(
   const [has, needed] = [weight * denominator, total * numerator]
   return total > 0 && (finality === 'instant' ? has > needed : has >= needed)
 }
+
+/** The weight of these nodes as a share of the testnet's, 0..1, and whether they can finalize blocks. */
+export function votingPower(
+  names: ReadonlySet<string>,
+  testnet: TestnetFacts,
+): { readonly weight: number; readonly hasQuorum: boolean } {
+  const { nodes } = testnet
+  const total = nodes.reduce((sum, { weight }) => sum + weight, 0)
+  const weight = nodes.reduce((sum, node) => sum + (names.has(node.name) ? node.weight : 0), 0)
+  return { weight: total > 0 ? weight / total : 0, hasQuorum: hasQuorum(weight, total, testnet) }
+}

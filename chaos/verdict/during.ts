@@ -1,8 +1,9 @@
 // Finding: the limits that the experiment sets for figures during and after its faults.
 import type { PhaseLimits } from '../../api/phase-limits.ts'
-import type { RunNode } from '../../api/run.ts'
+import { isFinalByVotes } from '../../api/protocols.ts'
 import type { Finding, PhaseFigures } from '../../api/verdict.ts'
-import type { TimeSpan } from '../connectivity.ts'
+import type { Reachability, TimeSpan } from '../connectivity.ts'
+import { votingPower } from '../quorum.ts'
 import { finalityReports } from './finality.ts'
 import type { Observations } from './observations.ts'
 import { heldByAll, highest, inFlightMs, inForce, isOneEarlierCheckpoint, phaseOf } from './phases.ts'
@@ -13,6 +14,8 @@ const { measured, unmeasured } = finding('during', 'Phase limits')
 
 /** A chain that grew by so many checkpoints, none of them final, has stalled. */
 const STALLED_CHECKPOINTS = 4
+/** So close to the start or end of a fault it is not known whether its targets ran. */
+const EDGE_MS = 500
 
 interface Answer {
   readonly holds: boolean | null
@@ -34,7 +37,7 @@ export function during(observations: Observations): Finding | undefined {
           heights > 0 &&
           isOneEarlierCheckpoint(observations, over, heights)
     if (!limits) return
-    const found = answersOf(measured, isUnclear ? { ...limits, finality: undefined } : limits, observations)
+    const found = answersOf(measured, isUnclear ? { ...limits, finality: undefined } : limits, observations, over)
     if (isUnclear)
       found.unshift({
         holds: null,
@@ -52,6 +55,13 @@ export function during(observations: Observations): Finding | undefined {
     for (const span of spans) ask(phaseOf(observations, 'during', [span]), { finality }, [span])
     ask(phaseOf(observations, 'during', spans), rest, spans)
   } else ask(phaseOf(observations, 'during', spans), experiment.during, spans)
+  // A short stretch may finalize nothing by chance, but one in which finality stood still is not made up for by the others.
+  if (experiment.during?.finality === 'advances' && spans.length > 1)
+    for (const span of spans.filter(each => isLong(observations, each) || lacksQuorum(observations, each))) {
+      const own = windows.filter(window => heldByAll(window).from >= span.from && heldByAll(window).to <= span.to)
+      const phase = phaseOf(observations, `during ${listed(own.map(({ record }) => record.fault))}`, [span])
+      if (phase.finalized === 0) ask(phase, { finality: 'advances' }, [span])
+    }
   for (const window of windows) {
     const { fault, targets } = window.compiled
     const time = [heldByAll(window)]
@@ -73,18 +83,39 @@ export function during(observations: Observations): Finding | undefined {
  * blocks followed and none of them became final.
  */
 function isFinalizedOnlyEarly(observations: Observations, spans: readonly TimeSpan[]): boolean {
-  const { rounds, record } = observations
   const firstReports = new Map<string, number>()
   for (const { hash, at } of finalityReports(observations))
     firstReports.set(hash, Math.min(at, firstReports.get(hash) ?? Number.POSITIVE_INFINITY))
-  const enough = STALLED_CHECKPOINTS * record.testnet.checkpointInterval
-  return spans.some(({ from, to }) => {
-    const later = rounds.filter(
-      ({ at, views }) => at >= from + inFlightMs(record.testnet.blockIntervalMs) && at < to && views.length > 0,
-    )
-    const hasStalled = later.length > 0 && highest(later.at(-1)!) - highest(later[0]!) >= enough
-    return !hasStalled && firstReports.values().some(at => at >= from && at < to)
-  })
+  return spans.some(
+    span => !isLong(observations, span) && firstReports.values().some(at => at >= span.from && at < span.to),
+  )
+}
+
+/** Whether the chain grew by so many blocks in the time that some of them should be final. */
+function isLong({ rounds, record: { testnet } }: Observations, { from, to }: TimeSpan): boolean {
+  const later = rounds.filter(
+    ({ at, views }) => at >= from + inFlightMs(testnet.blockIntervalMs) && at < to && views.length > 0,
+  )
+  const enough = STALLED_CHECKPOINTS * testnet.checkpointInterval
+  return later.length > 0 && highest(later.at(-1)!) - highest(later[0]!) >= enough
+}
+
+/** Whether no side had the quorum at any moment of the time. */
+function lacksQuorum(observations: Observations, span: TimeSpan): boolean {
+  const { testnet } = observations.record
+  const isWeak = (network: Reachability): boolean =>
+    network.sides().every(([first]) => !votingPower(network.heardBy(first!), testnet).hasQuorum)
+  return isFinalByVotes(testnet.finality) && holdsThroughout(observations, span, isWeak)
+}
+
+/** False for a time that is too short to tell. */
+function holdsThroughout(
+  { connectivity }: Observations,
+  { from, to }: TimeSpan,
+  holds: (network: Reachability) => boolean,
+): boolean {
+  const stretches = connectivity.between({ from: from + EDGE_MS, to: to - EDGE_MS })
+  return stretches.length > 0 && stretches.every(({ network }) => holds(network))
 }
 
 /** Whether the limits on the time after the faults are decided. A longer observation can do that. */
@@ -92,11 +123,19 @@ export function areHealLimitsDecided(observations: Observations): boolean {
   const { record, faults, ended } = observations
   const limits = record.experiment.heal.phase
   if (!limits || !faults) return true
-  const after = phaseOf(observations, 'after', [{ from: faults.to, to: ended }])
-  return answersOf(after, limits, observations).every(({ holds }) => holds !== null)
+  const later = [{ from: faults.to, to: ended }]
+  return answersOf(phaseOf(observations, 'after', later), limits, observations, later).every(
+    ({ holds }) => holds !== null,
+  )
 }
 
-function answersOf(phase: PhaseFigures, limits: PhaseLimits, { nodes, record }: Observations): Answer[] {
+function answersOf(
+  phase: PhaseFigures,
+  limits: PhaseLimits,
+  observations: Observations,
+  spans: readonly TimeSpan[],
+): Answer[] {
+  const { record } = observations
   const answers: Answer[] = []
   const { finality, lag, blockRate, producers } = limits
   const range = (
@@ -144,7 +183,7 @@ function answersOf(phase: PhaseFigures, limits: PhaseLimits, { nodes, record }: 
   if (producers) {
     const made = phase.producers?.map(({ blocks }) => blocks) ?? null
     const total = made?.reduce((a, b) => a + b, 0) ?? 0
-    const unlucky = unluckyProducers(phase, nodes)
+    const unlucky = unluckyProducers(phase, observations).filter(node => !wasDown(observations, node, spans))
     const byChance = `${listed(unlucky)} may have produced none of ${plural(total, 'block')} by chance`
     if (producers.atLeast !== undefined) {
       const count = made?.filter(blocks => blocks > 0).length ?? null
@@ -175,8 +214,11 @@ function answersOf(phase: PhaseFigures, limits: PhaseLimits, { nodes, record }: 
   return answers
 }
 
+const wasDown = (observations: Observations, node: string, spans: readonly TimeSpan[]): boolean =>
+  spans.every(span => holdsThroughout(observations, span, network => !network.sides().flat().includes(node)))
+
 /** Validators without a block in the phase, of which healthy ones can have none in more than one of a billion runs. */
-function unluckyProducers({ producers }: PhaseFigures, nodes: readonly RunNode[]): string[] {
+function unluckyProducers({ producers }: PhaseFigures, { nodes }: Observations): string[] {
   const weightOf = (name: string): number => nodes.find(node => node.name === name)?.weight ?? 0
   const all = producers ?? []
   const weight = all.reduce((sum, { node }) => sum + weightOf(node), 0)

@@ -62,7 +62,7 @@ export function phaseOf(
   const sum = (of: (rounds: readonly RunRound[]) => number): number =>
     measured.reduce((total, rounds) => total + of(rounds), 0)
   const measuredMs = sum(rounds => rounds.at(-1)!.at - rounds[0]!.at)
-  const lags = parts.flat().map(round => lagOf(round, nodes))
+  const lags = parts.flat().flatMap(round => lagOf(round, nodes) ?? [])
   const { blockIntervalMs } = observations.record.testnet
   return {
     name,
@@ -85,9 +85,10 @@ const roundsIn = ({ rounds }: Observations, { from, to }: TimeSpan): RunRound[] 
   rounds.filter(({ at, views }) => at >= from && at < to && views.length > 0)
 /** The height of the highest head in a round that has any. */
 export const highest = ({ views }: RunRound): number => Math.max(...views.map(({ height }) => height))
-const lagOf = (round: RunRound, nodes: readonly string[]): number => {
+/** undefined when none of the nodes answered. */
+const lagOf = (round: RunRound, nodes: readonly string[]): number | undefined => {
   const heights = round.views.filter(({ name }) => nodes.includes(name)).map(({ height }) => height)
-  return heights.length > 0 ? highest(round) - Math.min(...heights) : 0
+  return heights.length > 0 ? highest(round) - Math.min(...heights) : undefined
 }
 
 /**
