@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { RunRecord } from '../../api/run.ts'
 import {
+  action,
   all,
   during,
   finalizes,
@@ -21,6 +22,12 @@ const unrecorded =
     run.samples = run.samples.filter(({ at, node }) => at < from || !nodes.includes(node))
     run.events = run.events.filter(({ node, event }) => event.at < from || !nodes.includes(node))
   }
+const unreported =
+  (from: number, to: number): RecordChange =>
+  run => {
+    run.events = run.events.filter(({ node, event }) => node !== 'd' || event.at < from || event.at >= to)
+    run.gaps.push({ node: 'd', from, to })
+  }
 /** Stops finality after the heal. */
 const notFinalized: RecordChange = all(
   samplesOf(times.gone, 1e9, names, status => {
@@ -30,6 +37,10 @@ const notFinalized: RecordChange = all(
     run.events = run.events.filter(({ event }) => event.kind !== 'finalized' || event.at < times.gone)
   },
 )
+const finalizesUnknown = (height: number): RecordChange =>
+  samplesOf(55_000, 1e9, ['d'], status => {
+    status.finalized = { hash: 'unknown', height }
+  })
 const frozen =
   (from: number, nodes: readonly string[]): RecordChange =>
   run => {
@@ -53,7 +64,19 @@ describe('healthy at the end', () => {
     ['a node of which nothing is recorded after the heal', false, 'd silent for', unrecorded(times.merged, ['d'])],
     ['no samples from after the heal', null, 'the last samples are from', unrecorded(45_000, names)],
     ['a node that did not answer at the very end', null, 'd silent for', silent(58_500, 1e9, ['d'])],
+    ['no answer at all in the last round', null, 'a, b, c, d silent for', silent(59_500, 1e9, names)],
+    ['a finalized block beside the chain', null, 'block of d is not on the chain', finalizesUnknown(40)],
+    ['a finalized block above the chain', null, 'block of d is not on the chain', finalizesUnknown(80)],
     ['a node that was silent for a while', true, '4 nodes', silent(50_000, 53_000, ['d'])],
+    ['a node whose events stop', null, 'd reported no block since', unreported(45_000, times.done)],
+    [
+      'a restarted node whose events stop',
+      null,
+      'd reported no',
+      all(action('restart', ['d']), unreported(30_000, times.done)),
+    ],
+    ['a node whose events pause', true, '4 nodes', unreported(42_000, 55_000)],
+    ['a node whose last events are late', true, '4 nodes', unreported(56_000, times.done)],
     ['a node that stopped following', false, 'd 10 blocks behind, for 7.5 s', frozen(50_100, ['d'])],
     [
       'a chain that stopped growing',

@@ -34,6 +34,11 @@ const CERTAIN_INTERVALS = 18
 /** Finality has stopped when it is this many blocks further behind than twice the usual distance. */
 const FORKED_BLOCKS = 4
 
+/** A node whose chain grew by so many blocks after its last event has stopped reporting. */
+const UNREPORTED_BLOCKS = 5
+/** Events of this last part of the run may still be in flight. */
+const IN_FLIGHT_MS = 1_000
+
 export function end(observations: Observations): Finding {
   const { after, expected, record, ended, faults } = observations
   const finalizing = record.experiment.steadyState.finalizing && record.experiment.heal.phase?.finality !== 'stalls'
@@ -43,16 +48,11 @@ export function end(observations: Observations): Finding {
   const answers = [
     watched(observations, last),
     answering(observations, last),
+    ...reporting(observations, last),
     ...joined(observations),
     ...(record.experiment.expect === 'apart'
       ? sidesApart(observations, last, finalizing)
-      : [
-          together(observations, last),
-          ...connected(observations, last),
-          growing(observations),
-          ...splits(observations),
-          ...(finalizing ? [finalized(observations, last)] : []),
-        ]),
+      : oneChain(observations, last, finalizing)),
   ]
   const evidence = answers.map(([, text]) => text)
   const figures = { watchedMs: Math.round(ended - faults.to), silentNodes: last.silent.length }
@@ -61,6 +61,18 @@ export function end(observations: Observations): Finding {
   if (of(false).length > 0) return measured(false, { value: of(false).join('; '), ...fields })
   if (of(null).length > 0) return unmeasured(of(null).join('; '), fields)
   return measured(true, { value: `${plural(expected.length, 'node')} on one growing chain`, ...fields })
+}
+
+function oneChain(observations: Observations, last: RunRound, finalizing: boolean): Answer[] {
+  // A round without any answer says nothing about heads and finality.
+  if (last.views.length === 0) return [growing(observations)]
+  return [
+    together(observations, last),
+    ...connected(observations, last),
+    growing(observations),
+    ...splits(observations),
+    ...(finalizing ? [finalized(observations, last)] : []),
+  ]
 }
 
 /** Each side by itself must follow one growing chain; no process may have been replaced without a fault. */
@@ -75,15 +87,7 @@ function sidesApart(observations: Observations, last: RunRound, finalizing: bool
         after: observations.after.map(round => withoutNodes(others, round)),
         expected: observations.expected.filter(name => side.has(name)),
       }
-      const end = own.after.at(-1)!
-      const answers = [
-        together(own, end),
-        ...connected(own, end),
-        growing(own),
-        ...atItsRate(own, side),
-        ...splits(own),
-        ...(finalizing ? [finalized(own, end)] : []),
-      ]
+      const answers = [...oneChain(own, own.after.at(-1)!, finalizing), ...atItsRate(own, side)]
       return answers.map(([holds, text]) => [holds, `${listed([...side], 3)}: ${text}`])
     }),
     ...unexpectedRestarts(observations).map((text): Answer => [false, text]),
@@ -133,6 +137,21 @@ function answering({ rounds, ended, faults }: Observations, last: RunRound): Ans
     node => silentFor(node) >= GONE_MS && rounds.slice(-GONE_ROUNDS).every(({ digests }) => !digests.has(node)),
   )
   return [gone ? false : null, listed(texts, 3)]
+}
+
+/** Nodes that answer, but whose events have stopped. A restart or a broken stream explains a gap, not a silence until the end. */
+function reporting({ after, events, full, faults }: Observations, last: RunRound): Answer[] {
+  const reportedAt = new Map<string, number>()
+  for (const { node, event } of events('block')) reportedAt.set(node, Math.max(event.at, reportedAt.get(node) ?? 0))
+  const texts = last.views.flatMap(({ name }) => {
+    const since = reportedAt.get(name)
+    const heights = after
+      .filter(({ at }) => at > (since ?? 0) && at < last.at - IN_FLIGHT_MS)
+      .flatMap(({ digests }) => digests.get(name)?.head.height ?? [])
+    if (!full.includes(name) || (heights.at(-1) ?? 0) - (heights[0] ?? 0) < UNREPORTED_BLOCKS) return []
+    return [`${name} reported no block${since === undefined ? '' : ` since ${when(since, faults!.to)}`}`]
+  })
+  return texts.length > 0 ? [[null, `events are missing: ${listed(texts, 3)}`]] : []
 }
 
 /** A node that joins later must have started when it was due, and must follow the chain or approach it. */
@@ -251,6 +270,9 @@ function finalized(observations: Observations, last: RunRound): Answer {
   const late = names.filter(name => isNew(name) !== true)
   if (late.length === 0) {
     const behind = highest - Math.min(...names.map(name => finalizedBy(name).height))
+    const astray = finalizedOffChain(last)
+    if (behind < stopped && astray.length > 0)
+      return [null, `the finalized block of ${listed(astray, 3)} is not on the chain`]
     if (behind < unusual) return [true, `blocks produced since the heal are finalized on all nodes`]
     // Forks can delay finality by a checkpoint or two.
     return [behind < stopped ? null : false, `finality is ${plural(behind, 'block')} behind the chain`]
@@ -264,4 +286,15 @@ function finalized(observations: Observations, last: RunRound): Answer {
   // A block made at the time of the heal may be old or new, until the chain is far beyond it.
   const isLate = late.some(name => isNew(name) === false) ? most >= enough : most > stopped
   return [isLate ? false : null, text]
+}
+
+/** Nodes that report a finalized block where their chain has another one, or far above all heads. */
+function finalizedOffChain({ views, digests }: RunRound): string[] {
+  const highest = Math.max(...views.map(({ height }) => height))
+  return views.flatMap(({ name, height, recent }) => {
+    const { finalized } = digests.get(name)!
+    const own = recent[height - finalized.height]
+    const isOff = own === undefined ? finalized.height > highest + MAX_LAG_BLOCKS : own !== finalized.hash
+    return isOff ? [name] : []
+  })
 }

@@ -157,3 +157,11 @@ describe('one head', () => {
     expect([result.passed, result.value]).toEqual([passed, expect.stringContaining(value)])
   })
 })
+
+test('the time to heal is split into its steps', () => {
+  const { figures } = finding('one-head', run => {
+    const closed = { kind: 'peer', change: 'disconnected', peer: 'id-b', name: 'b', direction: 'outbound' } as const
+    run.events.push({ node: 'a', event: { ...closed, at: times.gone + 200, reason: 'dead link' } })
+  })
+  expect(figures).toEqual({ noticedMs: 200, reconnectedMs: 600, caughtUpMs: 850, tookMs: 850 })
+})

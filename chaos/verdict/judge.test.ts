@@ -67,7 +67,7 @@ describe('the result', () => {
         run.notes = ['2 head groups']
       },
     ],
-    ['a needed finding not measured', 'inconclusive', 'not measured: Blocks delivered', withoutBlocks('d')],
+    ['a needed finding not measured', 'inconclusive', 'Blocks delivered: events are missing', withoutBlocks('d')],
   ])('%s', (_, result, reason, change) =>
     expect(judgeWith(change)).toMatchObject({ result, reason: expect.stringContaining(reason) }),
   )
