@@ -4,8 +4,8 @@ import type { Experiment } from '../api/experiment-values.ts'
 import { isProcessAction } from '../api/fault-actions.ts'
 import { isFinalByVotes } from '../api/protocols.ts'
 import type { TestnetFacts } from '../api/run.ts'
-import { type CompiledFault, compile, endOf, isLasting } from './matrix.ts'
-import { hasQuorum } from './quorum.ts'
+import { type CompiledFault, compile, endOf, isLasting, staggerOf } from './matrix.ts'
+import { votingPower } from './quorum.ts'
 import { runLength, SAMPLE_MS } from './run-length.ts'
 import { plannedConnectivity, plannedOutages, plannedSpan } from './timeline.ts'
 import { BUSY_SHARE } from './verdict/effect-links.ts'
@@ -66,7 +66,7 @@ export function planExperiment(
 ): ExperimentPlan {
   const compiled = compile(experiment, testnet.nodes)
   const { steadyMs, restMs } = runLength(experiment, compiled, testnet)
-  const faults = compiled.map(fault => plannedFault(fault, compiled, testnet))
+  const faults = compiled.map(fault => plannedFault(fault, onSameClock(fault, compiled), testnet))
   return {
     experiment: experiment.name,
     testnet: testnet.name,
@@ -77,7 +77,8 @@ export function planExperiment(
       ...compiled.flatMap(fault => [
         ...meetingWarnings(fault, testnet),
         ...briefWarnings(fault, testnet),
-        ...idleWarnings(fault, compiled),
+        ...idleWarnings(fault, onSameClock(fault, compiled)),
+        ...lagWarnings(fault),
         ...rateWarnings(fault, testnet, around.loadBytes),
       ]),
       ...finalityWarnings(experiment, faults, testnet),
@@ -100,19 +101,17 @@ function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testn
     fromMs: whenHeight === undefined ? from : null,
     toMs: isLasting(fault) ? null : to,
     targets: fault.targets,
-    sides: network.sides().map(nodes => ({ nodes, ...quorumOf(network.heardBy(nodes[0]!), testnet) })),
+    sides: network.sides().map(nodes => ({ nodes, ...votingPower(network.heardBy(nodes[0]!), testnet) })),
   }
 }
 
-function quorumOf(heard: ReadonlySet<string>, testnet: TestnetFacts): Omit<PlannedSide, 'nodes'> {
-  const { nodes } = testnet
-  const total = nodes.reduce((sum, { weight }) => sum + weight, 0)
-  const weight = nodes.reduce((sum, node) => sum + (heard.has(node.name) ? node.weight : 0), 0)
-  return {
-    weight: total > 0 ? weight / total : 0,
-    hasQuorum: hasQuorum(weight, total, testnet),
-  }
-}
+/** The faults whose times can be compared with those of this one: nobody knows in advance when a height is reached. */
+const onSameClock = ({ fault }: CompiledFault, all: readonly CompiledFault[]): CompiledFault[] =>
+  all.filter(other => other.fault.whenHeight === fault.whenHeight || isBeforeForGood(other, fault.whenHeight))
+
+/** Whether the fault lasts until the end, and has certainly begun at this height. */
+const isBeforeForGood = (compiled: CompiledFault, height: number | undefined): boolean =>
+  isLasting(compiled) && height !== undefined && (compiled.fault.whenHeight ?? 0) < height
 
 /** Warns when nodes outside the sides still connect them. */
 function meetingWarnings(fault: CompiledFault, testnet: TestnetFacts): Warning[] {
@@ -175,6 +174,15 @@ function idleWarnings(fault: CompiledFault, all: readonly CompiledFault[]): Warn
   )
 }
 
+/** The lag of a fault is that of its targets, which have to answer for it. */
+function lagWarnings(compiled: CompiledFault): Warning[] {
+  const { action, name, during } = compiled.fault
+  const stops = action.kind === 'pause' || (action.kind === 'kill' && action.how !== 'pod')
+  if (!during?.lag || !stops || staggerOf(compiled) > 0) return []
+  const text = 'during.lag: stopped nodes report no height; limit the lag of the others with spec.during.lag'
+  return [{ fatal: false, fault: name, text }]
+}
+
 /** Bytes that an empty block, its votes and its gossip use on a link. Source: bytes per node and block in docs/benchmarks.md. */
 const EMPTY_BLOCK_BYTES = 1_000
 
@@ -199,7 +207,6 @@ function rateWarnings(
 
 /** Limits on finality that the sides cannot keep. */
 function finalityWarnings(experiment: Experiment, faults: readonly PlannedFault[], testnet: TestnetFacts): Warning[] {
-  const [first] = faults
   const wanted = experiment.during?.finality
   const limits = [experiment.during, experiment.heal.phase, ...experiment.faults.map(({ during }) => during)]
   if (testnet.finality === 'none')
@@ -210,13 +217,12 @@ function finalityWarnings(experiment: Experiment, faults: readonly PlannedFault[
   const warn = (text: string, fault?: string): void => void warnings.push({ fatal: false, fault, text })
   const quorum = (fault: PlannedFault): boolean => fault.sides.some(({ hasQuorum }) => hasQuorum)
   if (isFinalByVotes(testnet.finality)) {
-    if (wanted === 'advances' && first && !faults.some(quorum))
-      warn('during.finality: nothing can be finalized, because no side ever has the quorum')
     for (const fault of faults) {
       const own = experiment.faults.find(({ name }) => name === fault.name)?.during?.finality
       if ((own ?? wanted) === 'stalls' && quorum(fault))
         warn('during.finality: a side keeps the quorum, so it will continue to finalize', fault.name)
-      if (own === 'advances' && !quorum(fault))
+      const isStalled = wanted === 'advances' && !faults.some(other => mayOverlap(fault, other) && quorum(other))
+      if (isStalled || (own === 'advances' && !quorum(fault)))
         warn('during.finality: nothing can be finalized, because no side has the quorum', fault.name)
     }
     const later = experiment.heal.phase?.finality
@@ -225,6 +231,8 @@ function finalityWarnings(experiment: Experiment, faults: readonly PlannedFault[
       warn('heal.finality: a side has the quorum after the faults, so it will finalize')
     if (later === 'advances' && isWeak)
       warn('heal.finality: nothing can be finalized after the faults, because no side has the quorum')
+    if (later === undefined && isWeak && experiment.steadyState.finalizing)
+      warn('no side has the quorum at the end, so the run will fail: set `heal.finality: stalls` if you expect that')
   }
   const shortest = inFlightMs(testnet.blockIntervalMs) + 2 * SAMPLE_MS
   for (const { name, durationMs, during } of experiment.faults)
@@ -236,6 +244,9 @@ function finalityWarnings(experiment: Experiment, faults: readonly PlannedFault[
       })
   return warnings
 }
+
+const mayOverlap = (a: PlannedFault, b: PlannedFault): boolean =>
+  a.fromMs === null || b.fromMs === null || (a.fromMs <= (b.toMs ?? Infinity) && b.fromMs <= (a.toMs ?? Infinity))
 
 /** Limits on the number of producers that the testnet cannot reach. */
 function producerWarnings(experiment: Experiment, { nodes }: TestnetFacts): Warning[] {
@@ -254,10 +265,4 @@ function endWarnings(faultsMs: number, longestMs: number, endsInMs: number | und
   const needed = fatal ? `the faults alone last ${span(faultsMs)}` : `the run may take ${span(longestMs)}`
   const text = `the testnet is removed in ${span(Math.max(0, endsInMs))} by its ttl, but ${needed}: raise spec.ttl of the testnet`
   return [{ fatal, text }]
-}
-
-/** When the fault begins and ends, for people. */
-export function timesText({ fromMs, toMs }: Pick<PlannedFault, 'fromMs' | 'toMs'>, whenHeight?: number): string {
-  const from = fromMs === null ? `at height ${whenHeight}` : span(fromMs)
-  return `${from} to ${toMs === null ? 'the end' : span(toMs)}`
 }

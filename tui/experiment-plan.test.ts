@@ -5,7 +5,7 @@ import type { ParsedDocument } from '../api/parse.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { planRuns } from './experiment-plan.ts'
 import { runWarnings } from './model/run-warnings.ts'
-import { runsPlanText } from './views/experiment-plan.ts'
+import { experimentPlanText, runsPlanText } from './views/experiment-plan.ts'
 
 const parsed = (text: string): ParsedDocument<unknown> => parseResources(text, 'f.yaml')[0]!
 const testnet = (ttl = ''): Testnet =>
@@ -64,3 +64,65 @@ test('a ttl counts from the start of each testnet, and for all runs that share o
   expect(ends('{ field: faults.far.duration, values: [10s, 11s, 12s] }').map(({ runs }) => runs)).toEqual([[3]])
   expect(ends('{ field: testnet.groups.miner.count, values: [4, 5, 6] }')).toEqual([])
 })
+
+function planText(faults: readonly string[], rest = '', ofTestnet = ''): string {
+  const document = parsed(`apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata: { name: one }
+spec:
+  testnet: net
+  faults: [${faults.map((fault, index) => `{ name: f${index}, ${fault} }`).join(', ')}]
+  ${rest}
+`) as ParsedDocument<ChaosExperiment>
+  return experimentPlanText(planRuns(document, { testnet: testnet(ofTestnet), file: 'net.yaml' }, 0)[0]!.plan)
+}
+const halves = 'partition: { shape: halves }'
+const kill = (nodes: string): string => `select: { names: [${nodes}] }, kill: {}`
+const advances = 'during: { finality: advances }'
+
+test('names the sides, and says which of them keeps finalizing', () => {
+  const text = planText(['duration: 10s, select: { names: [miner-3] }, partition: { shape: isolate }'])
+  expect(text).toContain('side 1: boot-0, miner-0, miner-1, miner-2: 75 % of the weight, the quorum: keeps finalizing')
+  expect(text).toContain('side 2: miner-3: 25 % of the weight, no quorum')
+})
+
+test('a star without its hub has one side for each node', () => {
+  const hub = 'duration: 10s, select: { names: [boot-0] }, partition: { shape: isolate }'
+  expect(planText([hub], '', 'network: { topology: { shape: star } }').match(/side \d/g)).toHaveLength(5)
+})
+
+test.each<[RegExp, string[], string?]>([
+  [/f0: 100 ms is too short .* choose at least/, [`duration: 100ms, ${halves}`]],
+  [/f0: .* will slow nothing: .* needs about \d/, ['duration: 20s, bandwidth: { rate: 1Gbit/s }']],
+  [
+    /error: f0: no partition: .* through boot-0/,
+    ['duration: 20s, partition: { shape: groups, groups: [[miner-0, miner-1], [miner-2, miner-3]] }'],
+  ],
+  [
+    /f1: fault f0 already keeps miner-0 down/,
+    [`duration: 20s, ${kill('miner-0')}`, `at: 5s, duration: 5s, ${kill('miner-0')}`],
+  ],
+  [
+    /f1: .* nothing can be finalized/,
+    [`duration: 20s, ${kill('miner-0')}`, `at: 30s, duration: 20s, ${halves}`],
+    advances,
+  ],
+  [/f0: .* a side keeps the quorum/, [`duration: 20s, ${kill('miner-0')}`], 'during: { finality: stalls }'],
+  [/f0: .* stopped nodes report no height/, [`duration: 20s, ${kill('miner-0')}, during: { lag: { atMost: 1 } }`]],
+  [/no side has the quorum at the end/, [kill('miner-0, miner-1')]],
+  [/no side has the quorum at the end/, [kill('miner-0'), `when: { height: 90 }, ${kill('miner-1')}`]],
+])('warns: %s', (warning, faults, rest) => expect(planText(faults, rest)).toMatch(warning))
+
+test.each<[string, string[], string]>([
+  [
+    'a fault at a height beside one at a time',
+    [`duration: 20s, ${kill('miner-0')}`, `when: { height: 90 }, duration: 20s, ${kill('miner-1')}`],
+    advances,
+  ],
+  [
+    'a quorum that returns during the faults',
+    [`duration: 20s, ${kill('miner-0')}`, `duration: 60s, ${kill('miner-1')}`],
+    advances,
+  ],
+  ['finality that is expected to stop', [kill('miner-0, miner-1')], 'heal: { finality: stalls }'],
+])('does not warn about %s', (_, faults, rest) => expect(planText(faults, rest)).not.toMatch(/warning|error/))
