@@ -25,9 +25,9 @@ test.each<[string, boolean, string, RecordChange]>([
   }),
 )
 
-/** The fault acts on d, which neither answers nor produces blocks meanwhile. */
+/** The fault acts on d, which produces no blocks and answers only once more. */
 const withoutD = (kind: 'kill' | 'pause' | 'restart', limits: PhaseLimits): RecordChange =>
-  all(action(kind, ['d']), silent(times.injected, times.gone, ['d']), run => {
+  all(action(kind, ['d']), silent(times.injected + 500, times.gone, ['d']), run => {
     run.experiment = { ...run.experiment, faults: [{ ...run.experiment.faults[0]!, during: limits }] }
     run.windows[0]!.targets = ['d']
     run.events = run.events.filter(({ event }) => event.kind !== 'block' || event.producer !== 'd')

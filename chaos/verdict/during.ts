@@ -65,7 +65,10 @@ export function during(observations: Observations): Finding | undefined {
   for (const window of windows) {
     const { fault, targets } = window.compiled
     const time = [heldByAll(window)]
-    if (fault.during) ask(phaseOf(observations, fault.name, time, targets), fault.during, time)
+    if (!fault.during) continue
+    // A last answer at the moment a node was stopped says nothing about its lag.
+    const running = targets.filter(node => !wasDown(observations, node, time))
+    ask(phaseOf(observations, fault.name, time, running), fault.during, time)
   }
   const later = [{ from: faults.to, to: ended }]
   ask(phaseOf(observations, 'after', later), experiment.heal.phase, later)
