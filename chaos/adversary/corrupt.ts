@@ -112,11 +112,11 @@ export const damages = {
   },
   'reports no events after the heal': scene => {
     dropEvents(scene, event => isAbout(scene, event, scene.healedAt))
-    return [P, I]
+    return [I]
   },
   'reports no events at all': scene => {
     dropEvents(scene, ({ node }) => scene.names.has(node))
-    return [P, I]
+    return [I]
   },
   'loses some events': scene => {
     dropEvents(scene, ({ node }) => scene.names.has(node) && scene.chance.is(0.05))

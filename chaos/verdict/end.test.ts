@@ -89,6 +89,15 @@ describe('healthy at the end', () => {
         run.samples.push(...last.map(sample => ({ ...sample, round: 1_000, at: 109_900 })))
       },
     ],
+    [
+      'a fast chain whose record was closed late',
+      true,
+      '4 nodes',
+      run => {
+        run.testnet.blockIntervalMs = 400
+        run.phases.at(-1)!.at = run.samples.at(-1)!.at + 2_800
+      },
+    ],
     ['finality that did not come back', false, 'no node finalized a block produced since the heal', notFinalized],
     [
       'a node that finalizes nothing more',
