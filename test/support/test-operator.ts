@@ -8,8 +8,10 @@ import { Log } from '../../node/observe/log.ts'
 import { type OperatorConfig, operatorConfigSchema } from '../../operator/kubernetes/config.ts'
 import { type OperatorOptions, type RunningOperator, startOperator } from '../../operator/kubernetes/operator.ts'
 
-/** Long enough that a leader keeps its lease on a busy machine. */
+/** For operators that tests kill: the next one waits for the end of the lease. */
 export const quickElection = { leaseMs: 5_000, renewMs: 3_500, retryMs: 200 }
+/** An operator that is stopped releases its lease, so this one can outlast an API server that is slow for a while. */
+const patientElection = { leaseMs: 30_000, renewMs: 20_000, retryMs: 1_000 }
 export const quickPolls = { minMs: 300, maxMs: 300, firstMs: 100 }
 const MAX_LOG_LINES = 400
 const TAIL_LINES = 15
@@ -49,7 +51,7 @@ let born = 0
 export async function startTestOperator(
   kubeconfig: string,
   config: OperatorConfig,
-  more: Partial<Pick<OperatorOptions, 'watchTimes' | 'electionTimes' | 'pollTimes'>> = {},
+  more: Partial<Pick<OperatorOptions, 'watchTimes' | 'pollTimes'>> = {},
 ): Promise<TestOperator> {
   const kubeConfig = new KubeConfig()
   kubeConfig.loadFromString(kubeconfig)
@@ -65,7 +67,7 @@ export async function startTestOperator(
     log: new Log({ write, level: config.logLevel }),
     identity: `o${born++}`,
     stop: stop.signal,
-    electionTimes: quickElection,
+    electionTimes: patientElection,
     pollTimes: quickPolls,
     ...more,
   })

@@ -60,7 +60,8 @@ describe.skipIf(!root)('the image', () => {
         ['/etc/group', '/etc/nsswitch.conf', '/etc/passwd', '/usr/local/bin/node', ...held[name].files].toSorted(),
       )
       expect(libraries.length).toBeLessThanOrEqual(held[name].libraries)
-      expect(contents[name].files.filter(file => file.endsWith('.node')).length).toBe(name === 'node' ? 1 : 0)
+      // LevelDB and libsodium, for this platform only.
+      expect(contents[name].files.filter(file => file.endsWith('.node')).length).toBe(name === 'node' ? 2 : 0)
       expect(bytes[name]).toBeLessThan(MAX_COMPRESSED_BYTES)
     })
 
