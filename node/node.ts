@@ -48,6 +48,8 @@ export class Node {
   readonly #servers: RunningServer[] = []
   #parts: Parts | undefined
   #maintenance: NodeJS.Timeout | undefined
+  /** On a busy machine it can take longer than its interval, and must not overlap with the next. */
+  #maintaining: Promise<void> | undefined
   #ready = false
   #storeFailure: string | undefined
   #left: Promise<void> | undefined
@@ -91,7 +93,11 @@ export class Node {
     await parts.network.start()
     // The disk may have failed during the start.
     if (this.#storeFailure !== undefined) return await this.#leave(parts)
-    this.#maintenance = setInterval(() => void this.#runMaintenance(parts), MAINTENANCE_MS)
+    this.#maintenance = setInterval(() => {
+      this.#maintaining ??= this.#runMaintenance(parts).finally(() => {
+        this.#maintaining = undefined
+      })
+    }, MAINTENANCE_MS)
     this.#ready = true
     log.info('ready', { addresses: stack.addresses(), sinceMs: now() - this.#startedAt })
   }
@@ -114,6 +120,7 @@ export class Node {
     await this.#leave(this.#parts)
     links.stop()
     await ledger.importer.settled()
+    await this.#maintaining
     await this.#runMaintenance(this.#parts)
     this.#context.metrics.stop()
     await ledger.store.close()

@@ -23,6 +23,17 @@ beforeEach(async () => {
 afterEach(() => rm(directory, { recursive: true, force: true }))
 
 describe('store', () => {
+  it('finds a healthy directory writable when checks overlap', async () => {
+    const failures: StoreError[] = []
+    const store = await Store.open(directory, genesis, error => failures.push(error))
+    const checkOften = async (): Promise<void> => {
+      for (let count = 0; count < 50; count++) await store.checkWritable()
+    }
+    await Promise.allSettled(Array.from({ length: 8 }, checkOften))
+    await store.close()
+    expect(failures).toEqual([])
+  })
+
   it('gives back blocks after a reopen, forks included, lowest first', async () => {
     const store = await Store.open(directory, genesis)
     for (const b of [block(3), block(1), block(2), block(12, 2)]) await store.putBlock(b)

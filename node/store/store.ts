@@ -101,7 +101,7 @@ export class Store {
     const probe = join(this.#db.location, PROBE_FILE)
     await this.#guard(async () => {
       await writeFile(probe, 'yes')
-      await rm(probe)
+      await rm(probe, { force: true })
       await access(join(this.#db.location, 'CURRENT'))
     })
   }
