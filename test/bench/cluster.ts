@@ -8,7 +8,9 @@ import { prepared } from '../cluster/preparation.ts'
 import { against, type Bench, type BenchOptions, median, type Row } from './row.ts'
 
 const sizes = { short: [10, 50], long: [10, 50, 100] }
-const rounds = { short: 1, long: 3 }
+const ROUNDS = 3
+/** Larger testnets take minutes, so a short run measures them once. */
+const MAX_REPEATED_NODES = 10
 const machines = 2
 
 export const cluster: Bench = async options => {
@@ -39,22 +41,26 @@ async function times({ long, say }: BenchOptions): Promise<Row[]> {
   await installed()
   const rows: Row[] = []
   for (const count of long ? sizes.long : sizes.short) {
-    const testnets: number[] = []
+    const testnets: { ready: number; converged: number }[] = []
     const bare: number[] = []
-    for (let round = 0; round < (long ? rounds.long : rounds.short); round++) {
+    for (let round = 0; round < (long || count <= MAX_REPEATED_NODES ? ROUNDS : 1); round++) {
       const { converged, ready, objects, namespace } = await ofTestnet(count)
-      testnets.push(converged)
+      testnets.push({ ready, converged })
       bare.push(await ofBareSets(objects, namespace, count))
       const said = [ready, converged, bare.at(-1)!].map(seconds => seconds.toFixed(1))
       say(`${count} nodes: all ready ${said[0]} s, converged ${said[1]} s; bare ${said[2]} s`)
     }
     rows.push(
       against(median(bare), {
+        name: `apply to all pods Ready, ${count} nodes on ${machines} machines`,
+        value: median(testnets.map(({ ready }) => ready)),
+        unit: 's',
+      }),
+      against(median(bare), {
         name: `apply to Converged, ${count} nodes on ${machines} machines`,
-        value: median(testnets),
+        value: median(testnets.map(({ converged }) => converged)),
         unit: 's',
         aim: '<= 1.10 of the floor',
-        note: 'floor: the same StatefulSets without an operator, to all pods Ready',
       }),
     )
   }

@@ -10,8 +10,8 @@ import { until } from '../cluster/until.ts'
 const WITHIN_MS = 600_000
 const EVERY_MS = 100
 const name = 'timed'
-/** Fifty nodes on two cores are to start, not to mine. */
-const blockInterval = '5s'
+/** Converged needs a block. Each costs every node CPU time, so larger testnets get fewer: one in 5 s with fifty nodes. */
+const blockIntervalOf = (nodes: number): string => `${Math.ceil(nodes / 10)}s`
 
 export interface Made {
   readonly kind: ApiResource
@@ -38,7 +38,7 @@ export async function ofTestnet(count: number): Promise<TestnetTimes> {
     ...(full > 0 ? [{ name: 'full', role: 'full', count: full }] : []),
   ]
   const started = performance.now()
-  const testnet = await namespace.testnet(name, groups, { chain: { blockInterval } })
+  const testnet = await namespace.testnet(name, groups, { chain: { blockInterval: blockIntervalOf(count) } })
   let ready: number | undefined
   await until('it converges', { withinMs: WITHIN_MS, everyMs: EVERY_MS }, async () => {
     const { nodes, conditions = [] } = await testnet.status()
