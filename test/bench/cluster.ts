@@ -6,8 +6,10 @@ import { down, up } from '../cluster/cluster.ts'
 import { asEnvironment } from '../cluster/given.ts'
 import { prepared } from '../cluster/preparation.ts'
 import { against, type Bench, type BenchOptions, median, type Row } from './row.ts'
+import type { StartTimes } from './testnet-times.ts'
 
-const sizes = { short: [10, 50], long: [10, 50, 100] }
+/** Fifty nodes need more than two cores. */
+const sizes = { short: [10, 30], long: [10, 30, 50] }
 const ROUNDS = 3
 /** Larger testnets take minutes, so a short run measures them once. */
 const MAX_REPEATED_NODES = 10
@@ -41,32 +43,32 @@ async function times({ long, say }: BenchOptions): Promise<Row[]> {
   await installed()
   const rows: Row[] = []
   for (const count of long ? sizes.long : sizes.short) {
-    const testnets: { ready: number; converged: number }[] = []
-    const bare: number[] = []
+    const testnets: StartTimes[] = []
+    const bare: StartTimes[] = []
     for (let round = 0; round < (long || count <= MAX_REPEATED_NODES ? ROUNDS : 1); round++) {
       const { converged, ready, objects, namespace } = await ofTestnet(count)
       testnets.push({ ready, converged })
       bare.push(await ofBareSets(objects, namespace, count))
-      const said = [ready, converged, bare.at(-1)!].map(seconds => seconds.toFixed(1))
-      say(`${count} nodes: all ready ${said[0]} s, converged ${said[1]} s; bare ${said[2]} s`)
+      say(`${count} nodes: ${timesText({ ready, converged })}; without an operator ${timesText(bare.at(-1)!)}`)
     }
-    rows.push(
-      against(median(bare), {
-        name: `apply to all pods Ready, ${count} nodes on ${machines} machines`,
-        value: median(testnets.map(({ ready }) => ready)),
-        unit: 's',
-      }),
-      against(median(bare), {
-        name: `apply to Converged, ${count} nodes on ${machines} machines`,
-        value: median(testnets.map(({ converged }) => converged)),
-        unit: 's',
-        aim: '<= 1.10 of the floor',
-      }),
-    )
+    for (const [state, title] of [
+      ['ready', 'all pods Ready'],
+      ['converged', 'Converged'],
+    ] as const)
+      rows.push(
+        against(median(bare.map(times => times[state])), {
+          name: `apply to ${title}, ${count} nodes on ${machines} machines`,
+          value: median(testnets.map(times => times[state])),
+          unit: 's',
+          aim: '<= 1.10 of the floor',
+          note: `median of ${testnets.length}`,
+        }),
+      )
   }
   const { objects, namespace } = await ofTestnet(1)
   const alone: number[] = []
-  for (let round = 0; round < 5; round++) alone.push(await ofBareSets(objects, namespace, 1, { keep: round < 4 }))
+  for (let round = 0; round < ROUNDS; round++)
+    alone.push((await ofBareSets(objects, namespace, 1, { keep: round < ROUNDS - 1 })).ready)
   say(`one pod: ${alone.map(seconds => seconds.toFixed(2)).join(', ')} s`)
   rows.push({
     name: 'a single pod, StatefulSet created to Ready',
@@ -76,3 +78,6 @@ async function times({ long, say }: BenchOptions): Promise<Row[]> {
   })
   return rows
 }
+
+const timesText = ({ ready, converged }: StartTimes): string =>
+  `Ready ${ready.toFixed(1)} s, Converged ${converged.toFixed(1)} s`

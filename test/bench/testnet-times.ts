@@ -2,26 +2,32 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { testnetSelector } from '../../operator/kubernetes/build/names.ts'
 import { type ApiResource, type KubeObject, resources } from '../../operator/kubernetes/runtime/resource.ts'
+import { nodeOf } from '../../operator/kubernetes/testnet/controller.ts'
+import { ANSWER_WITHIN_MS, pollTimes } from '../../operator/kubernetes/testnet/poller.ts'
+import { conditions } from '../../operator/testnet/convergence.ts'
 import { create, get, list, remove } from '../cluster/cluster-api.ts'
 import { objectsOf } from '../cluster/leftovers.ts'
-import { boot, miners, TestNamespace, testnetKind } from '../cluster/testnets.ts'
+import { boot, miners, type RunningTestnet, TestNamespace, testnetKind } from '../cluster/testnets.ts'
 import { until } from '../cluster/until.ts'
 
 const WITHIN_MS = 600_000
 const EVERY_MS = 100
 const name = 'timed'
 /** Converged needs a block. Each costs every node CPU time, so larger testnets get fewer: one in 5 s with fifty nodes. */
-const blockIntervalOf = (nodes: number): string => `${Math.ceil(nodes / 10)}s`
+const blockIntervalMsOf = (nodes: number): number => 1_000 * Math.ceil(nodes / 10)
 
 export interface Made {
   readonly kind: ApiResource
   readonly object: KubeObject
 }
 
-export interface TestnetTimes {
-  /** Seconds from the Testnet's creation. */
+/** Seconds from the creation of the first object. */
+export interface StartTimes {
   readonly ready: number
   readonly converged: number
+}
+
+export interface TestnetTimes extends StartTimes {
   /** The objects that the operator made, ready to be created again. */
   readonly objects: readonly Made[]
   readonly namespace: TestNamespace
@@ -38,7 +44,7 @@ export async function ofTestnet(count: number): Promise<TestnetTimes> {
     ...(full > 0 ? [{ name: 'full', role: 'full', count: full }] : []),
   ]
   const started = performance.now()
-  const testnet = await namespace.testnet(name, groups, { chain: { blockInterval: blockIntervalOf(count) } })
+  const testnet = await namespace.testnet(name, groups, { chain: { blockInterval: `${blockIntervalMsOf(count)}ms` } })
   let ready: number | undefined
   await until('it converges', { withinMs: WITHIN_MS, everyMs: EVERY_MS }, async () => {
     const { nodes, conditions = [] } = await testnet.status()
@@ -52,13 +58,13 @@ export async function ofTestnet(count: number): Promise<TestnetTimes> {
   return { ready: ready ?? converged, converged, objects, namespace }
 }
 
-/** Seconds from the creation of the same objects, by us, to all pods Ready. The namespace goes too unless it is kept. */
+/** Creates the same objects without an operator. The namespace goes too unless it is kept. */
 export async function ofBareSets(
   objects: readonly Made[],
   namespace: TestNamespace,
   count: number,
   { keep = false } = {},
-): Promise<number> {
+): Promise<StartTimes> {
   const started = performance.now()
   for (const { kind, object } of objects) await create(kind, object)
   const sets = objects.filter(({ kind }) => kind.plural === 'statefulsets')
@@ -68,11 +74,25 @@ export async function ofBareSets(
     )
     return found.reduce((total, set) => total + (set?.status?.readyReplicas ?? 0), 0) === count
   })
-  const took = seconds(started)
+  const ready = seconds(started)
+  await untilConverged(namespace.running(name))
+  const converged = seconds(started)
   for (const { kind, object } of objects) await remove(kind, { namespace: namespace.name, name: object.metadata.name })
   await gone(namespace.name)
   if (!keep) await namespace.remove()
-  return took
+  return { ready, converged }
+}
+
+/** Asks the nodes as often as the operator would, and applies its rule. */
+async function untilConverged(testnet: RunningTestnet): Promise<void> {
+  const names = (await testnet.pods()).map(pod => nodeOf(pod, name))
+  const chain = { blockIntervalMs: blockIntervalMsOf(names.length), checkpointInterval: null }
+  const ask = async (node: string) =>
+    [node, await testnet.nodeStatus(node, ANSWER_WITHIN_MS).catch(() => null)] as const
+  await until('the bare pods converge', { withinMs: WITHIN_MS, everyMs: pollTimes.firstMs }, async () => {
+    const nodes = new Map(await Promise.all(names.map(ask)))
+    return conditions({ at: Date.now(), nodes }, chain).some(({ name, holds }) => name === 'Converged' && holds)
+  })
 }
 
 async function made(namespace: string): Promise<Made[]> {
