@@ -110,8 +110,10 @@ const onSameClock = ({ fault }: CompiledFault, all: readonly CompiledFault[]): C
   all.filter(other => other.fault.whenHeight === fault.whenHeight || isBeforeForGood(other, fault.whenHeight))
 
 /** Whether the fault lasts until the end, and has certainly begun at this height. */
-const isBeforeForGood = (compiled: CompiledFault, height: number | undefined): boolean =>
-  isLasting(compiled) && height !== undefined && (compiled.fault.whenHeight ?? 0) < height
+function isBeforeForGood(compiled: CompiledFault, height: number | undefined): boolean {
+  const { whenHeight, atMs } = compiled.fault
+  return isLasting(compiled) && height !== undefined && (whenHeight === undefined ? atMs === 0 : whenHeight < height)
+}
 
 /** Warns when nodes outside the sides still connect them. */
 function meetingWarnings(fault: CompiledFault, testnet: TestnetFacts): Warning[] {

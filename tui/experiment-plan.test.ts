@@ -93,7 +93,7 @@ test('a star without its hub has one side for each node', () => {
 
 test.each<[RegExp, string[], string?]>([
   [/f0: 100 ms is too short .* choose at least/, [`duration: 100ms, ${halves}`]],
-  [/f0: .* will slow nothing: .* needs about \d/, ['duration: 20s, bandwidth: { rate: 1Gbit/s }']],
+  [/f0: .* will have no effect: .* needs about \d/, ['duration: 20s, bandwidth: { rate: 1Gbit/s }']],
   [
     /error: f0: no partition: .* through boot-0/,
     ['duration: 20s, partition: { shape: groups, groups: [[miner-0, miner-1], [miner-2, miner-3]] }'],

@@ -6,14 +6,17 @@ import { finding, plural, shortHash } from './wording.ts'
 const { measured, unmeasured, unknown } = finding('canaries', 'Transactions kept')
 
 export function canaries(observations: Observations): Finding {
-  const { record, stopped } = observations
+  const { record, stopped, faults, connectivity } = observations
   const { lostTransactions } = record.experiment.heal
   const allowed = lostTransactions ?? 0
   const limit = `at most ${allowed} lost, none twice`
   const fail = lostTransactions === undefined ? unknown : unmeasured
   if (record.canaryAccounts === 0) return fail('the testnet has no accounts for canary transactions', { limit })
   // No node takes one while faults keep all of them down.
-  if (record.canaries.length === 0) return fail('no canary transaction was sent', { limit })
+  if (record.canaries.length === 0) {
+    const wereAllDown = faults && connectivity.between(faults).some(({ network }) => network.sides().length === 0)
+    return (wereAllDown ? fail : unmeasured)('no canary transaction was sent', { limit })
+  }
   const sent = record.canaries.filter(({ fate }) => fate !== 'refused')
   const refused = record.canaries.length - sent.length
   if (sent.length === 0)

@@ -81,9 +81,17 @@ describe('canaries', () => {
     expect(finding('canaries', paused).passed).toBe(false)
     expect(finding('canaries', all(paused, heal({ lostTransactions: undefined }))).passed).toBe(true)
   })
-  test.each([0, 4])('that none was sent from %d accounts matters only with a limit', accounts => {
+  test('that none was sent is excused only while all nodes were down', () => {
+    const none = all(heal({ lostTransactions: undefined }), run => {
+      run.canaries = []
+    })
+    const allPaused = all(none, action('pause', ['a', 'b', 'c', 'd']))
+    expect(judgeWith(none).result).toBe('inconclusive')
+    expect(finding('canaries', allPaused)).not.toEqual(finding('canaries', none))
+  })
+  test('missing accounts matter only with a limit', () => {
     const none: RecordChange = run => {
-      run.canaryAccounts = accounts
+      run.canaryAccounts = 0
       run.canaries = []
     }
     expect(judgeWith(none).result).toBe('inconclusive')

@@ -234,8 +234,9 @@ function growing({ blocks, rounds, record, nodes, expected, ended }: Observation
   const weightOf = (names: readonly string[]): number =>
     nodes.filter(({ name }) => names.includes(name)).reduce((sum, { weight }) => sum + weight, 0)
   const share = weightOf(expected) / Math.max(1, weightOf(nodes.map(({ name }) => name)))
-  // Blocks after the last samples cannot be seen; `watched` limits that time.
-  const intervals = ((rounds.at(-1)?.at ?? ended) - grewAt) / intervalWith(share, record.testnet.blockIntervalMs, record.testnet)
+  // Blocks after the last answers cannot be seen; `watched` and `answering` limit that time.
+  const seenUntil = rounds.findLast(({ views }) => views.length > 0)?.at ?? ended
+  const intervals = (seenUntil - grewAt) / intervalWith(share, record.testnet.blockIntervalMs, record.testnet)
   const text = `the last new block came ${span(ended - grewAt)} before the end`
   return [intervals <= USUAL_INTERVALS ? true : intervals >= CERTAIN_INTERVALS ? false : null, text]
 }

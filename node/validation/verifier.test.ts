@@ -59,3 +59,9 @@ test('batches at the same time keep their own results, and small batches do not 
   expect(results).toEqual([true, false, true])
   expect(order[0]).toBe('header')
 })
+
+test('a large batch does not wait for a flood of small ones', async () => {
+  const verifier = new Verifier([])
+  const flood = Promise.all(many.map(each => verifier.verify([each]))).then(() => 'flood')
+  expect(await Promise.race([flood, verifier.verify(good(100)).then(() => 'body')])).toBe('body')
+})

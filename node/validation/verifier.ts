@@ -3,7 +3,7 @@ import type { SignatureJob } from '../chain/types.ts'
 import { isSigned } from './signature.ts'
 import { type SignatureThread, signatureThreads } from './signature-thread.ts'
 
-/** Signatures in one turn of the event loop, or in one message to a thread: about 3 ms. */
+/** Signatures of each queue in one turn of the event loop, or in one message to a thread: about 3 ms. */
 const SLICE_JOBS = 50
 /** Slices that a thread gets ahead, so that it stays busy during a long turn of the event loop. */
 const SLICES_PER_THREAD = 8
@@ -52,11 +52,14 @@ export class Verifier {
 
   #work(): void {
     for (const thread of this.#threads) this.#feed(thread)
-    for (let done = 0; done < SLICE_JOBS; ) {
-      const slice = this.#take(this.#urgent) ?? this.#take(this.#bulk)
-      if (slice === undefined) break
-      settle(slice, slice.jobs.every(isSigned))
-      done += slice.jobs.length
+    // Some of both, so that a flood of small batches does not stop the import of blocks.
+    for (const queue of [this.#urgent, this.#bulk]) {
+      for (let done = 0; done < SLICE_JOBS; ) {
+        const slice = this.#take(queue)
+        if (slice === undefined) break
+        settle(slice, slice.jobs.every(isSigned))
+        done += slice.jobs.length
+      }
     }
     if (this.#waitingJobs > 0) setImmediate(() => this.#work())
   }

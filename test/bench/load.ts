@@ -108,10 +108,7 @@ async function climb(rate: number, forMs: number): Promise<Step> {
     const cpu = after.reduce((sum, value, index) => sum + value - before[index]!, 0)
     return {
       offered: rate,
-      committed:
-        main
-          .filter(first => main.find(({ height }) => height === first.height) === first)
-          .reduce((sum, { transactions }) => sum + transactions, 0) / seconds,
+      committed: committedRate(main.filter(first => main.find(({ height }) => height === first.height) === first)),
       intervalMs: (1_000 * seconds) / Math.max(1, heights.size),
       p50: percentile(latencies, 50),
       p99: percentile(latencies, 99),
@@ -121,6 +118,13 @@ async function climb(rate: number, forMs: number): Promise<Step> {
     events.stop()
     await network.stop()
   }
+}
+
+/** Transactions a second from the first block to the last: the ends of a fixed time may fall into a long wait for a block. */
+function committedRate([first, ...later]: readonly { readonly at: number; readonly transactions: number }[]): number {
+  const last = later.at(-1)
+  if (!first || !last) return 0
+  return (1_000 * later.reduce((sum, { transactions }) => sum + transactions, 0)) / (last.at - first.at)
 }
 
 async function sendCanaries(network: Network, forMs: number): Promise<{ id: string; at: number }[]> {

@@ -11,7 +11,7 @@ import { verdictText } from '../../chaos/report/text.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
 
 const examples = join(import.meta.dirname, '../../examples')
-const BLOCK_MS = 500
+const BLOCK_MS = 800
 /** The nodes share the machine: what a block takes to execute shall be little of its interval. */
 const LOAD = 10
 /** Finality goes on, and processes that stand still: halves, one-way cuts, kills and restarts have tests of their own. */

@@ -36,7 +36,7 @@ spec:
     - ${fault}
   heal: { within: 20s, observe: 4s${heal} }
 `
-const halves = '{ name: cut, duration: 6s, partition: { shape: halves } }'
+const halves = '{ name: cut, duration: 10s, partition: { shape: halves } }'
 
 let cli: CommandLine
 beforeAll(async () => {

@@ -59,7 +59,7 @@ export class FrameStream {
 
   /**
    * Like `write`, but small frames are gathered and sent together: each message costs a header of the multiplexer,
-   * encryption, a system call and a window update by the peer. The last frame must be sent with `write`.
+   * encryption and a system call. The last frame must be sent with `write`.
    */
   async queue(kind: FrameKind, payload: Uint8Array, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted()

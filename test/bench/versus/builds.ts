@@ -51,7 +51,7 @@ async function withQuickstart<T>(
     const began = performance.now()
     await run`bin/trellis up ${file} --detach`
     await until('it converges', { withinMs: 120_000, everyMs: 250 }, async () => {
-      const { conditions } = JSON.parse(await trellis('status', 'quickstart', '-o', 'json')) as TestnetReport
+      const [{ conditions }] = JSON.parse(await trellis('status', 'quickstart', '-o', 'json')) as [TestnetReport]
       return conditions.some(({ name, holds }) => name === 'Converged' && holds)
     })
     const convergedAfterSeconds = (performance.now() - began) / 1_000

@@ -37,8 +37,9 @@ const sync: Bench = async () => {
 }
 
 const load: Bench = async options => {
-  const value = (await climbLadder(rates, options)).best?.offered ?? 0
-  const note = `the highest of ${rates.join(', ')}`
+  const { best } = await climbLadder(rates, options)
+  const value = best ? Math.min(best.offered, best.committed) : 0
+  const note = `offered ${rates.join(', ')}; the rule for CometBFT is stricter`
   return [
     beside('CometBFT', await cometbftLoad(rates), {
       name: 'sustained load',
