@@ -87,7 +87,7 @@ describe('canaries', () => {
     })
     const allPaused = all(none, action('pause', ['a', 'b', 'c', 'd']))
     expect(judgeWith(none).result).toBe('inconclusive')
-    expect(finding('canaries', allPaused)).not.toEqual(finding('canaries', none))
+    expect(finding('canaries', allPaused)).toMatchObject({ passed: null, needed: false })
   })
   test('missing accounts matter only with a limit', () => {
     const none: RecordChange = run => {

@@ -38,7 +38,7 @@ describe.skipIf(notInstallable)('the command on experiments in pods', () => {
     await shell.type(line).catch(async error => {
       throw new Error(`${line}\n${error}\n${await stateOf(space.name)}`)
     })
-  // A name is taken by the run before, also by one that is tried again.
+  // A name is taken by the run before.
   let runs = 0
   const stored = (name: string) => get(experiments, { namespace: space.name, name })
 
