@@ -30,9 +30,11 @@ spec:
 `
 /** Rates over a window need two scrapes of every target in it, and something that happened between. */
 const HEALTHY_MS = 12_000
-const CUT_SECONDS = 8
+const CUT_SECONDS = 10
 /** The rows end by themselves if this process dies. */
 const ROWS_END_MS = 90_000
+/** Samples get the time at which their scrape began, so the answer for a more recent moment can still change. */
+const SETTLED_MS = 2_000
 const WITHIN_MS = 60_000
 const never = new AbortController().signal
 
@@ -141,7 +143,7 @@ async function announcedCut(testnet: RealTestnet, prometheus: Prometheus): Promi
     { withinMs: 2 * WITHIN_MS, everyMs: 250, describe: () => said },
     async () => {
       const both = 'trellis_testnet_head_groups > 1 and on (namespace, testnet) trellis_experiment_faults_active > 0'
-      const at = Date.now()
+      const at = Date.now() - SETTLED_MS
       if ((await prometheus.query(both, at)).length > 0) moments.push(at)
       return over
     },
