@@ -4,7 +4,7 @@ import { inOrder } from '../in-order.ts'
 // Cases share the cluster, and most of their time is waiting. They run in phases: what everything else relies on; what can
 // go on side by side; what kills the operator; what takes machines, the operator or the definitions away, and at the very
 // end what looks back at the whole run. Whole testnets that are judged by how they heal have the machine to themselves.
-const first = ['cluster', 'quickstart', 'stacks', 'clients']
+const first = ['cluster', 'quickstart', 'stacks', 'clients', 'chaos-partition', 'chaos-command']
 const killing = ['scale', 'rollout', 'suspend', 'chaos-campaign']
 const last = ['chaos-changes', 'machines', 'deletion', 'permissions']
 
