@@ -61,10 +61,6 @@ const isAbout = ({ names }: Scene, { node, event }: RecordedEvent, from: number)
 /** Another hash of the same length. */
 const otherThan = (hash: string): string => hash.replace(/./g, digit => (15 - Number.parseInt(digit, 16)).toString(16))
 
-/** Light nodes report no blocks, and the judge follows them by their samples alone. */
-const resultsWithoutEvents = ({ record, names }: Scene): readonly Result[] =>
-  record.testnet.nodes.some(({ name, role }) => names.has(name) && role !== 'light') ? [I] : [P, I]
-
 export const damages = {
   'falls silent at the heal': scene => {
     for (const sample of samplesOf(scene, scene.healedAt)) sample.status = null
@@ -116,11 +112,11 @@ export const damages = {
   },
   'reports no events after the heal': scene => {
     dropEvents(scene, event => isAbout(scene, event, scene.healedAt))
-    return resultsWithoutEvents(scene)
+    return [I]
   },
   'reports no events at all': scene => {
     dropEvents(scene, ({ node }) => scene.names.has(node))
-    return resultsWithoutEvents(scene)
+    return [I]
   },
   'loses some events': scene => {
     dropEvents(scene, ({ node }) => scene.names.has(node) && scene.chance.is(0.05))

@@ -22,4 +22,6 @@ export const regressions: readonly (readonly [kind: TrialKind, seed: number, mis
   ['half-stops-mining', 8056885, 'passed although a validator had made its last block at the moment of the heal'],
   ['breaks-a-limit', 9206470, 'took a block finalized just before a cut for one finalized in it'],
   ['dies', 9304828, 'missed another build that a pause kept from answering'],
+  ['half-stops-mining', 22017565, 'passed idle validators, because by chance few blocks were made before the faults'],
+  ['damaged', 22016663, 'passed although a light node reported no events'],
 ]

@@ -142,13 +142,15 @@ function answering({ rounds, ended, faults }: Observations, last: RunRound): Ans
 /** Nodes that answer, but whose events have stopped. A restart or a broken stream explains a gap, not a silence until the end. */
 function reporting({ after, events, full, faults }: Observations, last: RunRound): Answer[] {
   const reportedAt = new Map<string, number>()
-  for (const { node, event } of events('block')) reportedAt.set(node, Math.max(event.at, reportedAt.get(node) ?? 0))
+  // Light nodes import no blocks: they report their heads.
+  const reports = [...events('block'), ...events('head').filter(({ node }) => !full.includes(node))]
+  for (const { node, event } of reports) reportedAt.set(node, Math.max(event.at, reportedAt.get(node) ?? 0))
   const texts = last.views.flatMap(({ name }) => {
     const since = reportedAt.get(name)
     const heights = after
       .filter(({ at }) => at > (since ?? 0) && at < last.at - IN_FLIGHT_MS)
       .flatMap(({ digests }) => digests.get(name)?.head.height ?? [])
-    if (!full.includes(name) || (heights.at(-1) ?? 0) - (heights[0] ?? 0) < UNREPORTED_BLOCKS) return []
+    if ((heights.at(-1) ?? 0) - (heights[0] ?? 0) < UNREPORTED_BLOCKS) return []
     return [`${name} reported no block${since === undefined ? '' : ` since ${when(since, faults!.to)}`}`]
   })
   return texts.length > 0 ? [[null, `events are missing: ${listed(texts, 3)}`]] : []

@@ -22,15 +22,20 @@ export function idleProducers(
 ): IdleProducers {
   const known = [...blocks.known.values()]
   if (record.testnet.finality === 'reported' || known.every(({ maker }) => maker === undefined)) return nobody
-  const makers = new Set(known.filter(({ madeAt }) => madeAt >= since).map(({ maker }) => maker))
+  const madeBy = Map.groupBy(
+    known.filter(({ madeAt }) => madeAt >= since),
+    ({ maker }) => maker,
+  )
   const running = nodes.filter(
     ({ name, weight }) =>
       weight > 0 && expected.includes(name) && (newcomers.get(name)?.followsAt ?? Number.NEGATIVE_INFINITY) <= since,
   )
   const total = running.reduce((sum, { weight }) => sum + weight, 0)
+  // The expected number is too low after an unlucky time before the faults. Each block that was made was a chance for all.
+  const draws = Math.max(due, running.flatMap(({ name }) => madeBy.get(name) ?? []).length)
   const validators = running.map(({ name, weight }) => {
     const share = weight / total
-    return { name, share, idleChance: Math.max(Number.MIN_VALUE, Math.exp(-due * share)), isIdle: !makers.has(name) }
+    return { name, share, idleChance: Math.max(Number.MIN_VALUE, Math.exp(-draws * share)), isIdle: !madeBy.has(name) }
   })
   const idle = validators.filter(({ isIdle }) => isIdle)
   if (idle.length === 0) return nobody
