@@ -19,6 +19,8 @@ const KEPT_BLOCKS = 2_000
 const FRESH_MS = 5_000
 /** The client counts as silent after this. */
 const SILENT_AFTER_MS = 4_000
+/** ... and as unable to run after this, which is longer than the delays of a busy machine. */
+const FAILED_AFTER_MS = 15_000
 /** The time until the first answer: a client starts within seconds, on a busy machine within tens of seconds. */
 const START_WITHIN_MS = 25_000
 
@@ -107,11 +109,11 @@ export class ClientWatch {
     return isSilent ? this.#error : undefined
   }
 
-  /** The same, without the time that a start takes. */
+  /** The same, when it has lasted for too long. */
   get failure(): string | undefined {
-    const startedAt = this.#startedAt ?? Number.POSITIVE_INFINITY
-    const isStarting = !this.hasAnswered && this.#parts.now() - startedAt < START_WITHIN_MS
-    return isStarting ? undefined : this.silence
+    const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + START_WITHIN_MS
+    const failsAt = this.#answeredAt === undefined ? startEndsAt : this.#answeredAt + FAILED_AFTER_MS
+    return this.#parts.now() < failsAt ? undefined : this.silence
   }
 
   async #run(): Promise<void> {

@@ -68,7 +68,7 @@ try {
 // At the end, where a reader of a long log looks first: what is known of each failure, then all of them in a few lines.
 const failures = reports.flatMap(report => report.failures)
 for (const failure of failures) console.log(failure)
-if (failures.length > 1) for (const failure of failures) console.log(failure.split('\n', 1)[0])
+if (failures.length > 1) for (const failure of failures) console.log(failure.split('\n', 2).join('\n'))
 const sum = (key: 'passed' | 'failed' | 'skipped'): number => reports.reduce((total, report) => total + report[key], 0)
 const skipped = sum('skipped')
 console.log(`${sum('passed')} passed, ${sum('failed')} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`)

@@ -9,7 +9,7 @@ export interface TestReport {
   /** Tests, and files and groups whose setup failed. */
   readonly failed: number
   readonly skipped: number
-  /** A paragraph for each test, file and group that failed, and for each test that passed only on a retry. */
+  /** A paragraph for each test, file and group that failed. */
   readonly failures: readonly string[]
 }
 
@@ -32,9 +32,7 @@ export default class TestReporter implements Reporter {
       for (const test of module.children.allTests()) {
         const { state, errors = [] } = test.result()
         count[state === 'pending' ? 'skipped' : state]++
-        if (errors.length === 0) continue
-        const outcome = state === 'passed' ? 'passed only on a retry' : 'failed'
-        failures.push(paragraph(`${outcome}: ${file}: ${test.fullName}`, errors))
+        if (errors.length > 0) failures.push(paragraph(`failed: ${file}: ${test.fullName}`, errors))
       }
     }
     const report: TestReport = { ...count, failures }

@@ -51,7 +51,7 @@ for (const { client, heal, unmeasured } of table)
       const run = await cli.run('chaos', 'run', file, '-v', '-o', 'json')
       expect(run.stdout, run.stderr).not.toBe('')
       const verdict = JSON.parse(run.stdout) as Verdict
-      expect(verdict, run.stdout).toMatchObject({ result: 'passed' })
+      expect(verdict.result, `${verdict.reason}\n${run.stdout}`).toBe('passed')
       const find = (id: FindingId) => verdict.findings.find(finding => finding.id === id)!
       expect(find('canaries')).toMatchObject({ passed: true })
       for (const id of unmeasured) expect(find(id)).toMatchObject({ passed: null })

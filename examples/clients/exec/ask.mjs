@@ -1,7 +1,13 @@
 // Prints the state of a node of chain.mjs for Trellis: node ask.mjs URL HEIGHT
+import { createRequire } from 'node:module'
+import { json } from 'node:stream/consumers'
+
+// This runs every second for each node. `fetch`, or an `import` of this module, would more than double its processor time.
+const { get } = createRequire(import.meta.url)('node:http')
+
 const [url, from] = process.argv.slice(2)
-const response = await fetch(`${url}/blocks?from=${from}`)
-const { head, blocks } = await response.json()
+const response = await new Promise(resolve => get(`${url}/blocks?from=${from}`, resolve))
+const { head, blocks } = await json(response)
 
 console.log(
   JSON.stringify({

@@ -1,4 +1,5 @@
 // Sends a transaction to a node of chain.mjs and prints its id: node send.mjs URL TEXT
+import { request } from 'node:http'
+
 const [url, text] = process.argv.slice(2)
-const response = await fetch(`${url}/transactions`, { method: 'POST', body: text })
-console.log(await response.text())
+request(`${url}/transactions`, { method: 'POST' }, response => response.pipe(process.stdout)).end(text)
