@@ -37,7 +37,14 @@ describe.skipIf('missing' in found)('Prometheus on a testnet of this machine', (
   })
 
   test('is silent about a healthy testnet', async () => {
-    expect(await alerted(run.healthy)).toEqual([])
+    const [from, to] = run.healthy
+    const seen = await alerted(run.healthy)
+    expect(seen.filter(alert => alert.endsWith('firing'))).toEqual([])
+    // A fork or a slow answer leaves an alert pending for a moment. One that stays pending would fire after this short time.
+    const seconds = Array.from({ length: Math.floor((to - from) / 1_000) }, (_, index) => to - index * 1_000)
+    const pending = await Promise.all(seconds.map(at => run.prometheus.query('ALERTS', at)))
+    const names = pending.map(samples => new Set(samples.map(({ metric }) => metric.alertname)))
+    expect([...names.reduce((lasting, now) => lasting.intersection(now))]).toEqual([])
   })
 
   test('raises no alert for the partition of an experiment', async () => {

@@ -92,7 +92,11 @@ async function run({ before, change, done }: Scenario, crash: Crash | undefined,
     let count = 0
     let dead = false
     const died = Promise.withResolvers<void>()
-    proxy.inject({ match: () => dead, fault: { kind: 'cut', server: 'untouched' } })
+    // It may release its lease, which nobody else uses: its attempts would only delay the test.
+    proxy.inject({
+      match: ({ path }) => dead && !path.includes('/leases'),
+      fault: { kind: 'cut', server: 'untouched' },
+    })
     proxy.inject({
       match: seen => {
         if (!isWrite(seen) || dead) return false
