@@ -190,13 +190,14 @@ const EMPTY_BLOCK_BYTES = 1_000
 
 function rateWarnings(
   fault: CompiledFault,
-  { nodes, blockIntervalMs }: TestnetFacts,
+  { blockIntervalMs }: TestnetFacts,
   loadBytes: number | undefined,
 ): Warning[] {
   const { action, name } = fault.fault
   if (action.kind !== 'bandwidth' || loadBytes === undefined) return []
-  // Every transaction crosses a node's links about twice: by itself and in its block.
-  const needed = (EMPTY_BLOCK_BYTES * 1_000) / blockIntervalMs + (2 * loadBytes) / Math.max(1, nodes.length - 1)
+  // Every transaction crosses the busiest link twice: by itself and in its block. Simulated testnets of seven nodes use from a
+  // quarter of this (casper) to 1.4 times as much (websocket).
+  const needed = (EMPTY_BLOCK_BYTES * 1_000) / blockIntervalMs + 2 * loadBytes
   if (needed >= action.rate * BUSY_SHARE) return []
   return [
     {

@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util'
 import { expect, test } from 'vitest'
 import { parseRunRecord, type RunRecord } from '../../api/run.ts'
 import { healthyRun } from '../verdict/fixture.ts'
@@ -41,8 +42,7 @@ test('colour adds escape codes and nothing else, and lines keep to the width', (
   const colored = verdictText(failing(), { color: true })
   const plain = verdictText(failing(), { color: false })
   expect(colored).not.toBe(plain)
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: escape codes are what is looked for
-  expect(colored.replace(/\u001b\[[0-9;]*m/g, '')).toBe(plain)
+  expect(stripVTControlCharacters(colored)).toBe(plain)
   for (const width of [60, 80, 120]) {
     const text = verdictText(failing(), { color: false, width })
     for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(width)

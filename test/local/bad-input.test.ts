@@ -31,6 +31,11 @@ const cases: Case[] = [
   { name: 'unknown shell', args: ['completion', 'csh'], says: /Allowed choices are bash, zsh, fish/ },
   { name: 'nothing to pack', args: ['dump'], says: /no testnet runs on this machine; start one/ },
   { name: 'file that is not there', args: ['up', 'nope.yaml'], says: /nope\.yaml does not exist; check the path/ },
+  {
+    name: 'a report in a folder that does not exist',
+    args: ['plan', `${import.meta.dirname}/../../examples/partition-halves.yaml`, '--junit', 'no/such.xml'],
+    says: /no\/such\.xml cannot be written/,
+  },
   { name: 'a folder', args: ['plan', '.'], says: /\. is a folder; name a YAML file in it/ },
   {
     name: 'a value of a matrix, before any testnet is started',

@@ -17,9 +17,10 @@ import type { Cluster } from '../source/cluster/connect.ts'
 import type { Terminal } from '../terminal.ts'
 import { experimentPlanText, runsPlanText } from '../views/experiment-plan.ts'
 import { planText } from '../views/plan.ts'
+import { checkReports, type ReportOptions } from './chaos-reports.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
 
-interface PlanOptions extends PlaceOptions {
+interface PlanOptions extends PlaceOptions, Pick<ReportOptions, 'report' | 'reportJson' | 'junit'> {
   readonly name?: string
   readonly on?: string
   readonly output?: Format
@@ -41,9 +42,13 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
   )
     .option('--name <name>', 'use another name, as with `up`')
     .option('--on <testnet>', 'the testnet for an experiment: a file, or the name of one on this machine')
+    .option('--report <file>', 'check that `chaos run` could write its HTML report there')
+    .option('--report-json <file>', 'the same for the verdict as JSON')
+    .option('--junit <file>', 'the same for JUnit XML')
     .addOption(outputOption(['table', 'wide', 'yaml', 'json']))
     .action(async (file: string, options: PlanOptions) => {
       const documents = readDocuments(file)
+      checkReports(options)
       if (documents.every(({ kind }) => kind === 'ChaosExperiment'))
         return experimentPlan(file, documents, options, terminal, setExit)
       if (options.on !== undefined) throw new UsageError('--on is only for experiments', 'leave it out')

@@ -48,5 +48,5 @@ export function table<T>(
   ].join('\n')
 }
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: text from nodes may contain them and must not move the cursor
-const oneLine = (text: string): string => text.replace(/[\u0000-\u001f\u007f-\u009f]+/g, ' ')
+// Text from nodes must not move the cursor.
+const oneLine = (text: string): string => text.replace(/\p{Control}+/gu, ' ')

@@ -49,8 +49,8 @@ export function flow(facts: readonly (readonly TextSpan[])[], columns: number): 
   return lines.map(spans => line(...spans))
 }
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: text from nodes may contain them and must not move the cursor
-const control = /[\u0000-\u001f\u007f-\u009f\u2028\u2029]+/g
+// Text from nodes must not move the cursor.
+const control = /[\p{Control}\u2028\u2029]+/gu
 
 /** The line as text of at most `columns`. */
 export function paintLine({ spans, chosen, stale }: ScreenLine, columns: number, paint: Paint): string {
