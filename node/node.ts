@@ -231,7 +231,8 @@ export class Node {
       ledger instanceof LightLedger ? new LightView({ ...shown, ledger }) : new FullView({ ...shown, ledger })
     const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
     const events = { events: observer.events, startedAt: this.#startedAt, onClients }
-    this.#servers.push(await startPublicServer({ host, port: http, view, metrics, events, onDefect }))
+    const sync = { ...ledger.readers, status: () => network.syncer.ownStatus() }
+    this.#servers.push(await startPublicServer({ host, port: http, view, sync, metrics, events, onDefect }))
   }
 
   async #runMaintenance({ ledger, network }: Parts): Promise<void> {

@@ -13,6 +13,10 @@ import { Verifier } from '../validation/verifier.ts'
 import { VoteProcessor } from '../validation/vote-processor.ts'
 import { HeaderImporter, type HeaderImporterParts } from './header-importer.ts'
 
+interface LightContext extends Pick<NodeContext, 'failed'> {
+  readonly observer: Pick<NodeContext['observer'], 'head' | 'justified' | 'finalized' | 'equivocation'>
+}
+
 export class LightLedger implements ChainService {
   readonly chain: Chain
   readonly store: Store
@@ -29,7 +33,7 @@ export class LightLedger implements ChainService {
   #snapshotHeight: number
 
   /** Takes over an open store and its chain. */
-  constructor({ observer, failed }: NodeContext, chain: Chain, store: Store) {
+  constructor({ observer, failed }: LightContext, chain: Chain, store: Store) {
     this.chain = chain
     this.store = store
     this.#snapshotHeight = chain.finalized.height

@@ -86,7 +86,7 @@ export class Syncer {
     this.#state = createState(viewOf(parts.chain), parts.chain.genesis.maxBlockBytes, scope)
     this.#contacts = new Contacts({
       now: parts.now,
-      ownStatus: () => this.#ownStatus(),
+      ownStatus: () => this.ownStatus(),
       exchange: async (peer, ours) => {
         const status = await exchangeStatus(parts.stack, peer, ours)
         parts.events.onRequest('status', 'answered')
@@ -189,7 +189,7 @@ export class Syncer {
     try {
       const { readers, now, events } = this.#parts
       const context = {
-        readers: { ...readers, status: () => this.#ownStatus() },
+        readers: { ...readers, status: () => this.ownStatus() },
         limits: this.#limits,
         now,
         punish: (peer: PeerId, offence: SyncOffence) => events.onMisbehaviour(peer, offence),
@@ -204,7 +204,8 @@ export class Syncer {
     }
   }
 
-  #ownStatus(): Status {
+  /** What this node reports to its peers. */
+  ownStatus(): Status {
     const { chain, name, capabilities } = this.#parts
     const { hash, height, work } = chain.head
     return {
