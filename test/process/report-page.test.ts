@@ -132,6 +132,18 @@ describe.skipIf(path === undefined)('the report in a browser', () => {
     expect(colours).toEqual(['rgb(255, 255, 255)', 'rgb(20, 22, 27)', 'rgb(255, 255, 255)'])
   })
 
+  test('the time slider replays the run, by mouse and by keyboard', async () => {
+    const page = pages.get('healthy')!
+    await page.look({ width: 1_280 })
+    const shown = (): Promise<string> => page.evaluate(`document.querySelector('.slider').innerText`)
+    expect(await shown()).toMatch(/cut in force.*main: 2 nodes.*A: 2 nodes/)
+    await page.click('.slider input:last-of-type')
+    expect(await shown()).toMatch(/^\+[\d.]+ s · main: 4 nodes at height \d+$/)
+    // After the last moment comes the first.
+    await page.press('ArrowRight')
+    expect(await shown()).toMatch(/^−[\d.]+ s · main: 4 nodes/)
+  })
+
   test('it prints', async () => {
     const pdf = await pages.get('crowded')!.pdf()
     expect(pdf.subarray(0, 5).toString()).toBe('%PDF-')
@@ -141,7 +153,7 @@ describe.skipIf(path === undefined)('the report in a browser', () => {
   })
 
   // Expressions for the page. Texts count by the box of their glyphs.
-  const texts = `[...document.querySelectorAll('svg text')].filter(text => text.textContent.trim())`
+  const texts = `[...document.querySelectorAll('svg text')].filter(text => text.textContent.trim() && text.getClientRects().length > 0)`
   const clipped = `${texts}.flatMap(text => {
     const frame = text.ownerSVGElement.getBoundingClientRect(), box = text.getBoundingClientRect()
     const inside = box.left >= frame.left - 1 && box.right <= frame.right + 1 && box.top >= frame.top - 1 && box.bottom <= frame.bottom + 1

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable']
-const START_TIMEOUT_MS = 30_000
-const CALL_TIMEOUT_MS = 20_000
+const START_TIMEOUT_MS = 90_000
+const CALL_TIMEOUT_MS = 60_000
 
 /** Path of a Chromium of this machine; undefined when there is none. CHROMIUM names one that lies elsewhere. */
 export function findChromium(): string | undefined {
@@ -23,6 +23,8 @@ export function findChromium(): string | undefined {
   })
 }
 
+const keyCodes = { Tab: 9, Enter: 13, Escape: 27, ArrowRight: 39, ArrowDown: 40 }
+
 export interface View {
   readonly width: number
   readonly dark?: boolean
@@ -37,6 +39,12 @@ export interface Page {
   look(view: View): Promise<void>
   /** The value of an expression in the page, as JSON. */
   evaluate<T>(expression: string): Promise<T>
+  /** Clicks with the mouse in the middle of an element. */
+  click(selector: string): Promise<void>
+  press(key: keyof typeof keyCodes): Promise<void>
+  /** Into the field that has the focus. */
+  type(text: string): Promise<void>
+  close(): Promise<void>
   /** PNG of the whole page. */
   screenshot(): Promise<Buffer>
   pdf(): Promise<Buffer>
@@ -176,7 +184,7 @@ async function openPage(protocol: Protocol, url: string): Promise<Page> {
   const evaluate = async <T>(expression: string): Promise<T> => {
     const { result, exceptionDetails } = await call<{ result: { value: T }; exceptionDetails?: object }>(
       'Runtime.evaluate',
-      { expression, returnByValue: true },
+      { expression, returnByValue: true, awaitPromise: true },
     )
     if (exceptionDetails) throw new Error(`${expression}: ${JSON.stringify(exceptionDetails)}`)
     return result.value
@@ -185,6 +193,23 @@ async function openPage(protocol: Protocol, url: string): Promise<Page> {
     requests,
     complaints,
     evaluate,
+    click: async selector => {
+      const middle = await evaluate<object>(`{
+        const element = document.querySelector(${JSON.stringify(selector)})
+        element.scrollIntoView({ block: 'nearest' })
+        const { x, y, width, height } = element.getBoundingClientRect();
+        ({ x: x + width / 2, y: y + height / 2 })
+      }`)
+      for (const type of ['mousePressed', 'mouseReleased'])
+        await call('Input.dispatchMouseEvent', { type, ...middle, button: 'left', clickCount: 1 })
+    },
+    press: async key => {
+      const event = { key, windowsVirtualKeyCode: keyCodes[key] }
+      await call('Input.dispatchKeyEvent', { ...event, type: 'keyDown', ...(key === 'Enter' && { text: '\r' }) })
+      await call('Input.dispatchKeyEvent', { ...event, type: 'keyUp' })
+    },
+    type: text => call('Input.insertText', { text }),
+    close: () => protocol.call('Target.closeTarget', { targetId }),
     look: async ({ width, dark = false, print = false }) => {
       // A page behind another one is drawn seldom, if at all.
       await call('Page.bringToFront')

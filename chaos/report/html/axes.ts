@@ -9,6 +9,9 @@ export const RIGHT = 24
 /** Longer names are shortened in the middle, because they differ at the ends; the tooltip has the full name. */
 const MAX_LABEL = 14
 
+/** Pixels between the ticks of a time axis, roughly. */
+const TICK_DISTANCE = 100
+
 export type Scale = (value: number) => number
 
 export const scale =
@@ -54,7 +57,7 @@ const trimmed = (value: number): string => String(Math.round(value * 10) / 10)
 
 export function timeTicks({ x, from, to, zero }: TimeAxis, y: number): string {
   const unit = to - from >= 1_200_000 ? 60_000 : 1_000
-  return ticks((from - zero) / unit, (to - zero) / unit, 8)
+  return ticks((from - zero) / unit, (to - zero) / unit, Math.round((x(to) - x(from)) / TICK_DISTANCE))
     .map(value => {
       const at = x(zero + value * unit)
       const name = `${value < 0 ? '−' : ''}${trimmed(Math.abs(value))} ${unit === 1_000 ? 's' : 'min'}`
@@ -67,16 +70,25 @@ export function timeTicks({ x, from, to, zero }: TimeAxis, y: number): string {
 }
 
 /** The times in which faults were in force, as background of a chart. */
-export const bands = ({ windows }: Observations, { x }: TimeAxis, top: number, bottom: number): string =>
+export const bands = (
+  { windows }: { readonly windows: readonly Pick<TimeAxis, 'from' | 'to'>[] },
+  { x }: TimeAxis,
+  top: number,
+  bottom: number,
+): string =>
   windows
     .map(({ from, to }) =>
       element('rect', { class: 'band', x: x(from), y: top, width: Math.max(1, x(to) - x(from)), height: bottom - top }),
     )
     .join('')
 
-export function rowLabel(name: string, y: number): string {
+export function shortLabel(name: string): string {
   const half = MAX_LABEL / 2
-  const short = name.length > MAX_LABEL ? `${name.slice(0, half)}…${name.slice(1 - half)}` : name
+  return name.length > MAX_LABEL ? `${name.slice(0, half)}…${name.slice(1 - half)}` : name
+}
+
+export function rowLabel(name: string, y: number): string {
+  const short = shortLabel(name)
   return element(
     'text',
     { class: 'label', x: LEFT - 8, y, 'text-anchor': 'end' },

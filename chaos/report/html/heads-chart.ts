@@ -4,7 +4,8 @@ import { staggerOf } from '../../matrix.ts'
 import type { Observations } from '../../verdict/observations.ts'
 import { plural } from '../../verdict/wording.ts'
 import { bands, chart, offset, rowLabel, type TimeAxis, timeTicks, WIDTH } from './axes.ts'
-import { type Branches, branchName, type HeadRun } from './branches.ts'
+import type { Branches } from './branches.ts'
+import { ROW, runMark } from './head-run.ts'
 import { element, textElement } from './markup.ts'
 
 /** Nodes with a row; of more nodes, an even selection. */
@@ -12,9 +13,6 @@ export const MAX_ROWS = 60
 /** Faults with a lane. */
 const MAX_LANES = 16
 const LANE = 22
-const ROW = 18
-/** Narrower sections have no letter. */
-const LETTER_WIDTH = 14
 /** Largest width of a letter of a fault's name. */
 const FAULT_LETTER = 8
 
@@ -50,35 +48,6 @@ export function rowNames({ names, record }: Observations): string[] {
     .sort((a, b) => rank(a.name) - rank(b.name) || a.index - b.index)
   const step = Math.max(1, sorted.length / MAX_ROWS)
   return Array.from({ length: Math.min(sorted.length, MAX_ROWS) }, (_, index) => sorted[Math.floor(index * step)]!.name)
-}
-
-function runMark({ from, to, branch }: HeadRun, name: string, y: number, { x, zero }: TimeAxis): string {
-  const box = { x: x(from), y: y + 1, width: Math.max(0.8, x(to) - x(from)), height: ROW - 2 }
-  const what = branch === null ? 'no answer' : `branch ${branchName(branch)}`
-  const title = textElement('title', {}, `${name}: ${what}, ${offset(from, zero)} to ${offset(to, zero)}`)
-  const pattern = branch === null ? 'silent' : branch === 0 ? undefined : `branch-${branch}`
-  const letter =
-    branch !== null && branch > 0 && box.width >= LETTER_WIDTH
-      ? textElement(
-          'text',
-          { class: 'letter', x: box.x + box.width / 2, y: y + 13, 'text-anchor': 'middle' },
-          branchName(branch),
-        )
-      : ''
-  return (
-    element('rect', { class: branch === null ? 'silent' : `branch b${branch}`, ...box }, title) +
-    (pattern ? element('rect', { class: 'pattern', fill: `url(#${pattern})`, ...box }) : '') +
-    (letter &&
-      element('rect', {
-        class: `chip b${branch}`,
-        x: box.x + box.width / 2 - 6,
-        y: y + 2.5,
-        width: 12,
-        height: 13,
-        rx: 2,
-      })) +
-    letter
-  )
 }
 
 /** One fault as a bar from its injection to its end; a staggered fault has a bar for each turn. */

@@ -77,17 +77,19 @@ function lineChart(
     BOTTOM + 24,
     bands(observations, axis, TOP, BOTTOM),
     valueTicks(y, ticks(bounds[0], bounds[1], 5).filter(Number.isInteger)),
-    ...lines.map((line, index) => drawn(line, index, axis, y)),
+    ...lines.map((line, index) => lineMarks(line, index, axis, y)),
     element('line', { class: 'frame', x1: axis.x(axis.from), x2: axis.x(axis.to), y1: BOTTOM, y2: BOTTOM }),
     timeTicks(axis, BOTTOM),
   )
 }
 
-function drawn(
+/** The path of a line with its markers. */
+export function lineMarks(
   { name, style, points, steps }: Line,
   shape: number,
   { x }: TimeAxis,
   y: (value: number) => number,
+  markerCount = MARKERS,
 ): string {
   if (points.length === 0) return ''
   const every = Math.max(1, Math.ceil(points.length / MAX_POINTS))
@@ -99,8 +101,8 @@ function drawn(
       return steps ? `H${px}V${py}` : `L${px} ${py}`
     })
     .join('')
-  const markers = Array.from({ length: MARKERS }, (_, index) => {
-    const point = kept[Math.floor(((index + 0.5) / MARKERS) * kept.length)]!
+  const markers = Array.from({ length: markerCount }, (_, index) => {
+    const point = kept[Math.floor(((index + 0.5) / markerCount) * kept.length)]!
     return marker(shape, x(point.at), y(point.value), style)
   })
   return (

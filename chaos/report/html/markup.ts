@@ -11,13 +11,17 @@ export const escaped = (text: string): string =>
 
 export type Attributes = Readonly<Record<string, string | number | undefined>>
 
-/** `children` are elements, or text that is escaped already. */
-export function element(name: string, attributes: Attributes = {}, ...children: readonly string[]): string {
+/** An element without an end tag, such as `input`. */
+export function voidElement(name: string, attributes: Attributes): string {
   const list = Object.entries(attributes).flatMap(([key, value]) =>
     value === undefined ? [] : [` ${key}="${typeof value === 'number' ? rounded(value) : escaped(value)}"`],
   )
-  return `<${name}${list.join('')}>${children.join('')}</${name}>`
+  return `<${name}${list.join('')}>`
 }
+
+/** `children` are elements, or text that is escaped already. */
+export const element = (name: string, attributes: Attributes = {}, ...children: readonly string[]): string =>
+  `${voidElement(name, attributes)}${children.join('')}</${name}>`
 
 /** Text inside an element, escaped. */
 export const textElement = (name: string, attributes: Attributes, text: string): string =>

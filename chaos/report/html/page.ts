@@ -10,6 +10,7 @@ import { findingsSection } from './findings.ts'
 import { patterns } from './key.ts'
 import { element, textElement } from './markup.ts'
 import { phasesSection } from './phases.ts'
+import { replayFigure } from './replay.ts'
 import {
   canariesSection,
   delaySection,
@@ -37,6 +38,7 @@ export function verdictHtml(record: RunRecord, verdict: Verdict): string {
     header(record, verdict, observations),
     findingsSection(verdict),
     phasesSection(verdict),
+    replayFigure(observations, branches, axis),
     headsSection(observations, branches, axis),
     heightsSection(observations, branches, axis),
     peersSection(observations, axis),

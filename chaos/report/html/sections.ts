@@ -17,7 +17,7 @@ import { timelineOf } from './timeline.ts'
 export const section = (title: string, ...children: readonly string[]): string =>
   element('section', {}, `${textElement('h2', {}, title)}\n`, children.join('\n'))
 /** A chart with its title and key, kept together on paper. */
-const figure = (title: string, ...children: readonly string[]): string =>
+export const figure = (title: string, ...children: readonly string[]): string =>
   element('figure', {}, `${textElement('h2', {}, title)}\n`, children.join('\n'))
 const note = (text: string): string => textElement('p', { class: 'note' }, text)
 

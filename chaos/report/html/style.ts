@@ -15,7 +15,7 @@ p{margin:6px 0}
 .soft,.note,caption{color:var(--soft)}
 .note{font-size:13px}
 .result{display:inline-block;padding:2px 12px;border-radius:4px;border:2px solid currentColor;font-weight:700;font-size:17px;margin:0 0 8px}
-.passed{color:var(--good)}.failed{color:var(--bad);border-STYLE:double;border-width:4px}.inconclusive{color:var(--soft);border-STYLE:dashed}
+.passed{color:var(--good)}.failed{color:var(--bad);border-style:double;border-width:4px}.inconclusive{color:var(--soft);border-style:dashed}
 .reason{font-size:17px;overflow-wrap:anywhere}
 .key-figures{display:grid;grid-template-columns:repeat(auto-fit,minmax(136px,1fr));gap:12px;margin:18px 0 0;padding:0}
 .key-figures div{background:var(--card);border:1px solid var(--rule);border-radius:6px;padding:10px 14px}
@@ -56,9 +56,18 @@ svg text.fault-name{fill:#16181d}
 .bar{fill:var(--b0)}.bar.over{fill:var(--b1)}.limit{stroke:var(--bad);stroke-width:2;stroke-dasharray:5 3}
 .whisker{stroke:var(--soft);stroke-width:1.5}.median{stroke:var(--ink);stroke-width:2.5}
 .canary .full{fill:var(--b0)}.canary .open{fill:var(--page);stroke:var(--b0);stroke-width:2}.canary .cross{stroke:var(--b1);stroke-width:3;fill:none}
-.key{display:flex;flex-wrap:wrap;gap:4px 18px;margin:6px 0 0;padding:0;list-STYLE:none;font-size:13px;color:var(--soft)}
+.key{display:flex;flex-wrap:wrap;gap:4px 18px;margin:6px 0 0;padding:0;list-style:none;font-size:13px;color:var(--soft)}
 .key li{display:flex;align-items:center;gap:6px}
 .key svg{width:26px;height:14px;flex:none}
+.replay{position:relative}
+.region{fill:var(--card);stroke:var(--rule)}
+.slider{display:flex;margin-top:52px}
+.slider input{appearance:none;flex:1;min-width:0;height:28px;margin:0;border-radius:0;cursor:pointer;--track:var(--rule);background:linear-gradient(var(--track) 0 0) center/100% 6px no-repeat}
+.slider input.during{--track:var(--fault)}
+.slider input:checked{background:var(--ink);border-radius:6px}
+.moment{display:none;position:absolute;inset:0 0 28px;overflow:auto;text-align:center;font-size:14px}
+.slider input:checked+.moment{display:block}
+.moment .silent{stroke:var(--soft)}
 @media (max-width:860px){body{padding:18px 18px 36px}.finding{grid-template-columns:26px minmax(0,1fr)}.finding .body{grid-column:2}svg text{font-size:15px}svg text.axis{font-size:14px}.key svg text{font-size:13px}}
 @media print{:root{color-scheme:light;--page:#fff;--card:#fff;--ink:#000;--soft:#444;--rule:#bbb;--band:#e69f0026;--fault:#e69f00;
 --b0:#0072b2;--b1:#d55e00;--b2:#009e73;--b3:#cc79a7;--b4:#b38600;--b5:#56b4e9;--b6:#6a4c93;--b7:#808080;--good:#00558a;--bad:#a63f00;--silent:#e4e6ea}

@@ -1,0 +1,91 @@
+// Places the nodes of a testnet in a rectangle, one disc for each region, for the report and for the live page. A position
+// depends on neither links nor chains, so nodes stay where they are while the network splits. All lengths are pixels.
+
+export interface Spot {
+  readonly x: number
+  readonly y: number
+}
+
+export interface NetworkLayout {
+  readonly regions: readonly (Spot & { readonly name: string; readonly count: number })[]
+  /** Half the width and half the height of every region. */
+  readonly regionRadius: Spot
+  /** By name. */
+  readonly nodes: ReadonlyMap<string, Spot>
+  readonly nodeRadius: number
+  /** The least distance between two nodes, roughly. */
+  readonly spacing: number
+}
+
+/** Above each region, for its name. */
+const TITLE_HEIGHT = 24
+/** Below all regions, for the name of the lowest node. */
+const NAME_HEIGHT = 12
+const MARGIN = 4
+const MAX_NODE_RADIUS = 15
+/** Up to so many nodes stand in a ring, where no link passes through a third node. */
+const MAX_RING = 16
+/** Shares of a region's radius. */
+const RING = 0.66
+const SPIRAL = 0.92
+const MAX_STRETCH = 1.8
+const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5))
+
+export function networkLayout(
+  all: readonly { readonly name: string; readonly region: string }[],
+  width: number,
+  height: number,
+): NetworkLayout {
+  const groups = [...Map.groupBy(all, ({ region }) => region)]
+  const { centres, radius } = largestDiscs(groups.length, width, height - NAME_HEIGHT)
+  const regionRadius = {
+    x: centres.every(({ x }) => x === width / 2) ? Math.min(width / 2 - MARGIN, MAX_STRETCH * radius) : radius,
+    y: radius,
+  }
+  const nodes = new Map<string, Spot>()
+  const regions = groups.map(([region, members], group) => {
+    const centre = centres[group]!
+    for (const [index, { name }] of members.entries()) {
+      const { x, y } = inUnitDisc(index, members.length)
+      nodes.set(name, { x: centre.x + x * regionRadius.x, y: centre.y + y * regionRadius.y })
+    }
+    return { ...centre, name: region, count: members.length }
+  })
+  const spacing = radius * Math.min(1, ...regions.map(({ count }) => unitSpacing(count)))
+  return { regions, regionRadius, nodes, spacing, nodeRadius: Math.min(MAX_NODE_RADIUS, 0.4 * spacing) }
+}
+
+/** Equal discs around the middle that do not overlap. */
+function largestDiscs(count: number, width: number, height: number): { centres: Spot[]; radius: number } {
+  const first = count === 2 && width < height ? 0 : -Math.PI / count
+  const angles = Array.from({ length: count }, (_, index) => first + (2 * Math.PI * index) / count)
+  const [across, down] = [spread(angles.map(Math.sin)), spread(angles.map(angle => -Math.cos(angle)))]
+  for (let radius = Math.max(1, Math.min(width, height - TITLE_HEIGHT) / 2 - MARGIN); ; radius *= 0.97) {
+    const free = { x: width - 2 * (radius + MARGIN), y: height - TITLE_HEIGHT - 2 * (radius + MARGIN) }
+    const centres = across.map((x, index) => ({
+      x: width / 2 + x * free.x,
+      y: (height + TITLE_HEIGHT) / 2 + down[index]! * free.y,
+    }))
+    const areApart = (a: Spot, b: Spot): boolean =>
+      a === b || Math.hypot(a.x - b.x, a.y - b.y) >= 2 * radius + Math.min(radius, TITLE_HEIGHT)
+    if (radius <= 1 || centres.every(a => centres.every(b => areApart(a, b)))) return { centres, radius }
+  }
+}
+
+/** The values stretched to -0.5 .. 0.5; 0 when they are equal. */
+function spread(values: readonly number[]): number[] {
+  const [low, high] = [Math.min(...values), Math.max(...values)]
+  return values.map(value => (high - low < 1e-9 ? 0 : (value - low) / (high - low) - 0.5))
+}
+
+/** A ring, or for many nodes Vogel's sunflower spiral, which fills a disc evenly. */
+function inUnitDisc(index: number, count: number): Spot {
+  const [distance, angle] =
+    count <= MAX_RING
+      ? [count === 1 ? 0 : RING, (2 * Math.PI * index) / count]
+      : [SPIRAL * Math.sqrt((index + 0.5) / count), index * GOLDEN_ANGLE]
+  return { x: distance * Math.sin(angle), y: -distance * Math.cos(angle) }
+}
+
+const unitSpacing = (count: number): number =>
+  count <= MAX_RING ? 2 * RING * Math.sin(Math.PI / Math.max(2, count)) : (1.6 * SPIRAL) / Math.sqrt(count)
