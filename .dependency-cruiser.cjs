@@ -1,5 +1,5 @@
 // The directions of dependency. Pure folders import no I/O, no clock, no randomness: those are arguments.
-const ours = '^(api|foundation|clients|companion|node|operator|chaos|sim|tui|charts|dashboards)/'
+const ours = '^(api|foundation|clients|companion|node|operator|chaos|sim|tui|web|charts|dashboards)/'
 const pure = '^(api|clients|node/(chain|gossip|sync|peers)|operator/testnet)/'
 const tests = '\\.test\\.ts$'
 
@@ -58,6 +58,13 @@ module.exports = {
       to: { path: '^sim/' },
     },
     {
+      name: 'nobody-imports-the-page',
+      comment: 'it runs in a browser; the command serves its bundles',
+      severity: 'error',
+      from: { pathNot: '^web/' },
+      to: { path: '^web/' },
+    },
+    {
       name: 'simulator-not-tui',
       severity: 'error',
       from: { path: '^sim/' },
@@ -104,6 +111,8 @@ module.exports = {
     exclude: { path: '^(dist|node_modules)/' },
     tsPreCompilationDeps: true,
     parser: 'swc',
+    // This parser is not given JSX, so these files are only listed; biome.json has the rules for their imports.
+    extraExtensionsToScan: ['.tsx'],
     enhancedResolveOptions: {
       extensions: ['.ts', '.js', '.mjs', '.json'],
       exportsFields: ['exports'],

@@ -27,6 +27,7 @@ const judgingTests = [
   'test/runner/run.test.ts',
   'test/stacks/life.test.ts',
   'test/watch/partition.test.ts',
+  'test/web/page.test.ts',
 ]
 // They start first, so that no project ends with one long file on an idle machine.
 const longestTests = [
@@ -50,7 +51,7 @@ export default defineConfig({
         test: {
           ...shared,
           name: 'unit',
-          include: ['{api,foundation,clients,companion,node,operator,chaos,sim,tui,tools,dashboards}/**/*.test.ts'],
+          include: ['{api,foundation,clients,companion,node,operator,chaos,sim,tui,web,tools,dashboards}/**/*.test.ts'],
           exclude: [apiTests],
           // Files share their modules: to load these anew for each file takes as long as the tests.
           isolate: false,

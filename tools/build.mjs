@@ -16,6 +16,18 @@ const httpWithoutClient = {
     }))
   },
 }
+/** Replaces modules, given by their name or path, with files of the folder. */
+const standIns = (folder, names) => ({
+  name: 'stand-ins',
+  setup: ({ onResolve }) => {
+    onResolve({ filter: /./ }, ({ path, resolveDir, importer }) => {
+      const name = names[path.startsWith('.') ? relative(process.cwd(), join(resolveDir, path)) : path]
+      const standIn = name && join(process.cwd(), folder, `${name}.ts`)
+      // A stand-in may use the module that it replaces.
+      return standIn && standIn !== importer ? { path: standIn } : undefined
+    })
+  },
+})
 const options = {
   outdir: OUT_FOLDER,
   bundle: true,
@@ -62,40 +74,47 @@ await bundle({
   },
 })
 // The simulator runs the same nodes, with other modules below them.
-const standIns = new Map(
-  Object.entries({
-    'classic-level': 'level',
-    mortice: 'mortice',
-    '@libp2p/logger': 'logger',
-    '@libp2p/noise': 'noise',
-    '@libp2p/tcp': 'tcp',
-    'node:fs/promises': 'files',
-    'node:timers/promises': 'timers',
-    'foundation/http-listener.ts': 'http-listener',
-    'node/stacks/kademlia/rpc/channel.ts': 'rpc',
-    'node/stacks/kademlia/rpc/server.ts': 'rpc',
-    'node/stacks/kademlia/zstd.ts': 'zstd',
-    'node/tls/certificate.ts': 'certificate',
-    'node/tls/handshake.ts': 'handshake',
-    'node/validation/signature.ts': 'signature',
-    'node/validation/signature-thread.ts': 'signature',
-  }),
-)
+const simulated = standIns('sim/stand-ins', {
+  'classic-level': 'level',
+  mortice: 'mortice',
+  '@libp2p/logger': 'logger',
+  '@libp2p/noise': 'noise',
+  '@libp2p/tcp': 'tcp',
+  'node:fs/promises': 'files',
+  'node:timers/promises': 'timers',
+  'foundation/http-listener.ts': 'http-listener',
+  'node/stacks/kademlia/rpc/channel.ts': 'rpc',
+  'node/stacks/kademlia/rpc/server.ts': 'rpc',
+  'node/stacks/kademlia/zstd.ts': 'zstd',
+  'node/tls/certificate.ts': 'certificate',
+  'node/tls/handshake.ts': 'handshake',
+  'node/validation/signature.ts': 'signature',
+  'node/validation/signature-thread.ts': 'signature',
+})
 await bundle({
   entryPoints: { sim: 'sim/main.ts' },
+  plugins: [httpWithoutClient, simulated],
+})
+const inBrowser = { platform: 'browser', target: 'es2024', minify: true, external: [], banner: {}, plugins: [] }
+await bundle({
+  ...inBrowser,
+  entryPoints: [
+    { in: 'web/main.tsx', out: 'trellis-page' },
+    { in: 'web/page.css', out: 'trellis-page' },
+  ],
+})
+await bundle({
+  ...inBrowser,
+  entryPoints: { 'trellis-page-light': 'web/light/worker.ts' },
+  inject: ['web/light/stand-ins/globals.ts'],
   plugins: [
-    httpWithoutClient,
-    {
-      name: 'stand-ins',
-      setup: ({ onResolve }) => {
-        onResolve({ filter: /./ }, ({ path, resolveDir, importer }) => {
-          const name = standIns.get(path.startsWith('.') ? relative(process.cwd(), join(resolveDir, path)) : path)
-          const standIn = name && join(process.cwd(), `sim/stand-ins/${name}.ts`)
-          // A stand-in may use the module that it replaces.
-          return standIn && standIn !== importer ? { path: standIn } : undefined
-        })
-      },
-    },
+    standIns('web/light/stand-ins', {
+      'classic-level': 'storage',
+      'node:fs/promises': 'storage',
+      'node:path': 'storage',
+      'sodium-native': 'signature',
+      'node/validation/signature-thread.ts': 'signature',
+    }),
   ],
 })
 // Split into parts: the code for clusters takes longer to load than all the rest, and is loaded only when needed.

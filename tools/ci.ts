@@ -54,7 +54,7 @@ const began = Date.now()
 const directory = await mkdtemp(join(tmpdir(), 'trellis-ci-'))
 const reports: TestReport[] = []
 try {
-  reports.push(await check('type check', 'tsc', ['-p', '.']))
+  reports.push(await check('type check', 'npm', ['run', '--silent', 'typecheck']))
   reports.push(await check('lint', 'npm', ['run', '--silent', 'lint']))
   reports.push(await check('generated files are current', 'node', ['tools/generate.ts', '--check']))
   reports.push(await tests(directory, 'test:all'))

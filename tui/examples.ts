@@ -46,6 +46,10 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     example('trellis watch quickstart', 'the dashboard; ? lists its keys, q quits'),
     example('trellis watch --plain', 'lines, for a screen reader or a log file'),
   ],
+  open: [
+    example('trellis open quickstart', 'open the page in your browser'),
+    example('trellis open --no-browser --readonly', 'print the address of a page that cannot start experiments'),
+  ],
   plan: [
     example('trellis plan examples/quickstart.yaml', 'nodes, regions, addresses, links'),
     example(

@@ -10,6 +10,7 @@ import { addFetch } from './commands/fetch.ts'
 import { addInstall, addUninstall } from './commands/install.ts'
 import { addLogs } from './commands/logs.ts'
 import { addNodes } from './commands/nodes.ts'
+import { addOpen } from './commands/open.ts'
 import { addPlan } from './commands/plan.ts'
 import { addRestart } from './commands/restart.ts'
 import { addStatus } from './commands/status.ts'
@@ -67,6 +68,7 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
   addLogs(program, terminal)
   addRestart(program, terminal)
   addWatch(program, terminal)
+  addOpen(program, terminal)
   addPlan(program, terminal, setExit)
   addChaos(program, terminal, setExit)
   addDump(program, terminal)
@@ -102,8 +104,7 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
 }
 
 /** Fits a line of 80 columns; `exitCodeTexts` is more precise. */
-const EXIT_CODES = `
-Exit codes: 0 passed or done, 1 failed, 2 inconclusive, 3 usage, 130 interrupted`
+const EXIT_CODES = 'Exit codes: 0 passed or done, 1 failed, 2 inconclusive, 3 usage, 130 interrupted'
 
 /** Commands that work only on this machine. */
 const localCommands: ReadonlySet<string> = new Set(['demo', 'supervise'])

@@ -92,6 +92,8 @@ test('the package runs a testnet and writes below HOME only', { timeout: 5 * MAX
   expect(await run('trellis', '--version')).toBe(`${version}\n`)
   for (const path of [
     'dist/signature-worker.js',
+    'dist/trellis-page.css',
+    'dist/trellis-page-light.js',
     'examples/quickstart.yaml',
     'examples/chaos',
     'charts/trellis/templates/crds/testnets.yaml',

@@ -3,9 +3,13 @@
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
+import { listen } from '../../foundation/http-listener.ts'
 import { experiments } from '../../operator/kubernetes/chaos/stored-experiment.ts'
-import { temporaryRoot } from '../local/testnet-folder.ts'
-import { clusterEgress, operatorService } from '../support/cluster-egress.ts'
+import { commandLine } from '../local/command-line.ts'
+import { eventually, temporaryRoot } from '../local/testnet-folder.ts'
+import { never } from '../support/api-server.ts'
+import { type ClusterEgress, clusterEgress, operatorService } from '../support/cluster-egress.ts'
+import { askPageServer } from '../support/page-server.ts'
 import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
 import { ExperimentHandle } from '../support/simulated-runner.ts'
 import { startTestOperator, type TestOperator, testConfig, testRunner } from '../support/test-operator.ts'
@@ -19,6 +23,7 @@ const program = resolve(import.meta.dirname, '../../dist/trellis.js')
 
 const files = temporaryRoot()
 let cluster: SimulatedCluster
+let egress: ClusterEgress
 let operator: TestOperator
 let startOperator: () => Promise<void>
 let namespace: string
@@ -27,7 +32,7 @@ const closers: (() => unknown)[] = [files.remove]
 
 beforeAll(async () => {
   if (missing) return
-  const egress = await clusterEgress()
+  egress = await clusterEgress()
   closers.push(() => egress.close())
   cluster = await simulatedCluster({ apiServerArgs: egress.apiServerArgs })
   closers.push(() => cluster.down())
@@ -158,4 +163,34 @@ spec:
     await screen.shows(/── testnets 1/)
     await screen.keys('q')
   })
+})
+
+test.skipIf(missing !== undefined)('`trellis open` reads genesis, peers and nodes through the API server', async () => {
+  const cli = commandLine({ KUBECONFIG: cluster.tier.kubeconfig })
+  const open = cli.start(['open', 'net', '-n', namespace, '--no-browser', '--port', '0'])
+  closers.push(cli.remove, () => open.child.kill())
+  const address = new URL(await eventually(() => /^http:.*\n/.exec(open.output().stdout)?.[0], open.output, 120_000))
+  expect(await askPageServer(address, { kind: 'genesis' })).toMatchObject({ chainId: 'net' })
+  await expect
+    .poll(() => askPageServer(address, { kind: 'peers', node: 'boot-0' }), { timeout: 120_000 })
+    .toEqual(['miners-1'])
+
+  // The API server does not proxy to loopback, where simulated pods are: this one moves to a server that echoes paths.
+  const echo = await listen((request, response) => response.end(request.url), { host: '127.0.0.1', port: 0 })
+  closers.push(echo.close)
+  // The operator would poll the new address.
+  await operator.stop()
+  const ip = '192.0.2.3'
+  egress.routes.set(`${ip}:8080`, echo.port)
+  await cluster.api.send({
+    method: 'PATCH',
+    path: `/api/v1/namespaces/${namespace}/pods/net-boot-0/status`,
+    contentType: 'application/merge-patch+json',
+    body: { status: { podIP: ip, podIPs: [{ ip }] } },
+    signal: never,
+  })
+  const path = '/v1/sync/status/00'
+  expect(await askPageServer(address, { kind: 'read', node: 'boot-0', path })).toEqual({ status: 200, text: path })
+  open.child.kill('SIGINT')
+  expect((await open.ended).code).toBe(0)
 })

@@ -6,6 +6,7 @@ import type { Cluster } from '../source/cluster/connect.ts'
 import { localSource } from '../source/local.ts'
 import type { TestnetSource } from '../source/source.ts'
 import { PLUGIN, type Terminal } from '../terminal.ts'
+import type { WatchedPlace } from '../watch/place/place.ts'
 
 export interface PlaceOptions {
   /** True without a name: the current one. */
@@ -55,5 +56,24 @@ export async function withSource<T>(
     return await use(source)
   } finally {
     source.close()
+  }
+}
+
+/** Calls `use` with the live view of the cluster, or of this machine, and closes the cluster. A named testnet must exist. */
+export async function withPlace(
+  cluster: Cluster | undefined,
+  name: string | undefined,
+  { env }: Terminal,
+  use: (place: WatchedPlace) => Promise<void>,
+): Promise<void> {
+  if (!cluster) {
+    const { localPlace } = await import('../watch/place/local.ts')
+    return await use(localPlace(name, env))
+  }
+  try {
+    const { clusterPlace } = await import('../watch/place/cluster.ts')
+    await use(await clusterPlace(cluster, name, env))
+  } finally {
+    cluster.close()
   }
 }

@@ -19,12 +19,13 @@ interface UpInClusterOptions {
   readonly forceConflicts?: boolean
 }
 
+/** Returns where the testnet is: its file may name the namespace. */
 export async function upInCluster(
   file: string,
   { detach = false, name: otherName, timeout, forceConflicts: force = false }: UpInClusterOptions,
   chosen: Cluster,
   terminal: Terminal,
-): Promise<void> {
+): Promise<{ readonly name: string; readonly namespace: string }> {
   const progress = stderrProgress(terminal.live)
   const interrupts = listenForInterrupts()
   try {
@@ -34,7 +35,11 @@ export async function upInCluster(
     const { testnet, applied } = await applyTestnet(cluster, written, { force }, interrupts.stop)
     progress.line(`${name} ${applied} ${cluster.place}`)
     const next = `${cluster.command(`status ${name}`)} shows its status, ${cluster.command(`down ${name}`)} deletes it with its data`
-    if (detach) return terminal.err(next)
+    const where = { name, namespace: cluster.namespace }
+    if (detach) {
+      terminal.err(next)
+      return where
+    }
     const ready = await waitReady(cluster, testnet, timeout ?? READY_MS, text => progress.update(text), interrupts.stop)
     const source = clusterSource(cluster, { allNamespaces: false, env: terminal.env })
     const { value: rows, notes } = await source.nodes(name)
@@ -43,6 +48,7 @@ export async function upInCluster(
     for (const note of notes) terminal.err(note)
     const suspended = (ready.spec as { suspend?: unknown }).suspend === true
     terminal.err(`${name} ${suspended ? 'is suspended' : 'runs'}; ${next}`)
+    return where
   } finally {
     progress.clear()
     interrupts.release()

@@ -1,7 +1,7 @@
 // trellis up FILE: runs a Testnet on this machine until Ctrl-C, or in the background with --detach.
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { downAdvice, upAdvice } from '../../operator/local/advice.ts'
 import { superviseDetached } from '../../operator/local/detach.ts'
 import { type ProvisionedTestnet, provision } from '../../operator/local/provision.ts'
@@ -11,6 +11,7 @@ import { stopTestnet } from '../../operator/local/stop-testnet.ts'
 import { supervise } from '../../operator/local/supervise.ts'
 import { findTestnet } from '../../operator/local/testnets.ts'
 import { assertNoNamespace, readTestnet } from '../documents.ts'
+import { explainError } from '../errors.ts'
 import type { SetExit } from '../exit-codes.ts'
 import { exitCode } from '../exit-codes.ts'
 import { listenForInterrupts } from '../interrupts.ts'
@@ -24,10 +25,12 @@ import { observe } from '../source/node-status.ts'
 import type { Terminal } from '../terminal.ts'
 import { nodeTable } from '../views/nodes.ts'
 import { parseSeconds } from './numbers.ts'
+import { openTestnet } from './open.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
 
 interface UpOptions extends PlaceOptions {
   readonly detach?: boolean
+  readonly open?: boolean
   readonly name?: string
   readonly timeout?: number
   readonly forceConflicts?: boolean
@@ -39,6 +42,7 @@ export function addUp(program: Command, terminal: Terminal, setExit: SetExit): v
       '-d, --detach',
       'return once all nodes are ready (in a cluster: at once); the testnet runs until `trellis down`',
     )
+    .addOption(new Option('--open', 'show it in the browser once it is ready, until Ctrl-C').conflicts('detach'))
     .option('--name <name>', 'run it under another name')
     .option('--timeout <seconds>', 'how long to wait until all nodes are ready', parseSeconds)
     .option('--force-conflicts', 'take over fields that another field manager set (in a cluster)')
@@ -49,7 +53,9 @@ async function up(file: string, options: UpOptions, terminal: Terminal, setExit:
   const cluster = await clusterOf(options, terminal)
   if (cluster) {
     const { upInCluster } = await import('./up-in-cluster.ts')
-    return await upInCluster(file, options, cluster, terminal)
+    const { name, namespace } = await upInCluster(file, options, cluster, terminal)
+    if (options.open) await openTestnet(name, { ...options, namespace }, terminal)
+    return
   }
   const testnet = readTestnet(file, options.name)
   assertNoNamespace(testnet)
@@ -58,6 +64,7 @@ async function up(file: string, options: UpOptions, terminal: Terminal, setExit:
   const programs = programsOf(testnet, file, terminal.env)
   const progress = stderrProgress(terminal.live)
   const interrupts = listenForInterrupts(() => progress.line('stopping; press Ctrl-C again to kill the nodes at once'))
+  const ended = new AbortController()
   let provisioned: ProvisionedTestnet | undefined
   try {
     provisioned = await provision({ root, testnet, file: resolve(file), ...programs }, text => progress.line(text))
@@ -93,6 +100,11 @@ async function up(file: string, options: UpOptions, terminal: Terminal, setExit:
       onReady: record => {
         ready = true
         void showRunning(record, ` until Ctrl-C; \`trellis status ${name}\` in another terminal shows its status`)
+        // The testnet keeps running when its page cannot be served.
+        if (options.open)
+          openTestnet(name, {}, terminal, ended.signal).catch(error =>
+            terminal.err(explainError(error, terminal.errorPaint).text),
+          )
       },
       warn: message => progress.line(message),
     })
@@ -106,6 +118,7 @@ async function up(file: string, options: UpOptions, terminal: Terminal, setExit:
     throw error
   } finally {
     progress.clear()
+    ended.abort()
     interrupts.release()
   }
 }

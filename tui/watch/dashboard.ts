@@ -5,8 +5,9 @@ import type { Paint } from '../theme.ts'
 import type { Feed, OnFeed } from './feed/feed.ts'
 import type { Input } from './input/parser.ts'
 import { take } from './input/take.ts'
-import type { Focus, LibraryEntry } from './model/picture.ts'
+import type { Focus } from './model/picture.ts'
 import { type Action, type DashboardState, focusOf, initialState, topOf, update } from './model/state.ts'
+import type { ExperimentControl } from './place/place.ts'
 import { ScreenSession, stopJob } from './screen-session.ts'
 import { paintLine } from './views/line.ts'
 import { type Size, screen } from './views/screen.ts'
@@ -15,16 +16,6 @@ import { type Size, screen } from './views/screen.ts'
 const MAX_FPS = 10
 /** How often countdowns and ages are redrawn while no data arrives. */
 const TICK_MS = 1_000
-
-/** Actions on experiments. Each returns a sentence about what was done. */
-export interface ExperimentControl {
-  /** @throws Error with the reason */
-  abort(testnet: string, experiment: string): Promise<string>
-  /** @throws Error with the reason */
-  start(testnet: string, file: string): Promise<string>
-  /** Experiments that can be started. */
-  library(): readonly LibraryEntry[]
-}
 
 export interface DashboardOptions {
   readonly place: string

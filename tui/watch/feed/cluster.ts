@@ -26,7 +26,6 @@ interface Session {
   readonly ended: AbortController
 }
 
-/** The feed closes the cluster when it is closed. */
 export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: OnFeed): Feed {
   const closed = new AbortController()
   const emit: OnFeed = event => {
@@ -111,7 +110,6 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
       session?.ended.abort()
       detail.abort()
       closed.abort()
-      cluster.close()
     },
   }
 }

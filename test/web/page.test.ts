@@ -1,0 +1,315 @@
+// The page of a small testnet in Chromium, and the server behind it. The tests share the testnet and run in order.
+import { once } from 'node:events'
+import { chmodSync, existsSync } from 'node:fs'
+import { get } from 'node:http'
+import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { WebSocket } from 'ws'
+import { decodeHeaders, encodeHeaders, fromHex, toHex } from '../../node/chain/index.ts'
+import type { BlockView } from '../../node/http/view.ts'
+import { decodeAccountProof, encodeAccountProof } from '../../node/sync/proofs.ts'
+import { readProgress } from '../../operator/local/experiment-progress.ts'
+import type { NodeRow } from '../../tui/model/node-rows.ts'
+import { servePage } from '../../tui/open/server.ts'
+import { localPlace } from '../../tui/watch/place/local.ts'
+import type { WatchedPlace } from '../../tui/watch/place/place.ts'
+import { commandLine, experimentYaml, realNodes, type Started, testnetYaml } from '../local/command-line.ts'
+import { eventually } from '../local/testnet-folder.ts'
+import { type Chromium, findChromium, type Page, startChromium } from '../support/chromium.ts'
+import { askPageServer } from '../support/page-server.ts'
+
+const WITHIN_MS = 150_000
+const path = findChromium()
+if (path === undefined) console.log('skipped: the page needs a Chromium in PATH, or CHROMIUM=/path/to/one')
+
+const cli = commandLine(realNodes)
+let up: Started
+/** With the token. */
+let url: URL
+
+const addressOf = async ({ output }: Started): Promise<URL> =>
+  new URL(await eventually(() => /^http:\S+#\S+(?=\n)/m.exec(output().stdout)?.[0], output, WITHIN_MS))
+const nodes = async (): Promise<NodeRow[]> => JSON.parse((await cli.run('nodes', '-o', 'json')).stdout)
+
+beforeAll(async () => {
+  const miners = testnetYaml('shown', { miner: 3 }, '{ blockInterval: 500ms, finality: { checkpointInterval: 4 } }')
+  const yaml = `${miners}    - { name: load, role: load }\n  load: { rate: 2, accounts: 4 }\n`
+  const browser = join(cli.folder, cli.file('browser', '#!/bin/sh\necho "$1" > draft && mv draft opened\n'))
+  chmodSync(browser, 0o755)
+  up = cli.start(['up', cli.file('testnet.yaml', yaml), '--open', '--timeout', '150'], { BROWSER: browser })
+  url = await addressOf(up)
+})
+afterAll(() => cli.remove())
+
+describe('the server', () => {
+  async function admits(address: URL, headers: Record<string, string> = {}): Promise<boolean> {
+    const socket = new WebSocket(address.origin, address.hash.slice(1) || [], {
+      headers: { origin: address.origin, ...headers },
+    })
+    const isOpen = await once(socket, 'open').then(
+      () => true,
+      () => false,
+    )
+    socket.close()
+    return isOpen
+  }
+
+  test('gives the browser an address that works once', async () => {
+    await eventually(() => existsSync(join(cli.folder, 'opened')), up.output, WITHIN_MS)
+    const opened = new URL(cli.read('opened'))
+    expect([await admits(opened), await admits(opened)]).toEqual([true, false])
+  })
+
+  test('refuses a wrong token, another origin and another host', async () => {
+    expect(await admits(url)).toBe(true)
+    expect(await admits(new URL('/', url))).toBe(false)
+    expect(await admits(new URL('#wrong', url))).toBe(false)
+    expect(await admits(url, { origin: 'http://127.0.0.1:1' })).toBe(false)
+    expect(await admits(url, { origin: 'http://localhost.example', host: 'localhost.example' })).toBe(false)
+    const [response] = await once(get(url, { headers: { host: 'localhost.example' } }), 'response')
+    expect(response.resume().statusCode).toBe(403)
+  })
+
+  test.each([
+    [{ kind: 'read', node: 'miner-0', path: '/v1/blocks/1/../../../metrics' }, 'at path'],
+    [{ kind: 'read', node: '127.0.0.1', path: '/v1/blocks/1' }, 'there is no node'],
+    [{ kind: 'start', experiment: 'testnet.yaml' }, 'the library has no experiment'],
+    [
+      {
+        kind: 'start-file',
+        name: 'own.yaml',
+        text: experimentYaml('shown', '{ name: a, duration: 9s, select: { count: 1 }, replace: { command: sh } }'),
+      },
+      'does not start other programs',
+    ],
+  ] as const)('refuses request %#', async (request, reason) => {
+    await expect(askPageServer(url, request)).rejects.toThrow(reason)
+  })
+
+  test('with --readonly, neither starts nor aborts', async () => {
+    const open = cli.start(['open', '--readonly', '--no-browser'])
+    onTestFinished(() => void open.child.kill())
+    const address = await addressOf(open)
+    for (const kind of ['start', 'abort'] as const)
+      await expect(askPageServer(address, { kind, experiment: 'halves' })).rejects.toThrow('--readonly')
+    open.child.kill('SIGINT')
+    expect((await open.ended).code).toBe(0)
+  })
+
+  test('serves at most 600 KiB compressed, under a content security policy', async () => {
+    let bytes = 0
+    for (const file of ['/', '/page.css', '/page.js', '/light.js']) {
+      const response = await fetch(new URL(file, url))
+      expect(response.headers.get('content-security-policy')).toContain("default-src 'none'")
+      bytes += gzipSync(await response.bytes()).length
+    }
+    expect(bytes).toBeLessThanOrEqual(600 * 1024)
+  })
+})
+
+test('a node refuses malformed requests of a light node', async () => {
+  const [node] = await nodes()
+  for (const request of ['pool/00', 'headers/0', 'status/00'])
+    expect((await fetch(`${node!.url}/v1/sync/${request}`)).status, request).toBe(400)
+})
+
+describe.skipIf(path === undefined)('the page', () => {
+  let chromium: Chromium
+  let page: Page
+
+  async function visit(address: string): Promise<void> {
+    await page?.close()
+    page = await chromium.open(address)
+    await page.look({ width: 1_280 })
+  }
+  /** On one line, and without the commas in numbers. */
+  const textOf = (selector: string): Promise<string> =>
+    page.evaluate(
+      `document.querySelector('${selector}')?.innerText.replace(/\\s+/g, ' ').replace(/,(?=\\d)/g, '') ?? ''`,
+    )
+  async function shows(selector: string, expected: RegExp): Promise<RegExpExecArray> {
+    let text = ''
+    const read = async (): Promise<string> => {
+      text = await textOf(selector)
+      return text
+    }
+    await expect.poll(read, { timeout: WITHIN_MS, interval: 200 }).toMatch(expected)
+    return expected.exec(text)!
+  }
+  const focus = (selector: string): Promise<void> => page.evaluate(`document.querySelector('${selector}').focus()`)
+
+  /** The text of the dialog, and the hashes of its links. */
+  async function lookUp(query: string | number): Promise<{ text: string; links: string[] }> {
+    await page.evaluate(`document.querySelector('search form').reset()`)
+    await focus('search input')
+    await page.type(String(query))
+    await page.press('Enter')
+    const { input: text } = await shows('dialog[open]', /verified|No result|do not know/)
+    const links = await page.evaluate<string[]>(
+      `[...document.querySelectorAll('dialog .link')].map(link => link.title)`,
+    )
+    await page.press('Escape')
+    await shows('dialog', /^$/)
+    return { text, links }
+  }
+  /** Waits until there is a proof: the light node may be behind, or a node may be late. */
+  async function proved(query: string | number): ReturnType<typeof lookUp> {
+    let last: Awaited<ReturnType<typeof lookUp>>
+    const hasProof = async () => {
+      last = await lookUp(query)
+      return last.text.includes('verified in this browser') && last
+    }
+    return await eventually(hasProof, () => last, WITHIN_MS)
+  }
+
+  beforeAll(async () => {
+    chromium = await startChromium(path!)
+    await visit(url.href)
+  })
+  afterAll(() => chromium?.close())
+
+  test('shows the testnet, and a node that is selected by keyboard', async () => {
+    await shows('#network .key', /4 nodes at height/)
+    await focus('#network select')
+    await page.press('ArrowDown')
+    await shows('#node', /^miner-0 .* miner-1 (in|out)bound .* info /)
+  })
+
+  test('its light node follows finality, and is no peer of any node', async () => {
+    const [, height, hash] = await shows('#light', /verified in this browser .* Finalized (\d+) (\w{8}) /)
+    await shows('#blocks', /✓ verified/)
+    const all = await nodes()
+    const hashAtNode = async () =>
+      ((await (await fetch(`${all[0]!.url}/v1/blocks/${height}`)).json()) as BlockView).hash
+    await expect.poll(hashAtNode, { timeout: WITHIN_MS }).toContain(hash)
+    for (const { inbound, outbound } of all) expect(inbound! + outbound!).toBeLessThan(all.length)
+  })
+
+  test('proves a block, a transaction in it, and the account that sent it', async () => {
+    const [node] = await nodes()
+    const withTransactions = async () => {
+      const { blocks } = (await (await fetch(`${node!.url}/v1/blocks?limit=100`)).json()) as { blocks: BlockView[] }
+      return blocks.find(({ finalized, transactionCount }) => finalized && transactionCount)
+    }
+    const { height, hash } = await eventually(withTransactions, up.output, WITHIN_MS)
+    expect((await lookUp(height)).text).toContain(hash)
+    const block = await proved(hash)
+    const transaction = await proved(block.links.at(-1)!)
+    const [includedIn, sender] = transaction.links
+    expect(includedIn).toBe(hash)
+    expect((await proved(sender!)).text).toMatch(/Balance [1-9]\d* Nonce [1-9]/)
+    expect((await lookUp('miner')).text).toContain('enter a height')
+  })
+
+  test('runs a file, shows the partition, aborts by keyboard, and shows the verdict and the heal', async () => {
+    const choose = (text: string) =>
+      page.evaluate(`{
+        const files = new DataTransfer(), input = document.querySelector('[type=file]')
+        files.items.add(new File([${JSON.stringify(text)}], 'own.yaml'))
+        input.files = files.files
+        input.dispatchEvent(new Event('change'))
+      }`)
+    await choose(experimentYaml('other', '{ name: cut, duration: 10m, partition: { shape: halfs } }'))
+    await shows('#experiment [role=alert]', /own.yaml:8.*halves/)
+    await choose(
+      `${experimentYaml('other', '{ name: cut, duration: 10m, partition: { shape: halves } }')}  steadyState: { within: 150s, samples: 2 }\n`,
+    )
+    await shows('#summary', /Split into 2 chains · partition 2 \| 2/)
+    await shows('#network .key', /^[A-H] 2 nodes at height \d+ [A-H] 2 nodes/)
+    await shows('#chains .key', /chain A.*chain B/)
+    await shows('.primary[aria-disabled=false]', /Abort/)
+    await focus('.primary')
+    await page.press('Enter')
+    await shows('#experiment', /Verdict of cut .*faults took effect/)
+    await shows('#summary', /^One chain$/)
+  })
+
+  test('starts an experiment of the library by keyboard, and aborts it by mouse', async () => {
+    await shows('.primary[aria-disabled=false]', /Start/)
+    await focus('#experiment select')
+    await page.press('Tab')
+    await page.press('Enter')
+    await shows('#experiment .faults', /halves/)
+    await shows('.primary[aria-disabled=false]', /Abort/)
+    await page.click('.primary')
+    await shows('#experiment', /Verdict of halves/)
+    expect(readProgress(join(cli.home, 'shown'))?.outcome?.verdict).toBe('aborted')
+  })
+
+  test('fits a phone and a wide screen, accuses no honest node, and asks no other server', async () => {
+    for (const width of [390, 1_280, 1_920]) {
+      await page.look({ width })
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width)
+    }
+    expect(await textOf('#light')).not.toMatch(/no longer followed|does not run/)
+    expect(new Set(page.requests.map(request => new URL(request).origin))).toEqual(new Set([url.origin]))
+    expect(page.complaints).toEqual([])
+  })
+
+  test('continues from IndexedDB after it was closed', async () => {
+    const [, finalized] = await shows('#light', /Finalized (\d+)/)
+    await visit(`${url.origin}/#wrong`)
+    await shows('h1', /does not open a testnet/)
+    const locks = () => page.evaluate('navigator.locks.query().then(({ held }) => held)')
+    await expect.poll(locks, { timeout: WITHIN_MS }).toEqual([])
+    await visit(url.href)
+    const [, restored] = await shows('#light', /continued from height (\d+)/)
+    expect(Number(restored)).toBeGreaterThanOrEqual(Number(finalized))
+    const finalizedNow = async () => Number((await shows('#light', /Finalized (\d+)/))[1])
+    await expect.poll(finalizedNow, { timeout: WITHIN_MS }).toBeGreaterThan(Number(restored))
+  })
+
+  test('rejects forged headers and forged proofs, and names the nodes that sent them', async () => {
+    const place = localPlace('shown', { TRELLIS_HOME: cli.home })
+    let onlyLiarAnswers = true
+    let forgesProofs = false
+    const read: WatchedPlace['read'] = async (node, path, signal) => {
+      const isLiar = node.name === 'miner-0'
+      if (onlyLiarAnswers && !isLiar) throw new Error('unreachable')
+      const { status, text } = await place.read(node, path, signal)
+      const forge =
+        (isLiar && path.includes('/headers/') && wronglySigned) || (forgesProofs && path.includes('/proofs/') && richer)
+      if (!forge || status !== 200) return { status, text }
+      const { frames } = JSON.parse(text) as { frames: string[] }
+      return { status, text: JSON.stringify({ frames: frames.map(frame => toHex(forge(fromHex(frame)))) }) }
+    }
+    const server = await servePage({ place: { ...place, read }, testnet: 'shown', readonly: true }, 0)
+    onTestFinished(() => server.close())
+    await visit(server.url)
+    await shows('#light', /Head 0 .* miner-0 sent invalid headers/)
+    expect(await textOf('main')).not.toContain('verified')
+
+    onlyLiarAnswers = false
+    await shows('#light', /Finalized [1-9]/)
+    const { address } = (await place.genesis('shown', AbortSignal.timeout(WITHIN_MS)))!.accounts[0]!
+    await proved(address)
+    forgesProofs = true
+    const isCaught = async (): Promise<boolean> => {
+      expect((await lookUp(address)).text).not.toContain('verified in this browser')
+      return (await textOf('#light')).includes('sent a forged proof')
+    }
+    await eventually(isCaught, () => page.complaints, WITHIN_MS)
+  })
+
+  test('says that it is out of date when the testnet ends, and `up` ends too', async () => {
+    await visit(url.href)
+    await shows('#light', /verified in this browser/)
+    await cli.run('down', 'shown')
+    await shows('#summary', /Out of date/)
+    expect(await textOf('main')).not.toContain('verified')
+    expect((await up.ended).code).toBe(0)
+  })
+})
+
+/** Headers that break no rule but that of their signatures. */
+const wronglySigned = (frame: Uint8Array): Uint8Array =>
+  encodeHeaders(decodeHeaders(frame).map(header => ({ ...header, signature: header.signature.toReversed() })))
+
+function richer(frame: Uint8Array): Uint8Array {
+  const { siblings, leaf } = decodeAccountProof(frame)
+  return encodeAccountProof({
+    siblings,
+    leaf: { ...leaf!, account: { ...leaf!.account, balance: leaf!.account.balance + 1 } },
+  })
+}

@@ -1,0 +1,54 @@
+// The testnets of a namespace, for the dashboard and the page. Every request goes to the API server with the user's permissions.
+import { z } from 'zod'
+import { genesisSchema } from '../../../api/node-config.ts'
+import { TESTNET_FILE } from '../../../operator/kubernetes/build/configuration.ts'
+import { ports, testnetObject } from '../../../operator/kubernetes/build/names.ts'
+import { objectPath, resources } from '../../../operator/kubernetes/runtime/resource.ts'
+import type { Cluster } from '../../source/cluster/connect.ts'
+import { ReadApiClient } from '../../source/cluster/read-api.ts'
+import { chooseTestnet, listTestnets } from '../../source/cluster/testnet-objects.ts'
+import { fetchText, parsed } from '../../source/cluster/text.ts'
+import { clusterFeed } from '../feed/cluster.ts'
+import { library } from '../library.ts'
+import { nameOf } from '../model/state.ts'
+import { abortInCluster, startInCluster } from '../start-experiment.ts'
+import type { WatchedPlace } from './place.ts'
+
+/** How long the server may take to answer before the dashboard opens. */
+const FIRST_ANSWER_MS = 30_000
+
+/** @throws ApiError, or UsageError when the named testnet does not exist */
+export async function clusterPlace(
+  cluster: Cluster,
+  name: string | undefined,
+  env: NodeJS.ProcessEnv,
+): Promise<WatchedPlace> {
+  const { context, namespace, api } = cluster
+  const limit = AbortSignal.timeout(FIRST_ANSWER_MS)
+  const found =
+    name === undefined ? await listTestnets(cluster, namespace, limit) : [await chooseTestnet(cluster, name, limit)]
+  const [only, ...others] = found.map(({ metadata }) => `${namespace}/${metadata.name}`)
+  const operator = new ReadApiClient(cluster, env)
+  return {
+    place: `${context}/${namespace}`,
+    testnet: others.length === 0 ? only : undefined,
+    control: {
+      abort: (_testnet, experiment) => abortInCluster(cluster, experiment),
+      start: (testnet, file) => startInCluster(cluster, nameOf(testnet), file),
+      library,
+    },
+    feed: emit => clusterFeed(cluster, env, emit),
+    peers: (testnet, node, signal) => operator.peers({ namespace, name: nameOf(testnet) }, node.name, signal),
+    read: async (node, path, signal) => {
+      const pod = objectPath(resources.pods, { namespace, name: node.pod })
+      const response = await fetchText(cluster, { path: `${pod}:${ports.http}/proxy${path}`, signal })
+      if (response.status === 403)
+        throw new Error(`the API server requires permission to \`get\` pods/proxy in ${namespace}`)
+      return response
+    },
+    genesis: async (testnet, signal) => {
+      const { data } = await api.get(resources.configMaps, { namespace, name: testnetObject(nameOf(testnet)) }, signal)
+      return z.object({ genesis: genesisSchema }).safeParse(parsed(data?.[TESTNET_FILE] ?? '')).data?.genesis
+    },
+  }
+}

@@ -1,0 +1,50 @@
+// The testnets of this machine, for the dashboard and the page.
+import { nodeConfigSchema } from '../../../api/node-config.ts'
+import { boundedText } from '../../../foundation/bounded-text.ts'
+import { fetchPeers } from '../../../operator/kubernetes/read-api/node-http.ts'
+import { abortExperiment, claimed } from '../../../operator/local/experiment-claim.ts'
+import { nodeConfigFile, readJson, stateRoot, testnetFolder } from '../../../operator/local/state-folder.ts'
+import { chooseTestnet, listTestnets } from '../../../operator/local/testnets.ts'
+import { localFeed } from '../feed/local.ts'
+import { library } from '../library.ts'
+import { startHere } from '../start-experiment.ts'
+import type { WatchedPlace } from './place.ts'
+
+const ABORT_TIMEOUT_MS = 30_000
+/** Twice the largest block in hex. */
+const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
+
+/** @throws LocalError when the named testnet does not exist */
+export function localPlace(name: string | undefined, env: NodeJS.ProcessEnv): WatchedPlace {
+  const root = stateRoot(env)
+  const running = listTestnets(root).filter(({ standing }) => standing === 'running')
+  return {
+    place: 'this machine',
+    testnet: name !== undefined || running.length === 1 ? chooseTestnet(root, name).name : undefined,
+    control: {
+      abort: testnet => abortHere(testnetFolder(root, testnet)),
+      start: (testnet, file) => startHere(root, testnet, file, env),
+      library,
+    },
+    feed: emit => localFeed(root, emit),
+    peers: (_testnet, { url }, signal) => fetchPeers(url, signal),
+    read: async ({ url }, path, signal) => {
+      const response = await fetch(`${url}${path}`, { signal, redirect: 'error' })
+      return { status: response.status, text: await boundedText(response, MAX_RESPONSE_BYTES) }
+    },
+    genesis: async testnet => {
+      const { folder, record } = chooseTestnet(root, testnet)
+      const node = record?.nodes.find(({ joins }) => joins === undefined)
+      return node && nodeConfigSchema.safeParse(readJson(nodeConfigFile(folder, node.name))).data?.genesis
+    },
+  }
+}
+
+async function abortHere(folder: string): Promise<string> {
+  const running = claimed(folder)
+  if (!running) return 'no experiment is running'
+  const ended = await abortExperiment(folder, running, ABORT_TIMEOUT_MS)
+  return ended
+    ? `${running.experiment} is aborted, and its faults are lifted`
+    : `${running.experiment} is still running`
+}

@@ -1,0 +1,97 @@
+// The light node of node/light with the syncer of every node, over the sources and the store of a browser.
+import type { Genesis } from '../../api/node-config.ts'
+import { genesisBlock } from '../../node/chain/index.ts'
+import { FullPeers } from '../../node/light/full-peers.ts'
+import { LightLedger } from '../../node/light/light-ledger.ts'
+import { restoreHeaders } from '../../node/store/restore.ts'
+import { Store } from '../../node/store/store.ts'
+import { Syncer } from '../../node/syncer/syncer.ts'
+import type { LookupItem } from '../model/lookup.ts'
+import type { AskCommand } from '../socket.ts'
+import { claimDatabase } from './database.ts'
+import type { LightStatus } from './messages.ts'
+import { acceptedHeader, proveItem } from './proofs.ts'
+import { LightSources } from './sources.ts'
+
+const ignore = (): void => {}
+
+export class BrowserNode {
+  readonly #ledger: LightLedger
+  readonly #sources: LightSources
+  readonly #syncer: Syncer
+  readonly #peers: FullPeers
+  readonly #restoredHeight: number
+
+  /** Continues from IndexedDB. `onError` gets defects and later failures of the store. Throws StoreError. */
+  static async open(genesis: Genesis, ask: AskCommand, onError: (error: unknown) => void): Promise<BrowserNode> {
+    const { hash } = genesisBlock(genesis).record
+    const store = await Store.open(await claimDatabase(hash), hash, onError)
+    const observer = { head: ignore, justified: ignore, finalized: ignore, equivocation: ignore }
+    const chain = await restoreHeaders(genesis, store)
+    return new BrowserNode(
+      new LightLedger({ observer, failed: (_work, error) => onError(error) }, chain, store),
+      ask,
+      onError,
+    )
+  }
+
+  private constructor(ledger: LightLedger, ask: AskCommand, onError: (error: unknown) => void) {
+    const { chain, store, readers, capabilities } = ledger
+    const stack = new LightSources(ask, chain.genesis.maxBlockBytes, {
+      onConnected: peer => this.#syncer.onConnected(peer),
+      onDisconnected: peer => this.#syncer.onDisconnected(peer),
+    })
+    const offended = stack.offended.bind(stack)
+    this.#ledger = ledger
+    this.#sources = stack
+    this.#restoredHeight = chain.head.height
+    this.#peers = new FullPeers({ chain, store, stack, offended, statusOf: peer => this.#syncer.statusOf(peer) })
+    this.#syncer = new Syncer({
+      stack,
+      chain,
+      readers,
+      capabilities,
+      name: 'browser',
+      importBlock: ({ header }, hash) => ledger.importer.import(header, hash),
+      verify: jobs => ledger.verifier.verify(jobs),
+      addCertificate: bytes => ledger.addCertificate(bytes),
+      now: () => performance.now(),
+      clock: Date.now,
+      events: {
+        onStatus: ignore,
+        onWrongPeer: ignore,
+        onProgress: ignore,
+        onRequest: ignore,
+        onMisbehaviour: offended,
+        onError,
+      },
+    })
+    this.#syncer.start()
+  }
+
+  /** Asks some of these nodes for their heads, as they cannot notify a browser, and saves a snapshot. */
+  async follow(nodes: readonly string[]): Promise<void> {
+    this.#sources.choose(nodes)
+    for (const { id } of this.#sources.peers()) this.#syncer.compare(id)
+    await this.#ledger.runMaintenance()
+  }
+
+  /** `blocks`: hashes to look for among the verified headers. */
+  async status(blocks: readonly string[]): Promise<LightStatus> {
+    const headers = await Promise.all(blocks.map(hash => acceptedHeader(this.#ledger, hash)))
+    const { head, finalized } = this.#ledger.chain
+    return {
+      head: { hash: head.hash, height: head.height },
+      finalized,
+      restoredHeight: this.#restoredHeight,
+      sources: this.#sources.peers().flatMap(({ id }) => (this.#syncer.statusOf(id) ? id : [])),
+      liars: [...this.#sources.liars].map(([node, offence]) => ({ node, offence })),
+      failure: this.#sources.failure,
+      verified: headers.flatMap(found => found?.view ?? []),
+    }
+  }
+
+  prove(query: string | number): Promise<LookupItem | undefined> {
+    return proveItem(this.#ledger, this.#peers, query)
+  }
+}

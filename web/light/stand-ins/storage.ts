@@ -1,0 +1,10 @@
+// What node/store imports, in a browser: the same database interface over IndexedDB, and no files.
+export { BrowserLevel as ClassicLevel } from 'browser-level'
+
+export const readdir = async (): Promise<string[]> => []
+
+function noFiles(): never {
+  throw new Error('a browser has no data directory')
+}
+
+export { noFiles as access, noFiles as join, noFiles as rm, noFiles as writeFile }

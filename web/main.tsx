@@ -1,0 +1,21 @@
+// Connects with the token of the address, and draws the page whenever its state changes.
+import { render } from 'preact'
+import { nameOf } from '../tui/watch/model/state.ts'
+import { openSocket, type PageSocket } from './socket.ts'
+import { PageStore } from './store.ts'
+import { NoAccess, TestnetPage } from './views/page.tsx'
+
+const root = document.body.appendChild(document.createElement('div'))
+
+function show(socket: PageSocket): void {
+  const { token, testnet } = socket.greeting
+  // The address may have the ticket, with which a reload would fail.
+  history.replaceState(null, '', `#${token}`)
+  document.title = `${nameOf(testnet)} · Trellis`
+  const store = new PageStore(socket)
+  store.onChange = () => render(<TestnetPage store={store} state={store.state} />, root)
+}
+
+// The address of a later `trellis open` differs only in its fragment, for which browsers do not load a page again.
+addEventListener('hashchange', () => location.reload())
+openSocket(location.hash.slice(1)).then(show, () => render(<NoAccess />, root))

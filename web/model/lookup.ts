@@ -1,0 +1,97 @@
+// Looks up a height, a hash or an address: first with proofs, then by asking nodes. A result says which it was.
+import * as z from 'zod/mini'
+import type { NodeResponse } from '../../tui/watch/place/place.ts'
+
+const hex = z.string().check(z.maxLength(256))
+const count = z.number()
+/** What is shown of the answers in node/http/view.ts. */
+const itemSchema = z.union([
+  z.object({
+    kind: z.literal('block'),
+    hash: hex,
+    height: count,
+    parents: z.readonly(z.array(hex)),
+    timestamp: count,
+    producer: hex,
+    canonical: z.boolean(),
+    finalized: z.boolean(),
+    transactions: z.array(hex),
+  }),
+  z.object({ kind: z.literal('transaction'), id: hex, state: z.literal('pending') }),
+  z.object({
+    kind: z.literal('transaction'),
+    id: hex,
+    state: z.literal('included'),
+    block: hex,
+    height: count,
+    finalized: z.boolean(),
+    /** Only the light node adds it, from the body of the block. */
+    transfer: z.optional(z.object({ sender: hex, recipient: hex, amount: count })),
+  }),
+  z.object({
+    kind: z.literal('account'),
+    address: hex,
+    balance: count,
+    nonce: count,
+    head: z.object({ hash: hex, height: count }),
+  }),
+])
+export type LookupItem = z.infer<typeof itemSchema>
+
+export interface LookupResult {
+  readonly item: LookupItem
+  /** The node whose word it is; null when the light node verified it. */
+  readonly reportedBy: string | null
+}
+
+export interface LookupParts {
+  readonly nodes: readonly string[]
+  readonly prove: (query: string | number) => Promise<LookupItem | undefined>
+  readonly read: (node: string, path: string) => Promise<NodeResponse>
+}
+
+/** Nodes that are asked without proofs. Only those that were on an abandoned branch have its blocks. */
+const MAX_ASKED = 8
+
+/** A height gives the block of each chain. Empty when nothing is found. @throws Error for bad input, or when no node answers */
+export async function lookUp(text: string, parts: LookupParts): Promise<LookupResult[]> {
+  const query = queryOf(text)
+  const item = await parts.prove(query)
+  const verified = item ? [{ item, reportedBy: null }] : []
+  // Every unknown hash is also the address of an empty account.
+  const isEmpty = item?.kind === 'account' && item.balance === 0 && item.nonce === 0
+  if (typeof query === 'number') return distinct([...verified, ...(await reports(['block'], query, parts))])
+  if (item && !isEmpty) return verified
+  const reported = await reports(isEmpty ? ['block', 'transaction'] : ['block', 'transaction', 'account'], query, parts)
+  return [...reported, ...verified].slice(0, 1)
+}
+
+function queryOf(text: string): string | number {
+  const query = text.trim().toLowerCase()
+  if (/^\d{1,15}$/.test(query)) return Number(query)
+  if (/^(0x)?[0-9a-f]{64}$/.test(query)) return query.slice(-64)
+  throw new Error('enter a height, or the 64 hex digits of a block, a transaction or an account')
+}
+
+async function reports(
+  kinds: readonly LookupItem['kind'][],
+  query: string | number,
+  { nodes, read }: LookupParts,
+): Promise<LookupResult[]> {
+  const ask = async (node: string, kind: LookupItem['kind']): Promise<LookupResult[]> => {
+    const { status, text } = await read(node, `/v1/${kind}s/${query}`)
+    if (status === 404) return []
+    const item = status === 200 && itemSchema.safeParse({ ...JSON.parse(text), kind }).data
+    if (!item) throw new Error(`the answer of ${node} (status ${status}) is not a ${kind}`)
+    return [{ item, reportedBy: node }]
+  }
+  const answers = await Promise.allSettled(
+    kinds.flatMap(kind => nodes.slice(0, MAX_ASKED).map(node => ask(node, kind))),
+  )
+  if (answers.every(answer => answer.status === 'rejected')) throw answers[0]?.reason ?? new Error('no node is ready')
+  return answers.flatMap(answer => (answer.status === 'fulfilled' ? answer.value : []))
+}
+
+/** The first result for each block. */
+const distinct = (results: readonly LookupResult[]): LookupResult[] =>
+  [...Map.groupBy(results, ({ item }) => item.kind === 'block' && item.hash).values()].map(([first]) => first!)

@@ -1,0 +1,106 @@
+// The state of the page, and all its I/O. The testnet itself is in the state of the terminal dashboard.
+import type { FeedEvent, TestnetPicture } from '../tui/watch/model/picture.ts'
+import { type DashboardState, initialState, update, view, withViews } from '../tui/watch/model/state.ts'
+import { LightHandle } from './light/handle.ts'
+import type { LightState } from './light/messages.ts'
+import { type ChainSample, evenSelection, nodesToAsk, withSample } from './model/chains.ts'
+import { type LookupResult, lookUp } from './model/lookup.ts'
+import type { PageSocket } from './socket.ts'
+
+/** Nodes whose links are drawn: each takes a request, and more lines would hide the nodes. */
+export const MAX_LINKED_NODES = 32
+export const SHOWN_BLOCKS = 8
+const LINKS_MS = 1_500
+/** Events come in bursts, which are drawn together. */
+const REDRAW_MS = 100
+
+export interface PageState {
+  readonly dashboard: DashboardState
+  readonly history: readonly ChainSample[]
+  /** Names of peers, by node. */
+  readonly links: ReadonlyMap<string, readonly string[]>
+  readonly light: LightState
+}
+
+export class PageStore {
+  state: PageState
+  onChange = (): void => {}
+  /** A node got a block. `from` is as in the event `block`. */
+  onBlock = (_from: string, _node: string): void => {}
+  readonly socket: PageSocket
+  #light: LightHandle | undefined
+  #isRedrawDue = false
+
+  constructor(socket: PageSocket) {
+    const { place, readonly, testnet } = socket.greeting
+    this.socket = socket
+    this.state = {
+      dashboard: initialState(place, readonly, testnet),
+      history: [],
+      links: new Map(),
+      light: { kind: 'starting' },
+    }
+    socket.listen(event => this.#receive(event))
+    this.select('')
+  }
+
+  /** Shows the details of a node; with the empty name, of none. */
+  select(node: string): void {
+    const views = [view('testnet', this.socket.greeting.testnet, node)]
+    this.#set({ dashboard: withViews(this.state.dashboard, views) })
+    // The socket reports its own end.
+    this.socket.ask({ kind: 'look', node: node || undefined }).catch(() => {})
+  }
+
+  lookUp(text: string): Promise<LookupResult[]> {
+    const { picture, sides } = this.state.dashboard
+    return lookUp(text, {
+      nodes: nodesToAsk(picture?.nodes ?? [], sides),
+      prove: async query => await this.#light?.prove(query),
+      read: (node, path) => this.socket.ask({ kind: 'read', node, path }),
+    })
+  }
+
+  #receive(event: FeedEvent): void {
+    this.#set({ dashboard: update(this.state.dashboard, event) })
+    if (event.kind === 'testnet') this.#pictureArrived(event.picture)
+    if (event.kind === 'node-event' && event.event.kind === 'block') this.onBlock(event.event.from, event.node)
+    if (event.kind === 'lost') {
+      // The testnet may come back with another genesis.
+      this.#light?.stop('the testnet does not answer')
+      this.#light = undefined
+    }
+  }
+
+  #pictureArrived(picture: TestnetPicture): void {
+    const { history, dashboard } = this.state
+    if (history.length === 0) void this.#followLinks()
+    this.#set({ history: withSample(history, picture, dashboard.sides) })
+    const nodes = nodesToAsk(picture.nodes, dashboard.sides)
+    const blocks = dashboard.blocks.slice(0, SHOWN_BLOCKS).map(({ hash }) => hash)
+    if (nodes.length > 0) this.#light ??= new LightHandle(this.socket.greeting.token, light => this.#set({ light }))
+    this.#light?.send({ kind: 'testnet', nodes, blocks })
+  }
+
+  async #followLinks(): Promise<void> {
+    const peersOf = async (node: string) =>
+      [node, await this.socket.ask({ kind: 'peers', node }).catch(() => [])] as const
+    for (;;) {
+      const { picture, lost } = this.state.dashboard
+      const nodes = evenSelection(picture?.nodes ?? [], MAX_LINKED_NODES).filter(({ state }) => state === 'ready')
+      if (!lost && !document.hidden)
+        this.#set({ links: new Map(await Promise.all(nodes.map(({ name }) => peersOf(name)))) })
+      await new Promise(resolve => setTimeout(resolve, LINKS_MS))
+    }
+  }
+
+  #set(change: Partial<PageState>): void {
+    this.state = { ...this.state, ...change }
+    if (this.#isRedrawDue) return
+    this.#isRedrawDue = true
+    setTimeout(() => {
+      this.#isRedrawDue = false
+      this.onChange()
+    }, REDRAW_MS)
+  }
+}

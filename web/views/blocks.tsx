@@ -1,0 +1,27 @@
+// The latest blocks of all chains, and which of their headers the light node has verified.
+import { type PageState, SHOWN_BLOCKS } from '../store.ts'
+import { Card, grouped, HashLink, type OnLookUp, Table } from './elements.tsx'
+
+export function BlocksCard({ state: { dashboard, light }, onLookUp }: { state: PageState; onLookUp: OnLookUp }) {
+  const verified = light.kind === 'running' ? light.status.verified : []
+  return (
+    <Card id="blocks" title="Latest blocks">
+      <Table columns={['Height', 'Hash', 'Producer', 'Header']}>
+        {dashboard.blocks.slice(0, SHOWN_BLOCKS).map(({ hash, height, producer }) => (
+          <tr key={hash}>
+            <td>{grouped(height)}</td>
+            <td>
+              <HashLink hash={hash} onLookUp={onLookUp} />
+            </td>
+            <td>{dashboard.producers.get(producer) ?? <span class="hash">{producer.slice(0, 8)}</span>}</td>
+            {verified.some(own => own.hash === hash && own.height === height && own.producer === producer) ? (
+              <td class="verified">✓ verified</td>
+            ) : (
+              <td class="soft">reported</td>
+            )}
+          </tr>
+        ))}
+      </Table>
+    </Card>
+  )
+}

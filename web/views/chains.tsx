@@ -1,0 +1,100 @@
+// Heights and heads over time, drawn by the code of the report at the width of the card.
+import { useEffect, useRef } from 'preact/hooks'
+import {
+  bands,
+  LEFT,
+  rowLabel,
+  scale,
+  type TimeAxis,
+  ticks,
+  timeTicks,
+  valueTicks,
+} from '../../chaos/report/html/axes.ts'
+import { ROW, runMark } from '../../chaos/report/html/head-run.ts'
+import { lineKey, patterns } from '../../chaos/report/html/key.ts'
+import { lineMarks } from '../../chaos/report/html/line-charts.ts'
+import { element } from '../../chaos/report/html/markup.ts'
+import { branchOfLetter, type ChainSample, headRunsOf, letterOfBranch, periodsOf } from '../model/chains.ts'
+import { Card, grouped, useSize } from './elements.tsx'
+
+/** Pixels. */
+const TOP = 10
+const HEIGHTS_BOTTOM = 160
+const ROWS_TOP = 178
+const CHARACTER_WIDTH = 7.5
+const MIN_SPAN_MS = 30_000
+
+export function ChainsCard({ history, nodes }: { history: readonly ChainSample[]; nodes: number }) {
+  const frame = useRef<HTMLDivElement>(null)
+  const { width } = useSize(frame)
+  useEffect(() => {
+    // markup.ts escapes all text.
+    if (width > 0) frame.current!.innerHTML = chainsMarkup(history, width)
+  }, [history, width])
+  const rows = history.at(-1)!.letters.size
+  const note = `${rows < nodes ? `${rows} of ${grouped(nodes)} nodes; ` : ''}shaded while a fault is in force`
+  return (
+    <Card id="chains" title="Chains over time" beside={<span class="note">{note}</span>}>
+      <div ref={frame} />
+    </Card>
+  )
+}
+
+function chainsMarkup(history: readonly ChainSample[], width: number): string {
+  const { at: now, letters } = history.at(-1)!
+  const names = [...letters.keys()]
+  // The report has room for long names on its left; what these names do not need is cut off.
+  const left = Math.max(0, LEFT - 12 - CHARACTER_WIDTH * Math.max(6, ...names.map(({ length }) => length)))
+  const from = Math.min(history[0]!.at, now - MIN_SPAN_MS)
+  const axis = { from, to: now, zero: now, x: scale(from, now, LEFT, left + width - 12) }
+  const bottom = ROWS_TOP + names.length * ROW
+  const chains = [...new Set(history.flatMap(({ heights }) => [...heights.keys()]))].sort()
+  const lines = [
+    ...chains.map(letter => ({
+      name: `height of chain ${letter}`,
+      style: `l${branchOfLetter(letter)}`,
+      read: ({ heights }: ChainSample) => heights.get(letter) ?? null,
+    })),
+    { name: 'finalized', style: 'finalized', read: ({ finalized }: ChainSample) => finalized },
+  ]
+  const chart = element(
+    'svg',
+    {
+      viewBox: `${left} 0 ${width} ${bottom + 24}`,
+      role: 'img',
+      'aria-label': 'The height of each chain, and the chain of each node, over time',
+    },
+    bands({ windows: periodsOf(history, ({ hasFault }) => hasFault).filter(({ value }) => value) }, axis, TOP, bottom),
+    heightMarks(history, lines, axis),
+    ...names.flatMap((name, index) => {
+      const y = ROWS_TOP + index * ROW
+      return [
+        rowLabel(name, y + 13),
+        ...headRunsOf(history, name).map(run => runMark(run, name, y, axis, letterOfBranch)),
+      ]
+    }),
+    timeTicks(axis, bottom),
+  )
+  return patterns() + chart + lineKey(lines)
+}
+
+interface HeightLine {
+  readonly name: string
+  readonly style: string
+  /** Null where the line has a gap. */
+  readonly read: (sample: ChainSample) => number | null
+}
+
+function heightMarks(history: readonly ChainSample[], lines: readonly HeightLine[], axis: TimeAxis): string {
+  const values = lines.flatMap(({ read }) => history.flatMap(sample => read(sample) ?? []))
+  if (values.length === 0) return ''
+  const [low, high] = [Math.min(...values), Math.max(...values) + 1]
+  const y = scale(low, high, HEIGHTS_BOTTOM, TOP)
+  const marks = lines.flatMap(({ name, style, read }, shape) =>
+    periodsOf(history, sample => read(sample) !== null)
+      .filter(({ value }) => value)
+      .map(({ samples }) => samples.map(sample => ({ at: sample.at, value: read(sample)! })))
+      .map(points => lineMarks({ name, style, points, steps: style === 'finalized' }, shape, axis, y, 1)),
+  )
+  return valueTicks(y, ticks(low, high, 6).filter(Number.isInteger), axis.x(axis.to)) + marks.join('')
+}

@@ -1,0 +1,73 @@
+// Small parts that several views use.
+import type { ComponentChildren, RefObject } from 'preact'
+import { useEffect, useState } from 'preact/hooks'
+import { branchOfLetter } from '../model/chains.ts'
+
+export type OnLookUp = (query: string) => void
+
+export const grouped = (value: number | null | undefined): string => value?.toLocaleString('en') ?? '–'
+
+export const Card = (props: { id: string; title: string; beside?: ComponentChildren; children: ComponentChildren }) => (
+  <section class="card" id={props.id} aria-labelledby={`${props.id}-title`}>
+    <header>
+      <h2 id={`${props.id}-title`}>{props.title}</h2>
+      {props.beside}
+    </header>
+    {props.children}
+  </section>
+)
+
+export const Fact = ({ name, children }: { name: string; children: ComponentChildren }) => (
+  <div>
+    <dt>{name}</dt>
+    <dd>{children}</dd>
+  </div>
+)
+
+export const Table = ({ columns, children }: { columns: readonly string[]; children: ComponentChildren }) => (
+  <div class="scrolling">
+    <table>
+      <thead>
+        <tr>
+          {columns.map(name => (
+            <th scope="col" key={name}>
+              {name}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>{children}</tbody>
+    </table>
+  </div>
+)
+
+export const ChainLetter = ({ letter }: { letter: string }) => (
+  <span
+    class="chain-letter"
+    role="img"
+    aria-label={`chain ${letter}`}
+    style={{ background: `var(--b${branchOfLetter(letter)})` }}
+  >
+    {letter}
+  </span>
+)
+
+export const HashLink = ({ hash, onLookUp }: { hash: string; onLookUp: OnLookUp }) => (
+  <button type="button" class="link hash" title={hash} onClick={() => onLookUp(hash)}>
+    {hash.slice(0, 8)}
+  </button>
+)
+
+/** Only for values that come from the light node. */
+export const Verified = () => <span class="badge verified">✓ verified in this browser</span>
+
+/** In pixels; 0 before the first layout. */
+export function useSize(element: RefObject<HTMLElement | null>): { width: number; height: number } {
+  const [size, setSize] = useState({ width: 0, height: 0 })
+  useEffect(() => {
+    const observer = new ResizeObserver(([entry]) => setSize(entry!.contentRect))
+    observer.observe(element.current!)
+    return () => observer.disconnect()
+  }, [element])
+  return size
+}

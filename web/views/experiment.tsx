@@ -1,0 +1,143 @@
+// Starts an experiment, follows it, aborts it, and shows its verdict.
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { plural } from '../../chaos/verdict/wording.ts'
+import type { LibraryEntry, TestnetPicture, WatchedExperiment } from '../../tui/watch/model/picture.ts'
+import type { AskCommand, PageSocket } from '../socket.ts'
+import { Card } from './elements.tsx'
+
+/** The command reads no longer documents (api/parse.ts). */
+const MAX_FILE_BYTES = 1024 * 1024
+const tones: Readonly<Record<string, string>> = { passed: 'good', failed: 'bad', '✔': 'good', '✗': 'bad' }
+
+export function ExperimentCard({ socket, picture }: { socket: PageSocket; picture: TestnetPicture }) {
+  const [latest] = picture.experiments
+  const phase = latest?.phase.toLowerCase() ?? ''
+  return (
+    <Card
+      id="experiment"
+      title="Experiment"
+      beside={
+        <span role="status">
+          {latest && (
+            <span class={`badge ${latest.over ? (tones[phase] ?? '') : 'warn'}`}>
+              {latest.name}: {phase}
+            </span>
+          )}
+        </span>
+      }
+    >
+      {socket.greeting.readonly ? (
+        <p class="note">This page is read-only.</p>
+      ) : (
+        <Controls ask={socket.ask} running={latest?.over === false ? latest.name : undefined} />
+      )}
+      {latest && (
+        <div class="run">
+          {latest.over ? <Findings experiment={latest} /> : <Progress experiment={latest} now={picture.at} />}
+        </div>
+      )}
+    </Card>
+  )
+}
+
+function Controls({ ask, running }: { ask: AskCommand; running: string | undefined }) {
+  const [library, setLibrary] = useState<readonly LibraryEntry[]>([])
+  const [chosen, setChosen] = useState('halves')
+  const [isBusy, setBusy] = useState(false)
+  const [failure, setFailure] = useState<string>()
+  const picker = useRef<HTMLInputElement>(null)
+  useEffect(() => {
+    ask({ kind: 'library' }).then(setLibrary, error => setFailure(error.message))
+  }, [ask])
+  const act = async (action: () => Promise<unknown>): Promise<void> => {
+    if (isBusy) return
+    setBusy(true)
+    setFailure(undefined)
+    await action().catch(error => setFailure(error.message))
+    setBusy(false)
+  }
+  const startOrAbort = () => ask({ kind: running ? 'abort' : 'start', experiment: running ?? chosen })
+  // One button starts and aborts, and is never disabled, so that it keeps the focus.
+  return (
+    <>
+      <div class="controls">
+        <select
+          aria-label="Experiment of the library"
+          disabled={!!running}
+          value={chosen}
+          onChange={event => setChosen(event.currentTarget.value)}
+        >
+          {library.map(({ name }) => (
+            <option key={name}>{name}</option>
+          ))}
+        </select>
+        <button
+          type="button"
+          class={running ? 'primary abort' : 'primary'}
+          aria-disabled={isBusy}
+          onClick={() => act(startOrAbort)}
+        >
+          {running ? 'Abort' : 'Start'}
+        </button>
+        <button type="button" disabled={!!running} onClick={() => picker.current?.click()}>
+          Run a file…
+        </button>
+        <input
+          ref={picker}
+          hidden
+          type="file"
+          accept=".yaml,.yml,.json"
+          onChange={() => act(() => startFile(ask, picker.current!))}
+        />
+      </div>
+      {!running && <p class="note">{library.find(({ name }) => name === chosen)?.summary}</p>}
+      <p role="alert" class="banner">
+        {failure}
+      </p>
+    </>
+  )
+}
+
+async function startFile(ask: AskCommand, picker: HTMLInputElement): Promise<void> {
+  const file = picker.files?.[0]
+  // Otherwise the same file could not be chosen again.
+  picker.value = ''
+  if (!file) return
+  if (file.size > MAX_FILE_BYTES)
+    throw new Error(`${file.name} is larger than 1 MiB; choose the YAML file of an experiment`)
+  await ask({ kind: 'start-file', name: file.name, text: await file.text() })
+}
+
+const Progress = ({ experiment: { faults, message }, now }: { experiment: WatchedExperiment; now: number }) => (
+  <>
+    <ul class="faults">
+      {faults.map(({ name, state, until, targets, sides }) => (
+        <li key={name} class={state}>
+          <b>{name}</b>
+          <span>{sides.length > 1 ? `sides ${sides.join(' | ')}` : plural(targets, 'node')}</span>
+          <span>
+            {state === 'active' && until !== null ? `${Math.max(0, Math.ceil((until - now) / 1_000))} s left` : state}
+          </span>
+        </li>
+      ))}
+    </ul>
+    <p class="note">{message}</p>
+  </>
+)
+
+const Findings = ({ experiment: { name, message, verdict } }: { experiment: WatchedExperiment }) => (
+  <>
+    <h3>Verdict of {name}</h3>
+    <p>{message}</p>
+    <ul class="findings">
+      {verdict.map(line => {
+        const [, mark = '', text = line] = /^([✔✗○]) (.*)/s.exec(line) ?? []
+        return (
+          <li key={line}>
+            <b class={tones[mark] ?? 'soft'}>{mark}</b> <span>{text}</span>
+          </li>
+        )
+      })}
+    </ul>
+  </>
+)

@@ -1,0 +1,84 @@
+// The selected node as it reports itself: its chain, mesh, peers and log.
+import { useEffect } from 'preact/hooks'
+import type { NodeDetail } from '../../tui/watch/model/picture.ts'
+import { type DashboardState, topOf } from '../../tui/watch/model/state.ts'
+import { Card, Fact, grouped, HashLink, type OnLookUp, Table } from './elements.tsx'
+
+type OnSelect = (node: string) => void
+
+export function NodeCard({
+  dashboard,
+  onSelect,
+  onLookUp,
+}: {
+  dashboard: DashboardState
+  onSelect: OnSelect
+  onLookUp: OnLookUp
+}) {
+  const { picture, detail } = dashboard
+  const node = picture?.nodes.find(({ name }) => name === topOf(dashboard).node)
+  useEffect(() => {
+    if (node?.name) document.querySelector('#node dl')?.scrollIntoView({ block: 'nearest' })
+  }, [node?.name])
+  if (!node) return null
+  const meshes = Object.entries(node.meshes ?? {}).map(([topic, size]) => `${topic} ${size}`)
+  const close = (): void => {
+    onSelect('')
+    document.querySelector<HTMLElement>('#network select')?.focus()
+  }
+  return (
+    <Card
+      id="node"
+      title={node.name}
+      beside={
+        <button type="button" onClick={close}>
+          Close
+        </button>
+      }
+    >
+      <dl class="facts">
+        <Fact name="State">{[node.state, node.reason].filter(Boolean).join(': ')}</Fact>
+        <Fact name="Role">{node.role}</Fact>
+        <Fact name="Region">{node.region}</Fact>
+        <Fact name="Reported head">
+          {grouped(node.height)} {node.head && <HashLink hash={node.head} onLookUp={onLookUp} />}
+        </Fact>
+        <Fact name="Finalized">{grouped(node.finalized)}</Fact>
+        <Fact name="Restarts">{node.restarts}</Fact>
+        <Fact name="Mesh peers">{meshes.join(', ') || '–'}</Fact>
+      </dl>
+      {detail && <PeersAndLog detail={detail} onSelect={onSelect} />}
+    </Card>
+  )
+}
+
+const PeersAndLog = ({ detail: { peers, peersError, log }, onSelect }: { detail: NodeDetail; onSelect: OnSelect }) => (
+  <>
+    {peers.length === 0 ? (
+      <p class="note">{peersError || 'It has no peers.'}</p>
+    ) : (
+      <Table columns={['Peer', 'Direction', 'Score', 'Round trip', 'Height']}>
+        {peers.map(({ id, name, direction, score, latencyMs, head }) => (
+          <tr key={id}>
+            <td>
+              {name ? (
+                <button type="button" class="link" onClick={() => onSelect(name)}>
+                  {name}
+                </button>
+              ) : (
+                id.slice(-8)
+              )}
+            </td>
+            <td>{direction}</td>
+            <td>{score.toFixed(1)}</td>
+            <td>{latencyMs === null ? '–' : `${Math.round(latencyMs)} ms`}</td>
+            <td>{grouped(head?.height)}</td>
+          </tr>
+        ))}
+      </Table>
+    )}
+    <section class="log" aria-label="Log">
+      <pre>{log.join('\n') || 'Nothing is logged yet.'}</pre>
+    </section>
+  </>
+)

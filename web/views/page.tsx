@@ -1,0 +1,93 @@
+// The whole page: header, key figures and cards.
+import { useState } from 'preact/hooks'
+import { plural } from '../../chaos/verdict/wording.ts'
+import type { TestnetPicture } from '../../tui/watch/model/picture.ts'
+import { type DashboardState, nameOf, topOf } from '../../tui/watch/model/state.ts'
+import { faultsInForce } from '../model/chains.ts'
+import type { PageState, PageStore } from '../store.ts'
+import { BlocksCard } from './blocks.tsx'
+import { ChainsCard } from './chains.tsx'
+import { Fact, grouped } from './elements.tsx'
+import { EventsCard } from './events.tsx'
+import { ExperimentCard } from './experiment.tsx'
+import { LightCard } from './light.tsx'
+import { LookupDialog, LookupForm } from './lookup.tsx'
+import { NetworkCard } from './network.tsx'
+import { NodeCard } from './node.tsx'
+
+export function TestnetPage({ store, state }: { store: PageStore; state: PageState }) {
+  const [query, setQuery] = useState('')
+  const { dashboard, history, light } = state
+  const { picture, lost, place } = dashboard
+  const [tone, summary] = summaryOf(dashboard)
+  return (
+    <>
+      <header class="top">
+        <img src="/icon.svg" alt="Trellis" width={36} height={36} />
+        <div>
+          <h1>{nameOf(topOf(dashboard).testnet)}</h1>
+          <p class="note">on {place}</p>
+        </div>
+        <p id="summary" role="status" class={`badge ${tone}`}>
+          {summary}
+        </p>
+        <LookupForm onLookUp={setQuery} />
+      </header>
+      <p role="alert" class="banner">
+        {lost?.reason ?? (picture?.note || undefined)}
+      </p>
+      {picture && (
+        <main class={lost ? 'stale' : ''}>
+          <KeyFigures picture={picture} />
+          <div class="column">
+            <NetworkCard store={store} state={state} picture={picture} />
+            <NodeCard dashboard={dashboard} onSelect={node => store.select(node)} onLookUp={setQuery} />
+            <ChainsCard history={history} nodes={picture.nodes.length} />
+          </div>
+          <div class="column side">
+            <ExperimentCard socket={store.socket} picture={picture} />
+            <LightCard light={light} onLookUp={setQuery} />
+            <BlocksCard state={state} onLookUp={setQuery} />
+            <EventsCard events={dashboard.events} />
+          </div>
+        </main>
+      )}
+      {query && <LookupDialog store={store} query={query} onLookUp={setQuery} />}
+    </>
+  )
+}
+
+/** Screen readers announce every change of it, so it has no heights and no countdown. */
+function summaryOf({ picture, lost }: DashboardState): readonly [tone: string, text: string] {
+  if (lost) return ['bad', 'Out of date']
+  if (!picture) return ['', 'Connecting']
+  const { headCount } = picture.report
+  const faults = faultsInForce(picture).map(({ name, sides }) =>
+    sides.length > 1 ? `partition ${sides.join(' | ')}` : `fault ${name}`,
+  )
+  const chains = ['No node answers', 'One chain'][headCount] ?? `Split into ${headCount} chains`
+  return [headCount === 1 && faults.length === 0 ? 'good' : 'warn', [chains, ...faults].join(' · ')]
+}
+
+const KeyFigures = ({ picture: { report, nodes } }: { picture: TestnetPicture }) => (
+  <dl class="key-figures">
+    <Fact name="Nodes ready">
+      {grouped(report.ready)} <small>of {grouped(report.nodes)}</small>
+    </Fact>
+    <Fact name="Height">{grouped(report.height?.max)}</Fact>
+    <Fact name="Finalized">{grouped(report.finalized)}</Fact>
+    <Fact name="Chains">{report.headCount}</Fact>
+    <Fact name="Deepest reorg">{plural(Math.max(0, ...nodes.map(node => node.deepestReorg ?? 0)), 'block')}</Fact>
+    <Fact name="Largest pool">{grouped(Math.max(0, ...nodes.map(node => node.pool ?? 0)))}</Fact>
+  </dl>
+)
+
+export const NoAccess = () => (
+  <main class="card no-access">
+    <h1>This address does not open a testnet</h1>
+    <p>
+      Its token is missing or out of date, or too many pages are open. Use the whole address that{' '}
+      <code>trellis open</code> printed.
+    </p>
+  </main>
+)
