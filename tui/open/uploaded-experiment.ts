@@ -21,7 +21,7 @@ export async function startUploaded(
       'use `trellis chaos run`',
     )
   if (spec.matrix !== undefined)
-    throw new UsageError(`${name} has a \`matrix\`, and the page starts single runs only`, 'use `trellis chaos run`')
+    throw new UsageError(`${name} has a \`matrix\`, and the page cannot compare runs`, 'use `trellis chaos run`')
   const folder = await mkdtemp(join(tmpdir(), 'trellis-page-'))
   try {
     const file = join(folder, 'uploaded.yaml')
