@@ -35,6 +35,8 @@ afterEach(async () => {
 
 let network: TestNetwork
 let index = 900
+/** Added to the steady clock of all nodes. */
+let skippedMs = 0
 
 async function start(
   genesis: Genesis,
@@ -76,7 +78,7 @@ async function start(
     addCertificate: async () => true,
     name: `node-${index}`,
     capabilities: [],
-    now: steadyNow,
+    now: () => steadyNow() + skippedMs,
     clock: Date.now,
     events: {
       onStatus: () => undefined,
@@ -171,6 +173,27 @@ test('a late node fetches the chain from several peers, in either dial direction
   await connect(late, a)
   await until(() => late.chain.head.hash === other.head.hash, describe(a, b, late), 5_000)
   expect([...a.offences, ...b.offences, ...late.offences]).toEqual([])
+})
+
+test('while finality stands still, a peer is asked what it has justified although its blocks keep arriving', async () => {
+  network = await ed25519Network(3, 1)
+  const blocks = mine(new Chain(network.genesis), 4 * network.genesis.checkpointInterval)
+  const [a, b] = await Promise.all([start(network.genesis), start(network.genesis)])
+  await Promise.all([give(a, blocks), give(b, blocks)])
+  await connect(a, b)
+  await until(
+    () => a.syncer.statusOf(b.stack.id) !== null && b.syncer.statusOf(a.stack.id) !== null,
+    describe(a, b),
+    30_000,
+  )
+  const first = a.syncer.statusOf(b.stack.id)
+  const isRenewed = (): boolean => {
+    skippedMs += 1_000
+    a.syncer.sawBlock(b.stack.id, a.chain.head)
+    b.syncer.sawBlock(a.stack.id, b.chain.head)
+    return a.syncer.statusOf(b.stack.id) !== first
+  }
+  await until(isRenewed, describe(a, b), 30_000)
 })
 
 test('a node of another chain gets the reason, and both sides disconnect', async () => {

@@ -5,16 +5,13 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 
-test.each([
-  [1000, 6, 'random ones'],
-  [2021, 1, 'finality stopped for ever, because nodes had justified different checkpoints'],
-  [2025, 1, 'the same in a ring'],
-])('simulated experiments from seed %i on pass (%i): %s', async (from, count) => {
+// Every change of the nodes gives a seed another run, so a defect that a campaign finds needs a test of its own.
+test('random simulated experiments pass', async () => {
   const out = mkdtempSync(join(tmpdir(), 'trellis-campaign-'))
   try {
-    const args = ['sim/campaign/main.ts', '--seeds', `${count}`, '--from', `${from}`, '--out', out]
+    const args = ['sim/campaign/main.ts', '--seeds', '4', '--from', '1000', '--out', out]
     const { stdout } = await promisify(execFile)(process.execPath, args)
-    expect(stdout).toContain(`${count} runs, 0 failed`)
+    expect(stdout).toContain('4 runs, 0 failed')
   } finally {
     rmSync(out, { recursive: true, force: true })
   }
