@@ -2,6 +2,9 @@
 import type { ChaosExperiment } from './experiment.ts'
 import type { Testnet } from './testnet.ts'
 
+/** Each loads the whole program, and one of them passes on all packets. */
+export const MAX_SIMULATOR_PROCESSES = 64
+
 /** A JSON file that the simulator gets as its only argument. */
 export interface SimulationJob {
   readonly testnet: Testnet
@@ -9,6 +12,8 @@ export interface SimulationJob {
   readonly experiment: ChaosExperiment
   /** Every random choice follows from it. */
   readonly seed: string
+  /** How many processes share the nodes. The run is the same with any number. */
+  readonly processes: number
   /** Where the simulator writes the record of the run, as JSON. */
   readonly recordFile: string
   /** Where it writes the log lines of all nodes. */

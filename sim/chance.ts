@@ -1,45 +1,32 @@
 // Random numbers from one seed, with a sequence of its own for each process of the simulation.
 import crypto from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
+import { fastRng } from '../chaos/adversary/chance.ts'
+import type { Rng } from '../foundation/random.ts'
 import { currentProcess } from './clock.ts'
 
-const BLOCK_BYTES = 4_096
-
 let seed = ''
-let sequences: ((bytes: Uint8Array) => void)[] = []
+/** By process. */
+const sequences = new Map<number, Rng>()
 
 /** Begins all sequences again. */
 export function setSeed(text: string): void {
   seed = text
-  sequences = []
-}
-
-/** Fills arrays with the bytes of one endless sequence, which AES makes from the seed. */
-function sequenceOf(seed: string): (bytes: Uint8Array) => void {
-  const key = crypto.createHash('sha256').update(seed).digest()
-  const cipher = crypto.createCipheriv('aes-128-ctr', key.subarray(0, 16), key.subarray(16))
-  const zeros = Buffer.alloc(BLOCK_BYTES)
-  let block = Buffer.alloc(0)
-  return bytes => {
-    for (let filled = 0; filled < bytes.length; ) {
-      if (block.length === 0) block = cipher.update(zeros)
-      const part = block.subarray(0, bytes.length - filled)
-      bytes.set(part, filled)
-      block = block.subarray(part.length)
-      filled += part.length
-    }
-  }
-}
-
-function fill<T extends ArrayBufferView>(array: T): T {
-  const { id } = currentProcess()
-  sequences[id] ??= sequenceOf(`${seed}/${id}`)
-  sequences[id](new Uint8Array(array.buffer, array.byteOffset, array.byteLength))
-  return array
+  sequences.clear()
 }
 
 /** 0 or more, below 1. */
-const random = (): number => fill(new Uint32Array(1))[0]! / 2 ** 32
+function random(): number {
+  const { id } = currentProcess()
+  if (!sequences.has(id)) sequences.set(id, fastRng(`${seed}/${id}`))
+  return sequences.get(id)!()
+}
+
+function fill<T extends ArrayBufferView>(array: T): T {
+  const bytes = new Uint8Array(array.buffer, array.byteOffset, array.byteLength)
+  for (let index = 0; index < bytes.length; index++) bytes[index] = random() * 256
+  return array
+}
 
 type Done<T> = (error: Error | null, result: T) => void
 
@@ -47,10 +34,8 @@ export function installChance(): void {
   Math.random = random
   Object.defineProperty(globalThis.crypto, 'getRandomValues', { value: fill, configurable: true })
   Object.assign(crypto, {
-    randomFillSync: (bytes: Uint8Array, offset = 0, size = bytes.length - offset) => {
-      fill(bytes.subarray(offset, offset + size))
-      return bytes
-    },
+    // Only ws calls it, for a pool of masks that all nodes of a shard share. With equal masks it does not matter who takes which.
+    randomFillSync: (bytes: Uint8Array) => bytes.fill(1),
     randomBytes: (size: number, done?: Done<Buffer>) => {
       const bytes = fill(Buffer.alloc(size))
       if (done === undefined) return bytes

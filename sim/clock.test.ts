@@ -25,13 +25,13 @@ async function run(...events: (readonly [SimulatedProcess, number, number])[]): 
 }
 
 test('events of a busy process wait in the order in which they were due, and other processes do not', async () => {
-  const [busy, other] = [createProcess(), createProcess()]
+  const [busy, other] = [createProcess(1, 1), createProcess(2, 1)]
   const ran = await run([busy, 0, 10], [busy, 10, 0], [busy, 2, 5], [busy, 1, 5], [other, 3, 0])
   expect(ran.join(' ')).toBe('0,0 4,3 3,10 2,15 1,20')
 })
 
 test('events that wait for a busy process also wait for the end of its pause', async () => {
-  const process = createProcess()
+  const process = createProcess(0, 1)
   schedule(runner, 5, () => pause(process))
   schedule(runner, 50, () => resume(process))
   expect((await run([process, 0, 10], [process, 1, 1], [process, 20, 0])).join(' ')).toBe('0,0 1,50 2,51')

@@ -1,20 +1,24 @@
-// Virtual time. Every event belongs to a process of the simulation: a node since its last start, or the runner of the
-// experiment. What an event causes (timers, microtasks, random numbers) belongs to the same process.
-import { Heap } from '../node/chain/heap.ts'
+// Virtual time. Every event belongs to a process of the simulation: a node since its last start, the kernel of its host, or the
+// runner of the experiment. What an event causes (timers, microtasks, random numbers) belongs to the same process.
+import { EventQueue } from './event-queue.ts'
 
 const real = { setImmediate: globalThis.setImmediate }
 
 /** Virtual time 0, milliseconds since the epoch: 2026-01-01T00:00:00Z. */
 export const EPOCH = 1_767_225_600_000
 
-/** Events queued at a time, so that few of them cost a turn of the real event loop. */
-const BATCH = 64
+/** Most events queued at a time, so that few of them cost a turn of the real event loop. */
+const MAX_BATCH = 64
+/** More than a testnet has nodes. */
+const MAX_HOSTS = 10_000
 
 export type ProcessState = 'running' | 'paused' | 'ended'
 
 export interface SimulatedProcess {
   /** From 1 on. Equal processes of two runs have equal numbers. */
   readonly id: number
+  /** 0 for the runner; each node has one of its own. */
+  readonly host: number
   state: ProcessState
   /** Events that are due and wait because it is paused or busy, the oldest first. */
   readonly waiting: SimulatedTimer[]
@@ -25,15 +29,16 @@ export interface SimulatedProcess {
 }
 
 export class SimulatedTimer {
-  at: number
   readonly process: SimulatedProcess
+  /** The host that caused it. */
+  readonly source: number
   order: number
   /** Undefined once it ran or was cleared. */
   run: (() => void) | undefined
   readonly everyMs: number | undefined
 
-  constructor(at: number, process: SimulatedProcess, run: () => void, everyMs?: number) {
-    this.at = at
+  constructor(process: SimulatedProcess, source: number, run: () => void, everyMs?: number) {
+    this.source = source
     this.process = process
     this.order = lastOrder++
     this.run = run
@@ -64,15 +69,30 @@ export class SimulatedTimer {
 
 let now = 0
 let lastOrder = 0
-let lastProcess = 0
-const timers = new Heap<SimulatedTimer>((a, b) => (a.at !== b.at ? a.at < b.at : a.order < b.order))
+/** The order of one host's events does not depend on which other hosts share the queue. */
+const timers = new EventQueue<SimulatedTimer>((a, b) => (a.source - b.source || a.order - b.order) < 0)
+const kernels: SimulatedProcess[] = []
 
-export function createProcess(): SimulatedProcess {
-  return { id: ++lastProcess, state: 'running', waiting: [], busyUntil: 0, wakeUp: undefined }
+/** `start`: counts the processes of the host; its kernel is 0. */
+export function createProcess(host: number, start: number): SimulatedProcess {
+  return {
+    id: start * MAX_HOSTS + host + 1,
+    host,
+    state: 'running',
+    waiting: [],
+    busyUntil: 0,
+    wakeUp: undefined,
+  }
+}
+
+/** Receives the packets of the host. It is never paused, killed or busy. */
+export function kernelOf(host: number): SimulatedProcess {
+  kernels[host] ??= createProcess(host, 0)
+  return kernels[host]
 }
 
 /** Runs the experiment, and everything before the first event. */
-export const runner = createProcess()
+export const runner = kernelOf(0)
 let current = runner
 
 /** The process whose event runs. */
@@ -80,16 +100,41 @@ export const currentProcess = (): SimulatedProcess => current
 /** Virtual milliseconds since the start. */
 export const virtualNow = (): number => now
 
-/** Runs `run` as that process, `afterMs` from now. */
+/** Runs `run` as that process, `afterMs` from now. Only the wire reaches processes of other hosts. */
 export function schedule(
   process: SimulatedProcess,
   afterMs: number,
   run: () => void,
   everyMs?: number,
 ): SimulatedTimer {
-  const timer = new SimulatedTimer(now + afterMs, process, run, everyMs)
-  timers.push(timer)
+  const timer = new SimulatedTimer(process, process.host, run, everyMs)
+  timers.push(now + afterMs, timer)
   return timer
+}
+
+/** Runs `run` at the virtual time `at`, for a packet from the host `source`. */
+export function scheduleArrival(kernel: SimulatedProcess, at: number, source: number, run: () => void): void {
+  timers.push(at, new SimulatedTimer(kernel, source, run))
+}
+
+const isFree = ({ state, busyUntil, waiting }: SimulatedProcess): boolean =>
+  state === 'running' && busyUntil <= now && waiting.length === 0
+
+/** The last step of an event: continues it in another process of the host, as soon as that is free. */
+export function handOver(process: SimulatedProcess, run: () => void): void {
+  if (isFree(process)) {
+    current = process
+    run()
+  } else {
+    process.waiting.push(new SimulatedTimer(process, process.host, run))
+    wakeWhenFree(process)
+  }
+}
+
+/** No event runs before this virtual time; infinite when there is none. */
+export function nextEventAt(): number {
+  while (timers.first && timers.first.run === undefined) timers.pop()
+  return timers.firstAt
 }
 
 /** As SIGKILL: none of its events runs any more. */
@@ -117,47 +162,49 @@ export function spend(ms: number): void {
 
 function wakeWhenFree(process: SimulatedProcess): void {
   if (process.wakeUp !== undefined || process.waiting.length === 0) return
-  process.wakeUp = new SimulatedTimer(Math.max(now, process.busyUntil), process, () => {})
-  timers.push(process.wakeUp)
+  process.wakeUp = new SimulatedTimer(process, process.host, () => {})
+  timers.push(Math.max(now, process.busyUntil), process.wakeUp)
 }
 
 /**
- * Runs events in the order of their times until `isOver`. All microtasks of an event run before the next one. Rejects with what an
- * event throws, and when no event is left.
+ * Runs events in the order of their times, until `isOver` or up to, but without, the virtual time `endsAt`. All microtasks of an
+ * event run before the next one. Rejects with what an event throws, and when it has neither an event left nor an end.
  */
-export function play(isOver: () => boolean): Promise<void> {
+export function play(isOver: () => boolean, endsAt = Number.POSITIVE_INFINITY): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   let isDone = false
+  let batch = 1
   let open = 0
   const step = (): void => {
-    open--
+    if (isDone) return
     try {
-      if (!isDone && isOver()) {
-        isDone = true
-        resolve()
-      }
-      if (!isDone && !runNext()) throw new Error('nothing is left to happen in the simulation')
+      isDone = isOver() || !runNext(endsAt)
+      if (isDone && !isOver() && !Number.isFinite(endsAt))
+        throw new Error('nothing is left to happen in the simulation')
+      if (isDone) resolve()
+      else if (--open === 0) queue()
     } catch (error) {
       isDone = true
       reject(error)
     }
-    if (open === 0 && !isDone) queue()
   }
   const queue = (): void => {
-    open = BATCH
-    for (let index = 0; index < BATCH; index++) real.setImmediate(step)
+    batch = Math.min(MAX_BATCH, 2 * batch)
+    for (; open < batch; open++) real.setImmediate(step)
   }
   queue()
   return promise
 }
 
 /** Advances the time to the next event whose process is free to run it. */
-function nextEvent(): SimulatedTimer | undefined {
-  for (let timer = timers.pop(); timer; timer = timers.pop()) {
+function nextEvent(endsAt: number): SimulatedTimer | undefined {
+  while (nextEventAt() < endsAt) {
+    now = timers.firstAt
+    const timer = timers.pop()!
     const { process } = timer
-    if (timer.run === undefined || process.state === 'ended') continue
-    now = timer.at
+    if (process.state === 'ended') continue
     if (timer === process.wakeUp) process.wakeUp = undefined
+    else if (isFree(process)) return timer
     else process.waiting.push(timer)
     if (process.state === 'paused') continue
     const event = process.busyUntil <= now ? process.waiting.shift() : undefined
@@ -168,16 +215,15 @@ function nextEvent(): SimulatedTimer | undefined {
 }
 
 /** False when there is no event. */
-function runNext(): boolean {
-  const timer = nextEvent()
+function runNext(endsAt: number): boolean {
+  const timer = nextEvent(endsAt)
   if (timer?.run === undefined) return false
   const { process, run, everyMs } = timer
   current = process
   if (everyMs === undefined) timer.run = undefined
   else {
-    timer.at = now + everyMs
     timer.order = lastOrder++
-    timers.push(timer)
+    timers.push(now + everyMs, timer)
   }
   run()
   return true

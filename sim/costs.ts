@@ -14,3 +14,9 @@ export const costMs = {
 } as const
 
 export const messageCostMs = (bytes: number): number => costMs.message + (costMs.kibibyte * bytes) / 1_024
+
+/**
+ * From one host to another. No packet arrives sooner, so shards can run this long without hearing from each other. Nodes add the
+ * delays of the testnet's links themselves, as they do in real runs.
+ */
+export const WIRE_MS = 1

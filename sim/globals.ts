@@ -2,6 +2,7 @@
 // timers from the globals when they are loaded or when they call.
 import { installChance } from './chance.ts'
 import { currentProcess, EPOCH, SimulatedTimer, schedule, virtualNow } from './clock.ts'
+import { PlainEvent, TypedEventEmitter } from './stand-ins/events.ts'
 
 type Callback = (...args: unknown[]) => void
 
@@ -11,7 +12,7 @@ const delayOf = (ms: unknown): number => {
   return value >= 1 && value <= 2 ** 31 - 1 ? Math.trunc(value) : 1
 }
 const start = (callback: Callback, ms: number, args: readonly unknown[], everyMs?: number): SimulatedTimer =>
-  schedule(currentProcess(), ms, () => callback(...args), everyMs)
+  schedule(currentProcess(), ms, args.length === 0 ? callback : () => callback(...args), everyMs)
 const clear = (timer: unknown): void => {
   if (timer instanceof SimulatedTimer) timer.run = undefined
 }
@@ -33,12 +34,16 @@ Object.assign(globalThis, {
   clearInterval: clear,
   clearImmediate: clear,
   Date: VirtualDate,
+  Event: PlainEvent,
+  CustomEvent: PlainEvent,
+  EventTarget: TypedEventEmitter,
 })
 Object.defineProperty(performance, 'now', { value: virtualNow, configurable: true })
 Object.defineProperty(performance, 'timeOrigin', { value: EPOCH, configurable: true })
+const timedOut = new DOMException('The operation was aborted due to timeout', 'TimeoutError')
 AbortSignal.timeout = (ms: number): AbortSignal => {
   const controller = new AbortController()
-  setTimeout(() => controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')), ms)
+  setTimeout(() => controller.abort(timedOut), ms)
   return controller.signal
 }
 // Nodes report it, and a restarted one has another.

@@ -1,112 +1,75 @@
-// The nodes of a testnet in this process. Each start of a node is a process of the simulation; its data stay.
-import { join } from 'node:path'
+// The hosts of a simulation: one for the runner, and one for each node. Every shard makes the same world, and runs a part of it.
 import type { NodeConfig } from '../api/node-config.ts'
-import { WIPE_FILE } from '../api/wipe.ts'
-import type { Lifecycle, ProcessAct } from '../chaos/runner/target.ts'
-import { Node } from '../node/node.ts'
+import type { Testnet } from '../api/testnet.ts'
 import type { Log } from '../node/observe/log.ts'
-import { createProcess, end, pause, resume, runner, type SimulatedProcess, schedule } from './clock.ts'
-import { writeFile } from './stand-ins/files.ts'
-import { closeServers } from './stand-ins/http-listener.ts'
-import { closeAll } from './stand-ins/tcp.ts'
+import { addressesIn } from '../operator/local/addresses.ts'
+import { expand } from '../operator/testnet/expand.ts'
+import { nodeConfigs } from '../operator/testnet/node-config.ts'
+import type { ExpandedTestnet } from '../operator/testnet/spec.ts'
+import { NodeHost } from './node-host.ts'
+import type { HostCommand } from './packet.ts'
+import { type HostMap, receiveConnect, receiveSegment } from './sockets.ts'
+import { type Envelope, sendPacket } from './wire.ts'
 
-/** Until a process runs its first line. */
-const START_MS = 500
-/** A process that has not closed everything by then exits nevertheless (node/main.ts). */
-const STOP_WITHIN_MS = 4_000
-
-interface Running {
-  readonly process: SimulatedProcess
-  /** Undefined until its first event. */
-  node?: Node
-}
+const FIRST_PORT = 17_400
+const RUNNER_ADDRESS = '127.0.0.1'
 
 export class World {
-  readonly #configs: ReadonlyMap<string, NodeConfig>
-  readonly #log: Log
-  readonly #onFailure: (error: Error) => void
-  readonly #running = new Map<string, Running>()
-  /** By node, what ends a kill or a pause by itself. */
-  readonly #undo = new Map<string, { run: (() => void) | undefined }>()
+  readonly testnet: ExpandedTestnet
+  /** The first is on host 1. */
+  readonly configs: readonly NodeConfig[]
+  readonly #hosts: readonly NodeHost[]
+  readonly #onLogLine: (line: string) => void
+  /** Commands without a result so far. */
+  readonly #calls = new Map<number, (value: number | null) => void>()
+  #lastCall = 0
 
-  /** `onFailure`: called when a node cannot start. */
-  constructor(configs: readonly NodeConfig[], log: Log, onFailure: (error: Error) => void) {
-    this.#configs = new Map(configs.map(config => [config.name, config]))
-    this.#log = log
-    this.#onFailure = onFailure
+  /** `onLogLine`: takes the lines of `log` packets. */
+  constructor(testnet: Testnet, log: Log, onLogLine: (line: string) => void) {
+    const { nodes, ...rest } = expand(testnet)
+    // Only browsers need their WebSocket port, which would be a real one.
+    this.testnet = { ...rest, nodes: nodes.map(node => ({ ...node, websocket: false })) }
+    const names = nodes.map(({ name }) => name)
+    this.configs = nodeConfigs(this.testnet, addressesIn(0, FIRST_PORT, names), name => `/simulated/${name}`)
+    this.#hosts = this.configs.map((config, index) => new NodeHost(index + 1, config, log))
+    this.#onLogLine = onLogLine
   }
 
-  start(name: string): void {
-    if (this.#running.has(name)) return
-    const config = this.#configs.get(name)!
-    const running: Running = { process: createProcess() }
-    this.#running.set(name, running)
-    schedule(running.process, START_MS, () => {
-      running.node = new Node(config, this.#log.child({ node: name }, config.logLevel))
-      running.node.start().catch(error => this.#onFailure(new Error(`${name} cannot run: ${error}`)))
-    })
+  hostMap(): HostMap {
+    const delays = new Map(this.testnet.links.map(({ from, to, link }) => [`${from} ${to}`, link.delayMs]))
+    const regions = ['', ...this.configs.map(({ region }) => region)]
+    return {
+      addresses: [RUNNER_ADDRESS, ...this.configs.map(({ listen }) => listen.host)],
+      delayMs: (from, to) => delays.get(`${regions[from]} ${regions[to]}`) ?? 0,
+    }
   }
 
-  /** What the experiment does to processes. */
-  readonly lifecycle: Lifecycle = {
-    kill: async (name, { until, wipe = false }) => {
-      const act = this.#kill(name)
-      if (wipe) await writeFile(join(this.#configs.get(name)!.dataDir, WIPE_FILE), '')
-      this.#at(name, until, () => this.start(name))
-      return act
-    },
-    revive: async name => {
-      this.#forget(name)
-      this.start(name)
-    },
-    pause: async (name, until) => {
-      const process = this.#running.get(name)?.process
-      this.#at(name, until, () => process && resume(process))
-      if (process?.state !== 'running') return { pid: null }
-      pause(process)
-      return { pid: process.id }
-    },
-    resume: async name => {
-      this.#forget(name)
-      const process = this.#running.get(name)?.process
-      if (process) resume(process)
-    },
-    restart: async (name, _signal, build) => {
-      if (build !== undefined) throw new Error('simulated nodes have only one build')
-      const running = this.#running.get(name)
-      if (running) {
-        resume(running.process)
-        const stopped = Promise.withResolvers<void>()
-        // What waits for it goes on in the process of the runner.
-        const tell = (): void => void schedule(runner, 0, stopped.resolve)
-        schedule(running.process, 0, () => void running.node?.stop().then(tell, tell))
-        schedule(runner, STOP_WITHIN_MS, stopped.resolve)
-        await stopped.promise
-      }
-      const act = this.#kill(name)
-      this.start(name)
-      return act
-    },
+  /** For the runner. Resolves to the value of the `result` packet. */
+  command(node: string, command: HostCommand): Promise<number | null> {
+    const call = ++this.#lastCall
+    sendPacket(this.configs.findIndex(({ name }) => name === node) + 1, { kind: 'command', call, command })
+    return new Promise(resolve => this.#calls.set(call, resolve))
   }
 
-  #kill(name: string): ProcessAct {
-    const process = this.#running.get(name)?.process
-    if (!process) return { pid: null }
-    this.#running.delete(name)
-    end(process)
-    closeAll(process)
-    closeServers(process)
-    return { pid: process.id }
-  }
-
-  /** What was to end the last kill or pause of the node does nothing more. */
-  #forget(name: string): void {
-    const undo = this.#undo.get(name)
-    if (undo) undo.run = undefined
-  }
-
-  #at(name: string, until: number, act: () => void): void {
-    this.#forget(name)
-    this.#undo.set(name, schedule(runner, Math.max(0, until - Date.now()), act))
+  receive({ from, to, packet }: Envelope): void {
+    switch (packet.kind) {
+      case 'segment':
+        receiveSegment(packet.socket, packet.segment)
+        break
+      case 'connect':
+        receiveConnect(packet.socket, packet.port, from)
+        break
+      case 'command':
+        void this.#hosts[to - 1]!.execute(packet.command).then(value =>
+          sendPacket(from, { kind: 'result', call: packet.call, value }),
+        )
+        break
+      case 'result':
+        this.#calls.get(packet.call)!(packet.value)
+        this.#calls.delete(packet.call)
+        break
+      case 'log':
+        this.#onLogLine(packet.line)
+    }
   }
 }

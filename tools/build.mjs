@@ -65,10 +65,13 @@ await bundle({
 const standIns = new Map(
   Object.entries({
     'classic-level': 'level',
+    'main-event': 'events',
     mortice: 'mortice',
     '@libp2p/logger': 'logger',
     '@libp2p/noise': 'noise',
+    '@libp2p/peer-id': 'peer-id',
     '@libp2p/tcp': 'tcp',
+    '@multiformats/multiaddr': 'multiaddr',
     'node:fs/promises': 'files',
     'node:timers/promises': 'timers',
     'foundation/http-listener.ts': 'http-listener',

@@ -9,8 +9,11 @@ import type { SimulationJob } from '../api/simulation-job.ts'
 import type { RunProgress } from '../chaos/runner/progress.ts'
 import { UsageError } from './exit-codes.ts'
 
-/** More new space, because a simulation makes many objects that live for a moment. */
-const flags = ['--max-semi-space-size=64']
+/**
+ * More new space, because a simulation makes many objects that live for a moment. V8 would let the old space grow to four times
+ * what is alive in it.
+ */
+const flags = ['--max-semi-space-size=64', '--heap-growing-percent=50']
 /** The end of what the simulator says about a failure. */
 const MAX_SAID_CHARS = 4_096
 

@@ -1,15 +1,8 @@
 // In the place of foundation/http-listener.ts: the same HTTP servers, reached through connections in memory.
-import { createServer, type RequestListener, request, type Server } from 'node:http'
-import { Duplex, Readable } from 'node:stream'
+import { createServer, type RequestListener, request } from 'node:http'
+import { Duplex } from 'node:stream'
 import type { ListenOptions, RunningServer } from '../../foundation/http-listener.ts'
-import { currentProcess, type SimulatedProcess, schedule } from '../clock.ts'
-
-interface Listening {
-  readonly server: Server
-  readonly process: SimulatedProcess
-}
-/** By `host:port`. */
-const servers = new Map<string, Listening>()
+import { connectSocket, openPort, type SimulatedSocket } from '../sockets.ts'
 
 export async function listen(handler: RequestListener, { host = '', port }: ListenOptions): Promise<RunningServer> {
   const server = createServer({ connectionsCheckingInterval: 2 ** 31 - 1 }, handler)
@@ -17,52 +10,44 @@ export async function listen(handler: RequestListener, { host = '', port }: List
   server.prependListener('request', (_, response) => {
     response.sendDate = false
   })
-  const address = `${host}:${port}`
-  servers.set(address, { server, process: currentProcess() })
-  const owner = currentProcess()
+  const streams = new Set<SocketStream>()
+  const closePort = openPort(port, socket => {
+    const stream = new SocketStream(socket)
+    streams.add(stream.once('close', () => streams.delete(stream)))
+    server.emit('connection', stream)
+  })
   const close = async (): Promise<void> => {
-    servers.delete(address)
-    for (const socket of sockets) if (socket.process === owner) socket.destroy()
+    closePort()
+    for (const stream of streams) stream.destroy()
   }
   return { host, port, listening: server, close }
 }
 
-/** What the kernel does for a process that was killed: it closes its ports and connections. */
-export function closeServers(process: SimulatedProcess): void {
-  for (const [address, listening] of servers) if (listening.process === process) servers.delete(address)
-  for (const socket of sockets) if (socket.process === process) socket.destroy()
-}
+class SocketStream extends Duplex {
+  readonly #socket: SimulatedSocket
 
-const sockets = new Set<MemorySocket>()
-
-/** One end of a connection. What it sends arrives in the process of the other end. */
-class MemorySocket extends Duplex {
-  readonly process: SimulatedProcess
-  other: MemorySocket | undefined
-
-  constructor(process: SimulatedProcess) {
-    super({ allowHalfOpen: true })
-    this.process = process
-    sockets.add(this)
-  }
-
-  #tell(act: (other: MemorySocket) => void): void {
-    const { other } = this
-    if (other) schedule(other.process, 0, () => other.destroyed || act(other))
+  constructor(socket: SimulatedSocket) {
+    super({ allowHalfOpen: false })
+    this.#socket = socket
+    socket.onSegment = segment => {
+      if (segment.kind === 'data') this.push(segment.bytes)
+      else if (segment.kind === 'closed') this.push(null)
+      else this.destroy()
+    }
   }
 
   override _read(): void {}
-  override _write(bytes: Buffer, _encoding: string, done: () => void): void {
-    this.#tell(other => void other.push(bytes))
+  override _writev(parts: { chunk: Buffer }[], done: () => void): void {
+    this.#socket.write(Buffer.concat(parts.map(({ chunk }) => chunk)))
     done()
   }
   override _final(done: () => void): void {
-    this.#tell(other => void other.push(null))
+    this.#socket.close('closed')
+    this.push(null)
     done()
   }
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    sockets.delete(this)
-    this.#tell(other => void other.destroy())
+    this.#socket.close('reset')
     done(error)
   }
   // As HTTP expects of sockets.
@@ -83,19 +68,20 @@ class MemorySocket extends Duplex {
   }
 }
 
+/** What the runner uses of a `Response`, whose web streams cost more than the request. */
+interface Answer {
+  readonly ok: boolean
+  readonly status: number
+  readonly body: AsyncIterable<Uint8Array> & { cancel(): Promise<void> }
+}
+
 /** In the place of the global `fetch`. */
-export async function fetch(input: string | URL, init: RequestInit = {}): Promise<Response> {
+export async function fetch(input: string | URL, init: RequestInit = {}): Promise<Answer> {
   const url = new URL(input)
   const { signal, method = 'GET', headers, body } = init
   signal?.throwIfAborted()
-  const found = servers.get(url.host)
-  if (found === undefined || found.process.state === 'ended')
-    throw new TypeError('fetch failed', { cause: new Error(`connect ECONNREFUSED ${url.host}`) })
-  const [near, far] = [new MemorySocket(currentProcess()), new MemorySocket(found.process)]
-  near.other = far
-  far.other = near
-  schedule(found.process, 0, () => void found.server.emit('connection', far))
-  const answered = Promise.withResolvers<Response>()
+  const near = new SocketStream(connectSocket(url.hostname, Number(url.port)))
+  const answered = Promise.withResolvers<Answer>()
   const sent = request(url, {
     method,
     headers: { ...(headers as Record<string, string>), connection: 'close' },
@@ -103,14 +89,16 @@ export async function fetch(input: string | URL, init: RequestInit = {}): Promis
   })
   sent.on('error', error => answered.reject(new TypeError('fetch failed', { cause: error })))
   sent.on('response', response => {
-    const isEmpty = response.statusCode === 204
-    const stream = isEmpty ? null : (Readable.toWeb(response) as ReadableStream)
-    answered.resolve(new Response(stream, { status: response.statusCode ?? 0 }))
+    const status = response.statusCode ?? 0
+    const cancel = async (): Promise<void> => void near.destroy()
+    answered.resolve({ ok: status >= 200 && status < 300, status, body: Object.assign(response, { cancel }) })
   })
-  signal?.addEventListener('abort', () => {
-    answered.reject(signal.reason)
+  const onAbort = (): void => {
+    answered.reject(signal?.reason)
     near.destroy()
-  })
+  }
+  signal?.addEventListener('abort', onAbort)
+  near.once('close', () => signal?.removeEventListener('abort', onAbort))
   sent.end(body ?? undefined)
   return await answered.promise
 }

@@ -3,12 +3,14 @@ import { type Connection, type Listener, type Transport, TypedEventEmitter, tran
 import { AbstractMultiaddrConnection } from '@libp2p/utils'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import type { Uint8ArrayList } from 'uint8arraylist'
-import { currentProcess, type SimulatedProcess, schedule, spend } from '../clock.ts'
+import { currentProcess, schedule, spend } from '../clock.ts'
 import { costMs, messageCostMs } from '../costs.ts'
+import type { Segment } from '../packet.ts'
+import { connectSocket, openPort, type SimulatedSocket } from '../sockets.ts'
 
-/** One way between processes of one machine. Links of the testnet add their delays on top, as in real nodes. */
-const WAY_MS = 0.1
+/** Accepted connections come from these ports in turn. */
 const FIRST_PORT = 30_000
+const PORTS = 30_000
 /** Unread bytes of a connection from which its sender must wait, as for full socket buffers. */
 const MAX_UNREAD_BYTES = 1_048_576
 
@@ -16,35 +18,13 @@ type Log = ConstructorParameters<typeof AbstractMultiaddrConnection>[0]['log']
 type DialOptions = Parameters<Transport['dial']>[1]
 type ListenOptions = Parameters<Transport['createListener']>[0]
 
-/** Listeners by `host:port`. */
-const listeners = new Map<string, MemoryListener>()
-/** Connections by process, to end them with it. */
-const connections = new Map<SimulatedProcess, Set<MemoryConnection>>()
-const ports = new Map<string, number>()
-
-/** What the kernel does for a process that was killed: it closes its ports and connections. */
-export function closeAll(process: SimulatedProcess): void {
-  for (const [address, listener] of listeners) if (listener.process === process) listeners.delete(address)
-  for (const connection of connections.get(process) ?? []) connection.lose()
-  connections.delete(process)
-  for (const dial of dials) {
-    if (dial.to !== process) continue
-    dials.delete(dial)
-    dial.refuse()
-  }
-}
-
-/** Connections that the other end has not accepted yet. */
-const dials = new Set<{ readonly to: SimulatedProcess; readonly refuse: () => void }>()
-
-const addressOf = (address: Multiaddr): string => {
-  const [, , host, , port] = address.toString().split('/')
-  return `${host}:${port}`
+function endpointOf(address: Multiaddr): { host: string; port: number } {
+  const [, , host = '', , port] = address.toString().split('/')
+  return { host, port: Number(port) }
 }
 
 class MemoryConnection extends AbstractMultiaddrConnection {
-  readonly #process = currentProcess()
-  other: MemoryConnection | undefined
+  readonly #socket: SimulatedSocket
   #written: Uint8Array[] = []
   #isNew = true
   #isPaused = false
@@ -56,20 +36,34 @@ class MemoryConnection extends AbstractMultiaddrConnection {
   /** The other end reads too slowly. */
   #mustWait = false
 
-  constructor(remoteAddr: Multiaddr, direction: 'inbound' | 'outbound', log: Log) {
+  constructor(socket: SimulatedSocket, remoteAddr: Multiaddr, direction: 'inbound' | 'outbound', log: Log) {
     super({ remoteAddr, direction, log })
-    const all = connections.get(this.#process) ?? new Set()
-    connections.set(this.#process, all.add(this))
+    this.#socket = socket
+    socket.onSegment = segment => this.#onSegment(segment)
   }
 
-  /** Runs in the process of the other end, in the order of the calls. */
-  #tell(act: (other: MemoryConnection) => void): void {
-    const { other } = this
-    if (other) schedule(other.#process, WAY_MS, () => act(other))
+  #onSegment(segment: Segment): void {
+    switch (segment.kind) {
+      case 'data':
+        this.#take(segment.bytes)
+        break
+      case 'full':
+        this.#mustWait = true
+        break
+      case 'drained':
+        this.#mustWait = false
+        this.safeDispatchEvent('drain')
+        break
+      case 'closed':
+      case 'reset':
+        this.#ended(segment.kind === 'reset')
+        break
+      case 'accepted':
+    }
   }
 
   override sendData(data: Uint8ArrayList): { sentBytes: number; canSendMore: boolean } {
-    if (this.#written.length === 0) schedule(this.#process, 0, () => this.#flush())
+    if (this.#written.length === 0) schedule(currentProcess(), 0, () => this.#flush())
     this.#written.push(data.slice())
     return { sentBytes: data.byteLength, canSendMore: !this.#mustWait }
   }
@@ -80,7 +74,7 @@ class MemoryConnection extends AbstractMultiaddrConnection {
     this.#written = []
     const bytes = parts.length === 1 ? parts[0]! : new Uint8Array(Buffer.concat(parts))
     spend(messageCostMs(bytes.byteLength))
-    this.#tell(other => other.#take(bytes))
+    this.#socket.write(bytes)
   }
 
   #take(bytes: Uint8Array): void {
@@ -94,10 +88,7 @@ class MemoryConnection extends AbstractMultiaddrConnection {
     this.#received.push(bytes)
     const wasFull = this.#unreadBytes > MAX_UNREAD_BYTES
     this.#unreadBytes += bytes.byteLength
-    if (!wasFull && this.#unreadBytes > MAX_UNREAD_BYTES)
-      this.#tell(other => {
-        other.#mustWait = true
-      })
+    if (!wasFull && this.#unreadBytes > MAX_UNREAD_BYTES) this.#socket.signal('full')
   }
 
   #ended(isReset: boolean): void {
@@ -105,7 +96,6 @@ class MemoryConnection extends AbstractMultiaddrConnection {
       this.#isClosing = true
       return
     }
-    connections.get(this.#process)?.delete(this)
     if (this.status !== 'open' && this.status !== 'closing') return
     if (isReset) this.onRemoteReset()
     else this.onTransportClosed()
@@ -113,14 +103,12 @@ class MemoryConnection extends AbstractMultiaddrConnection {
 
   override async sendClose(): Promise<void> {
     this.#flush()
-    connections.get(this.#process)?.delete(this)
-    this.#tell(other => other.#ended(false))
+    this.#socket.close('closed')
   }
 
   override sendReset(): void {
     this.#written = []
-    connections.get(this.#process)?.delete(this)
-    this.#tell(other => other.#ended(true))
+    this.#socket.close('reset')
   }
 
   override sendPause(): void {
@@ -134,28 +122,19 @@ class MemoryConnection extends AbstractMultiaddrConnection {
       this.#unreadBytes -= bytes.byteLength
       this.onData(bytes)
     }
-    if (wasFull && this.#unreadBytes <= MAX_UNREAD_BYTES) this.#tell(other => other.#drain())
+    if (wasFull && this.#unreadBytes <= MAX_UNREAD_BYTES) this.#socket.signal('drained')
     if (this.#isClosing) this.#ended(false)
-  }
-
-  #drain(): void {
-    this.#mustWait = false
-    this.safeDispatchEvent('drain')
-  }
-
-  /** The process of this end is gone. */
-  lose(): void {
-    this.#tell(other => other.#ended(true))
   }
 }
 
 class MemoryListener extends TypedEventEmitter<never> {
-  readonly process = currentProcess()
   readonly #options: ListenOptions
   readonly #log: Log
   readonly #open = new Set<MemoryConnection>()
   readonly #stopped = new AbortController()
   #address: Multiaddr | undefined
+  #closePort: (() => void) | undefined
+  #accepted = 0
 
   constructor(options: ListenOptions, log: Log) {
     super()
@@ -165,20 +144,20 @@ class MemoryListener extends TypedEventEmitter<never> {
 
   async listen(address: Multiaddr): Promise<void> {
     this.#address = address
-    listeners.set(addressOf(address), this)
+    this.#closePort = openPort(endpointOf(address).port, socket => this.#accept(socket))
     this.dispatchEvent(new Event('listening') as never)
   }
 
-  /** Called in the process of the listener. */
-  accept(remote: Multiaddr): MemoryConnection {
-    const connection = new MemoryConnection(remote, 'inbound', this.#log)
+  #accept(socket: SimulatedSocket): void {
+    socket.signal('accepted')
+    const remote = multiaddr(`/ip4/${socket.remoteAddress}/tcp/${FIRST_PORT + (this.#accepted++ % PORTS)}`)
+    const connection = new MemoryConnection(socket, remote, 'inbound', this.#log)
     this.#open.add(connection)
     connection.addEventListener('close', () => this.#open.delete(connection))
     const { upgrader } = this.#options
     upgrader!
       .upgradeInbound(connection, { signal: this.#stopped.signal })
       .catch((error: Error) => connection.abort(error))
-    return connection
   }
 
   getAddrs(): Multiaddr[] {
@@ -188,51 +167,34 @@ class MemoryListener extends TypedEventEmitter<never> {
   updateAnnounceAddrs(): void {}
 
   async close(): Promise<void> {
-    if (this.#address) listeners.delete(addressOf(this.#address))
+    this.#closePort?.()
     this.#stopped.abort()
     for (const connection of this.#open) connection.abort(new Error('the listener closed'))
     this.dispatchEvent(new Event('close') as never)
   }
 }
 
-/** `host`: where the connection comes from. */
-async function dial(address: Multiaddr, host: string, options: DialOptions, log: Log): Promise<Connection> {
+async function dial(address: Multiaddr, options: DialOptions, log: Log): Promise<Connection> {
   options.signal.throwIfAborted()
-  const dialler = currentProcess()
-  const connected = Promise.withResolvers<MemoryConnection>()
-  const own = new MemoryConnection(address, 'outbound', log)
-  const to = addressOf(address)
-  const listener = listeners.get(to)
-  const refuse = (): void => connected.reject(new Error(`connect ECONNREFUSED ${to}`))
-  if (listener === undefined) schedule(dialler, WAY_MS, refuse)
-  else {
-    const waiting = { to: listener.process, refuse: () => void schedule(dialler, WAY_MS, refuse) }
-    dials.add(waiting)
-    schedule(listener.process, WAY_MS, () => {
-      dials.delete(waiting)
-      if (listeners.get(to) !== listener) return void schedule(dialler, WAY_MS, refuse)
-      const port = (ports.get(to) ?? FIRST_PORT) + 1
-      ports.set(to, port)
-      const other = listener.accept(multiaddr(`/ip4/${host}/tcp/${port}`))
-      other.other = own
-      own.other = other
-      schedule(dialler, WAY_MS, () => connected.resolve(own))
-    })
-  }
+  const { host, port } = endpointOf(address)
+  const socket = connectSocket(host, port)
+  const connected = Promise.withResolvers<void>()
+  socket.onSegment = ({ kind }) =>
+    kind === 'accepted' ? connected.resolve() : connected.reject(new Error(`connect ECONNREFUSED ${host}:${port}`))
+  let own: MemoryConnection | undefined
   const onAbort = (): void => connected.reject(options.signal.reason)
   options.signal.addEventListener('abort', onAbort, { once: true })
   try {
-    return await options.upgrader.upgradeOutbound(await connected.promise, options)
+    await connected.promise
+    own = new MemoryConnection(socket, address, 'outbound', log)
+    return await options.upgrader.upgradeOutbound(own, options)
   } catch (error) {
-    own.abort(error as Error)
+    own?.abort(error as Error)
+    socket.close('reset')
     throw error
   } finally {
     options.signal.removeEventListener('abort', onAbort)
   }
-}
-
-interface Options {
-  readonly dialOpts?: { readonly localAddress?: string }
 }
 
 interface Components {
@@ -240,7 +202,7 @@ interface Components {
 }
 
 export const tcp =
-  ({ dialOpts }: Options = {}) =>
+  () =>
   ({ logger }: Components): Transport => {
     const log = logger.forComponent('libp2p:memory')
     const isTcp = (address: Multiaddr): boolean =>
@@ -251,6 +213,6 @@ export const tcp =
       listenFilter: addresses => addresses.filter(isTcp),
       dialFilter: addresses => addresses.filter(isTcp),
       createListener: options => new MemoryListener(options, log) as unknown as Listener,
-      dial: (address, options) => dial(address, dialOpts?.localAddress ?? '127.0.0.1', options, log),
+      dial: (address, options) => dial(address, options, log),
     }
   }

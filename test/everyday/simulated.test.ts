@@ -34,20 +34,22 @@ beforeAll(() => {
 afterAll(() => cli.remove())
 
 test.each(['gossipsub', 'websocket', 'casper', 'kademlia'])(
-  'with the stack %s the same seed gives the same run',
+  'with the stack %s the same seed gives the same run, in one process and in two',
   async stack => {
     const on = cli.file(`${stack}.yaml`, testnet.replace('spec:', `spec:\n  network: { stack: ${stack} }`))
-    const run = async (): Promise<Verdict> => {
-      const { stdout, stderr } = await cli.run('chaos', 'run', file, '--simulated', '--on', on, '-o', 'json')
+    const run = async (processes: number): Promise<Verdict> => {
+      const options = ['--on', on, '--processes', `${processes}`, '--log', `${processes}.log`]
+      const { stdout, stderr } = await cli.run('chaos', 'run', file, '--simulated', ...options, '-o', 'json')
       expect(stdout, stderr).not.toBe('')
       return JSON.parse(stdout) as Verdict
     }
-    const [first, second] = await Promise.all([run(), run()])
+    const [first, second] = await Promise.all([run(1), run(2)])
     expect(first, first.reason).toMatchObject({
       result: 'passed',
       fidelity: 'simulated',
       simulation: { seed: 'small' },
     })
+    expect(cli.read('2.log')).toBe(cli.read('1.log'))
     expect(second).toEqual(first)
   },
 )
@@ -84,6 +86,8 @@ test('what happened in a run can be looked up, with the log of its nodes', async
   expect(new Set(during.events.flatMap(({ node }) => node ?? []))).toEqual(new Set(['miner-0', 'miner-3']))
   // They are on different sides.
   expect(new Set(during.nodes.map(({ head }) => head)).size).toBe(2)
-  const lines = cli.read('nodes.log').trim().split('\n')
-  expect(lines.map(line => JSON.parse(line).node)).toEqual(expect.arrayContaining(['boot-0', 'miner-3']))
+  const logged = await replay('--log', 'nodes.log', '--event', 'log', '--from', `${from}ms`)
+  expect(logged.events.filter(({ text }) => text.includes('starting without its chain'))).toMatchObject([
+    { node: 'miner-1' },
+  ])
 })

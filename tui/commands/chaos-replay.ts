@@ -1,12 +1,13 @@
 // trellis chaos replay RUN.json: what happened in a recorded run, and the state of each node at the end of that time.
 import { type Command, InvalidArgumentError, Option } from 'commander'
+import { type LogLine, readLogLine } from '../../api/log-line.ts'
 import { milliseconds } from '../../api/units.ts'
 import { UsageError } from '../exit-codes.ts'
 import { momentOf, type RunEntry, type RunMoment, runEntryKinds, timelineOf } from '../model/run-timeline.ts'
 import { ChoiceOption, encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 import { type Column, table } from '../views/table.ts'
-import { readRun } from './chaos-reports.ts'
+import { readOutput, readRun } from './chaos-reports.ts'
 
 interface ReplayOptions {
   /** Milliseconds since the start of the run. */
@@ -14,6 +15,7 @@ interface ReplayOptions {
   readonly to: number
   readonly node?: readonly string[]
   readonly event?: readonly string[]
+  readonly log?: string
   readonly output?: Format
 }
 
@@ -31,18 +33,19 @@ export function addReplay(chaos: Command, terminal: Terminal): void {
     .addOption(
       new ChoiceOption('--event <kind...>', 'show only entries of these kinds', runEntryKinds).choices(runEntryKinds),
     )
+    .option('--log <file>', 'also show the node logs that `chaos run --simulated --log` wrote')
     .addOption(outputOption(['table', 'json', 'yaml']))
     .action((file: string, options: ReplayOptions) => replay(file, options, terminal))
 }
 
-function replay(file: string, { from, to, node, event, output }: ReplayOptions, terminal: Terminal): void {
+function replay(file: string, { from, to, node, event, log, output }: ReplayOptions, terminal: Terminal): void {
   const record = readRun(file)
   const names = record.testnet.nodes.map(({ name }) => name)
   const unknown = node?.find(name => !names.includes(name))
   if (unknown !== undefined)
     throw new UsageError(`${unknown} did not take part in the run`, `choose from ${names.join(', ')}`)
   const isChosen = (name: string | undefined): boolean => name === undefined || !node || node.includes(name)
-  const events = timelineOf(record).filter(
+  const events = timelineOf(record, log === undefined ? [] : readNodeLogs(log)).filter(
     entry => entry.at >= from && entry.at <= to && isChosen(entry.node) && (!event || event.includes(entry.kind)),
   )
   const nodes = momentOf(record, to).filter(moment => isChosen(moment.node))
@@ -56,6 +59,16 @@ function replay(file: string, { from, to, node, event, output }: ReplayOptions, 
     terminal.out('')
   }
   terminal.out(table(nodes, nodeColumns, layout))
+}
+
+/** @throws UsageError when the file has no log lines */
+function readNodeLogs(file: string): LogLine[] {
+  const lines = readOutput(file, '--simulated --log FILE')
+    .split('\n')
+    .flatMap(line => readLogLine(line) ?? [])
+  if (lines.length === 0)
+    throw new UsageError(`${file} has no log lines`, 'write it with `chaos run --simulated --log`')
+  return lines
 }
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(3)} s`

@@ -133,15 +133,7 @@ function unwritable(file: string, error: unknown): unknown {
 
 /** The recorded run in a file. @throws UsageError */
 export function readRun(file: string): RunRecord {
-  let text: string
-  try {
-    text = readFileSync(file, 'utf8')
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException
-    if (code === 'ENOENT')
-      throw new UsageError(`${file} does not exist`, '`trellis chaos run --record RUN.json` writes one')
-    throw new UsageError(`${file} cannot be read: ${message}`, 'check the path and its permissions')
-  }
+  const text = readOutput(file, '--record RUN.json')
   try {
     return parseRunRecord(text)
   } catch (error) {
@@ -153,4 +145,15 @@ export function readRun(file: string): RunRecord {
 export function secondsOf(phases: readonly { readonly at: number }[]): number {
   const [first, last] = [phases[0], phases.at(-1)]
   return first && last ? (last.at - first.at) / 1_000 : 0
+}
+
+/** The text of a file that `chaos run` wrote with these options. @throws UsageError */
+export function readOutput(file: string, options: string): string {
+  try {
+    return readFileSync(file, 'utf8')
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException
+    if (code === 'ENOENT') throw new UsageError(`${file} does not exist`, `\`trellis chaos run ${options}\` writes one`)
+    throw new UsageError(`${file} cannot be read: ${message}`, 'check the path and its permissions')
+  }
 }

@@ -34,6 +34,8 @@ export interface SimulatedOptions extends RunHereOptions {
   readonly seeds?: number
   /** Runs at the same time. */
   readonly jobs?: number
+  /** Processes of each run. */
+  readonly processes?: number
   /** File for the nodes' log lines. */
   readonly log?: string
 }
@@ -41,6 +43,7 @@ export interface SimulatedOptions extends RunHereOptions {
 interface SimulatedRun {
   readonly planned: PlannedRun
   readonly seed: string
+  readonly processes: number
   readonly values: ComparedRun['values']
 }
 
@@ -58,13 +61,13 @@ export async function runSimulated(
   assertNoNamespace(experiment, testnet)
   assertSimulated(testnet)
   const planned = planRuns(document, { testnet, file }, Date.now())
-  const { seed: first = String(testnet.spec.seed ?? testnet.metadata.name), seeds } = options
+  const { seed: first = String(testnet.spec.seed ?? testnet.metadata.name), seeds, processes = 1 } = options
   const all = planned.flatMap((planned): SimulatedRun[] => {
     const values = valuesOf(planned.assignments)
-    if (seeds === undefined) return [{ planned, seed: first, values }]
+    if (seeds === undefined) return [{ planned, seed: first, processes, values }]
     return Array.from({ length: seeds }, (_, index) => {
       const seed = `${first}-${index + 1}`
-      return { planned, seed, values: { ...values, seed } }
+      return { planned, seed, processes, values: { ...values, seed } }
     })
   })
   const isSingle = all.length === 1 && seeds === undefined && !experiment.spec.matrix
@@ -85,7 +88,7 @@ export async function runSimulated(
       report(result, options, terminal, setExit)
       return
     }
-    const runs = await runAll(all, options.jobs ?? availableParallelism(), progress, interrupts)
+    const runs = await runAll(all, options.jobs ?? Math.ceil(availableParallelism() / processes), progress, interrupts)
     const given = { experiment: experiment.metadata.name, testnet: testnet.metadata.name, combinations: all.length }
     reportComparison(compare(given, runs), options, terminal, setExit)
     const again = `${terminal.program} chaos run ${file}${options.on ? ` --on ${options.on}` : ''} --simulated`
@@ -100,7 +103,7 @@ export async function runSimulated(
 }
 
 async function runOne(
-  { planned, seed }: SimulatedRun,
+  { planned, seed, processes }: SimulatedRun,
   logFile: string | undefined,
   progress: ProgressDisplay,
   terminal: Terminal,
@@ -110,7 +113,7 @@ async function runOne(
   try {
     const { testnet, experiment } = planned
     const record = await simulate(
-      { testnet, experiment, seed, ...(logFile !== undefined && { logFile }) },
+      { testnet, experiment, seed, processes, ...(logFile !== undefined && { logFile }) },
       now => display.update(now),
       stop,
     )
@@ -133,8 +136,8 @@ async function runAll(
   const signal = AbortSignal.any([stop, failed.signal])
   const work = async (): Promise<void> => {
     for (let next = waiting.shift(); next && !signal.aborted; next = waiting.shift()) {
-      const [index, { planned, seed, values }] = next
-      const record = await simulate({ ...planned, seed }, () => {}, signal)
+      const [index, { planned, seed, processes, values }] = next
+      const record = await simulate({ ...planned, seed, processes }, () => {}, signal)
       done[index] = { values, seconds: secondsOf(record.phases), verdict: judge(record) }
       progress.update(`${done.filter(Boolean).length} of ${all.length} runs simulated`)
     }

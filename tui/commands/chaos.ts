@@ -1,6 +1,7 @@
 // trellis chaos run FILE: breaks a testnet, heals it, judges it. trellis chaos judge RUN.json: judges a recorded run again.
 // trellis chaos list, abort: lists experiments, and ends one. replay: chaos-replay.ts.
 import type { Command } from 'commander'
+import { MAX_SIMULATOR_PROCESSES } from '../../api/simulation-job.ts'
 import { LEASE_MS } from '../../chaos/runner/fault.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { abortExperiment, claimed, type ExperimentClaim } from '../../operator/local/experiment-claim.ts'
@@ -33,10 +34,15 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
       'use this testnet: a file, which is started for the run, or the name of one on this machine',
     )
     .option('--record <file>', 'write the recorded run, for `trellis chaos judge`')
-    .option('--simulated', 'run the nodes in one process and in virtual time; the same seed gives the same run')
+    .option('--simulated', 'run the nodes in virtual time; the same seed gives the same run')
     .option('--seed <seed>', 'seed of all random choices of a simulated run')
     .option('--seeds <count>', 'simulate this many runs with different seeds, and compare them', numberFrom(1))
     .option('--jobs <count>', 'simulate this many runs at a time; one for each core by default', numberFrom(1))
+    .option(
+      '--processes <count>',
+      'divide the nodes of a simulated run among processes; the run stays the same',
+      numberFrom(1, 'whole number', MAX_SIMULATOR_PROCESSES),
+    )
     .option('--log <file>', 'write the node logs of a simulated run, with the times of the simulation')
     .option('-d, --detach', 'do not wait for the verdict (in a cluster)')
     .option('--replace', 'first delete an experiment of the same name and its record (in a cluster)')
@@ -47,7 +53,7 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
           const { runSimulated } = await import('./chaos-simulated.ts')
           return await runSimulated(file, options, terminal, setExit)
         }
-        for (const flag of ['seed', 'seeds', 'jobs', 'log'] as const)
+        for (const flag of ['seed', 'seeds', 'jobs', 'processes', 'log'] as const)
           if (options[flag] !== undefined) throw new UsageError(`--${flag} needs --simulated`, 'add it')
         if (!cluster) {
           for (const flag of ['detach', 'replace'] as const)

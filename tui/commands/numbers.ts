@@ -12,10 +12,10 @@ const MOST = 100_000
 
 /** A parser of whole numbers, `what` in its error. It throws InvalidArgumentError. */
 export const numberFrom =
-  (least: number, what = 'whole number') =>
+  (least: number, what = 'whole number', most = MOST) =>
   (text: string): number => {
     const number = Number(text)
-    if (!Number.isInteger(number) || number < least || number > MOST)
-      throw new InvalidArgumentError(`Expected a ${what} from ${least} to ${MOST}.`)
+    if (!Number.isInteger(number) || number < least || number > most)
+      throw new InvalidArgumentError(`Expected a ${what} from ${least} to ${most}.`)
     return number
   }

@@ -1,4 +1,5 @@
 // What happened in a recorded run, in order: phases, faults, and what each node reported. Pure.
+import type { LogLine } from '../../api/log-line.ts'
 import { type NodeEvent, UNSEEN } from '../../api/observation.ts'
 import type { RunRecord } from '../../api/run.ts'
 import { changesText } from '../../chaos/verdict/conditions.ts'
@@ -15,6 +16,7 @@ export const runEntryKinds = [
   'equivocation',
   'peer',
   'mesh',
+  'log',
 ] as const
 
 export interface RunEntry {
@@ -38,7 +40,8 @@ export interface RunMoment {
 
 const startOf = ({ phases, samples }: RunRecord): number => phases[0]?.at ?? samples[0]?.at ?? 0
 
-export function timelineOf(record: RunRecord): RunEntry[] {
+/** `log`: lines of the nodes of that run. */
+export function timelineOf(record: RunRecord, log: readonly LogLine[] = []): RunEntry[] {
   const start = startOf(record)
   const names = new Map(record.testnet.nodes.map(({ name, peerId }) => [peerId, name]))
   const validators = new Map(
@@ -55,6 +58,12 @@ export function timelineOf(record: RunRecord): RunEntry[] {
     ]),
     ...record.changes.map(change => ({ at: change.at, kind: 'change', text: changesText([change]) })),
     ...record.events.map(({ node, event }) => ({ at: event.at, node, kind: event.kind, text: textOf(event, nameOf) })),
+    ...log.map(({ at, level, message, fields: { node, ...rest } }) => ({
+      at,
+      node: String(node),
+      kind: 'log',
+      text: `${level}: ${message} ${JSON.stringify(rest)}`,
+    })),
   ]
     .map(entry => ({ ...entry, at: entry.at - start }))
     .sort((a, b) => a.at - b.at)

@@ -1,0 +1,101 @@
+// What the runner's host does: it starts the nodes, and runs the experiment with the world as its target.
+import { createHash } from 'node:crypto'
+import { hasCome, type JoinTime } from '../api/join-time.ts'
+import type { RunRecord } from '../api/run.ts'
+import type { SimulationJob } from '../api/simulation-job.ts'
+import { NodeClient, type NodeEndpoint } from '../chaos/runner/node-client.ts'
+import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
+import type { RunProgress } from '../chaos/runner/progress.ts'
+import { runExperiment } from '../chaos/runner/run.ts'
+import type { ChaosTarget, Lifecycle } from '../chaos/runner/target.ts'
+import { pause } from '../foundation/pause.ts'
+import { canarySigner } from '../operator/testnet/canary.ts'
+import { testnetFacts } from '../operator/testnet/facts.ts'
+import { experimentOn } from '../operator/testnet/heal-time.ts'
+import type { World } from './world.ts'
+
+const HASH_DIGITS = 16
+/** Between two looks at whether a node is ready. */
+const LOOK_EVERY_MS = 100
+/** Between two looks at whether the time of a later node has come. */
+const JOIN_LOOK_EVERY_MS = 500
+
+/** @throws PreflightFailed when the experiment cannot begin */
+export async function runInWorld(
+  world: World,
+  { testnet, experiment, seed }: SimulationJob,
+  onProgress: (progress: RunProgress) => void,
+): Promise<RunRecord> {
+  const target = targetOf(world)
+  const start = (name: string): void => void world.command(name, { kind: 'start' })
+  const later = new Map(target.testnet.nodes.flatMap(({ name, joins }) => (joins ? [[name, joins] as const] : [])))
+  const first = target.nodes.filter(({ name }) => !later.has(name))
+  for (const { name } of first) start(name)
+  await Promise.all(first.map(({ statusUrl }) => ready(statusUrl)))
+  void join(later, first, start)
+  const { record } = await runExperiment({ target, experiment: experimentOn(experiment, testnet), onProgress })
+  const checksums = await Promise.all(target.nodes.map(({ name }) => world.command(name, { kind: 'checksum' })))
+  const hash = createHash('sha256')
+    .update(JSON.stringify([record, checksums]))
+    .digest('hex')
+    .slice(0, HASH_DIGITS)
+  return { ...record, injector: 'simulated', simulation: { seed, hash } }
+}
+
+function targetOf(world: World): ChaosTarget {
+  const { configs, testnet } = world
+  const addresses = new Map(configs.map(({ name, listen }) => [name, listen.host]))
+  const nodes = configs.map(({ name, listen: { host, http, admin } }) => ({
+    name,
+    statusUrl: `http://${host}:${http}`,
+    adminUrl: `http://${host}:${admin}`,
+  }))
+  return {
+    testnet: testnetFacts(testnet, name => addresses.get(name)!, Date.now()),
+    nodes,
+    fidelity: 'userspace',
+    ...nodeFaultStores(nodes),
+    lifecycle: lifecycleOf(world),
+    canaries: canarySigner(testnet),
+  }
+}
+
+const lifecycleOf = (world: World): Lifecycle => ({
+  kill: async (name, { until, wipe = false }) => ({ pid: await world.command(name, { kind: 'kill', until, wipe }) }),
+  revive: async name => void (await world.command(name, { kind: 'start' })),
+  pause: async (name, until) => ({ pid: await world.command(name, { kind: 'pause', until }) }),
+  resume: async name => void (await world.command(name, { kind: 'resume' })),
+  restart: async (name, _signal, build) => {
+    if (build !== undefined) throw new Error('simulated nodes have only one build')
+    return { pid: await world.command(name, { kind: 'restart' }) }
+  },
+})
+
+async function ready(url: string): Promise<void> {
+  for (;;) {
+    const answer = await fetch(`${url}/readyz`).catch(() => undefined)
+    if (answer?.ok) return
+    await pause(LOOK_EVERY_MS)
+  }
+}
+
+/** Starts nodes when their time or height has come, as a supervisor does. */
+async function join(
+  waiting: Map<string, JoinTime>,
+  running: readonly NodeEndpoint[],
+  start: (name: string) => void,
+): Promise<void> {
+  const clients = running.map(endpoint => new NodeClient(endpoint))
+  while (waiting.size > 0) {
+    const answers = await Promise.allSettled(
+      clients.map(client => client.status({ signal: AbortSignal.timeout(5_000) })),
+    )
+    const heights = answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value.head.height] : []))
+    for (const [name, joins] of waiting) {
+      if (!hasCome(joins, heights.length > 0 ? Math.max(...heights) : undefined, Date.now())) continue
+      waiting.delete(name)
+      start(name)
+    }
+    await pause(JOIN_LOOK_EVERY_MS)
+  }
+}

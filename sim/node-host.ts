@@ -1,0 +1,109 @@
+// The host of one node. Each start of the node is a process of the simulation; its data stay.
+import { join } from 'node:path'
+import type { NodeConfig } from '../api/node-config.ts'
+import { WIPE_FILE } from '../api/wipe.ts'
+import { Node } from '../node/node.ts'
+import type { Log } from '../node/observe/log.ts'
+import {
+  createProcess,
+  end,
+  kernelOf,
+  pause,
+  resume,
+  type SimulatedProcess,
+  type SimulatedTimer,
+  schedule,
+} from './clock.ts'
+import type { HostCommand } from './packet.ts'
+import { receivedChecksum, resetSockets } from './sockets.ts'
+import { writeFile } from './stand-ins/files.ts'
+
+/** Until a process runs its first line. */
+const START_MS = 500
+/** A process that has not closed everything by then exits nevertheless (node/main.ts). */
+const STOP_WITHIN_MS = 4_000
+
+export class NodeHost {
+  readonly #kernel: SimulatedProcess
+  readonly #config: NodeConfig
+  readonly #log: Log
+  #starts = 0
+  #process: SimulatedProcess | undefined
+  /** Undefined until the first event of the process. */
+  #node: Node | undefined
+  /** Ends the last kill or pause. */
+  #undo: SimulatedTimer | undefined
+
+  constructor(host: number, config: NodeConfig, log: Log) {
+    this.#kernel = kernelOf(host)
+    this.#config = config
+    this.#log = log.child({ node: config.name }, config.logLevel)
+  }
+
+  /** Call it in the host's kernel. Resolves to the value of the `result` packet. */
+  async execute(command: HostCommand): Promise<number | null> {
+    const process = this.#process
+    switch (command.kind) {
+      case 'start':
+        this.#undo?.close()
+        this.#start()
+        return null
+      case 'kill':
+        if (command.wipe) await writeFile(join(this.#config.dataDir, WIPE_FILE), '')
+        this.#undoAt(command.until, () => this.#start())
+        return this.#kill()
+      case 'pause':
+        this.#undoAt(command.until, () => process && resume(process))
+        if (process?.state !== 'running') return null
+        pause(process)
+        return process.id
+      case 'resume':
+        this.#undo?.close()
+        if (process) resume(process)
+        return null
+      case 'restart': {
+        if (process) await this.#stop(process)
+        const ended = this.#kill()
+        this.#start()
+        return ended
+      }
+      case 'checksum':
+        return receivedChecksum()
+    }
+  }
+
+  /** A node that cannot start ends the simulation, by an unhandled rejection. */
+  #start(): void {
+    if (this.#process) return
+    this.#process = createProcess(this.#kernel.host, ++this.#starts)
+    schedule(this.#process, START_MS, () => {
+      this.#node = new Node(this.#config, this.#log)
+      void this.#node.start().catch(error => Promise.reject(new Error(`${this.#config.name} cannot run: ${error}`)))
+    })
+  }
+
+  /** Resolves in the kernel. */
+  #stop(process: SimulatedProcess): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const onStopped = (): void => void schedule(this.#kernel, 0, resolve)
+    resume(process)
+    schedule(process, 0, () => void this.#node?.stop().then(onStopped, onStopped))
+    schedule(this.#kernel, STOP_WITHIN_MS, resolve)
+    return promise
+  }
+
+  #kill(): number | null {
+    const process = this.#process
+    if (!process) return null
+    this.#process = undefined
+    this.#node = undefined
+    end(process)
+    resetSockets()
+    return process.id
+  }
+
+  #undoAt(until: number, undo: () => void): void {
+    this.#undo?.close()
+    this.#undo = schedule(this.#kernel, Math.max(0, until - Date.now()), undo)
+  }
+}

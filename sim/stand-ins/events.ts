@@ -1,0 +1,77 @@
+// In the place of main-event, and of the globals for events: what libp2p uses of them. Node's cost several times as much time and
+// memory, and libp2p has a target for each stream and an event for each read.
+type Listener = ((event: PlainEvent) => void) | { handleEvent(event: PlainEvent): void }
+
+interface Registration {
+  readonly type: string
+  readonly listener: Listener
+  readonly once: boolean
+  isRemoved: boolean
+}
+
+export class PlainEvent {
+  readonly type: string
+  readonly detail: unknown
+  target: unknown = null
+
+  constructor(type: string, init?: { readonly detail?: unknown }) {
+    this.type = type
+    this.detail = init?.detail ?? null
+  }
+}
+
+export class TypedEventEmitter {
+  /** Replaced at each change, so that a dispatch does not reach listeners that are added during it. */
+  #registrations: readonly Registration[] = []
+
+  listenerCount(type: string): number {
+    let count = 0
+    for (const registration of this.#registrations) if (registration.type === type) count++
+    return count
+  }
+
+  addEventListener(
+    type: string,
+    listener: Listener,
+    { once = false, signal }: { once?: boolean; signal?: AbortSignal } = {},
+  ): void {
+    if (signal?.aborted || this.#indexOf(type, listener) >= 0) return
+    this.#registrations = this.#registrations.concat({ type, listener, once, isRemoved: false })
+    signal?.addEventListener('abort', () => this.removeEventListener(type, listener))
+  }
+
+  removeEventListener(type: string, listener: Listener): void {
+    const index = this.#indexOf(type, listener)
+    if (index < 0) return
+    this.#registrations[index]!.isRemoved = true
+    this.#registrations = this.#registrations.toSpliced(index, 1)
+  }
+
+  dispatchEvent(event: PlainEvent): boolean {
+    const dispatched = event.type
+    event.target = this
+    for (const { type, listener, once, isRemoved } of this.#registrations) {
+      if (type !== dispatched || isRemoved) continue
+      if (once) this.removeEventListener(type, listener)
+      try {
+        if (typeof listener === 'function') listener(event)
+        else listener.handleEvent(event)
+      } catch (error) {
+        // As in Node: the caller does not see it, and it ends the process.
+        void Promise.reject(error)
+      }
+    }
+    return true
+  }
+
+  safeDispatchEvent(type: string, init?: { readonly detail?: unknown }): boolean {
+    return this.dispatchEvent(new PlainEvent(type, init))
+  }
+
+  #indexOf(type: string, listener: Listener): number {
+    return this.#registrations.findIndex(each => each.listener === listener && each.type === type)
+  }
+}
+
+/** Neither these targets nor abort signals have a limit. */
+export const setMaxListeners = (): void => {}

@@ -1,0 +1,24 @@
+// Nodes call pure functions with the same arguments, so all nodes of a shard share the results.
+
+/** Of each function. Then all are forgotten, which costs only time. */
+const MAX_RESULTS = 65_536
+
+/** Equal for arguments with the same bytes. */
+export const keyOfBytes = (...parts: readonly Uint8Array[]): string => Buffer.concat(parts).toString('latin1')
+
+/** `compute` with a memory. Its results must never be changed. */
+export function sharingResults<Args extends unknown[], Result>(
+  keyOf: (...args: Args) => string,
+  compute: (...args: Args) => Result,
+): (...args: Args) => Result {
+  const results = new Map<string, Result>()
+  return (...args) => {
+    const key = keyOf(...args)
+    const known = results.get(key)
+    if (known !== undefined) return known
+    if (results.size >= MAX_RESULTS) results.clear()
+    const result = compute(...args)
+    results.set(key, result)
+    return result
+  }
+}
