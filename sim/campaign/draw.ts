@@ -62,6 +62,9 @@ function drawTestnet(seed: number, chance: Chance): Draft<Testnet['spec']> {
       { name: 'miner', role: 'miner', count: chance.whole(3, 7) },
       ...(chance.is(0.4) ? [{ name: 'full', role: 'full', count: chance.whole(1, 2) } as const] : []),
       ...(chance.is(0.3) ? [{ name: 'load', role: 'load' } as const] : []),
+      ...((stack === 'gossipsub' || stack === 'websocket') && chance.is(0.3)
+        ? [{ name: 'light', role: 'light' } as const]
+        : []),
       ...(chance.is(0.15)
         ? [{ name: 'late', role: 'full', joins: { after: `${chance.whole(5, 40)}s` } } as const]
         : []),
@@ -77,6 +80,11 @@ const some = (chance: Chance, miners: number): Pick<FaultSpec, 'select'> => ({
 const actions = {
   partition: chance => ({ partition: { shape: chance.pick(['halves', 'random-halves', 'minority-third', 'bridge']) } }),
   isolate: (chance, miners) => ({ ...some(chance, miners), partition: { shape: 'isolate' } }),
+  'one way': (chance, miners) => ({
+    ...some(chance, miners),
+    partition: { shape: 'isolate', direction: chance.pick(['in', 'out'] as const) },
+  }),
+  bandwidth: chance => ({ bandwidth: { rate: `${chance.whole(2, 50)}KiB/s` } }),
   latency: chance => ({ latency: { delay: `${chance.whole(50, 500)}ms`, jitter: `${chance.whole(0, 50)}ms` } }),
   loss: chance => ({ loss: { percent: `${chance.whole(5, 30)}%` } }),
   kill: (chance, miners) => ({ ...some(chance, miners), kill: { wipe: chance.is(0.4) } }),

@@ -6,27 +6,17 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { stringify } from 'yaml'
-import { parseRunRecord, type RunRecord } from '../../api/run.ts'
+import { readLogLine } from '../../api/log-line.ts'
+import { parseRunRecord } from '../../api/run.ts'
 import type { Result, Verdict } from '../../api/verdict.ts'
 import { withoutNames } from '../../chaos/adversary/tally.ts'
+import { sometimes, violationIn } from './checks.ts'
 import { drawCase } from './draw.ts'
 
 const USAGE = `usage: npm run campaign -- [--seeds COUNT] [--from SEED] [--jobs COUNT] [--out FOLDER]`
 const MAX_OUTPUT_BYTES = 64 * 1_024 * 1_024
-/** A campaign of this many runs in which one of `rare` never happened tests less than it should. */
+/** A campaign of this many runs in which one of `sometimes` never happened tests less than it should. */
 const ENOUGH_RUNS = 100
-
-/** What must happen in some of the runs. */
-const rare: Readonly<Record<string, (record: RunRecord) => boolean>> = {
-  'a reorganisation': ({ events }) => events.some(({ event }) => event.kind === 'reorg'),
-  'a node that synchronised many blocks': ({ events }) =>
-    events.filter(({ event }) => event.kind === 'block' && event.from.startsWith('sync:')).length > 20,
-  'finality that stalled': ({ events, windows }) =>
-    windows.some(
-      ({ injectedAt, liftedAt }) =>
-        !events.some(({ event: { kind, at } }) => kind === 'finalized' && at > injectedAt! + 2_000 && at < liftedAt!),
-    ),
-}
 
 interface Outcome {
   readonly seed: number
@@ -39,9 +29,9 @@ interface Outcome {
 
 async function run(seed: number, out: string): Promise<Outcome> {
   const { testnet, experiment } = drawCase(seed)
-  const [testnetFile, file, recordFile] = ['testnet.yaml', 'experiment.yaml', 'run.json'].map(name =>
-    join(out, `${seed}-${name}`),
-  ) as [string, string, string]
+  const [testnetFile, file, recordFile, logFile] = ['testnet.yaml', 'experiment.yaml', 'run.json', 'nodes.log'].map(
+    name => join(out, `${seed}-${name}`),
+  ) as [string, string, string, string]
   writeFileSync(testnetFile, stringify(testnet))
   writeFileSync(file, stringify(experiment))
   const args = ['chaos', 'run', file, '--on', testnetFile, '--simulated', '--seed', `${seed}`]
@@ -49,16 +39,23 @@ async function run(seed: number, out: string): Promise<Outcome> {
   const { stdout, stderr } = await new Promise<{ stdout: string; stderr: string }>(resolve =>
     execFile(
       'bin/trellis',
-      [...args, '-o', 'json', '--record', recordFile],
+      [...args, '-o', 'json', '--record', recordFile, '--log', logFile],
       { maxBuffer: MAX_OUTPUT_BYTES },
       (_, ...said) => resolve({ stdout: said[0], stderr: said[1] }),
     ),
   )
   if (stdout === '') return { seed, command, result: 'error', reason: stderr.trim(), seen: [] }
-  const { result, reason } = JSON.parse(stdout) as Verdict
+  const violation = violationIn(
+    readFileSync(logFile, 'utf8')
+      .split('\n')
+      .flatMap(line => readLogLine(line) ?? []),
+  )
+  const { result, reason } = violation
+    ? { result: 'failed' as const, reason: violation }
+    : (JSON.parse(stdout) as Verdict)
   const record = parseRunRecord(readFileSync(recordFile, 'utf8'))
-  if (result === 'passed') for (const path of [testnetFile, file, recordFile]) rmSync(path)
-  return { seed, command, result, reason, seen: Object.keys(rare).filter(what => rare[what]!(record)) }
+  if (result === 'passed') for (const path of [testnetFile, file, recordFile, logFile]) rmSync(path)
+  return { seed, command, result, reason, seen: Object.keys(sometimes).filter(what => sometimes[what]!(record)) }
 }
 
 async function main(): Promise<number> {
@@ -95,10 +92,10 @@ async function main(): Promise<number> {
   console.log('')
   for (const [reason, { length }] of [...reasons].sort(([, a], [, b]) => b.length - a.length))
     console.log(`${`${length}`.padStart(6)} ${reason}`)
-  for (const what of Object.keys(rare))
+  for (const what of Object.keys(sometimes))
     console.log(`${`${outcomes.filter(({ seen }) => seen.includes(what)).length}`.padStart(6)} runs with ${what}`)
   const wrong = outcomes.filter(({ result }) => result === 'failed' || result === 'error')
-  const missing = Object.keys(rare).filter(what => !outcomes.some(({ seen }) => seen.includes(what)))
+  const missing = Object.keys(sometimes).filter(what => !outcomes.some(({ seen }) => seen.includes(what)))
   console.log(`${outcomes.length} runs, ${wrong.length} failed`)
   return wrong.length > 0 || (count >= ENOUGH_RUNS && missing.length > 0) ? 1 : 0
 }
