@@ -1,6 +1,6 @@
 // The directions of dependency. Pure folders import no I/O, no clock, no randomness: those are arguments.
 const ours = '^(api|foundation|clients|companion|node|operator|chaos|sim|tui|charts|dashboards)/'
-const pure = '^(api|clients|node/(chain|gossip|sync|peers)|operator/testnet)/'
+const pure = '^(api|clients|node/(chain|gossip|sync|peers)|operator/testnet|sim/model)/'
 const tests = '\\.test\\.ts$'
 
 /** @type {import('dependency-cruiser').IConfiguration} */
@@ -55,7 +55,13 @@ module.exports = {
       comment: 'it replaces the clock of its process, so the command starts it as another one',
       severity: 'error',
       from: { pathNot: '^sim/' },
-      to: { path: '^sim/' },
+      to: { path: '^sim/', pathNot: '^sim/model/' },
+    },
+    {
+      name: 'the-model-runs-without-the-simulator',
+      severity: 'error',
+      from: { path: '^sim/(model/|costs|event-queue|slow-start)' },
+      to: { path: '^sim/', pathNot: '^sim/(model/|costs|event-queue|slow-start)' },
     },
     {
       name: 'simulator-not-tui',

@@ -1,5 +1,5 @@
 // Builds the program from its commands, and turns every error into one message and an exit code.
-import { Command, CommanderError, Option } from 'commander'
+import { Command, CommanderError, Help, Option } from 'commander'
 import { addChaos } from './commands/chaos.ts'
 import { addCheck } from './commands/check.ts'
 import { addCompletion } from './commands/completion.ts'
@@ -9,6 +9,7 @@ import { addDump } from './commands/dump.ts'
 import { addFetch } from './commands/fetch.ts'
 import { addInstall, addUninstall } from './commands/install.ts'
 import { addLogs } from './commands/logs.ts'
+import { addModel } from './commands/model.ts'
 import { addNodes } from './commands/nodes.ts'
 import { addPlan } from './commands/plan.ts'
 import { addRestart } from './commands/restart.ts'
@@ -39,6 +40,12 @@ export async function main(args: readonly string[], terminal: Terminal): Promise
   }
 }
 
+/** The first screen has no room for an empty line below its usage. */
+function formatHelp(command: Command, help: Help): string {
+  const text = Help.prototype.formatHelp.call(help, command, help)
+  return command.parent ? text : text.replace('\n\n', '\n')
+}
+
 /** All commands. A command that has a result calls `setExit`. */
 export function build(terminal: Terminal, setExit: SetExit): Command {
   const program = new Command(terminal.program)
@@ -53,7 +60,7 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
     .helpCommand(false)
     .showSuggestionAfterError()
     .exitOverride()
-    .configureHelp({ subcommandTerm: command => command.name() })
+    .configureHelp({ subcommandTerm: command => command.name(), formatHelp })
     .configureOutput({
       writeOut: text => terminal.out(text),
       writeErr: text => terminal.err(text),
@@ -69,6 +76,7 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
   addWatch(program, terminal)
   addPlan(program, terminal, setExit)
   addChaos(program, terminal, setExit)
+  addModel(program, terminal)
   addDump(program, terminal)
   addCheck(program, terminal, setExit)
   addFetch(program, terminal)

@@ -87,7 +87,7 @@ export class Shaper<T extends { readonly byteLength: number }> {
   put(item: T, now: number, rng: Rng): void {
     const { jitterMs, correlation = 0, loss } = this.#link
     if (jitterMs)
-      this.#deviation = correlation * this.#deviation + Math.sqrt(1 - correlation * correlation) * normal(rng)
+      this.#deviation = correlation * this.#deviation + Math.sqrt(1 - correlation * correlation) * normalDeviate(rng)
     const draws: number[] = []
     if (loss && item.byteLength > 0) for (let i = 0; i < MAX_RETRANSMISSIONS; i++) draws.push(rng())
     this.#queue.push({ item, arrivedAt: now, sentAt: 0, dueAt: 0, deviation: this.#deviation, lossDraws: draws })
@@ -182,7 +182,7 @@ export const wireBytes = (bytes: number): number => bytes + Math.ceil(bytes / PA
  * Wait for the retransmissions of the unluckiest packet of a piece: the first loss may hit any packet of it, the next
  * only that one.
  */
-function retransmissionMs(bytes: number, loss: number, draws: readonly number[]): number {
+export function retransmissionMs(bytes: number, loss: number, draws: readonly number[]): number {
   if (loss <= 0) return 0
   let total = 0
   let timeout = RETRANSMISSION_TIMEOUT_MS
@@ -198,6 +198,6 @@ function retransmissionMs(bytes: number, loss: number, draws: readonly number[])
 }
 
 /** Standard normal deviate by the Box-Muller transform. */
-function normal(rng: Rng): number {
+export function normalDeviate(rng: Rng): number {
   return Math.sqrt(-2 * Math.log(1 - rng())) * Math.cos(2 * Math.PI * rng())
 }
