@@ -14,11 +14,13 @@ import { observe } from './observe.ts'
 import { operator } from './operator.ts'
 import { record, table } from './report.ts'
 import type { Bench } from './row.ts'
+import { gossipModel, simulation } from './simulation.ts'
 import { stacks } from './stacks.ts'
 import { startup } from './startup.ts'
 import { sync } from './sync.ts'
 import { versus } from './versus/index.ts'
 import { watch } from './watch.ts'
+import { worlds } from './worlds.ts'
 
 const benches: Readonly<Record<string, Bench>> = {
   import: importing,
@@ -29,6 +31,9 @@ const benches: Readonly<Record<string, Bench>> = {
   light,
   heal,
   stacks,
+  simulation,
+  model: gossipModel,
+  worlds,
   observe,
   watch,
   cluster,

@@ -1,0 +1,128 @@
+// Speed and size of simulated runs and of the gossip model, and how well the model predicts the nodes' code.
+import { readFile } from 'node:fs/promises'
+import { parseRunRecord } from '../../api/run.ts'
+import { stacks } from '../../api/stacks.ts'
+import { type CommandLine, commandLine } from '../local/command-line.ts'
+import { meanDelays, wideTestnet } from '../support/gossip-delays.ts'
+import { memory } from './process-usage.ts'
+import type { Bench, Row } from './row.ts'
+
+const MEMORY_EVERY_MS = 250
+const MODEL_BLOCKS = 30
+/** Of `wideTestnet`. */
+const BLOCK_SECONDS = 2
+
+const halves = `apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata: { name: halves }
+spec:
+  testnet: wide
+  faults: [{ name: cut, duration: 20s, partition: { shape: halves } }]
+`
+
+interface Usage {
+  readonly seconds: number
+  readonly cpuSeconds: number
+  /** Of all its processes together. */
+  readonly peakMiB: number
+}
+
+export const simulation: Bench = async ({ long, say }) => {
+  const cli = commandLine()
+  const partition = async (nodes: number, processes: number): Promise<Usage & { virtualSeconds: number }> => {
+    const files = `${cli.file('halves.yaml', halves)} --on ${cli.file('wide.yaml', wideTestnet('gossipsub', nodes))}`
+    const usage = await usageOf(cli, `chaos run ${files} --simulated --processes ${processes} --record run.json`)
+    const { samples } = parseRunRecord(cli.read('run.json'))
+    const figures = { ...usage, virtualSeconds: (samples.at(-1)!.at - samples[0]!.at) / 1_000 }
+    say(JSON.stringify({ nodes, processes, ...figures }))
+    return figures
+  }
+  try {
+    const [small, large, divided] = [await partition(8, 1), await partition(100, 1), await partition(100, 2)]
+    const rows: Row[] = [
+      {
+        name: '8 nodes, a partition and its verdict',
+        note: `${Math.round(small.virtualSeconds)} s simulated`,
+        value: small.cpuSeconds,
+        unit: 's of CPU',
+        aim: '<= 5 s',
+      },
+      {
+        name: '100 nodes, one process',
+        value: large.virtualSeconds / large.cpuSeconds,
+        unit: 's simulated in 1 s of CPU',
+      },
+      {
+        name: '100 nodes, two processes',
+        value: divided.virtualSeconds / divided.seconds,
+        unit: 'times real time',
+        aim: '>= 5',
+      },
+      {
+        name: 'peak memory for each further node',
+        value: (large.peakMiB - small.peakMiB) / (100 - 8),
+        unit: 'MiB',
+        aim: '<= 5 MiB',
+      },
+    ]
+    if (long)
+      rows.push({
+        name: 'peak memory of 1,000 nodes that heal',
+        value: (await partition(1_000, 4)).peakMiB / 1_024,
+        unit: 'GiB',
+        aim: '<= 8 GiB',
+      })
+    return rows
+  } finally {
+    await cli.remove()
+  }
+}
+
+export const gossipModel: Bench = async ({ say }) => {
+  const cli = commandLine()
+  const rows: Row[] = []
+  try {
+    for (const column of stacks) {
+      const testnet = wideTestnet(column, 100)
+      const { model, code } = await meanDelays(cli, testnet)
+      const { cpuSeconds } = await usageOf(
+        cli,
+        `model gossip ${cli.file('wide.yaml', testnet)} --nodes 10000 --blocks ${MODEL_BLOCKS}`,
+      )
+      say(JSON.stringify({ column, model, code, cpuSeconds }))
+      rows.push(
+        { column, name: 'mean block delay, 100 simulated nodes', value: code, unit: 'ms' },
+        { column, name: 'mean block delay, model of 100 nodes', value: model, unit: 'ms' },
+        {
+          column,
+          name: 'model of 10,000 nodes: time modelled in 1 s of CPU (aim: 10 s)',
+          value: (MODEL_BLOCKS * BLOCK_SECONDS) / cpuSeconds,
+          unit: 's',
+        },
+      )
+    }
+    return rows
+  } finally {
+    await cli.remove()
+  }
+}
+
+/** Of a command of trellis. @throws Error when it does not succeed */
+async function usageOf(cli: CommandLine, command: string): Promise<Usage> {
+  const { child, ended } = cli.shell(`LC_ALL=C TIMEFORMAT='%R %U %S'; time trellis ${command}`)
+  let peakMiB = 0
+  const timer = setInterval(async () => {
+    peakMiB = Math.max(await residentMiB(child.pid!), peakMiB)
+  }, MEMORY_EVERY_MS)
+  const { code, stdout, stderr } = await ended.finally(() => clearInterval(timer))
+  if (code !== 0) throw new Error(`trellis ${command} ended with code ${code}:\n${stdout}${stderr}`)
+  const [seconds, user, system] = stderr.trim().split(/\s/).slice(-3).map(Number) as [number, number, number]
+  return { seconds, cpuSeconds: user + system, peakMiB }
+}
+
+/** Of the process and its descendants; 0 for one that has ended. */
+async function residentMiB(pid: number): Promise<number> {
+  const children = await readFile(`/proc/${pid}/task/${pid}/children`, 'utf8').catch(() => '')
+  const below = await Promise.all((children.match(/\d+/g) ?? []).map(child => residentMiB(Number(child))))
+  return below.reduce((sum, each) => sum + each, (await memory(pid)).resident || 0)
+}
