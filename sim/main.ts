@@ -2,7 +2,7 @@
 // puts the modules of stand-ins/ in the place of others.
 // Exit codes: 0 when the record is written, 3 when the experiment could not begin, 1 for a defect.
 import './globals.ts'
-import { appendFileSync, readFileSync, writeFileSync, writeSync } from 'node:fs'
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import type { SimulationJob } from '../api/simulation-job.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
 import type { RunProgress } from '../chaos/runner/progress.ts'
@@ -16,6 +16,7 @@ import { setHostMap } from './sockets.ts'
 import { fetch } from './stand-ins/http-listener.ts'
 import { attachWire, sendPacket } from './wire.ts'
 import { World } from './world.ts'
+import { writeFully } from './write-fully.ts'
 
 const MAX_LOGGED = 20
 /** Between two lines of progress, in real time. */
@@ -31,7 +32,7 @@ function tell(progress: RunProgress): void {
   toldAt = realMs()
   const left = (until: number | null): number | null => until && until - Date.now()
   const faults = progress.faults.map(fault => ({ ...fault, until: left(fault.until) }))
-  writeSync(1, `${JSON.stringify({ ...progress, until: left(progress.until), faults })}\n`)
+  writeFully(1, `${JSON.stringify({ ...progress, until: left(progress.until), faults })}\n`)
 }
 
 function createWorld({ testnet, seed, logFile }: SimulationJob): World {
@@ -60,7 +61,7 @@ async function lead(shard: Shard, world: World, job: SimulationJob): Promise<voi
 
 function fail(error: unknown, lines: readonly string[] = logged): never {
   const isRefusal = error instanceof PreflightFailed
-  writeSync(2, `${isRefusal ? '' : lines.join('')}${error instanceof Error ? error.message : error}\n`)
+  writeFully(2, `${isRefusal ? '' : lines.join('')}${error instanceof Error ? error.message : error}\n`)
   process.exit(isRefusal ? 3 : 1)
 }
 
