@@ -19,7 +19,7 @@ const kernelTests = '**/*.kernel.test.ts'
 const everydayTests = 'test/everyday/**'
 // What judges how a network heals, or measures it, does not run beside tests that start hundreds of processes.
 const judgingTests = [
-  'test/clients/faults.test.ts',
+  'test/clients/{faults,namespaces}.test.ts',
   'test/local/{judge,repeat}.test.ts',
   'test/observability/observability.test.ts',
   'test/process/{chaos,chaos-library,joining,matrix}.test.ts',

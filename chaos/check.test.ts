@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { experimentKind } from '../api/check/experiment.ts'
 import { InputError } from '../api/errors.ts'
 import { parseDocuments } from '../api/parse.ts'
-import { checkAgainst, checkForMachine } from './check.ts'
+import { checkAgainst, checkForMachine, checkWithoutKernel } from './check.ts'
 
 const nodes = ['miner-0', 'miner-1', 'miner-2', 'load-0'].map(name => ({
   name,
@@ -24,7 +24,8 @@ ${more}`
 function problemsOf(text: string): string[] {
   try {
     const [parsed] = parseDocuments(text, 'f.yaml', [experimentKind])
-    return [...checkForMachine(parsed!.value), ...checkAgainst(parsed!.value, 'quick', nodes)].map(violation => {
+    const here = [...checkForMachine(parsed!.value), ...checkWithoutKernel(parsed!.value)]
+    return [...here, ...checkAgainst(parsed!.value, 'quick', nodes)].map(violation => {
       const { path, message, fix } = parsed!.problem(violation)
       return `${path}: ${message}; ${fix}`
     })

@@ -167,19 +167,8 @@ export function checkForMachine(document: ChaosExperiment): RuleViolation[] {
   return [...violations, ...violationsInRuns(document, ({ experiment }) => checkRunForMachine(experiment))]
 }
 
-function checkRunForMachine(document: ChaosExperiment): RuleViolation[] {
-  const { spec } = document
+function checkRunForMachine({ spec }: ChaosExperiment): RuleViolation[] {
   const violations: RuleViolation[] = []
-  for (const [index, fault] of resolveExperiment(document).faults.entries()) {
-    const why = whyOnlyKernel(fault)
-    if (why === undefined) continue
-    const { kind } = fault.action
-    violations.push({
-      path: ['spec', 'faults', index, ...(kind === 'latency' ? [kind, 'reordering'] : [kind])],
-      message: `${why}, and only clusters have net agents`,
-      fix: 'remove it, or apply the experiment to a cluster',
-    })
-  }
   for (const [index, { replace }] of spec.faults.entries())
     if (replace && replace.command === undefined)
       violations.push({
@@ -194,10 +183,29 @@ function checkRunForMachine(document: ChaosExperiment): RuleViolation[] {
         message: 'there are no pods on this machine',
         fix: 'write `process`',
       })
-  if (spec.injector === 'kernel')
+  return violations
+}
+
+/** Fields of the experiment that need the kernel, for Trellis' own nodes outside a cluster. */
+export const checkWithoutKernel = (document: ChaosExperiment): RuleViolation[] =>
+  violationsInRuns(document, ({ experiment }) => checkRunWithoutKernel(experiment))
+
+function checkRunWithoutKernel(document: ChaosExperiment): RuleViolation[] {
+  const violations: RuleViolation[] = []
+  for (const [index, fault] of resolveExperiment(document).faults.entries()) {
+    const why = whyOnlyKernel(fault)
+    if (why === undefined) continue
+    const { kind } = fault.action
+    violations.push({
+      path: ['spec', 'faults', index, ...(kind === 'latency' ? [kind, 'reordering'] : [kind])],
+      message: `${why}, and Trellis' own nodes have net agents only in clusters`,
+      fix: 'remove it, or apply the experiment to a cluster',
+    })
+  }
+  if (document.spec.injector === 'kernel')
     violations.push({
       path: ['spec', 'injector'],
-      message: 'needs net agents, which only clusters have',
+      message: "needs net agents, which Trellis' own nodes have only in clusters",
       fix: 'write `auto` or `userspace`; the verdict then says `fidelity: userspace`',
     })
   return violations

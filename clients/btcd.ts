@@ -64,7 +64,7 @@ const config = ({ home, listen: { host, p2p, api }, peers, chain }: ClientNode, 
   nodnsseed: 1,
   maxpeers: MAX_ROSTER,
   // Never banned: through the companions all peers have the same address.
-  whitelist: '127.0.0.0/8',
+  whitelist: ['127.0.0.0/8', host],
   // It waits 10 s before it passes on transactions.
   trickleinterval: '100ms',
   blockmaxsize: Math.min(BLOCK_BYTES.most, Math.max(BLOCK_BYTES.least, chain.maxBlockBytes)),

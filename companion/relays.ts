@@ -140,7 +140,9 @@ export class ClientRelays {
     identify(peer.peerId)
     await this.#opened.promise
     if (greeting !== peer.name) return this.#parts.onExchange(stream)
-    const socket = connect({ host: config.client.host, port: config.client.p2p, noDelay: true })
+    // From loopback wherever the client listens: all peers have one address, and clients limit connections from other ones.
+    const { host, p2p } = config.client
+    const socket = connect({ host, port: p2p, localAddress: '127.0.0.1', noDelay: true })
     socket.once('connect', () => {
       const port = socket.localPort!
       this.#peerAt.set(port, peer.peerId)

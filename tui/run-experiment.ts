@@ -77,11 +77,12 @@ export async function runOn(
   { progress, terminal, interrupts: { stop: signal } }: CommandContext,
 ): Promise<RunResult> {
   if (record === undefined) throw new UsageError('the testnet does not run', 'start it with `trellis up FILE`')
-  const display = new RunDisplay(progress, terminal)
-  const target = chaosTarget(folder, record)
   const values = experimentOn(experiment, record.testnet as Testnet)
+  const { target, reasons, stop } = await chaosTarget(folder, record, values)
+  if (reasons.length > 0) progress.line(`faults are not injected by the kernel: ${reasons.join('; ')}`)
+  const display = new RunDisplay(progress, terminal)
   const length = runLength(values, compile(values, target.testnet.nodes), target.testnet)
-  const writer = new ProgressWriter(folder, experiment.metadata.name, length)
+  const writer = new ProgressWriter(folder, experiment.metadata.name, length, target.fidelity)
   let result: RunResult | undefined
   try {
     result = await runExperiment({
@@ -95,6 +96,7 @@ export async function runOn(
     })
     return result
   } finally {
+    stop()
     writer.close(result?.verdict, signal.aborted)
     display.close()
   }

@@ -1,14 +1,15 @@
 // The agent: keeps link rows in force while their leases last and removes them afterwards, one change at a time. It writes the
 // state file before it changes the kernel, so that an agent killed in between can bring the kernel to the state in the file.
 import type { Link, LinkRow } from '../../api/link.ts'
+import { type RunTool, toolsIn } from './kernel.ts'
 import { KernelRules, type PartCounts, totalOf } from './kernel-rules.ts'
-import { Leases, type LeasesState, type Now } from './leases.ts'
+import { type LeaseRequest, Leases, type LeasesState, type Now } from './leases.ts'
 import { MAX_CLASSES, MAX_ENDED, MAX_MEMBERS } from './limits.ts'
 import { AgentMeters } from './metrics.ts'
 import { type ActiveRow, partsOf } from './parts.ts'
 import { type KernelPlan, type Numbering, planKernel } from './plan.ts'
 import { missingFor, type Primitive, preflight } from './preflight.ts'
-import type { PartReport, Preflight, Report, RowReport, RowsRequest } from './protocol.ts'
+import type { PartReport, Preflight, Report, RowReport } from './protocol.ts'
 import { loadState, saveState } from './state-file.ts'
 import { noCount } from './table-content.ts'
 import type { TokenClaim } from './token.ts'
@@ -39,12 +40,15 @@ export interface AgentOptions {
   /** Longest lease. */
   readonly maxLeaseMs: number
   readonly stateFile: string
+  /** Name of the network namespace in which it acts; that of this process when absent. */
+  readonly namespace?: string
   readonly log: (message: string, fields?: Readonly<Record<string, unknown>>) => void
 }
 
 export class Agent {
   readonly #options: AgentOptions
-  readonly #rules = new KernelRules()
+  readonly #run: RunTool
+  readonly #rules: KernelRules
   readonly #ended = new Map<string, { readonly experiment: string; readonly row: RowReport }>()
   #leases: Leases
   /** Rows the kernel holds. */
@@ -54,6 +58,7 @@ export class Agent {
   #timer: NodeJS.Timeout | undefined
   #turn: Promise<unknown> = Promise.resolve()
   #waiting = 0
+  #stopped = false
   readonly meters = new AgentMeters(
     () => this.#held(),
     () => this.#exclusively(async () => (await this.#rules.read()).meters),
@@ -61,6 +66,8 @@ export class Agent {
 
   private constructor(options: AgentOptions, leases: LeasesState, numbering: Numbering) {
     this.#options = options
+    this.#run = toolsIn(options.namespace)
+    this.#rules = new KernelRules(this.#run)
     this.#leases = new Leases(options, leases)
     this.#numbering = numbering
   }
@@ -71,7 +78,7 @@ export class Agent {
     const agent = new Agent(options, leases, numbering)
     await agent.#rules.takeUp()
     await agent.#exclusively(() => agent.#sync())
-    agent.#primitives = await preflight()
+    agent.#primitives = await preflight(agent.#run)
     return agent
   }
 
@@ -82,11 +89,12 @@ export class Agent {
 
   /** Stops the agent. Rows stay in force until their leases end. */
   stop(): void {
+    this.#stopped = true
     clearTimeout(this.#timer)
   }
 
   /** @throws LeaseRefused, Unsupported, Busy, KernelRefused, ForeignScheduler; then nothing has changed */
-  async put(claim: TokenClaim, request: RowsRequest): Promise<Report> {
+  async put(claim: TokenClaim, request: LeaseRequest): Promise<Report> {
     for (const [index, { classes }] of request.rows.entries()) {
       for (const [position, { direction, link }] of classes.entries()) {
         const missing = missingFor(link, direction, this.#primitives)
@@ -122,7 +130,7 @@ export class Agent {
 
   async preflight(): Promise<Preflight> {
     return await this.#exclusively(async () => {
-      this.#primitives = await preflight()
+      this.#primitives = await preflight(this.#run)
       return { primitives: this.#primitives }
     })
   }
@@ -169,6 +177,7 @@ export class Agent {
 
   #sweepAfter(ms: number): void {
     clearTimeout(this.#timer)
+    if (this.#stopped) return
     const sweep = (): Promise<void> => this.#exclusively(() => this.#sync())
     this.#timer = setTimeout(
       () => {

@@ -1,5 +1,5 @@
 // The agent's rules and schedulers in the kernel: applies plans and reads counters.
-import { KernelRefused, run } from './kernel.ts'
+import { KernelRefused, type RunTool } from './kernel.ts'
 import { compileNft, emptyTable, parseCounterName, REMOVE_TABLE, TABLE, type TableContent } from './nft-script.ts'
 import type { Part } from './parts.ts'
 import { type KernelPlan, noNumbers, planKernel } from './plan.ts'
@@ -23,6 +23,7 @@ export const totalOf = ({ links }: Pick<PartCounts, 'links'>, tallied: keyof Lin
   links.values().reduce((sum, link) => add(sum, link[tallied]), noCount)
 
 export class KernelRules {
+  readonly #run: RunTool
   #plan: KernelPlan = planKernel([], noNumbers)
   #content: TableContent = emptyTable
   /** The script that declared the table's chains and sets; undefined when unknown. */
@@ -30,13 +31,17 @@ export class KernelRules {
   /** Whether devices may have schedulers of the agent. */
   #scheduled = true
 
+  constructor(run: RunTool) {
+    this.#run = run
+  }
+
   get plan(): KernelPlan {
     return this.#plan
   }
 
   /** Reads the state that an earlier agent left in the kernel. */
   async takeUp(): Promise<void> {
-    this.#content = await readContent()
+    this.#content = await readContent(this.#run)
     this.#structure = undefined
     this.#scheduled = true
   }
@@ -48,7 +53,7 @@ export class KernelRules {
    */
   async apply(plan: KernelPlan, clock: () => number): Promise<void> {
     const schedules = plan.steering.length > 0 || plan.loses
-    const removeRest = schedules || this.#scheduled ? await prepareSchedulers(plan) : undefined
+    const removeRest = schedules || this.#scheduled ? await prepareSchedulers(this.#run, plan) : undefined
     this.#scheduled = true
     await this.#write(plan, clock)
     this.#plan = plan
@@ -65,10 +70,10 @@ export class KernelRules {
   async read(): Promise<{ readonly counts: Map<string, PartCounts>; readonly meters: Map<string, PacketCounter> }> {
     const { parts, steering } = this.#plan
     if (parts.length === 0) return { counts: new Map(), meters: new Map() }
-    const counters = parseCounters(await run('nft', ['-j', 'list', 'counters', 'table', ...TABLE.split(' ')]))
+    const counters = parseCounters(await this.#run('nft', ['-j', 'list', 'counters', 'table', ...TABLE.split(' ')]))
     const ofPart = Map.groupBy(counters, ([name]) => parseCounterName(name)?.part)
     // A class has a scheduler on each device.
-    const qdiscs = Map.groupBy(steering.length > 0 ? await allQdiscs() : [], ({ handle }) => handle)
+    const qdiscs = Map.groupBy(steering.length > 0 ? await allQdiscs(this.#run) : [], ({ handle }) => handle)
     const sum = (classes: KernelPlan['steering'], name: 'packets' | 'bytes' | 'drops'): number =>
       classes.flatMap(({ minor }) => qdiscs.get(minor) ?? []).reduce((total, qdisc) => total + qdisc[name], 0)
     const meters = new Map<string, PacketCounter>()
@@ -89,7 +94,7 @@ export class KernelRules {
 
   async #write(plan: KernelPlan, clock: () => number): Promise<void> {
     if (plan.parts.length === 0) {
-      await transact(REMOVE_TABLE)
+      await transact(this.#run, REMOVE_TABLE)
       this.#content = emptyTable
       this.#structure = undefined
       return
@@ -97,11 +102,11 @@ export class KernelRules {
     const script = compileNft(plan, this.#content, clock())
     const same = script.structure === this.#structure
     try {
-      await transact(same ? script.members : script.full)
+      await transact(this.#run, same ? script.members : script.full)
     } catch (error) {
       if (!(error instanceof KernelRefused) || error.missing) throw error
       // Another process may have changed the table: read it and write all of it.
-      await transact(compileNft(plan, await readContent(), clock()).full)
+      await transact(this.#run, compileNft(plan, await readContent(this.#run), clock()).full)
     }
     this.#content = script.content
     this.#structure = script.structure
@@ -123,9 +128,9 @@ function byPeer(
   return links
 }
 
-const transact = (script: string): Promise<string> => run('nft', ['-f', '-'], script)
+const transact = (run: RunTool, script: string): Promise<string> => run('nft', ['-f', '-'], script)
 
-async function readContent(): Promise<TableContent> {
+async function readContent(run: RunTool): Promise<TableContent> {
   try {
     return parseContent(await run('nft', ['-j', '-t', 'list', 'table', ...TABLE.split(' ')]))
   } catch (error) {
@@ -135,4 +140,5 @@ async function readContent(): Promise<TableContent> {
   }
 }
 
-const allQdiscs = async () => (await Promise.all((await devices()).map(qdiscsOf))).flat()
+const allQdiscs = async (run: RunTool) =>
+  (await Promise.all((await devices(run)).map(device => qdiscsOf(run, device)))).flat()

@@ -19,11 +19,27 @@ export class KernelRefused extends Error {
 /** Characters kept of an error message. */
 const MAX_REASON_LENGTH = 500
 
+/** Where `ip netns` keeps network namespaces by name. */
+export const NAMESPACE_FOLDER = '/var/run/netns'
+
+/** The command that runs `command` in a network namespace, with the same pid. Unlike `ip netns exec`, it keeps all mounts. */
+export const inNamespace = (namespace: string | undefined, command: readonly string[]): readonly string[] =>
+  namespace === undefined ? command : ['nsenter', `--net=${NAMESPACE_FOLDER}/${namespace}`, ...command]
+
 /** Returns the tool's output. @throws KernelRefused with the first lines of its error message */
-export async function run(tool: Tool, args: readonly string[], input = ''): Promise<string> {
+export type RunTool = (tool: Tool, args: readonly string[], input?: string) => Promise<string>
+
+/** Runs tools in the network namespace of this name; without one, in that of this process. */
+export const toolsIn =
+  (namespace?: string): RunTool =>
+  (tool, args, input = '') =>
+    run(namespace, tool, args, input)
+
+async function run(namespace: string | undefined, tool: Tool, args: readonly string[], input: string): Promise<string> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   const refuse = (reason: string, missing?: boolean): void => reject(new KernelRefused(tool, args, reason, missing))
-  const child = spawn(tool, args, {
+  const [program = tool, ...words] = inNamespace(namespace, [tool, ...args])
+  const child = spawn(program, words, {
     timeout: COMMAND_TIMEOUT_MS,
     killSignal: 'SIGKILL',
     env: { PATH: `${process.env.PATH ?? ''}:/usr/sbin:/sbin`, LC_ALL: 'C' },
@@ -32,7 +48,7 @@ export async function run(tool: Tool, args: readonly string[], input = ''): Prom
   const complaint = collect(child.stderr, () => child.kill('SIGKILL'))
   child.on('error', error => {
     const missing = 'code' in error && error.code === 'ENOENT'
-    refuse(missing ? 'not installed' : error.message, missing)
+    refuse(missing && program === tool ? 'not installed' : error.message, missing)
   })
   child.on('close', (code, signal) => {
     if (out.overflowed()) refuse(`printed more than ${MAX_OUTPUT_BYTES} bytes`)

@@ -31,7 +31,7 @@ export class LeaseRefused extends Error {
   }
 }
 
-/** `RowsRequest` of protocol.ts. */
+/** As `rowsSchema` of protocol.ts describes it. */
 export interface LeaseRequest {
   readonly until: number
   readonly startsAt?: number | undefined

@@ -1,7 +1,7 @@
 // Finds out which primitives of faults this kernel offers by trying each: nft scripts in check mode, schedulers on a separate
 // pair of devices that are never up. A list of modules would show neither permissions nor built-in features.
 import { givenProperties, type Link } from '../../api/link.ts'
-import { KernelRefused, run } from './kernel.ts'
+import { KernelRefused, type RunTool, toolsIn } from './kernel.ts'
 import { shapes } from './steering.ts'
 
 export const primitiveNames = [
@@ -55,7 +55,7 @@ const tcTrials: Partial<Record<PrimitiveName, string>> = {
 }
 
 /** Tries every primitive; takes some tens of milliseconds. Never throws: a primitive that cannot be tried counts as missing. */
-export async function preflight(): Promise<Primitive[]> {
+export async function preflight(run: RunTool = toolsIn()): Promise<Primitive[]> {
   const results = new Map<PrimitiveName, Primitive>()
   const attempt = async (name: PrimitiveName, trial: () => Promise<unknown>): Promise<void> => {
     const result = await trial().then(
@@ -67,17 +67,17 @@ export async function preflight(): Promise<Primitive[]> {
   for (const [name, script] of Object.entries(nftTrials)) {
     await attempt(name as PrimitiveName, () => run('nft', ['-c', '-f', '-'], CHAIN + script))
   }
-  await removeDevices()
+  await removeDevices(run)
   const made = run('ip', ['link', 'add', devices[0], 'type', 'veth', 'peer', 'name', devices[1]])
   for (const [name, batch] of Object.entries(tcTrials)) {
     await attempt(name as PrimitiveName, () => made.then(() => run('tc', ['-batch', '-'], batch)))
   }
-  await removeDevices()
+  await removeDevices(run)
   return primitiveNames.flatMap(name => results.get(name) ?? [])
 }
 
 /** Also before a preflight, because one that was killed leaves its devices behind. */
-const removeDevices = (): Promise<unknown> => run('ip', ['link', 'del', devices[0]]).catch(() => {})
+const removeDevices = (run: RunTool): Promise<unknown> => run('ip', ['link', 'del', devices[0]]).catch(() => {})
 
 const reasonOf = (error: unknown): string =>
   error instanceof KernelRefused ? error.message.replaceAll(/\s*\n\s*/g, '; ') : String(error)

@@ -60,7 +60,6 @@ export const rowsSchema = z.strictObject({
     .max(MAX_ROWS)
     .refine(rows => new Set(rows.map(({ id }) => id)).size === rows.length, 'two rows have the same id'),
 })
-export type RowsRequest = z.infer<typeof rowsSchema>
 export const leaseSchema = z.strictObject({ until: moment })
 
 export interface Report {

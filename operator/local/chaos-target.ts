@@ -1,23 +1,52 @@
 // The chaos runner's ChaosTarget for a testnet of this machine.
-import type { Testnet } from '../../api/testnet.ts'
+import type { CompanionConfig } from '../../api/companion-config.ts'
+import type { Experiment } from '../../api/experiment-values.ts'
+import { protocolOf, type Testnet } from '../../api/testnet.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
+import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import type { ChaosTarget } from '../../chaos/runner/target.ts'
+import { whyUnsupported } from '../agents/injector.ts'
 import { canarySource } from '../testnet/canary.ts'
 import { expand } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { controlNode } from './control-client.ts'
 import { isAlive } from './process-identity.ts'
 import { readRecord, type TestnetRecord } from './record.ts'
+import { nodeConfigFile, readJson } from './state-folder.ts'
 
-/** `record`: the record in the testnet's `folder`. */
-export function chaosTarget(folder: string, record: TestnetRecord): ChaosTarget {
+export interface LocalTarget {
+  readonly target: ChaosTarget
+  /** Why the kernel does not inject the faults between clients of other projects. */
+  readonly reasons: readonly string[]
+  /** To be called after the run. */
+  readonly stop: () => void
+}
+
+/** `record`: the record in the testnet's `folder`. Throws PreflightFailed when no injector can make the faults. */
+export async function chaosTarget(folder: string, record: TestnetRecord, experiment: Experiment): Promise<LocalTarget> {
+  const target = userspaceTarget(folder, record)
+  if (protocolOf((record.testnet as Testnet).spec) === 'trellis') return { target, reasons: [], stop: () => {} }
+  // Loaded late, because other commands do not need the agent.
+  const { kernelLinks } = await import('./kernel-links.ts')
+  const { choice, links, stop } = await kernelLinks(folder, record, experiment, target.testnet)
+  const unsupported = whyUnsupported(experiment, choice)
+  if (unsupported !== undefined) {
+    stop()
+    throw new PreflightFailed([unsupported])
+  }
+  const { fidelity, reasons } = choice
+  return { target: fidelity === 'kernel' ? { ...target, fidelity, links } : target, reasons, stop }
+}
+
+function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
   // Safe, because `up` of the same version wrote it from a checked document.
   const expanded = expand(record.testnet as Testnet)
   const hosts = new Map(record.nodes.map(node => [node.name, node.address.host]))
-  const nodes = record.nodes.map(({ name, address }) => ({
+  const nodes = record.nodes.map(({ name, address, namespace }) => ({
     name,
     statusUrl: `http://${address.host}:${address.http}`,
     adminUrl: `http://${address.host}:${address.admin}`,
+    ...(namespace !== undefined && { adminToken: adminTokenOf(folder, name) }),
   }))
   const { links, clocks } = nodeFaultStores(nodes)
   // The given record may be from before a wait for another experiment.
@@ -46,6 +75,9 @@ export function chaosTarget(folder: string, record: TestnetRecord): ChaosTarget 
       isAlive(readRecord(folder)?.supervisor ?? null) ? undefined : `testnet ${expanded.name} was taken down`,
   }
 }
+
+const adminTokenOf = (folder: string, node: string): string =>
+  (readJson(nodeConfigFile(folder, node)) as CompanionConfig | undefined)?.adminToken ?? ''
 
 /** Nodes that `trellis restart` restarted. */
 function restartedSince(

@@ -28,6 +28,8 @@ const progress = z.object({
   pid: z.number(),
   /** Milliseconds since the epoch. */
   startedAt: z.number(),
+  /** Absent in files of older versions. */
+  fidelity: z.enum(['kernel', 'userspace']).optional(),
   phase: z.string(),
   message: z.string(),
   until: z.number().nullable(),
@@ -68,13 +70,15 @@ export class ProgressWriter {
   readonly #experiment: string
   readonly #startedAt = Date.now()
   readonly #length: RunLength
+  readonly #fidelity: StoredProgress['fidelity']
   #endsBy: number
   #writtenAt = 0
   #key = ''
   #last: RunProgress | undefined
   readonly #timeline: { at: number; text: string }[] = []
 
-  constructor(folder: string, experiment: string, length: RunLength) {
+  constructor(folder: string, experiment: string, length: RunLength, fidelity: StoredProgress['fidelity']) {
+    this.#fidelity = fidelity
     this.#folder = folder
     this.#experiment = experiment
     this.#length = length
@@ -124,7 +128,7 @@ export class ProgressWriter {
       targets: targets.length,
       sides: sides.map(({ length }) => length),
     }))
-    const run = { experiment: this.#experiment, pid: process.pid, startedAt: this.#startedAt }
+    const run = { experiment: this.#experiment, pid: process.pid, startedAt: this.#startedAt, fidelity: this.#fidelity }
     const now = { phase, message, until, endsBy: this.#endsBy, faults, verdict, outcome, timeline: this.#timeline }
     try {
       writeFileWhole(progressFile(this.#folder), JSON.stringify({ ...run, ...now }))

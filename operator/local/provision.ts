@@ -1,4 +1,5 @@
 // Prepares a testnet's folder for its supervisor: claims the name, chooses addresses and writes the configurations.
+import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { joinTimeOf } from '../../api/join-time.ts'
 import { finalityOf, isFinalByVotes } from '../../api/protocols.ts'
@@ -13,6 +14,7 @@ import { withAddressLock } from './address-lock.ts'
 import { planAddresses } from './addresses.ts'
 import { downAdvice } from './advice.ts'
 import { fromSystemError, LocalError } from './errors.ts'
+import { createNamespaces, removeNamespaces } from './namespaces.ts'
 import { identityOf } from './process-identity.ts'
 import { type NodeAddress, type TestnetRecord, writeRecord } from './record.ts'
 import {
@@ -81,9 +83,27 @@ export async function provision(
     })
     return { resumed, kept, record }
   })
-  const addresses = new Map(record.nodes.map(node => [node.name, node.address]))
-  await orAsBefore(folder, kept, async () => writeConfigs(folder, expanded, addresses, clientCommand))
-  return { folder, record, resumed }
+  return await orAsBefore(folder, kept, async () => {
+    const placed = expanded.protocol === 'trellis' ? record : await withNamespaces(folder, testnet, record)
+    if (placed !== record) writeRecord(folder, placed)
+    writeConfigs(folder, expanded, placed, clientCommand)
+    return { folder, record: placed, resumed }
+  })
+}
+
+/** Moves the nodes from loopback into network namespaces, or records why they stay. */
+async function withNamespaces(folder: string, { spec }: Testnet, record: TestnetRecord): Promise<TestnetRecord> {
+  // A supervisor that was killed leaves them.
+  await removeNamespaces(folder)
+  if (spec.chaos?.kernel === false) return { ...record, whyNoNamespaces: 'the Testnet says `chaos.kernel: false`' }
+  const names = record.nodes.map(({ name }) => name)
+  const created = await createNamespaces(folder, names)
+  if ('whyNot' in created) return { ...record, whyNoNamespaces: created.whyNot }
+  const nodes = record.nodes.map(node => {
+    const { namespace, host } = created.nodes.get(node.name)!
+    return { ...node, namespace, address: { ...node.address, host } }
+  })
+  return { ...record, nodes }
 }
 
 /** Runs `work`. If it fails, restores the claimed folder: with the record of kept data, or by removing it. */
@@ -91,6 +111,7 @@ async function orAsBefore<T>(folder: string, kept: TestnetRecord | undefined, wo
   try {
     return await work()
   } catch (error) {
+    await removeNamespaces(folder)
     if (kept) leaveStopped(folder, kept)
     else discardUnused(folder)
     throw fromSystemError(error, folder)
@@ -171,9 +192,12 @@ function recordOf(
 function writeConfigs(
   folder: string,
   expanded: ExpandedTestnet,
-  addresses: ReadonlyMap<string, NodeAddress>,
+  { nodes }: TestnetRecord,
   commandOf: ProvisionOptions['clientCommand'],
 ): void {
+  const addresses = new Map(nodes.map(node => [node.name, node.address]))
+  // Outside loopback, an administration port needs a token.
+  const access = nodes.some(({ namespace }) => namespace) ? { adminToken: randomBytes(32).toString('hex') } : {}
   const dataDirOf = (node: string): string => nodeDataFolder(folder, node)
   const configs =
     expanded.protocol === 'trellis'
@@ -181,7 +205,7 @@ function writeConfigs(
       : companionConfigs(expanded, { addresses, dataDirOf, commandOf })
   for (const config of configs) {
     mkdirSync(config.dataDir, { recursive: true, mode: 0o700 })
-    writeFileSync(nodeConfigFile(folder, config.name), JSON.stringify(config), { mode: 0o600 })
+    writeFileSync(nodeConfigFile(folder, config.name), JSON.stringify({ ...config, ...access }), { mode: 0o600 })
   }
 }
 

@@ -50,6 +50,8 @@ const node = z.object({
   region: z.string(),
   peerId: z.string(),
   address,
+  /** Name of its network namespace; absent when it runs in that of the machine. */
+  namespace: z.string().optional(),
   state: z.enum(nodeStates),
   process: process.nullable(),
   /** Restarts by the supervisor, on request or after a crash. */
@@ -85,6 +87,8 @@ const record = z.object({
   reason: z.string().optional(),
   /** Program and first arguments of a node process. */
   program: z.array(z.string()).min(1),
+  /** Why clients of other projects have no network namespaces. */
+  whyNoNamespaces: z.string().optional(),
   supervisor: process.nullable(),
   nodes: z.array(node).max(MAX_NODES),
 })

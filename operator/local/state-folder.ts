@@ -6,7 +6,7 @@
 //   <root>/<testnet>/prometheus-targets.json  addresses of its metrics, for Prometheus (targets-file.ts)
 //   <root>/<testnet>/supervisor.log     output of a detached supervisor
 //   <root>/<testnet>/unused             exists until a node is ready for the first time
-//   <root>/<testnet>/nodes/<node>/      config.json, data/, node.log
+//   <root>/<testnet>/nodes/<node>/      config.json, data/, node.log, agent.json (kernel-links.ts)
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
@@ -37,6 +37,7 @@ export const supervisorLog = (folder: string): string => join(folder, 'superviso
 export const nodeFolder = (folder: string, node: string): string => join(folder, 'nodes', node)
 export const nodeConfigFile = (folder: string, node: string): string => join(nodeFolder(folder, node), 'config.json')
 export const nodeDataFolder = (folder: string, node: string): string => join(nodeFolder(folder, node), 'data')
+export const agentStateFile = (folder: string, node: string): string => join(nodeFolder(folder, node), 'agent.json')
 export const nodeLogFile = (folder: string, node: string): string => join(nodeFolder(folder, node), 'node.log')
 
 const unusedFile = (folder: string): string => join(folder, 'unused')

@@ -8,6 +8,7 @@ import { deleteTestnet } from './delete-testnet.ts'
 import { LocalError } from './errors.ts'
 import { awaitJoins } from './joining.ts'
 import type { LocalMetrics } from './metrics.ts'
+import { removeNamespaces } from './namespaces.ts'
 import { readRecord, type TestnetRecord } from './record.ts'
 import { discardUnused, testnetFolder } from './state-folder.ts'
 import { leaveStopped } from './stop-testnet.ts'
@@ -72,6 +73,7 @@ export async function supervise(options: SuperviseOptions): Promise<'signal' | '
   await supervisor.stop(options.force?.aborted ?? false)
   control?.close()
   await metrics?.close()
+  await removeNamespaces(folder).catch(error => warn((error as Error).message))
   const by = requested.signal.aborted ? 'request' : timeUp.signal.aborted && !stop.aborted ? 'ttl' : 'signal'
   if (by === 'ttl' && failure === undefined) deleteTestnet(folder)
   else if (by === 'request' || !discardUnused(folder)) leaveStopped(folder, supervisor.record)

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { joinText } from '../../api/join-time.ts'
 import { lastWords } from '../../api/log-line.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
+import { inNamespace } from '../../chaos/agent/kernel.ts'
 import type { ProcessAct } from '../../chaos/runner/target.ts'
 import { pause } from '../../foundation/pause.ts'
 import { alarmAt } from './alarm.ts'
@@ -97,7 +98,7 @@ export class SupervisedNode {
       mkdirSync(nodeDataFolder(folder, name), { recursive: true, mode: 0o700 })
       boundLog(log)
       fd = openSync(log, 'a', 0o600)
-      const [command = '', ...args] = this.#launch()
+      const [command = '', ...args] = inNamespace(this.#record.namespace, this.#launch())
       // In a new session, so that Ctrl-C in the terminal reaches only the supervisor, which then ends the nodes in order.
       const child = spawn(command, args, {
         cwd: nodeFolder(folder, name),

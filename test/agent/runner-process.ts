@@ -9,8 +9,8 @@ import { type LeaseTiming, runFault } from '../../chaos/runner/fault.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import { Processes } from '../../chaos/runner/processes.ts'
 import type { FaultStore } from '../../chaos/runner/target.ts'
-import { AgentClient } from '../../operator/kubernetes/runner/agent-client.ts'
-import { agentLinks } from '../../operator/kubernetes/runner/agent-links.ts'
+import { AgentClient } from '../../operator/agents/agent-client.ts'
+import { agentLinks } from '../../operator/agents/agent-links.ts'
 
 export interface RunnerOrders {
   readonly run: string

@@ -1,6 +1,6 @@
 // How far apart in time many agents begin a cut when the runner gives all of them the same start. Each agent is in its own
 // network namespace, and the requests come from another one.
-import { CommonStart } from '../../operator/kubernetes/runner/common-start.ts'
+import { CommonStart } from '../../operator/agents/common-start.ts'
 import { Endpoint } from '../agent/endpoint.ts'
 import { makeWire } from '../agent/namespaces.ts'
 import { RunningAgent } from '../agent/running-agent.ts'

@@ -25,15 +25,18 @@ export function settingsOf(client: ClientName | 'exec'): string {
 }
 const examples = join(import.meta.dirname, '../../examples/clients')
 
+/** Unless `chaos` is given, the companions inject the faults also where the tests run as root. */
 export const clientYaml = (
   client: ClientName | 'exec',
   name: string,
   groups: string,
+  chaos: Testnet['spec']['chaos'] = { kernel: false },
 ): string => `apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata: { name: ${name} }
 spec:
   chain: { protocol: ${protocolOfClient[client]}, blockInterval: ${client === 'geth' ? '1s' : '500ms'} }
+  chaos: ${JSON.stringify(chaos)}
   groups:
 ${groups}
 `

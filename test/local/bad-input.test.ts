@@ -160,8 +160,8 @@ const cases: Case[] = [
   },
   {
     name: 'kernel faults',
-    files: { 'c.yaml': `${halves}  injector: kernel\n` },
-    args: run('c.yaml'),
+    files: { 'a.yaml': good, 'c.yaml': `${halves}  injector: kernel\n` },
+    args: [...run('c.yaml'), '--on', 'a.yaml'],
     says: /c\.yaml:9:\d+: spec\.injector: .*; write `auto`/,
   },
   {

@@ -1,9 +1,11 @@
 // trellis chaos run on this machine, on a running testnet or on one that is started for the run.
 import type { ChaosExperiment } from '../../api/experiment.ts'
+import { protocolOf } from '../../api/testnet.ts'
+import { checkWithoutKernel } from '../../chaos/check.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
 import type { LocalTestnet } from '../../operator/local/testnets.ts'
-import { assertNoNamespace, readExperiment } from '../documents.ts'
+import { assertNoNamespace, readExperiment, refuse } from '../documents.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
 import { type ExperimentSite, type PlannedRun, placeOf, planRuns } from '../experiment-plan.ts'
 import { listenForInterrupts } from '../interrupts.ts'
@@ -31,6 +33,7 @@ export async function runHere(
   const experiment = document.value
   checkWithoutCluster(document)
   const place = placeOf(options.on, experiment, terminal.env)
+  if (protocolOf(place.testnet.spec) === 'trellis') refuse(document, checkWithoutKernel(experiment))
   assertNoNamespace(experiment, place.testnet)
   if ('local' in place) assertRunning(place.local)
   const runs = planRuns(document, place, Date.now()).map(run => ({

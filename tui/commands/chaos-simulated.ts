@@ -8,6 +8,7 @@ import { valuesOf } from '../../api/experiment-matrix.ts'
 import { MAX_INPUT_CHARS } from '../../api/parse.ts'
 import { protocolOf, type Testnet } from '../../api/testnet.ts'
 import type { ComparedRun, Verdict } from '../../api/verdict.ts'
+import { checkWithoutKernel } from '../../chaos/check.ts'
 import { compare, figureOf } from '../../chaos/report/comparison.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
@@ -15,7 +16,7 @@ import { judge } from '../../chaos/verdict/judge.ts'
 import { resultWords } from '../../chaos/verdict/wording.ts'
 import { stateRoot } from '../../operator/local/state-folder.ts'
 import { findTestnet } from '../../operator/local/testnets.ts'
-import { assertNoNamespace, readExperiment, readTestnet } from '../documents.ts'
+import { assertNoNamespace, readExperiment, readTestnet, refuse } from '../documents.ts'
 import { exitCode, type SetExit, UsageError } from '../exit-codes.ts'
 import { isFile, type PlannedRun, planRuns } from '../experiment-plan.ts'
 import { type Interrupts, listenForInterrupts } from '../interrupts.ts'
@@ -54,6 +55,7 @@ export async function runSimulated(
   const experiment = document.value
   assertSimulatedFaults(experiment)
   checkWithoutCluster(document)
+  refuse(document, checkWithoutKernel(experiment))
   const testnet = testnetOf(options.on, experiment, file, terminal.env)
   assertNoNamespace(experiment, testnet)
   assertSimulated(testnet)

@@ -4,6 +4,7 @@ import type { Command } from 'commander'
 import { LEASE_MS } from '../../chaos/runner/fault.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { abortExperiment, claimed, type ExperimentClaim } from '../../operator/local/experiment-claim.ts'
+import { readProgress } from '../../operator/local/experiment-progress.ts'
 import { stateRoot } from '../../operator/local/state-folder.ts'
 import { chooseTestnet, type LocalTestnet, listTestnets } from '../../operator/local/testnets.ts'
 import { type SetExit, UsageError } from '../exit-codes.ts'
@@ -138,7 +139,10 @@ async function rowsOf(
   terminal: Terminal,
   signal: AbortSignal,
 ): Promise<ExperimentRow[]> {
-  if (!cluster) return running(stateRoot(terminal.env)).map(({ name, claim }) => localRow(name, claim, Date.now()))
+  if (!cluster)
+    return running(stateRoot(terminal.env)).map(({ name, folder, claim }) =>
+      localRow(name, claim, readProgress(folder), Date.now()),
+    )
   const { experimentRows } = await import('../source/cluster/chaos-experiments.ts')
   return await experimentRows(cluster, allNamespaces ? undefined : cluster.namespace, signal)
 }

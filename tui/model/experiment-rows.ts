@@ -3,6 +3,7 @@ import { type ExperimentStatus, endPhases, experimentPhases } from '../../api/st
 import type { StoredExperiment } from '../../operator/kubernetes/chaos/stored-experiment.ts'
 import { testnetOf } from '../../operator/kubernetes/chaos/stored-experiment.ts'
 import type { ExperimentClaim } from '../../operator/local/experiment-claim.ts'
+import type { StoredProgress } from '../../operator/local/experiment-progress.ts'
 
 export interface ExperimentRow {
   readonly name: string
@@ -39,7 +40,12 @@ export function clusterRow({ metadata, spec, status = {} }: StoredExperiment, no
   }
 }
 
-export const localRow = (testnet: string, { experiment, pid, since }: ExperimentClaim, now: number): ExperimentRow => ({
+export const localRow = (
+  testnet: string,
+  { experiment, pid, since }: ExperimentClaim,
+  progress: StoredProgress | undefined,
+  now: number,
+): ExperimentRow => ({
   name: experiment,
   namespace: '',
   testnet,
@@ -48,7 +54,8 @@ export const localRow = (testnet: string, { experiment, pid, since }: Experiment
   message: '',
   healTime: null,
   deepestReorg: null,
-  fidelity: 'userspace',
+  // Until the run has chosen its injector, the progress is that of an earlier run.
+  fidelity: progress?.pid === pid ? (progress.fidelity ?? null) : null,
   ageMs: now - since,
   pid,
 })

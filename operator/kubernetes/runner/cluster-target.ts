@@ -6,6 +6,16 @@ import type { NodeEndpoint } from '../../../chaos/runner/node-client.ts'
 import { reasonOf } from '../../../chaos/runner/node-client.ts'
 import { nodeFaultStores } from '../../../chaos/runner/node-fault-stores.ts'
 import type { ChaosTarget, FaultStore } from '../../../chaos/runner/target.ts'
+import { AgentClient } from '../../agents/agent-client.ts'
+import { agentExperiment, agentLinks } from '../../agents/agent-links.ts'
+import { CommonStart } from '../../agents/common-start.ts'
+import {
+  type AgentStatus,
+  chooseInjector,
+  type InjectorChoice,
+  missingForAny,
+  rowsNeeded,
+} from '../../agents/injector.ts'
 import { canarySource } from '../../testnet/canary.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import { AGENT_PORT, OWN_IMAGE_ANNOTATION, ports } from '../build/names.ts'
@@ -15,11 +25,7 @@ import { isNotFound } from '../runtime/api-error.ts'
 import { objectPath, resources } from '../runtime/resource.ts'
 import { testnets } from '../testnet/stored-testnet.ts'
 import { doneUntil, heldUntil } from './absolute-end.ts'
-import { AgentClient } from './agent-client.ts'
-import { agentExperiment, agentLinks } from './agent-links.ts'
-import { CommonStart } from './common-start.ts'
 import { CoveringLinks } from './covering-links.ts'
-import { type AgentStatus, chooseInjector, type InjectorChoice, missingForAny, rowsNeeded } from './injector.ts'
 import { nodeLifecycle } from './node-lifecycle.ts'
 import { inUrl, type PodAddress, type PodAddresses } from './pod-addresses.ts'
 import type { RunInput, Secrets } from './stored.ts'

@@ -1,8 +1,8 @@
 // Client of one net agent (chaos/agent/protocol.ts).
-import type { LinkRow } from '../../../api/link.ts'
-import type { Preflight, Report } from '../../../chaos/agent/protocol.ts'
-import { mintToken } from '../../../chaos/agent/token.ts'
-import { type NodeCallOptions, NodeRefused } from '../../../chaos/runner/node-client.ts'
+import type { LinkRow } from '../../api/link.ts'
+import type { Preflight, Report } from '../../chaos/agent/protocol.ts'
+import { mintToken } from '../../chaos/agent/token.ts'
+import { type NodeCallOptions, NodeRefused } from '../../chaos/runner/node-client.ts'
 
 const CALL_TIMEOUT_MS = 5_000
 const MAX_ANSWER_BYTES = 8 * 1024 * 1024

@@ -1,10 +1,10 @@
-// Decides whether the kernel or the nodes themselves inject the faults, from what was found at each pod. Pure.
-import type { Experiment } from '../../../api/experiment-values.ts'
-import type { LinkRow } from '../../../api/link.ts'
-import type { TestnetFacts } from '../../../api/run.ts'
-import { missingFor, type Primitive } from '../../../chaos/agent/preflight.ts'
-import { actsOnLinks, compile, rowsOf, whyOnlyKernel } from '../../../chaos/matrix.ts'
-import { listed } from '../../testnet/convergence.ts'
+// Decides whether the kernel or the nodes themselves inject the faults, from what was found at each node. Pure.
+import type { Experiment } from '../../api/experiment-values.ts'
+import type { LinkRow } from '../../api/link.ts'
+import type { TestnetFacts } from '../../api/run.ts'
+import { missingFor, type Primitive } from '../../chaos/agent/preflight.ts'
+import { actsOnLinks, compile, rowsOf, whyOnlyKernel } from '../../chaos/matrix.ts'
+import { listed } from '../testnet/convergence.ts'
 
 export interface AgentStatus {
   readonly node: string

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { Link } from '../../../api/link.ts'
-import type { PartReport } from '../../../chaos/agent/protocol.ts'
+import type { Link } from '../../api/link.ts'
+import type { PartReport } from '../../chaos/agent/protocol.ts'
 import { faultStatus } from './agent-links.ts'
 
 const part = (link: Partial<Link>): PartReport => ({

@@ -1,15 +1,18 @@
 // Applies link rows by kernel rules, through the net agents. For an agent each row is a separate experiment, so that rows
 // of different faults are independent, and a row that was ended is refused from then on.
 import { createHash } from 'node:crypto'
-import { blocks, type LinkRow } from '../../../api/link.ts'
-import type { FaultStatus, LinkCounters } from '../../../api/observation.ts'
-import type { Report } from '../../../chaos/agent/protocol.ts'
-import type { FaultStore } from '../../../chaos/runner/target.ts'
+import { blocks, type LinkRow } from '../../api/link.ts'
+import type { FaultStatus, LinkCounters } from '../../api/observation.ts'
+import type { Report } from '../../chaos/agent/protocol.ts'
+import type { FaultStore } from '../../chaos/runner/target.ts'
 import type { AgentClient } from './agent-client.ts'
+
+/** An agent, over HTTP or in this process. */
+export type AgentCalls = Pick<AgentClient, 'put' | 'report' | 'end'>
 
 export interface AgentLinksOptions {
   /** The client of the node's agent. @throws when the node has none */
-  readonly clientOf: (node: string) => AgentClient
+  readonly clientOf: (node: string) => AgentCalls
   /** Identifies the run: the uid of its experiment. */
   readonly run: string
   /** Ids of all rows that the run may put. */

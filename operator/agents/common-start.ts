@@ -1,10 +1,10 @@
-// Makes a fault cut its links at the same moment in all pods, although the agents apply their rows at different times:
+// Makes a fault cut its links at the same moment at all nodes, although the agents apply their rows at different times:
 // every row has the same start, a second in the near future, and the kernels wait for it (chaos/agent/protocol.ts,
 // `startsAt`).
-import type { LinkRow } from '../../../api/link.ts'
-import { hasRules } from '../../../chaos/agent/steering.ts'
-import type { FaultStore } from '../../../chaos/runner/target.ts'
-import { pause } from '../../../foundation/pause.ts'
+import type { LinkRow } from '../../api/link.ts'
+import { hasRules } from '../../chaos/agent/steering.ts'
+import type { FaultStore } from '../../chaos/runner/target.ts'
+import { pause } from '../../foundation/pause.ts'
 
 /** Time for all agents to apply their rows; on two busy cores ten took 0.3 s. A row of a slower agent starts late. */
 const LEAD_MS = 500
