@@ -91,6 +91,8 @@ export const experimentStatusSchema = z.strictObject({
       seed: z.string().max(256),
       /** The absolute end: no fault lasts longer, and no runner is started after it. */
       endsBy: time,
+      /** The limit for the heal, where the clients of the testnet need more than the usual time. */
+      healWithin: z.string().max(16).optional(),
       /** Its testnet at that time, with the spec as JSON. The operator keeps the testnet like that until the run is over. */
       testnet: z
         .strictObject({ uid: z.string().max(64), spec: z.string().max(MAX_PLANNED_TESTNET_CHARS).optional() })

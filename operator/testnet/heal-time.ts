@@ -1,9 +1,12 @@
 // The time that a healthy network may need to become one chain again.
 import type { ChaosExperiment } from '../../api/experiment.ts'
-import { type Experiment, resolveExperiment } from '../../api/experiment-values.ts'
+import { type Experiment, type ExperimentFault, resolveExperiment } from '../../api/experiment-values.ts'
 import { finalityOf, isFinalByVotes } from '../../api/protocols.ts'
 import { protocolOf, type Testnet } from '../../api/testnet.ts'
 import { clientOf } from './expand.ts'
+
+/** Linux waits at most so long before it retransmits (TCP_RTO_MAX). */
+const MAX_RETRANSMIT_MS = 120_000
 
 /**
  * The values of the experiment on this testnet. Where no votes make blocks final, it does not wait for that. An experiment that
@@ -15,7 +18,23 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   const steadyState = { ...given.steadyState, finalizing: given.steadyState.finalizing && canFinalize }
   const values = { ...given, steadyState }
   if (document.spec.heal.within !== undefined) return values
-  const cuts = values.faults.map(({ action, durationMs }) => (action.kind === 'partition' ? (durationMs ?? 0) : 0))
-  const needs = testnet.spec.groups.map(group => clientOf(testnet, group)?.client.healMs(Math.max(0, ...cuts)) ?? 0)
+  const clients = testnet.spec.groups.flatMap(group => clientOf(testnet, group)?.client ?? [])
+  const mayDropPackets = values.injector !== 'userspace' && testnet.spec.chaos?.kernel !== false
+  // TCP doubles its wait after each retransmission, so the next one comes at most as late again as the partition lasted.
+  const retransmitMs = mayDropPackets ? Math.min(longestMs(values.faults, ['partition']), MAX_RETRANSMIT_MS) : 0
+  const silentMs = longestMs(values.faults, ['partition', 'kill', 'pause'])
+  const needs = clients.map(client => client.healMs(silentMs) + retransmitMs)
   return { ...values, heal: { ...values.heal, withinMs: Math.max(values.heal.withinMs, ...needs) } }
+}
+
+/** The longest time for which faults of these kinds follow each other without a gap. Faults that never end need no heal. */
+function longestMs(faults: readonly ExperimentFault[], kinds: readonly ExperimentFault['action']['kind'][]): number {
+  let [longest, from, to] = [0, 0, 0]
+  for (const { action, atMs, durationMs } of faults.toSorted((a, b) => a.atMs - b.atMs)) {
+    if (durationMs === null || !kinds.includes(action.kind)) continue
+    if (atMs > to) from = atMs
+    to = Math.max(to, atMs + durationMs)
+    longest = Math.max(longest, to - from)
+  }
+  return longest
 }

@@ -3,7 +3,7 @@ import { type Experiment, resolveExperiment } from '../../../api/experiment-valu
 import { milliseconds } from '../../../api/units.ts'
 import type { CompiledFault } from '../../../chaos/matrix.ts'
 import { type Pace, runLength, settleMs } from '../../../chaos/run-length.ts'
-import { checkStoredExperiment, documentOf, type StoredExperiment, type ValidExperiment } from './stored-experiment.ts'
+import { checkStoredExperiment, documentOf, type StoredExperiment } from './stored-experiment.ts'
 
 /** Allows for scheduling the runner, pulling its image and connecting to all nodes. */
 const START_MS = 180_000
@@ -41,12 +41,10 @@ export function latestEnd(stored: StoredExperiment): number | undefined {
   const endsBy = Date.parse(plan.endsBy)
   const { valid } = checkStoredExperiment(stored)
   if (startedAt === undefined || !valid) return endsBy
-  const experiment = experimentOf(valid)
+  const experiment = resolveExperiment(documentOf(valid))
+  const healMs = plan.healWithin === undefined ? experiment.heal.withinMs : milliseconds(plan.healWithin)
   const faultsMs = Math.max(0, ...plan.faults.map(({ until }) => milliseconds(until)))
   // With the usual pace: a testnet with slow blocks is observed for longer, but then no fault is in force any more.
-  const restMs = faultsMs + experiment.heal.withinMs + settleMs(experiment, USUAL_PACE) + JUDGE_MS
+  const restMs = faultsMs + healMs + settleMs(experiment, USUAL_PACE) + JUDGE_MS
   return Math.min(endsBy, Date.parse(startedAt) + restMs)
 }
-
-/** The resolved experiment, with the name of the stored object. */
-export const experimentOf = (experiment: ValidExperiment): Experiment => resolveExperiment(documentOf(experiment))

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { ExperimentStatus } from '../../../api/status.ts'
-import { GONE_WITHIN_MS, LAST_WORD_MS } from './deadlines.ts'
+import { GONE_WITHIN_MS, LAST_WORD_MS, latestEnd } from './deadlines.ts'
 import { PROMPTLY_AFTER_MS } from './runner-pods.ts'
 import type { StoredExperiment } from './stored-experiment.ts'
 import type { ChaosWorld } from './world.ts'
@@ -29,6 +29,17 @@ describe('an experiment that waits', () => {
       'Job a--runner',
     ])
     expect(a.notices.map(({ reason }) => reason)).toEqual(['Planned'])
+  })
+
+  test('gives clients of other projects the time that they need to heal', () => {
+    const storedTestnet = testnet(
+      {},
+      { chain: { protocol: 'cometbft' }, groups: [{ name: 'v', role: 'miner', count: 4 }] },
+    )
+    const long = experiment('a', { spec: { faults: [{ ...cut, duration: '10m' }] } })
+    const { status } = planOfOne(T0, 'a', { experiments: [long], storedTestnet })
+    expect(status?.plan?.healWithin).toBe('907s')
+    expect(latestEnd({ ...long, status: { ...status, startedAt: iso(T0) } })).toBeGreaterThan(T0 + (600 + 907) * SECOND)
   })
 
   test.each<[string, Partial<ChaosWorld>, object, string[], RegExp]>([

@@ -1,17 +1,20 @@
 // Whether an experiment can run on its testnet, and the plan of its run when it can. Pure.
 import { checkShared } from '../../../api/check/experiment.ts'
+import { healWithinMs } from '../../../api/experiment-values.ts'
 import { actionKinds } from '../../../api/fault-actions.ts'
 import { MAX_RUN_NODES } from '../../../api/run.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../../api/status.ts'
+import type { Testnet } from '../../../api/testnet.ts'
 import { milliseconds } from '../../../api/units.ts'
 import { checkAgainst } from '../../../chaos/check.ts'
 import { compile, isLasting, lengthOf } from '../../../chaos/matrix.ts'
 import { runLength } from '../../../chaos/run-length.ts'
 import { placements } from '../../testnet/expand.ts'
+import { experimentOn } from '../../testnet/heal-time.ts'
 import { problemLines } from '../stored-document.ts'
 import { checkStored } from '../testnet/stored-testnet.ts'
 import type { StoredTestnet, ValidTestnet } from '../testnet/world.ts'
-import { experimentOf, longestRun } from './deadlines.ts'
+import { longestRun } from './deadlines.ts'
 import { documentOf, type ValidExperiment } from './stored-experiment.ts'
 
 export type RunPlan = NonNullable<ExperimentStatus['plan']>
@@ -21,7 +24,7 @@ export function whyNot(
   experiment: ValidExperiment,
   testnet: ValidTestnet,
 ): { reason: string; message: string } | undefined {
-  const nodes = placementsOf(testnet)
+  const nodes = placements(testnetDocument(testnet))
   if (nodes.length > MAX_RUN_NODES)
     return {
       reason: 'TooLarge',
@@ -52,8 +55,8 @@ export function whyNoMatrix(
 
 /** The plan of a run that starts now. `now`: milliseconds since the epoch. */
 export function planOf(experiment: ValidExperiment, testnet: ValidTestnet, now: number): RunPlan {
-  const values = experimentOf(experiment)
-  const compiled = compile(values, placementsOf(testnet))
+  const values = experimentOn(documentOf(experiment), testnetDocument(testnet))
+  const compiled = compile(values, placements(testnetDocument(testnet)))
   const { blockInterval, finality } = testnet.spec.chain
   const pace = { blockIntervalMs: milliseconds(blockInterval), checkpointInterval: finality.checkpointInterval }
   const length = longestRun(values, compiled, pace)
@@ -62,6 +65,7 @@ export function planOf(experiment: ValidExperiment, testnet: ValidTestnet, now: 
   return {
     seed: values.seed,
     endsBy: new Date(now + length).toISOString(),
+    ...(values.heal.withinMs > healWithinMs(experiment.spec) && { healWithin: seconds(values.heal.withinMs) }),
     testnet: { uid: testnet.metadata.uid ?? '', ...(spec.length <= MAX_PLANNED_TESTNET_CHARS && { spec }) },
     faults: compiled.map(each => ({
       name: each.fault.name,
@@ -99,7 +103,11 @@ export function standingOf(name: string, stored: StoredTestnet | undefined, fina
   return { is: 'ready', testnet: checked.valid }
 }
 
-const placementsOf = ({ metadata, spec }: ValidTestnet) =>
-  placements({ apiVersion: 'trellis.dev/v1alpha1', kind: 'Testnet', metadata: { name: metadata.name }, spec })
+const testnetDocument = ({ metadata, spec }: ValidTestnet): Testnet => ({
+  apiVersion: 'trellis.dev/v1alpha1',
+  kind: 'Testnet',
+  metadata: { name: metadata.name },
+  spec,
+})
 
 const seconds = (ms: number): string => `${ms / 1_000}s`

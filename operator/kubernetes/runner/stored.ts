@@ -5,12 +5,13 @@ import type { Experiment } from '../../../api/experiment-values.ts'
 import { API_VERSION } from '../../../api/metadata.ts'
 import { genesisSchema } from '../../../api/node-config.ts'
 import type { ExperimentStatus } from '../../../api/status.ts'
+import type { Testnet } from '../../../api/testnet.ts'
 import { expand } from '../../testnet/expand.ts'
+import { experimentOn } from '../../testnet/heal-time.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
 import { ADMIN_TOKEN, AGENT_KEY, TESTNET_FILE } from '../build/configuration.ts'
 import { testnetObject } from '../build/names.ts'
-import { experimentOf } from '../chaos/deadlines.ts'
-import { checkStoredExperiment, experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
+import { checkStoredExperiment, documentOf, experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
 import { type ObjectName, resources } from '../runtime/resource.ts'
 import { madeAt } from '../testnet/pods.ts'
@@ -43,8 +44,8 @@ export async function readRunInput(api: Api, name: ObjectName, signal: AbortSign
     throw new InvalidInputError(`${problems.join('; ')}; check that the operator and the CRDs have the same version`)
   const { plan } = stored.status ?? {}
   if (!plan) throw new InvalidInputError('status.plan is missing: the operator writes it before it starts a runner')
-  const testnet = await readTestnet(api, { ...name, name: valid.spec.testnet }, plan.testnet, signal)
-  const experiment = { ...experimentOf(valid), seed: plan.seed }
+  const { document, ...testnet } = await readTestnet(api, { ...name, name: valid.spec.testnet }, plan.testnet, signal)
+  const experiment = { ...experimentOn(documentOf(valid), document), seed: plan.seed }
   return { stored, experiment, endsBy: Date.parse(plan.endsBy), ...testnet }
 }
 
@@ -54,7 +55,9 @@ async function readTestnet(
   name: ObjectName,
   planned: NonNullable<ExperimentStatus['plan']>['testnet'],
   signal: AbortSignal,
-): Promise<Pick<RunInput, 'expanded' | 'testnetUid' | 'testnetGeneration' | 'startedAt'>> {
+): Promise<
+  Pick<RunInput, 'expanded' | 'testnetUid' | 'testnetGeneration' | 'startedAt'> & { readonly document: Testnet }
+> {
   const found = await api.get(testnets, name, signal)
   const isPlanned = planned?.spec !== undefined && planned.uid === found.metadata.uid
   const checked = checkStored(isPlanned ? { ...found, spec: parsedJson(planned.spec) } : found)
@@ -66,6 +69,7 @@ async function readTestnet(
     throw new InvalidInputError(`ConfigMap ${testnetObject(name.name)} has no genesis: wait until the testnet is ready`)
   const document = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: metadata.name }, spec } as const
   return {
+    document,
     expanded: expand(document, { genesis: genesis.data }),
     testnetUid: metadata.uid ?? '',
     testnetGeneration: metadata.generation,
