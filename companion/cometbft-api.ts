@@ -1,14 +1,14 @@
 // Asks a CometBFT node over its JSON-RPC port.
 import { createHash } from 'node:crypto'
+import { WebSocket } from 'ws'
 import { z } from 'zod'
 import { cometbft } from '../clients/cometbft.ts'
-import { boundedText } from '../foundation/bounded-text.ts'
 import { pause } from '../foundation/pause.ts'
 import type { Submission, TransactionView } from '../node/http/view.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
+import { type AnswerLimits, postJson } from './post-json.ts'
 
-const ANSWER_WITHIN_MS = 3_000
-const MAX_ANSWER_BYTES = 64 * 1_024 * 1_024
+const limits: AnswerLimits = { withinMs: 3_000, maxBytes: 64 * 1_024 * 1_024 }
 /** Blocks that `blockchain` returns at most. */
 const BLOCKS_PER_REQUEST = 20
 /** Transactions that `unconfirmed_txs` returns at most. */
@@ -85,13 +85,8 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
   )
 
   async function ask<M extends Method>(method: M, params: Readonly<Record<string, unknown>> = {}): Promise<Answer<M>> {
-    const response = await fetch(url, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }),
-      signal: AbortSignal.timeout(ANSWER_WITHIN_MS),
-    })
-    const { result, error } = answerSchema.parse(JSON.parse(await boundedText(response, MAX_ANSWER_BYTES)))
+    const answer = await postJson(url, { jsonrpc: '2.0', id: 1, method, params }, limits)
+    const { result, error } = answerSchema.parse(answer)
     if (error) throw new RpcError(`${error.message}: ${error.data}`)
     return schemas[method].parse(result) as Answer<M>
   }
@@ -196,9 +191,9 @@ const idOf = (transaction: Uint8Array): string => createHash('sha256').update(tr
 /** Subscribes to new blocks, and again whenever the connection ends. */
 async function follow(url: string, onBlock: () => void, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
-    const socket = new WebSocket(url)
+    const socket = new WebSocket(url, { handshakeTimeout: limits.withinMs, maxPayload: limits.maxBytes })
     const closed = Promise.withResolvers<void>()
-    const close = (): void => socket.close()
+    const close = (): void => socket.terminate()
     signal.addEventListener('abort', close, { once: true })
     socket.onopen = () =>
       socket.send(
@@ -211,6 +206,7 @@ async function follow(url: string, onBlock: () => void, signal: AbortSignal): Pr
       )
     socket.onmessage = onBlock
     // An error is followed by `close`.
+    socket.onerror = () => {}
     socket.onclose = () => closed.resolve()
     await closed.promise
     signal.removeEventListener('abort', close)

@@ -58,7 +58,7 @@ export class ClientRelays {
     for (const { peer, port } of dials) {
       const node = nodeNamed(peer)
       if (!node) continue
-      const server = createServer(socket => void this.#dial(socket, node))
+      const server = createServer({ noDelay: true }, socket => void this.#dial(socket, node))
       server.maxConnections = MAX_CONNECTIONS
       this.#peerAt.set(port, node.peerId)
       server.listen(port, host)

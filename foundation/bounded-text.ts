@@ -1,5 +1,8 @@
 /** The body of an answer. @throws Error above `maxBytes` */
-export async function boundedText(response: Response, maxBytes: number): Promise<string> {
+export async function boundedText(
+  response: { readonly body: AsyncIterable<Uint8Array> | null },
+  maxBytes: number,
+): Promise<string> {
   const chunks: Uint8Array[] = []
   let size = 0
   for await (const chunk of response.body ?? []) {

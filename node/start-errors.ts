@@ -1,6 +1,6 @@
 // Recognises errors of the configuration and of the machine. They end the node with exit code 3 and one sentence instead of
 // a stack trace.
-import { GenesisError } from './chain/index.ts'
+import { GenesisError } from './chain/genesis-error.ts'
 import { ConfigError } from './config.ts'
 import { AdminRefused } from './http/admin.ts'
 import { StoreError } from './store/store-error.ts'

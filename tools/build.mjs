@@ -16,6 +16,11 @@ const httpWithoutClient = {
     }))
   },
 }
+/** zod exports its messages in all languages, 360 kB of source that every process would keep. It imports English separately. */
+const zodInEnglish = {
+  name: 'zod-in-english',
+  setup: ({ onLoad }) => onLoad({ filter: /zod\/v4\/locales\/index\.js$/ }, () => ({ contents: 'export {}' })),
+}
 const options = {
   outdir: OUT_FOLDER,
   bundle: true,
@@ -27,7 +32,7 @@ const options = {
   logLevel: 'warning',
   // Ink loads React's developer tools only with DEV=true.
   external: ['classic-level', 'sodium-native', 'react-devtools-core'],
-  plugins: [httpWithoutClient],
+  plugins: [httpWithoutClient, zodInEnglish],
   // CommonJS dependencies (express) call require at run time.
   banner: {
     js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url);",

@@ -3,6 +3,7 @@
 import type { Genesis } from '../../api/node-config.ts'
 import { emptyState, getAccount, type State, setAccount, stateRoot } from './accounts.ts'
 import { MAX_UINT } from './bounds.ts'
+import { GenesisError } from './genesis-error.ts'
 import { fromHex } from './hex.ts'
 import { blockRoot } from './roots.ts'
 import { dagGenesisType, genesisType } from './ssz.ts'
@@ -16,10 +17,6 @@ export interface GenesisBlock {
   readonly root: Uint8Array
   readonly weights: ReadonlyMap<Address, number>
   readonly totalWeight: number
-}
-
-export class GenesisError extends Error {
-  override readonly name = 'GenesisError'
 }
 
 /** Difficulty at which the whole weight makes one block per interval; weight·ms, capped at 2^53-1. */

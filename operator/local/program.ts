@@ -10,6 +10,8 @@ import { LocalError } from './errors.ts'
  * suffices for many new connections at once (docs/benchmarks.md).
  */
 export const nodeFlags: readonly string[] = ['--max-semi-space-size=8']
+/** The same for a companion, which makes few objects: the young generation would only grow with time. */
+export const companionFlags: readonly string[] = ['--max-semi-space-size=1']
 
 /** The environment of a node process. Two malloc arenas instead of one for each thread save 5 MiB. */
 export const nodeEnvironment = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => ({ MALLOC_ARENA_MAX: '2', ...env })
@@ -28,7 +30,7 @@ export function nodeProgram(
     return [process.execPath, ...nodeFlags, resolve(env.TRELLIS_NODE_PROGRAM)]
   const script = basename(here) === 'dist' ? join(here, `${name}.js`) : join(packageFolder(here), name, 'main.ts')
   if (!existsSync(script)) throw new LocalError('node-failed', `${script} is missing`, 'run `npm run build`')
-  return [process.execPath, ...nodeFlags, script]
+  return [process.execPath, ...(name === 'companion' ? companionFlags : nodeFlags), script]
 }
 
 /** The folder of Trellis: the nearest parent with a package.json. */

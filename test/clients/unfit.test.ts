@@ -9,6 +9,13 @@ import { clientYaml, hasClient, processesOf } from './testnet.ts'
 const exec = (settings: object): string =>
   JSON.stringify({ exec: { command: ['sleep', '1000'], ask: ['true'], ...settings } })
 
+/** A script that listens where CometBFT would. `answer`: the code that handles `response`. */
+const server = (answer: string): string => `#!${process.execPath}
+const config = require('node:fs').readFileSync(process.argv[process.argv.indexOf('--home') + 1] + '/config/config.toml', 'utf8')
+const [, host, port] = /\\[rpc\\][^[]*laddr = "tcp:..(.*):(\\d+)"/.exec(config)
+require('node:http').createServer((_, response) => ${answer}).listen(+port, host)
+`
+
 const hasCometbft = await hasClient('cometbft')
 
 const test = base.extend<{ cli: CommandLine }>({
@@ -38,17 +45,19 @@ describe.concurrent('status or `up` says what is wrong with a client that', () =
       does: 'never answers',
       client: '{ command: ./client }',
       script: '#!/bin/sh\nexec sleep 1000\n',
-      says: 'cometbft does not answer on port 26657: fetch failed: connect ECONNREFUSED',
+      says: 'cometbft does not answer on port 26657: connect ECONNREFUSED',
     },
     {
       does: 'answers something else',
       client: '{ command: ./client }',
-      script: `#!${process.execPath}
-const config = require('node:fs').readFileSync(process.argv[process.argv.indexOf('--home') + 1] + '/config/config.toml', 'utf8')
-const [, host, port] = /\\[rpc\\][^[]*laddr = "tcp:..(.*):(\\d+)"/.exec(config)
-require('node:http').createServer((_, response) => response.end('<html>hello</html>')).listen(+port, host)
-`,
+      script: server(`response.end('<html>hello</html>')`),
       says: 'cometbft does not answer on port 26657: Unexpected token',
+    },
+    {
+      does: 'begins an answer and never ends it',
+      client: '{ command: ./client }',
+      script: server(`response.write('{')`),
+      says: 'cometbft does not answer on port 26657: no answer within 3 s',
     },
     {
       does: 'cannot be prepared',

@@ -1,6 +1,6 @@
 // The companion of a client in a pod. It runs in the client's image, which may contain nothing but the client: an init container
 // copies the companion there, with Node.js and its libraries (companion/install.ts).
-import { nodeEnvironment, nodeFlags } from '../../local/program.ts'
+import { companionFlags, nodeEnvironment } from '../../local/program.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
 import { withoutRights } from './security.ts'
@@ -35,7 +35,7 @@ export const companion = ({ nodes }: Pick<OperatorConfig, 'nodes'>): PodCompanio
       `${FOLDER}/loader`,
       ...['--library-path', `${FOLDER}/lib`],
       `${FOLDER}/node`,
-      ...nodeFlags,
+      ...companionFlags,
       `${FOLDER}/companion.js`,
     ],
     env: Object.entries(nodeEnvironment({})).map(([name, value]) => ({ name, value: value! })),

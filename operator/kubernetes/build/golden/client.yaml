@@ -32,7 +32,7 @@ containers:
       - --library-path
       - /opt/trellis/lib
       - /opt/trellis/node
-      - --max-semi-space-size=8
+      - --max-semi-space-size=1
       - /opt/trellis/companion.js
     args:
       - --config
