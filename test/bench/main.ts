@@ -1,7 +1,11 @@
 // `npm run bench -- [--long] [names...]`: runs benchmarks, prints their tables and keeps them under docs/.
+// `clients` also takes `--only REGEX` and `--trials N`. A selection of rows is not kept.
+
+import { loadavg } from 'node:os'
 import { parseArgs } from 'node:util'
 import { agent } from './agent.ts'
 import { chaosCluster } from './chaos-cluster.ts'
+import { clientsBench } from './clients/index.ts'
 import { cluster } from './cluster.ts'
 import { delivery } from './delivery.ts'
 import { heal } from './heal.ts'
@@ -36,28 +40,53 @@ const benches: Readonly<Record<string, Bench>> = {
   operator,
   agent,
   versus,
+  clients: clientsBench,
   'chaos-cluster': chaosCluster,
 }
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { long: { type: 'boolean', default: false }, 'dry-run': { type: 'boolean', default: false } },
+  options: {
+    long: { type: 'boolean', default: false },
+    'dry-run': { type: 'boolean', default: false },
+    only: { type: 'string' },
+    trials: { type: 'string' },
+  },
 })
-/** Only when named: `cluster`, `chaos-cluster` and `operator` bring a Kubernetes up, all but the last need root, as `agent` and `versus` do. */
-const special = new Set(['cluster', 'chaos-cluster', 'operator', 'agent', 'versus'])
+/**
+ * Only when named: `cluster`, `chaos-cluster` and `operator` bring a Kubernetes up, all but the last need root, as `agent` and `versus` do.
+ * `clients` builds the clients and takes most of an hour.
+ */
+const special = new Set(['cluster', 'chaos-cluster', 'operator', 'agent', 'versus', 'clients'])
 const names = positionals.length > 0 ? positionals : Object.keys(benches).filter(name => !special.has(name))
 const unknown = names.filter(name => !(name in benches))
 if (unknown.length > 0) {
   console.error(`no benchmark ${unknown.join(', ')}; there are ${Object.keys(benches).join(', ')}`)
   process.exit(3)
 }
+if (values.trials !== undefined && !/^[1-9]\d*$/.test(values.trials)) {
+  console.error(`--trials: expected a whole number from 1, not ${values.trials}`)
+  process.exit(3)
+}
+const selection = { only: new RegExp(values.only ?? ''), trials: values.trials ? Number(values.trials) : undefined }
 for (const name of names) {
   console.error(`${name}:`)
-  const options = { long: values.long, say: (line: string) => console.error(`  ${line}`) }
+  const options = { ...selection, long: values.long, say: (line: string) => console.error(`  ${line}`) }
   const rows = await benches[name]!(options)
-  const run = { date: new Date().toISOString(), commit: commit(), machine: machine(), long: values.long, rows }
+  if (rows.length === 0 && values.only !== undefined) {
+    console.error(`--only ${values.only}: no row was measured; docs/benchmarks.md shows their names`)
+    process.exit(3)
+  }
+  const run = {
+    date: new Date().toISOString(),
+    commit: commit(),
+    machine: machine(),
+    load: loadavg()[2],
+    long: values.long,
+    rows,
+  }
   console.log(`\n${name}\n${table(run)}\n`)
-  if (!values['dry-run']) await record({ [name]: run })
+  if (!values['dry-run'] && values.only === undefined) await record({ [name]: run })
 }
 // Keep-alive connections to nodes that are gone would hold the process.
 process.exit(0)

@@ -8,6 +8,8 @@ export interface BenchRun {
   readonly date: string
   readonly commit: string
   readonly machine: Machine
+  /** The load average of the machine over the last 15 minutes of the run. */
+  readonly load?: number | undefined
   /** False for the version of a few minutes. */
   readonly long: boolean
   readonly rows: readonly Row[]
@@ -35,12 +37,14 @@ export const withTables = (page: string, runs: Runs): string =>
   })
 
 export function table(run: BenchRun): string {
-  const { machine, rows } = run
+  const { machine, rows, load } = run
+  const { compared, single } = Object.groupBy(rows, ({ column }) => (column === undefined ? 'single' : 'compared'))
   return [
-    ...(rows.every(({ column }) => column !== undefined) ? sideBySide(rows) : eachWithItsFloor(rows)),
-    '',
+    ...(compared ? [...sideBySide(compared), ''] : []),
+    ...(single ? [...eachWithItsFloor(single), ''] : []),
     `${run.date.slice(0, 16).replace('T', ' ')} UTC, commit ${run.commit}, ${run.long ? 'long' : 'short'} run; ` +
-      `${machine.cpu}, ${machine.cores} cores, ${machine.memoryGiB} GiB, Linux ${machine.kernel}, Node ${machine.node}.`,
+      `${machine.cpu}, ${machine.cores} cores, ${machine.memoryGiB} GiB, Linux ${machine.kernel}, Node ${machine.node}` +
+      (load === undefined ? '.' : `; load average ${figure(load)}.`),
   ].join('\n')
 }
 

@@ -1,0 +1,72 @@
+// What a companion costs: processor time, memory, and the delay of its relays.
+import { once } from 'node:events'
+import { connect } from 'node:net'
+import { setTimeout as delay } from 'node:timers/promises'
+import { clientYaml, hasClient } from '../../clients/testnet.ts'
+import { until } from '../../support/network.ts'
+import { cpuSeconds, memory, proportionalMiB } from '../process-usage.ts'
+import { against, type Bench, median } from '../row.ts'
+import { BENCH_TESTNET, fourValidators, withTestnet } from './running.ts'
+
+const MB_PER_MIB = 1.048576
+const WARM_UP_MS = 30_000
+const ROUND_TRIPS = 5_000
+/** About the size of a vote. */
+const MESSAGE_BYTES = 200
+
+export const companionRows: Bench = async ({ long }) => {
+  if (!(await hasClient('cometbft'))) return []
+  return await withTestnet(fourValidators('cometbft'), async ({ record: { nodes } }) => {
+    const mean = async (of: (pid: number) => Promise<number>): Promise<number> =>
+      (await Promise.all(nodes.map(({ process }) => of(process!.pid)))).reduce((sum, each) => sum + each) / nodes.length
+    const megabytes = async (name: string, mebibytes: (pid: number) => Promise<number>) => ({
+      name: `companion: memory, ${name}`,
+      value: MB_PER_MIB * (await mean(mebibytes)),
+      unit: 'MB',
+    })
+    const seconds = long ? 300 : 30
+    await delay(WARM_UP_MS)
+    const before = await mean(cpuSeconds)
+    await delay(seconds * 1_000)
+    const percent = (100 * ((await mean(cpuSeconds)) - before)) / seconds
+    return [
+      { name: 'companion: processor', value: percent, unit: '% of a core', aim: '<= 1 %' },
+      { ...(await megabytes('proportional (PSS)', proportionalMiB)), aim: '<= 40 MB' },
+      await megabytes('anonymous', async pid => (await memory(pid)).anonymous),
+      await megabytes('resident', async pid => (await memory(pid)).resident),
+    ]
+  })
+}
+
+/** A client that returns every byte, and has no blocks. */
+const echo = {
+  command: [process.execPath, '-e', "net.createServer({ noDelay: true }, s => s.pipe(s)).listen({port.p2p}, '{host}')"],
+  ask: ['echo', JSON.stringify({ height: 0, hash: '0'.repeat(64), blocks: [] })],
+}
+
+export const relayRows: Bench = () => {
+  const groups = `    - { name: echo, role: miner, count: 2, client: ${JSON.stringify({ exec: echo })} }`
+  return withTestnet(clientYaml('exec', BENCH_TESTNET, groups), async ({ record }) => {
+    const [first, second] = record.nodes.map(({ address }) => address)
+    const { host, client } = first!
+    await until('the client listens', 60_000, () => oneWayMs(host, client!.p2p!, 1).then(Boolean, () => false))
+    const direct = await oneWayMs(host, client!.p2p!)
+    const value = await oneWayMs(second!.host, second!.client!['to echo-0']!)
+    const name = 'relay: one hop through both companions, p50'
+    return [against(direct, { name, value, unit: 'ms', aim: '<= 0.3 ms' })]
+  })
+}
+
+/** Half of the median round trip. */
+async function oneWayMs(host: string, port: number, count = ROUND_TRIPS): Promise<number> {
+  const socket = connect({ host, port, noDelay: true })
+  const times: number[] = []
+  while (times.length < count) {
+    const from = performance.now()
+    socket.write(Buffer.alloc(MESSAGE_BYTES))
+    await once(socket, 'data')
+    times.push(performance.now() - from)
+  }
+  socket.end()
+  return median(times) / 2
+}

@@ -1,0 +1,100 @@
+// Four validators of each client and of each of our stacks, cut into halves: the times that the verdicts report.
+import { clientNames } from '../../../api/protocols.ts'
+import { type StackName, stacks } from '../../../api/stacks.ts'
+import type { Verdict } from '../../../api/verdict.ts'
+import { hasClient } from '../../clients/testnet.ts'
+import { type CommandLine, experimentYaml } from '../../local/command-line.ts'
+import { type Bench, type BenchOptions, median, percentile, type Row } from '../row.ts'
+import { BENCH_TESTNET, fourValidators, withTestnet } from './running.ts'
+
+const partitions = [
+  { seconds: 10, short: 3, long: 15 },
+  { seconds: 60, short: 1, long: 7 },
+]
+/** Columns, by the figures of the finding `one-head`. */
+const steps = { noticedMs: 'noticed', reconnectedMs: 'reconnected', caughtUpMs: 'caught up', tookMs: 'one head' }
+
+const stackYaml = (stack: StackName): string => `apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata: { name: ${BENCH_TESTNET} }
+spec:
+  chain: { blockInterval: 1s }
+  network: { stack: ${stack}, topology: { shape: full } }
+  groups: [{ name: validator, role: miner, count: 4 }]
+`
+
+export const healRows: Bench = async options => {
+  const rows: Row[] = []
+  for (const client of [...clientNames, 'exec'] as const) {
+    const cases = casesOf(client, ['kernel', 'userspace'], options)
+    if (cases.length > 0 && (await hasClient(client)))
+      rows.push(...(await measure(fourValidators(client), cases, options)))
+  }
+  for (const stack of stacks) {
+    const cases = casesOf(stack, ['userspace'], options)
+    if (cases.length > 0) rows.push(...(await measure(stackYaml(stack), cases, options)))
+  }
+  return rows
+}
+
+interface HealCase {
+  readonly name: string
+  readonly injector: Verdict['fidelity']
+  readonly seconds: number
+  readonly count: number
+}
+
+const casesOf = (network: string, injectors: readonly HealCase['injector'][], options: BenchOptions): HealCase[] =>
+  injectors
+    .flatMap(injector =>
+      partitions.map(({ seconds, short, long }) => ({
+        name: `${network}, ${injector}, ${seconds} s`,
+        injector,
+        seconds,
+        count: options.trials ?? (options.long ? long : short),
+      })),
+    )
+    .filter(({ name }) => options.only.test(name))
+
+const measure = (yaml: string, cases: readonly HealCase[], { say }: BenchOptions): Promise<Row[]> =>
+  withTestnet(yaml, async ({ cli, record }) => {
+    const rows: Row[] = []
+    for (const each of cases) {
+      if (each.injector === 'kernel' && record.nodes[0]!.namespace === undefined) {
+        say(`${each.name}: skipped: ${record.whyNoNamespaces ?? 'its nodes have no network namespaces'}`)
+        continue
+      }
+      const verdicts: Verdict[] = []
+      while (verdicts.length < each.count) {
+        const verdict = await cut(cli, each)
+        say(`${each.name}: ${verdict.result}: ${verdict.reason}`)
+        verdicts.push(verdict)
+      }
+      rows.push(...rowsOf(each.name, verdicts))
+    }
+    return rows
+  })
+
+async function cut(cli: CommandLine, { seconds, injector }: HealCase): Promise<Verdict> {
+  const fault = `{ name: cut, duration: ${seconds}s, partition: { shape: halves } }`
+  const file = cli.file('cut.yaml', `${experimentYaml(BENCH_TESTNET, fault)}  injector: ${injector}\n`)
+  const { stdout, stderr } = await cli.run('chaos', 'run', file, '-o', 'json')
+  if (stdout === '') throw new Error(stderr)
+  return JSON.parse(stdout) as Verdict
+}
+
+const inSeconds = (value: number) => ({ value, unit: Number.isNaN(value) ? '' : 's' })
+
+/** Each median is of the runs in which the step was seen. */
+function rowsOf(name: string, verdicts: readonly Verdict[]): Row[] {
+  const secondsTo = (step: string): number[] =>
+    verdicts
+      .flatMap(({ findings }) => findings.find(({ id }) => id === 'one-head')?.figures[step] ?? [])
+      .map(ms => ms / 1_000)
+  const healed = secondsTo('tookMs')
+  return [
+    { name, column: 'healed', value: healed.length, unit: `of ${verdicts.length}` },
+    ...Object.entries(steps).map(([step, column]) => ({ name, column, ...inSeconds(median(secondsTo(step))) })),
+    { name, column: 'one head, worst', ...inSeconds(percentile(healed, 100)) },
+  ]
+}

@@ -1,0 +1,76 @@
+// Four CometBFT validators from nothing to a first block on all: with `trellis up`, and as bare processes with the same files.
+import { join } from 'node:path'
+import type { CompanionConfig } from '../../../api/companion-config.ts'
+import { ClientProcess } from '../../../companion/client-process.ts'
+import type { TestnetRecord } from '../../../operator/local/record.ts'
+import { nodeConfigFile, readJson } from '../../../operator/local/state-folder.ts'
+import { conditions } from '../../../operator/testnet/convergence.ts'
+import { observe } from '../../../tui/source/node-status.ts'
+import { hasClient } from '../../clients/testnet.ts'
+import { until } from '../../support/network.ts'
+import { against, type Bench, median } from '../row.ts'
+import { BENCH_TESTNET, fourValidators, withTestnet } from './running.ts'
+
+const WITHIN_MS = 120_000
+const POLL_MS = 100
+
+export const startRows: Bench = async ({ long, trials = long ? 15 : 5, say }) => {
+  if (!(await hasClient('cometbft'))) return []
+  const [ours, bare]: [number[], number[]] = [[], []]
+  while (ours.length < trials) {
+    const from = performance.now()
+    // On loopback, where the bare processes can then take the same addresses.
+    await withTestnet(fourValidators('cometbft', { kernel: false }), async ({ cli, folder, record }) => {
+      const configs = record.nodes.map(({ name }) => readJson(nodeConfigFile(folder, name)) as CompanionConfig)
+      await until('Converged', WITHIN_MS, async () => (await haveBlock(configs)) && isConverged(record), POLL_MS)
+      ours.push((performance.now() - from) / 1_000)
+      await cli.run('down', BENCH_TESTNET)
+      bare.push(await bareSeconds(configs, cli.folder))
+    })
+    say(`start: ${ours.at(-1)!.toFixed(1)} s, bare ${bare.at(-1)!.toFixed(1)} s`)
+  }
+  const name = 'start: four CometBFT validators Converged, p50'
+  return [against(median(bare), { name, value: median(ours), unit: 's', aim: 'ratio <= 1.2', note: `n=${trials}` })]
+}
+
+async function isConverged({ name, nodes, chain }: TestnetRecord): Promise<boolean> {
+  const now = await observe({ name, nodes: nodes.map(node => ({ ...node, state: 'ready' as const })) })
+  return conditions(now, chain).some(({ name, holds }) => name === 'Converged' && holds)
+}
+
+async function haveBlock(configs: readonly CompanionConfig[]): Promise<boolean> {
+  for (const { client } of configs) {
+    const status = await fetch(`http://${client.host}:${client.api}/status`).then(answer => answer.text(), String)
+    if (!/"latest_block_height":\s*"[1-9]/.test(status)) return false
+  }
+  return true
+}
+
+async function bareSeconds(configs: readonly CompanionConfig[], folder: string): Promise<number> {
+  const processes = configs.map(
+    config =>
+      new ClientProcess({
+        config: withoutRelays(config, configs, join(folder, config.name)),
+        write: () => {},
+        onEnd: ({ reason }) => console.error(`${config.name} ${reason}`),
+      }),
+  )
+  const from = performance.now()
+  try {
+    await Promise.all(processes.map(each => each.start()))
+    await until('a block on all bare processes', WITHIN_MS, () => haveBlock(configs), POLL_MS)
+    return (performance.now() - from) / 1_000
+  } finally {
+    await Promise.all(processes.map(each => each.stop()))
+  }
+}
+
+/** The same node in another folder. It dials its peers directly. */
+function withoutRelays(config: CompanionConfig, all: readonly CompanionConfig[], home: string): CompanionConfig {
+  let text = JSON.stringify(config).replaceAll(config.dataDir, home)
+  for (const { peer, port } of config.client.dials) {
+    const { host, p2p } = all.find(({ name }) => name === peer)!.client
+    text = text.replace(`@${config.client.host}:${port}`, `@${host}:${p2p}`)
+  }
+  return JSON.parse(text) as CompanionConfig
+}
