@@ -1,5 +1,6 @@
 // The protocols that a testnet can run, and how a group chooses the program that runs it.
 import { z } from 'zod'
+import { image } from './pod-settings.ts'
 
 /**
  * `trellis` is our own chain. The nodes of all others are clients of other projects, each with a companion (companion/); with
@@ -88,6 +89,9 @@ const clientSettings = z.strictObject({
   exec: execSettings.optional(),
   /** Another program that takes the same arguments: a name in PATH, or a path relative to this file. */
   command: text.optional(),
+  image: image
+    .meta({ description: 'In a cluster: the image with that program, instead of `image` of the group' })
+    .optional(),
   /** Further arguments, after those of the preset. */
   args: z.array(text).max(64).default([]),
   env: z.record(z.string().min(1).max(256), z.string().max(4_096)).default({}),

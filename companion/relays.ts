@@ -43,8 +43,9 @@ export class ClientRelays {
   /** Identities of the peers by the port at which the client sees them. */
   readonly #peerAt = new Map<number, string>()
   readonly #opened = Promise.withResolvers<void>()
-  /** Why the newest attempt to connect to a peer failed. */
-  dialFailure: string | undefined
+  #dialFailure: string | undefined
+  #acceptFailure: string | undefined
+  #hasDialled = false
 
   constructor(parts: RelaysParts) {
     this.#parts = parts
@@ -77,6 +78,12 @@ export class ClientRelays {
     return this.#peerAt.get(port)
   }
 
+  /** Why the client has no connections, as far as the relays know. */
+  get dialFailure(): string | undefined {
+    const isIdle = !this.#hasDialled && this.#servers.length > 0
+    return this.#acceptFailure ?? (isIdle ? 'its client has not dialled any of its peers' : this.#dialFailure)
+  }
+
   /** To each peer the oldest one. */
   get connections(): readonly ClientPeer[] {
     const byPeer = new Map([...this.#connections].reverse().map(connection => [connection.id, connection]))
@@ -92,6 +99,7 @@ export class ClientRelays {
   /** The client dials a peer. */
   async #dial(socket: Socket, peer: PeerNode): Promise<void> {
     const { config } = this.#parts
+    this.#hasDialled = true
     const gaveUp = new AbortController()
     socket.on('error', () => {})
     const giveUp = (): void => gaveUp.abort(new Error('the client gave up'))
@@ -101,11 +109,11 @@ export class ClientRelays {
     socket.once('close', giveUp)
     try {
       const stream = await this.#greet(peer, config.name, gaveUp.signal)
-      this.dialFailure = undefined
+      this.#dialFailure = undefined
       socket.off('end', giveUp)
       this.#join(sent, stream, socket, { id: peer.peerId, address: peer.host, direction: 'outbound' })
     } catch (error) {
-      this.dialFailure = `${peer.name}: ${(error as Error).message}`
+      this.#dialFailure = `${peer.name}: ${(error as Error).message}`
       socket.destroy()
     }
   }
@@ -143,7 +151,11 @@ export class ClientRelays {
     // From loopback wherever the client listens: all peers have one address, and clients limit connections from other ones.
     const { host, p2p } = config.client
     const socket = connect({ host, port: p2p, localAddress: '127.0.0.1', noDelay: true })
+    socket.once('error', ({ code }: NodeJS.ErrnoException) => {
+      if (code === 'ECONNREFUSED') this.#acceptFailure = `its client does not listen for peers on ${host}:${p2p}`
+    })
     socket.once('connect', () => {
+      this.#acceptFailure = undefined
       const port = socket.localPort!
       this.#peerAt.set(port, peer.peerId)
       socket.once('close', () => this.#peerAt.delete(port))

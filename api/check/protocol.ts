@@ -17,6 +17,7 @@ import type { Rule } from './rules.ts'
 
 /** A validator is a miner: it makes blocks. */
 const foreignRoles: readonly Role[] = ['miner', 'full']
+const WHY_NO_SEEDS = ': clients get fixed peers, because discovered ones would bypass the faults'
 
 /** The shortest time between blocks, and why not less; null where only the client knows. */
 const blockIntervals: Readonly<Record<ForeignProtocol, { readonly leastMs: number; readonly why: string } | null>> = {
@@ -98,7 +99,7 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
           : [
               {
                 path: [...at, 'role'],
-                message: `the protocol \`${protocol}\` has no nodes of role \`${role}\``,
+                message: `the protocol \`${protocol}\` has no nodes of role \`${role}\`${role === 'bootstrap' ? WHY_NO_SEEDS : ''}`,
                 fix: 'write `role: miner` for validators, `role: full` for others',
               },
             ]),

@@ -8,7 +8,7 @@ import { followers, type HeadStatus, headGroups } from './head-groups.ts'
 /** The part of a node's status that conditions depend on. */
 export type StatusExcerpt = Pick<
   NodeStatus,
-  'name' | 'head' | 'recent' | 'finalized' | 'peers' | 'dialFailure' | 'storeFailure'
+  'name' | 'genesis' | 'head' | 'recent' | 'finalized' | 'peers' | 'dialFailure' | 'storeFailure'
 >
 
 export interface Observation {
@@ -160,9 +160,17 @@ function connection({ present, silent }: NetworkAnswers): ConditionState {
   const alone = present.filter(({ peers }) => peers.inbound + peers.outbound === 0)
   if (alone.length === 0 || present.length === 1)
     return { holds: true, code: 'AllConnected', reason: 'every node has peers' }
-  const failed = alone.find(({ dialFailure }) => dialFailure !== undefined)
-  const why = failed ? `; ${failed.name} cannot connect: ${failed.dialFailure}` : ''
+  const why = whyAlone(alone, present)
   return { holds: false, code: 'NodesAlone', reason: `without peers: ${listed(alone.map(({ name }) => name))}${why}` }
+}
+
+/** A clause to append; empty when the answers show no cause. */
+function whyAlone(alone: readonly StatusExcerpt[], present: readonly StatusExcerpt[]): string {
+  const usual = present.find(({ peers }) => peers.inbound + peers.outbound > 0) ?? present[0]!
+  const other = alone.find(({ genesis }) => genesis !== usual.genesis)
+  if (other) return `; the genesis of ${other.name} differs from that of ${usual.name}`
+  const failed = alone.find(({ dialFailure }) => dialFailure !== undefined)
+  return failed ? `; ${failed.name} cannot connect: ${failed.dialFailure}` : ''
 }
 
 /** All nodes follow one chain, and it grows. */

@@ -104,11 +104,26 @@ describe.concurrent('status or `up` says what is wrong with a client that', () =
     },
   )
 
-  test.skipIf(!hasCometbft)('knows none of its peers', async ({ cli }) => {
-    const client = '{ files: { config/config.toml: { p2p: { persistent_peers: "" } } } }'
-    await cli.up(
-      clientYaml('cometbft', 'lonely', `    - { name: validator, role: miner, count: 2, client: ${client} }`),
-    )
-    expect((await cli.run('status', 'lonely')).stdout).toContain('without peers: validator-0, validator-1')
+  test.skipIf(!hasCometbft).for([
+    {
+      does: 'knows none of its peers',
+      second: '{ files: { config/config.toml: { p2p: { persistent_peers: "" } } } }',
+      says: 'b-0 cannot connect: its client has not dialled any of its peers',
+    },
+    {
+      does: 'listens for peers on another port',
+      first: '{ args: [--p2p.laddr, "tcp://127.0.0.1:0"] }',
+      says: 'a-0 cannot connect: its client does not listen for peers on',
+    },
+    {
+      does: 'has another genesis',
+      second: '{ files: { config/genesis.json: { chain_id: other } } }',
+      says: 'the genesis of b-0 differs from that of a-0',
+    },
+  ])('$does', async ({ first = 'cometbft', second = 'cometbft', says }, { cli, expect }) => {
+    const groups = `    - { name: a, role: miner, client: ${first} }\n    - { name: b, role: miner, client: ${second} }`
+    await cli.up(clientYaml('cometbft', 'lonely', groups))
+    const status = async (): Promise<string> => (await cli.run('status', 'lonely')).stdout
+    await expect.poll(status, { interval: 2_000, timeout: 120_000 }).toContain(`without peers: a-0, b-0; ${says}`)
   })
 })

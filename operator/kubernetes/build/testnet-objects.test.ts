@@ -133,6 +133,7 @@ describe('the objects of a testnet', () => {
     expect(JSON.stringify(open)).not.toMatch(/priv_key|a-token/)
     const image = (settings: string) => statefulSets(yaml.replace('role: full', `role: full, ${settings}`))[1]!
     expect(image('image: mine:1').spec!.template.spec!.containers[0]!.image).toBe('mine:1')
+    expect(image('client: { image: mine:2 }').spec!.template.spec!.containers[0]!.image).toBe('mine:2')
     expect(JSON.stringify(image('client: { args: [--x] }').spec!.template)).not.toBe(
       JSON.stringify(statefulSets(yaml)[1]!.spec!.template),
     )

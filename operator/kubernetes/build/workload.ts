@@ -19,7 +19,7 @@ export interface Workload {
 }
 
 export const workloadOf = (spec: Testnet['spec'], group: TestnetGroup, { nodes }: OperatorConfig): Workload => ({
-  image: group.image ?? spec.image ?? clientOf({ spec }, group)?.client.image ?? nodes.image,
+  image: group.client?.image ?? group.image ?? spec.image ?? clientOf({ spec }, group)?.client.image ?? nodes.image,
   resources: completeResources(mergeResources(spec.defaults, group), nodes.resources),
   storage: storageOf(spec, group),
 })

@@ -5,6 +5,7 @@ import { ports } from '../build/names.ts'
 const PEER_PORTS = `TCP ports ${ports.p2p} and ${ports.websocket}`
 
 const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
+  [/^its client /, 'If that lasts, check that `client` of its group leaves ports and peers as Trellis sets them'],
   [
     /ENOTFOUND|EAI_AGAIN|EAI_FAIL/,
     "Their names cannot be resolved: check the cluster's DNS, and that network policies allow port 53",
