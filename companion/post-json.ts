@@ -6,13 +6,13 @@ import { boundedText } from '../foundation/bounded-text.ts'
 const IDLE_MS = 4_000
 const agent = new Agent({ keepAlive: true, timeout: IDLE_MS })
 
-export interface AnswerLimits {
+export interface PostLimits {
   readonly withinMs: number
   readonly maxBytes: number
 }
 
 /** The JSON of the answer, whatever its status. @throws Error when it does not come within the limits, or is no JSON */
-export async function postJson(url: string, value: unknown, { withinMs, maxBytes }: AnswerLimits): Promise<unknown> {
+export async function postJson(url: string, value: unknown, { withinMs, maxBytes }: PostLimits): Promise<unknown> {
   const sent = request(url, { agent, method: 'POST', headers: { 'content-type': 'application/json' } })
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   const timer = setTimeout(() => sent.destroy(new Error(`no answer within ${withinMs / 1_000} s`)), withinMs)

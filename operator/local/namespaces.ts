@@ -94,7 +94,7 @@ export async function removeNamespaces(folder: string): Promise<void> {
     throw new LocalError(
       'no-permission',
       `the network namespaces ${bridge}* cannot be removed: ${(error as Error).message}`,
-      `run \`trellis down ${basename(folder)}\` as root`,
+      `run \`trellis down ${basename(folder)} --keep-data\` as root`,
     )
   }
 }
