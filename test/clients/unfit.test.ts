@@ -9,6 +9,13 @@ import { clientYaml, hasClient, processesOf } from './testnet.ts'
 const exec = (settings: object): string =>
   JSON.stringify({ exec: { command: ['sleep', '1000'], ask: ['true'], ...settings } })
 
+/** A script that listens where CometBFT would. `answer`: the code that handles `response`. */
+const server = (answer: string): string => `#!${process.execPath}
+const config = require('node:fs').readFileSync(process.argv[process.argv.indexOf('--home') + 1] + '/config/config.toml', 'utf8')
+const [, host, port] = /\\[rpc\\][^[]*laddr = "tcp:..(.*):(\\d+)"/.exec(config)
+require('node:http').createServer((_, response) => ${answer}).listen(+port, host)
+`
+
 const hasCometbft = await hasClient('cometbft')
 
 const test = base.extend<{ cli: CommandLine }>({
@@ -38,17 +45,19 @@ describe.concurrent('status or `up` says what is wrong with a client that', () =
       does: 'never answers',
       client: '{ command: ./client }',
       script: '#!/bin/sh\nexec sleep 1000\n',
-      says: 'cometbft does not answer on port 26657: fetch failed: connect ECONNREFUSED',
+      says: 'cometbft does not answer on port 26657: connect ECONNREFUSED',
     },
     {
       does: 'answers something else',
       client: '{ command: ./client }',
-      script: `#!${process.execPath}
-const config = require('node:fs').readFileSync(process.argv[process.argv.indexOf('--home') + 1] + '/config/config.toml', 'utf8')
-const [, host, port] = /\\[rpc\\][^[]*laddr = "tcp:..(.*):(\\d+)"/.exec(config)
-require('node:http').createServer((_, response) => response.end('<html>hello</html>')).listen(+port, host)
-`,
+      script: server(`response.end('<html>hello</html>')`),
       says: 'cometbft does not answer on port 26657: Unexpected token',
+    },
+    {
+      does: 'begins an answer and never ends it',
+      client: '{ command: ./client }',
+      script: server(`response.write('{')`),
+      says: 'cometbft does not answer on port 26657: no answer within 3 s',
     },
     {
       does: 'cannot be prepared',
@@ -95,11 +104,26 @@ require('node:http').createServer((_, response) => response.end('<html>hello</ht
     },
   )
 
-  test.skipIf(!hasCometbft)('knows none of its peers', async ({ cli }) => {
-    const client = '{ files: { config/config.toml: { p2p: { persistent_peers: "" } } } }'
-    await cli.up(
-      clientYaml('cometbft', 'lonely', `    - { name: validator, role: miner, count: 2, client: ${client} }`),
-    )
-    expect((await cli.run('status', 'lonely')).stdout).toContain('without peers: validator-0, validator-1')
+  test.skipIf(!hasCometbft).for([
+    {
+      does: 'knows none of its peers',
+      second: '{ files: { config/config.toml: { p2p: { persistent_peers: "" } } } }',
+      says: 'b-0 cannot connect: its client has not dialled any of its peers',
+    },
+    {
+      does: 'listens for peers on another port',
+      first: '{ args: [--p2p.laddr, "tcp://127.0.0.1:0"] }',
+      says: 'a-0 cannot connect: its client does not listen for peers on',
+    },
+    {
+      does: 'has another genesis',
+      second: '{ files: { config/genesis.json: { chain_id: other } } }',
+      says: 'the genesis of b-0 differs from that of a-0',
+    },
+  ])('$does', async ({ first = 'cometbft', second = 'cometbft', says }, { cli, expect }) => {
+    const groups = `    - { name: a, role: miner, client: ${first} }\n    - { name: b, role: miner, client: ${second} }`
+    await cli.up(clientYaml('cometbft', 'lonely', groups))
+    const status = async (): Promise<string> => (await cli.run('status', 'lonely')).stdout
+    await expect.poll(status, { interval: 2_000, timeout: 120_000 }).toContain(`without peers: a-0, b-0; ${says}`)
   })
 })
