@@ -39,6 +39,8 @@ export const genesisSchema = z.strictObject({
   time: milliseconds,
   /** `dag`: blocks merge others besides their selected parent. Absent for a chain, so that existing genesis hashes do not change. */
   consensus: z.literal('dag').optional(),
+  /** Blocks carry the payloads of an execution client, and no other transactions. */
+  execution: z.literal(true).optional(),
   blockIntervalMs: z.int().min(50).max(3_600_000),
   /** Blocks between checkpoints; votes are cast on checkpoints only. */
   checkpointInterval: z.int().min(1).max(1_024),

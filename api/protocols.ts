@@ -5,7 +5,7 @@ import { z } from 'zod'
  * `trellis` is our own chain. The nodes of all others are clients of other projects, each with a companion (companion/); with
  * `exec` the testnet itself says how they are started and asked.
  */
-export const protocols = ['trellis', 'cometbft', 'bitcoin', 'ethereum', 'exec'] as const
+export const protocols = ['trellis', 'cometbft', 'bitcoin', 'exec'] as const
 export type Protocol = (typeof protocols)[number]
 export type ForeignProtocol = Exclude<Protocol, 'trellis'>
 
@@ -19,7 +19,6 @@ export const finalityOf: Readonly<Record<Protocol, FinalityKind>> = {
   trellis: 'checkpoints',
   cometbft: 'instant',
   bitcoin: 'none',
-  ethereum: 'none',
   exec: 'reported',
 }
 /** Whether votes of the quorum make blocks final, all the time in a healthy network. */
@@ -28,11 +27,13 @@ export const isFinalByVotes = (kind: FinalityKind): boolean => kind === 'checkpo
 /** Clients that clients/ describes. */
 export const clientNames = ['cometbft', 'btcd', 'geth'] as const
 export type ClientName = (typeof clientNames)[number]
-/** What each client speaks; `exec` is a program that the testnet describes. */
-export const protocolOfClient: Readonly<Record<ClientName | 'exec', ForeignProtocol>> = {
+/** Those that execute the blocks of Trellis' own chain: see `chain.execution`. */
+export const executionClients = ['geth'] as const satisfies readonly ClientName[]
+/** The protocol of each client's testnets; `exec` is a program that the testnet describes. */
+export const protocolOfClient: Readonly<Record<ClientName | 'exec', Protocol>> = {
   cometbft: 'cometbft',
   btcd: 'bitcoin',
-  geth: 'ethereum',
+  geth: 'trellis',
   exec: 'exec',
 }
 
@@ -115,6 +116,6 @@ export const client = z
     title: 'a client',
     examples: [...clientNames],
     description:
-      'The program of the group, for a `chain.protocol` other than trellis; a name is short for `{ preset: NAME }`',
+      'The program of the group, for a `chain.protocol` other than trellis, or its execution client; a name is short for `{ preset: NAME }`',
     [ANY_VALUE]: true,
   })

@@ -5,7 +5,7 @@ import { RATE_MEANING } from './link.ts'
 import { API_VERSION, leadingName, metadata, objectName } from './metadata.ts'
 import { places } from './places.ts'
 import { image, podSettings } from './pod-settings.ts'
-import { client, type Protocol, protocols } from './protocols.ts'
+import { client, executionClients, type Protocol, protocols } from './protocols.ts'
 import { discovery, gossipsub, limits, nodeNetwork, nodeSettings } from './settings.ts'
 import { casper, kademlia, type StackName, stacks } from './stacks.ts'
 import { bytes, duration, fraction, percent, rate } from './units.ts'
@@ -45,6 +45,13 @@ const chain = z.strictObject({
    * `trellis` when absent. Nodes of other protocols are clients of other projects (docs/clients.md).
    */
   protocol: z.enum(protocols).optional(),
+  execution: z
+    .enum(executionClients)
+    .meta({
+      description:
+        "Every node runs this execution client of Ethereum, and Trellis' own chain is its consensus layer (docs/clients.md). On one machine only.",
+    })
+    .optional(),
   /**
    * `chain`: one block of each height counts, the others are discarded. `dag`: a block also merges blocks beside its ancestors.
    * Defaults to `dag` with stack kademlia and to `chain` otherwise; the other stacks synchronise chains only.
@@ -259,9 +266,13 @@ export type TestnetNetwork = Testnet['spec']['network']
 
 export const protocolOf = ({ chain }: Pick<Testnet['spec'], 'chain'>): Protocol => chain.protocol ?? 'trellis'
 
+/** Whether each node is a client of another project, or has one as its execution client. */
+export const runsClients = ({ chain }: Pick<Testnet['spec'], 'chain'>): boolean =>
+  protocolOf({ chain }) !== 'trellis' || chain.execution !== undefined
+
 /** Which nodes are connected. Clients of other projects do not look for peers: by default each is connected to all others. */
 export function topologyOf({ chain, network }: Pick<Testnet['spec'], 'chain' | 'network'>): TestnetNetwork['topology'] {
   const { topology } = network
-  const isDefault = topology.shape === 'discovered' && protocolOf({ chain }) !== 'trellis'
+  const isDefault = topology.shape === 'discovered' && runsClients({ chain })
   return isDefault ? { ...topology, shape: 'full' } : topology
 }

@@ -1,4 +1,4 @@
-// The chain of an Ethereum testnet: its genesis, who made a block and when, and transactions of the chaos runner. Pure.
+// The chain of execution clients: its genesis, identities, and transactions of the chaos runner. Pure.
 import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'

@@ -1,5 +1,5 @@
-// geth (github.com/ethereum/go-ethereum): execution clients of Ethereum. They neither make blocks nor choose a chain: their
-// companions do both, as consensus clients would.
+// geth (github.com/ethereum/go-ethereum): an execution client of Ethereum. It does not choose a chain: a node of Trellis is its
+// consensus layer (companion/execution/).
 import { bytesToHex } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../api/node-config.ts'
 import type { ClientNode, Preset } from './client.ts'
@@ -11,6 +11,9 @@ const CATCH_UP_MS = 30_000
 const SILENT_MS = 30_000
 /** The same peer is dialled at most so often (p2p/dial.go). */
 const REDIAL_MS = 35_000
+
+/** By default geth keeps the states of 128 blocks, and cannot execute a branch that forks below them. */
+const keepAllStates = ['--state.scheme', 'hash', '--gcmode', 'archive']
 
 const VERSION = 'v1.17.11'
 
@@ -30,6 +33,7 @@ export const geth: Preset = {
       args: [
         ...['--config', `${node.home}/config.toml`, '--datadir', `${node.home}/data`],
         ...['--networkid', `${CHAIN_ID}`, '--syncmode', 'full', '--nodiscover', '--nat', 'none', '--ipcdisable'],
+        ...keepAllStates,
         ...['--nodekeyhex', bytesToHex(nodeKey(node.keys.network.publicKey))],
         ...['--http', '--http.addr', host, '--http.port', `${api}`, '--http.api', 'eth,net,web3,admin,txpool,testing'],
         ...['--authrpc.addr', host, '--authrpc.port', `${engine}`, '--miner.gaslimit', `${gasLimit(node.chain)}`],
@@ -37,7 +41,7 @@ export const geth: Preset = {
       files: { 'config.toml': config(node), 'genesis.json': ethereumGenesis(node.chain) },
       genesis: 'genesis.json',
       initial: {},
-      prepare: [['geth', '--datadir', `${node.home}/data`, 'init', `${node.home}/genesis.json`]],
+      prepare: [['geth', '--datadir', `${node.home}/data`, ...keepAllStates, 'init', `${node.home}/genesis.json`]],
       chainData: ['data'],
     }
   },

@@ -10,5 +10,4 @@ export const clients: Readonly<Record<ClientName, Preset>> = { cometbft, btcd, g
 export const defaultClients: Readonly<Record<Exclude<ForeignProtocol, 'exec'>, Preset>> = {
   cometbft,
   bitcoin: btcd,
-  ethereum: geth,
 }

@@ -4,7 +4,6 @@ import type { CompanionConfig } from '../api/companion-config.ts'
 import type { BlockRef, PeerStatus } from '../api/observation.ts'
 import type { Submission, TransactionView } from '../node/http/view.ts'
 import type { Log } from '../node/observe/log.ts'
-import type { BlockExchange } from './block-exchange.ts'
 
 export interface ClientHead {
   /** 64 lowercase hex digits; absent before the first block. */
@@ -61,6 +60,4 @@ export interface ChainApiParts {
   readonly peerAt: (port: number) => string | undefined
   /** Connections that the companions carry. */
   readonly connections: () => readonly ClientPeer[]
-  /** For clients that do not spread blocks themselves. */
-  readonly exchange: BlockExchange
 }

@@ -4,6 +4,7 @@ import type { CompanionConfig, CompanionRoster } from '../api/companion-config.t
 import { type ForeignProtocol, finalityOf, protocolOfClient } from '../api/protocols.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { SkewRefused, steadyNow } from '../node/clock.ts'
+import { ConfigError } from '../node/config.ts'
 import { LinkRows } from '../node/faults/link-rows.ts'
 import { standingLinks } from '../node/faults/standing.ts'
 import { linkTransport } from '../node/faults/transport.ts'
@@ -19,12 +20,10 @@ import { createMetrics } from '../node/observe/metrics.ts'
 import { Observer } from '../node/observe/observer.ts'
 import { Wire } from '../node/tls/wire.ts'
 import { bitcoinApi } from './bitcoin-api.ts'
-import { BlockExchange } from './block-exchange.ts'
 import type { ChainApi, ChainApiParts } from './chain-api.ts'
 import { ClientProcess, type ClientProcessParts } from './client-process.ts'
 import { ClientWatch } from './client-watch.ts'
 import { cometbftApi } from './cometbft-api.ts'
-import { ethereumApi } from './ethereum-api.ts'
 import { execApi } from './exec-api.ts'
 import { ClientRelays } from './relays.ts'
 import { ClientView } from './view.ts'
@@ -32,7 +31,6 @@ import { ClientView } from './view.ts'
 const apis: Readonly<Record<ForeignProtocol, (parts: ChainApiParts) => ChainApi>> = {
   cometbft: cometbftApi,
   bitcoin: bitcoinApi,
-  ethereum: ethereumApi,
   exec: execApi,
 }
 
@@ -60,6 +58,8 @@ export class Companion {
     const { config, log } = parts
     const { listen, announce = listen.host, nodes, testnet, name, group } = config
     const protocol = protocolOfClient[config.client.name]
+    if (protocol === 'trellis')
+      throw new ConfigError(`client.name: ${config.client.name} is an execution client: run it with execution.js`)
     this.#nodes = nodes
     this.#metrics = createMetrics({ testnet, node: name, group })
     this.#observer = new Observer({ log, metrics: this.#metrics, now: Date.now })
@@ -80,16 +80,13 @@ export class Companion {
       wire,
       nodeNamed: name => this.#nodes.find(node => node.name === name && name !== config.name),
       onChange: () => this.#api.reportsBlocks && this.#watch.hurry(),
-      onExchange: peer => void exchange.join(peer),
     })
-    const exchange = new BlockExchange({ dials: this.#relays.exchanges })
     this.#api = apis[protocol]({
       config,
       log,
       restart: () => this.#client.restart(),
       peerAt: port => this.#relays.peerAt(port),
       connections: () => this.#relays.connections,
-      exchange,
     })
     this.#watch = new ClientWatch({
       api: this.#api,

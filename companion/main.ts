@@ -3,6 +3,7 @@
 import { companionConfigSchema, companionRosterSchema } from '../api/companion-config.ts'
 import { runProcess } from '../node/run-process.ts'
 import { Companion } from './companion.ts'
+import { exitWithClient } from './exit.ts'
 import { install } from './install.ts'
 
 const [first, folder] = process.argv.slice(2)
@@ -16,9 +17,6 @@ else
         config,
         log,
         write: output => process.stdout.write(output),
-        onEnd: ({ wasRunning, reason }) => {
-          log.error(wasRunning ? 'client ended' : 'cannot run', { error: `${config.client.name} ${reason}` })
-          process.exit(wasRunning ? 1 : 3)
-        },
+        onEnd: end => exitWithClient(config.client.name, end, log),
       }),
   })

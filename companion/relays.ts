@@ -11,12 +11,8 @@ import { hostComponent } from '../node/stacks/addresses.ts'
 import type { RawConnection, Wire } from '../node/tls/wire.ts'
 import type { ClientPeer } from './chain-api.ts'
 
-/**
- * The first bytes of a connection between companions are the name of the one that dialled, and BLOCKS if the companions use it
- * themselves; filled up with zeros.
- */
+/** The first bytes of a connection between companions are the name of the one that dialled, filled up with zeros. */
 const GREETING_BYTES = 80
-const BLOCKS = ' blocks'
 /** What a client sends before the peer is reached: the first message of its handshake. */
 const MAX_EARLY_BYTES = 65_536
 /** Connections of one client to one relay: a client has one to each peer, and old ones that have not ended yet. */
@@ -31,8 +27,6 @@ export interface RelaysParts {
   readonly wire: Wire
   /** Called when a connection of clients was opened or closed. */
   readonly onChange: () => void
-  /** Takes a connection on which a peer's companion exchanges blocks. */
-  readonly onExchange: (peer: Duplex) => void
 }
 
 export class ClientRelays {
@@ -110,15 +104,6 @@ export class ClientRelays {
     }
   }
 
-  /** For each peer that the client dials, a function that connects to its companion, to exchange blocks. */
-  get exchanges(): readonly ((signal: AbortSignal) => Promise<Duplex>)[] {
-    const { config, nodeNamed } = this.#parts
-    return config.client.dials
-      .map(({ peer }) => nodeNamed(peer))
-      .filter(node => node !== undefined)
-      .map(node => signal => this.#greet(node, `${config.name}${BLOCKS}`, signal))
-  }
-
   /** Connects to the companion of a peer. */
   async #greet({ peerId, host, p2p }: PeerNode, text: string, signal: AbortSignal): Promise<Duplex> {
     await this.#opened.promise
@@ -130,16 +115,14 @@ export class ClientRelays {
     return connection.stream
   }
 
-  /** The companion of a peer passes on a connection of its client, or exchanges blocks. */
+  /** The companion of a peer passes on a connection of its client. */
   async #accept({ stream, identify }: RawConnection): Promise<void> {
     const { config, nodeNamed } = this.#parts
     stream.on('error', () => {})
-    const greeting = (await greetingOf(stream)) ?? ''
-    const peer = nodeNamed(greeting.replace(BLOCKS, ''))
+    const peer = nodeNamed((await greetingOf(stream)) ?? '')
     if (!peer) return void stream.destroy()
     identify(peer.peerId)
     await this.#opened.promise
-    if (greeting !== peer.name) return this.#parts.onExchange(stream)
     const socket = connect({ host: config.client.host, port: config.client.p2p, noDelay: true })
     socket.once('connect', () => {
       const port = socket.localPort!

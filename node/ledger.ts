@@ -19,6 +19,7 @@ import {
 } from './chain/index.ts'
 import { Pool } from './chain/pool.ts'
 import { steadyNow } from './clock.ts'
+import { Payloads } from './execution/payloads.ts'
 import type { NodeContext } from './node-context.ts'
 import { storeEvidence } from './observe/evidence.ts'
 import type { PeerId, Stack, Topic } from './port/stack.ts'
@@ -54,6 +55,8 @@ export class Ledger {
   readonly store: Store
   readonly verifier = new Verifier()
   readonly pool: Pool
+  /** With an execution client. */
+  readonly payloads: Payloads | undefined
   readonly importer: Importer
   readonly votes: VoteProcessor
   readonly mempool: Mempool
@@ -73,18 +76,22 @@ export class Ledger {
     this.store = store
     this.#snapshots = new Snapshots(chain, store)
     this.pool = new Pool(chain.domain)
+    const payloads = context.execution && new Payloads(context.execution, chain, store)
+    this.payloads = payloads
     const verifier = this.verifier
     const onEquivocation = (evidence: Equivocation): void => this.#equivocated(evidence)
     this.importer = new Importer({
       chain,
       store,
       verifier,
+      payloads,
       now,
       clock,
       alreadyVerified: this.pool.holds,
       events: {
         onImported: (record, block, from, receivedAt) => {
-          observer.block(record, block.transactions.length, from, receivedAt)
+          const transactions = payloads?.transactionIds(block.transactions) ?? block.transactions
+          observer.block(record, transactions.length, from, receivedAt)
           this.#listener?.blockImported(record.hash)
           this.votes.blockImported(record.hash).catch(error => context.failed('early votes', error))
         },
@@ -101,8 +108,14 @@ export class Ledger {
       importer: this.importer,
       verifier,
       events: {
-        onJustified: checkpoint => observer.justified(checkpoint),
-        onFinalized: checkpoint => observer.finalized(checkpoint),
+        onJustified: checkpoint => {
+          observer.justified(checkpoint)
+          this.#passOnForkChoice()
+        },
+        onFinalized: checkpoint => {
+          observer.finalized(checkpoint)
+          this.#passOnForkChoice()
+        },
         onEquivocation,
         onRejected: reason => observer.voteRejected(reason),
       },
@@ -126,6 +139,7 @@ export class Ledger {
     const key = seed === undefined ? undefined : signingKey(seed)
     // A miner that joined after genesis has no weight: it only follows the chain.
     if (key && chain.weightOf(toHex(key.publicKey)) !== undefined) await ledger.#validate(key)
+    ledger.#passOnForkChoice()
     return ledger
   }
 
@@ -188,7 +202,7 @@ export class Ledger {
 
   async #validate(key: SigningKey): Promise<void> {
     const { config, clock, failed } = this.#context
-    const { chain, pool } = this
+    const { chain, pool, payloads } = this
     this.#voter = await Voter.open(chain, key, this.store, vote => this.#castVote(vote))
     this.#producer = new Producer({
       chain,
@@ -197,11 +211,23 @@ export class Ledger {
         const lots = chain.genesis.consensus === 'dag' ? lotsOf(key.publicKey, chain.head.hash) : undefined
         return pool.select(address => chain.account(address), config.genesis.maxBlockBytes, lots)
       },
+      carriers: payloads && (() => this.#betweenBlocks('own payload', () => payloads.build(key, clock()))),
       deliver: block => this.#deliver(block).catch(error => failed('own block', error)),
       now: clock,
       checkedHeight: () => this.#listener?.checkedHeight() ?? 0,
       settled: () => this.importer.settled(MAX_CATCH_UP_INTERVALS * config.genesis.blockIntervalMs),
     })
+  }
+
+  /** To an execution client. The importer does that itself when the head moves. */
+  #passOnForkChoice(): void {
+    const { payloads } = this
+    if (payloads) void this.#betweenBlocks('fork choice', () => payloads.follow())
+  }
+
+  /** Undefined after a failure, which is logged. */
+  #betweenBlocks<T>(name: string, work: () => Promise<T>): Promise<T | undefined> {
+    return this.importer.exclusive(work).catch(error => void this.#context.failed(name, error))
   }
 
   #createLoad(): LoadGenerator | undefined {
@@ -247,11 +273,14 @@ export class Ledger {
   }
 
   #headMoved(change: Reorg, reverted: readonly SignedTransaction[], applied: readonly SignedTransaction[]): void {
-    const { chain } = this
-    const { returned, dropped } = this.pool.reorg(reverted, applied, address => chain.account(address))
+    const { chain, payloads } = this
+    // An execution client has a pool of its own.
+    const { returned, dropped } = payloads
+      ? { returned: payloads.returned(reverted, applied), dropped: [] }
+      : this.pool.reorg(reverted, applied, address => chain.account(address))
     this.#context.observer.head(chain.head, change, returned.length, dropped.length)
     this.#context.observer.merged(change.applied.reduce((sum, hash) => sum + (chain.get(hash)?.merged.length ?? 0), 0))
-    this.mempool.respread(returned)
+    if (!payloads) this.mempool.respread(returned)
     this.#listener?.headMoved(change)
     this.#producer?.headMoved()
     this.#voter?.headMoved().catch(error => this.#context.failed('vote', error))

@@ -1,5 +1,6 @@
 // What every part of one node shares.
 import type { NodeConfig } from '../api/node-config.ts'
+import type { ExecutionPort } from './execution/port.ts'
 import type { Log } from './observe/log.ts'
 import type { Metrics } from './observe/metrics.ts'
 import type { Observer } from './observe/observer.ts'
@@ -9,6 +10,8 @@ export interface NodeContext {
   readonly log: Log
   readonly metrics: Metrics
   readonly observer: Observer
+  /** With `chain.execution`. */
+  readonly execution?: ExecutionPort | undefined
   /** Wall clock, milliseconds since the epoch: for dates only; waits and decays use steadyNow. */
   readonly now: () => number
   /** The clock that the chain reads, which a fault may skew (ChainClock). */

@@ -3,11 +3,13 @@ import type { NodeConfig, Roster } from '../api/node-config.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { genesisBlock } from './chain/index.ts'
 import { ChainClock, steadyNow } from './clock.ts'
+import type { ExecutionPort } from './execution/port.ts'
 import { LinkRows } from './faults/link-rows.ts'
 import { standingLinks } from './faults/standing.ts'
 import { linkTransport } from './faults/transport.ts'
 import { startAdminServer } from './http/admin.ts'
 import { startPublicServer } from './http/public.ts'
+import type { NodeReader } from './http/view.ts'
 import { Ledger } from './ledger.ts'
 import { ownProcess } from './lifecycle/own-process.ts'
 import { LightLedger } from './light/light-ledger.ts'
@@ -40,7 +42,15 @@ interface Parts {
   readonly partition: PartitionWatch
 }
 
+/** What an execution client adds to a node. */
+export interface NodeExecution {
+  readonly port: ExecutionPort
+  /** What the public port shows instead of the node's own view. */
+  readonly view: (own: NodeReader) => NodeReader
+}
+
 export class Node {
+  readonly #execution: NodeExecution | undefined
   readonly #context: NodeContext
   readonly #startedAt = Date.now()
   readonly #clock: ChainClock
@@ -54,7 +64,8 @@ export class Node {
   #storeFailure: string | undefined
   #left: Promise<void> | undefined
 
-  constructor(config: NodeConfig, log: Log) {
+  constructor(config: NodeConfig, log: Log, execution?: NodeExecution) {
+    this.#execution = execution
     const metrics = createMetrics({ testnet: config.testnet, node: config.name, group: config.group })
     // Events carry the true time: those of several nodes could not be ordered if one had a skewed clock.
     const observer = new Observer({ log, metrics, now: Date.now })
@@ -69,6 +80,7 @@ export class Node {
       now: Date.now,
       clock: this.#clock.now,
       observer,
+      execution: execution?.port,
       failed: (work, error) => {
         // Once the store has failed, further errors follow from that failure, which is logged.
         if (this.#storeFailure === undefined) log.error(work, { error: String(error) })
@@ -100,6 +112,11 @@ export class Node {
     }, MAINTENANCE_MS)
     this.#ready = true
     log.info('ready', { addresses: stack.addresses(), sinceMs: now() - this.#startedAt })
+  }
+
+  /** Its link rows, once it has started. */
+  get links(): LinkRows {
+    return this.#parts!.links
   }
 
   /** Applies a changed roster: other nodes, or other links between regions. */
@@ -227,8 +244,8 @@ export class Node {
       storeFailure: () => this.#storeFailure,
       now: clock,
     }
-    const view =
-      ledger instanceof LightLedger ? new LightView({ ...shown, ledger }) : new FullView({ ...shown, ledger })
+    const own = ledger instanceof LightLedger ? new LightView({ ...shown, ledger }) : new FullView({ ...shown, ledger })
+    const view = this.#execution?.view(own) ?? own
     const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
     const events = { events: observer.events, startedAt: this.#startedAt, onClients }
     this.#servers.push(await startPublicServer({ host, port: http, view, metrics, events, onDefect }))

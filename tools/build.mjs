@@ -56,6 +56,7 @@ await bundle({
     'pause-child': 'node/lifecycle/pause-child.ts',
     'signature-worker': 'node/validation/signature-worker.ts',
     companion: 'companion/main.ts',
+    execution: 'companion/execution/main.ts',
     operator: 'operator/kubernetes/main.ts',
     runner: 'operator/kubernetes/runner/main.ts',
     agent: 'chaos/agent/main.ts',

@@ -34,7 +34,7 @@ interface Manifest {
 /** What the command reads at run time, and what npm shows. */
 const packageFiles = ['bin/trellis', 'examples', 'charts/trellis', 'LICENSE', 'README.md']
 /** The other bundles run in images. */
-const commandBundle = /^(trellis|node|companion|pause-child|signature-worker|sim)\b/
+const commandBundle = /^(trellis|node|companion|execution|pause-child|signature-worker|sim)\b/
 
 /** Replaces `folder`. Its files are named in docs/install.md. */
 export async function writeRelease(folder: string, { images }: { images: boolean }): Promise<void> {

@@ -40,7 +40,7 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
   fetch: [
     example('trellis fetch cometbft', 'CometBFT, for `chain.protocol: cometbft`'),
     example('trellis fetch btcd', 'btcd, for `chain.protocol: bitcoin`'),
-    example('trellis fetch geth', 'geth, for `chain.protocol: ethereum`'),
+    example('trellis fetch geth', 'geth, for `chain.execution: geth`'),
   ],
   watch: [
     example('trellis watch quickstart', 'the dashboard; ? lists its keys, q quits'),

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import type { ChaosExperiment } from '../api/experiment.ts'
-import { protocolOf, type Testnet } from '../api/testnet.ts'
+import { protocolOf, runsClients, type Testnet } from '../api/testnet.ts'
 import { clients } from '../clients/index.ts'
 import { nodeProgram } from '../operator/local/program.ts'
 import type { ProvisionOptions } from '../operator/local/provision.ts'
@@ -21,7 +21,7 @@ export function withPrograms(
   env: NodeJS.ProcessEnv,
 ): ChaosExperiment {
   const protocol = protocolOf(spec)
-  const isFit = protocol === 'trellis' ? existsSync : isExecutable
+  const isFit = runsClients(spec) ? isExecutable : existsSync
   const faults = experiment.spec.faults.map(fault => {
     const { command } = fault.replace ?? {}
     if (command === undefined) return fault
@@ -62,7 +62,7 @@ export const programsOf = (
     )
   }
   return {
-    program: nodeProgram(env, protocolOf(spec)),
+    program: nodeProgram(env, spec),
     clientCommand: ({ group }, [program = '', ...words]) => [
       find(program, group),
       ...words.map(word => (/^\.\.?\//.test(word) ? absolute(word) : word)),

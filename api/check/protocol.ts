@@ -2,6 +2,7 @@
 import type { Path, RuleViolation } from '../errors.ts'
 import { valueAt } from '../explain.ts'
 import {
+  type ClientName,
   type ClientSettings,
   clientNames,
   type ExecSettings,
@@ -24,8 +25,6 @@ const blockIntervals: Readonly<Record<ForeignProtocol, { readonly leastMs: numbe
   cometbft: { leastMs: 300, why: 'the votes for a block take' },
   // Among eleven blocks, headers must have different seconds.
   bitcoin: { leastMs: 200, why: 'the times in block headers allow' },
-  // They are whole seconds, and each later than the one before.
-  ethereum: { leastMs: 1_000, why: 'the times in blocks allow' },
   exec: null,
 }
 /** As the schema fills them in. */
@@ -33,6 +32,7 @@ const usualFinality: Testnet['spec']['chain']['finality'] = { checkpointInterval
 
 /** Fields of our own chain and its network stacks, in the spec and in its layers. */
 const ownFields: readonly string[] = [
+  'chain.execution',
   'chain.consensus',
   'load',
   'network.discovery',
@@ -43,18 +43,22 @@ const ownFields: readonly string[] = [
 ]
 const ownLayerFields: readonly string[] = ['websocket', 'network']
 
+/** What `spec.chain` says in a testnet of this client. */
+export const chainFieldOf = (client: ClientName | 'exec'): string =>
+  protocolOfClient[client] === 'trellis' ? `execution: ${client}` : `protocol: ${protocolOfClient[client]}`
+
 export function checkProtocol({ spec }: Testnet): RuleViolation[] {
   const protocol = protocolOf(spec)
   if (protocol === 'trellis')
     return spec.groups.flatMap(({ client }, index) =>
-      client === undefined
+      client === undefined || spec.chain.execution !== undefined
         ? []
         : [
             {
               path: ['spec', 'groups', index, 'client'],
               atKey: true,
               message: "does not apply to Trellis' own chain",
-              fix: `write \`protocol: ${protocolOfClient[client.preset ?? 'cometbft']}\` in spec.chain, or remove it`,
+              fix: `write \`${chainFieldOf(client.preset ?? 'cometbft')}\` in spec.chain, or remove it`,
             },
           ],
     )
@@ -168,7 +172,7 @@ function unknownPlaceholders(exec: ExecSettings): { field: string; name: string;
 /** In CEL, where `self` is the spec: whether the nodes are clients of other projects. */
 export const isForeign = "self.chain.?protocol.orValue('trellis') != 'trellis'"
 /** Whose makers publish an image. */
-const published: readonly ForeignProtocol[] = ['cometbft', 'ethereum']
+const published: readonly ForeignProtocol[] = ['cometbft']
 
 /** For the API server: on one machine, no image is needed. */
 export const protocolRules: readonly Rule[] = [

@@ -12,6 +12,7 @@ import {
   MAX_STATIC_PEERS,
   MAX_VALIDATORS,
 } from '../testnet.ts'
+import { executionRules } from './execution.ts'
 import { joinRules } from './joins.ts'
 import { lightRules } from './light.ts'
 import { MAX_BOOTSTRAP_NODES } from './network.ts'
@@ -195,7 +196,7 @@ const network: readonly Rule[] = [
   },
   {
     path: 'spec',
-    rule: `${SHAPE} != 'discovered' || ${isForeign} || ${nodes} == 1 || self.groups.exists(g, g.role == 'bootstrap')`,
+    rule: `${SHAPE} != 'discovered' || ${isForeign} || has(self.chain.execution) || ${nodes} == 1 || self.groups.exists(g, g.role == 'bootstrap')`,
     message: 'nodes cannot find each other: add a group of role bootstrap, or a static topology',
     fieldPath: '.groups',
   },
@@ -244,6 +245,7 @@ export const testnetRules: KindRules = {
     ...lightRules,
     ...chain,
     ...protocolRules,
+    ...executionRules,
     ...unchangeableRules,
   ],
   listKeys: {

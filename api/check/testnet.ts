@@ -3,6 +3,7 @@ import type { Path, RuleViolation } from '../errors.ts'
 import type { Kind } from '../parse.ts'
 import { type Testnet, testnetSchema } from '../testnet.ts'
 import { checkChain } from './chain.ts'
+import { checkExecution } from './execution.ts'
 import { checkGroups } from './groups.ts'
 import { checkJoins } from './joins.ts'
 import { checkLight } from './light.ts'
@@ -20,6 +21,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkLight(testnet),
     ...checkChain(testnet),
     ...checkProtocol(testnet),
+    ...checkExecution(testnet),
   ]
 }
 
@@ -33,6 +35,11 @@ const SAME_IN_GROUP = 'it is the same for all nodes of a group: put this node in
 const hints: readonly (readonly [pattern: string, fix: string])[] = [
   ['status', 'a file describes what to run, not its status: remove it'],
   ['spec.observability', NOT_YET],
+  [
+    'spec.chain.protocol=ethereum',
+    "write `execution: geth` instead: Trellis' own chain is the consensus layer of geth",
+  ],
+  ['spec.groups.*.execution', 'every node executes the blocks: write it in `spec.chain`'],
   ['spec.network.websocket', 'the websocket stack has no parameters: write `stack: websocket`'],
   ['spec.defaults.network', 'write network parameters of the whole testnet in `spec.network`'],
   ['spec.defaults.load', WHOLE_TESTNET],

@@ -1,4 +1,5 @@
-# Cuts four validators in half: both halves produce blocks, and after the heal one half switches to the longer chain of the other.
+# Cuts four validators in half: both halves produce blocks, and none become final. After the heal the geths of one half revert
+# theirs, their transactions get new receipts, and finality resumes.
 #   trellis chaos run examples/clients/geth-halves.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment

@@ -1,4 +1,4 @@
-# Four validators and a full node, each a geth of its own. Trellis produces the blocks and chooses the longest chain (docs/clients.md):
+# Four validators and a full node, each with a geth beside it. Trellis' own chain is their consensus layer (docs/clients.md):
 #   trellis fetch geth
 #   trellis up examples/clients/geth.yaml
 apiVersion: trellis.dev/v1alpha1
@@ -6,7 +6,7 @@ kind: Testnet
 metadata:
   name: geth
 spec:
-  chain: { protocol: ethereum, blockInterval: 2s }
+  chain: { execution: geth, blockInterval: 1s }
   groups:
     - name: validator
       role: miner

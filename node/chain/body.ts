@@ -13,6 +13,9 @@ export type AlreadyVerified = (id: Hash, signature: Uint8Array) => boolean
 
 const OFFSET_BYTES = 4
 
+/** Of a transaction without payload. */
+export const MIN_BYTES_IN_BODY = OFFSET_BYTES + MIN_TRANSACTION_BYTES
+
 /** Bytes of one encoded signed transaction. */
 export const transactionBytes = ({ message }: SignedTransaction): number =>
   MIN_TRANSACTION_BYTES + message.payload.length

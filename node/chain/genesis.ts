@@ -5,7 +5,7 @@ import { emptyState, getAccount, type State, setAccount, stateRoot } from './acc
 import { MAX_UINT } from './bounds.ts'
 import { fromHex } from './hex.ts'
 import { blockRoot } from './roots.ts'
-import { dagGenesisType, genesisType } from './ssz.ts'
+import { genesisType, variantGenesisType } from './ssz.ts'
 import { recordOf } from './tree.ts'
 import type { Address, BlockRecord, Header } from './types.ts'
 
@@ -44,8 +44,9 @@ function configurationRoot(genesis: Genesis): Uint8Array {
     validators: genesis.validators.map(({ publicKey, weight }) => ({ publicKey: fromHex(publicKey), weight })),
     accounts: genesis.accounts.map(({ address, balance }) => ({ address: fromHex(address), balance })),
   }
-  if (genesis.consensus === undefined) return genesisType.hashTreeRoot(configuration)
-  return dagGenesisType.hashTreeRoot({ consensus: new TextEncoder().encode(genesis.consensus), configuration })
+  const variant = genesis.execution ? 'execution' : genesis.consensus
+  if (variant === undefined) return genesisType.hashTreeRoot(configuration)
+  return variantGenesisType.hashTreeRoot({ variant: new TextEncoder().encode(variant), configuration })
 }
 
 /** The genesis block of a configuration. Throws GenesisError for values the schema cannot refuse field by field. */

@@ -80,8 +80,8 @@ export const genesisType = new ContainerType({
   accounts: new ListCompositeType(new ContainerType({ address: bytes32, balance: uint64 }), MAX_GENESIS_ACCOUNTS),
 })
 
-/** Of a DAG. A chain's configuration has no field for the consensus, so that its hash stays what it was without one. */
-export const dagGenesisType = new ContainerType({ consensus: new ByteListType(32), configuration: genesisType })
+/** Of a DAG, or of a chain with execution clients. A plain chain has no such field, so that its hash stays what it was. */
+export const variantGenesisType = new ContainerType({ variant: new ByteListType(32), configuration: genesisType })
 
 /** Bytes that are not the canonical encoding of the expected object. */
 export class DecodeError extends Error {

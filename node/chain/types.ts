@@ -109,6 +109,7 @@ export type InvalidCode =
   | 'not-linked'
   | 'bad-checkpoint'
   | 'bad-merge'
+  | 'bad-payload'
 
 export type Invalid = { readonly kind: 'invalid'; readonly code: InvalidCode; readonly message: string }
 

@@ -67,7 +67,9 @@ export class FullView extends BaseView implements NodeReader {
     const { ledger } = this.#parts
     const [found, body] = await Promise.all([readHeader(ledger, hash), ledger.store.body(hash)])
     if (found === undefined || body === undefined) return undefined
-    const transactions = decodeBody(body).map(transaction => transactionId(transaction, ledger.chain.domain))
+    const own = decodeBody(body)
+    const transactions =
+      ledger.payloads?.transactionIds(own) ?? own.map(transaction => transactionId(transaction, ledger.chain.domain))
     return { ...found.view, transactionCount: transactions.length, transactions }
   }
 }

@@ -15,6 +15,8 @@ export interface ProducerParts {
   readonly chain: Chain
   readonly key: SigningKey
   readonly candidates: () => Iterable<SignedTransaction>
+  /** With an execution client, instead of `candidates`: the body of a block on the head; undefined when there is none. */
+  readonly carriers?: (() => Promise<readonly SignedTransaction[] | undefined>) | undefined
   /** Stores, imports and spreads a finished block. */
   readonly deliver: (block: Block) => Promise<void>
   readonly now: () => number
@@ -109,9 +111,18 @@ export class Producer {
     await settled()
     if (draw === undefined || draw !== this.#draw || draw.parent !== chain.head.hash) return
     if (now() < draw.due) this.headMoved()
-    else if (checkedHeight() <= chain.head.height + MAX_BEHIND) this.#build(draw)
+    else if (checkedHeight() <= chain.head.height + MAX_BEHIND) await this.#buildOnHead(draw)
     // Those blocks move the head when they arrive. If they never do, sync drops their branch.
     else this.#timer = setTimeout(() => this.#due(), chain.genesis.blockIntervalMs)
+  }
+
+  async #buildOnHead(draw: Draw): Promise<void> {
+    const { chain, carriers, settled } = this.#parts
+    if (carriers === undefined) return this.#build(draw)
+    const body = await carriers()
+    // Another block may have come first while the execution client worked.
+    await settled()
+    if (body && draw === this.#draw && draw.parent === chain.head.hash) this.#build(draw, () => body)
   }
 
   /** Producers propose in parallel: a block beside the head is merged by the next one. */
@@ -129,8 +140,8 @@ export class Producer {
     }, this.#untilMs(draw.due))
   }
 
-  #build({ parent, ticket }: Draw): void {
-    const { chain, key, now, candidates, deliver } = this.#parts
+  #build({ parent, ticket }: Draw, candidates = this.#parts.candidates): void {
+    const { chain, key, now, deliver } = this.#parts
     if (this.#builtOn.includes(parent)) return
     this.#builtOn.push(parent)
     if (this.#builtOn.length > MAX_BUILT_ON) this.#builtOn.shift()

@@ -19,6 +19,7 @@ import {
 } from '../chain/index.ts'
 import { type Orphan, Orphans } from '../chain/orphans.ts'
 import { steadyNow } from '../clock.ts'
+import type { Payloads } from '../execution/payloads.ts'
 import { executedBy, replayTo, revertedWith, withBodies } from '../store/replay.ts'
 import type { MainBlock, Store } from '../store/store.ts'
 import type { Verifier } from './verifier.ts'
@@ -52,6 +53,8 @@ export interface ImporterParts {
   readonly chain: Chain
   readonly store: Store
   readonly verifier: Verifier
+  /** With an execution client. */
+  readonly payloads?: Pick<Payloads, 'check' | 'follow'> | undefined
   readonly events: ImportEvents
   readonly now: () => number
   /** What header timestamps are compared with; `now` when absent. */
@@ -220,9 +223,10 @@ export class Importer {
   }
 
   async #execute(block: CheckedBlock, hash: Hash, from: string, receivedAt: number): Promise<ImportOutcome> {
-    const { chain, store, events } = this.#parts
+    const { chain, store, events, payloads } = this.#parts
     const insert = () => withBodies(store, bodies => chain.insert(block, bodies))
-    let result = await insert()
+    const refused = payloads && (await payloads.check(block))
+    let result = refused ?? (await insert())
     if (result.kind === 'missing-state') {
       await replayTo(chain, store, toHex(block.header.message.parents[0]!))
       result = await insert()
@@ -252,7 +256,7 @@ export class Importer {
 
   /** Also called when a vote moved the head; only from inside `exclusive` or an import. */
   async headMoved(change: Reorg): Promise<void> {
-    const { chain, store, events } = this.#parts
+    const { chain, store, events, payloads } = this.#parts
     // A vote may lead to a branch whose states are no longer in memory.
     const broken = await replayTo(chain, store, chain.head.hash)
     if (broken !== undefined) throw new Error(`state of head ${chain.head.hash} cannot be rebuilt: ${broken}`)
@@ -267,6 +271,7 @@ export class Importer {
       blocks.push({ hash, merged: chain.get(hash)?.merged ?? [], transactions: ids })
     }
     await store.setMain(change.ancestor.height + 1, blocks, change.ancestor.height + change.reverted.length)
+    if (payloads) await payloads.follow()
     events.onHead(change, reverted, applied)
   }
 

@@ -2,7 +2,7 @@
 // command, the source for a command that runs from source. So nodes are always from the same build as the command.
 import { existsSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import type { Protocol } from '../../api/protocols.ts'
+import { protocolOf, type Testnet } from '../../api/testnet.ts'
 import { LocalError } from './errors.ts'
 
 /**
@@ -14,19 +14,27 @@ export const nodeFlags: readonly string[] = ['--max-semi-space-size=8']
 /** The environment of a node process. Two malloc arenas instead of one for each thread save 5 MiB. */
 export const nodeEnvironment = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => ({ MALLOC_ARENA_MAX: '2', ...env })
 
+/** The source of each bundle. */
+const sources = { node: 'node/main.ts', companion: 'companion/main.ts', execution: 'companion/execution/main.ts' }
+
+function bundleOf(spec: Pick<Testnet['spec'], 'chain'>): keyof typeof sources {
+  if (protocolOf(spec) !== 'trellis') return 'companion'
+  return spec.chain.execution ? 'execution' : 'node'
+}
+
 /**
  * Program and first arguments of a node process, or of a companion. TRELLIS_NODE_PROGRAM names another script, for nodes under
  * test.
  */
 export function nodeProgram(
   env: NodeJS.ProcessEnv,
-  protocol: Protocol = 'trellis',
+  spec?: Pick<Testnet['spec'], 'chain'>,
   here: string = import.meta.dirname,
 ): string[] {
-  const name = protocol === 'trellis' ? 'node' : 'companion'
+  const name = spec ? bundleOf(spec) : 'node'
   if (name === 'node' && env.TRELLIS_NODE_PROGRAM)
     return [process.execPath, ...nodeFlags, resolve(env.TRELLIS_NODE_PROGRAM)]
-  const script = basename(here) === 'dist' ? join(here, `${name}.js`) : join(packageFolder(here), name, 'main.ts')
+  const script = basename(here) === 'dist' ? join(here, `${name}.js`) : join(packageFolder(here), sources[name])
   if (!existsSync(script)) throw new LocalError('node-failed', `${script} is missing`, 'run `npm run build`')
   return [process.execPath, ...nodeFlags, script]
 }

@@ -6,6 +6,7 @@ import type { Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { identities } from '../identities.ts'
 import { clientPorts, companionConfigs } from '../testnet/companion-config.ts'
+import { executionConfigs } from '../testnet/execution-config.ts'
 import { expand } from '../testnet/expand.ts'
 import { nodeConfigs } from '../testnet/node-config.ts'
 import type { ExpandedTestnet, NodeSpec } from '../testnet/spec.ts'
@@ -175,8 +176,9 @@ function writeConfigs(
   commandOf: ProvisionOptions['clientCommand'],
 ): void {
   const dataDirOf = (node: string): string => nodeDataFolder(folder, node)
-  const configs =
-    expanded.protocol === 'trellis'
+  const configs = expanded.genesis.execution
+    ? executionConfigs(expanded, { addresses, dataDirOf, commandOf })
+    : expanded.protocol === 'trellis'
       ? nodeConfigs(expanded, addresses, dataDirOf)
       : companionConfigs(expanded, { addresses, dataDirOf, commandOf })
   for (const config of configs) {

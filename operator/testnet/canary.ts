@@ -41,7 +41,7 @@ export function canarySigner({ canaries, genesis }: ExpandedTestnet): CanarySign
 
 /** Transactions for the testnet, whatever its nodes run; undefined where these take none. */
 export const canarySource = (expanded: ExpandedTestnet): CanarySource | undefined =>
-  expanded.protocol === 'trellis' ? canarySigner(expanded) : clientCanaries(expanded)
+  expanded.protocol === 'trellis' && !expanded.genesis.execution ? canarySigner(expanded) : clientCanaries(expanded)
 
 /** Undefined where a client takes none, or a program other than the preset's runs: its application may not know them. */
 function clientCanaries({ nodes }: ExpandedTestnet): CanarySource | undefined {

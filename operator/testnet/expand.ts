@@ -67,7 +67,7 @@ export function expand(
       logLevel: settings.logLevel,
       websocket: settings.websocket,
       keys: { network: network.seed, ...(validator && weight > 0 && { validator: validator.seed }) },
-      peerId: client?.client.peerId(network.publicKey) ?? network.peerId,
+      peerId: client && !spec.chain.execution ? client.client.peerId(network.publicKey) : network.peerId,
       ...(validator && weight > 0 && { validator: validator.publicKey }),
       network: {
         ...stackParameters(spec.network, settings),
@@ -108,11 +108,11 @@ export function expand(
   }
 }
 
-/** The program of a group's nodes; undefined for our own chain. */
+/** The program of a group's nodes, or their execution client; undefined for our own chain without one. */
 export function clientOf({ spec }: Pick<Testnet, 'spec'>, { client }: TestnetGroup): NodeSpec['client'] {
   const protocol = protocolOf(spec)
-  if (protocol === 'trellis') return undefined
   const settings = client ?? presetAlone
+  if (protocol === 'trellis') return spec.chain.execution && { client: clients[spec.chain.execution], settings }
   // Checked documents have it.
   if (protocol === 'exec') return { client: execClient(settings.exec!), settings }
   return { client: settings.preset ? clients[settings.preset] : defaultClients[protocol], settings }

@@ -10,6 +10,7 @@ export function genesisOf(testnet: Testnet, validators: Genesis['validators'], f
     chainId: testnet.metadata.name,
     time: Date.parse(genesis.time),
     ...(consensus === 'dag' && { consensus }),
+    ...(testnet.spec.chain.execution && { execution: true }),
     blockIntervalMs: Math.round(milliseconds(blockInterval)),
     ...(protocolOf(testnet.spec) === 'trellis'
       ? { checkpointInterval: finality.checkpointInterval, quorum: fractionParts(finality.quorum) }

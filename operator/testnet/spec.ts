@@ -33,7 +33,7 @@ export interface NodeSpec {
     readonly static: readonly string[]
   }
   readonly load?: NonNullable<NodeConfig['load']>
-  /** The program of the node; absent for nodes of our own chain. */
+  /** The program of the node, or its execution client; absent for nodes of our own chain without one. */
   readonly client?: { readonly client: Client; readonly settings: ClientSettings }
   /** Absent for nodes that do not join later. */
   readonly joins?: NonNullable<TestnetGroup['joins']>

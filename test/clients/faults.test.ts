@@ -28,9 +28,9 @@ const table: readonly {
   unmeasured: readonly FindingId[]
 }[] = [
   { client: 'cometbft', heal: ['halves', 'isolated', 'without-data', 'slow'], unmeasured: [] },
+  { client: 'geth', heal: ['halves', 'without-data'], unmeasured: [] },
   // Its blocks are never final.
   { client: 'btcd', heal: ['halves', 'without-data'], unmeasured: ['finality'] },
-  { client: 'geth', heal: ['halves', 'without-data'], unmeasured: ['finality'] },
   // examples/clients/exec/chain.mjs, which reports no final blocks either.
   { client: 'exec', heal: ['halves', 'without-data'], unmeasured: ['finality'] },
 ]

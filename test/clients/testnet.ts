@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'yaml'
-import { type ClientName, protocolOfClient } from '../../api/protocols.ts'
+import { chainFieldOf } from '../../api/check/protocol.ts'
+import type { ClientName } from '../../api/protocols.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { clients } from '../../clients/index.ts'
 import { findByArgument } from '../../operator/local/process-identity.ts'
@@ -33,7 +34,7 @@ export const clientYaml = (
 kind: Testnet
 metadata: { name: ${name} }
 spec:
-  chain: { protocol: ${protocolOfClient[client]}, blockInterval: ${client === 'geth' ? '1s' : '500ms'} }
+  chain: { ${chainFieldOf(client)}, ${client === 'geth' ? 'blockInterval: 1s, finality: { checkpointInterval: 4 }' : 'blockInterval: 500ms'} }
   groups:
 ${groups}
 `

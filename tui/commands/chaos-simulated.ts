@@ -201,5 +201,6 @@ function assertSimulated({ metadata, spec }: Testnet): void {
   const refuse = (what: string): never => {
     throw new UsageError(`${metadata.name} ${what}, which cannot be simulated`, 'leave out --simulated')
   }
+  if (spec.chain.execution) refuse(`runs ${spec.chain.execution}`)
   if (protocolOf(spec) !== 'trellis') refuse(`runs clients of the protocol \`${protocolOf(spec)}\``)
 }

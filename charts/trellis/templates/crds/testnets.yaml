@@ -121,8 +121,12 @@ spec:
                         - trellis
                         - cometbft
                         - bitcoin
-                        - ethereum
                         - exec
+                    execution:
+                      type: string
+                      enum:
+                        - geth
+                      description: Every node runs this execution client of Ethereum, and Trellis' own chain is its consensus layer (docs/clients.md). On one machine only.
                     consensus:
                       type: string
                       enum:
@@ -213,6 +217,10 @@ spec:
                           message: must be at least 1KiB
                         - rule: "(type(self) == int ? quantity(string(self)) : quantity(string(self).replace('KB', 'kB').replace('B', ''))).compareTo(quantity('4Mi')) <= 0"
                           message: must be at most 4MiB
+                  x-kubernetes-validations:
+                    - rule: "!has(self.execution)"
+                      message: "does not work in a cluster, where no image has both the node and the execution client: run the testnet on one machine"
+                      fieldPath: .execution
                 network:
                   default:
                     stack: gossipsub
@@ -769,7 +777,7 @@ spec:
                         pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
                         description: the name of an image, such as registry.example.com/trellis-node:0.1.0. The operator's image when absent. On Kubernetes only.
                       client:
-                        description: "a client. The program of the group, for a `chain.protocol` other than trellis; a name is short for `{ preset: NAME }`"
+                        description: "a client. The program of the group, for a `chain.protocol` other than trellis, or its execution client; a name is short for `{ preset: NAME }`"
                         x-kubernetes-preserve-unknown-fields: true
                       region:
                         type: string
@@ -1181,7 +1189,7 @@ spec:
                 - rule: self.groups.filter(g, g.role == 'bootstrap').map(g, g.count).sum() <= 64
                   message: more than 64 bootstrap nodes
                   fieldPath: .groups
-                - rule: self.network.topology.shape != 'discovered' || self.chain.?protocol.orValue('trellis') != 'trellis' || self.groups.map(g, g.count).sum() == 1 || self.groups.exists(g, g.role == 'bootstrap')
+                - rule: self.network.topology.shape != 'discovered' || self.chain.?protocol.orValue('trellis') != 'trellis' || has(self.chain.execution) || self.groups.map(g, g.count).sum() == 1 || self.groups.exists(g, g.role == 'bootstrap')
                   message: "nodes cannot find each other: add a group of role bootstrap, or a static topology"
                   fieldPath: .groups
                 - rule: self.network.stack == 'gossipsub' || !(has(self.network) && has(self.network.gossipsub))
@@ -1226,7 +1234,7 @@ spec:
                 - rule: "!has(self.load) || self.groups.exists(g, g.role == 'load')"
                   message: "no group sends the load: add a group of role load"
                   fieldPath: .load
-                - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || self.chain.protocol in ['cometbft','ethereum'] || has(self.image) || self.groups.all(group, has(group.image))"
+                - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || self.chain.protocol in ['cometbft'] || has(self.image) || self.groups.all(group, has(group.image))"
                   message: "is missing: in a cluster, this protocol needs an image with the client"
                   fieldPath: .image
                 - rule: (has(self.seed)) == (has(oldSelf.seed)) && (!(has(self.seed)) || !(has(oldSelf.seed)) || self.seed == oldSelf.seed)

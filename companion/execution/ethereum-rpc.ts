@@ -3,10 +3,10 @@ import { createHmac } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import type { CompanionConfig } from '../api/companion-config.ts'
-import { boundedText } from '../foundation/bounded-text.ts'
+import type { CompanionConfig } from '../../api/companion-config.ts'
+import { boundedText } from '../../foundation/bounded-text.ts'
 
-const ANSWER_WITHIN_MS = 3_000
+export const ETHEREUM_ANSWER_WITHIN_MS = 3_000
 const MAX_ANSWER_BYTES = 16 * 1_024 * 1_024
 /** geth makes it at its first start, below `--datadir`. */
 const SECRET_FILE = 'data/geth/jwtsecret'
@@ -22,13 +22,9 @@ export const ethereumNumber = z
   .transform(Number)
 export const ethereumBlock = z.object({
   hash: ethereumHash,
-  parentHash: ethereumHash,
   number: ethereumNumber,
   /** Seconds since the epoch. */
   timestamp: ethereumNumber,
-  miner: z.string(),
-  extraData: z.string(),
-  transactions: z.array(ethereumHash),
 })
 
 const answerSchema = z.object({
@@ -58,7 +54,7 @@ export class EthereumRpc {
       method: 'POST',
       headers: { 'content-type': 'application/json', ...(isEngine && { authorization: `Bearer ${this.#token()}` }) },
       body: JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }),
-      signal: AbortSignal.timeout(ANSWER_WITHIN_MS),
+      signal: AbortSignal.timeout(ETHEREUM_ANSWER_WITHIN_MS),
     })
     const { result, error } = answerSchema.parse(JSON.parse(await boundedText(response, MAX_ANSWER_BYTES)))
     if (error) throw new EthereumError(error.message)

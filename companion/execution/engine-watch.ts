@@ -1,0 +1,63 @@
+// Checks every second that the execution client shows the blocks that the node chose, and reads the size of its pool.
+import { z } from 'zod'
+import { pause } from '../../foundation/pause.ts'
+import type { Engine } from './engine.ts'
+import { ethereumBlock, ethereumNumber } from './ethereum-rpc.ts'
+import type { PatientRpc } from './patient-rpc.ts'
+
+const LOOK_EVERY_MS = 1_000
+/** Until the first look, which a start waits for. */
+const START_LOOK_EVERY_MS = 100
+/** As for other clients (client-watch.ts). */
+const SILENT_AFTER_MS = 4_000
+const START_WITHIN_MS = 25_000
+
+const poolSchema = z.object({ pending: ethereumNumber, queued: ethereumNumber })
+
+export class EngineWatch {
+  readonly #rpc: PatientRpc
+  readonly #engine: Pick<Engine, 'chosen'>
+  #mismatch: string | undefined
+  /** Whether the client has taken a fork choice since it was started. */
+  hasStarted = false
+  /** Transactions in its pool. */
+  pooled = 0
+
+  constructor(rpc: PatientRpc, engine: Pick<Engine, 'chosen'>) {
+    this.#rpc = rpc
+    this.#engine = engine
+  }
+
+  /** What is wrong with the client at this moment. */
+  get failure(): string | undefined {
+    return this.#rpc.silence(this.hasStarted ? SILENT_AFTER_MS : START_WITHIN_MS) ?? this.#mismatch
+  }
+
+  /** Resolves when the signal has aborted. */
+  async run(onStarted: () => void, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted && this.#engine.chosen === undefined) await pause(START_LOOK_EVERY_MS, signal)
+    if (signal.aborted) return
+    this.hasStarted = true
+    onStarted()
+    while (!signal.aborted) {
+      // Calls reject only when the process stops.
+      await this.#look().catch(() => undefined)
+      await pause(LOOK_EVERY_MS, signal)
+    }
+  }
+
+  async #look(): Promise<void> {
+    const { pending, queued } = await this.#rpc.ask(poolSchema, 'txpool_status')
+    this.pooled = pending + queued
+    const { chosen } = this.#engine
+    if (chosen === undefined) return
+    const mismatch =
+      (await this.#compare('latest', chosen.latest)) ?? (await this.#compare('finalized', chosen.finalized))
+    if (chosen === this.#engine.chosen) this.#mismatch = mismatch
+  }
+
+  async #compare(tag: string, chosen: string): Promise<string | undefined> {
+    const { hash, number } = await this.#rpc.ask(ethereumBlock, 'eth_getBlockByNumber', tag, false)
+    return `0x${hash}` === chosen ? undefined : `shows block ${number} 0x${hash} as \`${tag}\` instead of ${chosen}`
+  }
+}

@@ -1,0 +1,62 @@
+// Repeats each call until the execution client answers it. The chain cannot skip a call, and a timeout says nothing about a block:
+// the client may be starting, or a fault may have paused both processes.
+import type { z } from 'zod'
+import { pause } from '../../foundation/pause.ts'
+import { steadyNow } from '../../node/clock.ts'
+import { ETHEREUM_ANSWER_WITHIN_MS, type EthereumRpc } from './ethereum-rpc.ts'
+
+const RETRY_MS = 200
+/** Blocks and votes queue up behind a call, so it must not wait for ever. */
+const GIVE_UP_AFTER_MS = 120_000
+
+interface Call {
+  readonly method: string
+  readonly since: number
+  error: string
+}
+
+export class PatientRpc {
+  readonly #rpc: EthereumRpc
+  readonly #signal: AbortSignal
+  readonly #giveUp: (reason: string) => never
+  readonly #waiting = new Set<Call>()
+
+  constructor(rpc: EthereumRpc, signal: AbortSignal, giveUp: (reason: string) => never) {
+    this.#rpc = rpc
+    this.#signal = signal
+    this.#giveUp = giveUp
+  }
+
+  /** Describes the oldest call if it has waited longer than this. */
+  silence(afterMs: number): string | undefined {
+    const [oldest] = this.#waiting
+    return oldest && steadyNow() - oldest.since > afterMs ? describe(oldest) : undefined
+  }
+
+  /** @throws the reason of the signal once it has aborted */
+  async ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
+    const call: Call = { method, since: steadyNow(), error: 'no answer yet' }
+    this.#waiting.add(call)
+    try {
+      let waitedMs = 0
+      while (waitedMs < GIVE_UP_AFTER_MS) {
+        this.#signal.throwIfAborted()
+        const sentAt = steadyNow()
+        try {
+          return await this.#rpc.ask(schema, method, ...params)
+        } catch (error) {
+          const { message, cause } = error as Error
+          call.error = cause instanceof Error ? `${message}: ${cause.message}` : message
+        }
+        // A pause of this process does not count.
+        waitedMs += Math.min(steadyNow() - sentAt, ETHEREUM_ANSWER_WITHIN_MS) + RETRY_MS
+        await pause(RETRY_MS, this.#signal)
+      }
+      return this.#giveUp(describe(call))
+    } finally {
+      this.#waiting.delete(call)
+    }
+  }
+}
+
+const describe = ({ method, error }: Call): string => `does not answer ${method}: ${error}`

@@ -1,0 +1,107 @@
+// Keeps an execution client on the node's chain. `build`, `check` and `follow` need a chain that does not change meanwhile: call
+// them during an import or inside `Importer.exclusive`.
+import type { SigningKey } from '../../foundation/ed25519.ts'
+import {
+  type Block,
+  type Chain,
+  decodeBody,
+  decodeHeader,
+  type Hash,
+  type Millis,
+  type SignedTransaction,
+  toHex,
+} from '../chain/index.ts'
+import type { Invalid } from '../chain/types.ts'
+import type { Store } from '../store/store.ts'
+import { carriersOf, payloadIn, payloadRoom, payloadsIn } from './carriers.ts'
+import type { ExecutionPort, Payload, PayloadOrGenesis } from './port.ts'
+
+export class Payloads {
+  readonly #client: ExecutionPort
+  readonly #chain: Chain
+  readonly #store: Store
+
+  constructor(client: ExecutionPort, chain: Chain, store: Store) {
+    this.#client = client
+    this.#chain = chain
+    this.#store = store
+  }
+
+  /** The body of a block on the head; undefined when the client refuses the head. */
+  async build(key: SigningKey, timestamp: Millis): Promise<SignedTransaction[] | undefined> {
+    const chain = this.#chain
+    if (!(await this.follow())) return undefined
+    const payload = await this.#client.build({
+      parent: await this.#payloadOrGenesis(chain.head.hash),
+      producer: toHex(key.publicKey),
+      timestamp,
+      maxBytes: payloadRoom(chain.genesis.maxBlockBytes),
+    })
+    return carriersOf(payload, key, chain.account(key.publicKey).nonce, chain.domain)
+  }
+
+  /** Has the client execute the payload of a block before the chain takes it. Undefined unless the client refuses it. */
+  async check({ header, transactions }: Block): Promise<Invalid | undefined> {
+    // `Chain.insert` reports a block that has no place in the chain.
+    if (this.#chain.checkHeader(header, header.message.timestamp).kind !== 'ok') return undefined
+    const parent = toHex(header.message.parents[0]!)
+    const message =
+      (await this.#replayTo(parent)) ??
+      (await this.#client.execute(payloadIn(transactions), await this.#payloadOrGenesis(parent)))
+    return message === undefined ? undefined : { kind: 'invalid', code: 'bad-payload', message }
+  }
+
+  /** Passes on the head and the checkpoints. False when the client refuses a block of the main chain. */
+  async follow(): Promise<boolean> {
+    const { head, justified, finalized } = this.#chain
+    if ((await this.#replayTo(head.hash)) !== undefined) return false
+    await this.#client.choose({
+      head: await this.#payloadOrGenesis(head.hash),
+      justified: await this.#payloadOrGenesis(justified.hash),
+      finalized: await this.#payloadOrGenesis(finalized.hash),
+    })
+    return true
+  }
+
+  /** Of the client's transactions in these bodies. */
+  transactionIds(carriers: readonly SignedTransaction[]): Hash[] {
+    return payloadsIn(carriers).flatMap(payload => this.#client.transactionIds(payload))
+  }
+
+  /** The client's transactions that a reorg took out of the main chain. */
+  returned(reverted: readonly SignedTransaction[], applied: readonly SignedTransaction[]): Hash[] {
+    if (reverted.length === 0) return []
+    const kept = new Set(this.transactionIds(applied))
+    return this.transactionIds(reverted).filter(id => !kept.has(id))
+  }
+
+  /** Gives the client the stored blocks up to this one that it lost in a crash. Returns why it refuses one, or undefined. */
+  async #replayTo(newest: Hash): Promise<string | undefined> {
+    const missing: Hash[] = []
+    let known = newest
+    while (known !== this.#chain.genesisHash && !(await this.#client.has(await this.#payload(known)))) {
+      missing.push(known)
+      known = toHex(decodeHeader(await this.#stored('header', known)).message.parents[0]!)
+    }
+    for (const hash of missing.reverse()) {
+      const refusal = await this.#client.execute(await this.#payload(hash), await this.#payloadOrGenesis(known))
+      if (refusal !== undefined) return refusal
+      known = hash
+    }
+    return undefined
+  }
+
+  async #payloadOrGenesis(hash: Hash): Promise<PayloadOrGenesis> {
+    return hash === this.#chain.genesisHash ? 'genesis' : await this.#payload(hash)
+  }
+
+  async #payload(hash: Hash): Promise<Payload> {
+    return payloadIn(decodeBody(await this.#stored('body', hash)))
+  }
+
+  async #stored(part: 'header' | 'body', hash: Hash): Promise<Uint8Array> {
+    const bytes = await this.#store[part](hash)
+    if (bytes === undefined) throw new Error(`the ${part} of block ${hash} is not in the store`)
+    return bytes
+  }
+}

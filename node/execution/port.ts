@@ -1,0 +1,31 @@
+// The interface between the node and an execution client (`chain.execution`), after Ethereum's engine API. The node orders
+// payloads without reading them. companion/execution/ implements it.
+import type { Address, Hash, Millis } from '../chain/index.ts'
+
+/** A block of the execution client. */
+export type Payload = Uint8Array
+/** The genesis block carries no payload: it stands for the first block of the client. */
+export type PayloadOrGenesis = Payload | 'genesis'
+
+export interface PayloadRequest {
+  /** The head of the last `choose`. */
+  readonly parent: PayloadOrGenesis
+  readonly producer: Address
+  readonly timestamp: Millis
+  readonly maxBytes: number
+}
+
+export type PayloadChoice = Readonly<Record<'head' | 'justified' | 'finalized', PayloadOrGenesis>>
+
+/** The node makes one call at a time. Calls wait while the client does not answer, and reject only when the process stops. */
+export interface ExecutionPort {
+  /** A payload with transactions from the client's pool. */
+  build(request: PayloadRequest): Promise<Payload>
+  /** False for a payload that the client has not executed, or has lost in a crash. */
+  has(payload: Payload): Promise<boolean>
+  /** Executes a payload on a parent that the client has; the head stays. Returns why it is invalid, or undefined. */
+  execute(payload: Payload, parent: PayloadOrGenesis): Promise<string | undefined>
+  /** Passes on the fork choice, among payloads that the client has. */
+  choose(choice: PayloadChoice): Promise<void>
+  transactionIds(payload: Payload): Hash[]
+}
