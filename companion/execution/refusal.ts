@@ -13,7 +13,7 @@ export class KeptRefusal {
   }
 
   get reason(): string | undefined {
-    return this.#reason
+    return this.#reason && `${this.#reason} (reported until a restart with --wipe)`
   }
 
   keep(reason: string): void {

@@ -79,7 +79,7 @@ export interface NodeReader {
   /** undefined when the account never had a balance. */
   account(address: string): Promise<AccountView | undefined>
   transaction(id: string): Promise<TransactionView | undefined>
-  /** `bytes` is one SSZ-encoded signed transaction. */
+  /** `bytes` is one SSZ-encoded signed transaction, or one in the format of the client that the node runs. */
   submit(bytes: Uint8Array): Promise<Submission>
 }
 

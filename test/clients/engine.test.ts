@@ -1,0 +1,124 @@
+// The execution port on one real geth, launched as in a testnet but without a node.
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { z } from 'zod'
+import { testnetKind } from '../../api/check/testnet.ts'
+import type { ExecutionConfig } from '../../api/execution-config.ts'
+import { parseDocuments } from '../../api/parse.ts'
+import { ClientProcess } from '../../companion/client-process.ts'
+import { Engine } from '../../companion/execution/engine.ts'
+import { EngineWatch } from '../../companion/execution/engine-watch.ts'
+import { EthereumRpc, ethereumNumber } from '../../companion/execution/ethereum-rpc.ts'
+import { PatientRpc } from '../../companion/execution/patient-rpc.ts'
+import { decodePayload, encodePayload } from '../../companion/execution/payload.ts'
+import type { Payload, PayloadOrGenesis } from '../../node/execution/port.ts'
+import { planAddresses } from '../../operator/local/addresses.ts'
+import { clientPorts } from '../../operator/testnet/companion-config.ts'
+import { executionConfigs } from '../../operator/testnet/execution-config.ts'
+import { expand } from '../../operator/testnet/expand.ts'
+import { programsOf } from '../../tui/programs.ts'
+import { until } from '../cluster/until.ts'
+import { temporaryRoot } from '../local/testnet-folder.ts'
+import { sendEthereumTransaction } from './geth.ts'
+import { clientYaml, hasClient } from './testnet.ts'
+
+const wait = { withinMs: 60_000 }
+
+describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
+  const stopped = new AbortController()
+  const refusals: string[] = []
+  let folder: ReturnType<typeof temporaryRoot>
+  let node: ExecutionConfig
+  let geth: ClientProcess
+  let rpc: PatientRpc
+  let engine: Engine
+  let head: PayloadOrGenesis = 'genesis'
+
+  beforeAll(async () => {
+    folder = temporaryRoot()
+    const yaml = clientYaml('geth', 'engine', '    - { name: only, role: miner }')
+    const testnet = parseDocuments(yaml, 'engine.yaml', [testnetKind])[0]!.value
+    const expanded = expand(testnet)
+    node = executionConfigs(expanded, {
+      addresses: await planAddresses(['only-0'], folder.root, new Set(), { portsOf: clientPorts(expanded) }),
+      dataDirOf: () => folder.root,
+      commandOf: programsOf(testnet, 'engine.yaml', process.env).clientCommand,
+    })[0]!
+    const config = { client: node.client, dataDir: node.clientDir }
+    geth = new ClientProcess({ config, write: () => {}, onEnd: ({ reason }) => stopped.abort(new Error(reason)) })
+    await geth.start()
+    rpc = new PatientRpc(new EthereumRpc(config), stopped.signal, reason => expect.fail(reason))
+    engine = new Engine(rpc, reason => refusals.push(reason))
+    await choose('genesis')
+  })
+  afterAll(async () => {
+    stopped.abort()
+    await geth.stop()
+    folder.remove()
+  })
+
+  const build = (producer = '1', maxBytes = 1_000_000): Promise<Payload> =>
+    engine.build({ parent: head, producer: producer.repeat(64), timestamp: 0, maxBytes })
+
+  async function choose(payload: PayloadOrGenesis, by = engine): Promise<void> {
+    await by.choose({ head: payload, justified: 'genesis', finalized: 'genesis' })
+    head = payload
+  }
+
+  async function append(payload: Payload): Promise<void> {
+    expect(await engine.execute(payload, head)).toBeUndefined()
+    await choose(payload)
+  }
+
+  const untilPending = (count: number) =>
+    until(`${count} transactions are pending`, { ...wait, everyMs: 5 }, async () => {
+      const { pending } = await rpc.ask(z.object({ pending: ethereumNumber }), 'txpool_status')
+      return pending === count
+    })
+
+  test('leaves transactions for the next payload when they exceed the bytes of a block', async () => {
+    const sent = await Promise.all([0, 1, 2, 3].map(account => sendEthereumTransaction(node, account, 0, 10_000)))
+    await untilPending(4)
+    const first = await build('1', 50_000)
+    await append(first)
+    const second = await build()
+    await append(second)
+    expect(engine.transactionIds(first)).toHaveLength(2)
+    expect([first, second].flatMap(engine.transactionIds).sort()).toEqual(sent.sort())
+  })
+
+  test('reports a payload with a wrong hash or on another parent', async () => {
+    const good = await build()
+    const changed = encodePayload({ ...decodePayload(good)!, blockHash: `0x${'1'.repeat(64)}` })
+    expect(await engine.execute(changed, head)).toContain('blockhash mismatch')
+    expect(await engine.execute(good, 'genesis')).toContain('its parent is not the genesis block')
+    expect(await engine.has(good)).toBe(false)
+    expect(refusals.splice(0)).toHaveLength(2)
+  })
+
+  test('reverts more blocks than the 128 states that geth keeps by default', async () => {
+    const [fork, other] = [head, await build('2')]
+    for (let nonce = 0; nonce < 132; nonce++) {
+      // Only a block with a transaction has a new state.
+      await untilPending(0)
+      await sendEthereumTransaction(node, 4, nonce)
+      await untilPending(1)
+      await append(await build())
+    }
+    expect(await engine.execute(other, fork)).toBeUndefined()
+    await choose(other)
+    expect(await rpc.ask(z.string(), 'eth_blockNumber')).toBe(decodePayload(other)!.blockNumber)
+    expect(refusals).toEqual([])
+  })
+
+  test('is reported while it shows a head that the node did not choose', async () => {
+    const watch = new EngineWatch(rpc, engine)
+    void watch.run(() => {}, stopped.signal)
+    const [own, other] = [head, await build()]
+    const stranger = new Engine(rpc, reason => expect.fail(reason))
+    await stranger.execute(other, own)
+    await choose(other, stranger)
+    await until('it is reported', wait, () => watch.failure?.includes('as `latest` instead of'))
+    await choose(own, stranger)
+    await until('it is healthy', wait, () => watch.failure === undefined)
+  })
+})

@@ -1,0 +1,139 @@
+// Nodes with real geths beside them. The tests ask the geths themselves; faults.test.ts has the verdicts of healthy runs.
+import { rmSync } from 'node:fs'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { z } from 'zod'
+import { type ExecutionConfig, executionConfigSchema } from '../../api/execution-config.ts'
+import type { Verdict } from '../../api/verdict.ts'
+import { EthereumRpc, ethereumBlock, ethereumHash, ethereumNumber } from '../../companion/execution/ethereum-rpc.ts'
+import { PatientRpc } from '../../companion/execution/patient-rpc.ts'
+import { findByArgument, signalProcess } from '../../operator/local/process-identity.ts'
+import { nodeConfigFile, readJson, testnetFolder } from '../../operator/local/state-folder.ts'
+import { until } from '../cluster/until.ts'
+import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
+import { sendEthereumTransaction } from './geth.ts'
+import { clientYaml, hasClient } from './testnet.ts'
+
+const hasGeth = await hasClient('geth')
+const wait = { withinMs: 120_000, everyMs: 250 }
+const receiptSchema = z.object({ blockHash: ethereumHash, blockNumber: ethereumNumber, status: z.literal('0x1') })
+
+const configOf = (cli: CommandLine, node: string): ExecutionConfig =>
+  executionConfigSchema.parse(readJson(nodeConfigFile(testnetFolder(cli.home, 'net'), node)))
+
+const gethOf = ({ client, clientDir: dataDir }: ExecutionConfig): PatientRpc =>
+  new PatientRpc(new EthereumRpc({ client, dataDir }), new AbortController().signal, reason => expect.fail(reason))
+
+const receiptAt = (node: ExecutionConfig, id: string) =>
+  gethOf(node).ask(receiptSchema.nullable(), 'eth_getTransactionReceipt', `0x${id}`)
+
+const finalReceiptAt = (node: ExecutionConfig, id: string) =>
+  until(`the geth of ${node.name} has finalized ${id}`, wait, async () => {
+    const { number } = await gethOf(node).ask(ethereumBlock, 'eth_getBlockByNumber', 'finalized', false)
+    const receipt = await receiptAt(node, id)
+    return receipt && receipt.blockNumber <= number && receipt
+  })
+
+function signalGeth({ clientDir }: ExecutionConfig, signal: NodeJS.Signals): void {
+  const [geth = null] = findByArgument(argument => argument === `${clientDir}/config.toml`)
+  expect(signalProcess(geth, signal)).toBe(true)
+}
+
+/** Holds all bytes between the two; the returned function ends that. */
+async function cut({ listen }: ExecutionConfig, { name, nodes }: ExecutionConfig): Promise<() => Promise<unknown>> {
+  const { host, peerId } = nodes.find(node => node.name === name)!
+  const classes = ['in', 'out'].map(direction => ({ direction, link: { drop: true }, peers: [{ name, host, peerId }] }))
+  const url = `http://${listen.host}:${listen.admin}/v1/faults/cut`
+  const body = JSON.stringify({ id: 'cut', endsAt: Date.now() + 600_000, classes })
+  const answer = await fetch(url, { method: 'PUT', headers: { 'content-type': 'application/json' }, body })
+  expect(answer.ok, await answer.text()).toBe(true)
+  return () => fetch(url, { method: 'DELETE' })
+}
+
+async function untilStatusSays(cli: CommandLine, text: RegExp): Promise<void> {
+  let shown = ''
+  await until(`status says ${text}`, { ...wait, everyMs: 1_000, describe: () => shown }, async () => {
+    shown = (await cli.run('status', 'net')).stderr
+    return text.test(shown)
+  })
+}
+
+describe.skipIf(!hasGeth)('two validators with geth', () => {
+  let cli: CommandLine
+  let left: ExecutionConfig
+  let right: ExecutionConfig
+  beforeAll(async () => {
+    cli = commandLine()
+    await cli.up(clientYaml('geth', 'net', '    - { name: validator, role: miner, count: 2 }'))
+    left = configOf(cli, 'validator-0')
+    right = configOf(cli, 'validator-1')
+  })
+  afterAll(() => cli.remove())
+
+  test('after a partition one geth reverts its receipt, and both finalize the transactions of both sides', async () => {
+    await until(
+      'the geths are peers',
+      wait,
+      async () => (await gethOf(left).ask(ethereumNumber, 'net_peerCount')) === 1,
+    )
+    const heal = await cut(left, right)
+    const sides = [left, right]
+    // So large that a block needs two carriers.
+    const ids = await Promise.all(sides.map((node, side) => sendEthereumTransaction(node, side, 0, 40_000)))
+    const apart = await Promise.all(
+      sides.map((node, side) => until('a receipt', wait, () => receiptAt(node, ids[side]!))),
+    )
+    expect(await gethOf(right).ask(z.unknown(), 'eth_getTransactionByHash', `0x${ids[0]}`)).toBeNull()
+    await heal()
+    const [final, others] = await Promise.all(sides.map(node => Promise.all(ids.map(id => finalReceiptAt(node, id)))))
+    expect(final).toEqual(others)
+    expect(final!.filter(({ blockHash }, side) => blockHash !== apart[side]!.blockHash)).toHaveLength(1)
+  })
+
+  test('a geth that dies is restarted with its node, which gives it the blocks that it lost', async () => {
+    const before = await gethOf(right).ask(ethereumBlock, 'eth_getBlockByNumber', 'finalized', false)
+    expect(before.number).toBeGreaterThan(0)
+    const heal = await cut(left, right)
+    signalGeth(right, 'SIGSTOP')
+    rmSync(right.clientDir, { recursive: true })
+    signalGeth(right, 'SIGKILL')
+    await until('it has finalized as much as before', wait, async () => {
+      const { number } = await gethOf(right).ask(ethereumBlock, 'eth_getBlockByNumber', 'finalized', false)
+      return number >= before.number
+    })
+    await heal()
+    expect((await cli.run('logs', 'net', right.name, '--tail', '10000')).stdout).toContain('geth was ended by SIGKILL')
+  })
+})
+
+describe.skipIf(!hasGeth)('beside a healthy validator, the geth of a full node', () => {
+  async function upWith(settings: string): Promise<CommandLine> {
+    const cli = commandLine()
+    onTestFinished(() => cli.remove())
+    const groups = `    - { name: validator, role: miner }\n    - { name: full, role: full, ${settings} }`
+    await cli.up(clientYaml('geth', 'net', groups))
+    return cli
+  }
+
+  test('hangs during a run: status says so, and the verdict names the node', async () => {
+    const cli = await upWith('client: geth')
+    const experiment = `${experimentYaml('net', '{ name: slow, duration: 8s, latency: { delay: 20ms } }')}
+  steadyState: { within: 120s, samples: 2, finalizing: false }
+  heal: { within: 5s }`
+    const run = cli.start(['chaos', 'run', cli.file('slow.yaml', experiment), '-v', '-o', 'json'])
+    const describe = (): string => run.output().stderr
+    await until('the fault has begun', { ...wait, describe }, () => /^fault/m.test(describe()))
+    signalGeth(configOf(cli, 'full-0'), 'SIGSTOP')
+    await untilStatusSays(cli, /full-0.* geth does not answer/)
+    const { result, findings } = JSON.parse((await run.ended).stdout) as Verdict
+    signalGeth(configOf(cli, 'full-0'), 'SIGCONT')
+    expect(result).not.toBe('passed')
+    expect(JSON.stringify(findings.filter(({ passed }) => passed === false))).toContain('full-0')
+  })
+
+  test('has other rules: status says which block it refused, and the node gives the judge no figures', async () => {
+    const cli = await upWith('joins: { height: 2 }, client: { files: { genesis.json: { gasLimit: "0x1000000" } } }')
+    await untilStatusSays(cli, /full-0.* geth refused block 1: its parent is not the genesis block/)
+    const { host, http } = configOf(cli, 'full-0').listen
+    expect((await fetch(`http://${host}:${http}/status`)).status).toBe(503)
+  })
+})
