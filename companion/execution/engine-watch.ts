@@ -38,6 +38,7 @@ export class EngineWatch {
     while (!signal.aborted && this.#engine.chosen === undefined) await pause(START_LOOK_EVERY_MS, signal)
     if (signal.aborted) return
     this.hasStarted = true
+    this.#rpc.started()
     onStarted()
     while (!signal.aborted) {
       // Calls reject only when the process stops.

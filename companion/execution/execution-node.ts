@@ -21,7 +21,7 @@ import { executionView } from './view.ts'
 export interface ExecutionNodeParts extends Pick<ClientProcessParts, 'write'> {
   readonly config: ExecutionConfig
   readonly log: Log
-  /** Ends the process, when the client has ended or has not answered for minutes. */
+  /** Ends the process, when the client has ended or hangs. */
   readonly onEnd: (end: ClientEnd) => never
 }
 

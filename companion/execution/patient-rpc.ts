@@ -6,8 +6,11 @@ import { steadyNow } from '../../node/clock.ts'
 import { ETHEREUM_ANSWER_WITHIN_MS, type EthereumRpc } from './ethereum-rpc.ts'
 
 const RETRY_MS = 200
-/** Blocks and votes queue up behind a call, so it must not wait for ever. */
-const GIVE_UP_AFTER_MS = 120_000
+/**
+ * Blocks and votes queue up behind a call, and a client that hangs must not go unnoticed because it recovers. The engine API allows
+ * a running client 8 s (execution-apis, engine/paris.md).
+ */
+const GIVE_UP_AFTER_MS = { starting: 120_000, running: 12_000 }
 
 interface Call {
   readonly method: string
@@ -20,11 +23,17 @@ export class PatientRpc {
   readonly #signal: AbortSignal
   readonly #giveUp: (reason: string) => never
   readonly #waiting = new Set<Call>()
+  #phase: keyof typeof GIVE_UP_AFTER_MS = 'starting'
 
   constructor(rpc: EthereumRpc, signal: AbortSignal, giveUp: (reason: string) => never) {
     this.#rpc = rpc
     this.#signal = signal
     this.#giveUp = giveUp
+  }
+
+  /** From now on the client has less time for each call. */
+  started(): void {
+    this.#phase = 'running'
   }
 
   /** Describes the oldest call if it has waited longer than this. */
@@ -39,7 +48,7 @@ export class PatientRpc {
     this.#waiting.add(call)
     try {
       let waitedMs = 0
-      while (waitedMs < GIVE_UP_AFTER_MS) {
+      while (waitedMs < GIVE_UP_AFTER_MS[this.#phase]) {
         this.#signal.throwIfAborted()
         const sentAt = steadyNow()
         try {

@@ -1,5 +1,5 @@
 // Nodes with real geths beside them. The tests ask the geths themselves; faults.test.ts has the verdicts of healthy runs.
-import { rmSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { z } from 'zod'
 import { type ExecutionConfig, executionConfigSchema } from '../../api/execution-config.ts'
@@ -7,7 +7,7 @@ import type { Verdict } from '../../api/verdict.ts'
 import { EthereumRpc, ethereumBlock, ethereumHash, ethereumNumber } from '../../companion/execution/ethereum-rpc.ts'
 import { PatientRpc } from '../../companion/execution/patient-rpc.ts'
 import { findByArgument, signalProcess } from '../../operator/local/process-identity.ts'
-import { nodeConfigFile, readJson, testnetFolder } from '../../operator/local/state-folder.ts'
+import { nodeConfigFile, nodeLogFile, readJson, testnetFolder } from '../../operator/local/state-folder.ts'
 import { until } from '../cluster/until.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { sendEthereumTransaction } from './geth.ts'
@@ -19,6 +19,9 @@ const receiptSchema = z.object({ blockHash: ethereumHash, blockNumber: ethereumN
 
 const configOf = (cli: CommandLine, node: string): ExecutionConfig =>
   executionConfigSchema.parse(readJson(nodeConfigFile(testnetFolder(cli.home, 'net'), node)))
+
+const logOf = (cli: CommandLine, node: string): string =>
+  readFileSync(nodeLogFile(testnetFolder(cli.home, 'net'), node), 'utf8')
 
 const gethOf = ({ client, clientDir: dataDir }: ExecutionConfig): PatientRpc =>
   new PatientRpc(new EthereumRpc({ client, dataDir }), new AbortController().signal, reason => expect.fail(reason))
@@ -33,9 +36,9 @@ const finalReceiptAt = (node: ExecutionConfig, id: string) =>
     return receipt && receipt.blockNumber <= number && receipt
   })
 
-function signalGeth({ clientDir }: ExecutionConfig, signal: NodeJS.Signals): void {
+function signalGeth({ clientDir }: ExecutionConfig, signal: NodeJS.Signals): boolean {
   const [geth = null] = findByArgument(argument => argument === `${clientDir}/config.toml`)
-  expect(signalProcess(geth, signal)).toBe(true)
+  return signalProcess(geth, signal)
 }
 
 /** Holds all bytes between the two; the returned function ends that. */
@@ -49,9 +52,14 @@ async function cut({ listen }: ExecutionConfig, { name, nodes }: ExecutionConfig
   return () => fetch(url, { method: 'DELETE' })
 }
 
-async function untilStatusSays(cli: CommandLine, text: RegExp): Promise<void> {
+async function untilStatusSays(
+  cli: CommandLine,
+  text: RegExp,
+  beforeEachLook = (): unknown => undefined,
+): Promise<void> {
   let shown = ''
   await until(`status says ${text}`, { ...wait, everyMs: 1_000, describe: () => shown }, async () => {
+    beforeEachLook()
     shown = (await cli.run('status', 'net')).stderr
     return text.test(shown)
   })
@@ -93,7 +101,7 @@ describe.skipIf(!hasGeth)('two validators with geth', () => {
     const before = await gethOf(right).ask(ethereumBlock, 'eth_getBlockByNumber', 'finalized', false)
     expect(before.number).toBeGreaterThan(0)
     const heal = await cut(left, right)
-    signalGeth(right, 'SIGSTOP')
+    expect(signalGeth(right, 'SIGSTOP')).toBe(true)
     rmSync(right.clientDir, { recursive: true })
     signalGeth(right, 'SIGKILL')
     await until('it has finalized as much as before', wait, async () => {
@@ -101,7 +109,7 @@ describe.skipIf(!hasGeth)('two validators with geth', () => {
       return number >= before.number
     })
     await heal()
-    expect((await cli.run('logs', 'net', right.name, '--tail', '10000')).stdout).toContain('geth was ended by SIGKILL')
+    expect(logOf(cli, right.name)).toContain('geth was ended by SIGKILL')
   })
 })
 
@@ -114,7 +122,7 @@ describe.skipIf(!hasGeth)('beside a healthy validator, the geth of a full node',
     return cli
   }
 
-  test('hangs during a run: status says so, and the verdict names the node', async () => {
+  test('hangs during a run: status says so, the node ends, and the run does not pass', async () => {
     const cli = await upWith('client: geth')
     const experiment = `${experimentYaml('net', '{ name: slow, duration: 8s, latency: { delay: 20ms } }')}
   steadyState: { within: 120s, samples: 2, finalizing: false }
@@ -122,12 +130,12 @@ describe.skipIf(!hasGeth)('beside a healthy validator, the geth of a full node',
     const run = cli.start(['chaos', 'run', cli.file('slow.yaml', experiment), '-v', '-o', 'json'])
     const describe = (): string => run.output().stderr
     await until('the fault has begun', { ...wait, describe }, () => /^fault/m.test(describe()))
-    signalGeth(configOf(cli, 'full-0'), 'SIGSTOP')
-    await untilStatusSays(cli, /full-0.* geth does not answer/)
+    // On a busy machine the node may be restarted between two looks: its next geth hangs too.
+    await untilStatusSays(cli, /full-0.* geth does not answer/, () => signalGeth(configOf(cli, 'full-0'), 'SIGSTOP'))
+    await until('the node has ended', wait, () => /client ended.*geth does not answer/.test(logOf(cli, 'full-0')))
     const { result, findings } = JSON.parse((await run.ended).stdout) as Verdict
-    signalGeth(configOf(cli, 'full-0'), 'SIGCONT')
     expect(result).not.toBe('passed')
-    expect(JSON.stringify(findings.filter(({ passed }) => passed === false))).toContain('full-0')
+    expect(JSON.stringify(findings.filter(({ passed }) => passed !== true))).toContain('full-0')
   })
 
   test('has other rules: status says which block it refused, and the node gives the judge no figures', async () => {
