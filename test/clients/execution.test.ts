@@ -1,6 +1,6 @@
 // Nodes with real geths beside them. The tests ask the geths themselves; faults.test.ts has the verdicts of healthy runs.
 import { readFileSync, rmSync } from 'node:fs'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'vitest'
 import { z } from 'zod'
 import { type ExecutionConfig, executionConfigSchema } from '../../api/execution-config.ts'
 import type { Verdict } from '../../api/verdict.ts'
@@ -113,8 +113,8 @@ describe.skipIf(!hasGeth)('two validators with geth', () => {
   })
 })
 
-describe.skipIf(!hasGeth)('beside a healthy validator, the geth of a full node', () => {
-  async function upWith(settings: string): Promise<CommandLine> {
+describe.skipIf(!hasGeth).concurrent('beside a healthy validator, the geth of a full node', () => {
+  async function upWith({ onTestFinished }: TestContext, settings: string): Promise<CommandLine> {
     const cli = commandLine()
     onTestFinished(() => cli.remove())
     const groups = `    - { name: validator, role: miner }\n    - { name: full, role: full, ${settings} }`
@@ -122,8 +122,8 @@ describe.skipIf(!hasGeth)('beside a healthy validator, the geth of a full node',
     return cli
   }
 
-  test('hangs during a run: status says so, the node ends, and the run does not pass', async () => {
-    const cli = await upWith('client: geth')
+  test('hangs during a run: status says so, the node ends, and the run does not pass', async context => {
+    const cli = await upWith(context, 'client: geth')
     const experiment = `${experimentYaml('net', '{ name: slow, duration: 8s, latency: { delay: 20ms } }')}
   steadyState: { within: 120s, samples: 2, finalizing: false }
   heal: { within: 5s }`
@@ -138,8 +138,11 @@ describe.skipIf(!hasGeth)('beside a healthy validator, the geth of a full node',
     expect(JSON.stringify(findings.filter(({ passed }) => passed !== true))).toContain('full-0')
   })
 
-  test('has other rules: status says which block it refused, and the node gives the judge no figures', async () => {
-    const cli = await upWith('joins: { height: 2 }, client: { files: { genesis.json: { gasLimit: "0x1000000" } } }')
+  test('has other rules: status says which block it refused, and the node gives the judge no figures', async context => {
+    const cli = await upWith(
+      context,
+      'joins: { height: 2 }, client: { files: { genesis.json: { gasLimit: "0x1000000" } } }',
+    )
     await untilStatusSays(cli, /full-0.* geth refused block 1: its parent is not the genesis block/)
     const { host, http } = configOf(cli, 'full-0').listen
     expect((await fetch(`http://${host}:${http}/status`)).status).toBe(503)
