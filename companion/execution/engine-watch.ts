@@ -11,6 +11,8 @@ const START_LOOK_EVERY_MS = 100
 /** As for other clients (client-watch.ts). */
 const SILENT_AFTER_MS = 4_000
 const START_WITHIN_MS = 25_000
+/** The engine API allows a call so long (execution-apis, engine/paris.md). */
+const FAILED_AFTER_MS = 8_000
 
 const poolSchema = z.object({ pending: ethereumNumber, queued: ethereumNumber })
 
@@ -19,7 +21,7 @@ export class EngineWatch {
   readonly #engine: Pick<Engine, 'chosen'>
   #mismatch: string | undefined
   /** Whether the client has taken a fork choice since it was started. */
-  hasStarted = false
+  #hasStarted = false
   /** Transactions in its pool. */
   pooled = 0
 
@@ -28,16 +30,21 @@ export class EngineWatch {
     this.#engine = engine
   }
 
+  /** False while the client starts or is slow to answer. */
+  get answers(): boolean {
+    return this.#hasStarted && this.#rpc.silence(SILENT_AFTER_MS) === undefined
+  }
+
   /** What is wrong with the client at this moment. */
   get failure(): string | undefined {
-    return this.#rpc.silence(this.hasStarted ? SILENT_AFTER_MS : START_WITHIN_MS) ?? this.#mismatch
+    return this.#rpc.silence(this.#hasStarted ? FAILED_AFTER_MS : START_WITHIN_MS) ?? this.#mismatch
   }
 
   /** Resolves when the signal has aborted. */
   async run(onStarted: () => void, signal: AbortSignal): Promise<void> {
     while (!signal.aborted && this.#engine.chosen === undefined) await pause(START_LOOK_EVERY_MS, signal)
     if (signal.aborted) return
-    this.hasStarted = true
+    this.#hasStarted = true
     this.#rpc.started()
     onStarted()
     while (!signal.aborted) {

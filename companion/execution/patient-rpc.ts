@@ -6,11 +6,8 @@ import { steadyNow } from '../../node/clock.ts'
 import { ETHEREUM_ANSWER_WITHIN_MS, type EthereumRpc } from './ethereum-rpc.ts'
 
 const RETRY_MS = 200
-/**
- * Blocks and votes queue up behind a call, and a client that hangs must not go unnoticed because it recovers. The engine API allows
- * a running client 8 s (execution-apis, engine/paris.md).
- */
-const GIVE_UP_AFTER_MS = { starting: 120_000, running: 12_000 }
+/** Blocks and votes queue up behind a call, and a client that hangs must not go unnoticed because it recovers. */
+const GIVE_UP_AFTER_MS = { starting: 120_000, running: 16_000 }
 
 interface Call {
   readonly method: string

@@ -10,17 +10,17 @@ const receiptSchema = z.object({ blockNumber: ethereumNumber })
 
 export interface ExecutionViewParts {
   readonly rpc: EthereumRpc
-  readonly watch: Pick<EngineWatch, 'hasStarted' | 'pooled'>
+  readonly watch: Pick<EngineWatch, 'answers' | 'pooled'>
   /** What is wrong with the client. */
   readonly failure: () => string | undefined
 }
 
 export const executionView = (node: NodeReader, { rpc, watch, failure }: ExecutionViewParts): NodeReader => ({
-  ready: () => node.ready() && watch.hasStarted,
+  ready: () => node.ready() && watch.answers,
   storeFailure: () => node.storeFailure() ?? failure(),
   // Without its client the node has no status, so that no verdict rests on the consensus layer alone.
   status() {
-    const reason = failure() ?? (watch.hasStarted ? undefined : 'the execution client is starting')
+    const reason = failure() ?? (watch.answers ? undefined : 'the execution client has not answered yet')
     if (reason !== undefined) throw new HttpError('busy', reason)
     return { ...node.status(), pool: { count: watch.pooled, bytes: 0 } }
   },
