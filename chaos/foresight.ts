@@ -224,10 +224,19 @@ function finalityWarnings(experiment: Experiment, faults: readonly PlannedFault[
       const own = experiment.faults.find(({ name }) => name === fault.name)?.during?.finality
       if ((own ?? wanted) === 'stalls' && quorum(fault))
         warn('during.finality: a side keeps the quorum, so it will continue to finalize', fault.name)
-      const isStalled = wanted === 'advances' && !faults.some(other => mayOverlap(fault, other) && quorum(other))
-      if (isStalled || (own === 'advances' && !quorum(fault)))
+      if ((wanted === 'advances' || own === 'advances') && !quorum(fault))
         warn('during.finality: nothing can be finalized, because no side has the quorum', fault.name)
     }
+    const divides = faults.find(({ sides }) => sides.filter(({ hasQuorum }) => hasQuorum).length > 1)
+    if (divides && experiment.expect !== 'apart')
+      warn(
+        'several sides have the quorum and may finalize different blocks: set `expect: apart` if you expect that',
+        divides.name,
+      )
+    if (!divides && experiment.expect === 'apart')
+      warn(
+        'expect: no fault leaves two sides with the quorum, so they will not stay apart: lower the quorum of the testnet',
+      )
     const later = experiment.heal.phase?.finality
     const isWeak = faults.some(fault => fault.toMs === null && !quorum(fault))
     if (later === 'stalls' && !isWeak)
@@ -247,9 +256,6 @@ function finalityWarnings(experiment: Experiment, faults: readonly PlannedFault[
       })
   return warnings
 }
-
-const mayOverlap = (a: PlannedFault, b: PlannedFault): boolean =>
-  a.fromMs === null || b.fromMs === null || (a.fromMs <= (b.toMs ?? Infinity) && b.fromMs <= (a.toMs ?? Infinity))
 
 /** Limits on the number of producers that the testnet cannot reach. */
 function producerWarnings(experiment: Experiment, { nodes }: TestnetFacts): Warning[] {

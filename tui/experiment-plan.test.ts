@@ -107,6 +107,12 @@ test.each<[RegExp, string[], string?]>([
     [`duration: 20s, ${kill('miner-0')}`, `at: 30s, duration: 20s, ${halves}`],
     advances,
   ],
+  [
+    /f0: .* nothing can be finalized/,
+    [`duration: 20s, ${kill('miner-0')}`, `duration: 60s, ${kill('miner-1')}`],
+    advances,
+  ],
+  [/they will not stay apart/, [`duration: 20s, ${halves}`], 'expect: apart'],
   [/f0: .* a side keeps the quorum/, [`duration: 20s, ${kill('miner-0')}`], 'during: { finality: stalls }'],
   [/f0: .* stopped nodes report no height/, [`duration: 20s, ${kill('miner-0')}, during: { lag: { atMost: 1 } }`]],
   [/no side has the quorum at the end/, [kill('miner-0, miner-1')]],
@@ -117,11 +123,6 @@ test.each<[string, string[], string]>([
   [
     'a fault at a height beside one at a time',
     [`duration: 20s, ${kill('miner-0')}`, `when: { height: 90 }, duration: 20s, ${kill('miner-1')}`],
-    advances,
-  ],
-  [
-    'a quorum that returns during the faults',
-    [`duration: 20s, ${kill('miner-0')}`, `duration: 60s, ${kill('miner-1')}`],
     advances,
   ],
   ['finality that is expected to stop', [kill('miner-0, miner-1')], 'heal: { finality: stalls }'],
@@ -137,3 +138,8 @@ spec: { testnet: net, faults: [{ name: limit, duration: 20s, bandwidth: { rate: 
   const [run] = planRuns(document, { testnet: loaded, file: 'net.yaml' }, 0)
   expect(experimentPlanText(run!.plan)).toContain('needs about 110kbit/s')
 })
+
+test('a limit that cannot be judged for sides that stay apart is refused', () =>
+  expect(() => planText([`duration: 20s, ${halves}`], 'expect: apart\n  heal: { lostTransactions: 0 }')).toThrow(
+    'no common chain',
+  ))

@@ -31,7 +31,19 @@ export interface MatrixRun {
 export const checkExperiment = (experiment: ChaosExperiment): RuleViolation[] => [
   ...checkSeries(experiment),
   ...checkFaults(experiment),
+  ...checkApart(experiment),
 ]
+
+const checkApart = ({ spec }: ChaosExperiment): RuleViolation[] =>
+  spec.expect === 'apart' && spec.heal.lostTransactions !== undefined
+    ? [
+        {
+          path: ['spec', 'heal', 'lostTransactions'],
+          message: 'sides that stay apart have no common chain in which to look for transactions',
+          fix: 'remove this limit',
+        },
+      ]
+    : []
 
 const runKind: Kind<ChaosExperiment> = { kind: 'ChaosExperiment', schema: experimentSchema, check: checkExperiment }
 

@@ -24,7 +24,7 @@ export async function recover(session: Session): Promise<void> {
   const { windows } = recorder.record
   const ended = Math.max(session.enteredAt('inject') ?? now(), ...windows.map(({ endedAt }) => endedAt ?? 0))
   const deadline = ended + withinMs
-  if (experiment.expect === 'apart') return await watchApart(session, deadline)
+  if (experiment.expect === 'apart') return await watchApart(session, ended)
   session.enter('heal', 'one head on all nodes', deadline)
   await session.save()
   await noteDuringFault(canariesOf(session), signal)
@@ -78,12 +78,14 @@ async function oneMoreRound({ sampler, now, signal }: Session): Promise<boolean>
 }
 
 /** The sides must stay apart for as long as a heal could take, and a bit longer while the end is not clear, after a missed answer. */
-async function watchApart(session: Session, deadline: number): Promise<void> {
+async function watchApart(session: Session, faultsEndedAt: number): Promise<void> {
   const { now, signal, experiment, testnet } = session
+  const { heal } = experiment
+  const deadline = faultsEndedAt + Math.max(heal.withinMs, heal.observeMs ?? 0)
   session.enter('heal', 'the time in which the sides must stay apart', deadline)
   await session.save()
   await pause(deadline - now(), signal)
-  const latest = deadline + settleMs(experiment, testnet)
+  const latest = faultsEndedAt + heal.withinMs + settleMs(experiment, testnet)
   await oneMoreRound(session)
   // In two rounds, or a node that answers now and then would look alive.
   for (let before = false; !signal.aborted && now() < latest; ) {

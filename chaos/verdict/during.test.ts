@@ -47,3 +47,61 @@ test.each([
 ] as const)('only a running validator can be without a block by chance: %s', (kind, passed) =>
   expect(finding('during', withoutD(kind, { producers: { atLeast: 4 } })).passed).toBe(passed),
 )
+
+test('a longer fault does not make up for the time in which another one stops finality', () => {
+  const throughout: RecordChange = run => {
+    run.windows[1]!.injectedAt = times.injected
+  }
+  expect(finding('during', all(harmless, throughout, during('advances')))).toMatchObject({
+    passed: false,
+    value: expect.stringContaining('nothing finalized'),
+  })
+})
+
+const limited =
+  (limits: PhaseLimits): RecordChange =>
+  run => {
+    run.experiment = { ...run.experiment, during: limits }
+  }
+
+test.each<[PhaseLimits, boolean, boolean | null]>([
+  [{ finality: 'stalls' }, true, null],
+  [{ lag: { atMost: 50 } }, true, null],
+  [{ lag: { atLeast: 50 } }, false, null],
+  [{ blockRate: { atMost: 2 } }, true, null],
+  [{ blockRate: { atLeast: 0.1 } }, true, true],
+])('%j holds: %s; without the samples of a running node: %s', (limits, intact, damaged) => {
+  const gap = silent(times.injected + 2_000, times.gone, ['d'])
+  expect(finding('during', limited(limits)).passed).toBe(intact)
+  expect(finding('during', all(limited(limits), gap)).passed).toBe(damaged)
+})
+
+/** d is at height 1 in this time. */
+const behind =
+  (from: number, to: number): RecordChange =>
+  run => {
+    for (const { node, at, status } of run.samples)
+      if (node === 'd' && status && at >= from && at < to) status.head = { ...status.head, height: 1 }
+  }
+
+test.each([
+  ['d', true],
+  ['a', false],
+])('the lag of `isolate` is that of the isolated node: %s', (node, passed) => {
+  const isolating: RecordChange = run => {
+    const action = { kind: 'partition', shape: 'isolate', direction: 'both' } as const
+    const fault = { ...run.experiment.faults[0]!, select: { names: [node] }, action, during: { lag: { atLeast: 15 } } }
+    run.experiment = { ...run.experiment, faults: [fault] }
+  }
+  expect(finding('during', all(isolating, behind(times.injected, times.lifted))).passed).toBe(passed)
+})
+
+test.each([
+  [times.lifted, true],
+  [times.done - 5_000, false],
+])('the lag after the faults counts from the heal: behind at %d ms', (from, passed) => {
+  const limit: RecordChange = run => {
+    run.experiment = { ...run.experiment, heal: { ...run.experiment.heal, phase: { lag: { atMost: 3 } } } }
+  }
+  expect(finding('during', all(limit, behind(from, from + 2_000))).passed).toBe(passed)
+})

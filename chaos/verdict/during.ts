@@ -3,11 +3,14 @@ import type { PhaseLimits } from '../../api/phase-limits.ts'
 import { isFinalByVotes } from '../../api/protocols.ts'
 import type { Finding, PhaseFigures } from '../../api/verdict.ts'
 import type { Reachability, TimeSpan } from '../connectivity.ts'
+import type { CompiledFault } from '../matrix.ts'
 import { votingPower } from '../quorum.ts'
 import { finalityReports } from './finality.ts'
+import { healedRound } from './healing.ts'
 import type { Observations } from './observations.ts'
 import { heldByAll, highest, inFlightMs, inForce, isOneEarlierCheckpoint, phaseOf } from './phases.ts'
 import { poissonCeiling, poissonFloor } from './poisson.ts'
+import { type Silence, silencesIn } from './silences.ts'
 import { finding, IMPOSSIBLE, listed, percentText, plural } from './wording.ts'
 
 const { measured, unmeasured } = finding('during', 'Phase limits')
@@ -16,6 +19,11 @@ const { measured, unmeasured } = finding('during', 'Phase limits')
 const STALLED_CHECKPOINTS = 4
 /** So close to the start or end of a fault it is not known whether its targets ran. */
 const EDGE_MS = 500
+
+interface Bounds {
+  readonly atLeast?: number | undefined
+  readonly atMost?: number | undefined
+}
 
 interface Answer {
   readonly holds: boolean | null
@@ -56,29 +64,59 @@ export function during(observations: Observations): Finding | undefined {
     ask(phaseOf(observations, 'during', spans), rest, spans)
   } else ask(phaseOf(observations, 'during', spans), experiment.during, spans)
   // A short stretch may finalize nothing by chance, but one in which finality stood still is not made up for by the others.
-  if (experiment.during?.finality === 'advances' && spans.length > 1)
-    for (const span of spans.filter(each => isLong(observations, each) || lacksQuorum(observations, each))) {
-      const own = windows.filter(window => heldByAll(window).from >= span.from && heldByAll(window).to <= span.to)
+  const askParts = (limits: PhaseLimits | undefined, over: readonly TimeSpan[]): void => {
+    if (limits?.finality !== 'advances' || phaseOf(observations, 'during', over).finalized === 0) return
+    for (const span of partsOf(over, windows.map(heldByAll))) {
+      if (!isLong(observations, span) && !lacksQuorum(observations, span)) continue
+      const own = windows.filter(window => heldByAll(window).from < span.to && heldByAll(window).to > span.from)
       const phase = phaseOf(observations, `during ${listed(own.map(({ record }) => record.fault))}`, [span])
       if (phase.finalized === 0) ask(phase, { finality: 'advances' }, [span])
     }
+  }
+  askParts(experiment.during, spans)
   for (const window of windows) {
-    const { fault, targets } = window.compiled
+    const { fault } = window.compiled
     const time = [heldByAll(window)]
     if (!fault.during) continue
     // A last answer at the moment a node was stopped says nothing about its lag.
-    const running = targets.filter(node => !wasDown(observations, node, time))
+    const running = aimedAt(window.compiled).filter(node => !wasDown(observations, node, time))
     ask(phaseOf(observations, fault.name, time, running), fault.during, time)
+    askParts(fault.during, time)
   }
-  const later = [{ from: faults.to, to: ended }]
-  ask(phaseOf(observations, 'after', later), experiment.heal.phase, later)
-  const evidence = answers.map(({ text }) => text)
-  const broken = answers.filter(({ holds }) => holds === false)
-  const open = answers.filter(({ holds }) => holds === null)
+  const later = { from: faults.to, to: ended }
+  ask(phaseAfter(observations, later), experiment.heal.phase, [later])
+  const textsOf = (some: readonly Answer[]): string[] => [...new Set(some.map(({ text }) => text))]
+  const evidence = textsOf(answers)
+  const broken = textsOf(answers.filter(({ holds }) => holds === false))
+  const open = textsOf(answers.filter(({ holds }) => holds === null))
   const limit = 'set by the experiment'
-  if (broken.length > 0) return measured(false, { value: broken.map(({ text }) => text).join('; '), limit, evidence })
-  if (open.length > 0) return unmeasured(open.map(({ text }) => text).join('; '), { limit, evidence })
+  if (broken.length > 0) return measured(false, { value: broken.join('; '), limit, evidence })
+  if (open.length > 0) return unmeasured(open.join('; '), { limit, evidence })
   return measured(true, { value: evidence.join('; '), limit, evidence })
+}
+
+/** The times themselves, the part of them that each fault covers, and the parts in which no fault begins or ends. */
+function partsOf(spans: readonly TimeSpan[], faults: readonly TimeSpan[]): TimeSpan[] {
+  return spans.flatMap(span => {
+    const covered = faults
+      .map(({ from, to }) => ({ from: Math.max(from, span.from), to: Math.min(to, span.to) }))
+      .filter(({ from, to }) => from < to)
+    const edges = [...new Set(covered.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
+    return [span, ...covered, ...edges.slice(1).map((to, index) => ({ from: edges[index]!, to }))]
+  })
+}
+
+/** The targets of a fault, without the rest of the network from which it isolates some nodes. */
+function aimedAt({ fault: { action }, targets, sides }: CompiledFault): readonly string[] {
+  const isolates = action.kind === 'partition' && action.shape === 'isolate'
+  // The rest is the last side.
+  return isolates && sides ? sides.slice(0, -1).flat() : targets
+}
+
+/** Its lag counts from the first stable head: until then nodes catch up with what the faults kept from them. */
+function phaseAfter(observations: Observations, later: TimeSpan): PhaseFigures {
+  const healed = { ...later, from: healedRound(observations)?.at ?? later.from }
+  return { ...phaseOf(observations, 'after', [later]), lag: phaseOf(observations, 'after', [healed]).lag }
 }
 
 /**
@@ -126,10 +164,8 @@ export function areHealLimitsDecided(observations: Observations): boolean {
   const { record, faults, ended } = observations
   const limits = record.experiment.heal.phase
   if (!limits || !faults) return true
-  const later = [{ from: faults.to, to: ended }]
-  return answersOf(phaseOf(observations, 'after', later), limits, observations, later).every(
-    ({ holds }) => holds !== null,
-  )
+  const later = { from: faults.to, to: ended }
+  return answersOf(phaseAfter(observations, later), limits, observations, [later]).every(({ holds }) => holds !== null)
 }
 
 function answersOf(
@@ -143,7 +179,7 @@ function answersOf(
   const { finality, lag, blockRate, producers } = limits
   const range = (
     value: number | null,
-    { atLeast, atMost }: { readonly atLeast?: number | undefined; readonly atMost?: number | undefined },
+    { atLeast, atMost }: Bounds,
     what: string,
     text: (value: number) => string,
     /** For shares of so many blocks, which vary by chance. */
@@ -166,6 +202,15 @@ function answersOf(
     if (holds || !isChance) answers.push({ holds, text: says })
     else answers.push({ holds: null, text: `${says}; in so short a time that may be chance` })
   }
+  const silences = spans.flatMap(span => silencesIn(observations, span))
+  // Heights only grow, so a later sample makes up for missing ones.
+  const lasting = silences.filter(({ isOpen }) => isOpen)
+  /** The figure of the last answer may be higher than the samples show. */
+  const doubt = (gaps: readonly Silence[]): void => {
+    const nodes = [...new Set(gaps.map(({ node }) => node))]
+    if (nodes.length > 0)
+      answers.push({ holds: null, text: `${answers.pop()!.text}, but ${listed(nodes)} did not answer` })
+  }
   if (finality) {
     const grown = phase.finalized
     const text =
@@ -178,11 +223,18 @@ function answersOf(
       holds: grown === null ? null : grown > 0 === (finality === 'advances'),
       text: `${text}, expected "${finality}"`,
     })
+    if (grown === 0) doubt(lasting)
   }
-  if (lag) range(phase.lag, lag, 'largest lag', blocks => plural(blocks, 'block'))
+  if (lag) {
+    range(phase.lag, lag, 'largest lag', blocks => plural(blocks, 'block'))
+    if (dependsOnMore(phase.lag, lag)) doubt(silences)
+  }
   // With instant finality validators take turns, and the rate does not depend on chance.
   const blocks = record.testnet.finality === 'instant' ? undefined : phase.ms / record.testnet.blockIntervalMs
-  if (blockRate) range(phase.blockRate, blockRate, 'block rate', percentText, blocks)
+  if (blockRate) {
+    range(phase.blockRate, blockRate, 'block rate', percentText, blocks)
+    if (dependsOnMore(phase.blockRate, blockRate)) doubt(lasting)
+  }
   if (producers) {
     const made = phase.producers?.map(({ blocks }) => blocks) ?? null
     const total = made?.reduce((a, b) => a + b, 0) ?? 0
@@ -216,6 +268,10 @@ function answersOf(
   }
   return answers
 }
+
+/** Whether a higher value could give another answer. */
+const dependsOnMore = (value: number | null, { atLeast = 0, atMost }: Bounds): boolean =>
+  value !== null && (value < atLeast || (atMost !== undefined && value <= atMost))
 
 const wasDown = (observations: Observations, node: string, spans: readonly TimeSpan[]): boolean =>
   spans.every(span => holdsThroughout(observations, span, network => !network.sides().flat().includes(node)))

@@ -14,14 +14,12 @@ import { poissonFloor } from './poisson.ts'
 import { idleProducers } from './producers.ts'
 import { usualPeers } from './reconnected.ts'
 import { unexpectedRestarts } from './restarts.ts'
+import { GONE_MS, GONE_ROUNDS } from './silences.ts'
 import { type Answer, splits } from './splits.ts'
 import { finding, IMPOSSIBLE, listed, plural, span } from './wording.ts'
 
 const { measured, unmeasured } = finding('end', 'Healthy at the end')
 
-/** A node that does not answer for this time and number of rounds counts as down. */
-const GONE_MS = 3_000
-const GONE_ROUNDS = 4
 /** Time that a node which was down at the heal may need to start. */
 const STARTING_MS = 7_000
 /**
@@ -222,7 +220,7 @@ function connected(observations: Observations, last: RunRound): Answer[] {
 }
 
 /** Whether new blocks were still produced at the end. */
-function growing({ blocks, rounds, record, nodes, expected, ended }: Observations): Answer {
+function growing({ blocks, rounds, record, nodes, expected, faults, ended }: Observations): Answer {
   let highest = 0
   let grewAt = rounds[0]?.at ?? ended
   for (const { at, views } of rounds) {
@@ -238,9 +236,13 @@ function growing({ blocks, rounds, record, nodes, expected, ended }: Observation
   const share = weightOf(expected) / Math.max(1, weightOf(nodes.map(({ name }) => name)))
   // Blocks after the last answers cannot be seen; `watched` and `answering` limit that time.
   const seenUntil = rounds.findLast(({ views }) => views.length > 0)?.at ?? ended
-  const intervals = (seenUntil - grewAt) / intervalWith(share, record.testnet.blockIntervalMs, record.testnet)
+  const intervalsSince = (at: number): number =>
+    (seenUntil - at) / intervalWith(share, record.testnet.blockIntervalMs, record.testnet)
+  // A chain with instant finality stands still by design while a fault leaves no quorum.
+  const dueAt = record.testnet.finality === 'instant' ? Math.max(grewAt, faults!.to) : grewAt
   const text = `the last new block came ${span(ended - grewAt)} before the end`
-  return [intervals <= USUAL_INTERVALS ? true : intervals >= CERTAIN_INTERVALS ? false : null, text]
+  if (intervalsSince(grewAt) <= USUAL_INTERVALS) return [true, text]
+  return [intervalsSince(dueAt) >= CERTAIN_INTERVALS ? false : null, text]
 }
 
 /** Whether every node has finalized a block made since the last fault, and finality keeps up with the chain. */

@@ -1,0 +1,38 @@
+// Times in which a node gave no samples although no fault had stopped it. Figures of such a time may lack their extremes.
+import type { TimeSpan } from '../connectivity.ts'
+import { actsOnProcesses } from '../matrix.ts'
+import type { Observations } from './observations.ts'
+
+/** A node that does not answer for this time and number of rounds counts as down. */
+export const GONE_MS = 3_000
+export const GONE_ROUNDS = 4
+
+export interface Silence extends TimeSpan {
+  readonly node: string
+  /** It reaches the last round of the time in question. */
+  readonly isOpen: boolean
+}
+
+export function silencesIn(observations: Observations, { from, to }: TimeSpan): Silence[] {
+  const rounds = observations.rounds.filter(({ at }) => at < to)
+  const silences = observations.names.flatMap(node => {
+    const streaks: number[][] = [[]]
+    for (const { at, silent } of rounds) {
+      if (silent.includes(node)) streaks.at(-1)!.push(at)
+      else if (streaks.at(-1)!.length > 0) streaks.push([])
+    }
+    return streaks.flatMap(times => {
+      const inside = times.filter(at => at >= from)
+      if (inside.length < GONE_ROUNDS || inside.at(-1)! - inside[0]! < GONE_MS) return []
+      return [{ node, from: times[0]!, to: times.at(-1)!, isOpen: times === streaks.at(-1) }]
+    })
+  })
+  return silences.filter(silence => !isByFault(observations, silence))
+}
+
+const isByFault = ({ windows }: Observations, { node, from, to }: Silence): boolean =>
+  windows.some(window => {
+    const { compiled, record, gone } = window
+    const hitAt = record.hits?.find(hit => hit.node === node)?.at ?? window.from
+    return actsOnProcesses(compiled) && compiled.targets.includes(node) && hitAt <= to && from <= gone + GONE_MS
+  })
