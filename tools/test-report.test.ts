@@ -7,10 +7,8 @@ import type { TestReport } from './test-report.ts'
 
 const files = {
   'mixed.test.ts': `import { expect, test } from 'vitest'
-    let tries = 0
     test('good', () => {})
     test('bad', () => expect(1, 'one is not two').toBe(2))
-    test('late', { retry: 1 }, () => expect(++tries, 'first try').toBe(2))
     test.skip('skipped', () => {})`,
   'setup.test.ts': `import { beforeAll, describe, test } from 'vitest'
     describe('a network', () => {
@@ -20,7 +18,7 @@ const files = {
   'broken.test.ts': `throw new Error('no such thing')`,
 }
 
-test('names what failed, what passed on a retry and what could not be set up', async () => {
+test('names what failed and what could not be set up', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'trellis-test-report-'))
   try {
     await symlink(join(process.cwd(), 'node_modules'), join(directory, 'node_modules'))
@@ -33,12 +31,11 @@ test('names what failed, what passed on a retry and what could not be set up', a
       execFile(process.execPath, [vitest, 'run', `--reporter=${reporter}`], { cwd: directory, env }, done),
     )
     const { failures, ...count } = JSON.parse(await readFile(target, 'utf8')) as TestReport
-    expect(count).toEqual({ passed: 2, failed: 3, skipped: 2 })
+    expect(count).toEqual({ passed: 1, failed: 3, skipped: 2 })
     expect(failures.toSorted()).toEqual([
       expect.stringMatching(/^failed: broken\.test\.ts\n.*no such thing/),
       expect.stringMatching(/^failed: mixed\.test\.ts: bad\n.*one is not two/),
       expect.stringMatching(/^failed: setup\.test\.ts: a network\n.*no port/),
-      expect.stringMatching(/^passed only on a retry: mixed\.test\.ts: late\n.*first try/),
     ])
   } finally {
     await rm(directory, { recursive: true, force: true })

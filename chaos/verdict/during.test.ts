@@ -105,3 +105,10 @@ test.each([
   }
   expect(finding('during', all(limit, behind(from, from + 2_000))).passed).toBe(passed)
 })
+
+test('a kill does not explain a silence that began long before it', () => {
+  const killed = (at: number): RecordChange =>
+    all(action('kill', ['d']), limited({ lag: { atMost: 50 } }), silent(at, times.gone, ['d']))
+  expect(finding('during', killed(times.injected)).passed).toBe(true)
+  expect(finding('during', killed(times.injected - 8_000)).passed).toBe(null)
+})

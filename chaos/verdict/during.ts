@@ -6,7 +6,7 @@ import type { Reachability, TimeSpan } from '../connectivity.ts'
 import type { CompiledFault } from '../matrix.ts'
 import { votingPower } from '../quorum.ts'
 import { finalityReports } from './finality.ts'
-import { healedRound } from './healing.ts'
+import { healedRounds } from './healing.ts'
 import type { Observations } from './observations.ts'
 import { heldByAll, highest, inFlightMs, inForce, isOneEarlierCheckpoint, phaseOf } from './phases.ts'
 import { poissonCeiling, poissonFloor } from './poisson.ts'
@@ -32,7 +32,7 @@ interface Answer {
 
 /** undefined when the experiment sets no limit. */
 export function during(observations: Observations): Finding | undefined {
-  const { record, windows, faults, ended } = observations
+  const { record, windows, faults } = observations
   const { experiment } = record
   const answers: Answer[] = []
   const ask = (measured: PhaseFigures, limits: PhaseLimits | undefined, over: readonly TimeSpan[]): void => {
@@ -83,8 +83,7 @@ export function during(observations: Observations): Finding | undefined {
     ask(phaseOf(observations, fault.name, time, running), fault.during, time)
     askParts(fault.during, time)
   }
-  const later = { from: faults.to, to: ended }
-  ask(phaseAfter(observations, later), experiment.heal.phase, [later])
+  for (const [limits, time] of limitsAfter(observations)) ask(phaseOf(observations, 'after', time), limits, time)
   const textsOf = (some: readonly Answer[]): string[] => [...new Set(some.map(({ text }) => text))]
   const evidence = textsOf(answers)
   const broken = textsOf(answers.filter(({ holds }) => holds === false))
@@ -113,10 +112,16 @@ function aimedAt({ fault: { action }, targets, sides }: CompiledFault): readonly
   return isolates && sides ? sides.slice(0, -1).flat() : targets
 }
 
-/** Its lag counts from the first stable head: until then nodes catch up with what the faults kept from them. */
-function phaseAfter(observations: Observations, later: TimeSpan): PhaseFigures {
-  const healed = { ...later, from: healedRound(observations)?.at ?? later.from }
-  return { ...phaseOf(observations, 'after', [later]), lag: phaseOf(observations, 'after', [healed]).lag }
+/** The limits of `heal`, each with its time. The lag counts from the first stable head: until then nodes catch up. */
+function limitsAfter(observations: Observations): (readonly [PhaseLimits, readonly TimeSpan[]])[] {
+  const { record, faults, ended } = observations
+  if (!record.experiment.heal.phase || !faults) return []
+  const { lag, ...others } = record.experiment.heal.phase
+  const healedAt = healedRounds(observations)[0]?.at ?? faults.to
+  return [
+    [others, [{ from: faults.to, to: ended }]],
+    [{ lag }, [{ from: healedAt, to: ended }]],
+  ]
 }
 
 /**
@@ -161,11 +166,9 @@ function holdsThroughout(
 
 /** Whether the limits on the time after the faults are decided. A longer observation can do that. */
 export function areHealLimitsDecided(observations: Observations): boolean {
-  const { record, faults, ended } = observations
-  const limits = record.experiment.heal.phase
-  if (!limits || !faults) return true
-  const later = { from: faults.to, to: ended }
-  return answersOf(phaseAfter(observations, later), limits, observations, [later]).every(({ holds }) => holds !== null)
+  return limitsAfter(observations)
+    .flatMap(([limits, time]) => answersOf(phaseOf(observations, 'after', time), limits, observations, time))
+    .every(({ holds }) => holds !== null)
 }
 
 function answersOf(

@@ -227,7 +227,7 @@ describe('phase limits', () => {
       'largest share of a producer',
       limits({ producers: { share: { atMost: 0.1 } } }),
     ],
-    ['limits after the faults', false, 'after: largest lag', heal({ phase: { lag: { atMost: 0 } } })],
+    ['limits after the faults', false, 'after: largest lag', heal({ phase: { lag: { atLeast: 1 } } })],
   ])('%s', (_, passed, value, change) => {
     const result = finding('during', change)
     expect([result.passed, result.value]).toEqual([passed, expect.stringContaining(value)])

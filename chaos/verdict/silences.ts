@@ -30,9 +30,13 @@ export function silencesIn(observations: Observations, { from, to }: TimeSpan): 
   return silences.filter(silence => !isByFault(observations, silence))
 }
 
-const isByFault = ({ windows }: Observations, { node, from, to }: Silence): boolean =>
+/** Whether the silence began when a fault stopped the node. `replace` stops it again at its end. */
+const isByFault = ({ windows }: Observations, { node, from }: Silence): boolean =>
   windows.some(window => {
     const { compiled, record, gone } = window
-    const hitAt = record.hits?.find(hit => hit.node === node)?.at ?? window.from
-    return actsOnProcesses(compiled) && compiled.targets.includes(node) && hitAt <= to && from <= gone + GONE_MS
+    if (!actsOnProcesses(compiled) || !compiled.targets.includes(node)) return false
+    const hit = record.hits?.find(hit => hit.node === node)
+    const [begin, end] = [hit?.at ?? window.from, hit?.until ?? gone]
+    if (compiled.fault.action.kind === 'replace') return [begin, end].some(at => Math.abs(from - at) <= GONE_MS)
+    return from >= begin - GONE_MS && from <= end + GONE_MS
   })

@@ -19,7 +19,8 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   const values = { ...given, steadyState }
   if (document.spec.heal.within !== undefined) return values
   const clients = testnet.spec.groups.flatMap(group => clientOf(testnet, group)?.client ?? [])
-  const mayDropPackets = values.injector !== 'userspace' && testnet.spec.chaos?.kernel !== false
+  const mayDropPackets =
+    values.injector !== 'userspace' && testnet.spec.chaos?.kernel !== false && !testnet.spec.chain.execution
   // TCP doubles its wait after each retransmission, so the next one comes at most as late again as the partition lasted.
   const retransmitMs = mayDropPackets ? Math.min(longestMs(values.faults, ['partition']), MAX_RETRANSMIT_MS) : 0
   const silentMs = longestMs(values.faults, ['partition', 'kill', 'pause'])

@@ -1128,7 +1128,7 @@ spec:
                   properties:
                     kernel:
                       type: boolean
-                      description: "The kernel injects the link faults. On Kubernetes, only with `true`: every pod gets a net agent with the capability NET_ADMIN. The namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, unless `false`: clients of other projects get network namespaces if Trellis runs as root on Linux."
+                      description: "The kernel injects the link faults. On Kubernetes, only with `true`: every pod gets a net agent with the capability NET_ADMIN. The namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, unless `false`: clients of another `protocol` get network namespaces if Trellis runs as root on Linux."
                 suspend:
                   default: false
                   type: boolean
