@@ -39,8 +39,15 @@ const fault = z.strictObject({
   name,
   /** Start of the fault, after the start of the injection phase; at once when absent. */
   at: duration({ max: '24h' }).optional(),
-  /** Instead of `at`: the fault begins when the highest head reaches this height. */
-  when: z.strictObject({ height: z.int().min(1).max(1_000_000_000) }).optional(),
+  when: z
+    .strictObject({
+      height: z
+        .int()
+        .min(1)
+        .max(1_000_000_000)
+        .meta({ description: '`when` replaces `at`: the fault begins when the highest head reaches this height.' }),
+    })
+    .optional(),
   /** A `kill`, `pause` or `replace` without a duration lasts until the end of the run. */
   duration: duration({ min: '100ms', max: '24h' }).optional(),
   select: select.optional(),

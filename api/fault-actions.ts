@@ -102,13 +102,19 @@ const actionTypes = {
       shape: z.enum(shapes),
       /** Seen from the first side: `in` drops what it would receive, `out` what it sends. */
       direction: z.enum(directions).default('both'),
-      /**
-       * Sides of shape `groups`: each a list of names of groups or nodes. Two sides of one named node each cut only the link
-       * between these two.
-       */
-      groups: z.array(names).min(2).max(MAX_GROUP_LISTS).optional(),
-      /** Of shape `isolate`: whether the selected nodes can still reach each other. */
-      each: z.enum(togetherness).optional(),
+      groups: z
+        .array(names)
+        .min(2)
+        .max(MAX_GROUP_LISTS)
+        .meta({
+          description:
+            'Sides of shape `groups`: each a list of names of groups or nodes. Two sides of one named node each cut only the link between these two.',
+        })
+        .optional(),
+      each: z
+        .enum(togetherness)
+        .meta({ description: 'Of shape `isolate`: whether the selected nodes can still reach each other.' })
+        .optional(),
     }),
     resolve: fields => ({ kind: 'partition', ...fields }),
   }),

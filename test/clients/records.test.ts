@@ -3,12 +3,22 @@ import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { parseRunRecord } from '../../api/run.ts'
+import { Chance } from '../../chaos/adversary/chance.ts'
+import { damage } from '../../chaos/adversary/corrupt.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
+
+const recordOf = (name: string) =>
+  parseRunRecord(gunzipSync(readFileSync(new URL(`records/${name}.json.gz`, import.meta.url))).toString('utf8'))
 
 test.each([
   ['cometbft-halves', 'one head on all nodes after 18.4 s'],
   ['btcd-halves', 'one head on all nodes after 3.9 s'],
 ])('the recorded run %s passes', (name, reason) => {
-  const text = gunzipSync(readFileSync(new URL(`records/${name}.json.gz`, import.meta.url))).toString('utf8')
-  expect(judge(parseRunRecord(text))).toMatchObject({ result: 'passed', fidelity: 'kernel', reason })
+  expect(judge(recordOf(name))).toMatchObject({ result: 'passed', fidelity: 'kernel', reason })
+})
+
+test('the standstill of CometBFT in a partition does not fail a run that ends soon after it', () => {
+  const record = recordOf('cometbft-halves')
+  damage(record, 'ends soon after the heal', new Chance('any'))
+  expect(judge(record)).toMatchObject({ result: 'inconclusive' })
 })

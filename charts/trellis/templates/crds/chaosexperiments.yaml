@@ -150,6 +150,7 @@ spec:
                             type: integer
                             minimum: 1
                             maximum: 1000000000
+                            description: "`when` replaces `at`: the fault begins when the highest head reaches this height."
                         required:
                           - height
                       duration:
@@ -252,12 +253,14 @@ spec:
                                 minLength: 1
                                 maxLength: 253
                               x-kubernetes-list-type: set
+                            description: "Sides of shape `groups`: each a list of names of groups or nodes. Two sides of one named node each cut only the link between these two."
                             x-kubernetes-list-type: atomic
                           each:
                             type: string
                             enum:
                               - together
                               - alone
+                            description: "Of shape `isolate`: whether the selected nodes can still reach each other."
                         required:
                           - shape
                         x-kubernetes-validations:
