@@ -65,8 +65,15 @@ function ordinaryUser(home: string) {
 /** Files of `nobody` wherever every user may write, except below `home`. */
 async function filesOutside(home: string): Promise<string[]> {
   const shared = [...new Set([tmpdir(), '/tmp', '/var/tmp', '/dev/shm', '/run'])].filter(existsSync)
-  const options = ['-ignore_readdir_race', '-path', home, '-prune', '-o', '-uid', String(NOBODY), '-print']
-  return (await execute('find', [...shared, ...options])).stdout.split('\n').sort()
+  const options = ['-path', home, '-prune', '-o', '-uid', String(NOBODY), '-print']
+  const found = await execute('find', [...shared, ...options], { env: { ...process.env, LC_ALL: 'C' } }).catch(
+    (error: Error & { stdout: string; stderr: string }) => {
+      // Other tests delete their folders meanwhile.
+      if (/^(.*No such file or directory\n)+$/.test(error.stderr)) return error
+      throw error
+    },
+  )
+  return found.stdout.split('\n').sort()
 }
 
 test('the package runs a testnet and writes below HOME only', { timeout: 5 * MAX_COMMAND_MS }, async ({ skip }) => {
