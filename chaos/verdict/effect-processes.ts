@@ -64,6 +64,8 @@ const downBy = (observations: Observations, window: Window, { node, at }: Hit): 
 
 /** Time in which an answer sent before the hit may still arrive. */
 const IN_FLIGHT_MS = 1_000
+/** A process that has just started may need so long for its first answer. */
+const FIRST_ANSWER_MS = 2_000
 
 function bySamples(
   kind: ProcessAction['kind'],
@@ -98,8 +100,11 @@ function bySamples(
     if (kind === 'restart') return [replaced !== false, `${line}, ${successor}`]
     if (kind === 'replace' && inside.length === 0)
       return [null, `${line}, no sample is from the time of the other build`]
-    // The driver's report counts for a node that other faults kept from answering.
-    if (kind === 'replace' && inside.every(({ at }) => holding(observations, window, node, at).length > 0))
+    // The driver's report counts for a node that other faults kept from answering, from its start on.
+    const isHeld = (at: number): boolean => holding(observations, window, node, at).length > 0
+    const hadNoChance = (): boolean =>
+      isHeld(inside.at(-1)!.at) && inside.every(({ at }) => at < hit.at + FIRST_ANSWER_MS || isHeld(at))
+    if (kind === 'replace' && replaced !== true && hadNoChance())
       return [true, `${line}, the other build was stopped by another fault`]
     if (kind === 'replace')
       return [
