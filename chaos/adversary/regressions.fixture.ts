@@ -25,4 +25,5 @@ export const regressions: readonly (readonly [kind: TrialKind, seed: number, mis
   ['half-stops-mining', 22017565, 'passed idle validators, because by chance few blocks were made before the faults'],
   ['damaged', 22016663, 'passed although a light node reported no events'],
   ['heals', 33037944, 'missed another build that was paused while it started'],
+  ['stops-answering', 33083789, 'doubted a delay that slowed one of two blocks'],
 ]

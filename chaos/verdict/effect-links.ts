@@ -59,7 +59,8 @@ export function latencyEffect(observations: Observations, window: Window): Fault
   const all = { ...figures, delayBeforeMs: calm, delayDuringMs: slow }
   const { action } = window.compiled.fault
   const surely = action.kind === 'latency' ? action.delayMs - 2 * action.jitterMs : 0
-  if (surely >= VISIBLE_MS && quantile(during, 0.5)! - calm < surely * VISIBLE_SHARE)
+  const slowed = during.filter(delay => delay - calm >= surely * VISIBLE_SHARE)
+  if (surely >= VISIBLE_MS && slowed.length < during.length / 2)
     return { seen: false, why: `${line}: no delay of ${span(surely)}`, lines: [bytes.line, line], figures: all }
   return { seen: true, why: line, lines: [bytes.line, line], figures: all }
 }
