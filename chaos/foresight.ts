@@ -224,7 +224,8 @@ function finalityWarnings(experiment: Experiment, faults: readonly PlannedFault[
       const own = experiment.faults.find(({ name }) => name === fault.name)?.during?.finality
       if ((own ?? wanted) === 'stalls' && quorum(fault))
         warn('during.finality: a side keeps the quorum, so it will continue to finalize', fault.name)
-      if ((wanted === 'advances' || own === 'advances') && !quorum(fault))
+      const isStalled = wanted === 'advances' && !faults.some(other => mayOutlast(other, fault) && quorum(other))
+      if (!quorum(fault) && (isStalled || own === 'advances'))
         warn('during.finality: nothing can be finalized, because no side has the quorum', fault.name)
     }
     const divides = faults.find(({ sides }) => sides.filter(({ hasQuorum }) => hasQuorum).length > 1)
@@ -256,6 +257,10 @@ function finalityWarnings(experiment: Experiment, faults: readonly PlannedFault[
       })
   return warnings
 }
+
+/** Whether `a` may be in force at the end of `b`, and beyond it. */
+const mayOutlast = (a: PlannedFault, b: PlannedFault): boolean =>
+  a.fromMs === null || b.fromMs === null || (b.toMs !== null && a.fromMs <= b.toMs && b.toMs < (a.toMs ?? Infinity))
 
 /** Limits on the number of producers that the testnet cannot reach. */
 function producerWarnings(experiment: Experiment, { nodes }: TestnetFacts): Warning[] {

@@ -109,7 +109,7 @@ test.each<[RegExp, string[], string?]>([
   ],
   [
     /f0: .* nothing can be finalized/,
-    [`duration: 20s, ${kill('miner-0')}`, `duration: 60s, ${kill('miner-1')}`],
+    [`at: 40s, duration: 20s, ${kill('miner-0')}`, `duration: 60s, ${kill('miner-1')}`],
     advances,
   ],
   [/they will not stay apart/, [`duration: 20s, ${halves}`], 'expect: apart'],
@@ -123,6 +123,11 @@ test.each<[string, string[], string]>([
   [
     'a fault at a height beside one at a time',
     [`duration: 20s, ${kill('miner-0')}`, `when: { height: 90 }, duration: 20s, ${kill('miner-1')}`],
+    advances,
+  ],
+  [
+    'a quorum that returns during the faults',
+    [`duration: 20s, ${kill('miner-0')}`, `duration: 60s, ${kill('miner-1')}`],
     advances,
   ],
   ['finality that is expected to stop', [kill('miner-0, miner-1')], 'heal: { finality: stalls }'],

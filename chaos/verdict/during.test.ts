@@ -48,14 +48,15 @@ test.each([
   expect(finding('during', withoutD(kind, { producers: { atLeast: 4 } })).passed).toBe(passed),
 )
 
-test('a longer fault does not make up for the time in which another one stops finality', () => {
-  const throughout: RecordChange = run => {
-    run.windows[1]!.injectedAt = times.injected
+test.each([
+  ['may pause while they overlap', true, times.injected, 54_000],
+  ['must not stop until their end', false, 2_000, times.lifted],
+])('`advances` with two faults: finality %s', (_, passed, injectedAt, liftedAt) => {
+  const overlapping: RecordChange = run => {
+    Object.assign(run.windows[1]!, { injectedAt, liftedAt, endedAt: liftedAt })
   }
-  expect(finding('during', all(harmless, throughout, during('advances')))).toMatchObject({
-    passed: false,
-    value: expect.stringContaining('nothing finalized'),
-  })
+  const { passed: result, evidence } = finding('during', all(harmless, overlapping, during('advances')))
+  expect([result, evidence[0]]).toEqual([passed, expect.stringContaining('heights finalized')])
 })
 
 const limited =

@@ -64,16 +64,16 @@ export function during(observations: Observations): Finding | undefined {
     ask(phaseOf(observations, 'during', spans), rest, spans)
   } else ask(phaseOf(observations, 'during', spans), experiment.during, spans)
   // A short stretch may finalize nothing by chance, but one in which finality stood still is not made up for by the others.
-  const askParts = (limits: PhaseLimits | undefined, over: readonly TimeSpan[]): void => {
+  const askRests = (limits: PhaseLimits | undefined, over: readonly TimeSpan[]): void => {
     if (limits?.finality !== 'advances' || phaseOf(observations, 'during', over).finalized === 0) return
-    for (const span of partsOf(over, windows.map(heldByAll))) {
+    for (const span of restsOf(over, windows.map(heldByAll))) {
       if (!isLong(observations, span) && !lacksQuorum(observations, span)) continue
       const own = windows.filter(window => heldByAll(window).from < span.to && heldByAll(window).to > span.from)
       const phase = phaseOf(observations, `during ${listed(own.map(({ record }) => record.fault))}`, [span])
       if (phase.finalized === 0) ask(phase, { finality: 'advances' }, [span])
     }
   }
-  askParts(experiment.during, spans)
+  askRests(experiment.during, spans)
   for (const window of windows) {
     const { fault } = window.compiled
     const time = [heldByAll(window)]
@@ -81,7 +81,7 @@ export function during(observations: Observations): Finding | undefined {
     // A last answer at the moment a node was stopped says nothing about its lag.
     const running = aimedAt(window.compiled).filter(node => !wasDown(observations, node, time))
     ask(phaseOf(observations, fault.name, time, running), fault.during, time)
-    askParts(fault.during, time)
+    askRests(fault.during, time)
   }
   for (const [limits, time] of limitsAfter(observations)) ask(phaseOf(observations, 'after', time), limits, time)
   const textsOf = (some: readonly Answer[]): string[] => [...new Set(some.map(({ text }) => text))]
@@ -94,15 +94,10 @@ export function during(observations: Observations): Finding | undefined {
   return measured(true, { value: evidence.join('; '), limit, evidence })
 }
 
-/** The times themselves, the part of them that each fault covers, and the parts in which no fault begins or ends. */
-function partsOf(spans: readonly TimeSpan[], faults: readonly TimeSpan[]): TimeSpan[] {
-  return spans.flatMap(span => {
-    const covered = faults
-      .map(({ from, to }) => ({ from: Math.max(from, span.from), to: Math.min(to, span.to) }))
-      .filter(({ from, to }) => from < to)
-    const edges = [...new Set(covered.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
-    return [span, ...covered, ...edges.slice(1).map((to, index) => ({ from: edges[index]!, to }))]
-  })
+/** The rest of each time, from every moment in it at which a fault begins or ends. Finality may pause in a time, but not stop. */
+function restsOf(spans: readonly TimeSpan[], faults: readonly TimeSpan[]): TimeSpan[] {
+  const edges = [...new Set(faults.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
+  return spans.flatMap(({ from, to }) => edges.filter(at => at >= from && at < to).map(at => ({ from: at, to })))
 }
 
 /** The targets of a fault, without the rest of the network from which it isolates some nodes. */
