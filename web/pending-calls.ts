@@ -1,4 +1,4 @@
-/** Numbered requests that wait for their answers. Whoever answers them bounds their number and their time. */
+/** Numbered requests that wait for their answers. The answering side limits their number and their time. */
 export class PendingCalls<T> {
   readonly #waiting = new Map<number, PromiseWithResolvers<T>>()
   #last = 0

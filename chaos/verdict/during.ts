@@ -112,10 +112,11 @@ function limitsAfter(observations: Observations): (readonly [PhaseLimits, readon
   const { record, faults, ended } = observations
   if (!record.experiment.heal.phase || !faults) return []
   const { lag, ...others } = record.experiment.heal.phase
-  const healedAt = healedRounds(observations)[0]?.at ?? faults.to
+  const since = (from: number): TimeSpan[] => [{ from, to: ended }]
+  if (!lag) return [[others, since(faults.to)]]
   return [
-    [others, [{ from: faults.to, to: ended }]],
-    [{ lag }, [{ from: healedAt, to: ended }]],
+    [others, since(faults.to)],
+    [{ lag }, since(healedRounds(observations)[0]?.at ?? faults.to)],
   ]
 }
 
