@@ -124,6 +124,7 @@ export class Ledger {
       pool: this.pool,
       verifier,
       domain: chain.domain,
+      blockIntervalMs: context.config.genesis.blockIntervalMs,
       account: address => chain.account(address),
       publish: (topic, bytes) => this.#publish(topic, bytes),
       offered: (source, outcome) => metrics.get('trellis_node_transactions_received_total').inc({ source, outcome }),

@@ -67,9 +67,20 @@ async function bundle(own) {
   return result
 }
 
+/** Writes what the program imports on demand to files NAME-part-*.js, and removes those of older builds. */
+async function bundleInParts(name, source, own = {}) {
+  const prefix = `${name}-part-`
+  const parts = { splitting: true, chunkNames: `${prefix}[hash]`, metafile: true }
+  const { metafile } = await bundle({ entryPoints: { [name]: source }, ...parts, ...own })
+  for (const file of readdirSync(OUT_FOLDER))
+    if (file.startsWith(prefix) && file.endsWith('.js') && !(`${OUT_FOLDER}/${file}` in metafile.outputs))
+      rmSync(join(OUT_FOLDER, file), { force: true })
+}
+
+// A node loads only its own network stack.
+await bundleInParts('node', 'node/main.ts')
 await bundle({
   entryPoints: {
-    node: 'node/main.ts',
     'pause-child': 'node/lifecycle/pause-child.ts',
     'signature-worker': 'node/validation/signature-worker.ts',
     companion: 'companion/main.ts',
@@ -85,13 +96,13 @@ const simulated = standIns('sim/stand-ins', {
   'main-event': 'events',
   mortice: 'mortice',
   '@libp2p/logger': 'logger',
-  '@libp2p/noise': 'noise',
   '@libp2p/peer-id': 'peer-id',
   '@libp2p/tcp': 'tcp',
   '@multiformats/multiaddr': 'multiaddr',
   'node:fs/promises': 'files',
   'node:timers/promises': 'timers',
   'foundation/http-listener.ts': 'http-listener',
+  'node/stacks/gossipsub/encryption.ts': 'noise',
   'node/stacks/kademlia/rpc/channel.ts': 'rpc',
   'node/stacks/kademlia/rpc/server.ts': 'rpc',
   'node/stacks/kademlia/zstd.ts': 'zstd',
@@ -126,14 +137,5 @@ await bundle({
     }),
   ],
 })
-// Split into parts: the code for clusters takes longer to load than all the rest, and is loaded only when needed.
-const PART_PREFIX = 'trellis-part-'
-const { metafile } = await bundle({
-  entryPoints: { trellis: 'tui/main.ts' },
-  define: { 'process.env.NODE_ENV': '"production"' },
-  splitting: true,
-  chunkNames: `${PART_PREFIX}[hash]`,
-  metafile: true,
-})
-for (const name of readdirSync(OUT_FOLDER))
-  if (name.startsWith(PART_PREFIX) && !(`${OUT_FOLDER}/${name}` in metafile.outputs)) rmSync(join(OUT_FOLDER, name))
+// The code for clusters takes longer to load than all the rest.
+await bundleInParts('trellis', 'tui/main.ts', { define: { 'process.env.NODE_ENV': '"production"' } })

@@ -60,6 +60,8 @@ function bundle(names: readonly string[], folder: string): void {
     const script = join(source!, 'dist', `${name}.js`)
     if (!existsSync(script)) throw new Error(`${script} is missing: run \`npm run build\``)
     copy(script, join(folder, `${name}.js`))
+    for (const file of readdirSync(dirname(script)))
+      if (file.startsWith(`${name}-part-`)) copy(join(dirname(script), file), join(folder, file))
   }
   write(join(folder, 'package.json'), '{ "type": "module" }\n')
   copy(join(source!, 'LICENSE'), join(folder, 'LICENSE'))

@@ -26,6 +26,7 @@ function setUp() {
     pool,
     verifier: new Counting(),
     domain: chain.domain,
+    blockIntervalMs: 1_000,
     account: address => chain.account(address),
     publish: async (_topic, bytes) => sent.push(bytes),
     offered: (source, outcome) => outcomes.push(`${source} ${outcome}`),

@@ -19,6 +19,8 @@ import type { Verifier } from './verifier.ts'
 export const MAX_BATCH = 256
 /** How long the first transaction of a batch waits for others. */
 const BATCH_DELAY_MS = 100
+/** In a steady flow, batches that are not full leave half a block interval apart, or this: peers pay per message, not per byte. */
+const MAX_BATCH_GAP_MS = 500
 const PULL_TIMEOUT_MS = 5_000
 /** Signatures verified at once: after a bad one the rest of the message is skipped. */
 const VERIFY_AT_ONCE = 16
@@ -39,13 +41,16 @@ export class Mempool {
   readonly #publish: (topic: 'transaction', bytes: Uint8Array) => Promise<unknown>
   readonly #offered: (source: TransactionSource, outcome: TransactionOutcome) => void
   readonly #batch: SignedTransaction[] = []
+  readonly #batchGapMs: number
   #timer: NodeJS.Timeout | undefined
+  #flushedAt = Number.NEGATIVE_INFINITY
 
   constructor(parts: {
     readonly pool: Pool
     readonly verifier: Verifier
     /** Genesis hash as bytes. */
     readonly domain: Uint8Array
+    readonly blockIntervalMs: number
     readonly account: AccountReader
     readonly publish: (topic: 'transaction', bytes: Uint8Array) => Promise<unknown>
     /** Called for every transaction, for the metrics. */
@@ -54,6 +59,7 @@ export class Mempool {
     this.#pool = parts.pool
     this.#verifier = parts.verifier
     this.#domain = parts.domain
+    this.#batchGapMs = Math.min(MAX_BATCH_GAP_MS, parts.blockIntervalMs / 2)
     this.#account = parts.account
     this.#publish = parts.publish
     this.#offered = parts.offered
@@ -147,13 +153,15 @@ export class Mempool {
 
   #spread(transaction: SignedTransaction): void {
     this.#batch.push(transaction)
+    const delayMs = Math.max(BATCH_DELAY_MS, Math.ceil(this.#flushedAt + this.#batchGapMs - performance.now()))
     if (this.#batch.length >= MAX_BATCH) this.#flush()
-    else this.#timer ??= setTimeout(() => this.#flush(), BATCH_DELAY_MS)
+    else this.#timer ??= setTimeout(() => this.#flush(), delayMs)
   }
 
   #flush(): void {
     clearTimeout(this.#timer)
     this.#timer = undefined
+    this.#flushedAt = performance.now()
     this.#publishAll(this.#batch.splice(0))
   }
 

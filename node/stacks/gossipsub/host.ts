@@ -2,7 +2,6 @@
 import { identify } from '@libp2p/identify'
 import type { ConnectionGater, Libp2p, PrivateKey } from '@libp2p/interface'
 import { type KadDHT, kadDHT, MessageType, passthroughMapper } from '@libp2p/kad-dht'
-import { noise } from '@libp2p/noise'
 import { ping } from '@libp2p/ping'
 import { type TCPSocketOptions, tcp } from '@libp2p/tcp'
 import { webSockets } from '@libp2p/websockets'
@@ -11,6 +10,7 @@ import type { PeerId } from '../../port/stack.ts'
 import { isLoopback } from '../addresses.ts'
 import { INBOUND_SLACK, MAX_INBOUND_PER_HOST_PER_SECOND, MAX_PENDING_INBOUND } from '../limits.ts'
 import type { TransportFactory } from '../options.ts'
+import { encryption } from './encryption.ts'
 import type { GossipSubRouter } from './library.ts'
 import { MAX_STREAM_WINDOW_BYTES } from './limits.ts'
 import { muxer } from './muxer.ts'
@@ -59,7 +59,7 @@ export async function createHost(
       wrap(webSockets()),
     ],
     metrics: () => streamObserver(stream => traffic.count(stream)),
-    connectionEncrypters: [noise()],
+    connectionEncrypters: [encryption],
     streamMuxers: [muxer({ streamOptions: { maxStreamWindowSize: MAX_STREAM_WINDOW_BYTES } })],
     connectionGater: gater,
     connectionManager: {
@@ -94,6 +94,7 @@ export async function createHost(
   const services = libp2p.services as { pubsub: unknown; dht?: KadDHT }
   const dht = services.dht ?? null
   if (dht !== null) routeOnly(dht)
+  storeNoStreams(libp2p)
   return { libp2p, router: services.pubsub as GossipSubRouter, dht, traffic }
 }
 
@@ -112,5 +113,18 @@ function routeOnly(dht: KadDHT): void {
     MessageType.GET_PROVIDERS,
   ]) {
     delete handlers[type]
+  }
+}
+
+/**
+ * For each new stream, so for each request, libp2p decodes and encodes the peer's whole record to add the protocol. Identify
+ * stores all protocols of a peer anyway.
+ */
+function storeNoStreams({ peerStore, peerId }: Libp2p): void {
+  const store: { merge(...args: Parameters<typeof peerStore.merge>): Promise<unknown> } = peerStore
+  const merge = peerStore.merge.bind(peerStore)
+  store.merge = async (peer, data, options) => {
+    const isOfStream = Object.keys(data).join() === 'protocols' && !peer.equals(peerId)
+    return isOfStream ? undefined : await merge(peer, data, options)
   }
 }

@@ -1,15 +1,22 @@
-// Keep-alive: measures the round trip of every connection once a second and ends those on which nothing arrives any more.
+// Keep-alive: measures the round trip of every connection and ends those on which nothing arrives any more.
 //
 // The dialler opens one stream and sends `ping`; the other end answers `pong`; the dialler acknowledges, so both can measure.
 // Foreign clients may not know this protocol: a silent dialler also receives a ping of Yamux, which every client answers.
 import type { Connection, Libp2p, Stream } from '@libp2p/interface'
 import type { PeerId } from '../../port/stack.ts'
-import { DEAD_AFTER_TICKS, PING_INTERVAL_MS, TickWatch } from '../keep-alive.ts'
+import { DEAD_AFTER_TICKS, PING_INTERVAL_MS, smoothedLatency, TickWatch } from '../keep-alive.ts'
 import type { ConnectionTable } from './connections.ts'
 
 /** Messages that a peer may send on the stream between two ticks. */
 const MAX_BEATS_PER_TICK = 32
 const OPEN_TIMEOUT_MS = 10_000
+
+/** A link is busy with this many reads in a tick; our ping causes one. */
+const BUSY_READS = 2
+/** Pings that are left out in a row on a busy link whose round trip is steady. */
+const MAX_SKIPPED_PINGS = 3
+/** A round trip is steady if it differs from the average by no more than this. */
+const STEADY_WITHIN_MS = 10
 
 const BEAT_BYTES = 5
 const PING = 0
@@ -18,7 +25,10 @@ const ACK = 2
 
 interface Pulse {
   readonly connection: Connection
-  received: boolean
+  /** Since the last tick. */
+  reads: number
+  skippablePings: number
+  latencyMs: number | null
   silentTicks: number
   stream: Stream | 'opening' | null
   sequence: number
@@ -72,10 +82,19 @@ export class Liveness {
   #pulse(connection: Connection): Pulse {
     const known = this.#pulses.get(connection.id)
     if (known !== undefined) return known
-    const pulse: Pulse = { connection, received: true, silentTicks: 0, stream: null, sequence: 0, sentAt: 0 }
+    const pulse: Pulse = {
+      connection,
+      reads: 1,
+      skippablePings: 0,
+      latencyMs: null,
+      silentTicks: 0,
+      stream: null,
+      sequence: 0,
+      sentAt: 0,
+    }
     this.#pulses.set(connection.id, pulse)
     ;(connection as unknown as WithTransport).maConn?.addEventListener('message', () => {
-      pulse.received = true
+      pulse.reads++
     })
     connection.addEventListener('close', () => this.#pulses.delete(connection.id))
     return pulse
@@ -84,10 +103,12 @@ export class Liveness {
   #tick(): void {
     const late = this.#ticks.isLate(performance.now())
     for (const pulse of [...this.#pulses.values()]) {
-      if (pulse.received || late) pulse.silentTicks = 0
+      if (pulse.reads > 0 || late) pulse.silentTicks = 0
       else pulse.silentTicks++
-      pulse.received = false
+      const isBusy = pulse.reads >= BUSY_READS
+      pulse.reads = 0
       if (pulse.silentTicks >= DEAD_AFTER_TICKS) this.#dead(pulse)
+      else if (isBusy && pulse.skippablePings > 0) pulse.skippablePings--
       else this.#beat(pulse)
     }
   }
@@ -127,7 +148,7 @@ export class Liveness {
     let beats = 0
     let countedFrom = performance.now()
     stream.addEventListener('message', event => {
-      pulse.received = true
+      pulse.reads ||= 1
       const bytes = concat(rest, event.data.subarray())
       let at = 0
       for (; bytes.byteLength - at >= BEAT_BYTES; at += BEAT_BYTES) {
@@ -154,8 +175,13 @@ export class Liveness {
       return
     }
     if (sequence !== pulse.sequence) return
-    this.#init.connections.addLatency(pulse.connection.remotePeer.toString(), performance.now() - pulse.sentAt)
-    if (kind === PONG) send(pulse, ACK, sequence)
+    const measuredMs = performance.now() - pulse.sentAt
+    this.#init.connections.addLatency(pulse.connection.remotePeer.toString(), measuredMs)
+    if (kind !== PONG) return
+    send(pulse, ACK, sequence)
+    const isSteady = pulse.latencyMs !== null && Math.abs(measuredMs - pulse.latencyMs) <= STEADY_WITHIN_MS
+    pulse.skippablePings = isSteady ? MAX_SKIPPED_PINGS : 0
+    pulse.latencyMs = smoothedLatency(pulse.latencyMs, measuredMs)
   }
 }
 

@@ -24,8 +24,8 @@ const GRAFT_FLOOD_THRESHOLD_MS = 5_000
 const OPPORTUNISTIC_GRAFT_TICKS = 30
 /** How long ids are stored to recognize duplicates. The importer recognizes older ones. */
 const SEEN_TTL_MS = 60_000
-/** Smaller messages, such as votes, arrive before an IDONTWANT for them would. */
-const IDONTWANT_MIN_BYTES = 1_024
+/** For a smaller message, an IDONTWANT to each mesh peer costs more than the copies that it prevents. */
+const IDONTWANT_MIN_BYTES = 8_192
 /** Disconnected mesh peers that are grafted again when they reconnect. */
 const MAX_LOST_MESH_PEERS = 1_024
 
