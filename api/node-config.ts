@@ -142,6 +142,8 @@ export const nodeConfigSchema = z.strictObject({
   role: z.enum(['bootstrap', 'miner', 'full', 'light', 'load']),
   region: z.string(),
   dataDir: z.string(),
+  /** Without a chain the node starts from a snapshot; when absent it executes every block. */
+  sync: z.literal('snapshot').optional(),
   logLevel: z.enum(logLevels).default('info'),
   genesis: genesisSchema,
   keys: z.strictObject({

@@ -115,6 +115,13 @@ export type NodeEvent = { readonly at: number } & (
     }
   | { readonly kind: 'mesh'; readonly topic: string; readonly peers: readonly string[] }
   | { readonly kind: 'sync'; readonly state: 'started' | 'finished'; readonly height: number; readonly target: number }
+  /** The node continues with the blocks above `height`, which is 0 when it abandoned the snapshot for `reason`. */
+  | {
+      readonly kind: 'snapshot'
+      readonly state: 'installed' | 'abandoned'
+      readonly height: number
+      readonly reason: string
+    }
   | { readonly kind: 'faults'; readonly id: string; readonly change: 'applied' | 'replaced' | 'ended' }
 )
 

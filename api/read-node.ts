@@ -88,6 +88,7 @@ const eventFields: { readonly [Kind in NodeEventKind]: { readonly [Field in Fiel
   peer: { change: 'string', peer: 'string', name: 'string' },
   mesh: { topic: 'string', peers: 'array' },
   sync: { state: 'string', height: 'number', target: 'number' },
+  snapshot: { state: 'string', height: 'number', reason: 'string' },
   faults: { id: 'string', change: 'string' },
 }
 

@@ -199,6 +199,13 @@ const group = z.strictObject({
         'The nodes of the group start later, without a chain, and synchronise with the others. Needs `height` or `after`. A group that has joined stays joined.',
     })
     .optional(),
+  sync: z
+    .enum(['full', 'snapshot'])
+    .meta({
+      description:
+        'How a node without a chain catches up. `full`, the default: it executes every block. `snapshot`: it downloads the state of a finalized checkpoint and executes the blocks above it (docs/snapshots.md).',
+    })
+    .optional(),
   image: image.optional(),
   client: client.optional(),
   ...nodeSettings,

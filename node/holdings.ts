@@ -28,5 +28,6 @@ export function holdingsOf({ chain, pool, store, verifier }: ChainReader): Holdi
     locator: () => chain.locator(),
     tips: () => chain.tips(),
     finalized: () => chain.finalized,
+    base: () => store.base,
   }
 }

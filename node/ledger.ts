@@ -18,6 +18,7 @@ import {
   transactionRoot,
 } from './chain/index.ts'
 import { Pool } from './chain/pool.ts'
+import { encodeSnapshot } from './chain/snapshot.ts'
 import { steadyNow } from './clock.ts'
 import { Payloads } from './execution/payloads.ts'
 import type { NodeContext } from './node-context.ts'
@@ -30,6 +31,7 @@ import { Voter } from './production/voter.ts'
 import { Snapshots } from './store/restore.ts'
 import type { Store } from './store/store.ts'
 import type { ServeReaders } from './sync/serve.ts'
+import type { AssembledSnapshot } from './sync/snapshot/assembly.ts'
 import { serveReaders } from './syncer/readers.ts'
 import { GossipValidator, type ValidatorParts } from './validation/gossip-validator.ts'
 import { type ImportEvents, Importer } from './validation/importer.ts'
@@ -173,6 +175,17 @@ export class Ledger {
 
   peerReady(peer: PeerId, stack: Stack): void {
     void this.mempool.pull(stack, peer)
+  }
+
+  /** The disk comes first, so after a crash the node has all of the snapshot or starts again. */
+  install({ hashes, records, state }: AssembledSnapshot): Promise<void> {
+    const { chain, store, pool } = this
+    return this.importer.exclusive(async () => {
+      await store.setBase(hashes, encodeSnapshot(chain.domain, records, state))
+      chain.startAt(records, state)
+      pool.dropExecuted(address => chain.account(address))
+      this.#context.observer.snapshotInstalled(chain.head)
+    })
   }
 
   get hasWork(): boolean {

@@ -18,7 +18,9 @@ import {
   type ValidationResult,
 } from './port/stack.ts'
 import type { ServeReaders } from './sync/serve.ts'
+import type { AssembledSnapshot } from './sync/snapshot/assembly.ts'
 import { isLight } from './syncer/contacts.ts'
+import { type SnapshotOutcome, SnapshotSyncer } from './syncer/snapshot-syncer.ts'
 import { Syncer, type SyncerEvents } from './syncer/syncer.ts'
 import type { GossipValidator, ValidatorParts } from './validation/gossip-validator.ts'
 import type { Verifier } from './validation/verifier.ts'
@@ -47,6 +49,8 @@ export interface ChainService extends ChainReader {
   addCertificate(bytes: Uint8Array): Promise<boolean>
   /** Called with each peer once its first status shows that it is on our chain. */
   peerReady(peer: PeerId, stack: Stack): void
+  /** Moves a chain that is at genesis to the snapshot's checkpoint; absent where no state is kept. */
+  install?(snapshot: AssembledSnapshot): Promise<void>
 }
 
 export class Network implements StackEvents, ChainListener {
@@ -62,6 +66,8 @@ export class Network implements StackEvents, ChainListener {
   readonly #ready = new Set<PeerId>()
   #waiting: NodeJS.Timeout | undefined
   #running = false
+  /** Present until the snapshot is installed or abandoned. */
+  #snapshotSyncer: SnapshotSyncer | undefined
 
   /** `savedBook` is the address book of an earlier run. */
   constructor(context: NodeContext, ledger: ChainService, stack: Stack, savedBook: unknown) {
@@ -99,16 +105,19 @@ export class Network implements StackEvents, ChainListener {
       addCertificate: bytes => ledger.addCertificate(bytes),
       name: config.name,
       capabilities,
+      base: () => ledger.store.base,
       now: steadyNow,
       clock: context.clock,
       events: this.#syncerEvents(),
     })
+    if (config.sync === 'snapshot' && chain.head.height === 0) this.#holdForSnapshot()
   }
 
   async start(): Promise<void> {
     await this.stack.start(this, holdingsOf(this.#ledger))
     this.#running = true
     this.syncer.start()
+    this.#snapshotSyncer?.start()
     this.peering.start()
     this.#beginWhenReady()
   }
@@ -118,6 +127,7 @@ export class Network implements StackEvents, ChainListener {
     clearInterval(this.#waiting)
     this.peering.stop()
     this.syncer.stop()
+    this.#snapshotSyncer?.stop()
     await this.stack.stop()
   }
 
@@ -157,6 +167,8 @@ export class Network implements StackEvents, ChainListener {
   }
 
   onGossip(topic: Topic, bytes: Uint8Array, from: PeerId): Promise<ValidationResult> {
+    // The chain stays at genesis until the snapshot replaces it. Votes wait for their blocks as usual.
+    if (this.isSyncHeld() && topic !== 'vote') return Promise.resolve('ignore')
     return this.#orIgnore('gossip', this.#validator.onGossip(topic, bytes, from))
   }
 
@@ -207,6 +219,7 @@ export class Network implements StackEvents, ChainListener {
   onDisconnected(peer: PeerInfo, reason: string): void {
     this.#ready.delete(peer.id)
     this.syncer.onDisconnected(peer.id)
+    this.#snapshotSyncer?.onDisconnected(peer.id)
     this.peering.disconnected(peer)
     this.#context.observer.peer('disconnected', peer, this.names.of(peer.id), reason)
   }
@@ -231,15 +244,45 @@ export class Network implements StackEvents, ChainListener {
     this.peering.offended(peer, offence)
   }
 
+  isSyncHeld(): boolean {
+    return this.#snapshotSyncer !== undefined
+  }
+
+  #holdForSnapshot(): void {
+    const { chain, store, verifier, hasWork } = this.#ledger
+    this.syncer.hold()
+    this.#snapshotSyncer = new SnapshotSyncer({
+      stack: this.stack,
+      chain,
+      store,
+      verify: jobs => verifier.verify(jobs),
+      now: steadyNow,
+      aloneMs: hasWork ? START_ALONE_AFTER_MS : Number.POSITIVE_INFINITY,
+      events: this.#syncerEvents(),
+      onEnd: outcome => void this.#resumeAfter(outcome).catch(error => this.#context.failed('snapshot', error)),
+    })
+  }
+
+  async #resumeAfter(outcome: SnapshotOutcome): Promise<void> {
+    if (outcome.kind === 'assembled') await this.#ledger.install?.(outcome.snapshot)
+    else this.#context.observer.snapshotAbandoned(outcome.reason)
+    this.#snapshotSyncer = undefined
+    if (!this.#running) return
+    this.syncer.resume()
+    for (const peer of this.#ready) this.#ledger.peerReady(peer, this.stack)
+  }
+
   #syncerEvents(): SyncerEvents {
     const { log, metrics, observer, failed } = this.#context
     return {
       onStatus: (peer, status) => {
         this.names.learn(peer, status.name)
         // A light peer has no pool to fetch, and production does not wait for it.
-        if (isLight(status) || this.#ready.has(peer)) return
+        if (isLight(status)) return
+        this.#snapshotSyncer?.onStatus(peer, status)
+        if (this.#ready.has(peer)) return
         this.#ready.add(peer)
-        this.#ledger.peerReady(peer, this.stack)
+        if (!this.isSyncHeld()) this.#ledger.peerReady(peer, this.stack)
       },
       onWrongPeer: (peer, verdict) => {
         log.info('incompatible peer', { peer, reason: verdict.reason })
@@ -257,6 +300,7 @@ export class Network implements StackEvents, ChainListener {
     if (!this.#ledger.hasWork) return
     const since = steadyNow()
     this.#waiting = setInterval(() => {
+      if (this.isSyncHeld()) return
       const connected = this.#ready.size > 0
       if (!this.#ledger.isSoleValidator && !connected && steadyNow() - since < START_ALONE_AFTER_MS) return
       if (connected && this.syncer.progress.state === 'syncing') return

@@ -19,6 +19,7 @@ import { MAX_BOOTSTRAP_NODES } from './network.ts'
 import { isForeign, protocolRules } from './protocol.ts'
 import { isGiven, type KindRules, type Rule } from './rules.ts'
 import { stackRules } from './stack.ts'
+import { syncRules } from './sync.ts'
 import { unchangeableRules } from './unchangeable.ts'
 
 const sum = (role?: string): string =>
@@ -243,6 +244,7 @@ export const testnetRules: KindRules = {
     ...network,
     ...stackRules,
     ...lightRules,
+    ...syncRules,
     ...chain,
     ...protocolRules,
     ...executionRules,

@@ -493,6 +493,20 @@ export const bad: readonly BadCase[] = [
     'add nodes',
   ),
   one(
+    'a snapshot for light nodes',
+    testnetText({ groups: [boot, miners, { name: 'phones', role: 'light', sync: 'snapshot' }] }),
+    'spec.groups[2].sync',
+    'keeps no state',
+    'remove `sync`',
+  ),
+  one(
+    'a snapshot for clients of another project',
+    testnetText({ chain: { protocol: 'cometbft' }, groups: [{ ...miners, sync: 'snapshot' }] }),
+    'spec.groups[0].sync',
+    'client of another project',
+    'remove `sync`',
+  ),
+  one(
     'light nodes where the stack has none',
     testnetText({ groups: [boot, miners, { name: 'phones', role: 'light' }], ...network({ stack: 'casper' }) }),
     'spec.groups[2].role',

@@ -10,6 +10,7 @@ import { checkLight } from './light.ts'
 import { checkNetwork } from './network.ts'
 import { checkProtocol } from './protocol.ts'
 import { checkStack } from './stack.ts'
+import { checkSync } from './sync.ts'
 
 /** All violations of a Testnet that matches the schema. */
 export function checkTestnet(testnet: Testnet): RuleViolation[] {
@@ -19,6 +20,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkNetwork(testnet),
     ...checkStack(testnet),
     ...checkLight(testnet),
+    ...checkSync(testnet),
     ...checkChain(testnet),
     ...checkProtocol(testnet),
     ...checkExecution(testnet),

@@ -6,7 +6,7 @@ const deliveryBuckets = [0.005, 0.01, 0.025, 0.05, 0.1, 0.15, 0.2, 0.3, 0.5, 0.7
 const workBuckets = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5]
 
 const topic = ['block', 'transaction', 'vote'] as const
-const method = ['status', 'headers', 'bodies', 'finality', 'pool', 'proofs', 'peers'] as const
+const method = ['status', 'headers', 'bodies', 'finality', 'pool', 'proofs', 'peers', 'snapshot'] as const
 const direction = ['in', 'out'] as const
 const quantile = ['0', '0.25', '0.5', '0.75', '1'] as const
 
@@ -43,6 +43,11 @@ export const nodeMetrics = {
     help: 'Blocks off the main chain that its blocks merged; 0 without DAG consensus',
   },
   trellis_node_syncing: { type: 'gauge', labels: [], help: '1 while the node fetches missing blocks' },
+  trellis_node_base_height: {
+    type: 'gauge',
+    labels: [],
+    help: 'Height of the snapshot that the node started from; 0 when it has every block',
+  },
   trellis_node_sync_target_height: {
     type: 'gauge',
     labels: [],

@@ -151,8 +151,10 @@ async function inclusionsFrom(
   for (const client of clients) {
     try {
       for (let reading = 0; reading < MAX_READINGS; reading++) {
-        const found = await readChain(fromHeight, client, wanted, signal)
-        if (found) return found
+        const read = await readChain(fromHeight, client, wanted, signal)
+        if (!read) continue
+        if (read.found.size === wanted.size || !(await isSkipped(read.nextHeight, clients, signal))) return read.found
+        break
       }
     } catch {
       // The next node may answer.
@@ -161,16 +163,25 @@ async function inclusionsFrom(
   return undefined
 }
 
+/**
+ * True when a node started from a snapshot at this height or above. It cannot find the transactions of that block, so after a
+ * reading that ended below it they would seem lost.
+ */
+async function isSkipped(height: number, clients: readonly NodeClient[], signal: AbortSignal): Promise<boolean> {
+  return (await Promise.all(clients.map(client => client.hasSkipped(height, { signal })))).includes(true)
+}
+
 /** undefined when the chain was reorganised meanwhile, so that the blocks that were read belong to two chains. */
 async function readChain(
   fromHeight: number,
   client: NodeClient,
   wanted: ReadonlySet<string>,
   signal: AbortSignal,
-): Promise<Inclusions | undefined> {
+): Promise<{ readonly found: Inclusions; readonly nextHeight: number } | undefined> {
   const found: Inclusions = new Map()
   let below: string | undefined
-  for (let height = fromHeight; height < fromHeight + MAX_BLOCKS_READ; height++) {
+  let height = fromHeight
+  for (; height < fromHeight + MAX_BLOCKS_READ; height++) {
     const block = await client.block(height, { signal })
     if (!block) break
     if (below !== undefined && !block.parents.includes(below)) return undefined
@@ -179,7 +190,7 @@ async function readChain(
       if (wanted.has(id)) found.set(id, [...(found.get(id) ?? []), { hash: block.hash, height }])
     }
   }
-  return found
+  return { found, nextHeight: height }
 }
 
 async function fateInPools(id: string, clients: readonly NodeClient[], signal: AbortSignal): Promise<Canary['fate']> {

@@ -127,6 +127,14 @@ export class NodeClient {
     return await unlessMissing(blockSchema, this.#call(this.endpoint.statusUrl, 'GET', `/v1/blocks/${height}`, options))
   }
 
+  /** True when the node's chain has this height, but the node started from a snapshot and does not have the block. */
+  async hasSkipped(height: number, options: NodeCallOptions): Promise<boolean> {
+    return await this.block(height, options).then(
+      () => false,
+      error => error instanceof NodeRefused && error.status === 410,
+    )
+  }
+
   #admin(method: string, path: string, options: NodeCallOptions, body?: object): Promise<string> {
     return this.#call(this.endpoint.adminUrl, method, path, options, body)
   }

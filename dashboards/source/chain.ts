@@ -153,6 +153,12 @@ export const chain: DashboardSource = {
             '{{node}}': `clamp_min(${max('node', node.gauge('trellis_node_sync_target_height'))} - ${max('node', node.gauge('trellis_node_head_height'))}, 0)`,
           },
         }),
+        lines({
+          title: 'Snapshot height',
+          description: 'Height of the snapshot that each node started from. It serves only the blocks above.',
+          unit: 'short',
+          of: { '{{node}}': max('node', node.gauge('trellis_node_base_height')) },
+        }),
         states({
           title: 'Fetching',
           description: 'Whether each node is fetching missing blocks.',

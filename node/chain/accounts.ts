@@ -12,6 +12,10 @@ export interface Account {
   readonly balance: number
   readonly nonce: number
 }
+export interface AccountEntry {
+  readonly address: Uint8Array
+  readonly account: Account
+}
 export const emptyAccount: Account = { balance: 0, nonce: 0 }
 
 /** Bytes of an encoded account: address, balance, nonce. */
@@ -90,6 +94,13 @@ export function setAccount(
   if (account.balance === 0 && account.nonce === 0) return remove(state, path, 0)
   return put(state, new AccountNode(address, path, account), 0)
 }
+
+/** The subtree, `depth` levels below the root, that has these accounts. */
+export const subtreeOf = (accounts: readonly AccountEntry[], depth: number): State =>
+  accounts.reduce(
+    (node, { address, account }) => put(node, new AccountNode(address, pathOf(address), account), depth),
+    emptyState,
+  )
 
 function put(node: Node, leaf: AccountNode, depth: number): Node {
   if (node instanceof BranchNode) {

@@ -7,7 +7,7 @@ import { type ChainBounds, defaultChainBounds, MAX_HEADERS } from './bounds.ts'
 import { type BuildRequest, buildBlock, type UnsignedBlock } from './build.ts'
 import { Dag } from './dag.ts'
 import { absorb, type Execution, execute, Overlay } from './execute.ts'
-import { Finality, type VoteCheck } from './finality.ts'
+import { Finality, finalizes, type VoteCheck } from './finality.ts'
 import { type GenesisBlock, genesisBlock } from './genesis.ts'
 import { HeaderChecks, type HeadersVerdict, type Placement } from './header-checks.ts'
 import { childDifficulty, type ParentFacts } from './header-rules.ts'
@@ -64,18 +64,18 @@ export class Chain {
   readonly domain: Uint8Array
   readonly #block: GenesisBlock
   readonly #bounds: ChainBounds
-  readonly #tree: BlockTree
-  readonly #states: StateCache
-  readonly #finality: Finality
-  readonly #headers: HeaderChecks
+  #tree!: BlockTree
+  #states!: StateCache
+  #finality!: Finality
+  #headers!: HeaderChecks
   readonly #better: ForkChoice
   /** Absent on a chain. */
-  readonly #dag: Dag | undefined
+  #dag: Dag | undefined
   /** The justified checkpoint's subtree: only these can become the head. */
-  #eligible: Set<Hash>
-  #head: BlockRecord
+  #eligible!: Set<Hash>
+  #head!: BlockRecord
   /** The state `account` last read. */
-  #accounts: State
+  #accounts!: State
 
   /**
    * Starts at genesis, or at the finalized block of a snapshot of the same testnet.
@@ -90,6 +90,16 @@ export class Chain {
     const { records, state } = snapshot
       ? decodeSnapshot(snapshot, this.domain)
       : { records: [this.#block.record], state: this.#block.state }
+    this.#better = forkChoiceOf(genesis)
+    this.startAt(records, state)
+  }
+
+  /**
+   * Forgets all blocks and votes, and continues from a finalized block: the last of `records`, each of which is the parent of
+   * the next. `state` is the one after that block.
+   */
+  startAt(records: readonly BlockRecord[], state: State | undefined): void {
+    const { genesis } = this
     const root = records[0]!
     const record = records.at(-1)!
     this.#tree = new BlockTree(root)
@@ -99,7 +109,6 @@ export class Chain {
     if (state) this.#states.set(record.hash, state)
     this.#accounts = state ?? emptyState
     this.#finality = new Finality(genesis, this.#block, this.#tree, checkpointOf(record))
-    this.#better = forkChoiceOf(genesis)
     const { consensus, checkpointInterval, blockIntervalMs } = genesis
     if (consensus === 'dag')
       this.#dag = new Dag(this.#tree, this.#better, checkpointInterval, this.#bounds.maxBodyBytes)
@@ -347,14 +356,16 @@ export class Chain {
     certificate: Certificate,
   ): Exclude<VoteCheck, { kind: 'ok' }> | { kind: 'ok'; jobs: readonly SignatureJob[] } {
     const check = this.#finality.checkCertificate(certificate)
-    if (check.kind !== 'ok') return check
-    const message = voteSigningRoot(certificate.vote, this.domain)
-    const jobs = certificate.signatures.map(({ validator, signature }) => ({
-      publicKey: validator,
-      message,
-      signature,
-    }))
-    return { kind: 'ok', jobs }
+    return check.kind === 'ok' ? { kind: 'ok', jobs: this.#certificateJobs(certificate) } : check
+  }
+
+  /**
+   * For a certificate about blocks that the chain does not have: the signatures that prove its source finalized, or undefined
+   * when it cannot prove that.
+   */
+  checkFinalizing(certificate: Certificate): SignatureJob[] | undefined {
+    const isQuorum = this.#finality.checkVoters(certificate.signatures).kind === 'ok'
+    return isQuorum && finalizes(certificate.vote, this.genesis) ? this.#certificateJobs(certificate) : undefined
   }
 
   /** Takes a certificate whose signatures were verified. */
@@ -382,6 +393,11 @@ export class Chain {
     const source = target && this.#finality.sourceFor(target.parent)
     if (!target || !source || source.height < (lastVote?.source.height ?? 0)) return undefined
     return { source, target: checkpointOf(target) }
+  }
+
+  #certificateJobs({ vote, signatures }: Certificate): SignatureJob[] {
+    const message = voteSigningRoot(vote, this.domain)
+    return signatures.map(({ validator, signature }) => ({ publicKey: validator, message, signature }))
   }
 
   #parent(hash: Hash): ParentFacts {

@@ -38,6 +38,10 @@ export const sameVote = (a: Vote, b: Vote): boolean => linkOf(a) === linkOf(b)
 const higher = (a: Checkpoint, b: Checkpoint): boolean =>
   a.height === b.height ? a.hash < b.hash : a.height > b.height
 
+/** True when a quorum on this link finalizes its source. Genesis is final without one. */
+export const finalizes = ({ source, target }: Vote, { checkpointInterval }: FinalityRules): boolean =>
+  source.height > 0 && target.height === source.height + checkpointInterval
+
 /** Which voting rule two different votes of one validator break together, if any. */
 export function brokenRule(a: Vote, b: Vote): 'double-vote' | 'surround-vote' | undefined {
   if (a.target.height === b.target.height) return 'double-vote'
@@ -133,10 +137,14 @@ export class Finality {
     return { ...progress, ...(equivocation && { equivocation }) }
   }
 
-  /** Checks the link, and that its voters are known, distinct and a quorum. */
+  /** Checks the link and its voters. */
   checkCertificate({ vote, signatures }: Certificate): VoteCheck {
     const link = this.checkLink(vote)
-    if (link.kind !== 'ok') return link
+    return link.kind === 'ok' ? this.checkVoters(signatures) : link
+  }
+
+  /** Checks that the voters are known, distinct and a quorum. */
+  checkVoters(signatures: Certificate['signatures']): VoteCheck {
     const voters = new Set(signatures.map(({ validator }) => toHex(validator)))
     let weight = 0
     for (const voter of voters) weight += this.#validators.weights.get(voter) ?? Number.NaN
@@ -204,8 +212,7 @@ export class Finality {
         this.#justified.set(checkpoint.hash, { checkpoint, proof })
       }
     }
-    const next = target.height === source.height + this.#rules.checkpointInterval
-    if (next && source.height > this.#finalized.height && this.#descendsFromFinalized(source)) {
+    if (finalizes(vote, this.#rules) && source.height > this.#finalized.height && this.#descendsFromFinalized(source)) {
       this.#finalize(source, proof)
     }
     this.#highest = this.#finalized

@@ -237,6 +237,11 @@ export class Pool {
     }
   }
 
+  /** The head jumped over blocks: takes out the transactions whose nonces those used. */
+  dropExecuted(view: AccountReader): void {
+    for (const [sender, { address }] of this.#queues) this.#dropStale(sender, view(address).nonce)
+  }
+
   /**
    * The head moved. Takes out what was applied or became stale, takes back what was reverted and can still be included.
    * Balances are not checked: what pays for a returned transaction may itself have been reverted.

@@ -6,6 +6,7 @@ export type HttpCode =
   | 'unauthorized'
   | 'not-found'
   | 'method-not-allowed'
+  | 'gone'
   | 'too-large'
   | 'unsupported-media-type'
   | 'refused'
@@ -17,6 +18,7 @@ const statusOf: Record<HttpCode, number> = {
   unauthorized: 401,
   'not-found': 404,
   'method-not-allowed': 405,
+  gone: 410,
   'too-large': 413,
   'unsupported-media-type': 415,
   refused: 422,

@@ -21,6 +21,7 @@ const kindTable: Record<NodeEventKind, true> = {
   peer: true,
   mesh: true,
   sync: true,
+  snapshot: true,
   faults: true,
 }
 const allKinds = Object.keys(kindTable)

@@ -1,5 +1,6 @@
 // What a full node shows over HTTP, read from its parts at each request.
 import { DecodeError, decodeBody, decodeTransaction, fromHex, type Hash, transactionId } from '../chain/index.ts'
+import { HttpError } from '../http/errors.ts'
 import type { AccountView, BlockDetail, BlockView, NodeReader, Submission, TransactionView } from '../http/view.ts'
 import type { Ledger } from '../ledger.ts'
 import { BaseView, type BaseViewParts } from './base-view.ts'
@@ -27,7 +28,14 @@ export class FullView extends BaseView implements NodeReader {
     })
   }
 
+  /** Throws HttpError for a height up to the node's base: "not found" would mean that the chain ends below it. */
   async block(id: string | number): Promise<BlockDetail | undefined> {
+    const { base } = this.#parts.ledger.store
+    if (typeof id === 'number' && base > 0 && id <= base)
+      throw new HttpError(
+        'gone',
+        `this node started from a snapshot and has only blocks above height ${base}: ask another node`,
+      )
     const hash = typeof id === 'number' ? await this.#parts.ledger.store.mainAt(id) : id
     return hash === undefined ? undefined : this.#detail(hash)
   }

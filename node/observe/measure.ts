@@ -45,6 +45,7 @@ function measureChain(metrics: Metrics, { ledger, network, now }: MeasureParts):
   metrics.get('trellis_node_branch_tips').set(chain.tips().length)
   metrics.get('trellis_node_syncing').set(state === 'syncing' ? 1 : 0)
   metrics.get('trellis_node_sync_target_height').set(target)
+  metrics.get('trellis_node_base_height').set(ledger.store.base)
   metrics.get('trellis_node_pool_transactions').set(pool.count)
   metrics.get('trellis_node_pool_bytes').set(pool.bytes)
   metrics.get('trellis_node_orphans').set(importer.orphans)

@@ -134,6 +134,18 @@ export class Observer {
     return kind
   }
 
+  /** The head jumped from genesis to a finalized checkpoint, which reverts nothing. */
+  snapshotInstalled(checkpoint: BlockRecord): void {
+    this.events.emit({ kind: 'snapshot', state: 'installed', height: checkpoint.height, reason: '' })
+    this.head(checkpoint, { reverted: [], ancestor: checkpoint })
+    this.justified(checkpoint)
+    this.finalized(checkpoint)
+  }
+
+  snapshotAbandoned(reason: string): void {
+    this.events.emit({ kind: 'snapshot', state: 'abandoned', height: 0, reason })
+  }
+
   sync(state: 'started' | 'finished', height: number, target: number): void {
     this.events.emit({ kind: 'sync', state, height, target })
   }

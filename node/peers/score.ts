@@ -56,6 +56,7 @@ export const offenceWeights: Readonly<Record<Offence, number>> = {
   'sync-invalid-headers': 25,
   'sync-wrong-body': 20,
   'sync-wrong-proof': 25,
+  'sync-wrong-snapshot': 25,
   'sync-invalid-block': 10,
   'sync-false-status': 10,
   'sync-rate-limited': 2,

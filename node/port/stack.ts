@@ -16,8 +16,17 @@ export const MAX_TRANSACTION_MESSAGE_BYTES = 80 * 1_024
 export type ValidationResult = 'accept' | 'ignore' | 'reject'
 
 /** Request-response methods, served by node/sync and node/peers. */
-export type Method = 'status' | 'headers' | 'bodies' | 'finality' | 'pool' | 'proofs' | 'peers'
-export const methods: readonly Method[] = ['status', 'headers', 'bodies', 'finality', 'pool', 'proofs', 'peers']
+export type Method = 'status' | 'headers' | 'bodies' | 'finality' | 'pool' | 'proofs' | 'peers' | 'snapshot'
+export const methods: readonly Method[] = [
+  'status',
+  'headers',
+  'bodies',
+  'finality',
+  'pool',
+  'proofs',
+  'peers',
+  'snapshot',
+]
 
 export interface PeerInfo {
   readonly id: PeerId
@@ -62,6 +71,8 @@ export interface StackEvents {
   onMesh(topic: Topic, peers: readonly PeerId[]): void
   /** Messages to or from the peer were lost: the node should compare chains with it. */
   onMissed?(peer: PeerId): void
+  /** True while the node downloads a snapshot: a stack that fetches missing blocks itself waits for `resumeSync`. */
+  isSyncHeld?(): boolean
   /** The peer broke a rule of the protocol. `offence` is one of node/peers/score.ts. */
   onMisbehaviour(peer: PeerId, offence: string): void
 }
@@ -85,6 +96,8 @@ export interface Holdings {
   /** Blocks above the last final one that no other block builds on, the head first. */
   tips(): readonly Hash[]
   finalized(): Checkpoint
+  /** Height up to which the node has no blocks, because it started from a snapshot; 0 when it has all. */
+  base(): number
 }
 
 /** Bytes of one protocol since the start. */
@@ -137,6 +150,8 @@ export interface Stack {
    * the node then requests only the status of peers and finality.
    */
   progress?(): SyncProgress
+  /** For the same stacks: `isSyncHeld` has become false. */
+  resumeSync?(): void
   /** Peers that receive the messages of a topic in full; every peer in a stack that floods. */
   mesh(topic: Topic): readonly PeerId[]
   /** Signed address records of connected peers, which the node sends in answer to `peers` (node/peers/exchange.ts). */

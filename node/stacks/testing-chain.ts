@@ -69,6 +69,7 @@ export class TestChain {
     head: () => ({ hash: this.#tip, height: this.height }),
     locator: () => [this.#tip, GENESIS_HASH],
     tips: () => [this.#tip],
+    base: () => 0,
     finalized: () => ({ hash: GENESIS_HASH, height: 0 }),
   }
 

@@ -44,6 +44,7 @@ export const noHoldings: Holdings = {
   head: () => ({ hash: GENESIS_HASH, height: 0 }),
   locator: () => [GENESIS_HASH],
   tips: () => [],
+  base: () => 0,
   finalized: () => ({ hash: GENESIS_HASH, height: 0 }),
 }
 

@@ -110,8 +110,8 @@ async function openChain(genesis: Genesis, store: Store): Promise<Chain> {
   try {
     return new Chain(genesis, {}, snapshot)
   } catch (error) {
-    // A snapshot only saves time: without it the stored blocks are executed from genesis.
-    if (snapshot === undefined || !(error instanceof DecodeError)) throw error
+    // For a node that has every block a snapshot only saves time: without it they are executed from genesis.
+    if (snapshot === undefined || store.base > 0 || !(error instanceof DecodeError)) throw error
     return new Chain(genesis)
   }
 }

@@ -25,7 +25,15 @@ export interface MainBlock {
 }
 
 /** Single values, by name. */
-export type Slot = 'genesis' | 'snapshot' | 'state' | 'state-block' | 'certificates' | 'last-vote' | 'address-book'
+export type Slot =
+  | 'genesis'
+  | 'snapshot'
+  | 'base'
+  | 'state'
+  | 'state-block'
+  | 'certificates'
+  | 'last-vote'
+  | 'address-book'
 
 /** Equivocations kept; a hostile producer can make any number. */
 export const MAX_EVIDENCE = 1_024
@@ -46,6 +54,7 @@ export class Store {
   #turn: Promise<unknown> = Promise.resolve()
   /** Operations that wait for their turn. Each caller waits for its result, so the callers' limits bound this. */
   #pending: { readonly operations: Operation[]; readonly written: Promise<void> } | undefined
+  #base = 0
 
   private constructor(db: ClassicLevel<string, Uint8Array>, onFailure: (error: StoreError) => void) {
     this.#db = db
@@ -83,6 +92,8 @@ export class Store {
           'wrong-chain',
           `data directory ${directory} holds the chain ${toHex(found).slice(0, 16)}…, this node is configured for ${genesis.slice(0, 16)}…: use another directory or start the node without its data`,
         )
+      const base = await store.slot('base')
+      if (base) store.#base = Number.parseInt(toHex(base), 16)
     } catch (error) {
       await db.close()
       throw error
@@ -113,6 +124,28 @@ export class Store {
       ...(block.body ? [{ type: 'put' as const, key: `t:${block.hash}`, value: block.body }] : []),
       { type: 'put', key: `x:${heightKey(block.height)}:${block.hash}`, value: new Uint8Array() },
     ])
+  }
+
+  /** Keeps headers of a snapshot. A restart ignores them until `setBase`. */
+  async putHeaders(headers: readonly Pick<StoredBlock, 'hash' | 'header'>[]): Promise<void> {
+    await this.#write(headers.map(({ hash, header }) => ({ type: 'put', key: `b:${hash}`, value: header })))
+  }
+
+  /** Height of the snapshot that the node started from: up to there it has headers only. 0 when it has every block. */
+  get base(): number {
+    return this.#base
+  }
+
+  /** Starts an empty store from a snapshot, atomically. `main` is the main chain from height 1 to the snapshot's block. */
+  async setBase(main: readonly Hash[], snapshot: Uint8Array): Promise<void> {
+    await this.#write([
+      ...main.map(
+        (hash, index): Operation => ({ type: 'put', key: `m:${heightKey(index + 1)}`, value: fromHex(hash) }),
+      ),
+      { type: 'put', key: 's:snapshot', value: snapshot },
+      { type: 'put', key: 's:base', value: fromHex(heightKey(main.length)) },
+    ])
+    this.#base = main.length
   }
 
   /** Takes back a block that turned out to be invalid. */
@@ -247,7 +280,7 @@ export class Store {
   /** Joins writes of the same moment into one batch: for LevelDB a call costs more than its bytes. Order is kept. */
   #write(operations: Operation[]): Promise<void> {
     this.#pending ??= { operations: [], written: this.#turn.then(() => this.#flush()) }
-    this.#pending.operations.push(...operations)
+    for (const operation of operations) this.#pending.operations.push(operation)
     return this.#pending.written
   }
 

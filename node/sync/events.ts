@@ -20,6 +20,8 @@ export interface ChainView {
 export interface PeerStatusClaim {
   readonly head: { readonly hash: Hash; readonly height: number; readonly work: bigint }
   readonly justified: Checkpoint
+  /** It has no bodies up to this height; 0 when absent. */
+  readonly base?: number
 }
 
 export type SyncEvent =

@@ -12,7 +12,7 @@ export type Charge = ServedMethod | 'bytes'
 
 /**
  * Generous to a peer that synchronises at full speed, far below what would hurt the others. Items by method: requests,
- * headers, blocks, certificates, transactions, proofs.
+ * headers, blocks, certificates, transactions, proofs, parts of a snapshot.
  */
 export const defaultQuotas: Readonly<Record<Charge, Rate>> = {
   status: { perSecond: 20, burst: 40 },
@@ -22,6 +22,8 @@ export const defaultQuotas: Readonly<Record<Charge, Rate>> = {
   pool: { perSecond: 1_024, burst: 4_096 },
   /** One of a transaction reads and hashes a whole body. */
   proofs: { perSecond: 16, burst: 64 },
+  /** A part has up to 512 headers or 1,024 accounts. */
+  snapshot: { perSecond: 64, burst: 256 },
   bytes: { perSecond: 64 * 1024 * 1024, burst: 256 * 1024 * 1024 },
 }
 
@@ -49,6 +51,7 @@ export class RequestLimits {
       finality: limiter('finality'),
       pool: limiter('pool'),
       proofs: limiter('proofs'),
+      snapshot: limiter('snapshot'),
       bytes: limiter('bytes'),
     }
   }

@@ -66,6 +66,13 @@ const MAX_STATUS_BYTES = 1_024
 /** Capability of a node that keeps headers and certificates only: it has no bodies, and no gossip brings it blocks. */
 export const LIGHT = 'light'
 
+/** Capability of a node that started from a snapshot: it has no bodies up to this height. */
+export const baseCapability = (height: number): string => `base-${height}`
+
+/** The height up to which a node has no bodies; 0 when it has all. */
+export const baseHeightOf = ({ capabilities }: Pick<Status, 'capabilities'>): number =>
+  Math.max(0, ...capabilities.map(word => Number(/^base-(\d{1,15})$/.exec(word)?.[1] ?? 0)))
+
 /** Throws RangeError when a text is too long or the work negative: then our own status is wrong. */
 export function encodeStatus(status: Status): Uint8Array {
   return statusType.serialize({

@@ -15,6 +15,8 @@ export const syncOffences = [
   'sync-wrong-body',
   /** A proof that does not hold against its header. */
   'sync-wrong-proof',
+  /** A part of a snapshot that does not hold against the validators, the checkpoint or its state root. */
+  'sync-wrong-snapshot',
   /** Served the header of an invalid block as part of its chain, or announced it as its head. */
   'sync-invalid-block',
   /** Claimed more work than its chain has. */

@@ -23,6 +23,8 @@ export interface SyncPeer {
   readonly id: PeerId
   head: AnnouncedHead | null
   justified: Checkpoint | null
+  /** It has no bodies up to this height. */
+  base: number
   latencyMs: number | null
   /** The highest pending header known to be on its chain. */
   tip: Hash | null
@@ -52,6 +54,7 @@ export function createPeer(id: PeerId, latencyMs: number | null): SyncPeer {
     id,
     head: null,
     justified: null,
+    base: 0,
     latencyMs,
     tip: null,
     disagrees: false,

@@ -45,8 +45,8 @@ function reach(state: SyncState, peer: SyncPeer, bestHeight: number) {
   const head = peer.head
   const beyond = head !== null && !peer.disagrees && head.height > bestHeight && !state.view.has(head.hash)
   return {
-    sure: (entry: HeaderEntry) => entry.height <= (levels.get(entry.branch) ?? -1),
-    likely: (entry: HeaderEntry) => beyond && head.height >= entry.height,
+    sure: (entry: HeaderEntry) => entry.height > peer.base && entry.height <= (levels.get(entry.branch) ?? -1),
+    likely: (entry: HeaderEntry) => entry.height > peer.base && beyond && head.height >= entry.height,
   }
 }
 

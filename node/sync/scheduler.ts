@@ -28,6 +28,7 @@ export { createState, type SyncState } from './state.ts'
 /** Takes one event and returns what to do now, in order. Changes `state`. `now` must not run backwards. */
 export function step(state: SyncState, event: SyncEvent, now: Millis): SyncEffect[] {
   const effects = take(state, event, now)
+  if (state.isHeld) return effects
   effects.push(...drainQueue(state))
   // A body in the middle of an answer and a measured round trip free no peer: planning again would find nothing new.
   // Neither does room made by an import while the importer has more than enough; the end of an answer and the tick plan.
@@ -126,12 +127,13 @@ function learnStatus(
   event: SyncEvent & { kind: 'status' },
   now: Millis,
 ): SyncEffect[] {
-  const { head, justified } = event.claim
+  const { head, justified, base = 0 } = event.claim
   if (state.invalid.has(head.hash)) return [punish(peer.id, 'sync-invalid-block')]
   // A block's work follows from its ancestors, so all nodes that have it agree on it.
   const work = state.tree.entries.get(head.hash)?.work ?? state.view.work(head.hash)
   if (work !== undefined && head.work !== work) return [punish(peer.id, 'sync-false-status')]
   peer.justified = justified
+  peer.base = base
   announce(peer, { ...head, fetchFrom: now }, now)
   return []
 }

@@ -24,6 +24,7 @@ import {
 } from './messages.ts'
 import type { SyncOffence } from './offences.ts'
 import { decodeProofRequest, type ProofRequest } from './proofs.ts'
+import { decodeSnapshotRequest, type SnapshotRequest } from './snapshot/messages.ts'
 
 type Eventually<T> = T | Promise<T>
 
@@ -42,6 +43,8 @@ export interface ServeReaders {
   bestTransactions(max: number): Iterable<SignedTransaction>
   /** The encoded proof, undefined when we cannot give it; absent where no states and bodies are kept. */
   prove?(request: ProofRequest): Eventually<Uint8Array | undefined>
+  /** The same for a part of a snapshot. */
+  snapshot?(request: SnapshotRequest): Eventually<Uint8Array | undefined>
 }
 
 export interface ServeContext {
@@ -108,7 +111,13 @@ function answer(
       const wanted = request(decodeProofRequest, () => 1)
       const { prove } = readers
       if (!prove) throw new RequestRefused('unknown', 'a light node serves no proofs: ask a full node')
-      return proofFrames(prove, wanted)
+      return frameIfAny(() => prove(wanted))
+    }
+    case 'snapshot': {
+      const wanted = request(decodeSnapshotRequest, () => 1)
+      const { snapshot } = readers
+      if (!snapshot) throw new RequestRefused('unknown', 'a light node serves no snapshots: ask a full node')
+      return frameIfAny(() => snapshot(wanted))
     }
   }
 }
@@ -149,12 +158,9 @@ function* transactionFrames(readers: ServeReaders, ids: readonly Hash[]): Genera
   }
 }
 
-async function* proofFrames(
-  prove: NonNullable<ServeReaders['prove']>,
-  request: ProofRequest,
-): AsyncGenerator<Uint8Array> {
-  const proof = await prove(request)
-  if (proof) yield proof
+async function* frameIfAny(read: () => Eventually<Uint8Array | undefined>): AsyncGenerator<Uint8Array> {
+  const frame = await read()
+  if (frame) yield frame
 }
 
 function decoded<T>(context: ServeContext, from: PeerId, bytes: Uint8Array, decode: (bytes: Uint8Array) => T): T {

@@ -69,6 +69,8 @@ export interface SyncState {
   reservedBytes: number
   nextRequest: RequestId
   syncing: boolean
+  /** The node downloads a snapshot: the claims of peers are noted, and nothing is requested. */
+  isHeld: boolean
 }
 
 /** `maxBlockBytes` is the genesis' bound on a block: the size assumed for a body that has not arrived. */
@@ -88,6 +90,7 @@ export function createState(view: ChainView, maxBlockBytes: number, scope: SyncS
     reservedBytes: 0,
     nextRequest: 1,
     syncing: false,
+    isHeld: false,
   }
 }
 

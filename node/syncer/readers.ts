@@ -16,13 +16,16 @@ import type { Pool } from '../chain/pool.ts'
 import type { Store } from '../store/store.ts'
 import { encodeAccountProof, encodeInclusion, type ProofRequest } from '../sync/proofs.ts'
 import type { ServeReaders } from '../sync/serve.ts'
+import { SnapshotServer } from './snapshot-server.ts'
 
 export function serveReaders(chain: Chain, store: Store, pool: Pool): Omit<ServeReaders, 'status'> {
+  const snapshots = new SnapshotServer(chain, store)
   return {
     ...serveHeaders(chain, store),
     body: hash => store.body(hash),
     transaction: id => pool.get(id),
     bestTransactions: max => best(chain, pool, max),
+    snapshot: request => snapshots.answer(request),
     prove: request =>
       request.kind === 'account' ? accountProof(chain, request) : transactionProof(chain, store, request.id),
   }

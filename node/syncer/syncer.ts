@@ -11,7 +11,7 @@ import {
 } from '../port/stack.ts'
 import type { ChainView, SyncEffect, SyncEvent } from '../sync/events.ts'
 import { RequestLimits } from '../sync/limits.ts'
-import { LIGHT, PROTOCOL_VERSION, type Status } from '../sync/messages.ts'
+import { baseCapability, baseHeightOf, LIGHT, PROTOCOL_VERSION, type Status } from '../sync/messages.ts'
 import type { SyncOffence } from '../sync/offences.ts'
 import { checkedHeight, createState, step, targetHeight, usage } from '../sync/scheduler.ts'
 import { type ServeReaders, serve } from '../sync/serve.ts'
@@ -48,7 +48,7 @@ export interface SyncerEvents {
 }
 
 export interface SyncerParts {
-  readonly stack: Pick<Stack, 'request' | 'disconnect' | 'peers' | 'progress'>
+  readonly stack: Pick<Stack, 'request' | 'disconnect' | 'peers' | 'progress' | 'resumeSync'>
   readonly chain: Chain
   readonly readers: Omit<ServeReaders, 'status'>
   /** Imports blocks in the order of the calls, which overlap. Their headers are verified, their bodies are not. */
@@ -57,6 +57,8 @@ export interface SyncerParts {
   readonly addCertificate: (bytes: Uint8Array) => Promise<boolean>
   readonly name: string
   readonly capabilities: readonly string[]
+  /** Height of the snapshot that the node started from; 0 when absent. */
+  readonly base?: () => number
   /** A clock that only runs forward. */
   readonly now: () => number
   /** The wall clock, which block timestamps are compared with. */
@@ -97,7 +99,11 @@ export class Syncer {
         parts.events.onStatus(peer, status)
         // Headers without their bodies lead a full node nowhere: the scheduler does not know of light peers.
         if (first && (light || !isLight(status))) this.#feed({ kind: 'connected', peer, latencyMs: null })
-        this.#feed({ kind: 'status', peer, claim: { head: status.head, justified: status.justified } })
+        this.#feed({
+          kind: 'status',
+          peer,
+          claim: { head: status.head, justified: status.justified, base: baseHeightOf(status) },
+        })
       },
       onWrong: parts.events.onWrongPeer,
       onFailed: (peer, error) => {
@@ -120,15 +126,33 @@ export class Syncer {
     this.#open.clear()
   }
 
+  /** Requests no blocks until `resume`. */
+  hold(): void {
+    this.#state.isHeld = true
+  }
+
+  /** Continues from the chain's head. Statuses are exchanged first: peers must learn our base, and their heads have moved. */
+  resume(): void {
+    this.#state.isHeld = false
+    for (const { id } of this.#parts.stack.peers()) this.compare(id)
+    this.#parts.stack.resumeSync?.()
+  }
+
   /** For NodeStatus.sync. */
   get progress(): SyncProgress {
     return (
       this.#parts.stack.progress?.() ?? {
-        state: this.#state.syncing ? 'syncing' : 'idle',
+        state: this.#state.syncing || this.#isStartingFromSnapshot() ? 'syncing' : 'idle',
         target: targetHeight(this.#state),
         checked: checkedHeight(this.#state),
       }
     )
+  }
+
+  /** Until the first block above the snapshot: a miner must not take the checkpoint for the head of the chain. */
+  #isStartingFromSnapshot(): boolean {
+    const { height } = this.#parts.chain.head
+    return this.#state.isHeld || (height > 0 && height === this.#parts.base?.() && targetHeight(this.#state) > height)
   }
 
   /** The sizes that named limits bound. */
@@ -208,6 +232,7 @@ export class Syncer {
   ownStatus(): Status {
     const { chain, name, capabilities } = this.#parts
     const { hash, height, work } = chain.head
+    const base = this.#parts.base?.()
     return {
       protocolVersion: PROTOCOL_VERSION,
       genesisHash: chain.genesisHash,
@@ -216,7 +241,7 @@ export class Syncer {
       justified: chain.justified,
       finalized: chain.finalized,
       name,
-      capabilities,
+      capabilities: base ? [...capabilities, baseCapability(base)] : capabilities,
     }
   }
 

@@ -62,6 +62,7 @@ export function expand(
       group: group.name,
       index,
       role: group.role,
+      ...(group.sync === 'snapshot' && { sync: group.sync }),
       region,
       weight,
       logLevel: settings.logLevel,

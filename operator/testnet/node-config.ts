@@ -56,6 +56,7 @@ export function nodeConfigs(
       testnet: expanded.name,
       group: spec.group,
       role: spec.role,
+      ...(spec.sync && { sync: spec.sync }),
       region: spec.region,
       dataDir: dataDirOf(spec.name),
       logLevel: spec.logLevel,

@@ -13,6 +13,8 @@ export interface NodeSpec {
   readonly group: string
   readonly index: number
   readonly role: Role
+  /** Absent for full sync. */
+  readonly sync?: 'snapshot'
   /** `default` without regions. */
   readonly region: string
   /** 0 except for miners in genesis. */

@@ -19,6 +19,7 @@ import { operator } from './operator.ts'
 import { record, table } from './report.ts'
 import type { Bench } from './row.ts'
 import { gossipModel, simulation } from './simulation.ts'
+import { snapshotBench } from './snapshot.ts'
 import { stacks } from './stacks.ts'
 import { startup } from './startup.ts'
 import { sync } from './sync.ts'
@@ -29,6 +30,7 @@ import { worlds } from './worlds.ts'
 const benches: Readonly<Record<string, Bench>> = {
   import: importing,
   sync,
+  snapshot: snapshotBench,
   delivery,
   load,
   startup,

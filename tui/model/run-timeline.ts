@@ -107,6 +107,8 @@ function textOf(event: NodeEvent, nameOf: (id: string) => string): string {
       return `${event.topic}: ${event.peers.map(nameOf).join(', ') || 'no peers'}`
     case 'sync':
       return `${event.state} at ${event.height}, target ${event.target}`
+    case 'snapshot':
+      return event.state === 'installed' ? `installed at ${event.height}` : `abandoned: ${event.reason}`
     case 'faults':
       return `link rows of ${event.id} ${event.change}`
   }

@@ -21,7 +21,7 @@ export interface AnnouncementsInit {
   readonly rangeSync: Pick<RangeSync, 'isRunning'>
   readonly downloader: Downloader
   readonly holdings: FreshHoldings
-  readonly events: Pick<StackEvents, 'onGossip' | 'onMisbehaviour'>
+  readonly events: Pick<StackEvents, 'onGossip' | 'onMisbehaviour' | 'isSyncHeld'>
   /** The node has accepted an announced block; `holders` have it. */
   readonly relay: (hash: Hash, holders: readonly PeerId[]) => void
   readonly signal: AbortSignal
@@ -59,7 +59,7 @@ export class Announcements {
     this.#run()
   }
 
-  /** Range sync has ended: continues with the blocks that waited for it. */
+  /** Range sync or the download of a snapshot has ended: continues with the blocks that waited for it. */
   resume(): void {
     for (const [hash, peer] of this.#postponed) this.#due.push({ hash, peer })
     this.#postponed.clear()
@@ -116,10 +116,10 @@ export class Announcements {
 
   /** Schedules the block and its missing ancestors. False when the peer did not lead us to a known block. */
   async #fetchAncestors(link: PeerLink, summary: HeaderSummary): Promise<boolean> {
-    const { downloader, holdings, connector, rangeSync } = this.#init
+    const { downloader, holdings, connector, rangeSync, events } = this.#init
     const { hash } = summary
     // During range sync every new block would need the summaries of the whole gap.
-    if (rangeSync.isRunning) {
+    if (rangeSync.isRunning || events.isSyncHeld?.()) {
       this.#postponed.set(hash, link.contact.peer)
       return true
     }

@@ -49,6 +49,8 @@ export class DagServer {
     const [targets, known] = [request.targetBlockHashes.map(toHex), request.knownBlockHashes.map(toHex)]
     if (targets.length > MAX_TARGETS || known.length > MAX_TARGETS)
       throw new CallRefused(status.INVALID_ARGUMENT, `more than ${MAX_TARGETS} hashes`)
+    if (this.#holdings.base() > 0)
+      for (const target of targets) if (!(await this.#summary(target))) throw this.#belowBase()
     const maxDepth = Math.min(request.maxDepth, REQUEST_DEPTH)
     const found = streamAncestorBlockSummaries({ targets, known, maxDepth }, hash => this.#summary(hash))
     for await (const { header } of found) yield messageOf(header)
@@ -64,12 +66,14 @@ export class DagServer {
   async *range({ startRank, endRank }: { readonly startRank: number; readonly endRank: number }) {
     const count = Math.min(endRank - startRank + 1, MAX_SLICE)
     if (count < 1) throw new CallRefused(status.INVALID_ARGUMENT, 'the range ends before it starts')
+    if (Math.max(1, startRank) <= this.#holdings.base()) throw this.#belowBase()
     for (const header of await this.#holdings.mainHeaders(startRank, count)) yield messageOf(header)
   }
 
   async *block(hash: Hash, withoutDeploys: boolean, options: ChunkOptions): AsyncGenerator<Chunk> {
     const block = withoutDeploys ? await this.#withoutDeploys(hash) : await this.#holdings.block(hash)
-    if (block === undefined) throw new CallRefused(status.NOT_FOUND, `no block ${hash}`)
+    if (block === undefined)
+      throw this.#holdings.base() > 0 ? this.#belowBase() : new CallRefused(status.NOT_FOUND, `no block ${hash}`)
     yield* chunksOf(block, options)
   }
 
@@ -81,9 +85,15 @@ export class DagServer {
       yield* chunksOf(included.get(hash) ?? this.#holdings.transaction(hash) ?? new Uint8Array(0), options)
   }
 
+  /** Peers take NOT_FOUND or a missing ancestor for a lie, because a node with a block usually has all below it. */
+  #belowBase(): CallRefused {
+    return new CallRefused(status.OUT_OF_RANGE, `this node has only blocks above height ${this.#holdings.base()}`)
+  }
+
   async #summary(hash: Hash): Promise<HeaderSummary | undefined> {
     const header = this.#holdings.header(hash)
-    if (header !== undefined) return summaryOf(header)
+    const base = this.#holdings.base()
+    if (header !== undefined) return base > 0 && header.message.height <= base ? undefined : summaryOf(header)
     // Blocks that were finalized long ago are on disk only.
     const block = await this.#holdings.block(hash)
     return block && summaryOf(headerOfBlock(block))

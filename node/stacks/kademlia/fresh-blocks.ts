@@ -67,6 +67,10 @@ export class FreshHoldings implements Holdings {
     return this.#holdings.finalized()
   }
 
+  base(): number {
+    return this.#holdings.base()
+  }
+
   /** Height of the chain's head. */
   get height(): number {
     return this.#holdings.head().height

@@ -187,6 +187,10 @@ class KademliaStack implements Stack {
     return this.#parts?.synchronizer.progress ?? { state: 'idle' as const, target: 0, checked: 0 }
   }
 
+  resumeSync(): void {
+    this.#parts?.synchronizer.resume()
+  }
+
   scored(): void {
     // Relaying does not depend on scores.
   }

@@ -27,7 +27,7 @@ export interface SynchronizerInit {
   readonly sender: NodeMessage
   /** Hex public keys of the validators that may produce blocks. */
   readonly producers: ReadonlySet<string>
-  readonly events: Pick<StackEvents, 'onGossip' | 'onMisbehaviour'>
+  readonly events: Pick<StackEvents, 'onGossip' | 'onMisbehaviour' | 'isSyncHeld'>
   readonly rng: Rng
   /** The node has accepted an announced block; `holders` have it. */
   readonly relay: (hash: Hash, holders: readonly PeerId[]) => void
@@ -80,10 +80,17 @@ export class Synchronizer {
     this.#announcements.add(peer, hashes)
   }
 
+  /** Catches up with all peers after sync was held. */
+  resume(): void {
+    for (const link of this.#init.links.all()) void this.pull(link)
+    this.#announcements.resume()
+  }
+
   /** Requests the peer's tips and fetches what we lack below them. */
   async pull(link: PeerLink): Promise<void> {
     const { holdings, downloader, events } = this.#init
     const { peer } = link.contact
+    if (events.isSyncHeld?.()) return
     try {
       const tips = await this.#tips(link)
       const top = tips.reduce<HeaderSummary | undefined>((a, b) => (a && a.height >= b.height ? a : b), undefined)

@@ -81,6 +81,7 @@ describe('methods of the port', () => {
     finality: 'SYNC_REQUEST',
     pool: 'TRANSACTION_REQUEST',
     proofs: 'SYNC_REQUEST',
+    snapshot: 'SYNC_REQUEST',
     peers: 'PEER_DISCOVERY',
   }
 

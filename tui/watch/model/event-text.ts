@@ -39,6 +39,13 @@ export function eventLine(node: string, event: NodeEvent): EventLine | undefined
       return event.state === 'started'
         ? line(undefined, `syncing from ${event.height} to ${event.target}`)
         : line(undefined, `synced to ${event.height}`)
+    case 'snapshot':
+      return line(
+        undefined,
+        event.state === 'installed'
+          ? `started from a snapshot at ${event.height}`
+          : `syncing from genesis: ${event.reason}`,
+      )
     case 'faults':
       // Only its lease was renewed.
       if (event.change === 'replaced') return undefined

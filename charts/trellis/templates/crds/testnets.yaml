@@ -770,6 +770,12 @@ spec:
                         x-kubernetes-validations:
                           - rule: has(self.height) != has(self.after)
                             message: "needs either height or after, for example height: 100"
+                      sync:
+                        type: string
+                        enum:
+                          - full
+                          - snapshot
+                        description: "How a node without a chain catches up. `full`, the default: it executes every block. `snapshot`: it downloads the state of a finalized checkpoint and executes the blocks above it (docs/snapshots.md)."
                       image:
                         type: string
                         minLength: 1
@@ -1217,6 +1223,12 @@ spec:
                   fieldPath: .network.kademlia
                 - rule: "!(self.network.stack in ['casper','kademlia']) || !self.groups.exists(g, g.role == 'light')"
                   message: "light nodes need the stack gossipsub or websocket: write role full, or another stack"
+                  fieldPath: .groups
+                - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || !self.groups.exists(g, has(g.sync) && g.sync == 'snapshot')"
+                  message: "a snapshot does not contain the state of a client of another project: remove sync"
+                  fieldPath: .groups
+                - rule: "!self.groups.exists(g, g.role == 'light' && has(g.sync) && g.sync == 'snapshot')"
+                  message: "a light node keeps no state, so it cannot start from a snapshot: remove sync"
                   fieldPath: .groups
                 - rule: self.chain.?consensus.orValue('chain') != 'dag' || self.network.stack == 'kademlia'
                   message: "the stack synchronises chains only: write chain, or set network.stack to kademlia"

@@ -1,0 +1,120 @@
+// Verifies the parts of a snapshot and puts them together. Each part is checked against one that came before: the certificate
+// against the validators of genesis, headers against the checkpoint's hash, chunks against its state root (ADR 27).
+import {
+  type BlockRecord,
+  blockHash,
+  type Chain,
+  decodeCertificate,
+  decodeHeaders,
+  type Hash,
+  headerJobs,
+  type SignatureJob,
+  type SignedHeader,
+  type State,
+  toHex,
+} from '../../chain/index.ts'
+import { SNAPSHOT_HEADERS } from '../../chain/snapshot.ts'
+import { StateAssembly, type SubtreeRef } from '../../chain/state-chunks.ts'
+import { recordOf } from '../../chain/tree.ts'
+import { MAX_HEADERS_PER_ANSWER } from '../bounds.ts'
+import { decodeStateChunk } from './messages.ts'
+
+/** A request, and what its answer is checked against. */
+export type SnapshotPart =
+  | { readonly kind: 'checkpoint' }
+  | { readonly kind: 'headers'; readonly block: Hash }
+  | ({ readonly kind: 'state'; readonly block: Hash } & SubtreeRef)
+
+export interface VerifiedPart {
+  /** The parts that can be verified now. */
+  readonly next: readonly SnapshotPart[]
+  /** For the store: the assembly keeps only the last ones. */
+  readonly headers?: readonly SignedHeader[]
+}
+
+export interface AssembledSnapshot {
+  /** The main chain from height 1 to the checkpoint. */
+  readonly hashes: readonly Hash[]
+  /** Its last blocks, oldest first. */
+  readonly records: readonly BlockRecord[]
+  readonly state: State
+}
+
+type Verify = (jobs: readonly SignatureJob[]) => Promise<boolean>
+
+export class SnapshotAssembly {
+  readonly #chain: Chain
+  readonly #verify: Verify
+  readonly #state = new StateAssembly()
+  /** From the checkpoint down; its certified height bounds them. */
+  readonly #hashes: Hash[] = []
+  #highest: readonly SignedHeader[] = []
+  /** No header states the cumulative work, which fork choice needs: it is the sum over all of them. */
+  #work: bigint
+
+  /** `chain` is at genesis. */
+  constructor(chain: Chain, verify: Verify) {
+    this.#chain = chain
+    this.#verify = verify
+    this.#work = chain.head.work
+  }
+
+  /** Undefined when the answer is false; then nothing has changed. Each part is added once. Throws DecodeError. */
+  async add(part: SnapshotPart, answer: Uint8Array): Promise<VerifiedPart | undefined> {
+    switch (part.kind) {
+      case 'checkpoint': {
+        const certificate = decodeCertificate(answer)
+        const jobs = this.#chain.checkFinalizing(certificate)
+        if (!jobs || !(await this.#verify(jobs))) return undefined
+        return { next: [{ kind: 'headers', block: certificate.vote.source.hash }] }
+      }
+      case 'headers':
+        return await this.#addHeaders(part.block, decodeHeaders(answer))
+      case 'state': {
+        const below = this.#state.add(part, decodeStateChunk(answer))
+        return below && { next: below.map(subtree => ({ ...part, ...subtree })) }
+      }
+    }
+  }
+
+  /** Only after every part was added. */
+  result(): AssembledSnapshot {
+    const records: BlockRecord[] = []
+    let work = this.#work
+    for (const header of this.#highest) {
+      records.unshift(recordOf(header, work))
+      work -= BigInt(header.message.difficulty)
+    }
+    return { hashes: this.#hashes.toReversed(), records, state: this.#state.state() }
+  }
+
+  async #addHeaders(block: Hash, headers: readonly SignedHeader[]): Promise<VerifiedPart | undefined> {
+    const { domain, genesisHash } = this.#chain
+    const top = headers[0]?.message
+    if (!top || headers.length !== Math.min(top.height, MAX_HEADERS_PER_ANSWER)) return undefined
+    const below = blockBelow(block, headers)
+    // A hash does not cover the signature, and peers would blame this node for passing on a false one.
+    if (!below || !(await this.#verify(headers.flatMap(header => headerJobs(header, domain))))) return undefined
+    const next: SnapshotPart[] = below === genesisHash ? [] : [{ kind: 'headers', block: below }]
+    if (this.#hashes.length === 0) {
+      this.#highest = headers.slice(0, SNAPSHOT_HEADERS)
+      // Before the other headers: peers keep a state only for a while.
+      next.unshift({ kind: 'state', block, path: '', root: top.stateRoot })
+    }
+    for (const { message } of headers) {
+      this.#hashes.push(blockHash(message))
+      this.#work += BigInt(message.difficulty)
+    }
+    return { next, headers }
+  }
+}
+
+/** The parent of the last header; undefined unless the headers are those of `top` and its ancestors. */
+function blockBelow(top: Hash, headers: readonly SignedHeader[]): Hash | undefined {
+  let expected = top
+  for (const { message } of headers) {
+    if (blockHash(message) !== expected || !message.parents[0]) return undefined
+    expected = toHex(message.parents[0])
+  }
+  return expected
+}

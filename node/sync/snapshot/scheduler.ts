@@ -1,0 +1,141 @@
+// Decides which peer is asked for which part of a snapshot, and when to give up. A peer has one request at a time and gets none
+// after a false answer, so a liar costs one part. Source: seed 002, "Fast Initial Sync".
+import { dropOldest } from '../../../foundation/bounded-map.ts'
+import type { Millis } from '../../chain/types.ts'
+import type { PeerId } from '../../port/stack.ts'
+import { MAX_SYNC_PEERS } from '../bounds.ts'
+import type { SnapshotPart } from './assembly.ts'
+
+export const MAX_SNAPSHOT_REQUESTS = 8
+/** Wait for a peer with a checkpoint, when the first ones have none: they may be new themselves. */
+export const CHECKPOINT_WAIT_MS = 3_000
+/** Longest time without a verified part. */
+export const SNAPSHOT_STALL_MS = 15_000
+/** Pause for a peer that did not deliver. Long enough that its rate limit never takes the retries for an offence. */
+export const SNAPSHOT_RETRY_MS = 2_500
+
+export type SnapshotEvent =
+  /** `finalized`: the height that the peer claims. */
+  | { readonly kind: 'status'; readonly peer: PeerId; readonly finalized: number }
+  | { readonly kind: 'gone'; readonly peer: PeerId }
+  /** Every request ends with one of the next three, also when its peer is gone. */
+  | { readonly kind: 'verified'; readonly peer: PeerId; readonly next: readonly SnapshotPart[] }
+  | { readonly kind: 'unserved'; readonly peer: PeerId }
+  | { readonly kind: 'refuted'; readonly peer: PeerId }
+  | { readonly kind: 'tick' }
+
+/** `install` or `abandon` is the last effect. */
+export type SnapshotEffect =
+  | { readonly kind: 'request'; readonly peer: PeerId; readonly part: SnapshotPart }
+  | { readonly kind: 'punish'; readonly peer: PeerId }
+  | { readonly kind: 'install' }
+  | { readonly kind: 'abandon'; readonly reason: string }
+
+interface Source {
+  readonly id: PeerId
+  finalized: number
+  asked: number
+  failures: number
+  retryAt: Millis
+}
+
+export class SnapshotScheduler {
+  readonly #aloneMs: number
+  readonly #sources = new Map<PeerId, Source>()
+  readonly #liars = new Set<PeerId>()
+  readonly #open = new Map<PeerId, SnapshotPart>()
+  /** Depth first, so it holds a few parts for each level of the state's tree. */
+  readonly #wanted: SnapshotPart[] = [{ kind: 'checkpoint' }]
+  /** The start, the last verified part, or the end of a time alone. */
+  #waitingSince: Millis
+  #isAlone = true
+  #sawCheckpoint = false
+  #hasEnded = false
+
+  /** `aloneMs`: how long to wait without any peer. */
+  constructor(now: Millis, aloneMs: number) {
+    this.#waitingSince = now
+    this.#aloneMs = aloneMs
+  }
+
+  step(event: SnapshotEvent, now: Millis): SnapshotEffect[] {
+    if (this.#hasEnded) return []
+    this.#take(event, now)
+    const end = this.#end(now)
+    this.#hasEnded = end !== undefined
+    const effects = end ? [end] : this.#plan(now)
+    return event.kind === 'refuted' ? [{ kind: 'punish', peer: event.peer }, ...effects] : effects
+  }
+
+  #take(event: SnapshotEvent, now: Millis): void {
+    switch (event.kind) {
+      case 'status':
+        this.#learn(event.peer, event.finalized, now)
+        break
+      case 'gone':
+        this.#sources.delete(event.peer)
+        break
+      case 'verified':
+        this.#open.delete(event.peer)
+        this.#wanted.unshift(...event.next)
+        this.#waitingSince = now
+        break
+      case 'refuted':
+        this.#liars.add(event.peer)
+        dropOldest(this.#liars, MAX_SYNC_PEERS)
+        this.#sources.delete(event.peer)
+        this.#failed(event.peer, now)
+        break
+      case 'unserved':
+        this.#failed(event.peer, now)
+        break
+      case 'tick':
+        // Only a long time alone starts the wait again: a peer that keeps reconnecting must not prolong it.
+        this.#isAlone ||= this.#sources.size === 0 && now - this.#waitingSince >= SNAPSHOT_STALL_MS
+    }
+  }
+
+  #learn(id: PeerId, finalized: number, now: Millis): void {
+    if (this.#liars.has(id)) return
+    if (this.#isAlone) this.#waitingSince = now
+    this.#isAlone = false
+    this.#sawCheckpoint ||= finalized > 0
+    const known = this.#sources.get(id)
+    if (known) known.finalized = finalized
+    else if (this.#sources.size < MAX_SYNC_PEERS)
+      this.#sources.set(id, { id, finalized, asked: 0, failures: 0, retryAt: now })
+  }
+
+  #failed(peer: PeerId, now: Millis): void {
+    this.#wanted.unshift(this.#open.get(peer)!)
+    this.#open.delete(peer)
+    const source = this.#sources.get(peer)
+    if (!source) return
+    source.failures++
+    source.retryAt = now + SNAPSHOT_RETRY_MS
+  }
+
+  #end(now: Millis): SnapshotEffect | undefined {
+    if (this.#wanted.length + this.#open.size === 0) return { kind: 'install' }
+    const after = (limitMs: number, reason: string): SnapshotEffect | undefined =>
+      now - this.#waitingSince >= limitMs ? { kind: 'abandon', reason } : undefined
+    if (this.#sources.size === 0) return after(this.#aloneMs, 'the node has no peers')
+    if (!this.#sawCheckpoint) return after(CHECKPOINT_WAIT_MS, 'no peer has a finalized checkpoint')
+    return after(SNAPSHOT_STALL_MS, 'no peer serves the snapshot')
+  }
+
+  #plan(now: Millis): SnapshotEffect[] {
+    return [...this.#sources.values()]
+      .filter(({ id, finalized, retryAt }) => finalized > 0 && retryAt <= now && !this.#open.has(id))
+      .sort((a, b) => a.failures - b.failures || a.asked - b.asked || b.finalized - a.finalized)
+      .slice(0, Math.min(this.#wanted.length, MAX_SNAPSHOT_REQUESTS - this.#open.size))
+      .map(source => this.#request(source))
+  }
+
+  #request(source: Source): SnapshotEffect {
+    const part = this.#wanted.shift()!
+    this.#open.set(source.id, part)
+    source.asked++
+    return { kind: 'request', peer: source.id, part }
+  }
+}

@@ -1,0 +1,52 @@
+// Snapshots on every stack, and the verdict on nodes that use them.
+import { afterAll, expect, test } from 'vitest'
+import { stacks } from '../../api/stacks.ts'
+import type { Verdict } from '../../api/verdict.ts'
+import { commandLine } from '../local/command-line.ts'
+
+// The runner reads the chain from the first node, which is one that starts from a snapshot.
+const testnet = (stack: string) => `apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata: { name: small }
+spec:
+  network: { stack: ${stack} }
+  chain: { blockInterval: 500ms, finality: { checkpointInterval: 4 } }
+  defaults: { logLevel: debug }
+  groups:
+    - { name: agile, role: miner, sync: snapshot }
+    - { name: boot, role: bootstrap }
+    - { name: miner, role: miner, count: 3 }
+    - { name: thorough, role: full }
+    - { name: late, role: full, sync: snapshot, joins: { after: 25s } }
+`
+const experiment = `apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata: { name: wipe }
+spec:
+  testnet: small
+  faults:
+    - { name: first, duration: 12s, select: { names: [agile-0] }, kill: { wipe: true } }
+    - { name: second, duration: 20s, select: { names: [thorough-0] }, kill: { wipe: true } }
+  heal: { maxReorgDepth: 3, lostTransactions: 0 }
+`
+
+const cli = commandLine()
+afterAll(() => cli.remove())
+
+test.each(stacks)('on %s a wiped miner and a new node start from snapshots, and the run passes', async stack => {
+  const options = ['--on', cli.file('small.yaml', testnet(stack)), '--simulated', '--log', 'nodes.log', '-o', 'json']
+  const { stdout, stderr } = await cli.run('chaos', 'run', cli.file('wipe.yaml', experiment), ...options)
+  const verdict = JSON.parse(stdout || '{}') as Verdict
+  expect(verdict.result, verdict.reason ?? stderr).toBe('passed')
+  const logged = (pattern: RegExp) =>
+    cli
+      .read('nodes.log')
+      .split('\n')
+      .filter(line => pattern.test(line))
+  expect(logged(/agile-0.*"snapshot"/)).toEqual([
+    expect.stringContaining('no peer has a finalized checkpoint'),
+    expect.stringContaining('installed'),
+  ])
+  expect(logged(/late-0.*"snapshot"/)).toEqual([expect.stringContaining('installed')])
+  expect(logged(/equivocation|"offence":"sync-|"level":"error"/)).toEqual([])
+})

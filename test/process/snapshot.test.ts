@@ -1,0 +1,110 @@
+// A node starts from a snapshot: with a lying peer, kills, peers that need old blocks, and the runner's search for canaries.
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { Canary } from '../../api/run.ts'
+import { findFates } from '../../chaos/runner/canaries.ts'
+import type { Recorder } from '../../chaos/runner/recorder.ts'
+import { Chain, decodeHeader, encodeHeader } from '../../node/chain/index.ts'
+import { Store } from '../../node/store/store.ts'
+import { Network, until } from '../support/network.ts'
+import { type PreparedChain, prepareChain } from '../support/prepared-chain.ts'
+
+const [joiner, liar, honest, second, thorough] = ['full-0', 'full-1', 'full-2', 'full-3', 'full-4']
+/** Its headers take two parts. */
+const BASE = 520
+const { signal } = new AbortController()
+
+let chain: PreparedChain
+let network: Network
+beforeAll(async () => {
+  chain = await prepareChain({ blocks: BASE + 10, transactionsPerBlock: 1, fullNodes: 5 })
+  network = await Network.create(chain.yaml, {
+    configure: config => ([joiner, second].includes(config.name) ? { ...config, sync: 'snapshot' } : config),
+  })
+  for (const name of [liar, honest]) await chain.copyTo(network.node(name).dataDir)
+  await forgeFirstHeader(network.node(liar).dataDir)
+})
+afterAll(async () => {
+  await network?.stop()
+  await chain?.remove()
+})
+
+async function forgeFirstHeader(dataDir: string): Promise<void> {
+  const store = await Store.open(dataDir, new Chain(chain.expanded.genesis).genesisHash)
+  const hash = (await store.mainAt(1))!
+  const { message } = decodeHeader((await store.header(hash))!)
+  await store.putHeaders([{ hash, header: encodeHeader({ message, signature: message.ticket }) }])
+  await store.close()
+}
+
+/** The sum of the series of a metric whose labels match the pattern. */
+async function metric(name: string, series: string, labels = ''): Promise<number> {
+  const text = await (await fetch(`${network.node(name).client.endpoint.statusUrl}/metrics`)).text()
+  const lines = text.matchAll(new RegExp(`^trellis_node_${series}\\{.*${labels}.* (\\S+)$`, 'gm'))
+  return lines.reduce((sum, [, value]) => sum + Number(value), 0)
+}
+
+const eventually = (name: string, what: string, condition: () => Promise<boolean>) =>
+  until(`${name} ${what}`, 90_000, condition, 200, () => network.log(name))
+
+const caughtUp = (name: string) =>
+  eventually(name, 'to catch up', async () => {
+    const { head, justified } = await network.status(name)
+    return head.hash === chain.head.hash && justified.height > BASE
+  })
+
+async function fateOf(id: string, ...names: string[]): Promise<Canary['fate']> {
+  const canary = { id } as Canary
+  const clients = new Map(names.map(name => [name, network.node(name).client]))
+  await findFates(BASE - 2, { clients, recorder: { record: { canaries: [canary] } } as Recorder }, signal)
+  return canary.fate
+}
+
+let oldTransaction: string
+
+test('penalises the peer that lies about the last part, and installs nothing', async () => {
+  await network.start(liar, joiner)
+  await eventually(joiner, 'to see the lie', async () => (await metric(joiner, 'offences_total', 'wrong-snapshot')) > 0)
+  expect(await metric(joiner, 'sync_requests_total', 'snapshot.*answered')).toBe(3)
+  expect(await network.status(joiner)).toMatchObject({ head: { height: 0 }, sync: { state: 'syncing' } })
+})
+
+test('starts again after a kill in the middle, and executes only the blocks above the checkpoint', async () => {
+  await Promise.all([network.kill(joiner), network.kill(liar)])
+  await network.start(honest, joiner)
+  await caughtUp(joiner)
+  expect(await network.status(joiner)).toMatchObject({
+    head: { work: `${chain.head.work}` },
+    finalized: { height: BASE },
+    reorgs: { count: 0 },
+  })
+  expect(await metric(joiner, 'blocks_imported_total')).toBe(chain.head.height - BASE)
+})
+
+test('the runner looks for a canary below the snapshot at another node', async () => {
+  oldTransaction = (await network.node(honest).client.block(BASE, { signal }))!.transactions[0]!
+  expect(await fateOf(oldTransaction, joiner, honest)).toBe('included')
+  expect(await fateOf('ab'.repeat(32), joiner, honest)).toBe('lost')
+  expect(await fateOf(oldTransaction, joiner)).toBe('unknown')
+})
+
+test('keeps its chain over a kill, and serves the snapshot itself', async () => {
+  await Promise.all([network.kill(joiner), network.kill(honest)])
+  await network.start(joiner, second)
+  await caughtUp(second)
+  for (const name of [joiner, second]) expect(await metric(name, 'base_height')).toBe(BASE)
+  await network.kill(second)
+})
+
+test('a node that executes everything asks it only for the blocks that it has', async () => {
+  await network.start(thorough)
+  await eventually(
+    thorough,
+    'to ask for bodies',
+    async () => (await metric(thorough, 'sync_requests_total', 'bodies')) > 0,
+  )
+  // The chain of one ends below the transaction, and the other has skipped it.
+  expect(await fateOf(oldTransaction, thorough, joiner)).toBe('unknown')
+  await network.start(honest)
+  await caughtUp(thorough)
+  expect(await metric(thorough, 'offences_total', 'sync-empty-answer')).toBe(0)
+})
