@@ -43,10 +43,10 @@ test.each(stacks)('on %s a wiped miner and a new node start from snapshots, and 
       .read('nodes.log')
       .split('\n')
       .filter(line => pattern.test(line))
-  expect(logged(/agile-0.*"snapshot"/)).toEqual([
+  expect(logged(/"snapshot".*agile-0/)).toEqual([
     expect.stringContaining('no peer has a finalized checkpoint'),
     expect.stringContaining('installed'),
   ])
-  expect(logged(/late-0.*"snapshot"/)).toEqual([expect.stringContaining('installed')])
+  expect(logged(/"snapshot".*late-0/)).toEqual([expect.stringContaining('installed')])
   expect(logged(/equivocation|"offence":"sync-|"level":"error"/)).toEqual([])
 })
