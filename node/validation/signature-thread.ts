@@ -40,6 +40,10 @@ export class SignatureThread {
     return this.#answers.length
   }
 
+  get isRunning(): boolean {
+    return this.#worker !== undefined
+  }
+
   /** True when every signature is valid. An error of the thread is a defect, and ends the process. */
   verify(jobs: readonly SignatureJob[]): Promise<boolean> {
     clearTimeout(this.#idle)

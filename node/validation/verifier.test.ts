@@ -65,3 +65,18 @@ test('a large batch does not wait for a flood of small ones', async () => {
   const flood = Promise.all(many.map(each => verifier.verify([each]))).then(() => 'flood')
   expect(await Promise.race([flood, verifier.verify(good(100)).then(() => 'body')])).toBe('body')
 })
+
+test('the signatures of one block go to a thread that runs, but do not start one', async () => {
+  const own = new SignatureThread()
+  const verifier = new Verifier([own])
+  const slicesOfThread = async (): Promise<number> => {
+    const verified = verifier.verify(many.slice(0, 100))
+    await new Promise(setImmediate)
+    const { pending } = own
+    await verified
+    return pending
+  }
+  expect(await slicesOfThread()).toBe(0)
+  await own.verify(good(1))
+  expect(await slicesOfThread()).toBe(2)
+})

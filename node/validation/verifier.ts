@@ -65,7 +65,8 @@ export class Verifier {
   }
 
   #feed(thread: SignatureThread): void {
-    if (thread.pending === 0 && this.#waitingJobs < MIN_JOBS_FOR_THREADS) return
+    // A sync adds one block for each that was executed, so after its start few signatures wait at a time.
+    if (thread.pending === 0 && this.#waitingJobs < (thread.isRunning ? SLICE_JOBS : MIN_JOBS_FOR_THREADS)) return
     while (thread.pending < SLICES_PER_THREAD) {
       const slice = this.#take(this.#bulk)
       if (slice === undefined) return
