@@ -239,7 +239,7 @@ export class Pool {
 
   /** The head jumped over blocks: takes out the transactions whose nonces those used. */
   dropExecuted(view: AccountReader): void {
-    for (const [sender, { address }] of this.#queues) this.#dropStale(sender, view(address).nonce)
+    for (const sender of this.#queues.keys()) this.#dropStale(sender, view)
   }
 
   /**
@@ -251,15 +251,13 @@ export class Pool {
     applied: readonly SignedTransaction[],
     view: AccountReader,
   ): { readonly returned: readonly Hash[]; readonly dropped: readonly Hash[] } {
-    const included = new Set<Hash>()
-    const senders = new Map<Address, Uint8Array>()
-    for (const signed of applied) {
-      included.add(transactionId(signed, this.#domain))
-      senders.set(toHex(signed.message.sender), signed.message.sender)
+    if (this.count > 0) {
+      for (const sender of new Set(applied.map(({ message }) => toHex(message.sender)))) this.#dropStale(sender, view)
     }
+    if (reverted.length === 0) return { returned: [], dropped: [] }
+    const included = new Set(applied.map(signed => transactionId(signed, this.#domain)))
     const returned: Hash[] = []
     const dropped: Hash[] = []
-    for (const [sender, address] of senders) this.#dropStale(sender, view(address).nonce)
     for (const signed of reverted) {
       const entry = this.#entryOf(signed)
       if (included.has(entry.id)) continue
@@ -276,9 +274,10 @@ export class Pool {
     }
   }
 
-  #dropStale(sender: Address, nonce: number): void {
+  #dropStale(sender: Address, view: AccountReader): void {
     const queue = this.#queues.get(sender)
     if (!queue) return
+    const { nonce } = view(queue.address)
     for (const entry of [...queue.entries.values()]) if (entry.nonce < nonce) this.#remove(entry)
   }
 }

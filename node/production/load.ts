@@ -1,7 +1,8 @@
 // The load role: signed transfers at a steady rate from the accounts the testnet's seed funded for this node.
 
-import { type SigningKey, signingKey } from '../../foundation/ed25519.ts'
+import type { SigningKey } from '../../foundation/ed25519.ts'
 import type { SignedTransaction, Transaction } from '../chain/types.ts'
+import { loadKey } from './load-key.ts'
 
 /** Interval of the generator's timer; each time it sends the transactions due since the last. */
 const TICK_MS = 50
@@ -29,7 +30,7 @@ export class LoadGenerator {
 
   constructor(parts: LoadParts) {
     this.#parts = parts
-    this.#accounts = parts.seeds.map(signingKey)
+    this.#accounts = parts.seeds.map(loadKey)
   }
 
   get submitted(): number {
