@@ -1,4 +1,4 @@
-// The quickstart of this checkout or of an older commit, run through its own command.
+// The import and the quickstart of this checkout or of an older commit, each run with its own code.
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -27,6 +27,12 @@ export async function checkoutOf(commit: string): Promise<string> {
   await $`git archive ${commit} | tar -x -C ${folder}`
   await $({ cwd: folder, quiet: true })`node tools/setup.mjs && node tools/build.mjs`
   return folder
+}
+
+/** Processor time to import a transaction with the code of that checkout, in a process of its own. */
+export async function importMicroseconds(checkout: string): Promise<number> {
+  const { stdout } = await $({ cwd: checkout })`${process.execPath} ${join(import.meta.dirname, 'import-cost.ts')}`
+  return Number(stdout)
 }
 
 interface Quickstart {

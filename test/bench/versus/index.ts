@@ -6,7 +6,7 @@ import { deliveryCases, LINK_MS, measureDelivery, NODES } from '../delivery.ts'
 import { climbLadder } from '../load.ts'
 import { type Bench, percentile, type Row } from '../row.ts'
 import { syncOnce } from '../sync.ts'
-import { checkoutOf, healSeconds, quickstartCost } from './builds.ts'
+import { checkoutOf, healSeconds, importMicroseconds, quickstartCost } from './builds.ts'
 import { buildPeers, cometbftLoad, cometbftSync, pubsubDelivery } from './peers.ts'
 
 /** The build from which the aims were set. */
@@ -35,6 +35,15 @@ const sync: Bench = async () => {
     await chain.remove()
   }
 }
+
+const importCost: Bench = async () => [
+  beside(`commit ${OLDER_COMMIT}:`, await importMicroseconds(await checkoutOf(OLDER_COMMIT)), {
+    name: 'processor time to import a transaction',
+    value: await importMicroseconds(packageFolder()),
+    unit: 'µs',
+    aim: '<= 0.45',
+  }),
+]
 
 const load: Bench = async options => {
   const { best } = await climbLadder(rates, options)
@@ -99,7 +108,7 @@ const heal: Bench = async () => {
 export const versus: Bench = async options => {
   await buildPeers(options.say)
   const rows: Row[] = []
-  for (const part of [quickstart, sync, load, delivery, heal]) {
+  for (const part of [quickstart, sync, importCost, load, delivery, heal]) {
     const measured = await part(options)
     for (const { name, value, unit, ratio } of measured)
       options.say(`${name}: ${value.toFixed(1)} ${unit}${ratio === undefined ? '' : `, ratio ${ratio.toFixed(2)}`}`)
