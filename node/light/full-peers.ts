@@ -15,7 +15,7 @@ import {
 } from '../chain/index.ts'
 import type { Method, PeerId, Stack } from '../port/stack.ts'
 import type { Store } from '../store/store.ts'
-import { decodeBodyFrame, encodeBodiesRequest, type Status } from '../sync/messages.ts'
+import { baseHeightOf, decodeBodyFrame, encodeBodiesRequest, type Status } from '../sync/messages.ts'
 import type { SyncOffence } from '../sync/offences.ts'
 import { decodeAccountProof, decodeInclusion, encodeProofRequest } from '../sync/proofs.ts'
 import { isLight } from '../syncer/contacts.ts'
@@ -160,15 +160,22 @@ export class FullPeers {
     }
   }
 
-  /** Full peers, those that have our head or more first, the near before the far. */
+  /** Full peers, those that have our head or more first, then those with older blocks, then the near before the far. */
   #candidates(): PeerId[] {
     const { chain, stack, statusOf } = this.#parts
     const known = stack.peers().flatMap(({ id, latencyMs }) => {
       const status = statusOf(id)
       if (!status || isLight(status)) return []
-      return [{ id, behind: status.head.height < chain.head.height ? 1 : 0, latencyMs: latencyMs ?? 1_000 }]
+      return [
+        {
+          id,
+          behind: status.head.height < chain.head.height ? 1 : 0,
+          base: baseHeightOf(status),
+          latencyMs: latencyMs ?? 1_000,
+        },
+      ]
     })
-    known.sort((a, b) => a.behind - b.behind || a.latencyMs - b.latencyMs)
+    known.sort((a, b) => a.behind - b.behind || a.base - b.base || a.latencyMs - b.latencyMs)
     return known.slice(0, MAX_ASKED).map(({ id }) => id)
   }
 }

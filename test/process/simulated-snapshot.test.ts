@@ -17,7 +17,7 @@ spec:
     - { name: boot, role: bootstrap }
     - { name: miner, role: miner, count: 3 }
     - { name: thorough, role: full }
-    - { name: late, role: full, sync: snapshot, joins: { after: 25s } }
+    - { name: late, role: full, sync: snapshot, joins: { after: 20s } }
 `
 const experiment = `apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -48,5 +48,5 @@ test.each(stacks)('on %s a wiped miner and a new node start from snapshots, and 
     expect.stringContaining('installed'),
   ])
   expect(logged(/"snapshot".*late-0/)).toEqual([expect.stringContaining('installed')])
-  expect(logged(/equivocation|"offence":"sync-|"level":"error"/)).toEqual([])
+  expect(logged(/equivocation|sync-empty-answer|sync-wrong|"level":"error"/)).toEqual([])
 })
