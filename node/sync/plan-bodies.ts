@@ -44,9 +44,11 @@ function reach(state: SyncState, peer: SyncPeer, bestHeight: number) {
   const levels = tip ? levelsBelow(state.tree, tip) : new Map<number, number>()
   const head = peer.head
   const beyond = head !== null && !peer.disagrees && head.height > bestHeight && !state.view.has(head.hash)
+  // Until our head reaches its base, its bodies could not be imported and would take the room of those that can.
+  const keeps = (entry: HeaderEntry) => entry.height > peer.base && state.view.head().height >= peer.base
   return {
-    sure: (entry: HeaderEntry) => entry.height > peer.base && entry.height <= (levels.get(entry.branch) ?? -1),
-    likely: (entry: HeaderEntry) => entry.height > peer.base && beyond && head.height >= entry.height,
+    sure: (entry: HeaderEntry) => keeps(entry) && entry.height <= (levels.get(entry.branch) ?? -1),
+    likely: (entry: HeaderEntry) => keeps(entry) && beyond && head.height >= entry.height,
   }
 }
 

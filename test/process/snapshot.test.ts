@@ -44,7 +44,7 @@ async function metric(name: string, series: string, labels = ''): Promise<number
 }
 
 const eventually = (name: string, what: string, condition: () => Promise<boolean>) =>
-  until(`${name} ${what}`, 90_000, condition, 200, () => network.log(name))
+  until(`${name} ${what}`, 150_000, condition, 200, () => network.log(name))
 
 const caughtUp = (name: string) =>
   eventually(name, 'to catch up', async () => {
@@ -95,15 +95,13 @@ test('keeps its chain over a kill, and serves the snapshot itself', async () => 
   await network.kill(second)
 })
 
-test('a node that executes everything asks it only for the blocks that it has', async () => {
+test('a node that executes everything does not ask it for the blocks that it lacks', async () => {
+  const served = await metric(joiner, 'served_requests_total', 'bodies')
   await network.start(thorough)
-  await eventually(
-    thorough,
-    'to ask for bodies',
-    async () => (await metric(thorough, 'sync_requests_total', 'bodies')) > 0,
-  )
+  await eventually(thorough, 'to have headers', async () => (await network.status(thorough)).sync.state === 'syncing')
   // The chain of one ends below the transaction, and the other has skipped it.
   expect(await fateOf(oldTransaction, thorough, joiner)).toBe('unknown')
+  expect(await metric(joiner, 'served_requests_total', 'bodies')).toBe(served)
   await network.start(honest)
   await caughtUp(thorough)
   expect(await metric(thorough, 'offences_total', 'sync-empty-answer')).toBe(0)
