@@ -37,7 +37,11 @@ export const snapshotBench: Bench = async ({ long }) => {
 async function join(network: Network, name: string, { head }: PreparedChain): Promise<Cost> {
   const began = performance.now()
   await network.start(name)
-  await until(`${name} to reach the head`, 1_800_000, async () => (await network.status(name)).head.hash === head.hash)
+  await until(
+    `${name} to reach the head`,
+    1_800_000,
+    async () => (await network.statuses([name]))[0]?.head.hash === head.hash,
+  )
   const seconds = (performance.now() - began) / 1_000
   const cost = { seconds, cpuSeconds: await cpuSeconds(network.node(name).process?.pid) }
   await network.kill(name)
