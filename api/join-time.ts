@@ -27,3 +27,7 @@ export const joinsText = (groups: ReadonlyMap<string, JoinTime>): string =>
 /** `joins at height 100`, `joins at 12:05:30 UTC`; without a date, because every group joins within a day. */
 export const joinText = ({ height, at }: JoinTime): string =>
   `joins at ${at === undefined ? `height ${height}` : `${new Date(at).toISOString().slice(11, 19)} UTC`}`
+
+/** Estimated time from the start of the testnet until the group joins; 0 for groups that do not join later. */
+export const expectedJoinMs = ({ joins }: TestnetGroup, blockIntervalMs: number): number =>
+  joins ? Math.max(1, (joins.height ?? 0) * blockIntervalMs, milliseconds(joins.after ?? '0s')) : 0

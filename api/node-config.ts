@@ -153,6 +153,8 @@ export const nodeConfigSchema = z.strictObject({
   listen: z.strictObject({ host: z.string(), p2p: port, websocket: port.optional(), http: port, admin: port }),
   /** Address others reach this node at; the listen host when absent. */
   announce: z.string().optional(),
+  /** `inside`: the node is behind NAT. `outside`: only others are. Absent in a testnet without NAT, and on light nodes. */
+  nat: z.enum(['inside', 'outside']).optional(),
   /** Bearer token of the administration port; without it the port must be on loopback. */
   adminToken: z.string().min(16).optional(),
   network,

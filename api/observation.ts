@@ -55,6 +55,15 @@ export interface NodeStatus {
   readonly dialFailure?: string
   /** Why the node can no longer store data; it is inactive until it is restarted. Absent while it can. */
   readonly storeFailure?: string
+  /** Only from a node behind NAT. */
+  readonly nat?: NatCounters
+}
+
+/** Inbound connections at a node's NAT since the node started. */
+export interface NatCounters {
+  /** From a host that the node had just dialled. */
+  readonly admitted: number
+  readonly refused: number
 }
 
 export interface PeerStatus {
@@ -67,6 +76,8 @@ export interface PeerStatus {
   readonly latencyMs: number | null
   readonly connectedAt: number
   readonly head: BlockRef | null
+  /** Present when the peer has announced that it is behind NAT. */
+  readonly reachable?: false
 }
 
 /** One line of /v1/events and of the node's event log. `at` is the node's clock, milliseconds since the epoch. */

@@ -47,6 +47,8 @@ export interface NodeView {
   readonly finalized: number | null
   readonly inbound: number | null
   readonly outbound: number | null
+  /** Present for a node that reports to be behind NAT. */
+  readonly reachable?: false
   readonly pool: number | null
   readonly reorgs: number | null
   readonly deepestReorg: number | null

@@ -41,6 +41,7 @@ const nodeStatusSchema = z.object({
   partitionSuspected: z.boolean().optional(),
   dialFailure: failure.optional(),
   storeFailure: failure.optional(),
+  nat: z.object({ admitted: count, refused: count }).optional(),
 })
 
 /** The body of GET /status. @throws Error that says in a few words what is wrong with it */
@@ -62,6 +63,7 @@ const peerSchema = z.object({
   latencyMs: z.number().nullable(),
   connectedAt: z.number(),
   head: z.object({ hash, height: z.number() }).nullable(),
+  reachable: z.literal(false).optional(),
 })
 const peersSchema = z.object({ peers: z.array(peerSchema).max(MAX_PEERS) })
 

@@ -199,6 +199,13 @@ const group = z.strictObject({
         'The nodes of the group start later, without a chain, and synchronise with the others. Needs `height` or `after`. A group that has joined stays joined.',
     })
     .optional(),
+  reachable: z
+    .boolean()
+    .meta({
+      description:
+        'With `false` the nodes are behind NAT: they can dial, and others connect to them only by hole punching (docs/nat.md). `true` when absent.',
+    })
+    .optional(),
   image: image.optional(),
   client: client.optional(),
   ...nodeSettings,

@@ -15,6 +15,7 @@ import {
   type Stack,
   type StackEvents,
   type Topic,
+  type Traversal,
   type ValidationResult,
 } from './port/stack.ts'
 import type { ServeReaders } from './sync/serve.ts'
@@ -57,6 +58,7 @@ export class Network implements StackEvents, ChainListener {
   readonly #context: NodeContext
   readonly #ledger: ChainService
   readonly #validator: InboundValidator
+  readonly #traversal: Traversal | undefined
   readonly #exchange = new ExchangeServer()
   /** Connected peers that completed their handshake. */
   readonly #ready = new Set<PeerId>()
@@ -64,16 +66,18 @@ export class Network implements StackEvents, ChainListener {
   #running = false
 
   /** `savedBook` is the address book of an earlier run. */
-  constructor(context: NodeContext, ledger: ChainService, stack: Stack, savedBook: unknown) {
+  constructor(context: NodeContext, ledger: ChainService, stack: Stack, savedBook: unknown, traversal?: Traversal) {
     const { config, metrics, log } = context
     const { chain, verifier, readers, capabilities } = ledger
     this.#context = context
     this.#ledger = ledger
     this.stack = stack
+    this.#traversal = traversal
     this.names = new PeerNames([...config.network.bootstrap, ...config.network.static])
     this.peering = new Peering({
       self: stack.id,
       stack,
+      traversal,
       metrics,
       now: steadyNow,
       rng: Math.random,
@@ -186,7 +190,9 @@ export class Network implements StackEvents, ChainListener {
     const { metrics } = this.#context
     let outcome = 'abandoned'
     try {
-      if (method === 'peers') yield* this.#exchange.answer(this.stack.records(), from, steadyNow(), Math.random)
+      if (method === 'peers' && bytes.length > 0 && this.#traversal?.onRequest)
+        await this.#traversal.onRequest(bytes, from)
+      else if (method === 'peers') yield* this.#exchange.answer(this.stack.records(), from, steadyNow(), Math.random)
       else yield* this.syncer.onRequest(method, bytes, from)
       outcome = 'answered'
     } catch (error) {

@@ -1,4 +1,5 @@
 // One node: opens its store, creates the ledger and the network, serves HTTP, and closes them in order.
+
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { genesisBlock } from './chain/index.ts'
@@ -24,11 +25,12 @@ import { createMetrics } from './observe/metrics.ts'
 import { Observer } from './observe/observer.ts'
 import { PartitionWatch } from './observe/partition-watch.ts'
 import { measureStore } from './observe/store-sizes.ts'
-import { createStack } from './stacks/create.ts'
+import { type AnyStackOptions, createStack } from './stacks/create.ts'
 import { restoreChain, restoreHeaders } from './store/restore.ts'
 import { Store } from './store/store.ts'
 import type { StoreError } from './store/store-error.ts'
 import { wipeIfAsked } from './store/wipe.ts'
+import type { TraversingStack } from './traversal/index.ts'
 
 export const version = '0.1.0'
 
@@ -40,6 +42,7 @@ interface Parts {
   readonly network: Network
   readonly links: LinkRows
   readonly partition: PartitionWatch
+  readonly nat: TraversingStack['nat']
 }
 
 /** What an execution client adds to a node. */
@@ -174,15 +177,18 @@ export class Node {
       onRow: (id, change) => observer.events.emit({ kind: 'faults', id, change }),
     })
     const transports = linkTransport(links)
-    const stack = await createStack({
+    const options: AnyStackOptions = {
       config,
       genesisHash: chain.genesisHash,
       wrapTransport: factory => transports.wrap(factory),
       onIdentified: (connection, peer) => transports.identify(connection, peer),
       deny: peer => this.#parts?.network.peering.denies(peer) ?? false,
       now: steadyNow,
-    })
-    const network = new Network(this.#context, ledger, stack, parseJson(await store.slot('address-book')))
+    }
+    const { stack, traversal, nat }: TraversingStack = config.nat
+      ? await (await import('./traversal/index.ts')).createTraversingStack(options)
+      : { stack: await createStack(options) }
+    const network = new Network(this.#context, ledger, stack, parseJson(await store.slot('address-book')), traversal)
     ledger.attach(network)
     const partition = new PartitionWatch({
       chain,
@@ -202,10 +208,10 @@ export class Node {
     metrics.get('trellis_node_info').set({ version, stack: stack.name, role: config.role, region: config.region }, 1)
     metrics.get('trellis_node_block_interval_seconds').set(config.genesis.blockIntervalMs / 1_000)
     metrics.get('trellis_node_checkpoint_interval').set(config.genesis.checkpointInterval)
-    return { ledger, network, links, partition }
+    return { ledger, network, links, partition, nat }
   }
 
-  async #serve({ ledger, network, links, partition }: Parts): Promise<void> {
+  async #serve({ ledger, network, links, partition, nat }: Parts): Promise<void> {
     const { config, log, metrics, observer, clock } = this.#context
     const { host, http, admin } = config.listen
     const onDefect = (error: unknown, path: string): void =>
@@ -236,6 +242,7 @@ export class Node {
       config,
       version,
       network,
+      nat,
       startedAt: this.#startedAt,
       reorgs: () => observer.reorgs,
       partitionSuspected: () => partition.read().suspected,

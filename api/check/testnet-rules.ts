@@ -1,6 +1,7 @@
 // The rules of a Testnet for the API server. Only the operator checks, and reports in a condition: regions and mesh degrees of
 // overrides, delays between regions without coordinates, duplicate link entries, whether the load's transactions fit into a
-// block, and whether the miners that do not join later have the quorum.
+// block, whether the miners that do not join later have the quorum, and static peerings between nodes behind NAT.
+
 import { builtInSettings } from '../settings.ts'
 import {
   builtInLoad,
@@ -17,6 +18,7 @@ import { joinRules } from './joins.ts'
 import { lightRules } from './light.ts'
 import { MAX_BOOTSTRAP_NODES } from './network.ts'
 import { isForeign, protocolRules } from './protocol.ts'
+import { reachableRules } from './reachable.ts'
 import { isGiven, type KindRules, type Rule } from './rules.ts'
 import { stackRules } from './stack.ts'
 import { unchangeableRules } from './unchangeable.ts'
@@ -243,6 +245,7 @@ export const testnetRules: KindRules = {
     ...network,
     ...stackRules,
     ...lightRules,
+    ...reachableRules,
     ...chain,
     ...protocolRules,
     ...executionRules,

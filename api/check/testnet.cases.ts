@@ -14,6 +14,7 @@ export function testnetText(spec: Record<string, unknown> = {}, top: Record<stri
 
 const boot = { name: 'boot', role: 'bootstrap' }
 const miners = { name: 'miner', role: 'miner', count: 3 }
+const homes = { ...miners, reachable: false }
 const loaders = { name: 'load', role: 'load', count: 2 }
 const account = (digit: string, balance = 1) => ({ address: digit.repeat(64), balance })
 const twoRegions = [{ name: 'a' }, { name: 'b' }]
@@ -31,6 +32,7 @@ export const good: readonly (readonly [name: string, text: string])[] = [
     testnetText({ groups: [{ name: 'm', role: 'miner' }], ...network({ topology: { shape: 'full' } }) }),
   ],
   ['one miner alone', testnetText({ groups: [{ name: 'm', role: 'miner' }] })],
+  ['miners behind NAT', testnetText({ groups: [boot, homes] })],
   ['a whole number as seed', testnetText({ seed: 7 })],
   [
     'labels and annotations',
@@ -498,6 +500,41 @@ export const bad: readonly BadCase[] = [
     'spec.groups[2].role',
     'no light nodes',
     'role: full',
+  ),
+  one(
+    'a bootstrap node behind NAT',
+    testnetText({ groups: [{ ...boot, reachable: false }, miners] }),
+    'spec.groups[0].reachable',
+    'must be reachable',
+    'another role',
+  ),
+  one(
+    'a light node behind NAT',
+    testnetText({ groups: [boot, miners, { name: 'phones', role: 'light', reachable: false }] }),
+    'spec.groups[2].reachable',
+    'do not listen',
+    'remove',
+  ),
+  one(
+    'all nodes behind NAT',
+    testnetText({ groups: [homes], ...network({ topology: { shape: 'star' } }) }),
+    'spec.groups[0].reachable',
+    'no node can be dialled',
+    'add a group',
+  ),
+  one(
+    'clients behind NAT',
+    testnetText({ ...cometbft, groups: [validators, { name: 'home', role: 'full', reachable: false }] }),
+    'spec.groups[1].reachable',
+    'cannot be put behind NAT',
+    'remove',
+  ),
+  one(
+    'static peers that are both behind NAT',
+    testnetText({ groups: [boot, homes], ...network({ topology: { shape: 'ring' } }) }),
+    'spec.groups[1].reachable',
+    'connects miner-0 and miner-1',
+    'shape: discovered',
   ),
   one(
     'everybody with everybody, too many',

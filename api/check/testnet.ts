@@ -1,4 +1,5 @@
 // The kind Testnet for the parser: schema, rules between fields, and hints for common mistakes.
+
 import type { Path, RuleViolation } from '../errors.ts'
 import type { Kind } from '../parse.ts'
 import { type Testnet, testnetSchema } from '../testnet.ts'
@@ -9,6 +10,7 @@ import { checkJoins } from './joins.ts'
 import { checkLight } from './light.ts'
 import { checkNetwork } from './network.ts'
 import { checkProtocol } from './protocol.ts'
+import { checkReachable } from './reachable.ts'
 import { checkStack } from './stack.ts'
 
 /** All violations of a Testnet that matches the schema. */
@@ -19,6 +21,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkNetwork(testnet),
     ...checkStack(testnet),
     ...checkLight(testnet),
+    ...checkReachable(testnet),
     ...checkChain(testnet),
     ...checkProtocol(testnet),
     ...checkExecution(testnet),
@@ -48,6 +51,8 @@ const hints: readonly (readonly [pattern: string, fix: string])[] = [
   ['spec.resources', IN_LAYERS],
   ['spec.storage', IN_LAYERS],
   ['spec.defaults.image', 'write the image of all groups in `spec.image`'],
+  ['spec.defaults.reachable', 'some nodes must stay reachable: write it in the groups that are behind NAT'],
+  ['spec.groups.*.overrides.*.reachable', SAME_IN_GROUP],
   ['spec.groups.*.overrides.*.image', SAME_IN_GROUP],
   ['spec.groups.*.overrides.*.resources', SAME_IN_GROUP],
   ['spec.groups.*.overrides.*.storage', SAME_IN_GROUP],

@@ -1,6 +1,6 @@
 // What full and light nodes alike show of themselves over HTTP.
 import type { NodeConfig } from '../../api/node-config.ts'
-import type { NodeStatus, PeerStatus } from '../../api/observation.ts'
+import type { NatCounters, NodeStatus, PeerStatus } from '../../api/observation.ts'
 import type { EquivocationView } from '../http/view.ts'
 import type { Ledger } from '../ledger.ts'
 import type { Network } from '../network.ts'
@@ -16,6 +16,7 @@ export interface BaseViewParts {
   readonly version: string
   readonly ledger: Pick<Ledger, 'chain' | 'store'> & { readonly pool: Pick<Ledger['pool'], 'count' | 'bytes'> }
   readonly network: Network
+  readonly nat?: { readonly counters: NatCounters } | undefined
   readonly startedAt: number
   readonly reorgs: () => { readonly count: number; readonly deepest: number }
   readonly partitionSuspected: () => boolean
@@ -41,7 +42,7 @@ export class BaseView {
   }
 
   status(): NodeStatus {
-    const { config, ledger, network, now } = this.#parts
+    const { config, ledger, network, nat, now } = this.#parts
     const { chain, pool } = ledger
     const { stack, syncer } = network
     const { state, target } = syncer.progress
@@ -82,6 +83,7 @@ export class BaseView {
       lagMs: Math.round(this.#parts.lagMs()),
       ...(dialFailure !== undefined && { dialFailure }),
       ...(storeFailure !== undefined && { storeFailure }),
+      ...(nat && { nat: nat.counters }),
     }
   }
 
@@ -96,6 +98,7 @@ export class BaseView {
       latencyMs: peer.latencyMs,
       connectedAt: peer.connectedAt,
       head: headOf(syncer.statusOf(peer.id)),
+      ...(peering.keeper.isReachable(peer.id) === false && { reachable: false }),
     }))
   }
 

@@ -1,15 +1,29 @@
 // Carries out the decisions of node/peers over a stack: dials, disconnections, offences and bans.
+import { isBehindNat } from '../../api/nat-address.ts'
 import type { Metrics } from '../observe/metrics.ts'
 import { type KeeperInit, PeerKeeper } from '../peers/keeper.ts'
-import { type PeerId, type PeerInfo, RequestFailed, type Stack, type StackEvents } from '../port/stack.ts'
+import {
+  type PeerAddress,
+  type PeerId,
+  type PeerInfo,
+  PUNCH_TIMEOUT_MS,
+  RequestFailed,
+  type RequestOptions,
+  type Stack,
+  type StackEvents,
+  type Traversal,
+} from '../port/stack.ts'
 
 /** Interval of the plans when nothing happens. */
 const PLAN_INTERVAL_MS = 250
 /** Wait for the next plan after a loss or an offence, so that several of them make one plan. */
 const PLAN_SOON_MS = 20
+/** Relays that are asked in turn for one dial. */
+const MAX_RELAYS_ASKED = 3
 
 export interface PeeringParts extends KeeperInit {
   readonly stack: Stack
+  readonly traversal?: Traversal | undefined
   readonly metrics: Metrics
   /** A clock that only runs forward. */
   readonly now: () => number
@@ -27,7 +41,7 @@ export class Peering {
 
   constructor(parts: PeeringParts) {
     this.#parts = parts
-    this.keeper = new PeerKeeper(parts)
+    this.keeper = new PeerKeeper({ ...parts, canPunch: parts.traversal !== undefined })
   }
 
   start(): void {
@@ -76,6 +90,29 @@ export class Peering {
     this.#planSoon()
   }
 
+  #connect(peer: PeerAddress, options: RequestOptions): Promise<void> {
+    const { stack, traversal } = this.#parts
+    if (traversal === undefined || !isBehindNat(peer)) return stack.connect(peer, options)
+    return this.#punch(traversal, peer.id).then(() => stack.connect(peer, options))
+  }
+
+  /** Rejects with RequestFailed when no relay reaches the peer. */
+  async #punch(traversal: Traversal, peer: PeerId): Promise<void> {
+    const { stack, now } = this.#parts
+    const { relays } = this.keeper
+    const timeout = AbortSignal.timeout(PUNCH_TIMEOUT_MS)
+    const signal = AbortSignal.any([timeout, this.#stopped.signal])
+    for (const relay of relays.choose(peer, stack.peers(), now()).slice(0, MAX_RELAYS_ASKED)) {
+      try {
+        return await traversal.punch(peer, relay, signal)
+      } catch {
+        relays.failed(peer, relay, now())
+      }
+      if (signal.aborted) break
+    }
+    throw new RequestFailed(timeout.aborted ? 'timeout' : 'closed', 'the peer is behind NAT, and no relay reached it')
+  }
+
   #planSoon(): void {
     this.#soon ??= setTimeout(() => {
       this.#soon = undefined
@@ -91,7 +128,7 @@ export class Peering {
     for (const { peer, timeoutMs } of plan.connect) {
       const backoffMs = this.keeper.sinceFailure(peer.id, now())
       if (backoffMs !== null) metrics.get('trellis_node_redial_backoff_seconds').observe(backoffMs / 1_000)
-      stack.connect(peer, { timeoutMs, signal: this.#stopped.signal }).then(
+      this.#connect(peer, { timeoutMs, signal: this.#stopped.signal }).then(
         () => {
           metrics.get('trellis_node_dials_total').inc({ outcome: 'ok' })
           this.dialFailure = undefined

@@ -1,9 +1,11 @@
 // Combines address book, scores and policy: events in, a plan out. node/peering carries out the plan over a stack.
 
+import { isBehindNat } from '../../api/nat-address.ts'
 import type { Rng } from '../../foundation/random.ts'
 import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
 import { AddressBook, type AddressSource } from './address-book.ts'
 import { type Limits, type PeerPlan, plan } from './policy.ts'
+import { RelayTable } from './relay-table.ts'
 import { PeerScores, type PeerStanding } from './score.ts'
 
 /** How long a lost peer counts as lost. (It is dialled again for LOST_MEMORY_MS.) */
@@ -20,11 +22,15 @@ export interface KeeperInit {
   readonly rng: Rng
   /** The saved book (AddressBook.toJSON) of an earlier run. */
   readonly savedBook?: unknown
+  /** Without it, peers behind NAT are never dialled. */
+  readonly canPunch?: boolean
 }
 
 export class PeerKeeper {
   readonly book: AddressBook
   readonly scores = new PeerScores()
+  readonly relays = new RelayTable(peer => this.isReachable(peer) === true)
+  readonly #canPunch: boolean
   readonly #limits: Limits
   readonly #rng: Rng
   readonly #dialling = new Set<PeerId>()
@@ -38,6 +44,7 @@ export class PeerKeeper {
     this.book = new AddressBook(init.self)
     this.#limits = init.limits
     this.#rng = init.rng
+    this.#canPunch = init.canPunch ?? false
     this.book.restore(init.savedBook)
     this.book.add(init.bootstrap, 'bootstrap')
     this.book.add(init.static, 'static')
@@ -45,6 +52,13 @@ export class PeerKeeper {
 
   discovered(peers: readonly PeerAddress[], source: AddressSource, from?: PeerId): void {
     this.book.add(peers, source, from)
+    if (from !== undefined) for (const { id } of peers.filter(isBehindNat)) this.relays.reported(id, from)
+  }
+
+  /** False for a peer behind NAT; undefined when no address of it is known. */
+  isReachable(peer: PeerId): boolean | undefined {
+    const entry = this.book.get(peer)
+    return entry && !isBehindNat(entry)
   }
 
   connected(peer: PeerInfo, now: number): void {
@@ -101,6 +115,7 @@ export class PeerKeeper {
         dialling: this.#dialling,
         entries: this.book.entries(),
         blocked: peer => this.scores.blocked(peer, now),
+        ...(this.#canPunch && { hasRelay: peer => this.relays.choose(peer, connected, now).length > 0 }),
         lastSeekAt: this.#lastSeekAt,
         lastFeelerAt: this.#lastFeelerAt,
         lastTrimAt: this.#lastTrimAt,

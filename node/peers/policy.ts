@@ -1,4 +1,5 @@
 // Decides which peers to dial and which to disconnect: a pure function of the known peers.
+import { isBehindNat } from '../../api/nat-address.ts'
 import type { NodeConfig } from '../../api/node-config.ts'
 import { type Rng, sample } from '../../foundation/random.ts'
 import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
@@ -11,6 +12,8 @@ export type Limits = NodeConfig['network']['limits']
 
 /** Dials in flight at once, whatever the reason. */
 export const MAX_DIALS = 16
+/** Those of them that need a hole punch. They must leave room for reachable peers, through which a partition heals. */
+export const MAX_PUNCHES = 3
 /** Temporary outbound connections above the target, made to find lost peers and to test addresses. */
 export const OUTBOUND_SLACK = 2
 /** An excess outbound peer is disconnected after this; one at a time. */
@@ -31,6 +34,8 @@ export interface PolicyState {
   readonly entries: readonly BookEntry[]
   /** Why a peer may not be connected, or null. */
   readonly blocked: (peer: PeerId) => string | null
+  /** Whether a connected peer can be asked for a hole punch with this one; absent when the node cannot punch. */
+  readonly hasRelay?: (peer: PeerId) => boolean
   readonly lastSeekAt: number
   readonly lastFeelerAt: number
   readonly lastTrimAt: number
@@ -115,15 +120,22 @@ function dials(
   const urgent = (entry: BookEntry) =>
     entry.source === 'static' || (few && entry.lastSuccess !== null) || (alone && entry.source === 'bootstrap')
 
-  const allowed = sample(state.entries, state.entries.length, rng).filter(entry => {
+  const unblocked = sample(state.entries, state.entries.length, rng).filter(entry => {
     const host = hostOf(entry.addresses[0]!)
     const room = isShared(host) || (perHost.get(host) ?? 0) < limits.perHost
     return room && !busy.has(entry.id) && state.blocked(entry.id) === null
   })
+  // A static peer behind NAT dials us.
+  const allowed = unblocked.filter(
+    entry => !isBehindNat(entry) || (entry.source !== 'static' && state.hasRelay?.(entry.id)),
+  )
+  let punches = state.entries.filter(entry => state.dialling.has(entry.id) && isBehindNat(entry)).length
+  const mayDial = (entry: BookEntry) => !busy.has(entry.id) && (punches < MAX_PUNCHES || !isBehindNat(entry))
   const due = allowed.filter(entry => isDue(entry, now, urgent(entry)))
   const free = () => MAX_DIALS - state.dialling.size - picked.length
   const dial = (entry: BookEntry, reason: DialReason) => {
     busy.add(entry.id)
+    if (isBehindNat(entry)) punches++
     groups.add(groupOf(entry))
     picked.push({ peer: { id: entry.id, addresses: entry.addresses }, reason, timeoutMs: dialTimeoutMs(entry) })
   }
@@ -142,7 +154,7 @@ function dials(
   const fill = (wanted: (entry: BookEntry) => DialReason | null) => {
     for (const entry of due) {
       if (need <= 0 || free() <= 0) return
-      const reason = busy.has(entry.id) ? null : wanted(entry)
+      const reason = mayDial(entry) ? wanted(entry) : null
       if (reason === null || (entry.failures > 0 && retries <= 0)) continue
       dial(entry, reason)
       if (entry.failures > 0) retries--
@@ -157,16 +169,32 @@ function dials(
 
   const spare = limits.outbound + OUTBOUND_SLACK - outbound - underway - picked.length
   if (few || spare <= 0 || free() <= 0) return picked
-  const lost = allowed.filter(
-    entry =>
-      !busy.has(entry.id) && entry.lostAt !== null && now - entry.lostAt < LOST_MEMORY_MS && isDue(entry, now, true),
-  )
-  if (lost.length > 0 && now - state.lastSeekAt >= SEEK_INTERVAL_MS) dial(lost.reduce(longestUntried), 'seek lost')
+  const sought = toSeek(state, allowed.filter(mayDial), now).slice(0, Math.min(spare, free()))
+  if (sought.length > 0) for (const entry of sought) dial(entry, 'seek lost')
   else if (now - state.lastFeelerAt >= FEELER_INTERVAL_MS) {
-    const untried = due.find(entry => !busy.has(entry.id) && entry.lastSuccess === null)
+    const untried = due.find(entry => mayDial(entry) && entry.lastSuccess === null)
     if (untried !== undefined) dial(untried, 'feeler')
   }
   return picked
+}
+
+/**
+ * The lost peers to dial now: a reachable one, then one behind NAT. After a partition no relay is connected to both sides, so
+ * a node that has lost peers behind NAT returns to a bootstrap node, as they do.
+ */
+function toSeek(state: PolicyState, allowed: readonly BookEntry[], now: number): BookEntry[] {
+  if (now - state.lastSeekAt < SEEK_INTERVAL_MS) return []
+  const isLost = ({ lostAt }: BookEntry) => lostAt !== null && now - lostAt < LOST_MEMORY_MS
+  const isBootstrap = ({ source }: BookEntry) => source === 'bootstrap'
+  const needsBootstrap =
+    state.entries.some(entry => isLost(entry) && isBehindNat(entry)) &&
+    !state.entries.some(entry => isBootstrap(entry) && state.connected.some(({ id }) => id === entry.id))
+  const due = allowed.filter(
+    entry => (isLost(entry) || (needsBootstrap && isBootstrap(entry))) && isDue(entry, now, true),
+  )
+  return [due.filter(entry => !isBehindNat(entry)), due.filter(isBehindNat)]
+    .filter(entries => entries.length > 0)
+    .map(entries => entries.reduce(longestUntried))
 }
 
 const groupOf = (entry: BookEntry): string => networkGroup(hostOf(entry.addresses[0]!))

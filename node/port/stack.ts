@@ -116,6 +116,8 @@ export interface SyncProgress {
 export interface Stack {
   readonly name: StackName
   readonly id: PeerId
+  /** The stack's own hole punching, if it has one and the testnet needs it. */
+  readonly traversal?: Traversal | undefined
   /** Addresses that other nodes can dial, known after `start`. */
   addresses(): readonly string[]
   start(events: StackEvents, holdings: Holdings): Promise<void>
@@ -147,6 +149,20 @@ export interface Stack {
   traffic?(): readonly ProtocolBytes[]
   /** The node's score of a peer changed (node/peers); the stack may use it in its own routing. */
   scored(peer: PeerId, score: number): void
+}
+
+/** Deadline for a punch. Circuit relay and DCUtR take about ten round trips through the relay. */
+export const PUNCH_TIMEOUT_MS = 10_000
+
+/** NAT traversal (docs/nat.md). Only the full nodes of a testnet with `reachable: false` have it. */
+export interface Traversal {
+  /**
+   * Asks a peer behind NAT, through a connected relay, to dial this node. Once it resolves, the peer's NAT admits our dial.
+   * Rejects when the relay is not connected to the peer, or the signal aborts.
+   */
+  punch(peer: PeerId, relay: PeerId, signal: AbortSignal): Promise<void>
+  /** Serves a request of method `peers` that has a body, if the traversal uses those. Throws RequestRefused. */
+  onRequest?(bytes: Uint8Array, from: PeerId): Promise<void>
 }
 
 /** The node refuses a peer's request; the peer receives `code`. */

@@ -1,4 +1,5 @@
 // Addresses as every stack writes them: multiaddrs, such as `/ip4/10.0.0.1/tcp/4001`.
+import { withNatMark } from '../../api/nat-address.ts'
 import type { NodeConfig } from '../../api/node-config.ts'
 
 /** `/ip4/..`, `/ip6/..` or `/dns/..` of a host. */
@@ -8,8 +9,10 @@ export function hostComponent(host: string): string {
 }
 
 /** The address at which other nodes dial a node that listens on `port`. */
-export const announcedAddress = ({ listen, announce }: Pick<NodeConfig, 'listen' | 'announce'>, port: number): string =>
-  `${hostComponent(announce ?? listen.host)}/tcp/${port}`
+export function announcedAddress(config: Pick<NodeConfig, 'listen' | 'announce' | 'nat'>, port: number): string {
+  const address = `${hostComponent(config.announce ?? config.listen.host)}/tcp/${port}`
+  return config.nat === 'inside' ? withNatMark(address) : address
+}
 
 /** The address without the identity at its end. */
 export const withoutPeer = (address: string): string => address.replace(/\/p2p\/[^/]+$/, '')

@@ -24,7 +24,7 @@ export function methodLimits(maxBlockBytes: number): Readonly<Record<Method, Met
     finality: { maxRequestBytes: 8 * KIB, maxFrameBytes: MIB, maxFrames: 64 },
     pool: { maxRequestBytes: 256 * KIB, maxFrameBytes: 256 * KIB, maxFrames: 4_096 },
     proofs: { maxRequestBytes: 128, maxFrameBytes: 16 * KIB, maxFrames: 1 },
-    peers: { maxRequestBytes: 64, maxFrameBytes: MAX_RECORD_BYTES, maxFrames: MAX_RECORDS_PER_ANSWER },
+    peers: { maxRequestBytes: 320, maxFrameBytes: MAX_RECORD_BYTES, maxFrames: MAX_RECORDS_PER_ANSWER },
   }
 }
 

@@ -1,10 +1,12 @@
 // Connections below encryption, for the stacks that are not libp2p's: its TCP transport without its upgrader. So the
 // node's link rows apply to them as to every other (node/faults/transport.ts wraps that transport).
+
 import type { Duplex } from 'node:stream'
 import type { Connection, Listener, MultiaddrConnection, Transport, Upgrader } from '@libp2p/interface'
 import { defaultLogger } from '@libp2p/logger'
 import { type TCPSocketOptions, tcp } from '@libp2p/tcp'
 import { multiaddr } from '@multiformats/multiaddr'
+import { withoutNatMark } from '../../api/nat-address.ts'
 import type { NodeConfig } from '../../api/node-config.ts'
 import { hostOf, isShared } from '../peers/host.ts'
 import { RateLimiter } from '../peers/rate.ts'
@@ -93,7 +95,7 @@ export class Wire {
     signal.addEventListener('abort', onAbort, { once: true })
     if (signal.aborted) onAbort()
     try {
-      await this.#transport.dial(multiaddr(withoutPeer(address)), { signal: dial.signal, upgrader })
+      await this.#transport.dial(multiaddr(withoutNatMark(withoutPeer(address))), { signal: dial.signal, upgrader })
     } finally {
       signal.removeEventListener('abort', onAbort)
     }

@@ -1,4 +1,5 @@
 // Expands a Testnet to its nodes. Pure: the same document gives the same result, byte for byte, on every machine.
+import { expectedJoinMs } from '../../api/join-time.ts'
 import { isOpen } from '../../api/link.ts'
 import type { Genesis } from '../../api/node-config.ts'
 import { presetAlone } from '../../api/protocols.ts'
@@ -78,6 +79,7 @@ export function expand(
       },
       ...(sending.has(name) && { load: loadOf(load, senders.length, seed, name, derive) }),
       ...(client && { client }),
+      ...(group.reachable === false && { reachable: false }),
       ...(group.joins && { joins: group.joins }),
     }
   })
@@ -127,20 +129,17 @@ function staticPeersOf(
   const { shape, degree = 2 } = topologyOf(spec)
   if (shape === 'discovered') return undefined
   const blockIntervalMs = milliseconds(spec.chain.blockInterval)
-  const joinsAt = new Map(members.map(({ name, group }) => [name, expectedMs(group, blockIntervalMs)]))
+  const joinsAt = new Map(members.map(({ name, group }) => [name, expectedJoinMs(group, blockIntervalMs)]))
   const isLight = ({ group }: Member): boolean => group.role === 'light'
   const full = members.filter(member => !isLight(member)).map(({ name }) => name)
   const light = members.filter(isLight).map(({ name }) => name)
-  const first = full.filter(name => joinsAt.get(name) === 0)
+  const behindNat = new Set(members.filter(({ group }) => group.reachable === false).map(({ name }) => name))
+  const first = full.filter(name => joinsAt.get(name) === 0 && !behindNat.has(name))
   return new Map([
     ...peerings(shape, full, degree, seededRng(`${seed}/topology`), name => joinsAt.get(name) ?? 0),
     ...followings(light, first),
   ])
 }
-
-/** Estimated time from the start of the testnet until the group joins; 0 for groups that do not join later. */
-const expectedMs = ({ joins }: TestnetGroup, blockIntervalMs: number): number =>
-  joins ? Math.max(1, (joins.height ?? 0) * blockIntervalMs, milliseconds(joins.after ?? '0s')) : 0
 
 /** The weights and accounts of a given genesis. Without one, all nodes are in it with the weights of the spec. */
 function membership(genesis: Genesis | undefined) {

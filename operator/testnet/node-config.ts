@@ -1,4 +1,5 @@
 // Makes the configurations that node processes read, from their NodeSpecs and addresses.
+import { withNatMark } from '../../api/nat-address.ts'
 import { type NodeConfig, nodeConfigSchema } from '../../api/node-config.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 
@@ -48,6 +49,7 @@ export function nodeConfigs(
   })
   const peersOf = peerLists(expanded, addressOf)
   const sharers = mostOnOneHost(addresses)
+  const hasNat = expanded.nodes.some(({ reachable }) => reachable === false)
   return expanded.nodes.map(spec => {
     const { host, p2p, websocket, http, admin } = addressOf(spec.name)
     const { discovery, limits, bootstrap, static: staticPeers, ...stack } = spec.network
@@ -61,6 +63,7 @@ export function nodeConfigs(
       logLevel: spec.logLevel,
       keys: spec.keys,
       listen: { host, p2p, ...(spec.websocket && websocket !== undefined && { websocket }), http, admin },
+      ...(hasNat && spec.role !== 'light' && { nat: spec.reachable === false ? 'inside' : 'outside' }),
       network: {
         ...stack,
         bootstrap: [],
@@ -79,8 +82,12 @@ export function nodeConfigs(
 }
 
 /** The multiaddrs at which other nodes dial the node. */
-export function multiaddrs({ peerId, websocket }: NodeSpec, { host, p2p, websocket: port }: NodeAddresses): string[] {
+export function multiaddrs(
+  { peerId, websocket, reachable }: NodeSpec,
+  { host, p2p, websocket: port }: NodeAddresses,
+): string[] {
   const at = isIPv4(host) ? `/ip4/${host}` : host.includes(':') ? `/ip6/${host}` : `/dns/${host}`
+  if (reachable === false) return [`${withNatMark(`${at}/tcp/${p2p}`)}/p2p/${peerId}`]
   const tcp = `${at}/tcp/${p2p}/p2p/${peerId}`
   return websocket && port !== undefined ? [tcp, `${at}/tcp/${port}/ws/p2p/${peerId}`] : [tcp]
 }

@@ -8,6 +8,7 @@ export type ReportedView = Pick<
   | 'finalized'
   | 'inbound'
   | 'outbound'
+  | 'reachable'
   | 'pool'
   | 'reorgs'
   | 'deepestReorg'
@@ -23,6 +24,7 @@ export const reportedView = (status: NodeStatus | undefined): ReportedView => ({
   finalized: status?.finalized.height ?? null,
   inbound: status?.peers.inbound ?? null,
   outbound: status?.peers.outbound ?? null,
+  ...(status?.nat && { reachable: false }),
   pool: status?.pool.count ?? null,
   reorgs: status?.reorgs.count ?? null,
   deepestReorg: status?.reorgs.deepest ?? null,

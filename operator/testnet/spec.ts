@@ -35,6 +35,8 @@ export interface NodeSpec {
   readonly load?: NonNullable<NodeConfig['load']>
   /** The program of the node, or its execution client; absent for nodes of our own chain without one. */
   readonly client?: { readonly client: Client; readonly settings: ClientSettings }
+  /** Present for nodes behind NAT. */
+  readonly reachable?: false
   /** Absent for nodes that do not join later. */
   readonly joins?: NonNullable<TestnetGroup['joins']>
 }

@@ -26,7 +26,7 @@ export function drawCase(seed: number): DrawnCase {
     apiVersion: API_VERSION,
     kind: 'Testnet',
     metadata,
-    spec: drawTestnet(seed, chance),
+    spec: drawNat(drawTestnet(seed, chance), new Chance(`campaign-${seed}/nat`)),
   }
   const miners = testnet.spec!.groups!.find(({ name }) => name === 'miner')!.count!
   const faults = Array.from({ length: chance.is(0.5) ? 1 : chance.whole(2, 3) }, (_, index) => ({
@@ -70,6 +70,18 @@ function drawTestnet(seed: number, chance: Chance): Draft<Testnet['spec']> {
         : []),
     ],
   }
+}
+
+/** Puts the miners and some other groups behind NAT, in a third of the testnets whose topology allows that. */
+function drawNat(spec: Draft<Testnet['spec']>, chance: Chance): Draft<Testnet['spec']> {
+  const { shape } = spec.network!.topology!
+  if ((shape !== 'discovered' && shape !== 'star') || !chance.is(1 / 3)) return spec
+  const groups = spec.groups!.map(group => {
+    const isReachable =
+      group.role === 'bootstrap' || group.role === 'light' || (group.role !== 'miner' && chance.is(0.5))
+    return isReachable ? group : { ...group, reachable: false }
+  })
+  return { ...spec, groups }
 }
 
 /** Fewer than a third of the miners, for faults after which these nodes are behind or have a wrong clock. */

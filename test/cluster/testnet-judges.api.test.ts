@@ -16,6 +16,8 @@ const taken: Readonly<Record<string, string>> = {
   'too few miners at the beginning to finalize':
     'weights of single nodes stand in lists within lists, which cost the server too much; the operator says it in a condition',
   'the links of two regions in both lists': 'each with each would cost too much; the operator says it in a condition',
+  'static peers that are both behind NAT':
+    'its rules cannot order groups by their joining; the operator says it in a condition',
   'a correlation of no jitter': 'it changes nothing; the operator says it in a condition',
   'transactions that no block has room for':
     'its rules cannot compare sizes such as 64KiB; the operator says it in a condition',

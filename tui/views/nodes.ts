@@ -35,7 +35,7 @@ export function nodeTable(rows: readonly NodeRow[], options: { wide: boolean; co
   const number = (value: number | null): string => (value === null ? '-' : String(value))
   const columns: Column<NodeRow>[] = [
     { title: 'NAME', cell: row => row.name },
-    { title: 'ROLE', cell: row => row.role },
+    { title: 'ROLE', cell: row => (row.reachable === false ? `${row.role} (NAT)` : row.role) },
     { title: 'REGION', cell: row => row.region },
     {
       title: 'STATE',

@@ -58,7 +58,7 @@ const PeersAndLog = ({ detail: { peers, peersError, log }, onSelect }: { detail:
       <p class="note">{peersError || 'It has no peers.'}</p>
     ) : (
       <Table columns={['Peer', 'Direction', 'Score', 'Round trip', 'Height']}>
-        {peers.map(({ id, name, direction, score, latencyMs, head }) => (
+        {peers.map(({ id, name, direction, reachable, score, latencyMs, head }) => (
           <tr key={id}>
             <td>
               {name ? (
@@ -69,7 +69,7 @@ const PeersAndLog = ({ detail: { peers, peersError, log }, onSelect }: { detail:
                 id.slice(-8)
               )}
             </td>
-            <td>{direction}</td>
+            <td>{reachable === false ? `${direction}, behind NAT` : direction}</td>
             <td>{score.toFixed(1)}</td>
             <td>{latencyMs === null ? '–' : `${Math.round(latencyMs)} ms`}</td>
             <td>{grouped(head?.height)}</td>

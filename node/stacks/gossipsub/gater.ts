@@ -15,9 +15,12 @@ export interface GaterInit {
   readonly dialling: ReadonlyMap<PeerId, unknown>
 }
 
+/** Such a connection only arranges a hole punch, and must not replace a direct one. */
+const isRelayed = ({ remoteAddr }: MultiaddrConnection): boolean => remoteAddr.toString().includes('/p2p-circuit')
+
 export function connectionGater({ connections, limits, deny, identified, dialling }: GaterInit): ConnectionGater {
-  const admits = (peer: Libp2pPeerId, direction: 'inbound' | 'outbound') =>
-    !deny(peer.toString()) && connections.admits(peer.toString(), direction)
+  const admits = (peer: Libp2pPeerId, connection: MultiaddrConnection, direction: 'inbound' | 'outbound') =>
+    !deny(peer.toString()) && (isRelayed(connection) || connections.admits(peer.toString(), direction))
   return {
     denyDialPeer: peer => !dialling.has(peer.toString()) || deny(peer.toString()),
     denyDialMultiaddr: () => false,
@@ -34,7 +37,7 @@ export function connectionGater({ connections, limits, deny, identified, diallin
       identified(connection, peer.toString())
       return false
     },
-    denyInboundUpgradedConnection: peer => !admits(peer, 'inbound'),
-    denyOutboundUpgradedConnection: peer => !admits(peer, 'outbound'),
+    denyInboundUpgradedConnection: (peer, connection) => !admits(peer, connection, 'inbound'),
+    denyOutboundUpgradedConnection: (peer, connection) => !admits(peer, connection, 'outbound'),
   }
 }

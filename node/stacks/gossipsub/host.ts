@@ -1,4 +1,5 @@
 // The libp2p host: transports, encryption, multiplexing, identify, ping, DHT and gossipsub, with libp2p's own dialling and pruning off.
+
 import { identify } from '@libp2p/identify'
 import type { ConnectionGater, Libp2p, PrivateKey } from '@libp2p/interface'
 import { type KadDHT, kadDHT, MessageType, passthroughMapper } from '@libp2p/kad-dht'
@@ -7,8 +8,8 @@ import { ping } from '@libp2p/ping'
 import { type TCPSocketOptions, tcp } from '@libp2p/tcp'
 import { webSockets } from '@libp2p/websockets'
 import { createLibp2p } from 'libp2p'
-import type { PeerId } from '../../port/stack.ts'
-import { isLoopback } from '../addresses.ts'
+import type { PeerId, Traversal } from '../../port/stack.ts'
+import { announcedAddress, isLoopback } from '../addresses.ts'
 import { INBOUND_SLACK, MAX_INBOUND_PER_HOST_PER_SECOND, MAX_PENDING_INBOUND } from '../limits.ts'
 import type { TransportFactory } from '../options.ts'
 import type { GossipSubRouter } from './library.ts'
@@ -26,6 +27,7 @@ export interface Host {
   readonly router: GossipSubRouter
   readonly dht: KadDHT | null
   readonly traffic: StreamTraffic
+  readonly traversal: Traversal | undefined
 }
 
 /** Builds the host without starting it. */
@@ -41,12 +43,15 @@ export async function createHost(
   const light = config.role === 'light'
   const wrap = options.wrapTransport ?? ((factory: TransportFactory) => factory)
   const traffic = new StreamTraffic(names)
+  const circuits = config.nat && new (await import('./circuits.ts')).Circuits(options)
+  const announce =
+    config.nat === 'inside'
+      ? [announcedAddress(config, config.listen.p2p)]
+      : announceAddresses(config.listen, config.announce)
   const libp2p = await createLibp2p({
     start: false,
     privateKey,
-    addresses: light
-      ? {}
-      : { listen: listenAddresses(config.listen), announce: announceAddresses(config.listen, config.announce) },
+    addresses: light ? {} : { listen: listenAddresses(config.listen), announce },
     transports: [
       wrap(
         tcp({
@@ -57,6 +62,7 @@ export async function createHost(
         }),
       ),
       wrap(webSockets()),
+      ...(circuits ? [circuits.transport] : []),
     ],
     metrics: () => streamObserver(stream => traffic.count(stream)),
     connectionEncrypters: [noise()],
@@ -75,6 +81,7 @@ export async function createHost(
     services: {
       identify: identify(),
       ping: ping(),
+      ...circuits?.services,
       pubsub: gossipsubService(config, names, appScore),
       ...(discovery.dht && {
         dht: kadDHT({
@@ -94,7 +101,8 @@ export async function createHost(
   const services = libp2p.services as { pubsub: unknown; dht?: KadDHT }
   const dht = services.dht ?? null
   if (dht !== null) routeOnly(dht)
-  return { libp2p, router: services.pubsub as GossipSubRouter, dht, traffic }
+  circuits?.attach(libp2p)
+  return { libp2p, router: services.pubsub as GossipSubRouter, dht, traffic, traversal: circuits }
 }
 
 /** libp2p passes `localAddress` on to net.connect, but its option type lacks the field. */

@@ -1,7 +1,9 @@
 // The gossipsub stack (seeds 000 and 002): implements the interface of node/port/stack.ts with libp2p 3.
+
 import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
+import { withoutNatMark } from '../../../api/nat-address.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { acceptable } from '../../peers/exchange.ts'
 import {
@@ -111,6 +113,10 @@ class GossipsubStack implements Stack {
     })
   }
 
+  get traversal() {
+    return this.#host.traversal
+  }
+
   addresses(): string[] {
     return this.#host.libp2p.getMultiaddrs().map(address => address.toString())
   }
@@ -139,6 +145,8 @@ class GossipsubStack implements Stack {
     if (dht !== null) meterLookups(dht, this.#rates)
     libp2p.addEventListener('connection:open', event => {
       meterStreams(event.detail, this.#rates)
+      // A relayed connection is not a peer (circuits.ts).
+      if (!event.detail.direct) return
       this.#connections.opened(event.detail)
       this.#liveness?.opened(event.detail)
       this.#discovery?.connected()
@@ -270,7 +278,7 @@ async function trimPeerStore(libp2p: Libp2p, isConnected: (peer: PeerId) => bool
 
 /** The address with the id that the peer must prove. */
 function withPeer(address: string, peer: PeerId) {
-  const bare = address.replace(/\/p2p\/[^/]+$/, '')
+  const bare = withoutNatMark(address).replace(/\/p2p\/[^/]+$/, '')
   return multiaddr(`${bare}/p2p/${peerIdFromString(peer)}`)
 }
 

@@ -1,6 +1,8 @@
 // A node's identity in this network: an id that is the Keccak-256 of its certificate's key and new at every start, and the
 // durable peer id. Source: seed 004, "Node Discovery".
+
 import { keccak_256 } from '@noble/hashes/sha3.js'
+import { withNatMark } from '../../../api/nat-address.ts'
 import type { NodeId } from '../../peers/kademlia-table.ts'
 import type { PeerAddress, PeerId } from '../../port/stack.ts'
 import type { Credentials } from '../../tls/certificate.ts'
@@ -15,6 +17,7 @@ export interface Contact {
   readonly host: string
   /** 0: the node does not listen. */
   readonly port: number
+  readonly behindNat?: boolean
 }
 
 const MAX_HOST_LENGTH = 253
@@ -33,10 +36,17 @@ export class NodeIdentity {
   readonly #endorsement: Buffer
 
   /** `seed`: of the durable identity's key, 64 hex digits. */
-  constructor(credentials: Credentials, peer: PeerId, seed: string, genesisHash: string, host: string) {
+  constructor(
+    credentials: Credentials,
+    peer: PeerId,
+    seed: string,
+    genesisHash: string,
+    host: string,
+    behindNat = false,
+  ) {
     this.id = nodeIdOf(credentials.publicKey)
     this.chainId = genesisHash
-    this.#contact = { id: this.id, peer, host }
+    this.#contact = { id: this.id, peer, host, behindNat }
     this.#endorsement = Buffer.from(endorse(seed, genesisHash, credentials.publicKey))
     const empty = { host: '', discoveryPort: 0, protocolPort: 0, peerId: '' }
     this.sender = { id: Buffer.from(this.id, 'hex'), chainId: genesisHash, ...empty }
@@ -48,27 +58,28 @@ export class NodeIdentity {
   }
 }
 
-export const messageOf = ({ id, peer, host, port }: Contact, chainId: string): NodeMessage => ({
+export const messageOf = ({ id, peer, host, port, behindNat }: Contact, chainId: string): NodeMessage => ({
   id: Buffer.from(id, 'hex'),
   host,
   discoveryPort: port,
   protocolPort: port,
   chainId,
   peerId: peer,
+  ...(behindNat && { behindNat }),
 })
 
 /** The contact in a message; undefined when a field is invalid. */
-export function contactOf({ id, host, protocolPort, peerId }: NodeMessage): Contact | undefined {
+export function contactOf({ id, host, protocolPort, peerId, behindNat }: NodeMessage): Contact | undefined {
   if (id.length !== ID_BYTES || protocolPort > 65_535) return undefined
   if (host.length > MAX_HOST_LENGTH || /[^\w.:-]/.test(host)) return undefined
   if (peerId.length === 0 || peerId.length > MAX_PEER_ID_LENGTH) return undefined
-  return { id: id.toString('hex'), peer: peerId, host, port: protocolPort }
+  return { id: id.toString('hex'), peer: peerId, host, port: protocolPort, ...(behindNat && { behindNat }) }
 }
 
-export const addressOf = ({ peer, host, port }: Contact): PeerAddress => ({
-  id: peer,
-  addresses: [`${hostComponent(host)}/tcp/${port}`],
-})
+export function addressOf({ peer, host, port, behindNat }: Contact): PeerAddress {
+  const address = `${hostComponent(host)}/tcp/${port}`
+  return { id: peer, addresses: [behindNat ? withNatMark(address) : address] }
+}
 
 /** Verifies the owner of a certificate with this key. Returns its contact, or the reason for refusing it. */
 export function verifiedContact(

@@ -48,11 +48,12 @@ const MAX_REQUEST_BYTES = 512 * 1_024
 
 /** The stack has a new certificate at every start. It does not listen before `start`. */
 export async function createKademliaStack(options: StackOptions<'kademlia'>): Promise<Stack> {
-  const { keys, listen, announce } = options.config
+  const { keys, listen, announce, nat } = options.config
   const key = networkKeyOf(keys.network)
   const id = peerIdFromPrivateKey(key).toString()
   const credentials = await newCredentials('p256')
-  const identity = new NodeIdentity(credentials, id, keys.network, options.genesisHash, announce ?? listen.host)
+  const host = announce ?? listen.host
+  const identity = new NodeIdentity(credentials, id, keys.network, options.genesisHash, host, nat === 'inside')
   return new KademliaStack(id, options, identity, new Handshakes('p256', credentials, 'h2'))
 }
 

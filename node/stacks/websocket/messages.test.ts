@@ -81,8 +81,14 @@ describe('methods of the port', () => {
     finality: 'SYNC_REQUEST',
     pool: 'TRANSACTION_REQUEST',
     proofs: 'SYNC_REQUEST',
-    peers: 'PEER_DISCOVERY',
+    peers: 'SYNC_REQUEST',
   }
+
+  test('a request for addresses, which has no content, is PEER_DISCOVERY', () => {
+    const question = questionOf(3, 'peers', new Uint8Array(0))
+    expect(question).toEqual({ type: 'PEER_DISCOVERY', request: 3 })
+    expect(requestOf(question, () => 0)).toEqual({ method: 'peers', bytes: new Uint8Array(0) })
+  })
 
   test('each has its message, which carries any request unchanged', () => {
     fc.assert(
@@ -90,10 +96,8 @@ describe('methods of the port', () => {
         const question = questionOf(3, method, bytes)
         expect(question.type).toBe(types[method])
         const read = decodeMessage(encodeMessage(question)) as Question
-        // A request for peers has no content.
-        expect(requestOf(read, () => 300)).toEqual({ method, bytes: method === 'peers' ? new Uint8Array(0) : bytes })
-        if (method !== 'peers')
-          expect(() => requestOf(read, () => bytes.length - 1)).toThrow(expect.objectContaining({ code: 'oversized' }))
+        expect(requestOf(read, () => 300)).toEqual({ method, bytes })
+        expect(() => requestOf(read, () => bytes.length - 1)).toThrow(expect.objectContaining({ code: 'oversized' }))
         const part = { frames: ['AAAA'], end: 'complete' as const }
         expect(answerIn(answerTo(read, part))).toMatchObject({ request: 3, ...part })
       }),

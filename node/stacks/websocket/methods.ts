@@ -20,7 +20,9 @@ export function questionOf(request: number, method: Method, bytes: Uint8Array): 
         ? { type: 'MEMPOOL_SYNC', request }
         : { type: 'TRANSACTION_REQUEST', request, hashes: hashesOf(bytes) }
     case 'peers':
-      return { type: 'PEER_DISCOVERY', request }
+      return bytes.length === 0
+        ? { type: 'PEER_DISCOVERY', request }
+        : { type: 'SYNC_REQUEST', request, method, data: textOf(bytes) }
     default:
       return { type: 'SYNC_REQUEST', request, method, data: textOf(bytes) }
   }

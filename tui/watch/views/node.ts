@@ -39,7 +39,7 @@ function factLines(state: DashboardState, columns: number, now: number): ScreenL
   if (!known) return [line(['dim', ` ${node} is gone`])]
   const { glyph, tone, text, reason } = stateLabel(known)
   const up = known.startedAt === null ? '' : `, up ${age(now - known.startedAt)}`
-  const place = `${known.role} in ${known.region}, group ${known.group}`
+  const place = `${known.role} in ${known.region}, group ${known.group}${known.reachable === false ? ', behind NAT' : ''}`
   const head = known.head && `${known.side || '?'} ${known.head.slice(0, 12)} at ${known.height}`
   const syncing = known.sync?.state === 'syncing' ? `syncing to ${known.sync.target}` : 'in sync'
   const reorgs = known.reorgs ? `${known.reorgs}, deepest ${known.deepestReorg}` : known.reorgs
@@ -102,7 +102,7 @@ export function peerLines({ detail, picture }: DashboardState, now: number): Scr
         padStart(peer.latencyMs === null ? '-' : `${Math.round(peer.latencyMs)} ms`, 9),
         [height !== null && top - height >= MARKED_LAG ? 'warn' : undefined, padStart(String(height ?? '-'), 8)],
         padStart(age(now - peer.connectedAt), 11),
-        ['dim', `  ${peer.address}`],
+        ['dim', `  ${peer.reachable === false ? 'NAT ' : ''}${peer.address}`],
       )
     }),
   ]

@@ -11,6 +11,7 @@ export interface NodeMessage {
   readonly protocolPort: number
   readonly chainId: string
   readonly peerId: string
+  readonly behindNat?: boolean
 }
 /** Every request has this field. It may be missing, because Protocol Buffers has no required fields. */
 export interface WithSender {

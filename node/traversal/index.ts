@@ -1,0 +1,28 @@
+// The network stack of a node in a testnet with NAT (docs/nat.md). Other nodes do not load this module.
+import { steadyNow } from '../clock.ts'
+import { Nat } from '../faults/nat.ts'
+import type { Stack, Traversal } from '../port/stack.ts'
+import { type AnyStackOptions, createStack } from '../stacks/create.ts'
+import { DialBack } from './dial-back.ts'
+import { HoleOpener } from './hole-opener.ts'
+
+export interface TraversingStack {
+  readonly stack: Stack
+  readonly traversal?: Traversal
+  /** Undefined for a reachable node. */
+  readonly nat?: Nat | undefined
+}
+
+/** Creates the stack, behind a NAT if the configuration says so, with the stack's own traversal or with dial-back. */
+export async function createTraversingStack(given: AnyStackOptions): Promise<TraversingStack> {
+  const { config, wrapTransport = factory => factory } = given
+  const nat = config.nat === 'inside' ? new Nat(steadyNow) : undefined
+  const options: AnyStackOptions = nat
+    ? { ...given, wrapTransport: factory => nat.wrap(wrapTransport(factory)) }
+    : given
+  const stack = await createStack(options)
+  const traversal =
+    stack.traversal ??
+    new DialBack({ stack, port: config.listen.p2p, opener: nat && new HoleOpener(options), now: steadyNow })
+  return { stack, traversal, nat }
+}
