@@ -4,7 +4,7 @@ import { afterEach, expect, test } from 'vitest'
 import type { PeerStatus } from '../../api/observation.ts'
 import { readPeers } from '../../api/read-node.ts'
 import { isShared } from '../../node/peers/host.ts'
-import { Network, until, untilAgreed } from '../support/network.ts'
+import { Network, untilAgreed } from '../support/network.ts'
 
 const testnet = (stack: string) => `
 apiVersion: trellis.dev/v1alpha1
@@ -27,23 +27,25 @@ async function peerOf(node: string, name: string): Promise<PeerStatus | undefine
 }
 
 test.for(['gossipsub', 'casper'])(
-  'with the stack %s a stranger is refused, and a punched connection outlives its relay',
+  'with the stack %s two nodes behind NAT connect directly, and a stranger is refused',
   async (stack, { skip }) => {
     network = await Network.create(testnet(stack), { layered: true })
     const { host, p2p } = network.node('home-0').config.listen
     skip(isShared(host), 'all nodes share one address on this system, so the NAT cannot tell them apart')
     await network.start()
-    await until('a hole to be punched', 60_000, async () => (await peerOf('home-0', 'home-1'))?.reachable === false)
-    expect(await peerOf('home-0', 'boot-0')).not.toHaveProperty('reachable')
+    // A relayed connection would have the address of the relay.
+    const address = expect.stringContaining(`/ip4/${network.node('home-1').peer.host}/`)
+    await expect
+      .poll(() => peerOf('home-0', 'home-1'), { timeout: 60_000 })
+      .toMatchObject({ reachable: false, address })
+    const homes = await network.statuses(['home-0', 'home-1'])
+    expect(homes.some(({ nat }) => nat!.admitted > 0)).toBe(true)
+    expect(await network.status('boot-0')).not.toHaveProperty('nat')
     await untilAgreed(network, 4, 60_000)
 
     const before = (await network.status('home-0')).nat!
     const stranger = connect({ host, port: p2p, localAddress: '127.0.0.1' })
     await new Promise(resolve => stranger.on('error', resolve).on('close', resolve).resume())
     expect((await network.status('home-0')).nat!.refused).toBeGreaterThan(before.refused)
-
-    await network.kill('boot-0')
-    await untilAgreed(network, (await network.status('home-0')).head.height + 6, 60_000)
-    expect((await peerOf('home-0', 'home-1'))?.address).toContain(`/${network.node('home-1').peer.host}/`)
   },
 )

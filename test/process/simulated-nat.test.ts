@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { stacks } from '../../api/stacks.ts'
 import type { Verdict } from '../../api/verdict.ts'
+import { RELAY_REST_MS } from '../../node/peers/relay-table.ts'
 import type { RunEntry } from '../../tui/model/run-timeline.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 
@@ -47,6 +48,8 @@ test.each(stacks)('with the stack %s partitions heal, and no relay connects peer
     events
       .filter(({ node, text, at }) => node === 'home-0' && text.includes('connected home-1') && from <= at && at < to)
       .map(({ text }) => text.split(' ')[0])
+  // In virtual time: the first punch succeeds, and no relay has to be asked again.
+  expect(changes(0, RELAY_REST_MS)).toContain('connected')
   expect(changes(begin!, end!)).toEqual(['disconnected'])
   expect(changes(end!, Number.POSITIVE_INFINITY).at(-1)).toBe('connected')
 })

@@ -15,7 +15,14 @@ const RESERVE_RETRY_MS = 5_000
 /** Relayed connections at once. They are not among the connections that the node's limits count. */
 const MAX_CIRCUITS = 32
 
-/** Members that are not in the library's interface. Its own search for relays would dial, which only node/peers may do. */
+const transportOptions = {
+  // Hides all relays from the library's own search, whose rejected reservation ours would join.
+  discoveryFilter: { has: () => true, add: () => {}, remove: () => {} },
+  // No reservation may wait: the library empties its queue after each success.
+  reservationConcurrency: MAX_ROSTER,
+}
+
+/** Members that are not in the library's interface, which reserves only at relays that it may dial by itself. */
 interface CircuitTransport extends Transport {
   dial(address: Connection['remoteAddr'], options: { readonly signal: AbortSignal }): Promise<Connection>
   readonly reservationStore: { addRelay(relay: Libp2pPeerId, type: 'configured'): Promise<unknown> }
@@ -30,7 +37,7 @@ export class Circuits implements Traversal {
   #libp2p!: Libp2p
 
   readonly transport: TransportFactory = components => {
-    this.#transport = circuitRelayTransport({ reservationConcurrency: 8 })(components) as CircuitTransport
+    this.#transport = circuitRelayTransport(transportOptions)(components) as CircuitTransport
     return this.#transport
   }
 
