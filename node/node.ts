@@ -1,5 +1,4 @@
 // One node: opens its store, creates the ledger and the network, serves HTTP, and closes them in order.
-
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { genesisBlock } from './chain/index.ts'

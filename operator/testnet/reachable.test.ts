@@ -6,7 +6,7 @@ import { testnetSchema } from '../../api/testnet.ts'
 import { expand } from './expand.ts'
 import { derive } from './identity.ts'
 
-const identity = derive('reachable', 'any')
+const identity = derive('reachable', 'network/any')
 const group = fc.record({
   count: fc.constantFrom(1, 1, 2),
   reachable: fc.boolean(),
