@@ -206,6 +206,13 @@ const group = z.strictObject({
         'How a node without a chain catches up. `full`, the default: it executes every block. `snapshot`: it downloads the state of a finalized checkpoint and executes the blocks above it (docs/snapshots.md).',
     })
     .optional(),
+  reachable: z
+    .boolean()
+    .meta({
+      description:
+        'With `false` the nodes are behind NAT: they can dial, and others connect to them only by hole punching (docs/nat.md). `true` when absent.',
+    })
+    .optional(),
   image: image.optional(),
   client: client.optional(),
   ...nodeSettings,
