@@ -28,6 +28,7 @@ const judgingTests = [
   'test/stacks/life.test.ts',
   'test/watch/partition.test.ts',
   'test/web/page.test.ts',
+  'test/web/light-node.test.ts',
 ]
 // They start first, so that no project ends with one long file on an idle machine.
 const longestTests = [

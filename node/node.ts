@@ -1,6 +1,7 @@
 // One node: opens its store, creates the ledger and the network, serves HTTP, and closes them in order.
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
+import { BrowserPeers } from './browsers/browser-peers.ts'
 import { genesisBlock } from './chain/index.ts'
 import { ChainClock, steadyNow } from './clock.ts'
 import type { ExecutionPort } from './execution/port.ts'
@@ -57,6 +58,7 @@ export class Node {
   readonly #lateness = new Lateness(steadyNow)
   readonly #servers: RunningServer[] = []
   #parts: Parts | undefined
+  #browsers: BrowserPeers | undefined
   #maintenance: NodeJS.Timeout | undefined
   /** On a busy machine it can take longer than its interval, and must not overlap with the next. */
   #maintaining: Promise<void> | undefined
@@ -132,6 +134,7 @@ export class Node {
     this.#clock.stop()
     this.#lateness.stop()
     await Promise.all(this.#servers.map(server => server.close()))
+    await this.#browsers?.stop()
     if (this.#parts === undefined) return
     const { ledger, links } = this.#parts
     await this.#leave(this.#parts)
@@ -210,6 +213,7 @@ export class Node {
     const { host, http, admin } = config.listen
     const onDefect = (error: unknown, path: string): void =>
       log.error('http', { path, error: error instanceof Error ? (error.stack ?? error.message) : String(error) })
+    const sync = { ...ledger.readers, status: () => network.syncer.ownStatus() }
     // First, because it may refuse its configuration, and no port should listen then.
     this.#servers.push(
       await startAdminServer({
@@ -228,6 +232,10 @@ export class Node {
             },
           }),
           disconnect: peer => network.disconnect(peer, 'administration'),
+          listenForBrowsers: transport => {
+            this.#browsers ??= new BrowserPeers(config, sync)
+            return this.#browsers.listen(transport)
+          },
         },
         onDefect,
       }),
@@ -248,7 +256,6 @@ export class Node {
     const view = this.#execution?.view(own) ?? own
     const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
     const events = { events: observer.events, startedAt: this.#startedAt, onClients }
-    const sync = { ...ledger.readers, status: () => network.syncer.ownStatus() }
     this.#servers.push(await startPublicServer({ host, port: http, view, sync, metrics, events, onDefect }))
   }
 

@@ -33,6 +33,13 @@ const standIns = (folder, names) => ({
     })
   },
 })
+/** Leaves a module out: it is a bundle of its own at `path`, which is read only when it is imported. */
+const loadedFrom = (filter, path) => ({
+  name: 'loaded-from',
+  setup: ({ onResolve }) =>
+    onResolve({ filter }, ({ kind }) => (kind === 'dynamic-import' ? { path, external: true } : undefined)),
+})
+const withoutWebrtc = loadedFrom(/^@libp2p\/webrtc$/, './node-webrtc.js')
 const options = {
   outdir: OUT_FOLDER,
   bundle: true,
@@ -43,8 +50,8 @@ const options = {
   sourcemap: false,
   logLevel: 'warning',
   // Ink loads React's developer tools only with DEV=true.
-  external: ['classic-level', 'sodium-native', 'react-devtools-core'],
-  plugins: [httpWithoutClient, zodInEnglish],
+  external: ['classic-level', 'sodium-native', 'node-datachannel', 'react-devtools-core'],
+  plugins: [httpWithoutClient, zodInEnglish, withoutWebrtc],
   // CommonJS dependencies (express) call require at run time.
   banner: {
     js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url);",
@@ -70,6 +77,7 @@ async function bundle(own) {
 await bundle({
   entryPoints: {
     node: 'node/main.ts',
+    'node-webrtc': '@libp2p/webrtc',
     'pause-child': 'node/lifecycle/pause-child.ts',
     'signature-worker': 'node/validation/signature-worker.ts',
     companion: 'companion/main.ts',
@@ -102,15 +110,22 @@ const simulated = standIns('sim/stand-ins', {
 })
 await bundle({
   entryPoints: { sim: 'sim/main.ts' },
-  plugins: [httpWithoutClient, simulated],
+  plugins: [httpWithoutClient, withoutWebrtc, simulated],
 })
-const inBrowser = { platform: 'browser', target: 'es2024', minify: true, external: [], banner: {}, plugins: [] }
+const inBrowser = { platform: 'browser', target: 'es2024', minify: true, external: [], banner: {} }
 await bundle({
   ...inBrowser,
   entryPoints: [
     { in: 'web/main.tsx', out: 'trellis-page' },
     { in: 'web/page.css', out: 'trellis-page' },
   ],
+  plugins: [loadedFrom(/browsers\/dial\.ts$/, '/dial.js')],
+})
+await bundle({
+  ...inBrowser,
+  entryPoints: { 'trellis-page-dial': 'node/browsers/dial.ts' },
+  inject: ['web/light/stand-ins/globals.ts'],
+  plugins: [zodInEnglish, standIns('web/light/stand-ins', { 'node:stream': 'stream' })],
 })
 await bundle({
   ...inBrowser,

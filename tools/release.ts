@@ -65,7 +65,9 @@ async function stagePackage(folder: string, manifest: Manifest): Promise<void> {
     cpSync(join(root, path), join(folder, path), { recursive: true })
   const { scripts: _scripts, devDependencies: _devDependencies, dependencies, ...rest } = manifest
   // Native packages cannot be bundled.
-  const native = { 'classic-level': dependencies['classic-level'], 'sodium-native': dependencies['sodium-native'] }
+  const native = Object.fromEntries(
+    ['classic-level', 'node-datachannel', 'sodium-native'].map(name => [name, dependencies[name]]),
+  )
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify({ ...rest, dependencies: native }, null, 2)}\n`)
 }
 

@@ -8,10 +8,7 @@ import { NoAccess, TestnetPage } from './views/page.tsx'
 const root = document.body.appendChild(document.createElement('div'))
 
 function show(socket: PageSocket): void {
-  const { token, testnet } = socket.greeting
-  // The address may have the ticket, with which a reload would fail.
-  history.replaceState(null, '', `#${token}`)
-  document.title = `${nameOf(testnet)} · Trellis`
+  document.title = `${nameOf(socket.greeting.testnet)} · Trellis`
   const store = new PageStore(socket)
   store.onChange = () => render(<TestnetPage store={store} state={store.state} />, root)
 }

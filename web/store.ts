@@ -78,8 +78,8 @@ export class PageStore {
     this.#set({ history: withSample(history, picture, dashboard.sides) })
     const nodes = nodesToAsk(picture.nodes, dashboard.sides)
     const blocks = dashboard.blocks.slice(0, SHOWN_BLOCKS).map(({ hash }) => hash)
-    if (nodes.length > 0) this.#light ??= new LightHandle(this.socket.greeting.token, light => this.#set({ light }))
-    this.#light?.send({ kind: 'testnet', nodes, blocks })
+    if (nodes.length > 0) this.#light ??= new LightHandle(this.socket, light => this.#set({ light }))
+    if (this.#light) this.#light.shown = { nodes, blocks }
   }
 
   async #followLinks(): Promise<void> {

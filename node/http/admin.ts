@@ -126,6 +126,11 @@ function adminApp({ token, control, onDefect }: AdminOptions): Express {
     if (!(await control.disconnect(id))) throw new HttpError('not-found', `peer ${id} is not connected`)
     response.json({ id })
   })
+  app.put('/v1/browser-listeners/:transport', async (request, response) => {
+    onlyQuery(request)
+    if (!control.listenForBrowsers) throw new HttpError('refused', 'this client accepts no browsers')
+    response.json({ address: await control.listenForBrowsers(parameter(request, 'transport')) })
+  })
 
   app.use(async (request, response, next) => {
     if (!isLifecycle(request.path)) return next()
@@ -138,6 +143,7 @@ function adminApp({ token, control, onDefect }: AdminOptions): Express {
   app.all('/v1/clock', onlyMethods('GET'))
   app.all('/v1/clock/:id', onlyMethods('PUT', 'DELETE'))
   app.all('/v1/peers/:id/disconnect', onlyMethods('POST'))
+  app.all('/v1/browser-listeners/:transport', onlyMethods('PUT'))
   app.use(unknownRoute)
   app.use(errorHandler(onDefect))
   return app

@@ -1,4 +1,4 @@
-// GET /v1/sync/:method/:request: the requests of a light node, for a client that is not a peer, such as the page in a browser.
+// GET /v1/sync/:method/:request: the requests of a light node, for a client that is not a peer, such as a browser outside a cluster.
 // The request and the frames of the answer are those of node/sync, in hex. Nothing here changes the node or its peers.
 import type { RequestHandler } from 'express'
 import { fromHex, toHex } from '../chain/hex.ts'
@@ -9,7 +9,7 @@ import { type ServeReaders, serve } from '../sync/serve.ts'
 import { type HttpCode, HttpError } from './errors.ts'
 import { onlyQuery } from './input.ts'
 
-const served = ['status', 'headers', 'bodies', 'finality', 'proofs'] as const
+export const lightMethods = ['status', 'headers', 'bodies', 'finality', 'proofs'] as const
 const codes: Readonly<Record<RequestRefused['code'], HttpCode>> = {
   malformed: 'bad-request',
   unknown: 'not-found',
@@ -25,8 +25,8 @@ export function syncRequests(readers: ServeReaders): RequestHandler {
   let inProgress = 0
   return async (request, response) => {
     onlyQuery(request)
-    const method = served.find(name => name === request.params.method)
-    if (!method) throw new HttpError('bad-request', `method: expected one of ${served.join(', ')}`, 'method')
+    const method = lightMethods.find(name => name === request.params.method)
+    if (!method) throw new HttpError('bad-request', `method: expected one of ${lightMethods.join(', ')}`, 'method')
     const hex = String(request.params.request)
     if (!/^([0-9a-f]{2})+$/.test(hex))
       throw new HttpError('bad-request', 'request: expected an even number of lowercase hex digits', 'request')

@@ -85,6 +85,8 @@ export interface NodeReader {
 
 /** What the administration server acts on: node/faults/link-rows.ts for the rows, the chain's clock, the stack for peers. */
 export interface NodeControl {
+  /** Returns the address for browsers (node/browsers). Absent for the clients of other projects. @throws HttpError */
+  readonly listenForBrowsers?: (transport: string) => Promise<string>
   readonly faults: {
     /** @throws RowRefused */
     apply(row: LinkRow): 'applied' | 'replaced'

@@ -67,7 +67,7 @@ export class Contacts {
   }
 
   /** The dialler speaks first; the other side learns from its request. */
-  connected(peer: PeerInfo): void {
+  connected(peer: Pick<PeerInfo, 'id' | 'direction'>): void {
     const now = this.#parts.now()
     if (!this.#contacts.has(peer.id)) {
       const contact = {

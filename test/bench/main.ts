@@ -8,6 +8,7 @@ import { chaosCluster } from './chaos-cluster.ts'
 import { clientsBench } from './clients/index.ts'
 import { cluster } from './cluster.ts'
 import { delivery } from './delivery.ts'
+import { following } from './following.ts'
 import { heal } from './heal.ts'
 import { importing } from './import.ts'
 import { light } from './light.ts'
@@ -33,6 +34,7 @@ const benches: Readonly<Record<string, Bench>> = {
   load,
   startup,
   light,
+  following,
   heal,
   stacks,
   simulation,

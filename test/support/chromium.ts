@@ -36,6 +36,8 @@ export interface Page {
   readonly requests: readonly string[]
   /** Errors and broken policies that it reported. */
   readonly complaints: readonly string[]
+  /** Of the binary messages that its WebSockets have sent and received. */
+  binaryBytes(): number
   look(view: View): Promise<void>
   /** The value of an expression in the page, as JSON. */
   evaluate<T>(expression: string): Promise<T>
@@ -52,6 +54,8 @@ export interface Page {
 
 export interface Chromium {
   open(url: string): Promise<Page>
+  /** Of all its processes. */
+  pids(): Promise<number[]>
   close(): Promise<void>
 }
 
@@ -94,6 +98,10 @@ export async function startChromium(path: string): Promise<Chromium> {
     const protocol = new Protocol(socket)
     return {
       open: async url => await openPage(protocol, url),
+      pids: async () => {
+        const { processInfo } = await protocol.call<{ processInfo: { id: number }[] }>('SystemInfo.getProcessInfo')
+        return processInfo.map(({ id }) => id)
+      },
       close: async () => {
         socket.close()
         await end()
@@ -164,16 +172,23 @@ class Protocol {
   }
 }
 
+type SocketFrame = { opcode: number; payloadData: string }
+const binaryLength = ({ opcode, payloadData }: SocketFrame): number =>
+  opcode === 2 ? Buffer.byteLength(payloadData, 'base64') : 0
+
 async function openPage(protocol: Protocol, url: string): Promise<Page> {
   const { targetId } = await protocol.call<{ targetId: string }>('Target.createTarget', { url: 'about:blank' })
   const { sessionId } = await protocol.call<{ sessionId: string }>('Target.attachToTarget', { targetId, flatten: true })
   const call = <T>(method: string, params: object = {}): Promise<T> => protocol.call<T>(method, params, sessionId)
   const requests: string[] = []
   const complaints: string[] = []
+  let binaryBytes = 0
   const loaded = Promise.withResolvers<void>()
   protocol.listen(({ method, params, sessionId: of }) => {
     if (of !== sessionId) return
     if (method === 'Network.requestWillBeSent') requests.push((params!.request as { url: string }).url)
+    if (/^Network.webSocketFrame(Sent|Received)$/.test(method ?? ''))
+      binaryBytes += binaryLength(params!.response as SocketFrame)
     if (method === 'Log.entryAdded') complaints.push((params!.entry as { text: string }).text)
     if (method === 'Runtime.exceptionThrown') complaints.push(JSON.stringify(params))
     if (method === 'Page.loadEventFired') loaded.resolve()
@@ -193,6 +208,7 @@ async function openPage(protocol: Protocol, url: string): Promise<Page> {
     requests,
     complaints,
     evaluate,
+    binaryBytes: () => binaryBytes,
     click: async selector => {
       const middle = await evaluate<object>(`{
         const element = document.querySelector(${JSON.stringify(selector)})

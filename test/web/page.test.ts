@@ -1,25 +1,20 @@
 // The page of a small testnet in Chromium, and the server behind it. The tests share the testnet and run in order.
 import { once } from 'node:events'
-import { chmodSync, existsSync } from 'node:fs'
+import { chmodSync, existsSync, statSync } from 'node:fs'
 import { get } from 'node:http'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
-import { decodeHeaders, encodeHeaders, fromHex, toHex } from '../../node/chain/index.ts'
 import type { BlockView } from '../../node/http/view.ts'
-import { decodeAccountProof, encodeAccountProof } from '../../node/sync/proofs.ts'
 import { readProgress } from '../../operator/local/experiment-progress.ts'
 import type { NodeRow } from '../../tui/model/node-rows.ts'
-import { servePage } from '../../tui/open/server.ts'
-import { localPlace } from '../../tui/watch/place/local.ts'
-import type { WatchedPlace } from '../../tui/watch/place/place.ts'
 import { commandLine, experimentYaml, realNodes, type Started, testnetYaml } from '../local/command-line.ts'
 import { eventually } from '../local/testnet-folder.ts'
 import { type Chromium, findChromium, type Page, startChromium } from '../support/chromium.ts'
 import { askPageServer } from '../support/page-server.ts'
+import { printedAddress, visitorOf, PAGE_WITHIN_MS as WITHIN_MS } from './visitor.ts'
 
-const WITHIN_MS = 150_000
 const path = findChromium()
 if (path === undefined) console.log('skipped: the page needs a Chromium in PATH, or CHROMIUM=/path/to/one')
 
@@ -28,8 +23,6 @@ let up: Started
 /** With the token. */
 let url: URL
 
-const addressOf = async ({ output }: Started): Promise<URL> =>
-  new URL(await eventually(() => /^http:\S+#\S+(?=\n)/m.exec(output().stdout)?.[0], output, WITHIN_MS))
 const nodes = async (): Promise<NodeRow[]> => JSON.parse((await cli.run('nodes', '-o', 'json')).stdout)
 
 beforeAll(async () => {
@@ -38,7 +31,7 @@ beforeAll(async () => {
   const browser = join(cli.folder, cli.file('browser', '#!/bin/sh\necho "$1" > draft && mv draft opened\n'))
   chmodSync(browser, 0o755)
   up = cli.start(['up', cli.file('testnet.yaml', yaml), '--open', '--timeout', '150'], { BROWSER: browser })
-  url = await addressOf(up)
+  url = await printedAddress(up)
 })
 afterAll(() => cli.remove())
 
@@ -55,10 +48,10 @@ describe('the server', () => {
     return isOpen
   }
 
-  test('gives the browser an address that works once', async () => {
+  test('gives the browser a private file, and no secret that `ps` would show', async () => {
     await eventually(() => existsSync(join(cli.folder, 'opened')), up.output, WITHIN_MS)
-    const opened = new URL(cli.read('opened'))
-    expect([await admits(opened), await admits(opened)]).toEqual([true, false])
+    expect(cli.read('opened')).not.toContain(url.hash.slice(1))
+    expect(statSync(new URL(cli.read('opened'))).mode & 0o077).toBe(0)
   })
 
   test('refuses a wrong token, another origin and another host', async () => {
@@ -90,7 +83,7 @@ describe('the server', () => {
   test('with --readonly, neither starts nor aborts', async () => {
     const open = cli.start(['open', '--readonly', '--no-browser'])
     onTestFinished(() => void open.child.kill())
-    const address = await addressOf(open)
+    const address = await printedAddress(open)
     for (const kind of ['start', 'abort'] as const)
       await expect(askPageServer(address, { kind, experiment: 'halves' })).rejects.toThrow('--readonly')
     open.child.kill('SIGINT')
@@ -99,7 +92,7 @@ describe('the server', () => {
 
   test('serves at most 600 KiB compressed, under a content security policy', async () => {
     let bytes = 0
-    for (const file of ['/', '/page.css', '/page.js', '/light.js']) {
+    for (const file of ['/', '/page.css', '/page.js', '/light.js', '/dial.js']) {
       const response = await fetch(new URL(file, url))
       expect(response.headers.get('content-security-policy')).toContain("default-src 'none'")
       bytes += gzipSync(await response.bytes()).length
@@ -121,51 +114,14 @@ describe.skipIf(path === undefined)('the page', () => {
   async function visit(address: string): Promise<void> {
     await page?.close()
     page = await chromium.open(address)
+    await expect.poll(() => page.evaluate('location.origin'), { timeout: WITHIN_MS }).toBe(url.origin)
     await page.look({ width: 1_280 })
   }
-  /** On one line, and without the commas in numbers. */
-  const textOf = (selector: string): Promise<string> =>
-    page.evaluate(
-      `document.querySelector('${selector}')?.innerText.replace(/\\s+/g, ' ').replace(/,(?=\\d)/g, '') ?? ''`,
-    )
-  async function shows(selector: string, expected: RegExp): Promise<RegExpExecArray> {
-    let text = ''
-    const read = async (): Promise<string> => {
-      text = await textOf(selector)
-      return text
-    }
-    await expect.poll(read, { timeout: WITHIN_MS, interval: 200 }).toMatch(expected)
-    return expected.exec(text)!
-  }
-  const focus = (selector: string): Promise<void> => page.evaluate(`document.querySelector('${selector}').focus()`)
-
-  /** The text of the dialog, and the hashes of its links. */
-  async function lookUp(query: string | number): Promise<{ text: string; links: string[] }> {
-    await page.evaluate(`document.querySelector('search form').reset()`)
-    await focus('search input')
-    await page.type(String(query))
-    await page.press('Enter')
-    const { input: text } = await shows('dialog[open]', /verified|No result|do not know/)
-    const links = await page.evaluate<string[]>(
-      `[...document.querySelectorAll('dialog .link')].map(link => link.title)`,
-    )
-    await page.press('Escape')
-    await shows('dialog', /^$/)
-    return { text, links }
-  }
-  /** Waits until there is a proof: the light node may be behind, or a node may be late. */
-  async function proved(query: string | number): ReturnType<typeof lookUp> {
-    let last: Awaited<ReturnType<typeof lookUp>>
-    const hasProof = async () => {
-      last = await lookUp(query)
-      return last.text.includes('verified in this browser') && last
-    }
-    return await eventually(hasProof, () => last, WITHIN_MS)
-  }
+  const { textOf, shows, focus, lookUp, proved } = visitorOf(() => page)
 
   beforeAll(async () => {
     chromium = await startChromium(path!)
-    await visit(url.href)
+    await visit(cli.read('opened').trim())
   })
   afterAll(() => chromium?.close())
 
@@ -176,8 +132,9 @@ describe.skipIf(path === undefined)('the page', () => {
     await shows('#node', /^miner-0 .* miner-1 (in|out)bound .* info /)
   })
 
-  test('its light node follows finality, and is no peer of any node', async () => {
+  test('its light node follows finality, over WebSocket, and no node counts it among its peers', async () => {
     const [, height, hash] = await shows('#light', /verified in this browser .* Finalized (\d+) (\w{8}) /)
+    await shows('#light', /WebSocket/)
     await shows('#blocks', /✓ verified/)
     const all = await nodes()
     const hashAtNode = async () =>
@@ -243,53 +200,9 @@ describe.skipIf(path === undefined)('the page', () => {
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width)
     }
     expect(await textOf('#light')).not.toMatch(/no longer followed|does not run/)
-    expect(new Set(page.requests.map(request => new URL(request).origin))).toEqual(new Set([url.origin]))
+    // The first request is for the file that redirects.
+    expect(new Set(page.requests.slice(1).map(request => new URL(request).origin))).toEqual(new Set([url.origin]))
     expect(page.complaints).toEqual([])
-  })
-
-  test('continues from IndexedDB after it was closed', async () => {
-    const [, finalized] = await shows('#light', /Finalized (\d+)/)
-    await visit(`${url.origin}/#wrong`)
-    await shows('h1', /does not open a testnet/)
-    const locks = () => page.evaluate('navigator.locks.query().then(({ held }) => held)')
-    await expect.poll(locks, { timeout: WITHIN_MS }).toEqual([])
-    await visit(url.href)
-    const [, restored] = await shows('#light', /continued from height (\d+)/)
-    expect(Number(restored)).toBeGreaterThanOrEqual(Number(finalized))
-    const finalizedNow = async () => Number((await shows('#light', /Finalized (\d+)/))[1])
-    await expect.poll(finalizedNow, { timeout: WITHIN_MS }).toBeGreaterThan(Number(restored))
-  })
-
-  test('rejects forged headers and forged proofs, and names the nodes that sent them', async () => {
-    const place = localPlace('shown', { TRELLIS_HOME: cli.home })
-    let onlyLiarAnswers = true
-    let forgesProofs = false
-    const read: WatchedPlace['read'] = async (node, path, signal) => {
-      const isLiar = node.name === 'miner-0'
-      if (onlyLiarAnswers && !isLiar) throw new Error('unreachable')
-      const { status, text } = await place.read(node, path, signal)
-      const forge =
-        (isLiar && path.includes('/headers/') && wronglySigned) || (forgesProofs && path.includes('/proofs/') && richer)
-      if (!forge || status !== 200) return { status, text }
-      const { frames } = JSON.parse(text) as { frames: string[] }
-      return { status, text: JSON.stringify({ frames: frames.map(frame => toHex(forge(fromHex(frame)))) }) }
-    }
-    const server = await servePage({ place: { ...place, read }, testnet: 'shown', readonly: true }, 0)
-    onTestFinished(() => server.close())
-    await visit(server.url)
-    await shows('#light', /Head 0 .* miner-0 sent invalid headers/)
-    expect(await textOf('main')).not.toContain('verified')
-
-    onlyLiarAnswers = false
-    await shows('#light', /Finalized [1-9]/)
-    const { address } = (await place.genesis('shown', AbortSignal.timeout(WITHIN_MS)))!.accounts[0]!
-    await proved(address)
-    forgesProofs = true
-    const isCaught = async (): Promise<boolean> => {
-      expect((await lookUp(address)).text).not.toContain('verified in this browser')
-      return (await textOf('#light')).includes('sent a forged proof')
-    }
-    await eventually(isCaught, () => page.complaints, WITHIN_MS)
   })
 
   test('says that it is out of date when the testnet ends, and `up` ends too', async () => {
@@ -299,17 +212,6 @@ describe.skipIf(path === undefined)('the page', () => {
     await shows('#summary', /Out of date/)
     expect(await textOf('main')).not.toContain('verified')
     expect((await up.ended).code).toBe(0)
+    expect(existsSync(new URL(cli.read('opened')))).toBe(false)
   })
 })
-
-/** Headers that break no rule but that of their signatures. */
-const wronglySigned = (frame: Uint8Array): Uint8Array =>
-  encodeHeaders(decodeHeaders(frame).map(header => ({ ...header, signature: header.signature.toReversed() })))
-
-function richer(frame: Uint8Array): Uint8Array {
-  const { siblings, leaf } = decodeAccountProof(frame)
-  return encodeAccountProof({
-    siblings,
-    leaf: { ...leaf!, account: { ...leaf!.account, balance: leaf!.account.balance + 1 } },
-  })
-}

@@ -1,8 +1,9 @@
 // trellis open [NAME]: serves the page of a testnet on loopback, and opens it in the browser.
 import { once } from 'node:events'
-import { type Command, InvalidArgumentError } from 'commander'
+import { type Command, InvalidArgumentError, Option } from 'commander'
 import { UsageError } from '../exit-codes.ts'
 import { listenForInterrupts } from '../interrupts.ts'
+import { chooseTransport, type PageTransport, pageTransports } from '../open/transport.ts'
 import type { Terminal } from '../terminal.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions, withPlace } from './place.ts'
 
@@ -10,6 +11,7 @@ interface OpenOptions extends PlaceOptions {
   readonly browser?: boolean
   readonly port?: number
   readonly readonly?: boolean
+  readonly transport?: PageTransport
 }
 
 export function addOpen(program: Command, terminal: Terminal): void {
@@ -17,6 +19,7 @@ export function addOpen(program: Command, terminal: Terminal): void {
     .option('--no-browser', 'only print the address of the page')
     .option('--port <number>', 'serve the page on this port of 127.0.0.1; 0 for any free one', parsePort)
     .option('--readonly', 'do not let the page start and abort experiments')
+    .addOption(new Option('--transport <name>', 'how its light node reaches full nodes').choices(pageTransports))
     .action((name: string | undefined, options: OpenOptions) => openTestnet(name, options, terminal))
 }
 
@@ -43,13 +46,15 @@ export async function openTestnet(
         `no testnet runs ${cluster?.place ?? 'on this machine'}, or more than one`,
         `start one, or name one of those that ${cluster?.command('status') ?? '`trellis status`'} lists`,
       )
-    const server = await servePage({ place, testnet, readonly }, port)
+    const transport = chooseTransport(place.browsers?.transports(testnet) ?? [], options.transport)
+    const server = await servePage({ place, testnet, readonly, transport }, port)
     const interrupts = listenForInterrupts()
     terminal.out(server.url)
     terminal.err(`this address shows ${testnet} until Ctrl-C`)
-    if (browser) launchBrowser(server.oneTimeUrl, terminal)
+    const removeFile = browser ? launchBrowser(server.url, terminal) : undefined
     const stop = ended ?? interrupts.stop
     if (!stop.aborted) await once(stop, 'abort')
+    removeFile?.()
     interrupts.release()
     await server.close()
   })

@@ -1,14 +1,26 @@
 import { spawn } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import type { Terminal } from '../terminal.ts'
 
-/** Opens the address with the program in BROWSER, or with that of the system. A failure is only reported. */
-export function launchBrowser(url: string, terminal: Terminal): void {
+/**
+ * Opens the address with the program in BROWSER, or with that of the system. A failure of the program is only reported.
+ * Other users can see its arguments, so it gets a private file that redirects to the address, as with Jupyter.
+ * Returns a function that removes the file.
+ */
+export function launchBrowser(url: string, terminal: Terminal): () => void {
+  const folder = mkdtempSync(join(tmpdir(), 'trellis-open-'))
+  const file = join(folder, 'open.html')
+  writeFileSync(file, `<!doctype html><meta http-equiv="refresh" content="0; url=${url}">\n`, { mode: 0o600 })
   const program = terminal.env.BROWSER || (process.platform === 'darwin' ? 'open' : 'xdg-open')
   const failed = (): void =>
     terminal.err(`${program} did not open a browser; open the address yourself, or set BROWSER`)
   // Detached, so that Ctrl-C does not end the browser.
-  spawn(program, [url], { env: terminal.env, detached: true, stdio: 'ignore' })
+  spawn(program, [pathToFileURL(file).href], { env: terminal.env, detached: true, stdio: 'ignore' })
     .once('error', failed)
     .once('exit', code => code === 0 || failed())
     .unref()
+  return () => rmSync(folder, { recursive: true, force: true })
 }

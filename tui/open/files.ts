@@ -5,10 +5,11 @@ import { STYLE } from '../../chaos/report/html/style.ts'
 import { packageFolder } from '../../operator/local/program.ts'
 import { UsageError } from '../exit-codes.ts'
 
+/** Nodes accept browsers on any free port of loopback. */
 const PAGE_POLICY =
-  "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+  "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' ws://127.0.0.1:*; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 /** The worker compiles libsodium, which is WebAssembly. */
-const WORKER_POLICY = "default-src 'none'; script-src 'wasm-unsafe-eval'; connect-src 'self'"
+const WORKER_POLICY = "default-src 'none'; script-src 'wasm-unsafe-eval'"
 
 const HTML = `<!doctype html>
 <html lang="en">
@@ -35,6 +36,7 @@ export const pageFiles = (): ReadonlyMap<string, PageFile> =>
     ['/icon.svg', file('image/svg+xml', ICON)],
     ['/page.css', file('text/css', STYLE + bundle('trellis-page.css'))],
     ['/page.js', file('text/javascript', bundle('trellis-page.js'))],
+    ['/dial.js', file('text/javascript', bundle('trellis-page-dial.js'))],
     ['/light.js', file('text/javascript', bundle('trellis-page-light.js'), WORKER_POLICY)],
   ])
 

@@ -4,6 +4,7 @@ import type { Genesis } from '../../api/node-config.ts'
 import { MAX_INPUT_CHARS } from '../../api/parse.ts'
 import type { FeedEvent, LibraryEntry } from '../watch/model/picture.ts'
 import type { NodeResponse } from '../watch/place/place.ts'
+import type { PageTransport } from './transport.ts'
 
 const name = z.string().regex(/^[a-z0-9][-a-z0-9.]{0,252}$/)
 /** The only paths of a node that the page may read. */
@@ -18,6 +19,8 @@ export const pageRequestSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('library') }),
   z.object({ kind: z.literal('genesis') }),
   z.object({ kind: z.literal('peers'), node: name }),
+  /** Makes the node accept browsers. */
+  z.object({ kind: z.literal('listen'), node: name }),
   z.object({ kind: z.literal('read'), node: name, path }),
   /** An experiment of the library. */
   z.object({ kind: z.literal('start'), experiment: name }),
@@ -33,6 +36,8 @@ export interface PageAnswers {
   readonly genesis: Genesis | null
   /** Names of the peers that are nodes of the testnet. */
   readonly peers: readonly string[]
+  /** The address to dial. */
+  readonly listen: string
   readonly read: NodeResponse
   readonly start: string
   readonly 'start-file': string
@@ -41,8 +46,7 @@ export interface PageAnswers {
 
 /** The first message of a connection. */
 export interface PageGreeting {
-  /** For further connections. */
-  readonly token: string
+  readonly transport: PageTransport
   readonly place: string
   readonly testnet: string
   readonly readonly: boolean

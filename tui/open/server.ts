@@ -11,16 +11,14 @@ import { PageSession, type ServedTestnet } from './session.ts'
 const HOST = '127.0.0.1'
 /** Browsers keep IndexedDB by port: on the same one, the light node finds the headers of earlier visits. */
 const USUAL_PORT = 7470
-/** Eight pages, each with a second connection for its light node. */
-const MAX_SOCKETS = 16
+/** One for each page. */
+const MAX_SOCKETS = 8
 /** Browsers send the cookies of all other servers on loopback. */
 const MAX_HEADER_BYTES = 64 * 1024
 
 export interface PageServer {
   /** With the token. */
   readonly url: string
-  /** With the ticket (access.ts). */
-  readonly oneTimeUrl: string
   close(): Promise<void>
 }
 
@@ -34,18 +32,15 @@ export async function servePage(served: ServedTestnet, port: number | undefined)
     else response.writeHead(404).end()
   })
   const access = new PageAccess()
-  const shared = { ...served, token: access.token, nodes: [] }
   const sockets = new WebSocketServer({ noServer: true, maxPayload: 4 * MAX_INPUT_CHARS })
   server.listening.on('upgrade', (request, stream, head) => {
     stream.on('error', () => stream.destroy())
     if (sockets.clients.size < MAX_SOCKETS && access.admits(request.headers))
-      sockets.handleUpgrade(request, stream, head, socket => new PageSession(socket, shared))
+      sockets.handleUpgrade(request, stream, head, socket => new PageSession(socket, served))
     else stream.end('HTTP/1.1 403 Forbidden\r\nconnection: close\r\n\r\n', () => stream.destroy())
   })
-  const address = `http://${HOST}:${server.port}/`
   return {
-    url: `${address}#${access.token}`,
-    oneTimeUrl: `${address}#${access.ticket}`,
+    url: `http://${HOST}:${server.port}/#${access.token}`,
     close: async () => {
       for (const socket of sockets.clients) socket.terminate()
       await server.close()

@@ -11,6 +11,7 @@ import type { FeedEvent } from '../watch/model/picture.ts'
 import type { ExperimentControl, WatchedPlace } from '../watch/place/place.ts'
 import { logLine } from '../watch/views/log.ts'
 import { type PageAnswers, type PageMessage, type PageRequest, pageRequestSchema } from './messages.ts'
+import type { PageTransport } from './transport.ts'
 import { startUploaded } from './uploaded-experiment.ts'
 
 const MAX_REQUESTS = 64
@@ -24,35 +25,31 @@ export interface ServedTestnet {
   readonly place: WatchedPlace
   readonly testnet: string
   readonly readonly: boolean
-}
-
-/** What all sessions of a server share. */
-interface Shared extends ServedTestnet {
-  readonly token: string
-  /** Of the latest picture of any session. The page names nodes, never addresses. */
-  nodes: readonly NodeRow[]
+  readonly transport: PageTransport
 }
 
 const envelope = z.object({ id: z.int(), request: z.unknown() })
 
 export class PageSession {
   readonly #socket: WebSocket
-  readonly #shared: Shared
+  readonly #served: ServedTestnet
   readonly #closed = new AbortController()
   #feed: Feed | undefined
+  /** Of the latest picture. The page names nodes, never addresses. */
+  #nodes: readonly NodeRow[] = []
   #requests = 0
 
-  constructor(socket: WebSocket, shared: Shared) {
+  constructor(socket: WebSocket, served: ServedTestnet) {
     this.#socket = socket
-    this.#shared = shared
+    this.#served = served
     socket.on('message', data => this.#receive(String(data)).catch(() => socket.terminate()))
     socket.on('error', () => socket.terminate())
     socket.on('close', () => {
       this.#closed.abort()
       this.#feed?.close()
     })
-    const { token, place, testnet, readonly } = shared
-    this.#send({ kind: 'greeting', greeting: { token, place: place.place, testnet, readonly } })
+    const { transport, place, testnet, readonly } = served
+    this.#send({ kind: 'greeting', greeting: { transport, place: place.place, testnet, readonly } })
   }
 
   /** Rejects when the text is not a numbered request. */
@@ -69,7 +66,7 @@ export class PageSession {
   }
 
   async #answer(request: PageRequest): Promise<PageAnswers[keyof PageAnswers]> {
-    const { place, testnet, nodes } = this.#shared
+    const { place, testnet, transport } = this.#served
     const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(READ_TIMEOUT_MS)])
     switch (request.kind) {
       case 'look':
@@ -83,8 +80,11 @@ export class PageSession {
       case 'peers': {
         const peers = await place.peers(testnet, this.#node(request.node), signal)
         const known = new Set(peers.flatMap(({ id, name }) => [id, name]).filter(Boolean))
-        return nodes.filter(({ name, peerId }) => known.has(name) || known.has(peerId)).map(({ name }) => name)
+        return this.#nodes.filter(({ name, peerId }) => known.has(name) || known.has(peerId)).map(({ name }) => name)
       }
+      case 'listen':
+        if (transport === 'relay' || !place.browsers) throw new Error('this page reaches nodes through the relay')
+        return await place.browsers.listen(testnet, this.#node(request.node).name, transport, signal)
       case 'read':
         return await place.read(this.#node(request.node), request.path, signal)
       case 'start': {
@@ -101,18 +101,18 @@ export class PageSession {
   }
 
   #node(name: string): NodeRow {
-    const node = this.#shared.nodes.find(each => each.name === name)
+    const node = this.#nodes.find(each => each.name === name)
     if (!node) throw new Error(`there is no node ${name}`)
     return node
   }
 
   #control(): ExperimentControl {
-    if (this.#shared.readonly) throw new Error('the page was opened with --readonly')
-    return this.#shared.place.control
+    if (this.#served.readonly) throw new Error('the page was opened with --readonly')
+    return this.#served.place.control
   }
 
   #forward(event: FeedEvent): void {
-    if (event.kind === 'testnet') this.#shared.nodes = event.picture.nodes
+    if (event.kind === 'testnet') this.#nodes = event.picture.nodes
     // The token is for one testnet: the list of the others is not sent.
     if (event.kind === 'testnets' || this.#socket.bufferedAmount > SLOW_BYTES) return
     const shown =

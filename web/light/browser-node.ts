@@ -7,15 +7,14 @@ import { restoreHeaders } from '../../node/store/restore.ts'
 import { Store } from '../../node/store/store.ts'
 import { Syncer } from '../../node/syncer/syncer.ts'
 import type { LookupItem } from '../model/lookup.ts'
-import type { AskCommand } from '../socket.ts'
 import { claimDatabase } from './database.ts'
-import type { LightStatus } from './messages.ts'
+import type { LightStatus, PageEnd, WorkerEnd } from './messages.ts'
 import { acceptedHeader, proveItem } from './proofs.ts'
 import { LightSources } from './sources.ts'
 
 const ignore = (): void => {}
 
-export class BrowserNode {
+export class BrowserNode implements WorkerEnd {
   readonly #ledger: LightLedger
   readonly #sources: LightSources
   readonly #syncer: Syncer
@@ -23,21 +22,22 @@ export class BrowserNode {
   readonly #restoredHeight: number
 
   /** Continues from IndexedDB. `onError` gets defects and later failures of the store. Throws StoreError. */
-  static async open(genesis: Genesis, ask: AskCommand, onError: (error: unknown) => void): Promise<BrowserNode> {
+  static async open(genesis: Genesis, page: PageEnd, onError: (error: unknown) => void): Promise<BrowserNode> {
     const { hash } = genesisBlock(genesis).record
     const store = await Store.open(await claimDatabase(hash), hash, onError)
     const observer = { head: ignore, justified: ignore, finalized: ignore, equivocation: ignore }
     const chain = await restoreHeaders(genesis, store)
     return new BrowserNode(
       new LightLedger({ observer, failed: (_work, error) => onError(error) }, chain, store),
-      ask,
+      page,
       onError,
     )
   }
 
-  private constructor(ledger: LightLedger, ask: AskCommand, onError: (error: unknown) => void) {
+  private constructor(ledger: LightLedger, page: PageEnd, onError: (error: unknown) => void) {
     const { chain, store, readers, capabilities } = ledger
-    const stack = new LightSources(ask, chain.genesis.maxBlockBytes, {
+    const followed = { genesisHash: chain.genesisHash, maxBlockBytes: chain.genesis.maxBlockBytes }
+    const stack = new LightSources(page, followed, {
       onConnected: peer => this.#syncer.onConnected(peer),
       onDisconnected: peer => this.#syncer.onDisconnected(peer),
     })
@@ -69,11 +69,23 @@ export class BrowserNode {
     this.#syncer.start()
   }
 
-  /** Asks some of these nodes for their heads, as they cannot notify a browser, and saves a snapshot. */
+  /** Connects to some of these nodes, and saves a snapshot. */
   async follow(nodes: readonly string[]): Promise<void> {
     this.#sources.choose(nodes)
-    for (const { id } of this.#sources.peers()) this.#syncer.compare(id)
     await this.#ledger.runMaintenance()
+  }
+
+  /** Asks the nodes for their heads: they cannot notify a browser through the relay. */
+  poll(): void {
+    for (const { id } of this.#sources.peers()) this.#syncer.compare(id)
+  }
+
+  answerStatus(node: string, bytes: Uint8Array): Promise<Uint8Array[]> {
+    return Array.fromAsync(this.#syncer.onRequest('status', bytes, node))
+  }
+
+  disconnected(node: string): Promise<void> {
+    return this.#sources.disconnect(node)
   }
 
   /** `blocks`: hashes to look for among the verified headers. */

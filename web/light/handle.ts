@@ -1,39 +1,47 @@
 // The page's end of the worker that runs the light node.
+import { expose } from 'comlink'
 import type { LookupItem } from '../model/lookup.ts'
-import { PendingCalls } from '../pending-calls.ts'
-import type { FromLightNode, LightState, ToLightNode } from './messages.ts'
+import type { PageSocket } from '../socket.ts'
+import { NodeConnections } from './connections.ts'
+import type { LightState, PageEnd, ShownTestnet, WorkerEnd } from './messages.ts'
 
 export class LightHandle {
-  readonly #worker: Worker
-  readonly #calls = new PendingCalls<LookupItem | undefined>()
+  shown: ShownTestnet = { nodes: [], blocks: [] }
+  readonly #worker = new Worker('/light.js', { type: 'module' })
+  readonly #stopped = Promise.withResolvers<undefined>()
+  readonly #connections: NodeConnections
   readonly #onState: (state: LightState) => void
-  #isRunning = false
+  #node: WorkerEnd | undefined
 
-  constructor(token: string, onState: (state: LightState) => void) {
+  constructor(socket: PageSocket, onState: (state: LightState) => void) {
     this.#onState = onState
-    this.#worker = new Worker('/light.js', { type: 'module', name: token })
+    this.#connections = new NodeConnections(socket)
     this.#worker.onerror = ({ message }) => this.stop(message ?? 'its program could not be loaded')
-    this.#worker.onmessage = ({ data }: MessageEvent<FromLightNode>) => {
-      if (data.kind === 'proved') return this.#calls.take(data.id)?.resolve(data.item)
-      if (data.kind === 'stopped') return this.stop(data.reason)
-      this.#isRunning = true
-      onState(data)
+    const page: PageEnd = {
+      genesis: () => socket.ask({ kind: 'genesis' }),
+      isRelayed: async () => socket.greeting.transport === 'relay',
+      shown: async () => this.shown,
+      started: node => {
+        this.#node = node
+      },
+      report: status => onState({ kind: 'running', status }),
+      failed: reason => this.stop(reason),
+      connect: (node, chain) => this.#connections.connect(node, chain, this.#node!),
+      request: (...request) => this.#connections.request(...request),
+      disconnect: node => this.#connections.disconnect(node),
     }
+    expose(page, this.#worker)
   }
 
-  send(message: ToLightNode): void {
-    this.#worker.postMessage(message)
-  }
-
-  /** Undefined without a proof. Rejects when the light node stops meanwhile. */
-  async prove(query: string | number): Promise<LookupItem | undefined> {
-    return this.#isRunning ? await this.#calls.add(id => this.send({ kind: 'prove', id, query })) : undefined
+  /** Undefined without a proof, as when the light node does not run. */
+  prove(query: string | number): Promise<LookupItem | undefined> {
+    return Promise.race([this.#stopped.promise, this.#node?.prove(query)])
   }
 
   stop(reason: string): void {
-    this.#isRunning = false
     this.#worker.terminate()
-    this.#calls.rejectAll(new Error(reason))
+    this.#connections.stop()
+    this.#stopped.resolve(undefined)
     this.#onState({ kind: 'stopped', reason })
   }
 }

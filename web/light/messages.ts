@@ -1,6 +1,9 @@
-// The messages between the page and the worker that runs its light node.
+// The calls between the page and the worker that runs its light node.
+import type { Genesis } from '../../api/node-config.ts'
 import type { BlockRef } from '../../api/observation.ts'
+import type { ConnectionEnd } from '../../node/browsers/connection.ts'
 import type { HeaderView } from '../../node/observe/block-view.ts'
+import type { Method, RequestFailed } from '../../node/port/stack.ts'
 import type { SyncOffence } from '../../node/sync/offences.ts'
 import type { LookupItem } from '../model/lookup.ts'
 
@@ -19,16 +22,40 @@ export interface LightStatus {
   readonly verified: readonly HeaderView[]
 }
 
-export type ToLightNode =
-  /** `nodes`: those that it may follow, the preferred first. `blocks`: hashes that the page shows. */
-  | { readonly kind: 'testnet'; readonly nodes: readonly string[]; readonly blocks: readonly string[] }
-  | { readonly kind: 'prove'; readonly id: number; readonly query: string | number }
+export interface ShownTestnet {
+  /** Those that the light node may follow, the preferred first. */
+  readonly nodes: readonly string[]
+  /** Hashes. */
+  readonly blocks: readonly string[]
+}
 
 export type LightState =
   | { readonly kind: 'starting' }
   | { readonly kind: 'running'; readonly status: LightStatus }
   | { readonly kind: 'stopped'; readonly reason: string }
 
-export type FromLightNode =
-  | LightState
-  | { readonly kind: 'proved'; readonly id: number; readonly item: LookupItem | undefined }
+export type FollowedChain = Omit<ConnectionEnd, 'onRequest'>
+
+/** A failure is a value, because an error loses its code between threads. */
+export type WholeAnswer = { readonly frames: readonly Uint8Array[] } | Pick<RequestFailed, 'code' | 'message'>
+
+/** What the worker calls. */
+export interface PageEnd {
+  genesis(): Promise<Genesis | null>
+  isRelayed(): Promise<boolean>
+  shown(): Promise<ShownTestnet>
+  started(node: WorkerEnd): void
+  report(status: LightStatus): void
+  failed(reason: string): void
+  connect(node: string, chain: FollowedChain): Promise<void>
+  request(node: string, method: Method, bytes: Uint8Array, timeoutMs: number): Promise<WholeAnswer>
+  disconnect(node: string): void
+}
+
+/** What the page calls. */
+export interface WorkerEnd {
+  prove(query: string | number): Promise<LookupItem | undefined>
+  /** Takes the status of a node, and returns the frames of the answer. */
+  answerStatus(node: string, bytes: Uint8Array): Promise<Uint8Array[]>
+  disconnected(node: string): Promise<void>
+}

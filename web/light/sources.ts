@@ -1,11 +1,8 @@
-// The full nodes that the light node follows. To the syncer they are the peers of a stack, but requests go through the
-// command to their HTTP ports: the page must not count as a peer in a verdict (ADR 24).
-import { fromHex, toHex } from '../../node/chain/hex.ts'
+// The full nodes that the light node follows. To the syncer this is a stack; the page keeps its connections.
 import { type Method, type PeerInfo, RequestFailed, type RequestOptions } from '../../node/port/stack.ts'
-import { type MethodLimits, methodLimits } from '../../node/stacks/limits.ts'
 import type { SyncOffence } from '../../node/sync/offences.ts'
 import type { Syncer } from '../../node/syncer/syncer.ts'
-import type { AskCommand } from '../socket.ts'
+import type { FollowedChain, PageEnd } from './messages.ts'
 
 const MAX_SOURCES = 4
 /** How long a node is not asked after it was silent or unhelpful. */
@@ -21,15 +18,16 @@ export class LightSources {
   readonly liars = new Map<string, SyncOffence>()
   /** Why the last request failed; empty if it was answered. */
   failure = ''
-  readonly #ask: AskCommand
-  readonly #limits: Readonly<Record<Method, MethodLimits>>
+  readonly #page: PageEnd
+  readonly #chain: FollowedChain
   readonly #events: SourceEvents
   readonly #followed = new Map<string, PeerInfo>()
+  readonly #dialling = new Set<string>()
   readonly #retryAt = new Map<string, number>()
 
-  constructor(ask: AskCommand, maxBlockBytes: number, events: SourceEvents) {
-    this.#ask = ask
-    this.#limits = methodLimits(maxBlockBytes)
+  constructor(page: PageEnd, chain: FollowedChain, events: SourceEvents) {
+    this.#page = page
+    this.#chain = chain
     this.#events = events
   }
 
@@ -39,18 +37,7 @@ export class LightSources {
       !this.liars.has(node) && (this.#retryAt.get(node) ?? 0) <= performance.now()
     const chosen = nodes.filter(isUsable).slice(0, MAX_SOURCES)
     for (const node of this.#followed.keys()) if (!chosen.includes(node)) this.#drop(node)
-    for (const id of chosen.filter(node => !this.#followed.has(node))) {
-      const peer: PeerInfo = {
-        id,
-        address: id,
-        host: id,
-        direction: 'outbound',
-        connectedAt: Date.now(),
-        latencyMs: null,
-      }
-      this.#followed.set(id, peer)
-      this.#events.onConnected(peer)
-    }
+    for (const node of chosen) if (!this.#followed.has(node) && !this.#dialling.has(node)) void this.#connect(node)
   }
 
   peers(): PeerInfo[] {
@@ -68,40 +55,41 @@ export class LightSources {
   }
 
   async *request(node: string, method: Method, bytes: Uint8Array, options: RequestOptions): AsyncGenerator<Uint8Array> {
+    const peer = this.#followed.get(node)
+    const answer = await this.#page.request(node, method, bytes, options.timeoutMs)
+    if (options.signal?.aborted) throw new RequestFailed('closed', 'the request was cancelled')
+    this.failure = 'frames' in answer ? '' : `${node}: ${answer.message}`
+    if ('frames' in answer) return yield* answer.frames
+    // WebRTC does not report at once that a node was killed.
+    if (method === 'status' && peer && peer === this.#followed.get(node)) await this.disconnect(node)
+    throw new RequestFailed(answer.code, answer.message)
+  }
+
+  async #connect(id: string): Promise<void> {
+    this.#dialling.add(id)
     try {
-      const response = this.#ask({ kind: 'read', node, path: `/v1/sync/${method}/${toHex(bytes)}` })
-      const { status, text } = await inTime(response, options)
-      if (status !== 200) throw new RequestFailed('refused', `it answered with status ${status}`)
-      this.failure = ''
-      yield* framesOf(text, this.#limits[method])
+      await this.#page.connect(id, this.#chain)
+      const peer: PeerInfo = {
+        id,
+        address: id,
+        host: id,
+        direction: 'outbound',
+        connectedAt: Date.now(),
+        latencyMs: null,
+      }
+      this.#followed.set(id, peer)
+      this.#events.onConnected(peer)
     } catch (error) {
-      const { message } = error as Error
-      this.failure = `${node}: ${message}`
-      throw error instanceof RequestFailed ? error : new RequestFailed('closed', message)
+      this.failure = `${id}: ${(error as Error).message}`
+      await this.disconnect(id)
+    } finally {
+      this.#dialling.delete(id)
     }
   }
 
   #drop(node: string): void {
-    if (this.#followed.delete(node)) this.#events.onDisconnected(node)
+    if (!this.#followed.delete(node)) return
+    this.#page.disconnect(node)
+    this.#events.onDisconnected(node)
   }
-}
-
-function inTime<T>(answer: Promise<T>, { timeoutMs, signal }: RequestOptions): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const late = (): void => reject(new RequestFailed('timeout', 'it did not answer in time'))
-    const timer = setTimeout(late, timeoutMs)
-    signal?.addEventListener('abort', late, { once: true })
-    answer.then(resolve, reject).finally(() => clearTimeout(timer))
-  })
-}
-
-/** Reads the answer of node/http/sync-requests.ts. @throws RequestFailed */
-function framesOf(text: string, { maxFrames, maxFrameBytes }: MethodLimits): Uint8Array[] {
-  try {
-    const { frames } = JSON.parse(text) as { frames: string[] }
-    if (frames.length <= maxFrames && frames.every(hex => hex.length <= 2 * maxFrameBytes)) return frames.map(fromHex)
-  } catch {
-    throw new RequestFailed('malformed', 'its answer is not a list of frames')
-  }
-  throw new RequestFailed('oversized', 'its answer is too long')
 }

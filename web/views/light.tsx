@@ -1,5 +1,6 @@
 // What the light node of this page knows.
 import type { SyncOffence } from '../../node/sync/offences.ts'
+import type { PageTransport } from '../../tui/open/transport.ts'
 import type { LightState, LightStatus } from '../light/messages.ts'
 import { Card, Fact, grouped, HashLink, type OnLookUp, Verified } from './elements.tsx'
 
@@ -9,15 +10,26 @@ const lies: Partial<Record<SyncOffence, string>> = {
   'sync-wrong-proof': 'a forged proof',
 }
 
-export const LightCard = ({ light, onLookUp }: { light: LightState; onLookUp: OnLookUp }) => (
+const transportNames: Readonly<Record<PageTransport, string>> = {
+  websocket: 'Peers over WebSocket',
+  webrtc: 'Peers over WebRTC',
+  relay: 'Nodes asked through the command',
+}
+
+interface LightProps {
+  readonly transport: PageTransport
+  readonly onLookUp: OnLookUp
+}
+
+export const LightCard = ({ light, ...rest }: LightProps & { light: LightState }) => (
   <Card id="light" title="Light node" beside={light.kind === 'running' && light.status.head.height > 0 && <Verified />}>
     {light.kind === 'starting' && <p class="note">Starting.</p>}
     {light.kind === 'stopped' && <p class="note">The light node does not run: {light.reason}.</p>}
-    {light.kind === 'running' && <Following status={light.status} onLookUp={onLookUp} />}
+    {light.kind === 'running' && <Following status={light.status} {...rest} />}
   </Card>
 )
 
-function Following({ status, onLookUp }: { status: LightStatus; onLookUp: OnLookUp }) {
+function Following({ status, transport, onLookUp }: LightProps & { status: LightStatus }) {
   const { head, finalized, sources, liars, restoredHeight, failure } = status
   return (
     <>
@@ -28,10 +40,29 @@ function Following({ status, onLookUp }: { status: LightStatus; onLookUp: OnLook
           </Fact>
         ))}
       </dl>
+      <dl class="facts sources">
+        <Fact name={transportNames[transport]}>
+          {sources.toSorted().map(node => (
+            <span key={node} class="badge">
+              {node}
+            </span>
+          ))}
+          {sources.length === 0 && 'Waiting for a full node'}
+        </Fact>
+      </dl>
+      {sources.length === 0 && failure && (
+        <p class="note">
+          {failure}.
+          {transport !== 'relay' && (
+            <>
+              {' '}
+              On another machine, use <code>--transport relay</code>.
+            </>
+          )}
+        </p>
+      )}
       <p class="note">
-        {sources.length > 0
-          ? `This page checks the headers and finality votes that it gets from ${sources.join(', ')}.`
-          : `Waiting for a full node${failure && ` (${failure})`}.`}
+        This page checks headers and finality votes itself.
         {restoredHeight > 0 && ` It continued from height ${grouped(restoredHeight)} of an earlier visit.`}
       </p>
       <div role="alert">

@@ -46,7 +46,7 @@ export function TestnetPage({ store, state }: { store: PageStore; state: PageSta
           </div>
           <div class="column side">
             <ExperimentCard socket={store.socket} picture={picture} />
-            <LightCard light={light} onLookUp={setQuery} />
+            <LightCard light={light} transport={store.socket.greeting.transport} onLookUp={setQuery} />
             <BlocksCard state={state} onLookUp={setQuery} />
             <EventsCard events={dashboard.events} />
           </div>

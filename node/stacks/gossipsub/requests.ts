@@ -78,7 +78,7 @@ export async function serve(
   libp2p: Libp2p,
   protocolOf: (method: Method) => string,
   limits: Readonly<Record<Method, MethodLimits>>,
-  events: StackEvents,
+  events: Pick<StackEvents, 'onRequest' | 'onMisbehaviour'>,
 ): Promise<void> {
   const registered = methods.map(method =>
     libp2p.handle(
@@ -97,7 +97,7 @@ async function answer(
   method: Method,
   limits: MethodLimits,
   from: PeerId,
-  events: StackEvents,
+  events: Pick<StackEvents, 'onRequest' | 'onMisbehaviour'>,
 ): Promise<void> {
   const frames = new FrameStream(stream, limits.maxRequestBytes)
   try {

@@ -1,5 +1,6 @@
 // The testnets of this machine, for the dashboard and the page.
-import { nodeConfigSchema } from '../../../api/node-config.ts'
+import { browserTransports } from '../../../api/browser-transports.ts'
+import { type NodeConfig, nodeConfigSchema } from '../../../api/node-config.ts'
 import { boundedText } from '../../../foundation/bounded-text.ts'
 import { fetchPeers } from '../../../operator/kubernetes/read-api/node-http.ts'
 import { abortExperiment, claimed } from '../../../operator/local/experiment-claim.ts'
@@ -8,7 +9,7 @@ import { chooseTestnet, listTestnets } from '../../../operator/local/testnets.ts
 import { localFeed } from '../feed/local.ts'
 import { library } from '../library.ts'
 import { startHere } from '../start-experiment.ts'
-import type { WatchedPlace } from './place.ts'
+import type { BrowserAccess, WatchedPlace } from './place.ts'
 
 const ABORT_TIMEOUT_MS = 30_000
 /** Twice the largest block in hex. */
@@ -32,10 +33,35 @@ export function localPlace(name: string | undefined, env: NodeJS.ProcessEnv): Wa
       const response = await fetch(`${url}${path}`, { signal, redirect: 'error' })
       return { status: response.status, text: await boundedText(response, MAX_RESPONSE_BYTES) }
     },
-    genesis: async testnet => {
-      const { folder, record } = chooseTestnet(root, testnet)
-      const node = record?.nodes.find(({ joins }) => joins === undefined)
-      return node && nodeConfigSchema.safeParse(readJson(nodeConfigFile(folder, node.name))).data?.genesis
+    genesis: async testnet => firstConfig(root, testnet)?.genesis,
+    browsers: browserAccess(root),
+  }
+}
+
+/** Undefined for the clients of other projects. */
+function firstConfig(root: string, testnet: string): NodeConfig | undefined {
+  const { folder, record } = chooseTestnet(root, testnet)
+  const node = record?.nodes.find(({ joins }) => joins === undefined)
+  return node && nodeConfigSchema.safeParse(readJson(nodeConfigFile(folder, node.name))).data
+}
+
+function browserAccess(root: string): BrowserAccess {
+  const nodesOf = (testnet: string) => chooseTestnet(root, testnet).record?.nodes ?? []
+  return {
+    transports: testnet => {
+      const config = firstConfig(root, testnet)
+      // A network namespace has a loopback of its own.
+      const isReachable = nodesOf(testnet).every(({ namespace }) => namespace === undefined)
+      return config && isReachable ? browserTransports[config.network.stack] : []
+    },
+    listen: async (testnet, node, transport, signal) => {
+      const address = nodesOf(testnet).find(({ name }) => name === node)?.address
+      if (!address) throw new Error(`there is no node ${node}`)
+      const url = `http://${address.host}:${address.admin}/v1/browser-listeners/${transport}`
+      const response = await fetch(url, { method: 'PUT', signal, redirect: 'error' })
+      const answer = JSON.parse(await boundedText(response, MAX_RESPONSE_BYTES))
+      if (!response.ok) throw new Error(answer.error.message)
+      return answer.address
     },
   }
 }

@@ -1,4 +1,5 @@
 // What the dashboard and the page need of this machine or of a cluster.
+import type { BrowserTransport } from '../../../api/browser-transports.ts'
 import type { Genesis } from '../../../api/node-config.ts'
 import type { PeerStatus } from '../../../api/observation.ts'
 import type { NodeRow } from '../../model/node-rows.ts'
@@ -21,6 +22,13 @@ export interface NodeResponse {
   readonly text: string
 }
 
+export interface BrowserAccess {
+  /** Over which a browser can connect to the nodes, the preferred first. */
+  transports(testnet: string): readonly BrowserTransport[]
+  /** Makes the node accept browsers, and returns the address to dial. */
+  listen(testnet: string, node: string, transport: BrowserTransport, signal: AbortSignal): Promise<string>
+}
+
 /** Testnets are named by their keys (`keyOf`). Promises reject with the reason. */
 export interface WatchedPlace {
   /** `this machine`, or the context and namespace. */
@@ -28,6 +36,8 @@ export interface WatchedPlace {
   /** The named testnet, or the only one; undefined when there are none or several. */
   readonly testnet: string | undefined
   readonly control: ExperimentControl
+  /** Absent in a cluster: a browser cannot reach pods. */
+  readonly browsers?: BrowserAccess
   feed(emit: OnFeed): Feed
   peers(testnet: string, node: NodeRow, signal: AbortSignal): Promise<readonly PeerStatus[]>
   /** A GET request to the node's public port. */

@@ -1,0 +1,35 @@
+// A connection between a browser and a node, whatever its stack and transport. Both ends use these types.
+import type { Hash } from '../chain/types.ts'
+import type { Method, PeerId, RequestOptions, StackEvents } from '../port/stack.ts'
+
+/** The only host that the content security policy of the page allows. */
+export const BROWSER_HOST = '127.0.0.1'
+/** Connections of one listener: twice the pages that one `trellis open` serves. */
+export const MAX_BROWSERS = 16
+
+export interface BrowserConnection {
+  /** The other end. */
+  readonly id: PeerId
+  /** Resolves when the connection has ended, for whatever reason. */
+  readonly closed: Promise<unknown>
+  /** As `Stack.request`. */
+  request(method: Method, bytes: Uint8Array, options: RequestOptions): AsyncIterable<Uint8Array>
+  close(): void
+}
+
+export interface ConnectionEnd extends Pick<StackEvents, 'onRequest'> {
+  readonly genesisHash: Hash
+  readonly maxBlockBytes: number
+}
+
+export interface ListeningEnd extends ConnectionEnd {
+  /** The seed of the node's network key, in hex. */
+  readonly key: string
+  onConnection(connection: BrowserConnection): void
+}
+
+export interface BrowserListener {
+  /** A multiaddr in the gossipsub stack, a URL in the websocket stack. */
+  readonly address: string
+  close(): Promise<void>
+}

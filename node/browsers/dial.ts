@@ -1,0 +1,25 @@
+// The browser's end: connects to the listener of a node. The page loads this as a bundle of its own.
+import { webRTCDirect } from '@libp2p/webrtc'
+import { webSockets } from '@libp2p/websockets'
+import { multiaddr } from '@multiformats/multiaddr'
+import type { BrowserConnection, ConnectionEnd } from './connection.ts'
+import { JsonConnection } from './json-connection.ts'
+import { libp2pConnection, startRequestHost, withoutStun } from './libp2p-connection.ts'
+
+/** `address` is that of a `BrowserListener`. Rejects with the reason. */
+export async function dialFromBrowser(address: string, end: ConnectionEnd): Promise<BrowserConnection> {
+  if (address.startsWith('ws:')) return await JsonConnection.open(new WebSocket(address), address, 'light', end)
+  const host = await startRequestHost(end, {
+    transports: [address.includes('/webrtc-direct/') ? webRTCDirect(withoutStun) : webSockets()],
+    // In a browser libp2p refuses loopback by default.
+    connectionGater: { denyDialMultiaddr: () => false },
+  })
+  try {
+    const connection = libp2pConnection(await host.dial(multiaddr(address)), end)
+    void connection.closed.then(() => host.stop())
+    return connection
+  } catch (error) {
+    await host.stop()
+    throw error
+  }
+}

@@ -1,0 +1,48 @@
+// The request protocols of the gossipsub stack, at both ends of a browser's connection.
+import type { Connection, Libp2p } from '@libp2p/interface'
+import { noise } from '@libp2p/noise'
+import { createLibp2p, type Libp2pOptions } from 'libp2p'
+import { CLOSE_GRACE_MS, MAX_STREAM_WINDOW_BYTES } from '../stacks/gossipsub/limits.ts'
+import { muxer } from '../stacks/gossipsub/muxer.ts'
+import { protocolNames } from '../stacks/gossipsub/options.ts'
+import { ask, serve } from '../stacks/gossipsub/requests.ts'
+import { methodLimits } from '../stacks/limits.ts'
+import type { BrowserConnection, ConnectionEnd } from './connection.ts'
+
+/** By default the library asks public STUN servers. */
+export const withoutStun = { rtcConfiguration: { iceServers: [] } }
+
+/** A started host without gossip and discovery. It disconnects a peer that sends an invalid frame. */
+export async function startRequestHost(end: ConnectionEnd, options: Libp2pOptions): Promise<Libp2p> {
+  const host = await createLibp2p({
+    ...options,
+    connectionEncrypters: [noise()],
+    streamMuxers: [muxer({ streamOptions: { maxStreamWindowSize: MAX_STREAM_WINDOW_BYTES } })],
+    // The exchange of statuses detects dead connections.
+    connectionMonitor: { enabled: false },
+  })
+  await serve(host, protocolNames(end.genesisHash).method, methodLimits(end.maxBlockBytes), {
+    onRequest: end.onRequest,
+    onMisbehaviour: peer => {
+      for (const connection of host.getConnections()) if (connection.remotePeer.toString() === peer) hangUp(connection)
+    },
+  })
+  return host
+}
+
+/** `abort` alone does not close the socket in @libp2p/websockets 10.1. */
+function hangUp(connection: Connection): void {
+  for (const stream of [...connection.streams]) stream.abort(new Error('disconnected'))
+  connection.close({ signal: AbortSignal.timeout(CLOSE_GRACE_MS) }).catch(error => connection.abort(error))
+}
+
+export function libp2pConnection(connection: Connection, end: ConnectionEnd): BrowserConnection {
+  const [names, limits] = [protocolNames(end.genesisHash), methodLimits(end.maxBlockBytes)]
+  const close = (): void => hangUp(connection)
+  return {
+    id: connection.remotePeer.toString(),
+    closed: new Promise(resolve => connection.addEventListener('close', resolve)),
+    request: (method, bytes, options) => ask(connection, names.method(method), limits[method], bytes, options, close),
+    close,
+  }
+}

@@ -1,0 +1,29 @@
+// Accepts browsers in the gossipsub stack, with the identity of the node.
+import { webSockets } from '@libp2p/websockets'
+import type { BrowserTransport } from '../../api/browser-transports.ts'
+import { networkKeyOf } from '../stacks/network-key.ts'
+import { BROWSER_HOST, type BrowserListener, type ListeningEnd, MAX_BROWSERS } from './connection.ts'
+import { libp2pConnection, startRequestHost, withoutStun } from './libp2p-connection.ts'
+
+const transports = {
+  websocket: { port: 'tcp/0/ws', load: async () => webSockets() },
+  webrtc: {
+    port: 'udp/0/webrtc-direct',
+    // A bundle of its own, with a native library (tools/build.mjs).
+    load: async () => (await import('@libp2p/webrtc')).webRTCDirect(withoutStun),
+  },
+}
+
+export async function listenWithLibp2p(end: ListeningEnd, transport: BrowserTransport): Promise<BrowserListener> {
+  const { port, load } = transports[transport]
+  const host = await startRequestHost(end, {
+    privateKey: networkKeyOf(end.key),
+    addresses: { listen: [`/ip4/${BROWSER_HOST}/${port}`] },
+    transports: [await load()],
+    connectionManager: { maxConnections: MAX_BROWSERS, inboundConnectionThreshold: MAX_BROWSERS },
+  })
+  host.addEventListener('connection:open', ({ detail }) => end.onConnection(libp2pConnection(detail, end)))
+  // A browser has a new identity for each connection, and the store would keep them all.
+  host.addEventListener('peer:disconnect', ({ detail }) => void host.peerStore.delete(detail).catch(() => {}))
+  return { address: String(host.getMultiaddrs()[0]), close: async () => await host.stop() }
+}
