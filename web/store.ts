@@ -73,10 +73,13 @@ export class PageStore {
   }
 
   #pictureArrived(picture: TestnetPicture): void {
-    const { history, dashboard } = this.state
+    const { history, dashboard, light } = this.state
     if (history.length === 0) void this.#followLinks()
     this.#set({ history: withSample(history, picture, dashboard.sides) })
-    const nodes = nodesToAsk(picture.nodes, dashboard.sides)
+    // Present peers first: a node that has just restarted should not spend its time on a browser.
+    const peers = light.kind === 'running' ? light.status.sources : []
+    const ordered = picture.nodes.toSorted((a, b) => Number(peers.includes(b.name)) - Number(peers.includes(a.name)))
+    const nodes = nodesToAsk(ordered, dashboard.sides)
     const blocks = dashboard.blocks.slice(0, SHOWN_BLOCKS).map(({ hash }) => hash)
     if (nodes.length > 0) this.#light ??= new LightHandle(this.socket, light => this.#set({ light }))
     if (this.#light) this.#light.shown = { nodes, blocks }

@@ -22,6 +22,8 @@ const fault = z.object({
   targets: z.number(),
   /** Number of nodes on each side of a partition. */
   sides: z.array(z.number()),
+  /** Their names; absent in files of older versions. */
+  members: z.array(z.array(z.string())).optional(),
 })
 const progress = z.object({
   experiment: z.string(),
@@ -127,6 +129,7 @@ export class ProgressWriter {
       ...rest,
       targets: targets.length,
       sides: sides.map(({ length }) => length),
+      members: sides,
     }))
     const run = { experiment: this.#experiment, pid: process.pid, startedAt: this.#startedAt, fidelity: this.#fidelity }
     const now = { phase, message, until, endsBy: this.#endsBy, faults, verdict, outcome, timeline: this.#timeline }

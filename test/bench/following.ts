@@ -3,7 +3,7 @@ import { readdir, readFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { NodeRow } from '../../tui/model/node-rows.ts'
 import { commandLine, realNodes, testnetYaml } from '../local/command-line.ts'
-import { type Chromium, findChromium, type Page, startChromium } from '../support/chromium.ts'
+import { type Chromium, type Page, requireChromium, startChromium } from '../support/chromium.ts'
 import { scrape } from '../support/metrics.ts'
 import { printedAddress, visitorOf } from '../web/visitor.ts'
 import { cpuSeconds, memory } from './process-usage.ts'
@@ -22,14 +22,12 @@ interface Usage {
 }
 
 export const following: Bench = async ({ long, say }) => {
-  const path = findChromium()
-  if (path === undefined) throw new Error('this benchmark needs a Chromium in PATH, or CHROMIUM=/path/to/one')
   const minutes = long ? minutesOf.long : minutesOf.short
   await using cleanup = new AsyncDisposableStack()
   const cli = cleanup.adopt(commandLine(realNodes), ({ remove }) => remove())
   await cli.up(followedYaml)
   const open = cleanup.adopt(cli.start(['open', '--no-browser', '--port', '0']), ({ child }) => void child.kill())
-  const chromium = cleanup.adopt(await startChromium(path), ({ close }) => close())
+  const chromium = cleanup.adopt(await startChromium(requireChromium()), ({ close }) => close())
   const page = await chromium.open((await printedAddress(open)).href)
   // Behind another tab the page is not painted.
   await (await chromium.open('data:,')).look({ width: 390 })

@@ -12,11 +12,13 @@ import { following } from './following.ts'
 import { heal } from './heal.ts'
 import { importing } from './import.ts'
 import { light } from './light.ts'
+import { lightLimits } from './light-limits.ts'
 import { load } from './load.ts'
 import { commit, machine } from './machine.ts'
 import { metrics } from './metrics.ts'
 import { observe } from './observe.ts'
 import { operator } from './operator.ts'
+import { pageBench } from './page.ts'
 import { record, table } from './report.ts'
 import type { Bench } from './row.ts'
 import { gossipModel, simulation } from './simulation.ts'
@@ -35,6 +37,8 @@ const benches: Readonly<Record<string, Bench>> = {
   startup,
   light,
   following,
+  'light-limits': lightLimits,
+  page: pageBench,
   heal,
   stacks,
   simulation,
@@ -62,9 +66,19 @@ const { values, positionals } = parseArgs({
 })
 /**
  * Only when named: `cluster`, `chaos-cluster` and `operator` bring a Kubernetes up, all but the last need root, as `agent` and `versus` do.
- * `clients` builds the clients and takes most of an hour.
+ * `clients` builds the clients and takes most of an hour, as do long runs of `following` and `light-limits`. `following` and `page` need Chromium.
  */
-const special = new Set(['cluster', 'chaos-cluster', 'operator', 'agent', 'versus', 'clients'])
+const special = new Set([
+  'cluster',
+  'chaos-cluster',
+  'operator',
+  'agent',
+  'versus',
+  'clients',
+  'following',
+  'light-limits',
+  'page',
+])
 const names = positionals.length > 0 ? positionals : Object.keys(benches).filter(name => !special.has(name))
 const unknown = names.filter(name => !(name in benches))
 if (unknown.length > 0) {

@@ -23,6 +23,13 @@ export function findChromium(): string | undefined {
   })
 }
 
+/** @throws Error when this machine has none */
+export function requireChromium(): string {
+  const path = findChromium()
+  if (path === undefined) throw new Error('no Chromium in PATH; install one, or set CHROMIUM=/path/to/one')
+  return path
+}
+
 const keyCodes = { Tab: 9, Enter: 13, Escape: 27, ArrowRight: 39, ArrowDown: 40 }
 
 export interface View {
@@ -78,6 +85,9 @@ export async function startChromium(path: string): Promise<Chromium> {
       '--hide-scrollbars',
       '--no-first-run',
       '--disable-background-networking',
+      // WebRTC would announce its addresses by multicast, and would need a network besides loopback.
+      '--disable-features=WebRtcHideLocalIpsWithMdns',
+      '--allow-loopback-in-peer-connection',
       '--remote-debugging-port=0',
       `--user-data-dir=${profile}`,
       // Its own sandbox needs what containers do not allow; the only pages here are ours.

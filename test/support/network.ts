@@ -114,9 +114,9 @@ export class Network {
     await Promise.all(wanted.map(name => this.ready(name)))
   }
 
-  /** Starts a process; it may still fail. */
-  launch(name: string): Promise<void> {
-    return this.#spawn(this.node(name))
+  /** Starts a process; it may still fail. `flags` are those of Node itself. */
+  launch(name: string, flags = this.#execArgv): Promise<void> {
+    return this.#spawn(this.node(name), flags)
   }
 
   /** Waits until a started process is ready; throws with its last log lines when it ended. */
@@ -208,11 +208,11 @@ export class Network {
     }
   }
 
-  async #spawn(node: TestNode): Promise<void> {
+  async #spawn(node: TestNode, flags: readonly string[]): Promise<void> {
     const log = await open(join(this.directory, node.name, 'node.log'), 'a')
     node.process = spawn(
       process.execPath,
-      [...nodeFlags, ...this.#execArgv, join(root, 'dist/node.js'), ...node.files.flatMap(file => ['--config', file])],
+      [...nodeFlags, ...flags, join(root, 'dist/node.js'), ...node.files.flatMap(file => ['--config', file])],
       { stdio: ['ignore', log.fd, log.fd], env: nodeEnvironment(process.env) },
     )
     await log.close()

@@ -9,10 +9,14 @@ import { WebSocket } from 'ws'
 import type { BlockView } from '../../node/http/view.ts'
 import { readProgress } from '../../operator/local/experiment-progress.ts'
 import type { NodeRow } from '../../tui/model/node-rows.ts'
+import { servePage } from '../../tui/open/server.ts'
+import { localPlace } from '../../tui/watch/place/local.ts'
+import type { BrowserAccess } from '../../tui/watch/place/place.ts'
 import { commandLine, experimentYaml, realNodes, type Started, testnetYaml } from '../local/command-line.ts'
 import { eventually } from '../local/testnet-folder.ts'
 import { type Chromium, findChromium, type Page, startChromium } from '../support/chromium.ts'
 import { askPageServer } from '../support/page-server.ts'
+import { lyingPlace } from './lying-place.ts'
 import { printedAddress, visitorOf, PAGE_WITHIN_MS as WITHIN_MS } from './visitor.ts'
 
 const path = findChromium()
@@ -114,7 +118,7 @@ describe.skipIf(path === undefined)('the page', () => {
   async function visit(address: string): Promise<void> {
     await page?.close()
     page = await chromium.open(address)
-    await expect.poll(() => page.evaluate('location.origin'), { timeout: WITHIN_MS }).toBe(url.origin)
+    await expect.poll(() => page.evaluate('location.protocol'), { timeout: WITHIN_MS }).toBe('http:')
     await page.look({ width: 1_280 })
   }
   const { textOf, shows, focus, lookUp, proved } = visitorOf(() => page)
@@ -174,6 +178,8 @@ describe.skipIf(path === undefined)('the page', () => {
     )
     await shows('#summary', /Split into 2 chains · partition 2 \| 2/)
     await shows('#network .key', /^[A-H] 2 nodes at height \d+ [A-H] 2 nodes/)
+    // The light node is a peer of both sides, and does not join them.
+    await shows('.sources', /load-0 miner-0 miner-1 miner-2/)
     await shows('#chains .key', /chain A.*chain B/)
     await shows('.primary[aria-disabled=false]', /Abort/)
     await focus('.primary')
@@ -203,6 +209,24 @@ describe.skipIf(path === undefined)('the page', () => {
     // The first request is for the file that redirects.
     expect(new Set(page.requests.slice(1).map(request => new URL(request).origin))).toEqual(new Set([url.origin]))
     expect(page.complaints).toEqual([])
+  })
+
+  test('follows the other nodes after it has caught a liar', async () => {
+    const [liar] = await nodes()
+    const place = lyingPlace(localPlace('shown', { TRELLIS_HOME: cli.home }), 'gossipsub', liar!, 'headers')
+    const caught = Promise.withResolvers<void>()
+    const listen: BrowserAccess['listen'] = async (testnet, node, ...rest) => {
+      if (node !== liar!.name) await caught.promise
+      return await place.browsers!.listen(testnet, node, ...rest)
+    }
+    const liarFirst = { ...place, browsers: { ...place.browsers!, listen } }
+    const server = await servePage({ place: liarFirst, testnet: 'shown', readonly: true, transport: 'websocket' }, 0)
+    onTestFinished(server.close)
+    await visit(server.url)
+    await shows('#light', /Head 0 .* miner-0 sent invalid headers/)
+    caught.resolve()
+    await shows('#light', /Finalized [1-9]/)
+    expect(await textOf('.sources')).not.toContain('miner-0')
   })
 
   test('says that it is out of date when the testnet ends, and `up` ends too', async () => {

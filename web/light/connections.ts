@@ -29,7 +29,9 @@ export class NodeConnections {
     })
     if (this.#isStopped) return connection.close()
     this.#open.set(node, connection)
-    void connection.closed.then(() => this.#open.get(node) === connection && worker.disconnected(node))
+    void connection.closed.then(async () => {
+ if (this.#open.get(node) === connection) await worker.disconnected(node)
+})
   }
 
   async request(node: string, method: Method, bytes: Uint8Array, timeoutMs: number): Promise<WholeAnswer> {

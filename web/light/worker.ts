@@ -1,11 +1,11 @@
 // Runs the light node beside the page, so that a long sync does not stop the picture.
-import { proxy, wrap } from 'comlink'
+import { type Endpoint, proxy, wrap } from 'comlink'
 import { BrowserNode } from './browser-node.ts'
 import type { PageEnd } from './messages.ts'
 
 const ROUND_MS = 500
 
-const page: PageEnd = wrap<PageEnd>(self)
+const page: PageEnd = wrap<PageEnd>(self as Endpoint)
 const fail = (error: unknown): void => page.failed((error as Error).message)
 
 async function run(): Promise<void> {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { sidesOf } from '../../tui/watch/model/sides.ts'
 import { node, picture } from '../../tui/watch/picture.fixture.ts'
-import { type ChainSample, HISTORY_MS, headRunsOf, nodesToAsk, withSample } from './chains.ts'
+import { type ChainSample, HISTORY_MS, headRunsOf, nodesToAsk, separatedBy, withSample } from './chains.ts'
 
 function seen(history: readonly ChainSample[], at: number, chains: string[][]): ChainSample[] {
   const shown = { ...picture(chains), nodes: [node('a'), node('b')], at }
@@ -27,4 +27,17 @@ test('asks every chain before it asks one twice, and neither light nor paused no
   const { nodes, report } = picture([['a', 'b', 'c'], ['d']])
   const all = [node('light', { role: 'light' }), node('paused', { state: 'paused' }), ...nodes]
   expect(nodesToAsk(all, sidesOf(report.heads, []))).toEqual(['a', 'd', 'b', 'c'])
+})
+
+test('a partition separates only nodes that it names and that share no side', () => {
+  const areSeparated = separatedBy([
+    {},
+    {
+      members: [
+        ['a', 'bridge'],
+        ['bridge', 'b'],
+      ],
+    },
+  ])
+  expect(['b', 'bridge', 'other'].map(node => areSeparated('a', node))).toEqual([true, false, false])
 })

@@ -25,6 +25,16 @@ export const letterOfBranch = (branch: number): string => String.fromCharCode(65
 export const faultsInForce = ({ experiments }: TestnetPicture): WatchedFault[] =>
   experiments.flatMap(({ over, faults }) => (over ? [] : faults.filter(({ state }) => state === 'active')))
 
+/** Whether a partition has two nodes on different sides. Sides may overlap, and need not contain all nodes. */
+export function separatedBy(faults: readonly Pick<WatchedFault, 'members'>[]): (a: string, b: string) => boolean {
+  const partitions = faults.map(({ members = [] }) => members.map(side => new Set(side)))
+  return (a, b) =>
+    partitions.some(
+      sides =>
+        [a, b].every(node => sides.some(side => side.has(node))) && !sides.some(side => side.has(a) && side.has(b)),
+    )
+}
+
 export const evenSelection = <T>(all: readonly T[], most: number): T[] =>
   Array.from(
     { length: Math.min(all.length, most) },

@@ -1,15 +1,21 @@
 // The latest blocks of all chains, and which of their headers the light node has verified.
 import { type PageState, SHOWN_BLOCKS } from '../store.ts'
-import { Card, grouped, HashLink, type OnLookUp, Table } from './elements.tsx'
+import { Card, ChainLetter, grouped, HashLink, type OnLookUp, Table } from './elements.tsx'
 
 export function BlocksCard({ state: { dashboard, light }, onLookUp }: { state: PageState; onLookUp: OnLookUp }) {
   const verified = light.kind === 'running' ? light.status.verified : []
+  const onlyChainOf = (heads: readonly string[]) => {
+    const chains = dashboard.sides.filter(({ hash }) => heads.includes(hash))
+    return dashboard.sides.length > 1 && chains.length === 1 && <ChainLetter letter={chains[0]!.letter} />
+  }
   return (
     <Card id="blocks" title="Latest blocks">
       <Table columns={['Height', 'Hash', 'Producer', 'Header']}>
-        {dashboard.blocks.slice(0, SHOWN_BLOCKS).map(({ hash, height, producer }) => (
+        {dashboard.blocks.slice(0, SHOWN_BLOCKS).map(({ hash, height, producer, heads }) => (
           <tr key={hash}>
-            <td>{grouped(height)}</td>
+            <td>
+              {grouped(height)} {onlyChainOf(heads)}
+            </td>
             <td>
               <HashLink hash={hash} onLookUp={onLookUp} />
             </td>

@@ -8,6 +8,7 @@ import { Card } from './elements.tsx'
 /** The command reads no longer documents (api/parse.ts). */
 const MAX_FILE_BYTES = 1024 * 1024
 const tones: Readonly<Record<string, string>> = { passed: 'good', failed: 'bad', '✔': 'good', '✗': 'bad' }
+const spoken: Readonly<Record<string, string>> = { '✔': 'passed', '✗': 'failed' }
 
 export function ExperimentCard({ socket, picture }: { socket: PageSocket; picture: TestnetPicture }) {
   const [latest] = picture.experiments
@@ -64,10 +65,10 @@ function Controls({ ask, running }: { ask: AskCommand; running: string | undefin
         <select
           aria-label="Experiment of the library"
           disabled={!!running}
-          value={chosen}
+          value={running ?? chosen}
           onChange={event => setChosen(event.currentTarget.value)}
         >
-          {library.map(({ name }) => (
+          {(running ? [{ name: running }] : library).map(({ name }) => (
             <option key={name}>{name}</option>
           ))}
         </select>
@@ -131,10 +132,16 @@ const Findings = ({ experiment: { name, message, verdict } }: { experiment: Watc
     <p>{message}</p>
     <ul class="findings">
       {verdict.map(line => {
-        const [, mark = '', text = line] = /^([✔✗○]) (.*)/s.exec(line) ?? []
+        const [, mark = '', title = line, value] = /^([✔✗○]) ([^:]*:?)(.*)/s.exec(line) ?? []
         return (
           <li key={line}>
-            <b class={tones[mark] ?? 'soft'}>{mark}</b> <span>{text}</span>
+            <b class={tones[mark] ?? 'soft'} role="img" aria-label={spoken[mark] ?? 'not judged'}>
+              {mark}
+            </b>
+            <span>
+              {title}
+              <span class="soft">{value}</span>
+            </span>
           </li>
         )
       })}

@@ -10,7 +10,7 @@ export function LookupForm({ onLookUp }: { onLookUp: OnLookUp }) {
   const field = useRef<HTMLInputElement>(null)
   const submit = (event: Event): void => {
     event.preventDefault()
-    onLookUp(field.current!.value)
+    onLookUp(field.current!.value.trim())
   }
   return (
     <search>

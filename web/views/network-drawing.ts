@@ -7,6 +7,7 @@ export interface NetworkScene {
   /** The chain of each node that answers. */
   readonly letters: ReadonlyMap<string, string>
   readonly links: ReadonlyMap<string, readonly string[]>
+  readonly areSeparated: (a: string, b: string) => boolean
   /** Empty for none. */
   readonly selected: string
 }
@@ -62,7 +63,7 @@ function drawRegions(pen: Pen, colour: Colours, { layout: { regions, regionRadiu
   }
 }
 
-function drawLinks(pen: Pen, colour: Colours, { layout, links, letters, selected }: NetworkScene): void {
+function drawLinks(pen: Pen, colour: Colours, { layout, links, letters, selected, areSeparated }: NetworkScene): void {
   // Both ends may report a link.
   const pairs = [...links].flatMap(([a, peers]) =>
     peers.filter(b => a < b || !links.get(b)?.includes(a)).map(b => [a, b] as const),
@@ -71,11 +72,12 @@ function drawLinks(pen: Pen, colour: Colours, { layout, links, letters, selected
   for (const [a, b] of pairs) {
     const [from, to, letter] = [layout.nodes.get(a), layout.nodes.get(b), letters.get(a)]
     if (!from || !to) continue
-    const isOneChain = letter !== undefined && letter === letters.get(b)
+    const isCut = areSeparated(a, b)
+    const isOneChain = !isCut && letter !== undefined && letter === letters.get(b)
     const isSelected = a === selected || b === selected
-    pen.strokeStyle = colour(isOneChain ? `b${branchOfLetter(letter)}` : 'soft')
+    pen.strokeStyle = colour(isOneChain ? `b${branchOfLetter(letter)}` : isCut ? 'bad' : 'soft')
     pen.setLineDash(isOneChain ? [] : [3, 5])
-    pen.globalAlpha = isSelected ? 0.9 : alpha
+    pen.globalAlpha = isSelected || isCut ? 0.9 : alpha
     pen.lineWidth = isSelected ? 2 : pairs.length > FEW_LINKS ? 1 : 1.25
     pen.beginPath()
     pen.moveTo(from.x, from.y)
@@ -132,7 +134,7 @@ function drawNames(pen: Pen, colour: Colours, { layout, selected }: NetworkScene
   Object.assign(pen, { strokeStyle: colour('well'), fillStyle: colour('ink'), font: '12px system-ui, sans-serif' })
   for (const [name, { x, y }] of nodes)
     if (spacing >= NAME_SPACING || name === selected)
-      write(name, x, y + nodeRadius + 14, 1.2 * Math.max(spacing, NAME_SPACING))
+      write(name, x, y + nodeRadius + 15, 1.2 * Math.max(spacing, NAME_SPACING))
   const spot = nodes.get(selected)
   if (!spot) return
   Object.assign(pen, { lineWidth: 2, strokeStyle: colour('ink') })

@@ -5,7 +5,7 @@ import { plural } from '../../chaos/verdict/wording.ts'
 import type { TestnetPicture } from '../../tui/watch/model/picture.ts'
 import { letterByNode, MAX_SIDES } from '../../tui/watch/model/sides.ts'
 import { topOf } from '../../tui/watch/model/state.ts'
-import { branchOfLetter } from '../model/chains.ts'
+import { branchOfLetter, faultsInForce, separatedBy } from '../model/chains.ts'
 import { MAX_LINKED_NODES, type PageState, type PageStore } from '../store.ts'
 import { Card, ChainLetter, grouped, useSize } from './elements.tsx'
 import { BlockFlights } from './flights.ts'
@@ -30,6 +30,7 @@ export function NetworkCard(props: NetworkProps) {
     ))
   }, [picture, sides])
   const silent = picture.nodes.filter(({ head }) => head === null).length
+  const isPartitioned = faultsInForce(picture).some(fault => fault.sides.length > 1)
   const chooser = (
     <select
       aria-label="Node"
@@ -54,14 +55,24 @@ export function NetworkCard(props: NetworkProps) {
             <span class="chain-letter unknown">?</span> {silent} without an answer
           </li>
         )}
-        {sides.length > 1 && <li>dashed: a link between chains</li>}
+        {isPartitioned && (
+          <li>
+            <span class="dashes bad" /> link across the partition
+          </li>
+        )}
+        {!isPartitioned && sides.length > 1 && (
+          <li>
+            <span class="dashes" /> link between chains
+          </li>
+        )}
         {picture.nodes.length > MAX_LINKED_NODES && <li>links of {MAX_LINKED_NODES} nodes are shown</li>}
       </ul>
     </Card>
   )
 }
 
-function NetworkCanvas({ store, state: { dashboard, links }, picture: { nodes } }: NetworkProps) {
+function NetworkCanvas({ store, state: { dashboard, links }, picture }: NetworkProps) {
+  const { nodes } = picture
   const still = useRef<HTMLCanvasElement>(null)
   const moving = useRef<HTMLCanvasElement>(null)
   const flights = useRef<BlockFlights>(null)
@@ -80,7 +91,13 @@ function NetworkCanvas({ store, state: { dashboard, links }, picture: { nodes } 
         detail.node,
         detail.peers.map(({ id, name }) => names.get(id) ?? name),
       )
-    drawNetwork(still.current!, { layout, letters, links: shown, selected })
+    drawNetwork(still.current!, {
+      layout,
+      letters,
+      links: shown,
+      selected,
+      areSeparated: separatedBy(faultsInForce(picture)),
+    })
     flights.current ??= new BlockFlights(moving.current!)
     store.onBlock = (sender, node) => {
       const [to, letter] = [layout.nodes.get(node), letters.get(node)]
@@ -88,7 +105,7 @@ function NetworkCanvas({ store, state: { dashboard, links }, picture: { nodes } 
       if (from && to && letter)
         flights.current?.add({ from, to, branch: branchOfLetter(letter), nodeRadius: layout.nodeRadius })
     }
-  }, [store, width, layout, nodes, sides, links, detail, selected])
+  }, [store, width, layout, picture, nodes, sides, links, detail, selected])
 
   return (
     <div

@@ -47,7 +47,7 @@ export function NodeCard({
         <Fact name="Restarts">{node.restarts}</Fact>
         <Fact name="Mesh peers">{meshes.join(', ') || '–'}</Fact>
       </dl>
-      {detail && <PeersAndLog detail={detail} onSelect={onSelect} />}
+      {detail?.node === node.name && <PeersAndLog detail={detail} onSelect={onSelect} />}
     </Card>
   )
 }

@@ -1,6 +1,5 @@
 // The whole page: header, key figures and cards.
 import { useState } from 'preact/hooks'
-import { plural } from '../../chaos/verdict/wording.ts'
 import type { TestnetPicture } from '../../tui/watch/model/picture.ts'
 import { type DashboardState, nameOf, topOf } from '../../tui/watch/model/state.ts'
 import { faultsInForce } from '../model/chains.ts'
@@ -77,10 +76,25 @@ const KeyFigures = ({ picture: { report, nodes } }: { picture: TestnetPicture })
     <Fact name="Height">{grouped(report.height?.max)}</Fact>
     <Fact name="Finalized">{grouped(report.finalized)}</Fact>
     <Fact name="Chains">{report.headCount}</Fact>
-    <Fact name="Deepest reorg">{plural(Math.max(0, ...nodes.map(node => node.deepestReorg ?? 0)), 'block')}</Fact>
-    <Fact name="Largest pool">{grouped(Math.max(0, ...nodes.map(node => node.pool ?? 0)))}</Fact>
+    <Fact name="Deepest reorg">
+      <Largest values={nodes.map(node => node.deepestReorg)} unit="block" />
+    </Fact>
+    <Fact name="Largest pool">
+      <Largest values={nodes.map(node => node.pool)} unit="transaction" />
+    </Fact>
   </dl>
 )
+
+function Largest({ values, unit }: { values: readonly (number | null)[]; unit: string }) {
+  const known = values.filter(value => value !== null)
+  const most = Math.max(...known)
+  if (known.length === 0) return '–'
+  return (
+    <>
+      {grouped(most)} <small class="unit">{most === 1 ? unit : `${unit}s`}</small>
+    </>
+  )
+}
 
 export const NoAccess = () => (
   <main class="card no-access">

@@ -28,6 +28,8 @@ const MAX_RING = 16
 /** Shares of a region's radius. */
 const RING = 0.66
 const SPIRAL = 0.92
+/** Of the step between two nodes. Upright rings would put nodes of neighbouring regions in one line, and their links on each other. */
+const RING_TURN = 0.25
 const MAX_STRETCH = 1.8
 const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5))
 
@@ -82,7 +84,7 @@ function spread(values: readonly number[]): number[] {
 function inUnitDisc(index: number, count: number): Spot {
   const [distance, angle] =
     count <= MAX_RING
-      ? [count === 1 ? 0 : RING, (2 * Math.PI * index) / count]
+      ? [count === 1 ? 0 : RING, (2 * Math.PI * (index + RING_TURN)) / count]
       : [SPIRAL * Math.sqrt((index + 0.5) / count), index * GOLDEN_ANGLE]
   return { x: distance * Math.sin(angle), y: -distance * Math.cos(angle) }
 }

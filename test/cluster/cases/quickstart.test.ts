@@ -2,19 +2,22 @@
 // is the same testnet, and leaves nothing.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { testnetConditions } from '../../../api/conditions.ts'
 import { parseResources } from '../../../api/kinds.ts'
 import type { PeerStatus } from '../../../api/observation.ts'
 import type { Testnet } from '../../../api/testnet.ts'
 import { expand } from '../../../operator/testnet/expand.ts'
+import { commandLine } from '../../local/command-line.ts'
 import { readmeCommands } from '../../readme-commands.ts'
+import { findChromium, startChromium } from '../../support/chromium.ts'
+import { printedAddress, visitorOf } from '../../web/visitor.ts'
 import { isInstalled, uninstalled } from '../chart.ts'
 import { stateOf } from '../explanation.ts'
 import { untilNothingIsLeft } from '../leftovers.ts'
 import { type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { type Shell, shellIn } from '../typed.ts'
-import { notInstallable } from '../under-test.ts'
+import { given, notInstallable } from '../under-test.ts'
 
 const file = join(import.meta.dirname, '../../../examples/quickstart.yaml')
 const [document] = parseResources(readFileSync(file, 'utf8'), file)
@@ -25,6 +28,9 @@ const commands = readmeCommands.flatMap(({ tier, command }) => (tier === 'cluste
 const deletion = 'kubectl delete tn quickstart'
 const toDeletion = commands.slice(0, commands.indexOf(deletion))
 const afterDeletion = commands.slice(commands.indexOf(deletion) + 1)
+
+const chromiumPath = findChromium()
+if (chromiumPath === undefined) console.log('skipped: the page needs a Chromium in PATH, or CHROMIUM=/path/to/one')
 
 describe.skipIf(notInstallable)('the README', () => {
   let space: TestNamespace
@@ -76,6 +82,20 @@ describe.skipIf(notInstallable)('the README', () => {
     for (const name of names) expect(nodes).toContain(name)
     expect(outputOf('kubectl trellis logs').length).toBeGreaterThan(5)
     expect(outputOf('kubectl trellis status').join('\n')).toContain('quickstart')
+  })
+
+  test.skipIf(chromiumPath === undefined)('shows it on a page, whose light node verifies a block', async () => {
+    const cli = commandLine({ KUBECONFIG: given.kubeconfig })
+    onTestFinished(cli.remove)
+    const open = cli.start(['open', 'quickstart', '-n', space.name, '--no-browser', '--port', '0'])
+    onTestFinished(() => void open.child.kill())
+    const chromium = await startChromium(chromiumPath!)
+    onTestFinished(chromium.close)
+    const page = await chromium.open((await printedAddress(open)).href)
+    const { shows, proved } = visitorOf(() => page)
+    await shows('#network .key', /8 nodes at height/)
+    await shows('#light', /verified in this browser .* through the command/)
+    await proved(1)
   })
 
   test('has the identities that the file gives anywhere', async () => {

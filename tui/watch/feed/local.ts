@@ -11,7 +11,8 @@ import { conditions, type Observation } from '../../../operator/testnet/converge
 import { nodeRows } from '../../model/node-rows.ts'
 import { summarize, type TestnetReport } from '../../model/testnet-summary.ts'
 import { observe } from '../../source/node-status.ts'
-import { type Focus, fewest, type WatchedNode } from '../model/picture.ts'
+import { type Focus, fewest, type TestnetPicture, type WatchedNode } from '../model/picture.ts'
+import { watchFaults } from './fault-changes.ts'
 import { type Feed, type OnFeed, repeat } from './feed.ts'
 import { localExperiments } from './local-experiments.ts'
 import { peersOf, watchedBlocks } from './node-reads.ts'
@@ -63,7 +64,19 @@ function follow(
     void repeat(LIST_MS, signal, () => list(root, emit), lost)
     return
   }
-  void repeat(ROUND_MS, signal, () => round(testnet, withBlocks, emit, signal), lost)
+  void repeat(
+    ROUND_MS,
+    signal,
+    () => round(testnet, withBlocks, emit, signal),
+    error => {
+      testnet.picture = undefined
+      lost(error)
+    },
+  )
+  watchFaults(testnet.folder, signal, () => {
+    const { picture, folder, name } = testnet
+    if (picture) emit({ kind: 'testnet', picture: { ...picture, experiments: localExperiments(folder, name) } })
+  })
   void repeat(
     4 * LIST_MS,
     signal,
@@ -94,7 +107,7 @@ async function list(root: string, emit: OnFeed, watched?: WatchedTestnet): Promi
   const found = listTestnets(root)
   const reports = await Promise.all(
     found.map(async (testnet): Promise<TestnetReport> => {
-      if (testnet.name === watched?.name && watched.report) return watched.report
+      if (testnet.name === watched?.name && watched.picture) return watched.picture.report
       const asked = testnet.standing === 'running' && testnet.record ? await observe(testnet.record) : undefined
       return { ...summarize(testnet, asked, Date.now()), conditions: [] }
     }),
@@ -108,8 +121,8 @@ class WatchedTestnet {
   readonly root: string
   readonly name: string
   readonly followed = new Set<string>()
-  /** From the last round. */
-  report: TestnetReport | undefined
+  /** From the last round, unless that failed. */
+  picture: TestnetPicture | undefined
   /** No node answered in the last round. */
   silent = false
   #read: { readonly stamp: string; readonly found: LocalTestnet | undefined } = { stamp: '', found: undefined }
@@ -160,9 +173,9 @@ async function round(
   }
   const remark = joinsText(awaitedGroups(record.nodes))
   const report = { ...summarize(testnet, now, now.at), conditions: conditions(now, record.chain, remark) }
-  watched.report = report
   const experiments = localExperiments(watched.folder, watched.name)
-  emit({ kind: 'testnet', picture: { at: now.at, report, nodes: watchedNodes(record.nodes, now), experiments } })
+  watched.picture = { at: now.at, report, nodes: watchedNodes(record.nodes, now), experiments }
+  emit({ kind: 'testnet', picture: watched.picture })
   followNodes(watched, record, emit, signal)
   if (withBlocks()) {
     const of = (name: string): NodeAddress | undefined => record.nodes.find(node => node.name === name)?.address

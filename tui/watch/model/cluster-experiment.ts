@@ -42,6 +42,7 @@ export function clusterExperiment(
           ...rest,
           targets: targets.length || planned(status, rest.name),
           sides: sides.map(({ length }) => length),
+          members: sides,
         }))
       : (status.plan?.faults ?? []).map(({ name, targets }) => ({
           name,

@@ -105,7 +105,10 @@ describe('an experiment in a cluster', () => {
       faults: [{ name: 'cut', targets: 4, injected: 4, recovered: 0 }],
     }
     const shown = clusterExperiment({ metadata, spec, status }, nodes, begun + 1_000)
-    expect(shown.faults).toEqual([{ name: 'cut', state: 'active', until: begun + 10_000, targets: 4, sides: [2, 2] }])
+    expect(shown.faults[0]!.members!.map(({ length }) => length)).toEqual(shown.faults[0]!.sides)
+    expect(shown.faults).toMatchObject([
+      { name: 'cut', state: 'active', until: begun + 10_000, targets: 4, sides: [2, 2] },
+    ])
     expect(shown.timeline.map(({ at, text }) => [at - begun, text])).toEqual([
       [-60_000, 'created'],
       [0, 'the faults begin'],

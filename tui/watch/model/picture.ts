@@ -26,6 +26,8 @@ export interface WatchedFault {
   readonly targets: number
   /** Sizes of the sides of a partition; empty for other faults. */
   readonly sides: readonly number[]
+  /** Names of the nodes on each side. */
+  readonly members?: readonly (readonly string[])[]
 }
 
 /** A past or future event of an experiment. `at`: milliseconds since the epoch. */
