@@ -134,7 +134,6 @@ export class Node {
     this.#clock.stop()
     this.#lateness.stop()
     await Promise.all(this.#servers.map(server => server.close()))
-    await this.#browsers?.stop()
     if (this.#parts === undefined) return
     const { ledger, links } = this.#parts
     await this.#leave(this.#parts)
@@ -143,7 +142,7 @@ export class Node {
     await this.#maintaining
     await this.#runMaintenance(this.#parts)
     this.#context.metrics.stop()
-    await ledger.store.close()
+    await Promise.all([this.#browsers?.stop(), ledger.store.close()])
   }
 
   /** A node whose disk has failed cannot take part: it leaves the network, and goes on serving HTTP. */

@@ -33,7 +33,8 @@ export class BrowserPeers {
       exchange: (peer, ours) =>
         exchangeStatus({ request: (id, ...request) => this.#connections.get(id)!.request(...request) }, peer, ours),
       disconnect,
-      onFailed: disconnect,
+      // A busy tab may answer late. The transport notices one that is gone.
+      onFailed: () => {},
       onStatus: () => {},
       onWrong: () => {},
     })

@@ -18,7 +18,7 @@ export async function startRequestHost(end: ConnectionEnd, options: Libp2pOption
     ...options,
     connectionEncrypters: [noise()],
     streamMuxers: [muxer({ streamOptions: { maxStreamWindowSize: MAX_STREAM_WINDOW_BYTES } })],
-    // The exchange of statuses detects dead connections.
+    // The monitor closes a connection after one late ping.
     connectionMonitor: { enabled: false },
   })
   await serve(host, protocolNames(end.genesisHash).method, methodLimits(end.maxBlockBytes), {

@@ -22,7 +22,7 @@ const soon = { timeout: PAGE_WITHIN_MS }
 const deadline = (): AbortSignal => AbortSignal.timeout(PAGE_WITHIN_MS)
 let chromium: Chromium | undefined
 let page: Page
-const { textOf, shows, lookUp, proved } = visitorOf(() => page)
+const { errors, textOf, shows, lookUp, proved } = visitorOf(() => page)
 const finalized = async (): Promise<number> => Number((await shows('#light', /Finalized ([1-9]\d*)/))[1])
 
 /** On a new port, for which the browser has no headers yet. Returns the address. */
@@ -99,7 +99,7 @@ describe.each([
       const url = await visit({ ...place, read }, transport)
       const before = await finalized()
       await proved((await genesis()).accounts[0]!.address)
-      expect(page.complaints).toEqual([])
+      expect(errors()).toEqual([])
       await page.close()
 
       page = await chromium!.open(new URL('#wrong', url).href)

@@ -118,10 +118,11 @@ describe.skipIf(path === undefined)('the page', () => {
   async function visit(address: string): Promise<void> {
     await page?.close()
     page = await chromium.open(address)
-    await expect.poll(() => page.evaluate('location.protocol'), { timeout: WITHIN_MS }).toBe('http:')
+    const isRedirected = () => page.requests.some(request => request.endsWith('/page.js'))
+    await eventually(isRedirected, () => page.requests, WITHIN_MS)
     await page.look({ width: 1_280 })
   }
-  const { textOf, shows, focus, lookUp, proved } = visitorOf(() => page)
+  const { errors, textOf, shows, focus, lookUp, proved } = visitorOf(() => page)
 
   beforeAll(async () => {
     chromium = await startChromium(path!)
@@ -208,7 +209,7 @@ describe.skipIf(path === undefined)('the page', () => {
     expect(await textOf('#light')).not.toMatch(/no longer followed|does not run/)
     // The first request is for the file that redirects.
     expect(new Set(page.requests.slice(1).map(request => new URL(request).origin))).toEqual(new Set([url.origin]))
-    expect(page.complaints).toEqual([])
+    expect(errors()).toEqual([])
   })
 
   test('follows the other nodes after it has caught a liar', async () => {

@@ -51,5 +51,8 @@ export function visitorOf(page: () => Page) {
     return await eventually(hasProof, () => last, PAGE_WITHIN_MS)
   }
 
-  return { textOf, shows, focus, lookUp, proved }
+  /** Without Chromium's remarks on connections that ended: the light node gives up on a node that is late. */
+  const errors = (): string[] => page().complaints.filter(text => !text.startsWith('WebSocket '))
+
+  return { errors, textOf, shows, focus, lookUp, proved }
 }

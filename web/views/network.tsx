@@ -82,7 +82,7 @@ function NetworkCanvas({ store, state: { dashboard, links }, picture }: NetworkP
   const layout = useMemo(() => networkLayout(nodes, width, height), [nodes, width, height])
 
   useEffect(() => {
-    if (width === 0) return
+    if (width === 0 || still.current!.clientWidth === 0) return
     const letters = letterByNode(sides)
     const names = new Map(nodes.map(({ peerId, name }) => [peerId, name]))
     const shown = new Map(links)

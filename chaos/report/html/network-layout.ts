@@ -29,7 +29,7 @@ const MAX_RING = 16
 const RING = 0.66
 const SPIRAL = 0.92
 /** Of the step between two nodes. Upright rings would put nodes of neighbouring regions in one line, and their links on each other. */
-const RING_TURN = 0.25
+const RING_TURN = 0.125
 const MAX_STRETCH = 1.8
 const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5))
 
