@@ -5,6 +5,9 @@ import { networkKeyOf } from '../stacks/network-key.ts'
 import { BROWSER_HOST, type BrowserListener, type ListeningEnd, MAX_BROWSERS } from './connection.ts'
 import { libp2pConnection, startRequestHost, withoutStun } from './libp2p-connection.ts'
 
+/** node-datachannel 0.33 keeps finished requests in memory until their connection ends. The browser then dials again. */
+const WEBRTC_LIFETIME_MS = 300_000
+
 const transports = {
   websocket: { port: 'tcp/0/ws', load: async () => webSockets() },
   webrtc: {
@@ -22,7 +25,12 @@ export async function listenWithLibp2p(end: ListeningEnd, transport: BrowserTran
     transports: [await load()],
     connectionManager: { maxConnections: MAX_BROWSERS, inboundConnectionThreshold: MAX_BROWSERS },
   })
-  host.addEventListener('connection:open', ({ detail }) => end.onConnection(libp2pConnection(detail, end)))
+  host.addEventListener('connection:open', ({ detail }) => {
+    const connection = libp2pConnection(detail, end)
+    const timer = transport === 'webrtc' ? setTimeout(connection.close, WEBRTC_LIFETIME_MS) : undefined
+    void connection.closed.then(() => clearTimeout(timer))
+    end.onConnection(connection)
+  })
   // A browser has a new identity for each connection, and the store would keep them all.
   host.addEventListener('peer:disconnect', ({ detail }) => void host.peerStore.delete(detail).catch(() => {}))
   return { address: String(host.getMultiaddrs()[0]), close: async () => await host.stop() }

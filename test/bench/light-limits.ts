@@ -49,7 +49,11 @@ export const lightLimits: Bench = async ({ long, say }) => {
 
 function narrow(network: Network, kbit: number): Promise<unknown> {
   const peers = network.nodes.filter(({ name }) => name !== LIGHT).map(({ peer }) => peer)
-  const classes = (['in', 'out'] as const).map(direction => ({ direction, peers, link: { drop: false, rate: (kbit * 1_000) / 8 } }))
+  const classes = (['in', 'out'] as const).map(direction => ({
+    direction,
+    peers,
+    link: { drop: false, rate: (kbit * 1_000) / 8 },
+  }))
   const row = { id: 'narrow', endsAt: Date.now() + 900_000, classes }
   return network.node(LIGHT).client.putRow(row, { signal: AbortSignal.timeout(CATCH_UP_MS) })
 }

@@ -223,7 +223,7 @@ export class Network {
       `${node.name} ready`,
       60_000,
       async () => {
-        if (node.process?.exitCode !== null)
+        if (node.process?.exitCode !== null || node.process.signalCode !== null)
           throw new Error(`${node.name} ended: ${(await this.log(node.name)).slice(-2_000)}`)
         const { host, http } = node.config.listen
         const response = await fetch(`http://${host}:${http}/readyz`).catch(() => undefined)

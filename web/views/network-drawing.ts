@@ -34,7 +34,9 @@ export function clearedPen(canvas: HTMLCanvasElement): Pen {
 /** The custom properties of the style sheet, in the present theme. */
 export function coloursOf(canvas: HTMLCanvasElement): Colours {
   const style = getComputedStyle(canvas)
-  return name => style.getPropertyValue(`--${name}`)
+  // Each read checks whether styles have changed, and a frame has hundreds of them.
+  const known: Record<string, string> = {}
+  return name => (known[name] ??= style.getPropertyValue(`--${name}`))
 }
 
 export function circle(pen: Pen, { x, y }: Spot, radius: number): void {
