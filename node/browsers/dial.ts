@@ -4,19 +4,22 @@ import { webSockets } from '@libp2p/websockets'
 import { multiaddr } from '@multiformats/multiaddr'
 import type { BrowserConnection, ConnectionEnd } from './connection.ts'
 import { JsonConnection } from './json-connection.ts'
-import { libp2pConnection, startRequestHost, withoutStun } from './libp2p-connection.ts'
+import { libp2pConnection, startRequestHost, WEBRTC_LIFETIME_MS, withoutStun } from './libp2p-connection.ts'
 
 /** `address` is that of a `BrowserListener`. Rejects with the reason. */
 export async function dialFromBrowser(address: string, end: ConnectionEnd): Promise<BrowserConnection> {
   if (address.startsWith('ws:')) return await JsonConnection.open(new WebSocket(address), address, 'light', end)
+  const isWebrtc = address.includes('/webrtc-direct/')
   const host = await startRequestHost(end, {
-    transports: [address.includes('/webrtc-direct/') ? webRTCDirect(withoutStun) : webSockets()],
+    transports: [isWebrtc ? webRTCDirect(withoutStun) : webSockets()],
     // In a browser libp2p refuses loopback by default.
     connectionGater: { denyDialMultiaddr: () => false },
   })
   try {
     const connection = libp2pConnection(await host.dial(multiaddr(address)), end)
     void connection.closed.then(() => host.stop())
+    // Before the node does, which a browser notices late; and not all connections at once.
+    if (isWebrtc) setTimeout(connection.close, WEBRTC_LIFETIME_MS * (1 - Math.random() / 2))
     return connection
   } catch (error) {
     await host.stop()

@@ -9,6 +9,11 @@ import { ask, serve } from '../stacks/gossipsub/requests.ts'
 import { methodLimits } from '../stacks/limits.ts'
 import type { BrowserConnection, ConnectionEnd } from './connection.ts'
 
+/** node-datachannel 0.33 keeps finished requests in memory until their connection ends. The browser then dials again. */
+export const WEBRTC_LIFETIME_MS = 300_000
+/** A busy tab is slow in each of the round trips of a dial. */
+const DIAL_TIMEOUT_MS = 60_000
+
 /** By default the library asks public STUN servers. */
 export const withoutStun = { rtcConfiguration: { iceServers: [] } }
 
@@ -16,6 +21,12 @@ export const withoutStun = { rtcConfiguration: { iceServers: [] } }
 export async function startRequestHost(end: ConnectionEnd, options: Libp2pOptions): Promise<Libp2p> {
   const host = await createLibp2p({
     ...options,
+    connectionManager: {
+      ...options.connectionManager,
+      dialTimeout: DIAL_TIMEOUT_MS,
+      addressDialTimeout: DIAL_TIMEOUT_MS,
+      inboundUpgradeTimeout: DIAL_TIMEOUT_MS,
+    },
     connectionEncrypters: [noise()],
     streamMuxers: [muxer({ streamOptions: { maxStreamWindowSize: MAX_STREAM_WINDOW_BYTES } })],
     // The monitor closes a connection after one late ping.

@@ -3,10 +3,7 @@ import { webSockets } from '@libp2p/websockets'
 import type { BrowserTransport } from '../../api/browser-transports.ts'
 import { networkKeyOf } from '../stacks/network-key.ts'
 import { BROWSER_HOST, type BrowserListener, type ListeningEnd, MAX_BROWSERS } from './connection.ts'
-import { libp2pConnection, startRequestHost, withoutStun } from './libp2p-connection.ts'
-
-/** node-datachannel 0.33 keeps finished requests in memory until their connection ends. The browser then dials again. */
-const WEBRTC_LIFETIME_MS = 300_000
+import { libp2pConnection, startRequestHost, WEBRTC_LIFETIME_MS, withoutStun } from './libp2p-connection.ts'
 
 const transports = {
   websocket: { port: 'tcp/0/ws', load: async () => webSockets() },

@@ -179,8 +179,8 @@ describe.skipIf(path === undefined)('the page', () => {
     )
     await shows('#summary', /Split into 2 chains · partition 2 \| 2/)
     await shows('#network .key', /^[A-H] 2 nodes at height \d+ [A-H] 2 nodes/)
-    // The light node is a peer of both sides, and does not join them.
-    await shows('.sources', /load-0 miner-0 miner-1 miner-2/)
+    // With three peers the light node is on both sides, and it does not join them.
+    await shows('.sources', /( \w+-\d){3}/)
     await shows('#chains .key', /chain A.*chain B/)
     await shows('.primary[aria-disabled=false]', /Abort/)
     await focus('.primary')

@@ -1,4 +1,5 @@
 // Uses the page in Chromium as a person does: reads it, and types into it.
+import { until } from '../cluster/until.ts'
 import type { Started } from '../local/command-line.ts'
 import { eventually } from '../local/testnet-folder.ts'
 import type { Page } from '../support/chromium.ts'
@@ -22,8 +23,8 @@ export function visitorOf(page: () => Page) {
       text = await textOf(selector)
       return expected.exec(text) ?? undefined
     }
-    const state = () => ({ selector, expected: String(expected), text, complaints: page().complaints })
-    return await eventually(match, state, PAGE_WITHIN_MS)
+    const state = () => JSON.stringify({ selector, expected: String(expected), text, complaints: page().complaints })
+    return (await until('a text on the page', { withinMs: PAGE_WITHIN_MS, everyMs: 200, describe: state }, match))!
   }
   const focus = (selector: string): Promise<void> => page().evaluate(`document.querySelector('${selector}').focus()`)
 

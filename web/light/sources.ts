@@ -5,8 +5,10 @@ import type { Syncer } from '../../node/syncer/syncer.ts'
 import type { FollowedChain, PageEnd } from './messages.ts'
 
 const MAX_SOURCES = 4
-/** How long a node is not asked after it was silent or unhelpful. */
+/** How long a node is not asked after it was silent or disconnected. */
 const BACKOFF_MS = 5_000
+/** A node that was late is kept if it has answered within this time: the page itself may be the slow one. */
+const PATIENCE_MS = 15_000
 /** Offences that neither a fault nor a reorg can explain. */
 const lies: ReadonlySet<SyncOffence> = new Set(['sync-invalid-headers', 'sync-wrong-body', 'sync-wrong-proof'])
 
@@ -23,6 +25,7 @@ export class LightSources {
   readonly #events: SourceEvents
   readonly #followed = new Map<string, PeerInfo>()
   readonly #dialling = new Set<string>()
+  readonly #answeredAt = new Map<string, number>()
   readonly #retryAt = new Map<string, number>()
 
   constructor(page: PageEnd, chain: FollowedChain, events: SourceEvents) {
@@ -37,7 +40,9 @@ export class LightSources {
       !this.liars.has(node) && (this.#retryAt.get(node) ?? 0) <= performance.now()
     const chosen = nodes.filter(isUsable).slice(0, MAX_SOURCES)
     for (const node of this.#followed.keys()) if (!chosen.includes(node)) this.#drop(node)
-    for (const node of chosen) if (!this.#followed.has(node) && !this.#dialling.has(node)) void this.#connect(node)
+    for (const node of chosen)
+      if (!this.#followed.has(node) && !this.#dialling.has(node) && this.#dialling.size < MAX_SOURCES)
+        void this.#connect(node)
   }
 
   peers(): PeerInfo[] {
@@ -46,7 +51,7 @@ export class LightSources {
 
   offended(node: string, offence: SyncOffence): void {
     if (lies.has(offence)) this.liars.set(node, offence)
-    void this.disconnect(node)
+    if (lies.has(offence) || this.#isSilent(node)) void this.disconnect(node)
   }
 
   async disconnect(node: string): Promise<void> {
@@ -55,14 +60,20 @@ export class LightSources {
   }
 
   async *request(node: string, method: Method, bytes: Uint8Array, options: RequestOptions): AsyncGenerator<Uint8Array> {
-    const peer = this.#followed.get(node)
     const answer = await this.#page.request(node, method, bytes, options.timeoutMs)
     if (options.signal?.aborted) throw new RequestFailed('closed', 'the request was cancelled')
     this.failure = 'frames' in answer ? '' : `${node}: ${answer.message}`
-    if ('frames' in answer) return yield* answer.frames
+    if ('frames' in answer) {
+      this.#answeredAt.set(node, performance.now())
+      return yield* answer.frames
+    }
     // WebRTC does not report at once that a node was killed.
-    if (method === 'status' && peer && peer === this.#followed.get(node)) await this.disconnect(node)
+    if (this.#isSilent(node)) await this.disconnect(node)
     throw new RequestFailed(answer.code, answer.message)
+  }
+
+  #isSilent(node: string): boolean {
+    return performance.now() - (this.#answeredAt.get(node) ?? 0) > PATIENCE_MS
   }
 
   async #connect(id: string): Promise<void> {
@@ -78,6 +89,7 @@ export class LightSources {
         latencyMs: null,
       }
       this.#followed.set(id, peer)
+      this.#answeredAt.set(id, performance.now())
       this.#events.onConnected(peer)
     } catch (error) {
       this.failure = `${id}: ${(error as Error).message}`

@@ -6,6 +6,9 @@ import { circle, clearedPen, coloursOf } from './network-drawing.ts'
 const FLIGHT_MS = 650
 /** Further ones are not shown, as during a sync. */
 const MAX_FLIGHTS = 256
+/** After so slow a frame the animation rests, and leaves the thread to the connections of the light node. */
+const SLOW_FRAME_MS = 250
+const REST_MS = 5_000
 const RING_PIXELS = 22
 
 interface Flight {
@@ -20,6 +23,7 @@ export class BlockFlights {
   readonly #canvas: HTMLCanvasElement
   readonly #reducedMotion = matchMedia('(prefers-reduced-motion: reduce)')
   #flights: (Flight & { readonly since: number })[] = []
+  #restsUntil = 0
 
   constructor(canvas: HTMLCanvasElement) {
     this.#canvas = canvas
@@ -27,8 +31,17 @@ export class BlockFlights {
 
   add(flight: Flight): void {
     if (this.#reducedMotion.matches || this.#flights.length >= MAX_FLIGHTS) return
-    if (this.#flights.length === 0) requestAnimationFrame(() => this.#frame())
+    if (performance.now() < this.#restsUntil) return
+    if (this.#flights.length === 0) this.#requestFrame()
     this.#flights.push({ ...flight, since: performance.now() })
+  }
+
+  #requestFrame(): void {
+    const requestedAt = performance.now()
+    requestAnimationFrame(() => {
+      if (performance.now() - requestedAt > SLOW_FRAME_MS) this.#restsUntil = performance.now() + REST_MS
+      this.#frame()
+    })
   }
 
   #frame(): void {
@@ -49,6 +62,6 @@ export class BlockFlights {
       }
       pen.stroke()
     }
-    if (this.#flights.length > 0) requestAnimationFrame(() => this.#frame())
+    if (this.#flights.length > 0) this.#requestFrame()
   }
 }
