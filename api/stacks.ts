@@ -22,3 +22,9 @@ export const kademlia = z.strictObject({
   /** Share of the contacted peers that have the item already at which a node stops offering it. */
   relaySaturation: percent({ max: '99%' }).default('80%'),
 })
+
+/**
+ * From this size, gossipsub and websocket send a block as its header and short ids. A smaller one fits into TCP's first window
+ * (RFC 6928), so a missing transaction would make it slower than the whole block.
+ */
+export const MIN_COMPACT_BLOCK_BYTES = 14_336

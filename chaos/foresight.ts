@@ -1,9 +1,11 @@
 // Predicts the run of an experiment: the nodes that each fault hits, the sides it leaves and which of them keep the quorum,
 // and what would make the run inconclusive. Pure.
+
 import type { Experiment } from '../api/experiment-values.ts'
 import { isProcessAction } from '../api/fault-actions.ts'
 import { isFinalByVotes } from '../api/protocols.ts'
 import type { TestnetFacts } from '../api/run.ts'
+import { MIN_COMPACT_BLOCK_BYTES } from '../api/stacks.ts'
 import { type CompiledFault, compile, endOf, isLasting, staggerOf } from './matrix.ts'
 import { votingPower } from './quorum.ts'
 import { runLength, SAMPLE_MS } from './run-length.ts'
@@ -55,6 +57,8 @@ export interface ExperimentPlan {
 export interface TestnetOutlook {
   /** Bytes of transactions a second, of the whole testnet; undefined when not known. */
   readonly loadBytes?: number | undefined
+  /** Whether large blocks are sent without their transactions. */
+  readonly hasCompactRelay?: boolean
   /** When the testnet's ttl removes it, milliseconds from now; undefined without a ttl. */
   readonly endsInMs?: number | undefined
 }
@@ -79,7 +83,7 @@ export function planExperiment(
         ...briefWarnings(fault, testnet),
         ...idleWarnings(fault, onSameClock(fault, compiled)),
         ...lagWarnings(fault),
-        ...rateWarnings(fault, testnet, around.loadBytes),
+        ...rateWarnings(fault, testnet, around),
       ]),
       ...finalityWarnings(experiment, faults, testnet),
       ...producerWarnings(experiment, testnet),
@@ -188,16 +192,23 @@ function lagWarnings(compiled: CompiledFault): Warning[] {
 /** Bytes that an empty block, its votes and its gossip use on a link. Source: bytes per node and block in docs/benchmarks.md. */
 const EMPTY_BLOCK_BYTES = 1_000
 
+/** Share of the transactions in blocks that are too small for compact relay. Sizes are exponential, like the times between blocks. */
+function shareInSmallBlocks(meanBlockBytes: number): number {
+  const limit = MIN_COMPACT_BLOCK_BYTES / Math.max(1, meanBlockBytes)
+  return 1 - (1 + limit) * Math.exp(-limit)
+}
+
 function rateWarnings(
   fault: CompiledFault,
   { blockIntervalMs }: TestnetFacts,
-  loadBytes: number | undefined,
+  { loadBytes, hasCompactRelay }: TestnetOutlook,
 ): Warning[] {
   const { action, name } = fault.fault
   if (action.kind !== 'bandwidth' || loadBytes === undefined) return []
-  // Every transaction crosses the busiest link twice: by itself and in its block. Simulated testnets of seven nodes use from a
-  // quarter of this (casper) to 1.4 times as much (websocket).
-  const needed = (EMPTY_BLOCK_BYTES * 1_000) / blockIntervalMs + 2 * loadBytes
+  // A transaction crosses the busiest link by itself, and again if its block is sent whole. With small blocks, simulated testnets
+  // of seven nodes use from a quarter of this (casper) to 1.4 times as much (websocket).
+  const crossings = 1 + (hasCompactRelay ? shareInSmallBlocks((loadBytes * blockIntervalMs) / 1_000) : 1)
+  const needed = (EMPTY_BLOCK_BYTES * 1_000) / blockIntervalMs + crossings * loadBytes
   if (needed >= action.rate * BUSY_SHARE) return []
   return [
     {

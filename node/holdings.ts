@@ -4,7 +4,9 @@ import type { Ledger } from './ledger.ts'
 import type { Holdings } from './port/stack.ts'
 
 /** A chain, its blocks on disk and its pool. */
-export type ChainReader = Pick<Ledger, 'chain' | 'store' | 'verifier'> & { readonly pool: Pick<Ledger['pool'], 'get'> }
+export type ChainReader = Pick<Ledger, 'chain' | 'store' | 'verifier'> & {
+  readonly pool: Pick<Ledger['pool'], 'get' | 'all'>
+}
 
 export function holdingsOf({ chain, pool, store, verifier }: ChainReader): Holdings {
   return {
@@ -24,6 +26,7 @@ export function holdingsOf({ chain, pool, store, verifier }: ChainReader): Holdi
       const waiting = pool.get(id)
       return waiting && encodeTransaction(waiting)
     },
+    pooled: () => pool.all(),
     head: () => chain.head,
     locator: () => chain.locator(),
     tips: () => chain.tips(),

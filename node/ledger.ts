@@ -20,6 +20,7 @@ import {
 import { Pool } from './chain/pool.ts'
 import { steadyNow } from './clock.ts'
 import { Payloads } from './execution/payloads.ts'
+import { POOL_FILTER } from './gossip/pool-filter.ts'
 import type { NodeContext } from './node-context.ts'
 import { storeEvidence } from './observe/evidence.ts'
 import type { PeerId, Stack, Topic } from './port/stack.ts'
@@ -61,7 +62,7 @@ export class Ledger {
   readonly votes: VoteProcessor
   readonly mempool: Mempool
   readonly readers: Omit<ServeReaders, 'status'>
-  readonly capabilities: readonly string[] = []
+  readonly capabilities: readonly string[] = [POOL_FILTER]
   readonly #context: NodeContext
   readonly #snapshots: Snapshots
   readonly #load: LoadGenerator | undefined
@@ -171,8 +172,8 @@ export class Ledger {
     return this.votes.addCertificate(bytes)
   }
 
-  peerReady(peer: PeerId, stack: Stack): void {
-    void this.mempool.pull(stack, peer)
+  peerReady(peer: PeerId, stack: Stack, capabilities: readonly string[]): void {
+    void this.mempool.pull(stack, peer, capabilities)
   }
 
   get hasWork(): boolean {

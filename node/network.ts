@@ -8,6 +8,7 @@ import { PeerNames } from './peering/peer-names.ts'
 import { Peering } from './peering/peering.ts'
 import { ExchangeServer } from './peers/exchange.ts'
 import {
+  type BlockForm,
   type Method,
   type PeerId,
   type PeerInfo,
@@ -46,7 +47,7 @@ export interface ChainService extends ChainReader {
   /** Takes a certificate from sync; false when it proves nothing or is forged. */
   addCertificate(bytes: Uint8Array): Promise<boolean>
   /** Called with each peer once its first status shows that it is on our chain. */
-  peerReady(peer: PeerId, stack: Stack): void
+  peerReady(peer: PeerId, stack: Stack, capabilities: readonly string[]): void
 }
 
 export class Network implements StackEvents, ChainListener {
@@ -176,6 +177,10 @@ export class Network implements StackEvents, ChainListener {
     this.#context.metrics.get('trellis_node_gossip_duplicates_total').inc({ topic })
   }
 
+  onBlockSent(form: BlockForm, bytes: number): void {
+    this.#context.metrics.get('trellis_node_block_sent_bytes_total').inc({ form }, bytes)
+  }
+
   onMeshControl(change: 'graft' | 'prune', topic: Topic, direction: 'in' | 'out'): void {
     const { metrics } = this.#context
     const name = change === 'graft' ? 'trellis_node_mesh_grafts_total' : 'trellis_node_mesh_prunes_total'
@@ -239,7 +244,7 @@ export class Network implements StackEvents, ChainListener {
         // A light peer has no pool to fetch, and production does not wait for it.
         if (isLight(status) || this.#ready.has(peer)) return
         this.#ready.add(peer)
-        this.#ledger.peerReady(peer, this.stack)
+        this.#ledger.peerReady(peer, this.stack, status.capabilities)
       },
       onWrongPeer: (peer, verdict) => {
         log.info('incompatible peer', { peer, reason: verdict.reason })

@@ -93,7 +93,7 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
       'trellis model gossip examples/quickstart.yaml --nodes 1000 --stack gossipsub casper',
       'compare two stacks',
     ),
-    example('trellis model gossip examples/three-regions.yaml --block-size 500KiB', 'with large blocks'),
+    example('trellis model gossip examples/three-regions.yaml --block-size 500KiB', 'with large blocks, sent whole'),
   ],
   dump: [
     example('trellis dump quickstart', 'quickstart-dump-TIME.tar.gz in this folder'),

@@ -133,15 +133,18 @@ test.each<[string, string[], string]>([
   ['finality that is expected to stop', [kill('miner-0, miner-1')], 'heal: { finality: stalls }'],
 ])('does not warn about %s', (_, faults, rest) => expect(planText(faults, rest)).not.toMatch(/warning|error/))
 
-test('the rate that a link needs is near the 99 kbit/s of a simulated run', () => {
+test.each([
+  ['counts the transactions of small blocks twice', 20, '91kbit/s'],
+  ['counts the transactions of compact blocks once', 2_000, '4.9Mbit/s'],
+])('the rate that a link needs %s', (_name, rate, needed) => {
   const document = parsed(`apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata: { name: narrow }
 spec: { testnet: net, faults: [{ name: limit, duration: 20s, bandwidth: { rate: 100Mbit/s } }] }
 `) as ParsedDocument<ChaosExperiment>
-  const loaded = testnet('  - { name: load, role: load }\n  load: { rate: 20 }\n  chain: { blockInterval: 1s }')
+  const loaded = testnet(`  - { name: load, role: load }\n  load: { rate: ${rate} }\n  chain: { blockInterval: 1s }`)
   const [run] = planRuns(document, { testnet: loaded, file: 'net.yaml' }, 0)
-  expect(experimentPlanText(run!.plan)).toContain('needs about 110kbit/s')
+  expect(experimentPlanText(run!.plan)).toContain(`needs about ${needed}`)
 })
 
 test('a limit that cannot be judged for sides that stay apart is refused', () =>

@@ -93,6 +93,7 @@ function surroundingsOf({ spec }: Testnet, endsAt: number | undefined, now: numb
   const sends = spec.groups.some(({ role }) => role === 'load')
   return {
     loadBytes: sends ? load.rate * (byteCount(load.payload) + TRANSACTION_BYTES) : 0,
+    hasCompactRelay: spec.network.stack === 'gossipsub' || spec.network.stack === 'websocket',
     ...(endsAt !== undefined && { endsInMs: endsAt - now }),
   }
 }

@@ -167,6 +167,12 @@ export const nodeMetrics = {
     values: { topic },
     help: 'Duplicate gossip messages',
   },
+  trellis_node_block_sent_bytes_total: {
+    type: 'counter',
+    labels: ['form'],
+    values: { form: ['whole', 'compact', 'missing'] },
+    help: 'Bytes that gossipsub and websocket sent to relay blocks; `missing`: requests and answers for transactions of compact blocks',
+  },
   trellis_node_sync_requests_total: {
     type: 'counter',
     labels: ['method', 'outcome'],

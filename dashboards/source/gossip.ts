@@ -31,6 +31,15 @@ export const gossip: DashboardSource = {
           width: 12,
           of: { '{{group}}': quantile(0.95, 'group', delivery) },
         }),
+        lines({
+          title: 'Block relay',
+          description:
+            'Bytes sent to relay blocks on gossipsub and websocket: whole, compact, and for transactions that a peer lacked.',
+          unit: 'Bps',
+          width: 24,
+          stacked: true,
+          of: { '{{form}}': sum('form', rate(node.counter('trellis_node_block_sent_bytes_total'))) },
+        }),
       ],
     },
     {

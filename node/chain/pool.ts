@@ -93,6 +93,9 @@ export class Pool {
     const entry = this.#byId.get(id)
     return entry !== undefined && equalBytes(entry.signed.signature, signature)
   }
+  all(): SignedTransaction[] {
+    return Array.from(this.#byId.values(), ({ signed }) => signed)
+  }
   ids(): IterableIterator<Hash> {
     return this.#byId.keys()
   }

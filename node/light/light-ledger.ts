@@ -25,7 +25,7 @@ export class LightLedger implements ChainService {
   readonly readers: Omit<ServeReaders, 'status'>
   readonly capabilities = [LIGHT]
   /** Always empty: transactions are forwarded, not kept. */
-  readonly pool = { count: 0, bytes: 0, get: () => undefined }
+  readonly pool = { count: 0, bytes: 0, get: () => undefined, all: () => [] }
   readonly hasWork = false
   readonly isSoleValidator = false
   readonly #votes: VoteProcessor

@@ -2,7 +2,7 @@
 // discovery and routing; the node decides what the bytes mean, which peers it trusts and which it dials.
 
 import type { StackName } from '../../api/stacks.ts'
-import type { Checkpoint, Hash, SignedHeader } from '../chain/types.ts'
+import type { Checkpoint, Hash, SignedHeader, SignedTransaction } from '../chain/types.ts'
 
 export type PeerId = string
 
@@ -11,6 +11,9 @@ export type Topic = 'block' | 'transaction' | 'vote'
 export const topics: readonly Topic[] = ['block', 'transaction', 'vote']
 /** Largest message of topic `transaction`: one transaction of any size, or as many small ones as fit. */
 export const MAX_TRANSACTION_MESSAGE_BYTES = 80 * 1_024
+
+/** How a block is relayed. `missing`: a request for transactions of a compact block, or its answer. */
+export type BlockForm = 'whole' | 'compact' | 'missing'
 
 /** accept: forward the message. ignore: drop it without blame. reject: drop it and lower the sender's score. */
 export type ValidationResult = 'accept' | 'ignore' | 'reject'
@@ -49,6 +52,8 @@ export interface StackEvents {
   onFetchedBlock(bytes: Uint8Array, from: PeerId): Promise<ValidationResult>
   /** A message arrived again. */
   onDuplicate?(topic: Topic): void
+  /** The stack sent so many bytes to a peer to relay a block. */
+  onBlockSent?(form: BlockForm, bytes: number): void
   /** A peer joined (graft) or left (prune) this node's mesh of a topic; `out` when this node initiated the change. */
   onMeshControl?(change: 'graft' | 'prune', topic: Topic, direction: 'in' | 'out'): void
   /** Serves a peer's request: yields the frames of the answer. Throws RequestRefused to answer with an error code. */
@@ -79,6 +84,8 @@ export interface Holdings {
   block(hash: Hash): Promise<Uint8Array | undefined>
   /** The encoded transaction, while it is in the pool. */
   transaction(id: Hash): Uint8Array | undefined
+  /** All transactions of the pool. */
+  pooled(): readonly SignedTransaction[]
   head(): Checkpoint
   /** Blocks of the main chain from the head down, with ever wider gaps. At most 64. */
   locator(): readonly Hash[]

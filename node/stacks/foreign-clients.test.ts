@@ -5,7 +5,7 @@ import { offenceWeights } from '../peers/score.ts'
 import { peerRates as casper } from './casper/limits.ts'
 import { peerRates as gossipsub } from './gossipsub/limits.ts'
 import { peerRates as kademlia } from './kademlia/limits.ts'
-import { messageRates, strayRate } from './limits.ts'
+import { compactRate, messageRates, strayRate } from './limits.ts'
 import { peerRates as websocket } from './websocket/limits.ts'
 
 const page = await readFile(new URL('../../docs/foreign-clients.md', import.meta.url), 'utf8')
@@ -31,6 +31,7 @@ test('the page lists every rate of every stack', () => {
     websocket.control,
     ...[casper.control, casper.offer, casper.address],
     ...[kademlia.question, kademlia.fetch, kademlia.call],
+    compactRate,
     strayRate,
   ])
 })

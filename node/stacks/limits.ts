@@ -45,6 +45,8 @@ export const messageRates: Readonly<Record<Topic, { readonly perSecond: number; 
   transaction: { perSecond: 5_000, burst: 10_000 },
   vote: { perSecond: 1_000, burst: 8_192 },
 }
+/** Messages of compact relay: a block takes up to three from one peer. */
+export const compactRate = { perSecond: 3 * messageRates.block.perSecond, burst: 3 * messageRates.block.burst }
 /** Keep-alive messages, requests and credits that one peer may send: far more than an honest peer does. */
 export const controlRate = { perSecond: 500, burst: 2_000 }
 /** KiB of answers to requests that are not open: some still arrive after a request was cancelled. */

@@ -1,9 +1,11 @@
 // A chain of unchecked blocks, as the holdings of a node in tests.
+import { hash as digest } from 'node:crypto'
 import {
   type Block,
   blockHash,
   bodyRoot,
   decodeBlock,
+  decodeTransaction,
   encodeBlock,
   encodeTransaction,
   fromHex,
@@ -32,6 +34,13 @@ export function transaction(nonce: number, payloadBytes = 0): SignedTransaction 
   }
   return { message, signature: filled(64, 4) }
 }
+
+/** Transactions whose signatures differ, as real ones do. */
+export const distinctTransactions = (count: number, payloadBytes: number): SignedTransaction[] =>
+  Array.from({ length: count }, (_, nonce) => ({
+    ...transaction(nonce, payloadBytes),
+    signature: digest('sha512', `${nonce}`, 'buffer'),
+  }))
 
 /** A block of the producer in the test configuration. `salt` distinguishes blocks with the same parents. */
 export function blockOn(
@@ -66,6 +75,7 @@ export class TestChain {
     mainHeaders: async (from, count) => this.#main().slice(from - 1, from - 1 + count),
     block: hash => this.block(hash),
     transaction: id => this.#pool.get(id),
+    pooled: () => [...this.#pool.values()].map(decodeTransaction),
     head: () => ({ hash: this.#tip, height: this.height }),
     locator: () => [this.#tip, GENESIS_HASH],
     tips: () => [this.#tip],

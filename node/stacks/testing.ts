@@ -41,6 +41,7 @@ export const noHoldings: Holdings = {
   mainHeaders: async () => [],
   block: async () => undefined,
   transaction: () => undefined,
+  pooled: () => [],
   head: () => ({ hash: GENESIS_HASH, height: 0 }),
   locator: () => [GENESIS_HASH],
   tips: () => [],

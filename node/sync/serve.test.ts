@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { Chain, decodeHeaders, encodeBody } from '../chain/index.ts'
 import { hashNetwork, nextBlock, signTransaction } from '../chain/testing.ts'
+import { poolFilterOf } from '../gossip/pool-filter.ts'
 import { RequestRefused } from '../port/stack.ts'
 import { HEADERS_PER_FRAME, MAX_BODIES_ANSWER_BYTES } from './bounds.ts'
 import { defaultQuotas, RequestLimits, type ServedMethod } from './limits.ts'
@@ -85,6 +86,12 @@ test('a bodies answer ends after its byte limit', async () => {
 test('a pool answer is bounded in bytes', async () => {
   const frames = await server().ask('pool', encodePoolRequest([]))
   expect(frames.length).toBeLessThanOrEqual(18)
+})
+
+test('a pool answer omits what is in the filter', async () => {
+  const answerTo = (filtered: (typeof transaction)[]) => server().ask('pool', poolFilterOf(filtered, Math.random))
+  expect(await answerTo([transaction])).toHaveLength(0)
+  expect(await answerTo([])).not.toHaveLength(0)
 })
 
 test('takes a status and answers with its own', async () => {

@@ -3,6 +3,7 @@
 import { encodeCertificate, encodeHeaders, encodeTransaction } from '../chain/index.ts'
 import { DecodeError } from '../chain/ssz.ts'
 import type { Certificate, Hash, Millis, SignedHeader, SignedTransaction } from '../chain/types.ts'
+import { isInFilter, isPoolFilter } from '../gossip/pool-filter.ts'
 import { type PeerId, RequestRefused } from '../port/stack.ts'
 import {
   HEADERS_PER_FRAME,
@@ -101,8 +102,16 @@ function answer(
       return certificateFrames(readers, height)
     }
     case 'pool': {
+      if (isPoolFilter(bytes)) {
+        pay(context, from, method, MAX_POOL_REQUEST)
+        return transactionFrames(
+          [...readers.bestTransactions(MAX_POOL_REQUEST)].filter(best => !isInFilter(bytes, best)),
+        )
+      }
       const ids = request(decodePoolRequest, value => value.length || MAX_POOL_REQUEST)
-      return transactionFrames(readers, ids)
+      return transactionFrames(
+        ids.length === 0 ? readers.bestTransactions(MAX_POOL_REQUEST) : ids.map(id => readers.transaction(id)),
+      )
     }
     case 'proofs': {
       const wanted = request(decodeProofRequest, () => 1)
@@ -137,8 +146,7 @@ async function* certificateFrames(readers: ServeReaders, fromHeight: number): As
   for (const certificate of certificates.slice(0, MAX_CERTIFICATES_PER_ANSWER)) yield encodeCertificate(certificate)
 }
 
-function* transactionFrames(readers: ServeReaders, ids: readonly Hash[]): Generator<Uint8Array> {
-  const found = ids.length === 0 ? readers.bestTransactions(MAX_POOL_REQUEST) : ids.map(id => readers.transaction(id))
+function* transactionFrames(found: Iterable<SignedTransaction | undefined>): Generator<Uint8Array> {
   let [count, sent] = [0, 0]
   for (const transaction of found) {
     if (!transaction) continue

@@ -11,6 +11,7 @@ import {
   transactionJob,
 } from '../chain/index.ts'
 import type { AccountReader, AddResult, Pool, Refusal } from '../chain/pool.ts'
+import { MAX_FILTERED, POOL_FILTER, poolFilterOf } from '../gossip/pool-filter.ts'
 import { MAX_TRANSACTION_MESSAGE_BYTES, type PeerId, type Stack, type ValidationResult } from '../port/stack.ts'
 import { encodePoolRequest } from '../sync/messages.ts'
 import type { Verifier } from './verifier.ts'
@@ -95,10 +96,15 @@ export class Mempool {
   }
 
   /** Asks a new peer for the best of its pool: gossip does not repeat what was sent before we were connected. */
-  async pull(stack: Pick<Stack, 'request'>, peer: PeerId): Promise<void> {
+  async pull(stack: Pick<Stack, 'request'>, peer: PeerId, capabilities: readonly string[]): Promise<void> {
+    const best = this.#pool.select(this.#account, Number.POSITIVE_INFINITY).take(MAX_FILTERED)
+    const request =
+      capabilities.includes(POOL_FILTER) && this.#pool.count > 0
+        ? poolFilterOf([...best], Math.random)
+        : encodePoolRequest([])
     const found: SignedTransaction[] = []
     try {
-      for await (const frame of stack.request(peer, 'pool', encodePoolRequest([]), { timeoutMs: PULL_TIMEOUT_MS })) {
+      for await (const frame of stack.request(peer, 'pool', request, { timeoutMs: PULL_TIMEOUT_MS })) {
         found.push(decodeTransaction(frame))
         if (found.length >= MAX_BATCH) break
       }

@@ -154,7 +154,7 @@ test('an IWANT for several blocks is answered with one RPC for each block', asyn
   const client = await stranger()
   const connection = await client.dial(node.address)
   await until(
-    () => client.count('subscriptions') === 3,
+    () => client.count('subscriptions') === 4,
     () => client.received,
   )
   const blocks = repeated(4, () => randomBytes(1_000_000))

@@ -67,7 +67,7 @@ test('messages with an author are dropped and reported', async () => {
 test('the id of a message is the first 20 bytes of SHA-256 over topic and data', async () => {
   const { node, client, connection } = await met()
   await until(
-    () => client.count('subscriptions') === 3,
+    () => client.count('subscriptions') === 4,
     () => client.received,
   )
   await node.stack.publish('vote', bytes('vote'))

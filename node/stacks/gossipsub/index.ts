@@ -3,8 +3,10 @@ import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
+import type { CompactRelay } from '../../gossip/compact/relay.ts'
 import { acceptable } from '../../peers/exchange.ts'
 import {
+  type Holdings,
   type Method,
   type PeerAddress,
   type PeerId,
@@ -18,6 +20,7 @@ import {
 import { checkSize, MAX_ADDRESSES_PER_PEER, methodLimits } from '../limits.ts'
 import { networkKeyOf } from '../network-key.ts'
 import { MessageRates } from '../rates.ts'
+import { relayCompactly } from './compact.ts'
 import { ConnectionTable } from './connections.ts'
 import { Discovery } from './discovery.ts'
 import { connectionGater } from './gater.ts'
@@ -28,7 +31,7 @@ import { meterLookups, meterStreams } from './meter.ts'
 import { type GossipsubStackOptions, protocolNames } from './options.ts'
 import { RecordTable } from './records.ts'
 import { ask, serve } from './requests.ts'
-import { GossipRouter } from './router.ts'
+import { GossipRouter, messageId } from './router.ts'
 import { scoreThresholds } from './scoring.ts'
 
 export type { GossipsubStackOptions } from './options.ts'
@@ -115,13 +118,15 @@ class GossipsubStack implements Stack {
     return this.#host.libp2p.getMultiaddrs().map(address => address.toString())
   }
 
-  async start(events: StackEvents): Promise<void> {
+  async start(events: StackEvents, holdings: Holdings): Promise<void> {
     const { libp2p, dht } = this.#host
     this.#events = events
+    const relay = this.#options.config.role === 'light' ? null : this.#createRelay(events, holdings)
     this.#connections.listen({
       onConnected: peer => events.onConnected(peer),
       onDisconnected: (peer, reason) => {
         this.#router.lost(peer.id)
+        relay?.lost(peer.id)
         events.onDisconnected(peer, reason)
       },
     })
@@ -226,6 +231,17 @@ class GossipsubStack implements Stack {
     if (score === 0) return
     this.#scores.set(peer, score)
     dropOldest(this.#scores, MAX_SCORES)
+  }
+
+  #createRelay(events: StackEvents, holdings: Holdings): CompactRelay {
+    return relayCompactly(this.#host.router, this.#names, {
+      maxBlockBytes: this.#options.config.genesis.maxBlockBytes,
+      idOf: block => messageId(this.#names.topic('block'), block).toHex(),
+      onSent: (form, bytes) => events.onBlockSent?.(form, bytes),
+      pooled: () => holdings.pooled(),
+      onMisbehaviour: (peer, offence) => events.onMisbehaviour(peer, offence),
+      now: this.#now,
+    })
   }
 
   #createDiscovery(events: StackEvents): Discovery {

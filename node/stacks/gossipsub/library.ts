@@ -16,6 +16,7 @@ export interface GossipSubRouter extends GossipSub {
   pipePeerReadStream(peer: Libp2pPeerId, source: AsyncIterable<{ subarray(): Uint8Array }>): Promise<void>
   decodeRpc(bytes: Uint8Array): RPC
   handleReceivedRpc(peer: Libp2pPeerId, rpc: RPC): Promise<void>
+  handleReceivedMessage(peer: Libp2pPeerId, message: RPC.Message): Promise<void>
   onPeerConnected(peer: Libp2pPeerId, connection: Connection): void
   onPeerDisconnected(peer: Libp2pPeerId): void
   createOutboundStream(peer: Libp2pPeerId, connection: Connection): Promise<void>
@@ -26,6 +27,10 @@ export interface GossipSubRouter extends GossipSub {
   readonly protocols: string[]
   readonly peers: ReadonlyMap<PeerId, Libp2pPeerId>
   readonly score: { duplicateMessage(from: PeerId, id: string, topic: string): void }
+  /** The subscribers of each topic. */
+  readonly topics: ReadonlyMap<string, ReadonlySet<PeerId>>
+  readonly seenCache: { has(id: string): boolean }
+  readonly mcache: { observeDuplicate(id: string, from: PeerId): void }
   readonly backoff: ReadonlyMap<string, ReadonlyMap<PeerId, number>>
   readonly streamsOutbound: Map<PeerId, GossipStream>
   readonly streamsInbound: ReadonlyMap<PeerId, GossipStream>

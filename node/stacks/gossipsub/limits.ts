@@ -1,5 +1,5 @@
 // Limits of this stack, in addition to those of every stack (../limits.ts).
-import { BLOCK_OVERHEAD_BYTES, controlRate, messageRates } from '../limits.ts'
+import { BLOCK_OVERHEAD_BYTES, compactRate, controlRate, messageRates } from '../limits.ts'
 
 const KIB = 1_024
 const MIB = 1_048_576
@@ -10,6 +10,7 @@ export const rpcLimit = (maxBlockBytes: number): number => maxBlockBytes + BLOCK
 /** Rates of one peer's messages, including duplicates. */
 export const peerRates = {
   ...messageRates,
+  compact: compactRate,
   /** Subscriptions, GRAFT and PRUNE: three of each for a new connection. */
   interest: { perSecond: 50, burst: 512 },
   /** RPCs, their other control messages and the KiB of these: IDONTWANT for each large message, IHAVE once a heartbeat. */

@@ -12,6 +12,8 @@ const CHAIN_DIGITS = 16
 export interface ProtocolNames {
   readonly kad: string
   readonly ping: string
+  /** The topic of compact relay. */
+  readonly compact: string
   readonly method: (method: Method) => string
   readonly topic: (topic: Topic) => string
 }
@@ -22,6 +24,7 @@ export function protocolNames(genesisHash: string): ProtocolNames {
   return {
     kad: `${prefix}/kad/1.0.0`,
     ping: `${prefix}/ping/1`,
+    compact: `${prefix}/gossip/compact/1`,
     method: method => `${prefix}/${method}/1`,
     topic: topic => `${prefix}/gossip/${topic}/1`,
   }

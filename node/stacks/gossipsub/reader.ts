@@ -24,7 +24,7 @@ type Take = (kind: Kind, cost?: number) => boolean
 
 export interface ReaderInit {
   readonly router: GossipSubRouter
-  readonly topicOf: ReadonlyMap<string, Topic>
+  readonly topicOf: ReadonlyMap<string, Topic | 'compact'>
   readonly rates: MessageRates<Kind>
   /** The peer sent an invalid or oversized RPC, and its stream is not read any further. */
   readonly onBroken: (peer: PeerId, offence: FrameOffence) => void

@@ -62,7 +62,7 @@ export function gossipsubService(
     globalSignaturePolicy: 'StrictNoSign',
     msgIdFn: message => messageId(message.topic, message.data),
     msgIdToStrFn: id => Buffer.from(id.buffer, id.byteOffset, id.byteLength).toString('hex'),
-    allowedTopics: topics.map(names.topic),
+    allowedTopics: [...topics.map(names.topic), names.compact],
     maxInboundStreams: 2,
     maxOutboundStreams: 2,
     maxInboundDataLength: rpcLimit(config.genesis.maxBlockBytes),
@@ -118,7 +118,12 @@ export class GossipRouter {
     this.#subscribed = config.role === 'light' ? [] : topics
     this.#topicOf = new Map(topics.map(topic => [names.topic(topic), topic]))
     this.#nameOf = names.topic
-    readGossip({ router, topicOf: this.#topicOf, rates, onBroken })
+    readGossip({
+      router,
+      topicOf: new Map<string, Topic | 'compact'>(this.#topicOf).set(names.compact, 'compact'),
+      rates,
+      onBroken,
+    })
   }
 
   /** Subscribes to the topics. */

@@ -44,7 +44,7 @@ test('a stream that closed while it was opened does not prevent gossip on the ne
   )
   release()
   await until(
-    () => client.count('subscriptions') === 3,
+    () => client.count('subscriptions') === 4,
     () => [client.opened.length, client.received],
     3_000,
   )
@@ -57,12 +57,12 @@ test('a gossip stream that the peer closed is opened again', async () => {
   onTestFinished(async () => void (await Promise.all([node.stack.stop(), client.stop()])))
   await client.dial(node.address)
   await until(
-    () => client.count('subscriptions') === 3,
+    () => client.count('subscriptions') === 4,
     () => client.received,
   )
   client.opened[0]!.abort(new Error('enough'))
   await until(
-    () => client.count('subscriptions') === 6,
+    () => client.count('subscriptions') === 8,
     () => [client.opened.length, node.disconnected],
     5_000,
   )

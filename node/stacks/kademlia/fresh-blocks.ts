@@ -51,6 +51,10 @@ export class FreshHoldings implements Holdings {
     return this.#holdings.transaction(id)
   }
 
+  pooled() {
+    return this.#holdings.pooled()
+  }
+
   head(): Checkpoint {
     return this.#holdings.head()
   }

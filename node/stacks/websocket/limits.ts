@@ -1,6 +1,6 @@
 // Limits of this stack, in addition to those of every stack (node/stacks/limits.ts).
 import type { LaneLimits } from '../../gossip/outbox.ts'
-import { BLOCK_OVERHEAD_BYTES, controlRate, MAX_RECORD_BYTES, messageRates, strayRate } from '../limits.ts'
+import { BLOCK_OVERHEAD_BYTES, compactRate, controlRate, MAX_RECORD_BYTES, messageRates, strayRate } from '../limits.ts'
 import { messageLimit } from './messages.ts'
 
 const KIB = 1_024
@@ -13,7 +13,7 @@ export const maxMessageBytes = (maxBlockBytes: number): number =>
   messageLimit(Math.max(maxBlockBytes + BLOCK_OVERHEAD_BYTES, LARGEST_FRAME_BYTES))
 
 /** Rates of one peer's messages. */
-export const peerRates = { ...messageRates, control: controlRate, stray: strayRate } as const
+export const peerRates = { ...messageRates, compact: compactRate, control: controlRate, stray: strayRate } as const
 
 /** Bytes passed to the socket that it has not sent yet. Urgent messages cannot overtake these. */
 export const MAX_IN_FLIGHT_BYTES = 64 * KIB

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { poolFilterOf } from '../../gossip/pool-filter.ts'
 import { type Method, methods, topics } from '../../port/stack.ts'
 import { announcementOf, headOf, isAnnouncement, messageId } from './announcements.ts'
 import { bytesOf, decodeMessage, encodeMessage, type Message, textLength, textOf } from './messages.ts'
@@ -20,12 +21,20 @@ const examples: readonly Message[] = [
   { type: 'TRANSACTION_REQUEST', request: 2, hashes: [hash, hash] },
   { type: 'TRANSACTION_RESPONSE', request: 2, frames: [], end: 'rate-limited', reason: 'later' },
   { type: 'MEMPOOL_SYNC', request: 3 },
+  { type: 'COMPACT_RELAY', data: 'AAAA' },
   { type: 'PEER_DISCOVERY', request: 4 },
   { type: 'PEER_DISCOVERY', request: 4, frames: ['AAAA'] },
   { type: 'SYNC_REQUEST', request: 5, method: 'headers', data: '' },
   { type: 'SYNC_RESPONSE', request: 5, method: 'headers', frames: ['AAAA'] },
   { type: 'SYNC_CREDIT', request: 5, bytes: 0 },
 ]
+
+test('MEMPOOL_SYNC carries a filter of the pool', () => {
+  const bytes = poolFilterOf([], Math.random)
+  const question = questionOf(1, 'pool', bytes)
+  expect(decodeMessage(encodeMessage(question)).type).toBe('MEMPOOL_SYNC')
+  expect(requestOf(question, () => bytes.length)).toEqual({ method: 'pool', bytes })
+})
 
 test.each(examples)('$type is the same after encoding and decoding', message => {
   expect(decodeMessage(encodeMessage(message))).toEqual(message)

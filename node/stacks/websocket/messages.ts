@@ -1,5 +1,5 @@
 // The messages of the network: JSON text with one schema for each type. Names and meaning are from seed 003, "Message
-// Types"; NEW_VOTE and the SYNC messages are added for finality and syncing.
+// Types"; NEW_VOTE and the SYNC messages are added for finality and syncing, and COMPACT_RELAY for large blocks.
 //
 // Objects of the chain are base64 in `data` and `frames`; hashes and ids are hex. The length of an object is checked before
 // it is decoded (`bytesOf`), and that of a message before it is read (`messageLimit`).
@@ -51,14 +51,16 @@ const schemas = [
   /** Carries a batch of transactions. */
   z.strictObject({ type: z.literal('NEW_TRANSACTION'), id, data: base64 }),
   z.strictObject({ type: z.literal('NEW_VOTE'), id, data: base64 }),
+  /** A message of compact relay (node/gossip/compact), for peers with the capability `compact`. */
+  z.strictObject({ type: z.literal('COMPACT_RELAY'), data: base64 }),
 
   /** Requests bodies of blocks by hash. */
   z.strictObject({ type: z.literal('BLOCK_REQUEST'), request, hashes: z.array(hash).max(MAX_HASHES) }),
   z.strictObject({ type: z.literal('BLOCK_RESPONSE'), ...answer }),
   z.strictObject({ type: z.literal('TRANSACTION_REQUEST'), request, hashes: z.array(hash).max(MAX_HASHES) }),
   z.strictObject({ type: z.literal('TRANSACTION_RESPONSE'), ...answer }),
-  /** Requests the best transactions of the pool; answered by TRANSACTION_RESPONSE. */
-  z.strictObject({ type: z.literal('MEMPOOL_SYNC'), request }),
+  /** Requests the best transactions of the pool that are not in the Bloom filter; answered by TRANSACTION_RESPONSE. */
+  z.strictObject({ type: z.literal('MEMPOOL_SYNC'), request, filter: base64.optional() }),
   /** Without frames a request for signed address records, with frames the answer. */
   z.strictObject({ type: z.literal('PEER_DISCOVERY'), ...answer, frames: answer.frames.optional() }),
   /** Carries every other method of node/port/stack.ts. */

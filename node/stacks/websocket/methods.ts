@@ -1,5 +1,6 @@
 // Maps the methods of node/port/stack.ts to messages. A method has its own message if the specification defines one.
 // Requests for bodies and transactions consist of concatenated hashes, which these messages list.
+import { isPoolFilter } from '../../gossip/pool-filter.ts'
 import { type Method, methods } from '../../port/stack.ts'
 import { bytesOf, type Message, MessageError, type MessageOf, textOf } from './messages.ts'
 
@@ -16,6 +17,7 @@ export function questionOf(request: number, method: Method, bytes: Uint8Array): 
     case 'bodies':
       return { type: 'BLOCK_REQUEST', request, hashes: hashesOf(bytes) }
     case 'pool':
+      if (isPoolFilter(bytes)) return { type: 'MEMPOOL_SYNC', request, filter: textOf(bytes) }
       return bytes.length === 0
         ? { type: 'MEMPOOL_SYNC', request }
         : { type: 'TRANSACTION_REQUEST', request, hashes: hashesOf(bytes) }
@@ -37,7 +39,7 @@ export function requestOf(
     case 'TRANSACTION_REQUEST':
       return { method: 'pool', bytes: joined(question.hashes, maxRequestBytes('pool')) }
     case 'MEMPOOL_SYNC':
-      return { method: 'pool', bytes: new Uint8Array(0) }
+      return { method: 'pool', bytes: bytesOf(question.filter ?? '', maxRequestBytes('pool')) }
     case 'PEER_DISCOVERY':
       return { method: 'peers', bytes: new Uint8Array(0) }
     case 'SYNC_REQUEST': {
@@ -89,6 +91,7 @@ export function protocolOf(message: Message): string {
     case 'NEW_BLOCK':
     case 'NEW_TRANSACTION':
     case 'NEW_VOTE':
+    case 'COMPACT_RELAY':
       return 'gossip'
     case 'BLOCK_REQUEST':
     case 'BLOCK_RESPONSE':

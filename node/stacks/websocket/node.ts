@@ -5,6 +5,8 @@ import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { sample } from '../../../foundation/random.ts'
 import { SearchPace } from '../../peers/search-pace.ts'
 import {
+  type BlockForm,
+  type Holdings,
   type Method,
   type PeerAddress,
   type PeerId,
@@ -25,11 +27,11 @@ import { checkSize, MAX_ADDRESSES_PER_PEER, MAX_RECORD_BYTES, strayCost } from '
 import type { StackOptions } from '../options.ts'
 import { MessageRates } from '../rates.ts'
 import { type Announcement, headOf, isAnnouncement, topicOf } from './announcements.ts'
-import { parcelOf } from './channel.ts'
+import { type Parcel, parcelOf } from './channel.ts'
 import { Connections } from './connections.ts'
 import { Flooding } from './flooding.ts'
 import { peerRates } from './limits.ts'
-import { bytesOf, decodeMessage, type Message, MessageError } from './messages.ts'
+import { bytesOf, decodeMessage, type Message, MessageError, textOf } from './messages.ts'
 import { answerIn, protocolOf } from './methods.ts'
 import type { Peer } from './peer.ts'
 import { type Version, versionOf } from './version.ts'
@@ -40,6 +42,7 @@ const SEARCH_TIMEOUT_MS = 5_000
 const CONNECT_TIMEOUT_MS = 10_000
 
 const lanes = { block: 'block', transaction: 'transaction', vote: 'consensus' } as const
+const relayParcel = (bytes: Uint8Array) => parcelOf({ type: 'COMPACT_RELAY', data: textOf(bytes) })
 
 export class WebsocketNode implements Stack {
   readonly name = 'websocket'
@@ -96,14 +99,24 @@ export class WebsocketNode implements Stack {
     await receiveRecords(answer, peer.id, this.id, this.#events)
   }
 
-  /** Sends to all peers that subscribe to the topic, except the holders. Returns the number of peers that took it at once. */
-  broadcastMessage(message: Announcement, holders: ReadonlySet<PeerId> = new Set()): number {
+  /**
+   * Sends to all peers that subscribe to the topic, except the holders. Returns the number of peers that took it at once.
+   * With `bytes`, the object in the message, a large block is sent compactly to peers that support it.
+   */
+  broadcastMessage(message: Announcement, holders: ReadonlySet<PeerId> = new Set(), bytes?: Uint8Array): number {
     const topic = topicOf(message.type)!
-    const parcel = parcelOf(message)
+    let whole: Parcel | undefined
+    const parcelFor = ({ id, agreement }: Peer) => {
+      const compact =
+        topic === 'block' && agreement.takesCompactBlocks && bytes && this.#flooding.relay.compact(bytes, id)
+      if (compact) return this.#counted('compact', relayParcel(compact))
+      whole ??= parcelOf(message)
+      return topic === 'block' ? this.#counted('whole', whole) : whole
+    }
     return this.#connections
       .all()
       .filter(peer => peer.agreement.topics.has(topic) && !holders.has(peer.id))
-      .filter(peer => peer.channel.send(lanes[topic], parcel)).length
+      .filter(peer => peer.channel.send(lanes[topic], parcelFor(peer))).length
   }
 
   /** Throws MessageError when a connected peer must not send this message. */
@@ -115,6 +128,8 @@ export class WebsocketNode implements Stack {
       const bytes = answer.frames.reduce((sum, { length }) => sum + length, 0)
       if (!peer.requestClient.onAnswer(answer)) this.#rates.take('stray', from, strayCost(bytes))
     } else if (isAnnouncement(message)) this.#flooding.receive(message, from)
+    else if (message.type === 'COMPACT_RELAY' && this.#options.config.role !== 'light')
+      this.#flooding.receiveCompact(message.data, from)
     else if (this.#rates.take('control', from)) this.#handle(message, peer)
   }
 
@@ -135,7 +150,7 @@ export class WebsocketNode implements Stack {
     return this.#flooding.publish('block', block)
   }
 
-  async start(events: StackEvents): Promise<void> {
+  async start(events: StackEvents, holdings: Holdings): Promise<void> {
     const { config, genesisHash } = this.#options
     this.#events = events
     this.#connections = new Connections({
@@ -146,6 +161,7 @@ export class WebsocketNode implements Stack {
       version: () => versionOf(config.role, genesisHash, this.#record),
       onConnected: (peer, version) => this.#connected(peer, version),
       onDisconnected: (peer, reason) => {
+        this.#flooding.relay.lost(peer.id)
         events.onDisconnected(peer.info, reason)
         this.#reportMesh()
       },
@@ -155,7 +171,11 @@ export class WebsocketNode implements Stack {
     this.#flooding = new Flooding({
       maxBlockBytes: config.genesis.maxBlockBytes,
       events,
-      spread: (message, holders) => this.broadcastMessage(message, holders),
+      spread: (message, holders, bytes) => this.broadcastMessage(message, holders, bytes),
+      send: (to, bytes) =>
+        this.#connections.get(to)?.channel.send('block', this.#counted('missing', relayParcel(bytes))),
+      pooled: () => holdings.pooled(),
+      now: this.#now,
       rates: this.#rates,
     })
     await this.startNode(config.listen.p2p)
@@ -289,7 +309,7 @@ export class WebsocketNode implements Stack {
         peer.requestServer.answer(message).catch(() => undefined)
         break
       default:
-        throw new MessageError('malformed', `${message.type} is only allowed as the first message`)
+        throw new MessageError('malformed', `${message.type} is not expected on this connection`)
     }
   }
 
@@ -308,6 +328,11 @@ export class WebsocketNode implements Stack {
       this.#events.onMisbehaviour(peer.id, `${error.code}-frame`)
       this.#connections.abort(peer, 'broken message')
     }
+  }
+
+  #counted(form: BlockForm, parcel: Parcel): Parcel {
+    this.#events.onBlockSent?.(form, parcel.text.length)
+    return parcel
   }
 
   #reportMesh(): void {

@@ -7,6 +7,9 @@ import { type MessageOf, textOf } from './messages.ts'
 export const PROTOCOL_VERSION = 1
 export const OLDEST_VERSION = 1
 
+/** Capability of a node that takes part in compact relay. */
+const COMPACT = 'compact'
+
 export type Version = MessageOf<'VERSION'>
 
 /** A light node subscribes to no topic. `record` is null for a node that cannot be dialled. */
@@ -17,7 +20,7 @@ export function versionOf(role: NodeConfig['role'] | undefined, chain: string, r
     oldest: OLDEST_VERSION,
     chain,
     node: role === 'miner' ? 'mining' : role === 'light' ? 'light' : 'full',
-    capabilities: role === 'light' ? [...methods] : [...topics, ...methods],
+    capabilities: role === 'light' ? [...methods] : [...topics, ...methods, COMPACT],
     ...(record !== null && { record: textOf(record) }),
   }
 }
@@ -29,6 +32,7 @@ export interface Agreement {
   readonly topics: ReadonlySet<Topic>
   /** Methods that the peer serves. */
   readonly methods: ReadonlySet<Method>
+  readonly takesCompactBlocks: boolean
 }
 
 export type Negotiation =
@@ -57,5 +61,6 @@ export function negotiate(ours: Version, theirs: Version): Negotiation {
     node: theirs.node,
     topics: new Set(topics.filter(topic => capabilities.has(topic))),
     methods: new Set(methods.filter(method => capabilities.has(method))),
+    takesCompactBlocks: capabilities.has(COMPACT),
   }
 }

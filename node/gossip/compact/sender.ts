@@ -1,0 +1,86 @@
+// The sending half of compact relay: decides how a block is sent, and keeps it to answer requests for its transactions.
+import { bytesInBody } from '../../chain/body.ts'
+import { type Block, decodeBlock, encodeBody, equalBytes, type SignedTransaction } from '../../chain/index.ts'
+import type { PeerId } from '../../port/stack.ts'
+import type { MessageId } from '../flood.ts'
+import { encodeRelayMessage, MAX_PREFILLED_BYTES } from './messages.ts'
+import { shortIdsOf } from './short-ids.ts'
+
+/** Blocks kept for requests, which come a round trip after the block was sent. */
+const MAX_KEPT_BLOCKS = 32
+const MAX_KEPT_BYTES = 16 * 1_048_576
+/** The missing transactions, and after a collision all of them. More would let a few bytes cause any amount of upload. */
+const ANSWERS_PER_PEER = 2
+
+interface SentBlock {
+  readonly bytes: Uint8Array
+  /** Undefined when the block is sent whole. */
+  readonly compact: Uint8Array | undefined
+  /** Of the peers that were sent the compact block. */
+  readonly answersLeft: Map<PeerId, number>
+}
+
+export const bodyLengthOf = (transactions: readonly SignedTransaction[]): number =>
+  transactions.reduce((sum, transaction) => sum + bytesInBody(transaction), 0)
+
+export class CompactSender {
+  readonly #poolCount: () => number
+  /** The latest at the end. */
+  readonly #sent = new Map<MessageId, SentBlock>()
+  #keptBytes = 0
+
+  constructor(poolCount: () => number) {
+    this.#poolCount = poolCount
+  }
+
+  /** The encoded compact block; undefined when the whole block is better. `lacked`: what this node did not have of it. */
+  offer(id: MessageId, bytes: Uint8Array, lacked: readonly SignedTransaction[], to: PeerId): Uint8Array | undefined {
+    const { compact, answersLeft } = this.#sent.get(id) ?? this.#keep(id, bytes, this.#compactOf(id, bytes, lacked))
+    if (compact && !answersLeft.has(to)) answersLeft.set(to, ANSWERS_PER_PEER)
+    return compact
+  }
+
+  /** The encoded answer; undefined when the block is no longer kept or the peer has no answers left. */
+  answer(id: MessageId, wanted: readonly boolean[], to: PeerId): Uint8Array | undefined {
+    const sent = this.#sent.get(id)
+    const left = sent?.answersLeft.get(to)
+    if (!sent || !left) return undefined
+    sent.answersLeft.set(to, left - 1)
+    const { transactions } = decodeBlock(sent.bytes)
+    // A whole body keeps the bytes that it was decoded from.
+    const body = encodeBody(wanted.includes(false) ? transactions.filter((_, index) => wanted[index]) : transactions)
+    return encodeRelayMessage({ kind: 'answer', id, body })
+  }
+
+  #compactOf(id: MessageId, bytes: Uint8Array, lacked: readonly SignedTransaction[]): Uint8Array | undefined {
+    const block = blockIn(bytes)
+    if (!block) return undefined
+    const { header, transactions } = block
+    // A producer's own transactions carry the payload of its execution client, and are in no pool.
+    if (transactions.every(({ message }) => equalBytes(message.sender, header.message.producer))) return undefined
+    // A part of them would not save the round trip.
+    const prefilled = bodyLengthOf(lacked) <= MAX_PREFILLED_BYTES ? lacked : []
+    return encodeRelayMessage({ kind: 'block', id, header, prefilled, ...shortIdsOf(block, id, this.#poolCount()) })
+  }
+
+  #keep(id: MessageId, bytes: Uint8Array, compact: Uint8Array | undefined): SentBlock {
+    const sent = { bytes, compact, answersLeft: new Map() }
+    this.#sent.set(id, sent)
+    this.#keptBytes += bytes.length
+    for (const [oldest, block] of this.#sent) {
+      if (this.#sent.size <= MAX_KEPT_BLOCKS && this.#keptBytes <= MAX_KEPT_BYTES) break
+      this.#sent.delete(oldest)
+      this.#keptBytes -= block.bytes.length
+    }
+    return sent
+  }
+}
+
+/** Undefined when the bytes are no block: a stack gossips whatever its node publishes. */
+export function blockIn(bytes: Uint8Array): Block | undefined {
+  try {
+    return decodeBlock(bytes)
+  } catch {
+    return undefined
+  }
+}
