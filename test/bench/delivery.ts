@@ -1,6 +1,8 @@
 // Blocks through 20 processes with 50 ms on every link: when they arrive, how often, and against the fewest hops that
 // the mesh of that moment allows.
 import { setTimeout as delay } from 'node:timers/promises'
+import { byteCount } from '../../api/units.ts'
+import { MIN_BYTES_IN_BODY } from '../../node/chain/body.ts'
 import { scrape } from '../support/metrics.ts'
 import { describeStatuses, Network, until } from '../support/network.ts'
 import { type HeardEvent, NodeEvents } from '../support/node-events.ts'
@@ -62,7 +64,10 @@ export const delivery: Bench = async options => {
   return rows
 }
 
-/** Delay and floor of each delivery in milliseconds, duplicates for each, and what a node sent for each block. */
+/**
+ * Delay and floor of each delivery in milliseconds, duplicates for each, and what a node sent for each block: in all, and to
+ * relay the block, as a multiple of its size.
+ */
 export async function measureDelivery(
   { size, rate, payload }: typeof deliveryCases.small,
   { long, say }: BenchOptions,
@@ -96,7 +101,10 @@ export async function measureDelivery(
     const [delays, floors] = [measured.map(({ delayMs }) => delayMs), measured.map(({ floorMs }) => floorMs)]
     say(`${size}: ${delays.length} deliveries, ${duplicates.toFixed(2)} duplicates each`)
     const sentKiB = (after.sentBytes - before.sentBytes) / NODES / Math.max(1, spread / (NODES - 1)) / 1_024
-    return { delays, floors, duplicates, sentKiB }
+    // Blocks contain all the load of that time.
+    const blockBytes = (rate * (MIN_BYTES_IN_BODY + byteCount(payload)) * (Date.now() - from)) / 1_000
+    const relayedPerBlock = (after.relayedBytes - before.relayedBytes) / NODES / blockBytes
+    return { delays, floors, duplicates, sentKiB, relayedPerBlock }
   } finally {
     events.stop()
     await network.stop()
@@ -147,13 +155,14 @@ function distance(mesh: ReadonlyMap<string, readonly string[]>, from: string, to
   return undefined
 }
 
-async function totals(network: Network): Promise<{ firsts: number; duplicates: number; sentBytes: number }> {
+async function totals(network: Network) {
   const reads = await Promise.all(network.nodes.map(node => scrape(node.client.endpoint.statusUrl)))
   const sum = (name: string, labels: Record<string, string>) =>
     reads.reduce((total, read) => total + read(name, labels), 0)
   return {
     firsts: sum('trellis_node_gossip_messages_total', { topic: 'block' }),
     duplicates: sum('trellis_node_gossip_duplicates_total', { topic: 'block' }),
+    relayedBytes: sum('trellis_node_block_sent_bytes_total', {}),
     sentBytes: sum('trellis_node_link_delayed_bytes_total', { direction: 'out' }),
   }
 }

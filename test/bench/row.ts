@@ -20,7 +20,7 @@ export interface Row {
 export interface BenchOptions {
   /** The whole measurement instead of the version of a few minutes. */
   readonly long: boolean
-  /** For `clients`: the rows to measure, by their names up to a colon. */
+  /** For `clients`: the rows to measure, by their names up to a colon. For `versus`: its parts. */
   readonly only: RegExp
   /** For `clients`: how often to measure each, instead of the usual number. */
   readonly trials?: number | undefined

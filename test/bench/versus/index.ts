@@ -1,12 +1,14 @@
 // Trellis beside other projects and beside an older build of itself, in turns on the same cores.
-import { stacks } from '../../../api/stacks.ts'
+import { type StackName, stacks } from '../../../api/stacks.ts'
 import { packageFolder } from '../../../operator/local/program.ts'
 import { prepareChain } from '../../support/prepared-chain.ts'
 import { deliveryCases, LINK_MS, measureDelivery, NODES } from '../delivery.ts'
 import { climbLadder } from '../load.ts'
+import { figure } from '../report.ts'
 import { type Bench, percentile, type Row } from '../row.ts'
 import { syncOnce } from '../sync.ts'
 import { checkoutOf, healSeconds, quickstartCost } from './builds.ts'
+import { crowdSizes, largestCrowd } from './crowd.ts'
 import { buildPeers, cometbftLoad, cometbftSync, pubsubDelivery } from './peers.ts'
 
 /** The build from which the aims were set. */
@@ -84,25 +86,61 @@ const quickstart: Bench = async () => {
   ]
 }
 
-const heal: Bench = async () => {
-  const rows: Row[] = []
-  for (const stack of stacks)
-    rows.push({
+const heal =
+  (stack: StackName): Bench =>
+  async () => [
+    {
       name: `quickstart: heal on ${stack}`,
       value: await healSeconds(packageFolder(), stack),
       unit: 's',
       aim: '<= 2 s',
-    })
-  return rows
+    },
+  ]
+
+const bytes: Bench = async options => {
+  const { relayedPerBlock, sentKiB } = await measureDelivery(deliveryCases.large, options)
+  const note = `${Math.round(sentKiB)} KiB with the gossip of its transactions and all other traffic`
+  return [
+    {
+      name: 'bytes that a node sends to relay a block of 100 KiB',
+      note,
+      value: relayedPerBlock,
+      unit: 'x the block',
+      aim: '<= 0.1 x the block',
+    },
+  ]
 }
 
+const nodes: Bench = async ({ say }) => [
+  {
+    name: 'nodes on two cores that converge and heal',
+    note: `one head within 10 s after a partition of 20 s; tried in turn: ${crowdSizes.join(', ')}`,
+    value: await largestCrowd(crowdSizes, say),
+    unit: 'nodes',
+    aim: '>= 50 nodes',
+  },
+]
+
+/** By the names that `--only` selects. The rows of one part come from the same runs. */
+const parts: Readonly<Record<string, Bench>> = {
+  quickstart,
+  sync,
+  load,
+  delivery,
+  bytes,
+  nodes,
+  ...Object.fromEntries(stacks.map(stack => [`heal-${stack}`, heal(stack)])),
+}
+const needingPeers = [sync, load, delivery]
+
 export const versus: Bench = async options => {
-  await buildPeers(options.say)
+  const chosen = Object.entries(parts).flatMap(([name, part]) => (options.only.test(name) ? [part] : []))
+  if (chosen.some(part => needingPeers.includes(part))) await buildPeers(options.say)
   const rows: Row[] = []
-  for (const part of [quickstart, sync, load, delivery, heal]) {
+  for (const part of chosen) {
     const measured = await part(options)
     for (const { name, value, unit, ratio } of measured)
-      options.say(`${name}: ${value.toFixed(1)} ${unit}${ratio === undefined ? '' : `, ratio ${ratio.toFixed(2)}`}`)
+      options.say(`${name}: ${figure(value)} ${unit}${ratio === undefined ? '' : `, ratio ${ratio.toFixed(2)}`}`)
     rows.push(...measured)
   }
   return rows
