@@ -21,6 +21,7 @@ import { Pool } from './chain/pool.ts'
 import { encodeSnapshot } from './chain/snapshot.ts'
 import { steadyNow } from './clock.ts'
 import { Payloads } from './execution/payloads.ts'
+import { POOL_FILTER } from './gossip/pool-filter.ts'
 import type { NodeContext } from './node-context.ts'
 import { storeEvidence } from './observe/evidence.ts'
 import type { PeerId, Stack, Topic } from './port/stack.ts'
@@ -63,7 +64,7 @@ export class Ledger {
   readonly votes: VoteProcessor
   readonly mempool: Mempool
   readonly readers: Omit<ServeReaders, 'status'>
-  readonly capabilities: readonly string[] = []
+  readonly capabilities: readonly string[] = [POOL_FILTER]
   readonly #context: NodeContext
   readonly #snapshots: Snapshots
   readonly #load: LoadGenerator | undefined
@@ -174,8 +175,8 @@ export class Ledger {
     return this.votes.addCertificate(bytes)
   }
 
-  peerReady(peer: PeerId, stack: Stack): void {
-    void this.mempool.pull(stack, peer)
+  peerReady(peer: PeerId, stack: Stack, capabilities: readonly string[]): void {
+    void this.mempool.pull(stack, peer, capabilities)
   }
 
   /** The disk comes first, so after a crash the node has all of the snapshot or starts again. */

@@ -8,6 +8,7 @@ import { PeerNames } from './peering/peer-names.ts'
 import { Peering } from './peering/peering.ts'
 import { ExchangeServer } from './peers/exchange.ts'
 import {
+  type BlockForm,
   type Method,
   type PeerId,
   type PeerInfo,
@@ -49,7 +50,7 @@ export interface ChainService extends ChainReader {
   /** Takes a certificate from sync; false when it proves nothing or is forged. */
   addCertificate(bytes: Uint8Array): Promise<boolean>
   /** Called with each peer once its first status shows that it is on our chain. */
-  peerReady(peer: PeerId, stack: Stack): void
+  peerReady(peer: PeerId, stack: Stack, capabilities: readonly string[]): void
   /** Moves a chain that is at genesis to the snapshot's checkpoint; absent where no state is kept. */
   install?(snapshot: AssembledSnapshot): Promise<void>
 }
@@ -192,6 +193,10 @@ export class Network implements StackEvents, ChainListener {
     this.#context.metrics.get('trellis_node_gossip_duplicates_total').inc({ topic })
   }
 
+  onBlockSent(form: BlockForm, bytes: number): void {
+    this.#context.metrics.get('trellis_node_block_sent_bytes_total').inc({ form }, bytes)
+  }
+
   onMeshControl(change: 'graft' | 'prune', topic: Topic, direction: 'in' | 'out'): void {
     const { metrics } = this.#context
     const name = change === 'graft' ? 'trellis_node_mesh_grafts_total' : 'trellis_node_mesh_prunes_total'
@@ -288,7 +293,7 @@ export class Network implements StackEvents, ChainListener {
         this.#snapshotSyncer?.onStatus(peer, status)
         if (this.#ready.has(peer)) return
         this.#ready.add(peer)
-        if (!this.isSyncHeld()) this.#ledger.peerReady(peer, this.stack)
+        if (!this.isSyncHeld()) this.#ledger.peerReady(peer, this.stack, status.capabilities)
       },
       onWrongPeer: (peer, verdict) => {
         log.info('incompatible peer', { peer, reason: verdict.reason })
