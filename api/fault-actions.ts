@@ -1,6 +1,8 @@
 // What a fault can do: one entry for each kind of action, with its fields and the values they become. The schema of a fault,
 // the list of kinds and the rules of the API server derive from this table.
+
 import { z } from 'zod'
+import { attackStrategies, floodRate, type StrategyName } from './attack.ts'
 import { RATE_MEANING } from './link.ts'
 import { image } from './pod-settings.ts'
 import { bytesPerSecond, duration, milliseconds, percent, percentage, rate } from './units.ts'
@@ -34,6 +36,14 @@ export interface PartitionAction {
   readonly each?: Together | undefined
 }
 
+export interface AttackAction {
+  readonly kind: 'attack'
+  readonly strategy: StrategyName
+  readonly requestsPerSecond: number
+  readonly recoverWithinMs: number
+  readonly dropWithinMs?: number
+}
+
 interface Staggered {
   /** From one target to the next, milliseconds; absent when all are hit at once. */
   readonly staggerMs?: number | undefined
@@ -48,6 +58,7 @@ export interface Build {
 /** The action of a fault as values. */
 export type FaultAction =
   | PartitionAction
+  | AttackAction
   | {
       readonly kind: 'latency'
       readonly delayMs: number
@@ -76,7 +87,7 @@ export type FaultAction =
   | { readonly kind: 'clock'; readonly offsetMs: number }
 export type ActionKind = FaultAction['kind']
 
-type ActsOn = 'links' | 'processes' | 'clocks'
+type ActsOn = 'links' | 'processes' | 'clocks' | 'attackers'
 interface ActionType<On extends ActsOn, Schema extends z.ZodType, Action extends FaultAction> {
   readonly actsOn: On
   readonly schema: Schema
@@ -209,6 +220,28 @@ const actionTypes = {
     resolve: ({ ahead, behind = '0s' }) => ({
       kind: 'clock',
       offsetMs: ahead ? milliseconds(ahead) : -milliseconds(behind),
+    }),
+  }),
+  /** All attackers of the testnet attack the selected nodes. */
+  attack: define({
+    actsOn: 'attackers',
+    schema: z.strictObject({
+      strategy: z.enum(attackStrategies),
+      requestsPerSecond: floodRate
+        .meta({ description: 'Of a `flood`: from each identity to each victim' })
+        .default(100),
+      recoverWithin: duration({ min: '1s', max: '1h' })
+        .meta({ description: 'Longest time that a victim may be off the honest chain' })
+        .default('20s'),
+      dropWithin: duration({ min: '1s', max: '1h' })
+        .meta({ description: 'Time in which each victim must drop the identities that attack it' })
+        .optional(),
+    }),
+    resolve: ({ recoverWithin, dropWithin, ...fields }) => ({
+      kind: 'attack',
+      ...fields,
+      recoverWithinMs: milliseconds(recoverWithin),
+      ...(dropWithin && { dropWithinMs: milliseconds(dropWithin) }),
     }),
   }),
 } satisfies { readonly [Kind in ActionKind]: ActionType<ActsOn, z.ZodType, FaultAction & { readonly kind: Kind }> }

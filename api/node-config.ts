@@ -1,5 +1,7 @@
 // The configuration of one node process: written by a driver (operator/local, operator/kubernetes), read by node/config.ts.
+
 import { z } from 'zod'
+import { defencesSchema, MAX_ATTACKED_NODES, MAX_IDENTITIES } from './attack.ts'
 import { linkSchema } from './link.ts'
 import { logLevels } from './log-line.ts'
 
@@ -139,7 +141,7 @@ export const nodeConfigSchema = z.strictObject({
   name: z.string().min(1).max(63),
   testnet: z.string().min(1).max(63),
   group: z.string(),
-  role: z.enum(['bootstrap', 'miner', 'full', 'light', 'load']),
+  role: z.enum(['bootstrap', 'miner', 'full', 'light', 'load', 'attacker']),
   region: z.string(),
   dataDir: z.string(),
   logLevel: z.enum(logLevels).default('info'),
@@ -149,6 +151,8 @@ export const nodeConfigSchema = z.strictObject({
     network: hex32,
     /** Seed of the validator key; present on miners. */
     validator: hex32.optional(),
+    /** Seeds of an attacker's further network identities. */
+    identities: z.array(hex32).max(MAX_IDENTITIES).optional(),
   }),
   listen: z.strictObject({ host: z.string(), p2p: port, websocket: port.optional(), http: port, admin: port }),
   /** Address others reach this node at; the listen host when absent. */
@@ -156,6 +160,11 @@ export const nodeConfigSchema = z.strictObject({
   /** Bearer token of the administration port; without it the port must be on loopback. */
   adminToken: z.string().min(16).optional(),
   network,
+  defences: defencesSchema.optional(),
+  /** Of an attacker: the honest nodes of its testnet. It refuses all other peers. */
+  attacker: z
+    .strictObject({ roster: z.array(peers.element.extend({ validator: hex32.optional() })).max(MAX_ATTACKED_NODES) })
+    .optional(),
   /** Defines the permanent links; rows from the administration port are composed with them. */
   ...roster,
   load: z

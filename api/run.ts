@@ -1,5 +1,7 @@
 // The record of a run: one JSON file with everything that the verdict needs, so that a run can be judged again later.
+
 import { z } from 'zod'
+import { attackReportSchema } from './attack.ts'
 import type { Experiment } from './experiment-values.ts'
 import { actionKinds } from './fault-actions.ts'
 import { joinTimeSchema } from './join-time.ts'
@@ -54,6 +56,8 @@ const testnetFactsSchema = z.object({
   /** Longest one-way delay between two regions, with its jitter; absent in older records. */
   latencyMs: millis.optional(),
   nodes: z.array(runNodeSchema).min(1).max(MAX_RUN_NODES),
+  /** Names of the attackers. They are not among `nodes`, so they are neither sampled nor judged. */
+  attackers: z.array(node).max(MAX_RUN_NODES).optional(),
 })
 
 export const digestSchema = z.object({
@@ -108,6 +112,8 @@ const windowSchema = z.object({
     .array(z.object({ node, at: millis, until: millis.nullable(), pid: z.int().nullable().optional() }))
     .max(MAX_RUN_NODES)
     .optional(),
+  /** For attacks: what each attacker reported at the end. */
+  attacks: z.array(attackReportSchema.extend({ node })).max(MAX_RUN_NODES).optional(),
   /** Counters of the nodes with link rows at the end of the window, without links that carried no bytes. */
   counters: z.array(z.object({ node, links: z.array(linkCountersSchema).max(MAX_LINKS) })).max(MAX_RUN_NODES),
 })

@@ -1,6 +1,8 @@
 // The Testnet kind: describes the network to run.
 // The schema keeps units as text and layers separate; operator/testnet turns a checked document into nodes.
+
 import { z } from 'zod'
+import { defencesSchema, MAX_IDENTITIES } from './attack.ts'
 import { RATE_MEANING } from './link.ts'
 import { API_VERSION, leadingName, metadata, objectName } from './metadata.ts'
 import { places } from './places.ts'
@@ -29,7 +31,7 @@ const testnetName = leadingName(30, 'quickstart')
 const groupName = objectName(20, 'miners')
 const regionName = objectName(63, 'frankfurt')
 
-export const roles = ['bootstrap', 'miner', 'full', 'light', 'load'] as const
+export const roles = ['bootstrap', 'miner', 'full', 'light', 'load', 'attacker'] as const
 export type Role = (typeof roles)[number]
 
 export const consensuses = ['chain', 'dag'] as const
@@ -162,6 +164,7 @@ const network = z.strictObject({
     .default([]),
   discovery: discovery.optional(),
   limits: limits.optional(),
+  defences: defencesSchema.optional(),
   gossipsub: gossipsub.optional(),
   casper: casper.optional(),
   kademlia: kademlia.optional(),
@@ -193,6 +196,12 @@ const group = z.strictObject({
   name: groupName,
   role: z.enum(roles),
   count: z.int().min(1).max(MAX_NODES).default(1),
+  identities: z
+    .int()
+    .min(1)
+    .max(MAX_IDENTITIES)
+    .meta({ description: 'Of attackers: the peers that each node appears as; 1 when absent (docs/attacks.md).' })
+    .optional(),
   joins: joins
     .meta({
       description:

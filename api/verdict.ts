@@ -14,6 +14,10 @@ export const findingIds = [
   'canaries',
   'blocks',
   'baseline',
+  'victims',
+  'honest-delivery',
+  'recognised',
+  'attack-cost',
 ] as const
 export type FindingId = (typeof findingIds)[number]
 

@@ -7,6 +7,7 @@ import { MAX_FAULT_MS } from '../api/experiment.ts'
 import { resolveExperiment } from '../api/experiment-values.ts'
 import { didYouMean } from '../api/explain.ts'
 import { milliseconds } from '../api/units.ts'
+import { checkAttacks } from './check-attacks.ts'
 import { type CompiledFault, compile, endOf, staggerOf, whyOnlyKernel } from './matrix.ts'
 import type { SelectableNode } from './select.ts'
 import { fewestNodes, namedNodes } from './shapes/index.ts'
@@ -41,6 +42,7 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
     fix: didYouMean(value, valid) ?? `it has ${valid.slice(0, 16).join(', ')}${valid.length > 16 ? ', ...' : ''}`,
   })
   const compiled = compile(resolveExperiment(experiment), nodes)
+  violations.push(...checkAttacks(compiled, nodes))
   for (const [index, fault] of spec.faults.entries()) {
     const path: Path = ['spec', 'faults', index]
     const before = violations.length

@@ -1,4 +1,5 @@
 // Turns faults into the link matrix, and the matrix into one row for each node.
+import { isHonest } from '../api/attack.ts'
 import type { Experiment, ExperimentFault } from '../api/experiment-values.ts'
 import { type FaultAction, isProcessAction } from '../api/fault-actions.ts'
 import {
@@ -35,7 +36,8 @@ export function compile(
   experiment: Pick<Experiment, 'seed' | 'faults'>,
   nodes: readonly SelectableNode[],
 ): CompiledFault[] {
-  return experiment.faults.map(fault => compileFault(fault, nodes, experiment.seed))
+  const honest = nodes.filter(isHonest)
+  return experiment.faults.map(fault => compileFault(fault, honest, experiment.seed))
 }
 
 function compileFault(fault: ExperimentFault, nodes: readonly SelectableNode[], seed: string): CompiledFault {
@@ -70,6 +72,7 @@ function linkOf(action: FaultAction): Link {
     case 'restart':
     case 'replace':
     case 'clock':
+    case 'attack':
       return openLink
   }
 }

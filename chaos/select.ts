@@ -9,6 +9,8 @@ export interface SelectableNode {
   readonly group: string
   readonly role: string
   readonly region: string
+  /** Needed of attackers only (check-attacks.ts). */
+  readonly weight?: number
 }
 
 /** Nodes that match every criterion given, then a seeded sample of them; in the testnet's order. May be empty. */

@@ -3,4 +3,11 @@ import { nodeConfigSchema, rosterSchema } from '../api/node-config.ts'
 import { Node } from './node.ts'
 import { runProcess } from './run-process.ts'
 
-runProcess({ schema: nodeConfigSchema, roster: rosterSchema, create: (config, log) => new Node(config, log) })
+runProcess({
+  schema: nodeConfigSchema,
+  roster: rosterSchema,
+  create: async (config, log) =>
+    config.role === 'attacker'
+      ? new (await import('./attacker/attacker.ts')).Attacker(config, log)
+      : new Node(config, log),
+})

@@ -1,4 +1,5 @@
 // One node: opens its store, creates the ledger and the network, serves HTTP, and closes them in order.
+import type { Router } from 'express'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { genesisBlock } from './chain/index.ts'
@@ -49,7 +50,16 @@ export interface NodeExecution {
   readonly view: (own: NodeReader) => NodeReader
 }
 
+/** How a node is connected to the outside. */
+export interface NodeWiring {
+  readonly createStack: typeof createStack
+  /** Of several nodes in one process, only one does. */
+  readonly servesHttp: boolean
+  readonly adminRoutes?: Router
+}
+
 export class Node {
+  readonly #wiring: NodeWiring
   readonly #execution: NodeExecution | undefined
   readonly #context: NodeContext
   readonly #startedAt = Date.now()
@@ -64,7 +74,13 @@ export class Node {
   #storeFailure: string | undefined
   #left: Promise<void> | undefined
 
-  constructor(config: NodeConfig, log: Log, execution?: NodeExecution) {
+  constructor(
+    config: NodeConfig,
+    log: Log,
+    execution?: NodeExecution,
+    wiring: NodeWiring = { createStack, servesHttp: true },
+  ) {
+    this.#wiring = wiring
     this.#execution = execution
     const metrics = createMetrics({ testnet: config.testnet, node: config.name, group: config.group })
     // Events carry the true time: those of several nodes could not be ordered if one had a skewed clock.
@@ -101,7 +117,7 @@ export class Node {
       genesis: chain.genesisHash,
       peerId: stack.id,
     })
-    await this.#serve(parts)
+    if (this.#wiring.servesHttp) await this.#serve(parts)
     await parts.network.start()
     // The disk may have failed during the start.
     if (this.#storeFailure !== undefined) return await this.#leave(parts)
@@ -174,7 +190,7 @@ export class Node {
       onRow: (id, change) => observer.events.emit({ kind: 'faults', id, change }),
     })
     const transports = linkTransport(links)
-    const stack = await createStack({
+    const stack = await this.#wiring.createStack({
       config,
       genesisHash: chain.genesisHash,
       wrapTransport: factory => transports.wrap(factory),
@@ -215,6 +231,7 @@ export class Node {
       await startAdminServer({
         host,
         port: admin,
+        routes: this.#wiring.adminRoutes,
         ...(config.adminToken !== undefined && { token: config.adminToken }),
         control: {
           faults: links,

@@ -24,7 +24,7 @@ export interface ProcessParts<Config extends Roster, R extends Roster> {
   readonly schema: z.ZodType<Config>
   /** The part of the configuration that is read again while the process runs. */
   readonly roster: z.ZodType<R>
-  readonly create: (config: Config, log: Log) => Runnable<R>
+  readonly create: (config: Config, log: Log) => Runnable<R> | Promise<Runnable<R>>
 }
 
 type Common = Pick<NodeConfig, 'name' | 'logLevel' | 'dataDir' | 'listen'> & {
@@ -61,9 +61,9 @@ async function run<Config extends Common & Roster, R extends Roster>(
   process.once('SIGTERM', leave)
   process.once('SIGINT', leave)
   await standBy(config, (message, fields) => own.info(message, fields))
+  const running = await create(config, own)
   process.off('SIGTERM', leave)
   process.off('SIGINT', leave)
-  const running = create(config, own)
   const watch = new RosterWatch({
     files,
     schema: roster,

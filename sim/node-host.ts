@@ -1,7 +1,9 @@
 // The host of one node. Each start of the node is a process of the simulation; its data stay.
+
 import { join } from 'node:path'
 import type { NodeConfig } from '../api/node-config.ts'
 import { WIPE_FILE } from '../api/wipe.ts'
+import { Attacker } from '../node/attacker/attacker.ts'
 import { Node } from '../node/node.ts'
 import type { Log } from '../node/observe/log.ts'
 import {
@@ -30,7 +32,7 @@ export class NodeHost {
   #starts = 0
   #process: SimulatedProcess | undefined
   /** Undefined until the first event of the process. */
-  #node: Node | undefined
+  #node: Node | Attacker | undefined
   /** Ends the last kill or pause. */
   #undo: SimulatedTimer | undefined
 
@@ -77,7 +79,7 @@ export class NodeHost {
     if (this.#process) return
     this.#process = createProcess(this.#kernel.host, ++this.#starts)
     schedule(this.#process, START_MS, () => {
-      this.#node = new Node(this.#config, this.#log)
+      this.#node = new (this.#config.role === 'attacker' ? Attacker : Node)(this.#config, this.#log)
       void this.#node.start().catch(error => Promise.reject(new Error(`${this.#config.name} cannot run: ${error}`)))
     })
   }

@@ -101,6 +101,15 @@ export class SimulatedSocket {
   }
 }
 
+const FIRST_CHOSEN_PORT = 60_000
+
+/** The port of a listener that asks for port 0. */
+export function unusedPort(): number {
+  let port = FIRST_CHOSEN_PORT
+  while (ownHost().ports.has(port)) port++
+  return port
+}
+
 /** `accept` runs in the calling process. Returns the function that closes the port. */
 export function openPort(port: number, accept: Port['accept']): () => void {
   const { ports } = ownHost()

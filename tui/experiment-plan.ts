@@ -9,7 +9,7 @@ import { checkAgainst } from '../chaos/check.ts'
 import { type ExperimentPlan, planExperiment, type TestnetOutlook } from '../chaos/foresight.ts'
 import { stateRoot } from '../operator/local/state-folder.ts'
 import { chooseTestnet, type LocalTestnet } from '../operator/local/testnets.ts'
-import { expand } from '../operator/testnet/expand.ts'
+import { expand, placements } from '../operator/testnet/expand.ts'
 import { testnetFacts } from '../operator/testnet/facts.ts'
 import { experimentOn } from '../operator/testnet/heal-time.ts'
 import { readTestnet, refuse } from './documents.ts'
@@ -65,7 +65,7 @@ export function planRuns(
     if ('violations' in varied) return varied.violations
     const testnet = varied.value
     const facts = testnetFacts(expand(testnet), () => '', now)
-    const violations = checkAgainst(run.experiment, facts.name, facts.nodes)
+    const violations = checkAgainst(run.experiment, facts.name, placements(testnet))
     if (violations.length > 0) return violations
     const around = surroundingsOf(
       testnet,

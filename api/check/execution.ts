@@ -12,6 +12,7 @@ const MIN_BLOCK_SIZE = '512KiB'
 const unfitRoles: Readonly<Record<Role, string | null>> = {
   miner: null,
   full: null,
+  attacker: "attackers test Trellis' own nodes only",
   bootstrap: 'execution clients have fixed peers, so their nodes discover none',
   light: 'a light node has no payloads to execute',
   load: "blocks contain transactions of Ethereum, and a load node sends Trellis' own",

@@ -66,11 +66,12 @@ function checkLayer(
     ...checkRegion(layer, path, regions),
     ...checkDegrees(merged, layer.network ?? {}, [...path, 'network']),
   ]
-  if (layer.weight !== undefined && group.role !== 'miner') {
+  const isOfAttackers = group.role === 'attacker' && layer === group
+  if (layer.weight !== undefined && group.role !== 'miner' && !isOfAttackers) {
     violations.push({
       path: [...path, 'weight'],
       atKey: true,
-      message: `does not apply to role \`${group.role}\`: only miners have weight`,
+      message: `does not apply to role \`${group.role}\`: only miners have weight, and whole groups of attackers`,
       fix: 'remove it or write `role: miner`',
     })
   }

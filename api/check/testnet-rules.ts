@@ -34,8 +34,8 @@ const OWN_ACCOUNTS = `(${sum('load')} * self.?load.?accounts.orValue(${builtInLo
 const groups: readonly Rule[] = [
   {
     path: 'spec.groups[]',
-    rule: "self.role == 'miner' || !has(self.weight)",
-    message: 'applies to role miner only',
+    rule: "self.role == 'miner' || self.role == 'attacker' || !has(self.weight)",
+    message: 'applies to role miner only, or to attackers',
     fieldPath: '.weight',
   },
   {

@@ -690,13 +690,6 @@ export const bad: readonly BadCase[] = [
     'own name',
   ),
   one(
-    'a role that does not work yet',
-    testnetText({ groups: [boot, miners, { name: 'a', role: 'attacker' }] }),
-    'spec.groups[2].role',
-    'is not one of',
-    'this version has',
-  ),
-  one(
     'a role misspelt',
     testnetText({ groups: [boot, miners, { name: 'l', role: 'miners' }] }),
     'spec.groups[2].role',

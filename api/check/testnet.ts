@@ -1,7 +1,9 @@
 // The kind Testnet for the parser: schema, rules between fields, and hints for common mistakes.
+
 import type { Path, RuleViolation } from '../errors.ts'
 import type { Kind } from '../parse.ts'
 import { type Testnet, testnetSchema } from '../testnet.ts'
+import { checkAttackers } from './attackers.ts'
 import { checkChain } from './chain.ts'
 import { checkExecution } from './execution.ts'
 import { checkGroups } from './groups.ts'
@@ -19,6 +21,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkNetwork(testnet),
     ...checkStack(testnet),
     ...checkLight(testnet),
+    ...checkAttackers(testnet),
     ...checkChain(testnet),
     ...checkProtocol(testnet),
     ...checkExecution(testnet),
@@ -51,7 +54,6 @@ const hints: readonly (readonly [pattern: string, fix: string])[] = [
   ['spec.groups.*.overrides.*.image', SAME_IN_GROUP],
   ['spec.groups.*.overrides.*.resources', SAME_IN_GROUP],
   ['spec.groups.*.overrides.*.storage', SAME_IN_GROUP],
-  ['spec.groups.*.role=attacker', 'this version has bootstrap, miner, full, light and load'],
 ]
 
 function hint(path: Path, value: unknown): string | undefined {

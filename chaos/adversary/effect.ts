@@ -42,6 +42,8 @@ export function weakness(simulation: Simulation, window: FaultWindow): TrueFindi
     }
     case 'clock':
       return isSeen(simulation, window) ? undefined : finding('maybe', 'a target hardly answered during the fault')
+    case 'attack':
+      throw new Error('attacks are not drawn')
     case 'corruption':
       return sum(link => link.delayedBytes) === 0 ? finding('plain', 'damaged nothing') : undefined
     case 'kill':

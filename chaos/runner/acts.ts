@@ -1,10 +1,12 @@
 // How to inject each kind of fault into one node and lift it again. fault.ts decides when.
+
 import type { ProcessAction } from '../../api/fault-actions.ts'
 import type { ClockSkew } from '../../api/node-config.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import type { FaultWindow } from '../../api/run.ts'
 import { pause } from '../../foundation/pause.ts'
 import { type CompiledFault, rowsOf } from '../matrix.ts'
+import { attackStore } from './attack-store.ts'
 import type { Processes } from './processes.ts'
 import type { ChaosTarget, FaultStore, ProcessAct } from './target.ts'
 
@@ -73,6 +75,17 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
         window.counters.push({ node, links: links.slice(0, MAX_LISTED_LINKS).map(link => ({ ...link })) })
       })
     }
+    case 'attack': {
+      const { strategy, requestsPerSecond } = action
+      const order = (_node: string, endsAt: number) => ({
+        id,
+        strategy,
+        requestsPerSecond,
+        victims: [...targets],
+        endsAt,
+      })
+      return leasedActuator(target.testnet.attackers ?? [], attackStore(target.nodes, window), order, context)
+    }
     case 'clock': {
       const { offsetMs } = action
       const clocks: FaultStore<ClockSkew> = target.clocks ?? { put: noClocks, end: noClocks, inForce: noClocks }
@@ -85,10 +98,10 @@ const noClocks = async (): Promise<never> => {
   throw new Error('the clocks of these nodes cannot be skewed')
 }
 
-/** For link rows and skews, which a store holds for each node under a lease. */
+/** For link rows, skews and attacks, which a store holds for each node under a lease. */
 function leasedActuator<Item extends { readonly id: string; readonly endsAt: number }>(
   targets: readonly string[],
-  store: FaultStore<Item>,
+  store: Omit<FaultStore<Item>, 'inForce'>,
   item: (node: string, endsAt: number) => Item,
   { id, now, isStopped, isGone }: ActuatorContext,
   counted: (node: string, status: FaultStatus) => void = () => {},

@@ -1,5 +1,7 @@
 // One node's HTTP ports, as the runner uses them. Every call has a deadline and a bounded answer.
+
 import { z } from 'zod'
+import { type AttackOrder, type AttackReport, attackReportSchema } from '../../api/attack.ts'
 import type { LinkRow } from '../../api/link.ts'
 import { type ClockSkew, clockSkewSchema } from '../../api/node-config.ts'
 import type { FaultStatus, NodeStatus } from '../../api/observation.ts'
@@ -97,6 +99,18 @@ export class NodeClient {
 
   async deleteSkew(id: string, options: NodeCallOptions): Promise<void> {
     await unlessMissing(z.unknown(), this.#admin('DELETE', `/v1/clock/${encodeURIComponent(id)}`, options))
+  }
+
+  async putAttack(order: AttackOrder, options: NodeCallOptions): Promise<void> {
+    await this.#admin('PUT', `/v1/attacks/${encodeURIComponent(order.id)}`, options, order)
+  }
+
+  /** Ends the attack; undefined when the attacker remembers no such attack. */
+  async deleteAttack(id: string, options: NodeCallOptions): Promise<AttackReport | undefined> {
+    return await unlessMissing(
+      attackReportSchema,
+      this.#admin('DELETE', `/v1/attacks/${encodeURIComponent(id)}`, options),
+    )
   }
 
   /** Id of the transaction. Rejects with NodeRefused when the pool does not take it. */

@@ -1,6 +1,8 @@
 // Finding 1: each fault took effect, shown by the counters of this fault. Without that the other findings prove nothing.
+
 import type { ActionKind } from '../../api/fault-actions.ts'
 import type { Finding } from '../../api/verdict.ts'
+import { attackEffect } from './attack.ts'
 import { clockEffect } from './effect-clock.ts'
 import { bandwidthEffect, corruptionEffect, latencyEffect, lossEffect } from './effect-links.ts'
 import { partitionEffect } from './effect-partition.ts'
@@ -22,6 +24,7 @@ const effects: Readonly<Record<ActionKind, (observations: Observations, window: 
   restart: restartEffect,
   replace: replaceEffect,
   clock: clockEffect,
+  attack: attackEffect,
 }
 
 export function effect(observations: Observations): Finding {

@@ -1,7 +1,9 @@
 // The verdict: a pure function of the recorded run. docs/verdict.md defines what it means.
+
 import type { RunRecord } from '../../api/run.ts'
 import type { Finding, FindingId, Result, Verdict } from '../../api/verdict.ts'
 import { apart } from './apart.ts'
+import { attackCost } from './attack.ts'
 import { baseline } from './baseline.ts'
 import { blocks } from './blocks.ts'
 import { canaries } from './canaries.ts'
@@ -10,12 +12,15 @@ import { during } from './during.ts'
 import { effect } from './effect.ts'
 import { end } from './end.ts'
 import { finality } from './finality.ts'
+import { honestDelivery } from './honest-delivery.ts'
 import { mesh } from './mesh.ts'
 import { type Observations, observe } from './observations.ts'
 import { oneHead } from './one-head.ts'
 import { phasesOf } from './phases.ts'
+import { attackersRecognised } from './recognised.ts'
 import { reconnected } from './reconnected.ts'
 import { reorgDepth } from './reorg-depth.ts'
+import { victimsView } from './victims.ts'
 
 /** Returns undefined when the finding does not apply to the experiment. */
 type Check = (observations: Observations) => Finding | undefined
@@ -34,6 +39,10 @@ const healingChecks: readonly Check[] = [
   canaries,
   blocks,
   baseline,
+  victimsView,
+  honestDelivery,
+  attackersRecognised,
+  attackCost,
 ]
 /** For a network whose sides are expected to stay apart: without the checks that need one chain. */
 const apartChecks: readonly Check[] = [effect, conditions, apart, end, reorgDepth, finality, during]

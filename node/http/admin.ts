@@ -1,7 +1,7 @@
 // The administration server: link rows, the chain's clock, peers and the process itself. It listens on loopback or
 // requires a bearer token.
 import { BlockList, isIP } from 'node:net'
-import express, { type Express } from 'express'
+import express, { type Express, type Router } from 'express'
 import type { z } from 'zod'
 import type { LinkRow } from '../../api/link.ts'
 import { clockSkewSchema, linkRowSchema } from '../../api/node-config.ts'
@@ -25,6 +25,8 @@ export interface AdminOptions {
   /** When present, every request must carry it, also on loopback. */
   readonly token?: string
   readonly control: NodeControl
+  /** Further routes, behind the same authorization. */
+  readonly routes?: Router | undefined
   readonly onDefect: (error: unknown, path: string) => void
 }
 
@@ -56,7 +58,7 @@ export function isLoopback(host: string): boolean {
   return version !== 0 && loopback.check(host, version === 6 ? 'ipv6' : 'ipv4')
 }
 
-function adminApp({ token, control, onDefect }: AdminOptions): Express {
+function adminApp({ token, control, routes, onDefect }: AdminOptions): Express {
   const app = express()
   app.disable('x-powered-by')
   app.disable('etag')
@@ -65,6 +67,7 @@ function adminApp({ token, control, onDefect }: AdminOptions): Express {
     authorize(request)
     next()
   })
+  if (routes) app.use(routes)
 
   app.get('/v1/faults', (request, response) => {
     onlyQuery(request, 'ended')
@@ -151,7 +154,12 @@ function fieldOf({ code }: RowRefused): string {
 }
 
 /** The body, checked by the schema; its id must be that of the path. @throws HttpError */
-function bodyOf<T extends { readonly id: string }>(schema: z.ZodType<T>, what: string, body: unknown, id: string): T {
+export function bodyOf<T extends { readonly id: string }>(
+  schema: z.ZodType<T>,
+  what: string,
+  body: unknown,
+  id: string,
+): T {
   if (body === undefined) throw new HttpError('bad-request', `body: expected ${what} as application/json`, 'body')
   const parsed = schema.safeParse(body)
   if (!parsed.success) {

@@ -14,6 +14,9 @@ export const MAX_NEW_PER_SOURCE = 128
 /** After so many failures a new address makes room for any other. */
 const HOPELESS_ATTEMPTS = 10
 
+/** A connection that is lost sooner was not wanted by the peer. */
+const REBUFF_WITHIN_MS = 1_000
+
 export type AddressSource = 'bootstrap' | 'static' | 'dht' | 'exchange'
 
 export interface BookEntry {
@@ -32,6 +35,8 @@ export interface BookEntry {
   /** When the connection was lost; null while connected, or after either side closed it on purpose. */
   lostAt: number | null
   latencyMs: number | null
+  /** Connections in a row that the peer closed at once, as it does when it has banned us. */
+  rebuffs?: number
 }
 
 export class AddressBook {
@@ -79,6 +84,8 @@ export class AddressBook {
     const entry = this.#entries.get(id)
     if (entry === undefined) return
     entry.lostAt = lost ? now : null
+    const isRebuff = lost && entry.lastSuccess !== null && now - entry.lastSuccess < REBUFF_WITHIN_MS
+    entry.rebuffs = isRebuff ? (entry.rebuffs ?? 0) + 1 : 0
     // A peer that dialled us was not dialled, but it is known to work.
     entry.lastSuccess ??= now
     entry.latencyMs = latencyMs ?? entry.latencyMs

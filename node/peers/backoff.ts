@@ -23,9 +23,16 @@ export function backoffMs(failures: number, jitter: number, urgent: boolean): nu
   return Math.min(cap, BACKOFF_BASE_MS * 2 ** Math.min(failures - 1, 30)) * (0.5 + 0.5 * jitter)
 }
 
+/** Connections also close at once when both sides dial at the same time, as they do after a partition. */
+const FREE_REBUFFS = 3
+const REBUFFED_CAP_MS = 5_000
+
 /** True when the entry may be dialled now. */
 export function isDue(entry: BookEntry, now: number, urgent: boolean): boolean {
-  return entry.lastAttempt === null || now - entry.lastAttempt >= backoffMs(entry.failures, entry.jitter, urgent)
+  const { lastAttempt, lastSuccess, failures, jitter, rebuffs = 0 } = entry
+  const rebuffedMs = Math.min(REBUFFED_CAP_MS, backoffMs(Math.max(0, rebuffs - FREE_REBUFFS), jitter, false))
+  if (rebuffedMs > 0 && lastSuccess !== null && now - lastSuccess < rebuffedMs) return false
+  return lastAttempt === null || now - lastAttempt >= backoffMs(failures, jitter, urgent)
 }
 
 /** Redials that get the whole time-out: every fourth, for a peer or a machine that has become slow. */

@@ -5,6 +5,7 @@ import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
 import { AddressBook, type AddressSource } from './address-book.ts'
 import { type Limits, type PeerPlan, plan } from './policy.ts'
 import { PeerScores, type PeerStanding } from './score.ts'
+import { STALE_DIAL_INTERVAL_MS } from './stale-head.ts'
 
 /** How long a lost peer counts as lost. (It is dialled again for LOST_MEMORY_MS.) */
 export const LOST_RECENTLY_MS = 600_000
@@ -20,6 +21,10 @@ export interface KeeperInit {
   readonly rng: Rng
   /** The saved book (AddressBook.toJSON) of an earlier run. */
   readonly savedBook?: unknown
+  /** For comparison (docs/attacks.md). */
+  readonly ignoresOffences?: boolean
+  /** Time without a new head after which further peers are dialled; never when absent. */
+  readonly staleAfterMs?: number
 }
 
 export class PeerKeeper {
@@ -27,6 +32,10 @@ export class PeerKeeper {
   readonly scores = new PeerScores()
   readonly #limits: Limits
   readonly #rng: Rng
+  readonly #ignoresOffences: boolean
+  readonly #staleAfterMs: number
+  /** When another peer is dialled unless the head moves. */
+  #staleAt: number | null = null
   readonly #dialling = new Set<PeerId>()
   /** Peers we are disconnecting: their end is no loss. */
   readonly #dropping = new Set<PeerId>()
@@ -38,6 +47,8 @@ export class PeerKeeper {
     this.book = new AddressBook(init.self)
     this.#limits = init.limits
     this.#rng = init.rng
+    this.#ignoresOffences = init.ignoresOffences ?? false
+    this.#staleAfterMs = init.staleAfterMs ?? Number.POSITIVE_INFINITY
     this.book.restore(init.savedBook)
     this.book.add(init.bootstrap, 'bootstrap')
     this.book.add(init.static, 'static')
@@ -55,6 +66,10 @@ export class PeerKeeper {
   /** The peer counts as lost unless the plan disconnected it. */
   disconnected(peer: PeerInfo, now: number): void {
     this.book.ended(peer.id, now, !this.#dropping.delete(peer.id), peer.latencyMs)
+  }
+
+  headMoved(now: number): void {
+    this.#staleAt = now + this.#staleAfterMs
   }
 
   kindOf(peer: PeerId): PeerKind {
@@ -81,7 +96,7 @@ export class PeerKeeper {
 
   /** Records an offence; the next plan disconnects the peer unless its standing is still `good`. */
   offended(peer: PeerId, offence: string, now: number): PeerStanding {
-    return this.scores.offend(peer, offence, now)
+    return this.#ignoresOffences ? 'good' : this.scores.offend(peer, offence, now)
   }
 
   /** For the stack's gater: blocked peers are refused in both directions. */
@@ -95,6 +110,7 @@ export class PeerKeeper {
    */
   plan(connected: readonly PeerInfo[], now: number): PeerPlan {
     this.#lastFeelerAt ??= now
+    this.#staleAt ??= now + this.#staleAfterMs
     const result = plan(
       {
         connected,
@@ -104,6 +120,7 @@ export class PeerKeeper {
         lastSeekAt: this.#lastSeekAt,
         lastFeelerAt: this.#lastFeelerAt,
         lastTrimAt: this.#lastTrimAt,
+        isHeadStale: now >= this.#staleAt,
       },
       this.#limits,
       now,
@@ -112,6 +129,7 @@ export class PeerKeeper {
     for (const { peer, reason } of result.connect) {
       this.#dialling.add(peer.id)
       if (reason === 'seek lost') this.#lastSeekAt = now
+      if (reason === 'stale head') this.#staleAt = now + STALE_DIAL_INTERVAL_MS
       if (reason === 'feeler') this.#lastFeelerAt = now
     }
     for (const { peer, reason } of result.disconnect) {

@@ -53,6 +53,13 @@ export class RequestLimits {
     }
   }
 
+  /** With quotas that no peer can exhaust. */
+  static unlimited(): RequestLimits {
+    const rate = { perSecond: Number.MAX_SAFE_INTEGER, burst: Number.MAX_SAFE_INTEGER }
+    const quotas = Object.fromEntries(Object.keys(defaultQuotas).map(charge => [charge, rate]))
+    return new RequestLimits({ ...defaultQuotas, ...quotas })
+  }
+
   /** Entries in all tables, for assertions. */
   get size(): number {
     return Object.values(this.#limiters).reduce((sum, { size }) => sum + size, this.#refusals.size)

@@ -56,6 +56,8 @@ export interface SyncerParts {
   readonly verify: (jobs: readonly SignatureJob[]) => Promise<boolean>
   readonly addCertificate: (bytes: Uint8Array) => Promise<boolean>
   readonly name: string
+  /** For comparison (docs/attacks.md). */
+  readonly servesWithoutLimits?: boolean
   readonly capabilities: readonly string[]
   /** A clock that only runs forward. */
   readonly now: () => number
@@ -67,7 +69,7 @@ export interface SyncerParts {
 export class Syncer {
   readonly #parts: SyncerParts
   readonly #state
-  readonly #limits = new RequestLimits()
+  readonly #limits: RequestLimits
   readonly #contacts: Contacts
   readonly #open = new Map<number, AbortController>()
   #events: SyncEvent[] = []
@@ -81,6 +83,7 @@ export class Syncer {
 
   constructor(parts: SyncerParts) {
     this.#parts = parts
+    this.#limits = parts.servesWithoutLimits ? RequestLimits.unlimited() : new RequestLimits()
     const light = parts.capabilities.includes(LIGHT)
     const scope = light ? 'headers' : parts.stack.progress ? 'finality' : 'blocks'
     this.#state = createState(viewOf(parts.chain), parts.chain.genesis.maxBlockBytes, scope)

@@ -1,4 +1,5 @@
 // The conditions of a testnet (docs/conditions.md), the same for processes of one machine and for pods. Pure.
+import { isHonest } from '../../api/attack.ts'
 import type { TestnetCondition } from '../../api/conditions.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { MAX_LAG_BLOCKS } from '../../chaos/convergence.ts'
@@ -9,7 +10,8 @@ import { followers, type HeadStatus, headGroups } from './head-groups.ts'
 export type StatusExcerpt = Pick<
   NodeStatus,
   'name' | 'genesis' | 'head' | 'recent' | 'finalized' | 'peers' | 'dialFailure' | 'storeFailure'
->
+> &
+  Partial<Pick<NodeStatus, 'role'>>
 
 export interface Observation {
   /** Milliseconds since the epoch. */
@@ -99,13 +101,19 @@ export function conditions(now: Observation, chain: ChainTerms, remark = ''): Na
 
 /**
  * Connected, Converged and, where blocks become final, Finalizing. `held`: whether a condition held before. Such a one is given
- * up only when two rounds say so, or when finality falls behind further.
+ * up only when two rounds say so, or when finality falls behind further. The peers and chains of attackers do not count.
  */
 export function networkConditions(
-  answers: NetworkAnswers,
+  all: NetworkAnswers,
   chain: ChainTerms,
   held: (name: TestnetCondition) => boolean,
 ): NamedConditionState[] {
+  const answers = {
+    ...all,
+    latest: all.latest.filter(isHonest),
+    earlier: all.earlier.filter(isHonest),
+    present: all.present.filter(isHonest),
+  }
   const connected = connection(answers)
   const { checkpointInterval } = chain
   return [

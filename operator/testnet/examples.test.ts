@@ -10,7 +10,7 @@ import { expand } from './expand.ts'
 import { type NodeAddresses, nodeConfigs } from './node-config.ts'
 
 const folder = new URL('../../examples/', import.meta.url)
-const files = ['', 'chaos/'].flatMap(sub =>
+const files = ['', 'chaos/', 'attacks/'].flatMap(sub =>
   readdirSync(new URL(sub, folder))
     .filter(file => file.endsWith('.yaml'))
     .map(file => `${sub}${file}`),

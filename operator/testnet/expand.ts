@@ -53,10 +53,14 @@ export function expand(
 
   const nodes = members.map(({ name, group, index, region, settings }): NodeSpec => {
     const network = derive(seed, `network/${name}`)
-    const validator = group.role === 'miner' ? derive(seed, `validator/${name}`) : undefined
+    const validator = group.role === 'miner' || group.weight !== undefined ? derive(seed, `validator/${name}`) : undefined
     const weight = validator ? isIn.weight(() => validator.publicKey, settings.weight) : 0
     const { dht, exchange, ...first } = settings.discovery
     const client = clientOf(testnet, group)
+    const identities = Array.from(
+      { length: (group.identities ?? 1) - 1 },
+      (_, at) => derive(seed, `network/${name}/${at + 1}`).seed,
+    )
     return {
       name,
       group: group.name,
@@ -66,7 +70,11 @@ export function expand(
       weight,
       logLevel: settings.logLevel,
       websocket: settings.websocket,
-      keys: { network: network.seed, ...(validator && weight > 0 && { validator: validator.seed }) },
+      keys: {
+        network: network.seed,
+        ...(validator && weight > 0 && { validator: validator.seed }),
+        ...(identities.length > 0 && { identities }),
+      },
       peerId: client && !spec.chain.execution ? client.client.peerId(network.publicKey) : network.peerId,
       ...(validator && weight > 0 && { validator: validator.publicKey }),
       network: {
@@ -98,6 +106,7 @@ export function expand(
     seed,
     protocol: protocolOf(spec),
     genesis: given ?? ownGenesis(),
+    ...(spec.network.defences && { defences: spec.network.defences }),
     regions,
     links: linksBetween(regions, spec.network),
     nodes,
@@ -157,7 +166,7 @@ const without = (bootstrap: readonly string[], name: string, role: Role): readon
   role === 'bootstrap' ? bootstrap.filter(other => other !== name) : bootstrap
 
 /** The properties by which experiments select nodes, in the order of the groups. */
-export function placements(testnet: Testnet): { name: string; group: string; role: Role; region: string }[] {
+export function placements(testnet: Testnet): { name: string; group: string; role: Role; region: string; weight?: number }[] {
   const settings = testnetSettings(testnet)
   return testnet.spec.groups.flatMap(group =>
     membersOf(group, settings, regionsOf(testnet)).map(({ name, region }) => ({
@@ -165,6 +174,7 @@ export function placements(testnet: Testnet): { name: string; group: string; rol
       group: group.name,
       role: group.role,
       region,
+      ...(group.role === 'attacker' && group.weight !== undefined && { weight: group.weight }),
     })),
   )
 }

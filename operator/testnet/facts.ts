@@ -1,4 +1,5 @@
 // The facts that a chaos run needs about a testnet, for processes of one machine and for pods.
+import { isHonest } from '../../api/attack.ts'
 import { joinTimeOf } from '../../api/join-time.ts'
 import { finalityOf } from '../../api/protocols.ts'
 import type { TestnetFacts } from '../../api/run.ts'
@@ -17,6 +18,7 @@ export function testnetFacts(
   startedAt: number,
 ): TestnetFacts {
   const { blockIntervalMs, checkpointInterval, quorum } = genesis
+  const attackers = nodes.filter(node => !isHonest(node)).map(node => node.name)
   return {
     name,
     seed,
@@ -25,7 +27,8 @@ export function testnetFacts(
     quorum,
     finality: finalityOf[protocol],
     latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),
-    nodes: nodes.map(({ name, group, role, region, weight, peerId, validator, network, joins }) => ({
+    ...(attackers.length > 0 && { attackers }),
+    nodes: nodes.filter(isHonest).map(({ name, group, role, region, weight, peerId, validator, network, joins }) => ({
       name,
       group,
       role,

@@ -1,4 +1,5 @@
 // Makes the configurations that node processes read, from their NodeSpecs and addresses.
+import { isHonest } from '../../api/attack.ts'
 import { type NodeConfig, nodeConfigSchema } from '../../api/node-config.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 
@@ -47,7 +48,12 @@ export function nodeConfigs(
     ...rosterOf(expanded, name => addressOf(name).host),
   })
   const peersOf = peerLists(expanded, addressOf)
-  const sharers = mostOnOneHost(addresses)
+  const { defences, nodes } = expanded
+  const sharers = defences?.hostLimits === false ? MAX_PER_HOST : mostOnOneHost(addresses)
+  const roster = (nodes.every(isHonest) ? [] : nodes.filter(isHonest)).map(({ name, validator }) => ({
+    ...peersOf([name])[0]!,
+    ...(validator && { validator }),
+  }))
   return expanded.nodes.map(spec => {
     const { host, p2p, websocket, http, admin } = addressOf(spec.name)
     const { discovery, limits, bootstrap, static: staticPeers, ...stack } = spec.network
@@ -69,10 +75,12 @@ export function nodeConfigs(
         limits: { ...limits, perHost: Math.min(MAX_PER_HOST, limits.perHost * sharers) },
       },
       ...(spec.load && { load: spec.load }),
+      ...(defences && { defences }),
     })
     return {
       ...own,
       ...shared,
+      ...(!isHonest(spec) && { attacker: { roster } }),
       network: { ...own.network, bootstrap: peersOf(bootstrap), static: peersOf(staticPeers) },
     }
   })

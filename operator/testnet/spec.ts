@@ -1,4 +1,5 @@
 // The expanded form of a Testnet: all properties of its nodes that do not depend on where they run. Plain JSON.
+import type { Defences } from '../../api/attack.ts'
 import type { Link } from '../../api/link.ts'
 import type { Genesis, NodeConfig } from '../../api/node-config.ts'
 import type { ClientSettings, Protocol } from '../../api/protocols.ts'
@@ -15,14 +16,14 @@ export interface NodeSpec {
   readonly role: Role
   /** `default` without regions. */
   readonly region: string
-  /** 0 except for miners in genesis. */
+  /** 0 except for validators in genesis. */
   readonly weight: number
   readonly logLevel: Settings['logLevel']
   /** Whether it also listens for WebSocket connections. */
   readonly websocket: boolean
   readonly keys: NodeConfig['keys']
   readonly peerId: string
-  /** Public key of the validator; only for miners in genesis. */
+  /** Public key of the validator; only for those in genesis. */
   readonly validator?: string
   readonly network: StackParameters & {
     readonly discovery: NodeConfig['network']['discovery']
@@ -57,6 +58,7 @@ export interface ExpandedTestnet {
   readonly seed: string
   readonly protocol: Protocol
   readonly genesis: Genesis
+  readonly defences?: Defences
   readonly regions: readonly string[]
   /** Without unrestricted links. */
   readonly links: readonly RegionLink[]

@@ -6,7 +6,7 @@ import type { Uint8ArrayList } from 'uint8arraylist'
 import { currentProcess, schedule, spend } from '../clock.ts'
 import { costMs, messageCostMs } from '../costs.ts'
 import type { Segment } from '../packet.ts'
-import { connectSocket, openPort, type SimulatedSocket } from '../sockets.ts'
+import { connectSocket, openPort, unusedPort, type SimulatedSocket } from '../sockets.ts'
 
 /** Accepted connections come from these ports in turn. */
 const FIRST_PORT = 30_000
@@ -142,7 +142,9 @@ class MemoryListener extends TypedEventEmitter<never> {
     this.#log = log
   }
 
-  async listen(address: Multiaddr): Promise<void> {
+  async listen(wanted: Multiaddr): Promise<void> {
+    const { host, port } = endpointOf(wanted)
+    const address = port === 0 ? multiaddr(`/ip4/${host}/tcp/${unusedPort()}`) : wanted
     this.#address = address
     this.#closePort = openPort(endpointOf(address).port, socket => this.#accept(socket))
     this.dispatchEvent(new Event('listening') as never)

@@ -4,6 +4,7 @@
 import { loadavg } from 'node:os'
 import { parseArgs } from 'node:util'
 import { agent } from './agent.ts'
+import { attacks } from './attacks.ts'
 import { chaosCluster } from './chaos-cluster.ts'
 import { clientsBench } from './clients/index.ts'
 import { cluster } from './cluster.ts'
@@ -36,6 +37,7 @@ const benches: Readonly<Record<string, Bench>> = {
   heal,
   stacks,
   simulation,
+  attacks,
   model: gossipModel,
   worlds,
   observe,

@@ -23,6 +23,7 @@ export function groupRevision({ network, defaults, load }: Testnet['spec'], grou
     group: ofProcess(group),
     overrides: group.overrides.map(({ index, ...settings }) => ({ index, ...ofProcess(settings) })),
     ...(group.role === 'load' && { load }),
+    ...(group.identities && { identities: group.identities }),
     ...(group.client && { client: group.client }),
   })
 }

@@ -120,7 +120,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     },
     now: Date.now,
   })
-  const begun = { names: facts.nodes.map(({ name }) => name), generation: given.testnetGeneration }
+  const begun = { names: expanded.nodes.map(({ name }) => name), generation: given.testnetGeneration }
   const target: ChaosTarget = {
     testnet: facts,
     nodes,

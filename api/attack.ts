@@ -1,0 +1,63 @@
+// Attacks and defences: what a runner orders, and what an attacker reports. docs/attacks.md describes them.
+import { z } from 'zod'
+
+export const attackStrategies = ['eclipse', 'sybil', 'flood', 'censor', 'withhold', 'lie'] as const
+export type StrategyName = (typeof attackStrategies)[number]
+
+/** In one process. Each has a chain and a store of its own. */
+export const MAX_IDENTITIES = 32
+/** Nodes of a testnet with attackers: the configuration of an attacker lists them. */
+export const MAX_ATTACKED_NODES = 1_000
+/** Requests per second from one identity to one victim. */
+export const floodRate = z.int().min(1).max(1_000)
+
+/** Attackers belong to a testnet, but are not judged as members of its network. */
+export const isHonest = ({ role }: { readonly role?: string }): boolean => role !== 'attacker'
+
+const defence = (description: string) =>
+  z
+    .boolean()
+    .meta({ description: `${description} On unless \`false\`.` })
+    .optional()
+export const defencesSchema = z.strictObject({
+  scores: defence('Peers that misbehave are disconnected and banned.'),
+  requestLimits: defence('Each peer has a budget of requests, priced by items and bytes.'),
+  hostLimits: defence('One host gets at most `limits.perHost` connections.'),
+  staleHeadSearch: defence('A node whose head stands still dials peers in other address groups.'),
+})
+export type Defences = z.infer<typeof defencesSchema>
+
+/** Body of PUT /v1/attacks/:id on an attacker's administration port. */
+export const attackOrderSchema = z.strictObject({
+  id: z.string().min(1).max(253),
+  strategy: z.enum(attackStrategies),
+  /** Names in the attacker's roster. An order cannot name an address. */
+  victims: z.array(z.string().max(63)).min(1).max(MAX_ATTACKED_NODES),
+  requestsPerSecond: floodRate,
+  /** Milliseconds since the epoch. */
+  endsAt: z.int().positive(),
+})
+export type AttackOrder = z.infer<typeof attackOrderSchema>
+
+const count = z.int().min(0)
+/** What one identity did in one attack. */
+export const attackTallySchema = z.object({
+  peerId: z.string().max(128),
+  /** The victims that it acted against. */
+  reached: z.array(z.string().max(63)).max(MAX_ATTACKED_NODES),
+  /** Messages that it dropped, falsified or sent as a flood. */
+  acts: count,
+  /** Payload of the attack's own requests, and of the victims' answers to them. */
+  sentBytes: count,
+  servedBytes: count,
+})
+export type AttackTally = z.infer<typeof attackTallySchema>
+
+/** Answer to DELETE /v1/attacks/:id. */
+export const attackReportSchema = z.object({
+  /** When this process began and ended the attack, milliseconds since the epoch. */
+  from: count,
+  to: count,
+  identities: z.array(attackTallySchema).max(MAX_IDENTITIES),
+})
+export type AttackReport = z.infer<typeof attackReportSchema>

@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest'
+import type { AttackAction } from '../../api/fault-actions.ts'
+import type { RunRecord } from '../../api/run.ts'
+import type { FindingId } from '../../api/verdict.ts'
+import { healthyRun, healthySample, times } from './fixture.ts'
+import { judge } from './judge.ts'
+
+type Change = (run: RunRecord) => unknown
+
+/** The fixture's split as the result of an attack on b, which is on the side that loses. */
+function attacked(fields: Partial<AttackAction>): RunRecord {
+  const run = healthyRun()
+  const action = { kind: 'attack', strategy: 'sybil', requestsPerSecond: 1, recoverWithinMs: 5_000, ...fields } as const
+  run.experiment = { ...run.experiment, faults: [{ ...run.experiment.faults[0]!, select: { names: ['b'] }, action }] }
+  run.testnet.attackers = ['x']
+  const identities = [{ peerId: 'id-x', reached: ['b'], acts: 3, sentBytes: 1, servedBytes: 2 }]
+  run.windows[0]!.attacks = [{ node: 'x', from: times.inject, to: times.gone, identities }]
+  return run
+}
+
+const report = (run: RunRecord) => run.windows[0]!.attacks![0]!
+const following: Change = run => {
+  for (const sample of run.samples) sample.status = healthySample(sample.round, sample.at, 'a').status
+}
+const silent: Change = run => {
+  for (const sample of run.samples) if (sample.node === 'b' && sample.at > 22_000) sample.status = null
+}
+const timely: Change = run => {
+  for (const { event } of run.events) if (event.kind === 'block') Object.assign(event, { delayMs: Math.min(40, event.delayMs) })
+}
+const lost: Change = run => {
+  run.events = run.events.filter(({ node, event }) => !(node === 'b' && event.kind === 'block' && event.hash === 'l22'))
+}
+const gap: Change = run => run.gaps.push({ node: 'b', from: 21_000, to: 30_000 })
+const drop = (node: string, at: number, reason = 'banned: sync-rate-limited'): Change => run =>
+  run.events.push({ node, event: { at, kind: 'peer', change: 'disconnected', peer: 'id-x', name: 'x', direction: 'inbound', reason } })
+const soon = { dropWithinMs: 5_000 }
+
+test.each<[FindingId, string, boolean | null, Change[], Partial<AttackAction>?]>([
+  ['bit', 'an attack that reached its victim', true, []],
+  ['bit', 'one that did not', false, [run => report(run).identities[0]!.reached.pop()]],
+  ['bit', 'an attacker without a report', null, [run => run.testnet.attackers!.push('y')]],
+  ['bit', 'an attack that expired early', null, [run => Object.assign(report(run), { to: 30_000 })]],
+  ['victims', 'a victim that follows', true, [following]],
+  ['victims', 'a victim on another branch', false, []],
+  ['victims', 'a victim that only the end of the attack freed', null, [], { recoverWithinMs: 60_000 }],
+  ['victims', 'a victim without samples', null, [following, silent]],
+  ['honest-delivery', 'blocks as fast as before', true, [timely]],
+  ['honest-delivery', 'late blocks', false, []],
+  ['honest-delivery', 'a block that never arrived', false, [timely, lost]],
+  ['honest-delivery', 'missing events', null, [timely, gap]],
+  ['recognised', 'a ban in time', true, [drop('b', 22_000)], soon],
+  ['recognised', 'a late ban', false, [drop('b', 30_000)], soon],
+  ['recognised', 'a ban by another node', false, [drop('a', 22_000)], soon],
+  ['recognised', 'a connection that only closed', false, [drop('b', 22_000, 'closed')], soon],
+  ['recognised', 'missing events', null, [gap], soon],
+])('finding %s of %s: %s', (id, _, passed, changes, fields = {}) => {
+  const run = attacked(fields)
+  for (const change of changes) change(run)
+  expect(judge(run).findings.find(finding => finding.id === id)).toMatchObject({ passed, needed: true })
+})

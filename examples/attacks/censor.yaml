@@ -1,0 +1,13 @@
+# Attackers relay everything except the blocks of one miner.
+# docs/attacks.md has the outcome.
+apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata:
+  name: censor
+spec:
+  testnet: attacked
+  faults:
+    - name: censor
+      duration: 30s
+      select: { names: [miner-0] }
+      attack: { strategy: censor }

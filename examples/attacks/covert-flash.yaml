@@ -1,0 +1,13 @@
+# Identities that have behaved well so far go silent together.
+# docs/attacks.md has the outcome.
+apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata:
+  name: covert-flash
+spec:
+  testnet: attacked
+  faults:
+    - name: covert-flash
+      duration: 20s
+      select: { groups: [miner] }
+      attack: { strategy: sybil }

@@ -1,0 +1,13 @@
+# Attackers claim a better chain and falsify their answers.
+# docs/attacks.md has the outcome.
+apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata:
+  name: lie
+spec:
+  testnet: attacked
+  faults:
+    - name: lie
+      duration: 30s
+      select: { names: [miner-0] }
+      attack: { strategy: lie, dropWithin: 30s }

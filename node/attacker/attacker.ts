@@ -1,0 +1,67 @@
+// The process of `role: attacker`: a normal node for each identity, behind an interceptor. Only the first serves HTTP.
+import { join } from 'node:path'
+import type { NodeConfig, Roster } from '../../api/node-config.ts'
+import { HttpError } from '../http/errors.ts'
+import { Node, type NodeWiring } from '../node.ts'
+import type { Log } from '../observe/log.ts'
+import { createStack } from '../stacks/create.ts'
+import { Interceptor } from './interceptor.ts'
+import { AttackOrders } from './orders.ts'
+
+export class Attacker {
+  readonly #nodes: readonly Node[]
+  readonly #orders: AttackOrders
+  #running = false
+
+  constructor(given: NodeConfig, log: Log) {
+    // With scores it would ban the victims that refuse it.
+    const config = { ...given, defences: { scores: false, staleHeadSearch: false } }
+    const roster = config.attacker?.roster ?? []
+    const listed = new Set(roster.map(({ peerId }) => peerId))
+    const interceptors: Interceptor[] = []
+    const intercepted: NodeWiring['createStack'] = async options => {
+      const stack = await createStack({ ...options, deny: peer => !listed.has(peer) })
+      const interceptor = new Interceptor(stack, peer => listed.has(peer))
+      interceptors.push(interceptor)
+      return interceptor.stack
+    }
+    this.#orders = new AttackOrders(roster, (order, victims) => {
+      if (!this.#running) throw new HttpError('refused', 'the attacker is not ready')
+      const ends = interceptors.map(interceptor => interceptor.begin(order, victims))
+      return () => ends.map(end => end())
+    })
+    const others = (config.keys.identities ?? []).map((key, index) => {
+      const own = identityConfig(config, key, index + 1)
+      return new Node(own, log.child({ identity: index + 1 }, 'warn'), undefined, {
+        createStack: intercepted,
+        servesHttp: false,
+      })
+    })
+    const wiring = { createStack: intercepted, servesHttp: true, adminRoutes: this.#orders.routes() }
+    // The first identity starts last, so that the process is ready when all are.
+    this.#nodes = [...others, new Node(config, log, undefined, wiring)]
+  }
+
+  async start(): Promise<void> {
+    for (const node of this.#nodes) await node.start()
+    this.#running = true
+  }
+
+  async stop(): Promise<void> {
+    this.#running = false
+    this.#orders.end()
+    await Promise.all(this.#nodes.map(node => node.stop()))
+  }
+
+  updateRoster(roster: Roster): void {
+    for (const node of this.#nodes) node.updateRoster(roster)
+  }
+}
+
+/** A further identity listens on a port that the system chooses. */
+const identityConfig = (config: NodeConfig, key: string, number: number): NodeConfig => ({
+  ...config,
+  keys: { network: key },
+  dataDir: join(config.dataDir, `identity-${number}`),
+  listen: { host: config.listen.host, p2p: 0, http: 0, admin: 0 },
+})

@@ -1,0 +1,109 @@
+// Stands between a normal node and its stack, and applies the strategy of the attack in force to what passes.
+import type { AttackOrder, AttackTally } from '../../api/attack.ts'
+import { seededRng } from '../../foundation/random.ts'
+import {
+  type Holdings,
+  type Method,
+  type PeerId,
+  RequestFailed,
+  RequestRefused,
+  type Stack,
+  type StackEvents,
+  type Topic,
+} from '../port/stack.ts'
+import { RunningAttack } from './running-attack.ts'
+import type { RosterPeer, Strategy } from './strategy.ts'
+
+export class Interceptor {
+  /** What the node uses as its stack. */
+  readonly stack: Stack
+  readonly #inner: Stack
+  readonly #isListed: (peer: PeerId) => boolean
+  #holdings: Holdings | undefined
+  #status: Uint8Array | undefined
+  #attack: RunningAttack | undefined
+
+  /** `isListed`: whether a peer is in the roster. The node learns of no others. */
+  constructor(inner: Stack, isListed: (peer: PeerId) => boolean) {
+    this.#inner = inner
+    this.#isListed = isListed
+    this.stack = overriding(inner, {
+      start: (events, holdings) => {
+        this.#holdings = holdings
+        return inner.start(this.#intercept(events), holdings)
+      },
+      publish: async (topic, bytes) => (this.#attack?.withhold(topic, bytes) || !this.#relays(topic, bytes) ? 0 : await inner.publish(topic, bytes)),
+      request: (...request) => this.#request(...request),
+      records: () => (this.#strategy.freezesChain ? [] : inner.records()),
+    })
+  }
+
+  /** Call it once the stack has started. Returns the function that ends the attack. */
+  begin(order: AttackOrder, victims: readonly RosterPeer[]): () => AttackTally {
+    const rng = seededRng(`${this.#inner.id}/${order.id}`)
+    const attack = new RunningAttack(this.#inner, {
+      order,
+      victims,
+      rng,
+      holdings: this.#holdings!,
+      status: () => this.#status,
+    })
+    this.#attack = attack
+    return () => {
+      this.#attack = undefined
+      return attack.end()
+    }
+  }
+
+  get #strategy(): Strategy {
+    return this.#attack?.strategy ?? {}
+  }
+
+  #relays(topic: Topic, bytes: Uint8Array): boolean {
+    return this.#strategy.relays?.(topic, bytes) ?? true
+  }
+
+  #intercept(events: StackEvents): StackEvents {
+    return overriding(events, {
+      onGossip: async (topic, bytes, from) => {
+        const result = this.#strategy.freezesChain ? 'accept' : await events.onGossip(topic, bytes, from)
+        return result === 'accept' && !this.#relays(topic, bytes) ? 'ignore' : result
+      },
+      onFetchedBlock: async (bytes, from) =>
+        this.#strategy.freezesChain ? 'ignore' : await events.onFetchedBlock(bytes, from),
+      onRequest: (method, bytes, from) => this.#answer(events, method, bytes, from),
+      onDiscovered: (peers, ...origin) =>
+        events.onDiscovered(
+          peers.filter(({ id }) => this.#isListed(id)),
+          ...origin,
+        ),
+    })
+  }
+
+  async *#request(...[peer, method, bytes, options]: Parameters<Stack['request']>): AsyncGenerator<Uint8Array> {
+    if (method === 'status')
+      return yield* this.#inner.request(peer, method, this.#outgoing(peer, method, bytes), options)
+    if (this.#strategy.freezesChain) throw new RequestFailed('refused', 'the chain is frozen during this attack')
+    yield* this.#inner.request(peer, method, bytes, options)
+  }
+
+  async *#answer(events: StackEvents, method: Method, bytes: Uint8Array, from: PeerId): AsyncGenerator<Uint8Array> {
+    if (this.#strategy.serves?.(method) === false) throw new RequestRefused('busy', 'too many requests in progress')
+    for await (const frame of events.onRequest(method, bytes, from)) yield this.#outgoing(from, method, frame)
+  }
+
+  #outgoing(peer: PeerId, method: Method, frame: Uint8Array): Uint8Array {
+    if (method === 'status') this.#status = frame
+    return this.#attack?.isVictim(peer) ? (this.#strategy.falsify?.(method, frame) ?? frame) : frame
+  }
+}
+
+/** `base` with some members replaced. Optional members that it lacks stay absent: the port gives that a meaning. */
+function overriding<T extends object>(base: T, replaced: NoInfer<Partial<T>>): T {
+  return new Proxy(base, {
+    get: (_, key) => {
+      const member: unknown = Reflect.get(replaced, key) ?? Reflect.get(base, key)
+      return typeof member === 'function' ? member.bind(base) : member
+    },
+  })
+}

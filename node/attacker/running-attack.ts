@@ -1,0 +1,101 @@
+// One attack of one identity: keeps it connected to the victims, sends the strategy's requests, and counts.
+import type { AttackTally } from '../../api/attack.ts'
+import { type PeerId, RequestFailed, type Stack, type Topic } from '../port/stack.ts'
+import { strategyByName } from './strategies.ts'
+import {
+  ATTACK_TICK_MS,
+  type HostileRequest,
+  type RosterPeer,
+  type Strategy,
+  type StrategyContext,
+} from './strategy.ts'
+
+const DIAL_EVERY_TICKS = 10
+const TIMEOUT_MS = 5_000
+/** Requests above this are skipped. */
+const MAX_OPEN_REQUESTS = 256
+/** Later messages are dropped; peers can fetch them after the attack. */
+const MAX_WITHHELD = 64
+
+export class RunningAttack {
+  readonly strategy: Strategy
+  readonly #stack: Stack
+  readonly #victims: ReadonlyMap<PeerId, RosterPeer>
+  readonly #timer: NodeJS.Timeout
+  readonly #dialling = new Set<PeerId>()
+  readonly #reached = new Set<string>()
+  readonly #counts = { acts: 0, sentBytes: 0, servedBytes: 0 }
+  readonly #withheld: [Topic, Uint8Array][] = []
+  #open = 0
+
+  constructor(stack: Stack, context: Omit<StrategyContext, 'connected' | 'acted'>) {
+    this.#stack = stack
+    this.#victims = new Map(context.victims.map(victim => [victim.peerId, victim]))
+    this.strategy = strategyByName[context.order.strategy]({
+      ...context,
+      connected: () => this.#connected(),
+      acted: against => this.#acted(against),
+    })
+    let tick = 0
+    this.#timer = setInterval(() => this.#tick(tick++), ATTACK_TICK_MS)
+  }
+
+  isVictim(peer: PeerId): boolean {
+    return this.#victims.has(peer)
+  }
+
+  /** True when the strategy keeps the message until the end. */
+  withhold(topic: Topic, bytes: Uint8Array): boolean {
+    if (!this.strategy.withholds?.(topic)) return false
+    if (this.#withheld.length < MAX_WITHHELD) this.#withheld.push([topic, bytes])
+    return true
+  }
+
+  end(): AttackTally {
+    clearInterval(this.#timer)
+    // The stack refuses them when the process is stopping.
+    for (const message of this.#withheld) void this.#stack.publish(...message).catch(() => undefined)
+    return { peerId: this.#stack.id, reached: [...this.#reached], ...this.#counts }
+  }
+
+  #connected(): RosterPeer[] {
+    return this.#stack.peers().flatMap(({ id }) => this.#victims.get(id) ?? [])
+  }
+
+  #acted(against: readonly RosterPeer[]): void {
+    if (against.length > 0) this.#counts.acts++
+    for (const { name } of against) this.#reached.add(name)
+  }
+
+  #tick(tick: number): void {
+    const connected = new Set(this.#connected())
+    if (tick % DIAL_EVERY_TICKS === 0)
+      for (const victim of this.#victims.values()) if (!connected.has(victim)) void this.#dial(victim)
+    for (const request of this.strategy.requests?.(tick) ?? [])
+      for (const victim of connected) void this.#send(victim, request)
+  }
+
+  async #dial({ peerId: id, addresses }: RosterPeer): Promise<void> {
+    if (this.#dialling.has(id)) return
+    this.#dialling.add(id)
+    // A victim that defends itself refuses.
+    await this.#stack.connect({ id, addresses }, { timeoutMs: TIMEOUT_MS }).catch(() => undefined)
+    this.#dialling.delete(id)
+  }
+
+  /** A request counts as an act when an answer or a refusal proves that it arrived. */
+  async #send(victim: RosterPeer, { method, bytes }: HostileRequest): Promise<void> {
+    if (this.#open >= MAX_OPEN_REQUESTS) return
+    this.#open++
+    this.#counts.sentBytes += bytes.length
+    try {
+      for await (const frame of this.#stack.request(victim.peerId, method, bytes, { timeoutMs: TIMEOUT_MS }))
+        this.#counts.servedBytes += frame.length
+      this.#acted([victim])
+    } catch (error) {
+      if (error instanceof RequestFailed && error.code === 'refused') this.#acted([victim])
+    } finally {
+      this.#open--
+    }
+  }
+}
