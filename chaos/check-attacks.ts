@@ -19,10 +19,14 @@ export function checkAttacks(faults: readonly CompiledFault[], nodes: readonly S
         'run it on a testnet without attackers',
       )
     if (haveWeight && actsOnProcesses(compiled))
-      return refuse('the verdict cannot tell who has the quorum while attackers vote', 'remove the `weight` of the attackers')
+      return refuse(
+        'the verdict cannot tell who has the quorum while attackers vote',
+        'remove the `weight` of the attackers',
+      )
     if (action.kind !== 'attack') return []
     if (!hasAttackers) return refuse('the testnet has no attackers', 'add a group with `role: attacker`')
-    if (action.strategy === 'withhold' && !haveWeight) return refuse('the attackers make no blocks', 'give their group a `weight`')
+    if (action.strategy === 'withhold' && !haveWeight)
+      return refuse('the attackers make no blocks', 'give their group a `weight`')
     if (index > first) return refuse('an experiment has at most one attack', 'move it into another experiment')
     if (action.strategy === 'censor' && nodes.some(({ name, role }) => compiled.selected.has(name) && role !== 'miner'))
       return refuse('only miners have blocks to censor', 'write `select: { roles: [miner], count: 1 }`')

@@ -26,14 +26,20 @@ const silent: Change = run => {
   for (const sample of run.samples) if (sample.node === 'b' && sample.at > 22_000) sample.status = null
 }
 const timely: Change = run => {
-  for (const { event } of run.events) if (event.kind === 'block') Object.assign(event, { delayMs: Math.min(40, event.delayMs) })
+  for (const { event } of run.events)
+    if (event.kind === 'block') Object.assign(event, { delayMs: Math.min(40, event.delayMs) })
 }
 const lost: Change = run => {
   run.events = run.events.filter(({ node, event }) => !(node === 'b' && event.kind === 'block' && event.hash === 'l22'))
 }
 const gap: Change = run => run.gaps.push({ node: 'b', from: 21_000, to: 30_000 })
-const drop = (node: string, at: number, reason = 'banned: sync-rate-limited'): Change => run =>
-  run.events.push({ node, event: { at, kind: 'peer', change: 'disconnected', peer: 'id-x', name: 'x', direction: 'inbound', reason } })
+const drop =
+  (node: string, at: number, reason = 'banned: sync-rate-limited'): Change =>
+  run =>
+    run.events.push({
+      node,
+      event: { at, kind: 'peer', change: 'disconnected', peer: 'id-x', name: 'x', direction: 'inbound', reason },
+    })
 const soon = { dropWithinMs: 5_000 }
 
 test.each<[FindingId, string, boolean | null, Change[], Partial<AttackAction>?]>([

@@ -5,7 +5,7 @@ import { finding, listed, plural, span } from './wording.ts'
 const { measured, unmeasured, unknown } = finding('recognised', 'Attackers recognised')
 
 /** Reasons of disconnections that node/peers/score.ts gives. */
-const FOR_MISBEHAVIOUR = /^(banned|score too low)/
+export const FOR_MISBEHAVIOUR = /^(banned|score too low)/
 
 export const attackersRecognised = underAttack(({ events, hasGap }, { from, to, action, tallies, record }) => {
   const drops = events('peer').filter(

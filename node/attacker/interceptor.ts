@@ -32,7 +32,8 @@ export class Interceptor {
         this.#holdings = holdings
         return inner.start(this.#intercept(events), holdings)
       },
-      publish: async (topic, bytes) => (this.#attack?.withhold(topic, bytes) || !this.#relays(topic, bytes) ? 0 : await inner.publish(topic, bytes)),
+      publish: async (topic, bytes) =>
+        this.#attack?.withhold(topic, bytes) || !this.#relays(topic, bytes) ? 0 : await inner.publish(topic, bytes),
       request: (...request) => this.#request(...request),
       records: () => (this.#strategy.freezesChain ? [] : inner.records()),
     })

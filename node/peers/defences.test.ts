@@ -3,9 +3,23 @@ import type { PeerInfo } from '../port/stack.ts'
 import { type KeeperInit, PeerKeeper } from './keeper.ts'
 
 const at = (id: string, host: string) => ({ id, addresses: [`/ip4/${host}/tcp/1`] })
-const connection = (id: string, host: string): PeerInfo => ({ id, host, address: '', direction: 'outbound', connectedAt: 0, latencyMs: null })
+const connection = (id: string, host: string): PeerInfo => ({
+  id,
+  host,
+  address: '',
+  direction: 'outbound',
+  connectedAt: 0,
+  latencyMs: null,
+})
 const keeperWith = (init: Partial<KeeperInit>): PeerKeeper =>
-  new PeerKeeper({ self: 'me', bootstrap: [], static: [], limits: { inbound: 8, outbound: 1, perHost: 8 }, rng: () => 0.5, ...init })
+  new PeerKeeper({
+    self: 'me',
+    bootstrap: [],
+    static: [],
+    limits: { inbound: 8, outbound: 1, perHost: 8 },
+    rng: () => 0.5,
+    ...init,
+  })
 
 test('backs off from a static peer that closes every connection at once, until one lasts', () => {
   const keeper = keeperWith({ static: [at('fixed', '10.1.0.1')] })

@@ -8,7 +8,11 @@ import { placements } from './expand.ts'
 
 const document = (kind: string, spec: object) => ({ apiVersion: API_VERSION, kind, metadata: { name: 'net' }, spec })
 const testnetWith = (group: object, spec: object = {}) => {
-  const groups = [{ name: 'boot', role: 'bootstrap' }, { name: 'miner', role: 'miner', count: 4 }, { name: 'x', role: 'attacker', ...group }]
+  const groups = [
+    { name: 'boot', role: 'bootstrap' },
+    { name: 'miner', role: 'miner', count: 4 },
+    { name: 'x', role: 'attacker', ...group },
+  ]
   return testnetSchema.parse(document('Testnet', { groups, ...spec }))
 }
 
@@ -34,5 +38,7 @@ test.each([
 ])('refuses an experiment: %s', (message, group, actions) => {
   const faults = actions.map((action, index) => ({ name: `f${index}`, duration: '5s', ...action }))
   const experiment = experimentSchema.parse(document('ChaosExperiment', { testnet: 'net', faults }))
-  expect(checkAgainst(experiment, 'net', placements(testnetWith(group)))).toMatchObject([{ message: expect.stringContaining(message) }])
+  expect(checkAgainst(experiment, 'net', placements(testnetWith(group)))).toMatchObject([
+    { message: expect.stringContaining(message) },
+  ])
 })

@@ -53,7 +53,8 @@ export function expand(
 
   const nodes = members.map(({ name, group, index, region, settings }): NodeSpec => {
     const network = derive(seed, `network/${name}`)
-    const validator = group.role === 'miner' || group.weight !== undefined ? derive(seed, `validator/${name}`) : undefined
+    const validator =
+      group.role === 'miner' || group.weight !== undefined ? derive(seed, `validator/${name}`) : undefined
     const weight = validator ? isIn.weight(() => validator.publicKey, settings.weight) : 0
     const { dht, exchange, ...first } = settings.discovery
     const client = clientOf(testnet, group)
@@ -166,7 +167,9 @@ const without = (bootstrap: readonly string[], name: string, role: Role): readon
   role === 'bootstrap' ? bootstrap.filter(other => other !== name) : bootstrap
 
 /** The properties by which experiments select nodes, in the order of the groups. */
-export function placements(testnet: Testnet): { name: string; group: string; role: Role; region: string; weight?: number }[] {
+export function placements(
+  testnet: Testnet,
+): { name: string; group: string; role: Role; region: string; weight?: number }[] {
   const settings = testnetSettings(testnet)
   return testnet.spec.groups.flatMap(group =>
     membersOf(group, settings, regionsOf(testnet)).map(({ name, region }) => ({

@@ -18,6 +18,8 @@ export interface DrawnCase {
 
 /** Longer than any drawn network needs. */
 const HEAL_WITHIN = '60s'
+/** One case in so many is a flood. Odd, so that it meets every stack. */
+const ATTACK_EVERY = 9
 
 export function drawCase(seed: number): DrawnCase {
   const chance = new Chance(`campaign-${seed}`)
@@ -36,7 +38,23 @@ export function drawCase(seed: number): DrawnCase {
     ...drawAction(chance, miners),
   }))
   const spec = { testnet: metadata.name, seed: `${seed}`, faults, heal: { within: HEAL_WITHIN } }
-  return { testnet, experiment: { apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata, spec } }
+  const drawn: DrawnCase = { testnet, experiment: { apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata, spec } }
+  return seed % ATTACK_EVERY === 0 ? underFlood(drawn, chance) : drawn
+}
+
+/** The same nodes with an attacker, which needs discovery and rules out faults on links. */
+function underFlood({ testnet, experiment }: DrawnCase, chance: Chance): DrawnCase {
+  const { network, groups = [] } = testnet.spec!
+  const attacker = { name: 'attacker', role: 'attacker', identities: chance.whole(1, 2) } as const
+  const attack = { strategy: 'flood', requestsPerSecond: chance.whole(60, 100) } as const
+  const faults = [{ name: 'flood', duration: '20s', select: { names: ['miner-0'] }, attack }]
+  return {
+    testnet: {
+      ...testnet,
+      spec: { ...testnet.spec, network: { stack: network!.stack! }, groups: [...groups, attacker] },
+    },
+    experiment: { ...experiment, spec: { ...experiment.spec, faults } },
+  }
 }
 
 function drawTestnet(seed: number, chance: Chance): Draft<Testnet['spec']> {

@@ -6,7 +6,7 @@ import type { Uint8ArrayList } from 'uint8arraylist'
 import { currentProcess, schedule, spend } from '../clock.ts'
 import { costMs, messageCostMs } from '../costs.ts'
 import type { Segment } from '../packet.ts'
-import { connectSocket, openPort, unusedPort, type SimulatedSocket } from '../sockets.ts'
+import { connectSocket, openPort, type SimulatedSocket, unusedPort } from '../sockets.ts'
 
 /** Accepted connections come from these ports in turn. */
 const FIRST_PORT = 30_000

@@ -16,7 +16,8 @@ const figures = [
   ['attack-cost', 'servedBytes', 'served to attackers', 'bytes'],
 ] as const
 
-const example = (name: string): string => readFileSync(new URL(`../../examples/attacks/${name}.yaml`, import.meta.url), 'utf8')
+const example = (name: string): string =>
+  readFileSync(new URL(`../../examples/attacks/${name}.yaml`, import.meta.url), 'utf8')
 
 export const attacks: Bench = async ({ long, only, say }) => {
   const cli = commandLine()
@@ -42,7 +43,8 @@ export const attacks: Bench = async ({ long, only, say }) => {
 async function simulate(cli: CommandLine, name: string, stack: string, isDefended: boolean): Promise<Verdict> {
   const testnet = parseDocument(example(name === 'withhold' ? 'staked' : 'testnet'))
   testnet.setIn(['spec', 'network', 'stack'], stack)
-  for (const defence of Object.keys(defencesSchema.shape)) testnet.setIn(['spec', 'network', 'defences', defence], isDefended)
+  for (const defence of Object.keys(defencesSchema.shape))
+    testnet.setIn(['spec', 'network', 'defences', defence], isDefended)
   const files = [cli.file('attack.yaml', example(name)), '--on', cli.file('testnet.yaml', String(testnet))]
   const { stdout, stderr } = await cli.run('chaos', 'run', ...files, '--simulated', '-o', 'json')
   if (stdout === '') throw new Error(`${name} on ${stack} did not run: ${stderr}`)

@@ -18,7 +18,9 @@ spec:
 
 /** The bootstrap node is not in the attacker's roster. */
 const configure = (config: NodeConfig): NodeConfig =>
-  config.attacker ? { ...config, attacker: { roster: config.attacker.roster.filter(({ name }) => name !== 'boot-0') } } : config
+  config.attacker
+    ? { ...config, attacker: { roster: config.attacker.roster.filter(({ name }) => name !== 'boot-0') } }
+    : config
 
 test('an attacker keeps to its roster, is caught lying, and stops by itself', { timeout: 3 * WITHIN_MS }, async () => {
   const network = await Network.create(testnet, { layered: true, configure })
@@ -28,7 +30,12 @@ test('an attacker keeps to its roster, is caught lying, and stops by itself', { 
   const victim = network.node('miner-0').client
   const options = { signal: new AbortController().signal, timeoutMs: WITHIN_MS }
   const order = (fields: Partial<AttackOrder> = {}): AttackOrder => ({
-    id: 'first', strategy: 'lie', victims: ['miner-0'], requestsPerSecond: 1, endsAt: Date.now() + 2 * WITHIN_MS, ...fields,
+    id: 'first',
+    strategy: 'lie',
+    victims: ['miner-0'],
+    requestsPerSecond: 1,
+    endsAt: Date.now() + 2 * WITHIN_MS,
+    ...fields,
   })
   await expect(victim.putAttack(order(), options)).rejects.toMatchObject({ status: 404 })
   await expect(client.putAttack(order({ victims: ['boot-0'] }), options)).rejects.toThrow('was not an honest node')
@@ -43,6 +50,15 @@ test('an attacker keeps to its roster, is caught lying, and stops by itself', { 
   expect(await peers.text()).not.toContain(network.node('boot-0').peer.peerId)
 
   await client.putAttack(order({ endsAt: Date.now() + 5_000 }), options)
-  await until('the attack to expire', WITHIN_MS, () => client.putAttack(order({ id: 'second' }), options).then(() => true, () => false), 250)
+  await until(
+    'the attack to expire',
+    WITHIN_MS,
+    () =>
+      client.putAttack(order({ id: 'second' }), options).then(
+        () => true,
+        () => false,
+      ),
+    250,
+  )
   expect((await client.deleteAttack('first', options))?.identities).toHaveLength(2)
 })

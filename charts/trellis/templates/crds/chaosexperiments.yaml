@@ -460,6 +460,47 @@ spec:
                         x-kubernetes-validations:
                           - rule: has(self.ahead) != has(self.behind)
                             message: "a clock is either ahead or behind: give one of the two"
+                      attack:
+                        type: object
+                        properties:
+                          strategy:
+                            type: string
+                            enum:
+                              - eclipse
+                              - sybil
+                              - flood
+                              - censor
+                              - withhold
+                              - lie
+                          requestsPerSecond:
+                            default: 100
+                            type: integer
+                            minimum: 1
+                            maximum: 1000
+                            description: "Of a `flood`: from each identity to each victim"
+                          recoverWithin:
+                            default: 20s
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            description: a duration, such as 200ms, 5s, 1m30s. Longest time that a victim may be off the honest chain
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('1s')
+                                message: must be at least 1s
+                              - rule: duration(self) <= duration('1h')
+                                message: must be at most 1h
+                          dropWithin:
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            description: a duration, such as 200ms, 5s, 1m30s. Time in which each victim must drop the identities that attack it
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('1s')
+                                message: must be at least 1s
+                              - rule: duration(self) <= duration('1h')
+                                message: must be at most 1h
+                        required:
+                          - strategy
                       during:
                         type: object
                         properties:
@@ -531,8 +572,8 @@ spec:
                     required:
                       - name
                     x-kubernetes-validations:
-                      - rule: "[has(self.partition), has(self.latency), has(self.bandwidth), has(self.loss), has(self.corruption), has(self.kill), has(self.pause), has(self.restart), has(self.replace), has(self.clock)].filter(given, given).size() == 1"
-                        message: "a fault does exactly one thing: give one of partition, latency, bandwidth, loss, corruption, kill, pause, restart, replace, clock"
+                      - rule: "[has(self.partition), has(self.latency), has(self.bandwidth), has(self.loss), has(self.corruption), has(self.kill), has(self.pause), has(self.restart), has(self.replace), has(self.clock), has(self.attack)].filter(given, given).size() == 1"
+                        message: "a fault does exactly one thing: give one of partition, latency, bandwidth, loss, corruption, kill, pause, restart, replace, clock, attack"
                       - rule: "!has(self.at) || !has(self.when)"
                         message: "cannot be combined with at: keep one of the two"
                         fieldPath: .when
@@ -947,6 +988,7 @@ spec:
                               - restart
                               - replace
                               - clock
+                              - attack
                           targets:
                             type: integer
                             minimum: 0

@@ -494,6 +494,21 @@ spec:
                           type: integer
                           minimum: 1
                           maximum: 1000
+                    defences:
+                      type: object
+                      properties:
+                        scores:
+                          type: boolean
+                          description: Peers that misbehave are disconnected and banned. On unless `false`.
+                        requestLimits:
+                          type: boolean
+                          description: Each peer has a budget of requests, priced by items and bytes. On unless `false`.
+                        hostLimits:
+                          type: boolean
+                          description: One host gets at most `limits.perHost` connections. On unless `false`.
+                        staleHeadSearch:
+                          type: boolean
+                          description: A node whose head stands still dials peers in other address groups. On unless `false`.
                     gossipsub:
                       type: object
                       properties:
@@ -745,11 +760,17 @@ spec:
                           - full
                           - light
                           - load
+                          - attacker
                       count:
                         default: 1
                         type: integer
                         minimum: 1
                         maximum: 5000
+                      identities:
+                        type: integer
+                        minimum: 1
+                        maximum: 32
+                        description: "Of attackers: the peers that each node appears as; 1 when absent (docs/attacks.md)."
                       joins:
                         type: object
                         properties:
@@ -1069,8 +1090,8 @@ spec:
                       - name
                       - role
                     x-kubernetes-validations:
-                      - rule: self.role == 'miner' || !has(self.weight)
-                        message: applies to role miner only
+                      - rule: self.role == 'miner' || self.role == 'attacker' || !has(self.weight)
+                        message: applies to role miner only, or to attackers
                         fieldPath: .weight
                       - rule: self.role == 'miner' || self.overrides.all(o, !has(o.weight))
                         message: weight applies to role miner only
