@@ -23,7 +23,6 @@ export const defencesSchema = z.strictObject({
   scores: defence('Peers that misbehave are disconnected and banned.'),
   requestLimits: defence('Each peer has a budget of requests, priced by items and bytes.'),
   hostLimits: defence('One host gets at most `limits.perHost` connections.'),
-  staleHeadSearch: defence('A node whose head stands still dials peers in other address groups.'),
 })
 export type Defences = z.infer<typeof defencesSchema>
 

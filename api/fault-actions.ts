@@ -1,6 +1,5 @@
 // What a fault can do: one entry for each kind of action, with its fields and the values they become. The schema of a fault,
 // the list of kinds and the rules of the API server derive from this table.
-
 import { z } from 'zod'
 import { attackStrategies, floodRate, type StrategyName } from './attack.ts'
 import { RATE_MEANING } from './link.ts'

@@ -1,5 +1,4 @@
 // The record of a run: one JSON file with everything that the verdict needs, so that a run can be judged again later.
-
 import { z } from 'zod'
 import { attackReportSchema } from './attack.ts'
 import type { Experiment } from './experiment-values.ts'

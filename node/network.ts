@@ -1,5 +1,4 @@
 // Everything that happens with peers: the stack's upcalls, handshakes, sync, dialling and penalties.
-
 import type { Checkpoint, Hash, Reorg } from './chain/index.ts'
 import { steadyNow } from './clock.ts'
 import { type ChainReader, holdingsOf } from './holdings.ts'
@@ -8,7 +7,6 @@ import type { NodeContext } from './node-context.ts'
 import { PeerNames } from './peering/peer-names.ts'
 import { Peering } from './peering/peering.ts'
 import { ExchangeServer } from './peers/exchange.ts'
-import { STALE_AFTER_BLOCKS } from './peers/stale-head.ts'
 import {
   type Method,
   type PeerId,
@@ -84,9 +82,6 @@ export class Network implements StackEvents, ChainListener {
       static: config.network.static.map(({ peerId, addresses }) => ({ id: peerId, addresses })),
       savedBook,
       ignoresOffences: config.defences?.scores === false,
-      ...(config.defences?.staleHeadSearch !== false && {
-        staleAfterMs: STALE_AFTER_BLOCKS * config.genesis.blockIntervalMs,
-      }),
       onBanned: (peer, offence) => {
         metrics.get('trellis_node_bans_total').inc({ reason: offence })
         log.warn('peer banned', { peer, name: this.names.of(peer), offence })
@@ -161,7 +156,6 @@ export class Network implements StackEvents, ChainListener {
 
   headMoved(change: Reorg): void {
     this.syncer.headMoved(change)
-    this.peering.keeper.headMoved(steadyNow())
   }
 
   onGossip(topic: Topic, bytes: Uint8Array, from: PeerId): Promise<ValidationResult> {

@@ -1,5 +1,4 @@
 // The host of one node. Each start of the node is a process of the simulation; its data stay.
-
 import { join } from 'node:path'
 import type { NodeConfig } from '../api/node-config.ts'
 import { WIPE_FILE } from '../api/wipe.ts'

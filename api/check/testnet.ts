@@ -1,5 +1,4 @@
 // The kind Testnet for the parser: schema, rules between fields, and hints for common mistakes.
-
 import type { Path, RuleViolation } from '../errors.ts'
 import type { Kind } from '../parse.ts'
 import { type Testnet, testnetSchema } from '../testnet.ts'

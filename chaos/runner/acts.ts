@@ -1,5 +1,4 @@
 // How to inject each kind of fault into one node and lift it again. fault.ts decides when.
-
 import type { ProcessAction } from '../../api/fault-actions.ts'
 import type { ClockSkew } from '../../api/node-config.ts'
 import type { FaultStatus } from '../../api/observation.ts'

@@ -1,5 +1,4 @@
 // One node's HTTP ports, as the runner uses them. Every call has a deadline and a bounded answer.
-
 import { z } from 'zod'
 import { type AttackOrder, type AttackReport, attackReportSchema } from '../../api/attack.ts'
 import type { LinkRow } from '../../api/link.ts'

@@ -1,5 +1,4 @@
 // Finding 1: each fault took effect, shown by the counters of this fault. Without that the other findings prove nothing.
-
 import type { ActionKind } from '../../api/fault-actions.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { attackEffect } from './attack.ts'

@@ -1,5 +1,4 @@
 // The verdict: a pure function of the recorded run. docs/verdict.md defines what it means.
-
 import type { RunRecord } from '../../api/run.ts'
 import type { Finding, FindingId, Result, Verdict } from '../../api/verdict.ts'
 import { apart } from './apart.ts'

@@ -1,5 +1,5 @@
 # Attackers relay everything except the blocks of one miner.
-# docs/attacks.md has the outcome.
+# Runs on testnet.yaml; see docs/attacks.md.
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:

@@ -1,5 +1,5 @@
 # Identities that have behaved well so far go silent together.
-# docs/attacks.md has the outcome.
+# Runs on testnet.yaml; see docs/attacks.md.
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:

@@ -1,5 +1,5 @@
 # Attackers with an old chain take the connection slots of a node while it restarts.
-# docs/attacks.md has the outcome.
+# Runs on testnet.yaml; see docs/attacks.md.
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:

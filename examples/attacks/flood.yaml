@@ -1,5 +1,5 @@
 # Every identity asks one miner for its headers 60 times a second.
-# docs/attacks.md has the outcome.
+# Runs on testnet.yaml; see docs/attacks.md.
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:

@@ -1,5 +1,5 @@
 # Attackers claim a better chain and falsify their answers.
-# docs/attacks.md has the outcome.
+# Runs on testnet.yaml; see docs/attacks.md.
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:

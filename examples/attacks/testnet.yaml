@@ -11,7 +11,7 @@ spec:
   network:
     stack: gossipsub
     # Set one to false to see what it is good for.
-    defences: { scores: true, requestLimits: true, hostLimits: true, staleHeadSearch: true }
+    defences: { scores: true, requestLimits: true, hostLimits: true }
   groups:
     - { name: boot, role: bootstrap }
     - { name: miner, role: miner, count: 5 }

@@ -15,7 +15,7 @@ export class Attacker {
 
   constructor(given: NodeConfig, log: Log) {
     // With scores it would ban the victims that refuse it.
-    const config = { ...given, defences: { scores: false, staleHeadSearch: false } }
+    const config = { ...given, defences: { scores: false } }
     const roster = config.attacker?.roster ?? []
     const listed = new Set(roster.map(({ peerId }) => peerId))
     const interceptors: Interceptor[] = []

@@ -39,13 +39,8 @@ test('backs off from a static peer that closes every connection at once, until o
   expect(keeper.plan([], 62_000).connect).toHaveLength(1)
 })
 
-test('dials another address group once the head has stood still', () => {
-  const keeper = keeperWith({ staleAfterMs: 10_000 })
-  keeper.discovered([at('near', '10.1.0.2'), at('far', '10.2.0.1')], 'exchange', 'peer')
-  const dialled = (now: number) => keeper.plan([connection('peer', '10.1.0.1')], now).connect.map(({ peer }) => peer.id)
-  expect(dialled(0)).toEqual([])
-  keeper.headMoved(5_000)
-  expect(dialled(14_000)).toEqual([])
-  expect(dialled(15_000)).toEqual(['far'])
-  expect(dialled(17_000)).toEqual([])
+test.each([true, false])('bans an offender only with scores: %s', hasScores => {
+  const keeper = keeperWith({ ignoresOffences: !hasScores })
+  keeper.offended('peer', 'wrong-network', 0)
+  expect(keeper.denies('peer', 0)).toBe(hasScores)
 })

@@ -5,7 +5,6 @@ import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
 import { AddressBook, type AddressSource } from './address-book.ts'
 import { type Limits, type PeerPlan, plan } from './policy.ts'
 import { PeerScores, type PeerStanding } from './score.ts'
-import { STALE_DIAL_INTERVAL_MS } from './stale-head.ts'
 
 /** How long a lost peer counts as lost. (It is dialled again for LOST_MEMORY_MS.) */
 export const LOST_RECENTLY_MS = 600_000
@@ -23,8 +22,6 @@ export interface KeeperInit {
   readonly savedBook?: unknown
   /** For comparison (docs/attacks.md). */
   readonly ignoresOffences?: boolean
-  /** Time without a new head after which further peers are dialled; never when absent. */
-  readonly staleAfterMs?: number
 }
 
 export class PeerKeeper {
@@ -33,9 +30,6 @@ export class PeerKeeper {
   readonly #limits: Limits
   readonly #rng: Rng
   readonly #ignoresOffences: boolean
-  readonly #staleAfterMs: number
-  /** When another peer is dialled unless the head moves. */
-  #staleAt: number | null = null
   readonly #dialling = new Set<PeerId>()
   /** Peers we are disconnecting: their end is no loss. */
   readonly #dropping = new Set<PeerId>()
@@ -48,7 +42,6 @@ export class PeerKeeper {
     this.#limits = init.limits
     this.#rng = init.rng
     this.#ignoresOffences = init.ignoresOffences ?? false
-    this.#staleAfterMs = init.staleAfterMs ?? Number.POSITIVE_INFINITY
     this.book.restore(init.savedBook)
     this.book.add(init.bootstrap, 'bootstrap')
     this.book.add(init.static, 'static')
@@ -66,10 +59,6 @@ export class PeerKeeper {
   /** The peer counts as lost unless the plan disconnected it. */
   disconnected(peer: PeerInfo, now: number): void {
     this.book.ended(peer.id, now, !this.#dropping.delete(peer.id), peer.latencyMs)
-  }
-
-  headMoved(now: number): void {
-    this.#staleAt = now + this.#staleAfterMs
   }
 
   kindOf(peer: PeerId): PeerKind {
@@ -110,7 +99,6 @@ export class PeerKeeper {
    */
   plan(connected: readonly PeerInfo[], now: number): PeerPlan {
     this.#lastFeelerAt ??= now
-    this.#staleAt ??= now + this.#staleAfterMs
     const result = plan(
       {
         connected,
@@ -120,7 +108,6 @@ export class PeerKeeper {
         lastSeekAt: this.#lastSeekAt,
         lastFeelerAt: this.#lastFeelerAt,
         lastTrimAt: this.#lastTrimAt,
-        isHeadStale: now >= this.#staleAt,
       },
       this.#limits,
       now,
@@ -129,7 +116,6 @@ export class PeerKeeper {
     for (const { peer, reason } of result.connect) {
       this.#dialling.add(peer.id)
       if (reason === 'seek lost') this.#lastSeekAt = now
-      if (reason === 'stale head') this.#staleAt = now + STALE_DIAL_INTERVAL_MS
       if (reason === 'feeler') this.#lastFeelerAt = now
     }
     for (const { peer, reason } of result.disconnect) {

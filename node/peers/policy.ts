@@ -1,5 +1,4 @@
 // Decides which peers to dial and which to disconnect: a pure function of the known peers.
-
 import type { NodeConfig } from '../../api/node-config.ts'
 import { type Rng, sample } from '../../foundation/random.ts'
 import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
@@ -7,7 +6,6 @@ import type { BookEntry } from './address-book.ts'
 import { dialTimeoutMs, isDue } from './backoff.ts'
 import { chooseEviction, leastUseful, youngest } from './eviction.ts'
 import { hostOf, isShared, networkGroup } from './host.ts'
-import { peerElsewhere, STALE_SLACK } from './stale-head.ts'
 
 export type Limits = NodeConfig['network']['limits']
 
@@ -36,10 +34,9 @@ export interface PolicyState {
   readonly lastSeekAt: number
   readonly lastFeelerAt: number
   readonly lastTrimAt: number
-  readonly isHeadStale?: boolean
 }
 
-export type DialReason = 'static' | 'bootstrap' | 'reconnect' | 'fill' | 'seek lost' | 'feeler' | 'stale head'
+export type DialReason = 'static' | 'bootstrap' | 'reconnect' | 'fill' | 'seek lost' | 'feeler'
 export interface Dial {
   readonly peer: PeerAddress
   readonly reason: DialReason
@@ -157,17 +154,6 @@ function dials(
   if (few) fill(entry => (entry.source === 'bootstrap' ? 'bootstrap' : null))
   fill(entry => (groups.has(groupOf(entry)) ? null : 'fill'))
   fill(() => 'fill')
-
-  // Not while lost peers are dialled: further connections would take the slack with which a partition heals.
-  const isSearching = state.isHeadStale && !allowed.some(entry => entry.lostAt !== null && entry.failures > 0)
-  if (isSearching && !few && limits.outbound > 0 && free() > 0 && outbound + underway < limits.outbound + STALE_SLACK) {
-    const other = peerElsewhere(
-      due.filter(entry => !busy.has(entry.id)),
-      connected,
-      rng,
-    )
-    if (other !== undefined) dial(other, 'stale head')
-  }
 
   const spare = limits.outbound + OUTBOUND_SLACK - outbound - underway - picked.length
   if (few || spare <= 0 || free() <= 0) return picked

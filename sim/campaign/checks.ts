@@ -1,5 +1,4 @@
 // What a campaign checks besides the verdicts. Pure.
-
 import type { LogLine } from '../../api/log-line.ts'
 import type { RunRecord } from '../../api/run.ts'
 import { FOR_MISBEHAVIOUR } from '../../chaos/verdict/recognised.ts'

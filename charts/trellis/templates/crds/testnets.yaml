@@ -506,9 +506,6 @@ spec:
                         hostLimits:
                           type: boolean
                           description: One host gets at most `limits.perHost` connections. On unless `false`.
-                        staleHeadSearch:
-                          type: boolean
-                          description: A node whose head stands still dials peers in other address groups. On unless `false`.
                     gossipsub:
                       type: object
                       properties:
