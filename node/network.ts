@@ -92,6 +92,7 @@ export class Network implements StackEvents, ChainListener {
       bootstrap: config.network.bootstrap.map(({ peerId, addresses }) => ({ id: peerId, addresses })),
       static: config.network.static.map(({ peerId, addresses }) => ({ id: peerId, addresses })),
       savedBook,
+      ignoresOffences: config.defences?.scores === false,
       onBanned: (peer, offence) => {
         metrics.get('trellis_node_bans_total').inc({ reason: offence })
         log.warn('peer banned', { peer, name: this.names.of(peer), offence })
@@ -109,6 +110,7 @@ export class Network implements StackEvents, ChainListener {
       verify: jobs => verifier.verify(jobs),
       addCertificate: bytes => ledger.addCertificate(bytes),
       name: config.name,
+      servesWithoutLimits: config.defences?.requestLimits === false,
       capabilities,
       base: () => ledger.store.base,
       now: steadyNow,

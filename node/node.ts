@@ -1,4 +1,5 @@
 // One node: opens its store, creates the ledger and the network, serves HTTP, and closes them in order.
+import type { Router } from 'express'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { BrowserPeers } from './browsers/browser-peers.ts'
@@ -52,7 +53,16 @@ export interface NodeExecution {
   readonly view: (own: NodeReader) => NodeReader
 }
 
+/** How a node is connected to the outside. */
+export interface NodeWiring {
+  readonly createStack: typeof createStack
+  /** Of several nodes in one process, only one does. */
+  readonly servesHttp: boolean
+  readonly adminRoutes?: Router
+}
+
 export class Node {
+  readonly #wiring: NodeWiring
   readonly #execution: NodeExecution | undefined
   readonly #context: NodeContext
   readonly #startedAt = Date.now()
@@ -68,7 +78,13 @@ export class Node {
   #storeFailure: string | undefined
   #left: Promise<void> | undefined
 
-  constructor(config: NodeConfig, log: Log, execution?: NodeExecution) {
+  constructor(
+    config: NodeConfig,
+    log: Log,
+    execution?: NodeExecution,
+    wiring: NodeWiring = { createStack, servesHttp: true },
+  ) {
+    this.#wiring = wiring
     this.#execution = execution
     const metrics = createMetrics({ testnet: config.testnet, node: config.name, group: config.group })
     // Events carry the true time: those of several nodes could not be ordered if one had a skewed clock.
@@ -105,7 +121,7 @@ export class Node {
       genesis: chain.genesisHash,
       peerId: stack.id,
     })
-    await this.#serve(parts)
+    if (this.#wiring.servesHttp) await this.#serve(parts)
     await parts.network.start()
     // The disk may have failed during the start.
     if (this.#storeFailure !== undefined) return await this.#leave(parts)
@@ -188,7 +204,7 @@ export class Node {
     }
     const { stack, traversal, nat }: TraversingStack = config.nat
       ? await (await import('./traversal/index.ts')).createTraversingStack(options)
-      : { stack: await createStack(options) }
+      : { stack: await this.#wiring.createStack(options) }
     const network = new Network(this.#context, ledger, stack, parseJson(await store.slot('address-book')), traversal)
     ledger.attach(network)
     const partition = new PartitionWatch({
@@ -223,6 +239,7 @@ export class Node {
       await startAdminServer({
         host,
         port: admin,
+        routes: this.#wiring.adminRoutes,
         ...(config.adminToken !== undefined && { token: config.adminToken }),
         control: {
           faults: links,

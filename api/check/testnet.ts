@@ -3,6 +3,7 @@
 import type { Path, RuleViolation } from '../errors.ts'
 import type { Kind } from '../parse.ts'
 import { type Testnet, testnetSchema } from '../testnet.ts'
+import { checkAttackers } from './attackers.ts'
 import { checkChain } from './chain.ts'
 import { checkExecution } from './execution.ts'
 import { checkGroups } from './groups.ts'
@@ -24,6 +25,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkLight(testnet),
     ...checkSync(testnet),
     ...checkReachable(testnet),
+    ...checkAttackers(testnet),
     ...checkChain(testnet),
     ...checkProtocol(testnet),
     ...checkExecution(testnet),
@@ -58,7 +60,6 @@ const hints: readonly (readonly [pattern: string, fix: string])[] = [
   ['spec.groups.*.overrides.*.image', SAME_IN_GROUP],
   ['spec.groups.*.overrides.*.resources', SAME_IN_GROUP],
   ['spec.groups.*.overrides.*.storage', SAME_IN_GROUP],
-  ['spec.groups.*.role=attacker', 'this version has bootstrap, miner, full, light and load'],
 ]
 
 function hint(path: Path, value: unknown): string | undefined {

@@ -24,6 +24,8 @@ export interface KeeperInit {
   readonly savedBook?: unknown
   /** Without it, peers behind NAT are never dialled. */
   readonly canPunch?: boolean
+  /** For comparison (docs/attacks.md). */
+  readonly ignoresOffences?: boolean
 }
 
 export class PeerKeeper {
@@ -33,6 +35,7 @@ export class PeerKeeper {
   readonly #canPunch: boolean
   readonly #limits: Limits
   readonly #rng: Rng
+  readonly #ignoresOffences: boolean
   readonly #dialling = new Set<PeerId>()
   /** Peers we are disconnecting: their end is no loss. */
   readonly #dropping = new Set<PeerId>()
@@ -45,6 +48,7 @@ export class PeerKeeper {
     this.#limits = init.limits
     this.#rng = init.rng
     this.#canPunch = init.canPunch ?? false
+    this.#ignoresOffences = init.ignoresOffences ?? false
     this.book.restore(init.savedBook)
     this.book.add(init.bootstrap, 'bootstrap')
     this.book.add(init.static, 'static')
@@ -95,7 +99,7 @@ export class PeerKeeper {
 
   /** Records an offence; the next plan disconnects the peer unless its standing is still `good`. */
   offended(peer: PeerId, offence: string, now: number): PeerStanding {
-    return this.scores.offend(peer, offence, now)
+    return this.#ignoresOffences ? 'good' : this.scores.offend(peer, offence, now)
   }
 
   /** For the stack's gater: blocked peers are refused in both directions. */

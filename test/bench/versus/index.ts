@@ -134,6 +134,7 @@ const nodes: Bench = async ({ say }) => [
 const parts: Readonly<Record<string, Bench>> = {
   quickstart,
   sync,
+  import: importCost,
   load,
   delivery,
   bytes,
