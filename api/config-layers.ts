@@ -57,16 +57,23 @@ export function splitLayers(configs: readonly (NodeConfig | CompanionConfig)[]):
 }
 
 function withoutSecrets(config: NodeConfig | CompanionConfig): { plain: ConfigLayer; keys: ConfigLayer } {
-  if ('client' in config) {
-    // Its keys are in its files.
-    const { client, adminToken, ...plain } = config
-    return { plain, keys: { client, ...(adminToken !== undefined && { adminToken }) } }
-  }
-  const { keys, adminToken, load, ...open } = config
+  // The keys of a client are in its files and arguments. A node with an execution client has both kinds.
+  const {
+    keys,
+    client,
+    adminToken,
+    load,
+    ...open
+  }: Partial<Pick<NodeConfig, 'keys' | 'adminToken' | 'load'> & Pick<CompanionConfig, 'client'>> = config
   const { accounts, ...openLoad } = load ?? {}
   return {
     plain: { ...open, ...(load && { load: openLoad }) },
-    keys: { keys, ...(adminToken !== undefined && { adminToken }), ...(load && { load: { accounts } }) },
+    keys: {
+      ...(keys && { keys }),
+      ...(client && { client }),
+      ...(adminToken !== undefined && { adminToken }),
+      ...(load && { load: { accounts } }),
+    },
   }
 }
 

@@ -49,7 +49,7 @@ const chain = z.strictObject({
     .enum(executionClients)
     .meta({
       description:
-        "Every node runs this execution client of Ethereum, and Trellis' own chain is its consensus layer (docs/clients.md). On one machine only.",
+        "Every node runs this execution client of Ethereum, and Trellis' own chain is its consensus layer (docs/clients.md).",
     })
     .optional(),
   /**

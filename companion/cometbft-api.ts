@@ -6,9 +6,9 @@ import { cometbft } from '../clients/cometbft.ts'
 import { pause } from '../foundation/pause.ts'
 import type { Submission, TransactionView } from '../node/http/view.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
-import { type PostLimits, postJson } from './post-json.ts'
+import { type JsonRequestOptions, postJson } from './json-request.ts'
 
-const limits: PostLimits = { withinMs: 3_000, maxBytes: 64 * 1_024 * 1_024 }
+const limits: JsonRequestOptions = { withinMs: 3_000, maxBytes: 64 * 1_024 * 1_024 }
 /** Blocks that `blockchain` returns at most. */
 const BLOCKS_PER_REQUEST = 20
 /** Transactions that `unconfirmed_txs` returns at most. */

@@ -2,13 +2,13 @@
 //
 //   FOLDER/loader --library-path FOLDER/lib FOLDER/node FOLDER/companion.js --config FILE...
 import { copyFileSync, cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { basename, join } from 'node:path'
 
 /** The C library's program that loads others; the kernel would look for it in the client's image. */
 const isLoader = (library: string): boolean => basename(library).startsWith('ld-')
 
-/** Replaces what an earlier run left. @throws the system's error when the folder cannot be written */
-export function install(folder: string): void {
+/** `files`: beside this bundle. Replaces what an earlier run left. @throws the system's error when the folder cannot be written */
+export function install(folder: string, files: readonly string[]): void {
   const [lib, loader] = [join(folder, 'lib'), join(folder, 'loader')]
   rmSync(loader, { force: true })
   mkdirSync(lib, { recursive: true })
@@ -19,7 +19,7 @@ export function install(folder: string): void {
     if (isLoader(library)) symlinkSync(`lib/${basename(library)}`, loader)
   }
   copyFileSync(process.execPath, join(folder, 'node'))
-  for (const script of ['companion.js', 'pause-child.js'])
-    cpSync(join(dirname(import.meta.filename), script), join(folder, script))
+  for (const file of [...files, 'pause-child.js'])
+    cpSync(join(import.meta.dirname, file), join(folder, file), { recursive: true })
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n')
 }

@@ -7,7 +7,7 @@ import { exitWithClient } from './exit.ts'
 import { install } from './install.ts'
 
 const [first, folder] = process.argv.slice(2)
-if (first === '--install' && folder !== undefined) install(folder)
+if (first === '--install' && folder !== undefined) install(folder, ['companion.js'])
 else
   runProcess({
     schema: companionConfigSchema,

@@ -95,7 +95,7 @@ function nativePackages(folder: string): void {
 // Load the addons first, so that their libraries are among the loaded ones. A module that is not found is missing in .dockerignore.
 for (const name of NATIVE_PACKAGES) require(name)
 runtime(join(target, 'runtime'))
-bundle(['node', 'companion', 'pause-child', 'signature-worker'], join(target, 'node'))
+bundle(['node', 'companion', 'execution', 'pause-child', 'signature-worker'], join(target, 'node'))
 nativePackages(join(target, 'node'))
 bundle(['operator', 'runner'], join(target, 'operator'))
 bundle(['agent'], join(target, 'agent/app'))

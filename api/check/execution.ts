@@ -2,7 +2,6 @@
 import type { RuleViolation } from '../errors.ts'
 import { consensusOf, protocolOf, type Role, type Testnet, type TestnetGroup } from '../testnet.ts'
 import { byteCount, milliseconds } from '../units.ts'
-import type { Rule } from './rules.ts'
 
 const MIN_BLOCK_INTERVAL = '1s'
 /** geth takes transactions of up to 128 KiB, and a payload has them in hex. */
@@ -67,14 +66,3 @@ function checkGroup({ role, client }: TestnetGroup, index: number, execution: st
     })
   return violations
 }
-
-/** For the API server only. */
-export const executionRules: readonly Rule[] = [
-  {
-    path: 'spec.chain',
-    rule: '!has(self.execution)',
-    message:
-      'does not work in a cluster, where no image has both the node and the execution client: run the testnet on one machine',
-    fieldPath: '.execution',
-  },
-]

@@ -12,7 +12,6 @@ import {
   MAX_STATIC_PEERS,
   MAX_VALIDATORS,
 } from '../testnet.ts'
-import { executionRules } from './execution.ts'
 import { joinRules } from './joins.ts'
 import { lightRules } from './light.ts'
 import { MAX_BOOTSTRAP_NODES } from './network.ts'
@@ -245,7 +244,6 @@ export const testnetRules: KindRules = {
     ...lightRules,
     ...chain,
     ...protocolRules,
-    ...executionRules,
     ...unchangeableRules,
   ],
   listKeys: {

@@ -148,4 +148,4 @@ export class Engine implements ExecutionPort {
 }
 
 const reasonOf = ({ status, validationError }: PayloadStatus): string | undefined =>
-  status === 'VALID' ? undefined : (validationError ?? `it answered ${status}`)
+  status === 'VALID' ? undefined : validationError || `it answered ${status}`

@@ -2,8 +2,8 @@
 // carries its connections under the node's link rows.
 import { cpSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
+import type { CompanionRoster } from '../../api/companion-config.ts'
 import type { ExecutionConfig } from '../../api/execution-config.ts'
-import type { Roster } from '../../api/node-config.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { linkTransport } from '../../node/faults/transport.ts'
 import { Node } from '../../node/node.ts'
@@ -32,12 +32,14 @@ export class ExecutionNode {
   readonly #refusal: KeptRefusal
   readonly #watch: EngineWatch
   readonly #node: Node
+  #nodes: ExecutionConfig['nodes']
   #relays: ClientRelays | undefined
 
   constructor(parts: ExecutionNodeParts) {
     this.#parts = parts
     const { config, log, onEnd } = parts
     const { client, clientDir } = config
+    this.#nodes = config.nodes
     const rpc = new EthereumRpc({ client, dataDir: clientDir })
     const patient = new PatientRpc(rpc, this.#stopped.signal, reason => onEnd({ wasRunning: true, reason }))
     const engine = new Engine(patient, reason => this.#refusal.keep(reason))
@@ -68,7 +70,8 @@ export class ExecutionNode {
     void this.#watch.run(() => relays.open(), this.#stopped.signal)
   }
 
-  updateRoster(roster: Roster): void {
+  updateRoster(roster: CompanionRoster): void {
+    this.#nodes = roster.nodes
     this.#node.updateRoster(roster)
   }
 
@@ -91,14 +94,14 @@ export class ExecutionNode {
 
   #createRelays(): ClientRelays {
     const { config } = this.#parts
-    const nodes = new Map(config.nodes.map(node => [node.name, node]))
+    const find = (name: string) => this.#nodes.find(node => node.name === name)
     const transports = linkTransport(this.#node.links)
     const wire = new Wire({
-      listen: { host: config.listen.host, p2p: nodes.get(config.name)!.p2p },
+      listen: { host: config.listen.host, p2p: find(config.name)!.p2p },
       wrapTransport: factory => transports.wrap(factory),
       onIdentified: (connection, peer) => transports.identify(connection, peer),
     })
-    const nodeNamed = (name: string) => (name === config.name ? undefined : nodes.get(name))
+    const nodeNamed = (name: string) => (name === config.name ? undefined : find(name))
     return new ClientRelays({ config, wire, nodeNamed, onChange: () => {} })
   }
 }

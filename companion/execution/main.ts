@@ -1,19 +1,25 @@
 // The process of a node with an execution client: `node main.ts --config FILE...`. The client runs in the same process group.
 // Exit codes: those of a companion.
+
+import { companionRosterSchema } from '../../api/companion-config.ts'
 import { executionConfigSchema } from '../../api/execution-config.ts'
-import { rosterSchema } from '../../api/node-config.ts'
 import { runProcess } from '../../node/run-process.ts'
 import { exitWithClient } from '../exit.ts'
+import { install } from '../install.ts'
 import { ExecutionNode } from './execution-node.ts'
 
-runProcess({
-  schema: executionConfigSchema,
-  roster: rosterSchema,
-  create: (config, log) =>
-    new ExecutionNode({
-      config,
-      log,
-      write: output => process.stdout.write(output),
-      onEnd: end => exitWithClient(config.client.name, end, log),
-    }),
-})
+const [first, folder] = process.argv.slice(2)
+if (first === '--install' && folder !== undefined)
+  install(folder, ['execution.js', 'signature-worker.js', 'node_modules'])
+else
+  runProcess({
+    schema: executionConfigSchema,
+    roster: companionRosterSchema,
+    create: (config, log) =>
+      new ExecutionNode({
+        config,
+        log,
+        write: output => process.stdout.write(output),
+        onEnd: end => exitWithClient(config.client.name, end, log),
+      }),
+  })

@@ -1,7 +1,7 @@
 // The chaos runner's ChaosTarget for a testnet of this machine.
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import type { Experiment } from '../../api/experiment-values.ts'
-import { protocolOf, type Testnet } from '../../api/testnet.ts'
+import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import type { ChaosTarget } from '../../chaos/runner/target.ts'
@@ -25,7 +25,7 @@ export interface LocalTarget {
 /** `record`: the record in the testnet's `folder`. Throws PreflightFailed when no injector can make the faults. */
 export async function chaosTarget(folder: string, record: TestnetRecord, experiment: Experiment): Promise<LocalTarget> {
   const target = userspaceTarget(folder, record)
-  if (protocolOf((record.testnet as Testnet).spec) === 'trellis') return { target, reasons: [], stop: () => {} }
+  if (!runsClients((record.testnet as Testnet).spec)) return { target, reasons: [], stop: () => {} }
   // Loaded late, because other commands do not need the agent.
   const { kernelLinks } = await import('./kernel-links.ts')
   const { choice, links, stop } = await kernelLinks(folder, record, experiment, target.testnet)

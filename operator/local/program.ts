@@ -11,7 +11,7 @@ import { LocalError } from './errors.ts'
  */
 export const nodeFlags: readonly string[] = ['--max-semi-space-size=8']
 /** The same for a companion, which makes few objects: the young generation would only grow with time. */
-export const companionFlags: readonly string[] = ['--max-semi-space-size=1']
+const companionFlags: readonly string[] = ['--max-semi-space-size=1']
 
 /** The environment of a node process. Two malloc arenas instead of one for each thread save 5 MiB. */
 export const nodeEnvironment = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => ({ MALLOC_ARENA_MAX: '2', ...env })
@@ -19,7 +19,10 @@ export const nodeEnvironment = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => ({
 /** The source of each bundle. */
 const sources = { node: 'node/main.ts', companion: 'companion/main.ts', execution: 'companion/execution/main.ts' }
 
-function bundleOf(spec: Pick<Testnet['spec'], 'chain'>): keyof typeof sources {
+export const flagsOfBundle = (name: keyof typeof sources): readonly string[] =>
+  name === 'companion' ? companionFlags : nodeFlags
+
+export function bundleOf(spec: Pick<Testnet['spec'], 'chain'>): keyof typeof sources {
   if (protocolOf(spec) !== 'trellis') return 'companion'
   return spec.chain.execution ? 'execution' : 'node'
 }
@@ -38,7 +41,7 @@ export function nodeProgram(
     return [process.execPath, ...nodeFlags, resolve(env.TRELLIS_NODE_PROGRAM)]
   const script = basename(here) === 'dist' ? join(here, `${name}.js`) : join(packageFolder(here), sources[name])
   if (!existsSync(script)) throw new LocalError('node-failed', `${script} is missing`, 'run `npm run build`')
-  return [process.execPath, ...(name === 'companion' ? companionFlags : nodeFlags), script]
+  return [process.execPath, ...flagsOfBundle(name), script]
 }
 
 /** The folder of Trellis: the nearest parent with a package.json. */

@@ -3,13 +3,12 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { joinTimeOf } from '../../api/join-time.ts'
 import { finalityOf, isFinalByVotes } from '../../api/protocols.ts'
-import type { Testnet } from '../../api/testnet.ts'
+import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { identities } from '../identities.ts'
-import { clientPorts, companionConfigs } from '../testnet/companion-config.ts'
-import { executionConfigs } from '../testnet/execution-config.ts'
+import { clientPorts } from '../testnet/companion-config.ts'
 import { expand } from '../testnet/expand.ts'
-import { nodeConfigs } from '../testnet/node-config.ts'
+import { processConfigs } from '../testnet/process-configs.ts'
 import type { ExpandedTestnet, NodeSpec } from '../testnet/spec.ts'
 import { withAddressLock } from './address-lock.ts'
 import { planAddresses } from './addresses.ts'
@@ -85,7 +84,7 @@ export async function provision(
     return { resumed, kept, record }
   })
   return await orAsBefore(folder, kept, async () => {
-    const placed = expanded.protocol === 'trellis' ? record : await withNamespaces(folder, testnet, record)
+    const placed = runsClients(testnet.spec) ? await withNamespaces(folder, testnet, record) : record
     if (placed !== record) writeRecord(folder, placed)
     writeConfigs(folder, expanded, placed, clientCommand)
     return { folder, record: placed, resumed }
@@ -200,12 +199,7 @@ function writeConfigs(
   // Outside loopback, an administration port needs a token.
   const access = nodes.some(({ namespace }) => namespace) ? { adminToken: randomBytes(32).toString('hex') } : {}
   const dataDirOf = (node: string): string => nodeDataFolder(folder, node)
-  const configs = expanded.genesis.execution
-    ? executionConfigs(expanded, { addresses, dataDirOf, commandOf })
-    : expanded.protocol === 'trellis'
-      ? nodeConfigs(expanded, addresses, dataDirOf)
-      : companionConfigs(expanded, { addresses, dataDirOf, commandOf })
-  for (const config of configs) {
+  for (const config of processConfigs(expanded, { addresses, dataDirOf, commandOf })) {
     mkdirSync(config.dataDir, { recursive: true, mode: 0o700 })
     writeFileSync(nodeConfigFile(folder, config.name), JSON.stringify({ ...config, ...access }), { mode: 0o600 })
   }

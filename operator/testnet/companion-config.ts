@@ -27,6 +27,7 @@ const relayTo = (peer: string): string => `to ${peer}`
 const FIRST_RELAY_PORT = 17_500
 /** Where a node takes the connections for its execution client, because its own stack has the port `p2p`. */
 export const FROM_RELAYS = 'from relays'
+export const FROM_RELAYS_PORT = FIRST_RELAY_PORT - 1
 
 /** The ports that each client needs besides those of its companion, with the numbers at which its users expect them. */
 export function clientPorts(expanded: ExpandedTestnet): (node: string) => Record<string, number> | undefined {
@@ -35,7 +36,7 @@ export function clientPorts(expanded: ExpandedTestnet): (node: string) => Record
     const node = byName.get(name)
     if (!node?.client) return undefined
     const relays = dialled(expanded, node).map((peer, index) => [relayTo(peer), FIRST_RELAY_PORT + index])
-    if (expanded.genesis.execution) relays.push([FROM_RELAYS, FIRST_RELAY_PORT - 1])
+    if (expanded.genesis.execution) relays.push([FROM_RELAYS, FROM_RELAYS_PORT])
     return { ...node.client.client.ports, ...Object.fromEntries(relays) }
   }
 }

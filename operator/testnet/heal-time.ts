@@ -19,8 +19,7 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   const values = { ...given, steadyState }
   if (document.spec.heal.within !== undefined) return values
   const clients = testnet.spec.groups.flatMap(group => clientOf(testnet, group)?.client ?? [])
-  const mayDropPackets =
-    values.injector !== 'userspace' && testnet.spec.chaos?.kernel !== false && !testnet.spec.chain.execution
+  const mayDropPackets = values.injector !== 'userspace' && testnet.spec.chaos?.kernel !== false
   // TCP doubles its wait after each retransmission, so the next one comes at most as late again as the partition lasted.
   const retransmitMs = mayDropPackets ? Math.min(longestMs(values.faults, ['partition']), MAX_RETRANSMIT_MS) : 0
   const silentMs = longestMs(values.faults, ['partition', 'kill', 'pause'])

@@ -1,4 +1,5 @@
 // Whether this machine can run the kernel's tests, and why not.
+import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 
 const programs = { nft: 'nftables', ip: 'iproute2', tc: 'iproute2' }
@@ -18,5 +19,11 @@ export function whyNot(): string | undefined {
   if (process.platform !== 'linux') return 'network namespaces need Linux'
   if (process.getuid?.() !== 0) return 'network namespaces need root'
   const missing = missingPackages()
-  return missing.length > 0 ? `not installed: ${missing.join(', ')}` : undefined
+  if (missing.length > 0) return `not installed: ${missing.join(', ')}`
+  const { status, stderr, error } = spawnSync('unshare', ['--net', 'ip', 'link', 'set', 'lo', 'up'], {
+    encoding: 'utf8',
+  })
+  return status === 0
+    ? undefined
+    : `network namespaces need SYS_ADMIN and NET_ADMIN: ${error?.message ?? stderr.trim()}`
 }

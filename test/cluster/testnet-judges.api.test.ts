@@ -34,7 +34,7 @@ const taken: Readonly<Record<string, string>> = {
 }
 /**
  * Refused as well, but for another reason: by the path of the request, by the decoder, which stops at its first complaint, or
- * because a cluster needs the image of such a client, or runs no execution clients.
+ * because a cluster needs the image of such a client.
  */
 const refusedEarlier: ReadonlySet<string> = new Set([
   'another version',
@@ -47,7 +47,6 @@ const refusedEarlier: ReadonlySet<string> = new Set([
   'a program besides the command of a client',
   'an unknown placeholder',
   'what only our own chain has',
-  'what does not work with an execution client',
 ])
 
 const create = (text: string): Promise<ApiAnswer> =>
@@ -79,9 +78,11 @@ describe.skipIf(tier.missing !== undefined)('the API server', () => {
     expect(status, body.message).toBe(201)
   })
 
-  test('refuses an execution client with the reason', async () => {
-    const { body } = await create(testnetText({ chain: { execution: 'geth' }, groups: [{ name: 'm', role: 'miner' }] }))
-    expect(body.message).toMatch(/spec.chain.execution.*does not work in a cluster/)
+  test('takes an execution client', async () => {
+    const { status, body } = await create(
+      testnetText({ chain: { execution: 'geth' }, groups: [{ name: 'm', role: 'miner' }] }),
+    )
+    expect(status, body.message).toBe(201)
   })
 
   test('fills in the defaults that the parser fills in', async () => {

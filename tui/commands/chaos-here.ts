@@ -1,6 +1,6 @@
 // trellis chaos run on this machine, on a running testnet or on one that is started for the run.
 import type { ChaosExperiment } from '../../api/experiment.ts'
-import { protocolOf } from '../../api/testnet.ts'
+import { runsClients } from '../../api/testnet.ts'
 import { checkWithoutKernel } from '../../chaos/check.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
@@ -33,7 +33,7 @@ export async function runHere(
   const experiment = document.value
   checkWithoutCluster(document)
   const place = placeOf(options.on, experiment, terminal.env)
-  if (protocolOf(place.testnet.spec) === 'trellis') refuse(document, checkWithoutKernel(experiment))
+  if (!runsClients(place.testnet.spec)) refuse(document, checkWithoutKernel(experiment))
   assertNoNamespace(experiment, place.testnet)
   if ('local' in place) assertRunning(place.local)
   const runs = planRuns(document, place, Date.now()).map(run => ({

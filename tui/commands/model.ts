@@ -59,6 +59,11 @@ function estimate(file: string, options: ModelOptions, width: number): string {
       `${file} runs clients of the protocol \`${protocolOf(spec)}\`, whose gossip has no model`,
       'use a testnet without `spec.chain.protocol`',
     )
+  if (spec.chain.execution)
+    throw new UsageError(
+      `${file} runs ${spec.chain.execution}, whose gossip and time to execute a block have no model`,
+      'use a testnet without `spec.chain.execution`',
+    )
   if (blockSize > byteCount(spec.chain.maxBlockBytes))
     throw new UsageError(
       `--block-size is above the ${spec.chain.maxBlockBytes} that ${file} allows`,

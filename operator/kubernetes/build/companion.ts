@@ -1,6 +1,7 @@
 // The companion of a client in a pod. It runs in the client's image, which may contain nothing but the client: an init container
 // copies the companion there, with Node.js and its libraries (companion/install.ts).
-import { companionFlags, nodeEnvironment } from '../../local/program.ts'
+import type { Testnet } from '../../../api/testnet.ts'
+import { bundleOf, flagsOfBundle, nodeEnvironment } from '../../local/program.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
 import { withoutRights } from './security.ts'
@@ -11,6 +12,8 @@ type Container = PodSpec['containers'][number]
 const VOLUME = 'companion'
 const FOLDER = '/opt/trellis'
 const TEMPORARY_VOLUME = 'tmp'
+/** In an image of Alpine, such as geth's, the loader of native packages would look for builds for musl. */
+const withOurLibc = { LIBC: 'glibc' }
 
 export interface PodCompanion {
   readonly installer: Container
@@ -19,12 +22,12 @@ export interface PodCompanion {
   readonly volumes: NonNullable<PodSpec['volumes']>
 }
 
-export const companion = ({ nodes }: Pick<OperatorConfig, 'nodes'>): PodCompanion => ({
+export const companion = (spec: Testnet['spec'], { nodes }: Pick<OperatorConfig, 'nodes'>): PodCompanion => ({
   installer: {
     name: 'install-companion',
     image: nodes.image,
     imagePullPolicy: nodes.imagePullPolicy,
-    command: ['/usr/local/bin/node', '/app/companion.js', '--install', FOLDER],
+    command: ['/usr/local/bin/node', `/app/${bundleOf(spec)}.js`, '--install', FOLDER],
     volumeMounts: [{ name: VOLUME, mountPath: FOLDER }],
     resources: { requests: { ...nodes.resources.requests }, limits: { ...nodes.resources.limits } },
     terminationMessagePolicy: 'FallbackToLogsOnError',
@@ -35,10 +38,13 @@ export const companion = ({ nodes }: Pick<OperatorConfig, 'nodes'>): PodCompanio
       `${FOLDER}/loader`,
       ...['--library-path', `${FOLDER}/lib`],
       `${FOLDER}/node`,
-      ...companionFlags,
-      `${FOLDER}/companion.js`,
+      ...flagsOfBundle(bundleOf(spec)),
+      `${FOLDER}/${bundleOf(spec)}.js`,
     ],
-    env: Object.entries(nodeEnvironment({})).map(([name, value]) => ({ name, value: value! })),
+    env: Object.entries(nodeEnvironment(spec.chain.execution ? withOurLibc : {})).map(([name, value]) => ({
+      name,
+      value: value!,
+    })),
     volumeMounts: [
       { name: VOLUME, mountPath: FOLDER, readOnly: true },
       { name: TEMPORARY_VOLUME, mountPath: '/tmp' },

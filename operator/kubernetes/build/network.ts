@@ -1,4 +1,5 @@
 // Services, disruption budget and network policy.
+import { FROM_RELAYS_PORT } from '../../testnet/companion-config.ts'
 import { RUNNER_APP } from '../chaos/names.ts'
 import type { NetworkPolicy, PodDisruptionBudget, Service } from '../runtime/resource.ts'
 import type { BuildInput, PodChoice } from './input.ts'
@@ -89,6 +90,10 @@ export function networkPolicy({ spec, expanded, namespace, owner, settings }: Bu
   ]
   const open = (...names: (keyof typeof ports)[]) => names.map(name => ({ protocol: 'TCP', port: ports[name] }))
   const selector = { matchLabels: testnetSelector(expanded.name) }
+  const toPeers = [
+    ...open('p2p', 'websocket'),
+    ...(spec.chain.execution ? [{ protocol: 'TCP', port: FROM_RELAYS_PORT }] : []),
+  ]
   const agent = { protocol: 'TCP', port: AGENT_PORT }
   const runners = { podSelector: { matchLabels: { 'app.kubernetes.io/name': RUNNER_APP } } }
   return {
@@ -104,7 +109,7 @@ export function networkPolicy({ spec, expanded, namespace, owner, settings }: Bu
       podSelector: selector,
       policyTypes: ['Ingress', 'Egress'],
       ingress: [
-        { from: [{ podSelector: selector }], ports: open('p2p', 'websocket') },
+        { from: [{ podSelector: selector }], ports: toPeers },
         { from: only(settings.operator), ports: open('http', 'admin') },
         { from: [runners], ports: [...open('http', 'admin'), agent] },
         ...(settings.scraper
@@ -112,7 +117,7 @@ export function networkPolicy({ spec, expanded, namespace, owner, settings }: Bu
           : []),
       ],
       egress: [
-        { to: [{ podSelector: selector }], ports: open('p2p', 'websocket') },
+        { to: [{ podSelector: selector }], ports: toPeers },
         { ports: DNS_PORTS.flatMap(port => ['UDP', 'TCP'].map(protocol => ({ protocol, port }))) },
       ],
     },

@@ -1,8 +1,8 @@
 // The configuration of every node of a testnet as it runs in pods.
 import type { CompanionConfig } from '../../../api/companion-config.ts'
 import type { NodeConfig } from '../../../api/node-config.ts'
-import { clientPorts, companionConfigs } from '../../testnet/companion-config.ts'
-import { nodeConfigs } from '../../testnet/node-config.ts'
+import { clientPorts } from '../../testnet/companion-config.ts'
+import { processConfigs } from '../../testnet/process-configs.ts'
 import type { BuildInput } from './input.ts'
 import { nodeHost, ports } from './names.ts'
 
@@ -22,10 +22,7 @@ export function podConfigs({ expanded, namespace, adminToken }: BuildInput): (No
     ]),
   )
   const dataDirOf = (): string => DATA_DIR
-  const configs =
-    expanded.protocol === 'trellis'
-      ? nodeConfigs(expanded, addresses, dataDirOf)
-      : companionConfigs(expanded, { addresses, dataDirOf, commandOf: (_, command) => [...command] })
+  const configs = processConfigs(expanded, { addresses, dataDirOf, commandOf: (_, command) => [...command] })
   return configs.map(config => ({
     ...config,
     listen: { ...config.listen, host: LISTEN_HOST },

@@ -1,4 +1,5 @@
 // A group of nodes as a StatefulSet. Its pods start all at once and keep their names and data.
+import { runsClients } from '../../../api/testnet.ts'
 import { digest } from '../runtime/drift.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
 import { companion, type PodCompanion } from './companion.ts'
@@ -96,7 +97,7 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
   const { nodes } = settings
   const name = groupObject(expanded.name, group.name)
   const agent = netAgent(spec, settings, ADMIN_VOLUME)
-  const client = expanded.protocol === 'trellis' ? undefined : companion(settings)
+  const client = runsClients(spec) ? companion(spec, settings) : undefined
   const initContainers = [...(agent ? [agent.container] : []), ...(client ? [client.installer] : [])]
   return {
     // A process that is the first of its namespace cannot be stopped or killed from inside.

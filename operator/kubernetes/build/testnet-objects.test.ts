@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { stringify } from 'yaml'
 import { companionConfigSchema } from '../../../api/companion-config.ts'
 import { mergeLayers, splitLayers } from '../../../api/config-layers.ts'
+import { executionConfigSchema } from '../../../api/execution-config.ts'
 import { parseResources } from '../../../api/kinds.ts'
 import { type NodeConfig, nodeConfigSchema } from '../../../api/node-config.ts'
 import { expand } from '../../testnet/expand.ts'
@@ -137,6 +138,22 @@ describe('the objects of a testnet', () => {
     expect(JSON.stringify(image('client: { args: [--x] }').spec!.template)).not.toBe(
       JSON.stringify(statefulSets(yaml)[1]!.spec!.template),
     )
+  })
+
+  test('run a node in the image of its execution client, with all keys in Secrets and a port for the relays', () => {
+    const yaml = example('clients/geth')
+    const { containers, initContainers } = statefulSets(yaml)[0]!.spec!.template.spec!
+    expect(initContainers![0]!.command).toContain('/app/execution.js')
+    expect(containers[0]!.image).toMatch(/^ethereum\/client-go:/)
+    expect(containers[0]!.command).toContain('/opt/trellis/execution.js')
+    const input = inputOf(yaml)
+    const layers = splitLayers(podConfigs(input)).get(input.expanded.nodes[0]!.name)!
+    const { keys, nodes } = executionConfigSchema.parse(mergeLayers(...Object.values(layers)))
+    const open = testnetObjects(input).filter(({ object }) => object.kind !== 'Secret')
+    for (const secret of [keys.network, keys.validator, 'nodekeyhex'])
+      expect(JSON.stringify(open)).not.toContain(secret)
+    const policy = JSON.stringify(open.find(({ object }) => object.kind === 'NetworkPolicy'))
+    expect(policy).toMatch(new RegExp(`"ingress".*"port":${nodes[0]!.p2p}.*"egress".*"port":${nodes[0]!.p2p}`))
   })
 
   test('do not grow in number with the nodes of a group', () => {

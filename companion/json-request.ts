@@ -6,18 +6,32 @@ import { boundedText } from '../foundation/bounded-text.ts'
 const IDLE_MS = 4_000
 const agent = new Agent({ keepAlive: true, timeout: IDLE_MS })
 
-export interface PostLimits {
+export interface JsonRequestOptions {
+  /** The value of that header. */
+  readonly authorization?: string
   readonly withinMs: number
   readonly maxBytes: number
 }
 
 /** The JSON of the answer, whatever its status. @throws Error when it does not come within the limits, or is no JSON */
-export async function postJson(url: string, value: unknown, { withinMs, maxBytes }: PostLimits): Promise<unknown> {
-  const sent = request(url, { agent, method: 'POST', headers: { 'content-type': 'application/json' } })
+export const postJson = (url: string, value: unknown, limits: JsonRequestOptions): Promise<unknown> =>
+  exchange(url, JSON.stringify(value), limits)
+
+async function exchange(
+  url: string,
+  text: string | undefined,
+  { withinMs, maxBytes, authorization }: JsonRequestOptions,
+): Promise<unknown> {
+  const headers = {
+    accept: 'application/json',
+    ...(text && { 'content-type': 'application/json' }),
+    ...(authorization && { authorization }),
+  }
+  const sent = request(url, { agent, method: text === undefined ? 'GET' : 'POST', headers })
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   const timer = setTimeout(() => sent.destroy(new Error(`no answer within ${withinMs / 1_000} s`)), withinMs)
   sent.on('error', reject)
   sent.on('response', (body: IncomingMessage) => boundedText({ body }, maxBytes).then(resolve, reject))
-  sent.end(JSON.stringify(value))
+  sent.end(text)
   return JSON.parse(await promise.finally(() => clearTimeout(timer)))
 }
