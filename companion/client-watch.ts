@@ -1,11 +1,15 @@
-// Keeps what the client reports of its chain, peers and pool, and turns changes into events. Asks at every new block, and at
-// least every second.
+// Keeps what the client reports of its chain, peers and pool, and turns changes into events. Asks at every new block, and every
+// second without one.
 import { type BlockRef, type PeerStatus, UNSEEN } from '../api/observation.ts'
 import { pause } from '../foundation/pause.ts'
 import type { Observer } from '../node/observe/observer.ts'
-import type { ChainApi, ClientBlock } from './chain-api.ts'
+import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 
 const LOOK_EVERY_MS = 1_000
+/** After a reported block the next one usually causes the next look, also when it is a little late. */
+const LOOK_AFTER_BLOCK_MS = 1_500
+/** The list of peers is the longest answer. While it agrees with the carried connections, it is requested only so often. */
+const PEERS_EVERY_MS = 5_000
 /** Blocks that the status lists. */
 const LISTED_BLOCKS = 64
 /** Blocks of one question: a client that catches up answers several, and its height in between is right. */
@@ -24,7 +28,7 @@ const FAILED_AFTER_MS = 15_000
 /** The time until the first answer: a client starts within seconds, on a busy machine within tens of seconds. */
 const START_WITHIN_MS = 25_000
 
-export interface ClientWatchParts {
+export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   readonly api: ChainApi
   readonly observer: Observer
   readonly now: () => number
@@ -44,6 +48,7 @@ export class ClientWatch {
   /** When the client answered with the head that is shown. */
   #headAt: number | undefined
   #error = 'no answer yet'
+  #peersAt = 0
   #isDue = false
   #peers = new Map<string, Peer>()
   /** The newest blocks of the main chain, newest first. */
@@ -120,6 +125,7 @@ export class ClientWatch {
     const { signal } = this.#ended
     while (!signal.aborted) {
       this.#isDue = false
+      const before = this.head
       try {
         await this.#look()
         this.#answeredAt = this.#parts.now()
@@ -129,7 +135,8 @@ export class ClientWatch {
       }
       if (this.#isDue) continue
       this.#waiting = new AbortController()
-      await pause(LOOK_EVERY_MS, this.#waiting.signal)
+      const wasReported = this.#parts.api.reportsBlocks && this.head !== before
+      await pause(wasReported ? LOOK_AFTER_BLOCK_MS : LOOK_EVERY_MS, this.#waiting.signal)
     }
   }
 
@@ -147,8 +154,15 @@ export class ClientWatch {
     if (hash !== undefined && hash !== this.head?.hash) await this.#follow(height)
     this.#headAt = headAt
     if (finalized && finalized.hash !== this.finalized?.hash) this.#finalize(finalized)
-    this.#comparePeers(await api.peers())
+    if (this.#arePeersDue()) this.#comparePeers(await api.peers())
     this.pool = await api.pool()
+  }
+
+  #arePeersDue(): boolean {
+    const { api, connections, now } = this.#parts
+    const carried = connections()
+    const agree = carried.length === this.#peers.size && carried.every(({ id }) => this.#peers.has(id))
+    return !api.reportsBlocks || !agree || now() - this.#peersAt >= PEERS_EVERY_MS
   }
 
   #finalize(block: BlockRef): void {
@@ -234,6 +248,7 @@ export class ClientWatch {
   #comparePeers(found: Awaited<ReturnType<ChainApi['peers']>>): void {
     const { observer, nameOf, now } = this.#parts
     const before = this.#peers
+    this.#peersAt = now()
     this.#peers = new Map(found.map(peer => [peer.id, before.get(peer.id) ?? { ...peer, connectedAt: now() }]))
     for (const peer of before.values())
       if (!this.#peers.has(peer.id)) observer.peer('disconnected', peer, nameOf(peer.id), 'no longer listed')

@@ -13,6 +13,7 @@ const limits: JsonRequestOptions = { withinMs: 3_000, maxBytes: 64 * 1_024 * 1_0
 const BLOCKS_PER_REQUEST = 20
 /** Transactions that `unconfirmed_txs` returns at most. */
 const MAX_PENDING = 100
+const START_RETRY_MS = 100
 const RECONNECT_MS = 1_000
 /** Of a commit's signature: for the block, not for none. */
 const SIGNED = 2
@@ -172,6 +173,8 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
       return txs?.some(tx => idOf(tx) === id) ? { id, state: 'pending' } : undefined
     },
     async start(onBlock, signal) {
+      // Connections of peers wait meanwhile: a peer that is refused dials again only after 5 s.
+      while (!signal.aborted && !(await ask('status').catch(() => undefined))) await pause(START_RETRY_MS, signal)
       void follow(`ws://${host}:${port}/websocket`, onBlock, signal)
     },
   }

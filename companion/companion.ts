@@ -91,6 +91,7 @@ export class Companion {
     this.#watch = new ClientWatch({
       api: this.#api,
       observer: this.#observer,
+      connections: () => this.#relays.connections,
       now: Date.now,
       nameOf: peer => this.#nameOf(peer),
     })
