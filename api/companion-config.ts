@@ -75,8 +75,8 @@ export const companionConfigSchema = z.strictObject({
     engine: port.optional(),
     /** Of its API. */
     password: z.string().optional(),
-    /** The peers that the client dials, each at a port of the companion on `host`. The other peers dial it. */
-    dials: z.array(z.strictObject({ peer: name, port })).max(MAX_ROSTER),
+    /** The peers that the client dials, each at a relay of the companion. The other peers dial it. */
+    dials: z.array(z.strictObject({ peer: name, host: z.string(), port })).max(MAX_ROSTER),
   }),
   /** The validator whose blocks the companion makes, and the mean time between them. */
   makes: z.strictObject({ producer: publicKey, everyMs: z.number().positive() }).optional(),

@@ -20,7 +20,9 @@ export interface ClientNode {
   }
   readonly keys: { readonly network: KeyPair; readonly validator?: KeyPair }
   readonly listen: { readonly host: string } & ClientPorts
-  /** Peers to dial. Each pair of peers has one that dials. */
+  /** Only in a testnet with seeds: their names, and the `host:port` at which all others reach this node. */
+  readonly discovery?: { readonly seeds: readonly string[]; readonly announce: string }
+  /** Peers to dial. Each pair of peers has one that dials; with `discovery` these are all other nodes. */
   readonly peers: readonly {
     readonly name: string
     readonly peerId: string
@@ -80,7 +82,7 @@ export interface Client {
   peerId(publicKey: string): string
   launch(node: ClientNode): Launch
   /** How long healthy nodes may need after a partition until all have a new block, by their own timers. Milliseconds. */
-  healMs(cutMs: number): number
+  healMs(cutMs: number, hasSeeds: boolean): number
   /**
    * The transaction of an index for the chaos runner; absent where none can be sent. `runAt`: when the run began, milliseconds
    * since the epoch.

@@ -1,8 +1,8 @@
-// CometBFT (github.com/cometbft/cometbft), validators and full nodes, with its built-in key-value application.
+// CometBFT (github.com/cometbft/cometbft), validators, full nodes and seeds, with its built-in key-value application.
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../api/node-config.ts'
-import type { ClientNode, KeyPair, Preset } from './client.ts'
+import type { ClientNode, Fields, KeyPair, Preset } from './client.ts'
 
 /** Identities are the first 20 bytes of the hash of a public key. */
 const ID_BYTES = 20
@@ -21,6 +21,8 @@ const SILENT_MS = 45_000
 const QUICK_DIALS = 20
 const DIALS_APART_MS = 5_000
 const DIAL_MS = DIALS_APART_MS + 3_000 + 20_000
+/** Discovered peers are dialled in rounds of 30 s, by a seed at most every two minutes (p2p/pex). */
+const CRAWL_MS = 150_000
 
 /** The longest wait between two dials once it has dialled less and less often for this time: after 3, 9, 27 s and so on. */
 function backoff(ms: number): number {
@@ -43,8 +45,10 @@ export const cometbft: Preset = {
   ports: { p2p: 26_656, api: 26_657 },
   peerId: publicKey => bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ID_BYTES)),
   canary: async (runAt, index) => utf8ToBytes(`trellis-${runAt}-${index}=1`),
-  healMs: cutMs =>
-    CATCH_UP_MS + (cutMs < SILENT_MS ? 0 : DIAL_MS + backoff(cutMs - SILENT_MS - QUICK_DIALS * DIALS_APART_MS)),
+  healMs: (cutMs, hasSeeds) =>
+    CATCH_UP_MS +
+    (hasSeeds ? CRAWL_MS : 0) +
+    (cutMs < SILENT_MS ? 0 : DIAL_MS + backoff(cutMs - SILENT_MS - QUICK_DIALS * DIALS_APART_MS)),
   launch: node => ({
     args: ['start', '--home', node.home],
     files: {
@@ -60,15 +64,14 @@ export const cometbft: Preset = {
   }),
 }
 
-/** Only what differs from CometBFT's defaults. Peers find each other through `persistent_peers` alone. */
-const config = ({ name, listen: { host, p2p, api }, peers, chain }: ClientNode) => ({
+/** Only what differs from CometBFT's defaults. */
+const config = ({ name, listen: { host, p2p, api }, peers, discovery, chain }: ClientNode) => ({
   moniker: name,
   proxy_app: 'kvstore',
   rpc: { laddr: `tcp://${host}:${api}` },
   p2p: {
     laddr: `tcp://${host}:${p2p}`,
-    persistent_peers: peers.map(peer => `${peer.peerId}@${peer.host}:${peer.port}`).join(','),
-    pex: false,
+    ...peering({ name, peers }, discovery),
     addr_book_strict: false,
     allow_duplicate_ip: true,
     // Persistent peers count as well.
@@ -76,6 +79,17 @@ const config = ({ name, listen: { host, p2p, api }, peers, chain }: ClientNode) 
   },
   consensus: { timeout_commit: `${Math.max(1, chain.blockIntervalMs - VOTING_MS)}ms` },
 })
+
+/** A seed knows all nodes and stays connected to them, so that it follows the chain. The others know only the seeds. */
+function peering({ name, peers }: Pick<ClientNode, 'name' | 'peers'>, discovery: ClientNode['discovery']): Fields {
+  if (!discovery) return { persistent_peers: addressesOf(peers), pex: false }
+  const { seeds, announce: external_address } = discovery
+  if (seeds.includes(name)) return { external_address, seed_mode: true, persistent_peers: addressesOf(peers) }
+  return { external_address, seeds: addressesOf(peers.filter(peer => seeds.includes(peer.name))) }
+}
+
+const addressesOf = (peers: ClientNode['peers']): string =>
+  peers.map(({ peerId, host, port }) => `${peerId}@${host}:${port}`).join(',')
 
 const genesis = ({ chain }: ClientNode) => ({
   genesis_time: new Date(chain.genesisTime).toISOString(),

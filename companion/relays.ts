@@ -49,8 +49,7 @@ export class ClientRelays {
   async start(): Promise<void> {
     const { config, wire, nodeNamed } = this.#parts
     await wire.listen(connection => void this.#accept(connection))
-    const { host, dials } = config.client
-    for (const { peer, port } of dials) {
+    for (const { peer, host, port } of config.client.dials) {
       const node = nodeNamed(peer)
       if (!node) continue
       const server = createServer({ noDelay: true }, socket => void this.#dial(socket, node))

@@ -16,9 +16,13 @@ import { protocolOf, type Role, type Testnet } from '../testnet.ts'
 import { milliseconds } from '../units.ts'
 import type { Rule } from './rules.ts'
 
-/** A validator is a miner: it makes blocks. */
-const foreignRoles: readonly Role[] = ['miner', 'full']
-const WHY_NO_SEEDS = ': clients get fixed peers, because discovered ones would bypass the faults'
+/** A validator is a miner: it makes blocks. A seed is a bootstrap node. */
+const foreignRoles: Readonly<Record<ForeignProtocol, readonly Role[]>> = {
+  cometbft: ['miner', 'full', 'bootstrap'],
+  bitcoin: ['miner', 'full'],
+  exec: ['miner', 'full'],
+}
+const WHY_NO_SEEDS = ': its clients get fixed peers, because discovered ones would bypass the faults'
 
 /** The shortest time between blocks, and why not less; null where only the client knows. */
 const blockIntervals: Readonly<Record<ForeignProtocol, { readonly leastMs: number; readonly why: string } | null>> = {
@@ -90,6 +94,8 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
     ...(['checkpointInterval', 'quorum'] as const).flatMap(field =>
       finality[field] === usualFinality[field] ? [] : [violation(['spec', 'chain', 'finality', field])],
     ),
+    ...checkSeeds(spec, protocol),
+    ...checkBitcoinChain(spec),
     ...given(['spec'], ownFields),
     ...(spec.network.stack === 'gossipsub' ? [] : [violation(['spec', 'network', 'stack'])]),
     ...(spec.chain.genesis.accounts.length === 0 ? [] : [violation(['spec', 'chain', 'genesis', 'accounts'])]),
@@ -98,7 +104,7 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
       const at: Path = ['spec', 'groups', index]
       return [
         ...checkClient(client, [...at, 'client'], protocol),
-        ...(foreignRoles.includes(role)
+        ...(foreignRoles[protocol].includes(role)
           ? []
           : [
               {
@@ -112,6 +118,21 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
       ]
     }),
   ]
+}
+
+function checkSeeds({ groups, network }: Testnet['spec'], protocol: ForeignProtocol): RuleViolation[] {
+  const hasSeeds = foreignRoles[protocol].includes('bootstrap') && groups.some(({ role }) => role === 'bootstrap')
+  if (!hasSeeds || network.topology.shape === 'discovered') return []
+  const message = 'does not apply with seeds: the clients choose their peers'
+  return [{ path: ['spec', 'network', 'topology'], message, fix: 'remove it, or the group with `role: bootstrap`' }]
+}
+
+function checkBitcoinChain({ chain, groups }: Testnet['spec']): RuleViolation[] {
+  const isCore = groups.map(({ client }) => client?.preset === 'bitcoind')
+  if (chain.protocol !== 'bitcoin' || new Set(isCore).size === 1) return []
+  const message =
+    'btcd and bitcoind have no common chain: btcd deletes `regtest` at every start, and bitcoind has no `simnet`'
+  return [{ path: ['spec', 'groups', isCore.indexOf(true), 'client'], message, fix: 'give all groups the same preset' }]
 }
 
 /** A client speaks the protocol of the testnet, and one without a preset is described completely. */

@@ -9,6 +9,7 @@ import { identities } from '../identities.ts'
 import { clientPorts } from '../testnet/companion-config.ts'
 import { expand } from '../testnet/expand.ts'
 import { processConfigs } from '../testnet/process-configs.ts'
+import { seedNodesOf } from '../testnet/seeds.ts'
 import type { ExpandedTestnet, NodeSpec } from '../testnet/spec.ts'
 import { withAddressLock } from './address-lock.ts'
 import { planAddresses } from './addresses.ts'
@@ -85,6 +86,12 @@ export async function provision(
   })
   return await orAsBefore(folder, kept, async () => {
     const placed = runsClients(testnet.spec) ? await withNamespaces(folder, testnet, record) : record
+    if (placed.whyNoNamespaces !== undefined && seedNodesOf(expanded).length > 0)
+      throw new LocalError(
+        'node-failed',
+        `${file} has seeds, which need a network namespace for each node: ${placed.whyNoNamespaces}`,
+        'run it as root or in a cluster, or remove the group with `role: bootstrap`',
+      )
     if (placed !== record) writeRecord(folder, placed)
     writeConfigs(folder, expanded, placed, clientCommand)
     return { folder, record: placed, resumed }

@@ -9,6 +9,7 @@ import type { Launch } from '../../clients/client.ts'
 import { fill } from '../../clients/exec.ts'
 import { publicKey } from './identity.ts'
 import { rosterOf } from './node-config.ts'
+import { DISCOVERY_HOST, seedNodesOf } from './seeds.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 
 export interface CompanionAddresses {
@@ -32,10 +33,14 @@ export const FROM_RELAYS_PORT = FIRST_RELAY_PORT - 1
 /** The ports that each client needs besides those of its companion, with the numbers at which its users expect them. */
 export function clientPorts(expanded: ExpandedTestnet): (node: string) => Record<string, number> | undefined {
   const byName = new Map(expanded.nodes.map(node => [node.name, node]))
+  const isFixed = seedNodesOf(expanded).length === 0
   return name => {
     const node = byName.get(name)
     if (!node?.client) return undefined
-    const relays = dialled(expanded, node).map((peer, index) => [relayTo(peer), FIRST_RELAY_PORT + index])
+    const relays = (isFixed ? dialled(expanded, node) : []).map((peer, index) => [
+      relayTo(peer),
+      FIRST_RELAY_PORT + index,
+    ])
     if (expanded.genesis.execution) relays.push([FROM_RELAYS, FROM_RELAYS_PORT])
     return { ...node.client.client.ports, ...Object.fromEntries(relays) }
   }
@@ -79,12 +84,17 @@ export function companionConfigs(
     validators: genesis.validators.map(each => ({ ...each, name: byKey.get(each.publicKey) ?? '' })),
   }
   const totalWeight = genesis.validators.reduce((sum, { weight }) => sum + weight, 0)
-  return nodes.map(node => {
+  const seeds = seedNodesOf(expanded)
+  const toAll = nodes.map(({ name }, index) => ({ peer: name, host: DISCOVERY_HOST, port: FIRST_RELAY_PORT + index }))
+  return nodes.map((node, index) => {
     const { name, keys, validator } = node
     const { client, settings } = node.client!
     const { host, clientHost = host, p2p, http, admin, client: ports = {} } = addressOf(name)
     const { p2p: ownP2p = 0, api = 0, engine } = ports
-    const dials = dialled(expanded, node).map(peer => ({ peer, port: ports[relayTo(peer)]! }))
+    const dials =
+      seeds.length > 0
+        ? toAll.toSpliced(index, 1)
+        : dialled(expanded, node).map(peer => ({ peer, host: clientHost, port: ports[relayTo(peer)]! }))
     const launch = client.launch({
       name,
       home: dataDirOf(name),
@@ -94,12 +104,8 @@ export function companionConfigs(
         ...(keys.validator && validator && { validator: { seed: keys.validator, publicKey: validator } }),
       },
       listen: { host: clientHost, p2p: ownP2p, api, ...(engine !== undefined && { engine }) },
-      peers: dials.map(({ peer, port }) => ({
-        name: peer,
-        peerId: peerIdOf(nodes, peer),
-        host: clientHost,
-        port,
-      })),
+      peers: dials.map(({ peer, ...relay }) => ({ name: peer, peerId: peerIdOf(nodes, peer), ...relay })),
+      ...(seeds.length > 0 && { discovery: { seeds, announce: `${DISCOVERY_HOST}:${toAll[index]!.port}` } }),
     })
     const files = textsOf(launch, settings)
     const absolute = ([program = '', ...args]: readonly string[]): string[] =>

@@ -2,6 +2,7 @@
 import { joinTimeOf } from '../../api/join-time.ts'
 import { finalityOf } from '../../api/protocols.ts'
 import type { TestnetFacts } from '../../api/run.ts'
+import { seedNodesOf } from './seeds.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 
 /** True for a node without discovery. */
@@ -17,6 +18,7 @@ export function testnetFacts(
   startedAt: number,
 ): TestnetFacts {
   const { blockIntervalMs, checkpointInterval, quorum } = genesis
+  const hasSeeds = seedNodesOf({ nodes }).length > 0
   return {
     name,
     seed,
@@ -35,7 +37,7 @@ export function testnetFacts(
       host: hostOf(name),
       ...(validator !== undefined && { validator }),
       ...(joins && { joins: joinTimeOf(joins, startedAt) }),
-      ...(isFixed(network) && { peers: [...new Set([...network.static, ...network.bootstrap])] }),
+      ...(isFixed(network) && !hasSeeds && { peers: [...new Set([...network.static, ...network.bootstrap])] }),
     })),
   }
 }

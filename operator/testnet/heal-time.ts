@@ -23,7 +23,8 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   // TCP doubles its wait after each retransmission, so the next one comes at most as late again as the partition lasted.
   const retransmitMs = mayDropPackets ? Math.min(longestMs(values.faults, ['partition']), MAX_RETRANSMIT_MS) : 0
   const silentMs = longestMs(values.faults, ['partition', 'kill', 'pause'])
-  const needs = clients.map(client => client.healMs(silentMs) + retransmitMs)
+  const hasSeeds = testnet.spec.groups.some(({ role }) => role === 'bootstrap')
+  const needs = clients.map(client => client.healMs(silentMs, hasSeeds) + retransmitMs)
   return { ...values, heal: { ...values.heal, withinMs: Math.max(values.heal.withinMs, ...needs) } }
 }
 
