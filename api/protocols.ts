@@ -26,7 +26,7 @@ export const finalityOf: Readonly<Record<Protocol, FinalityKind>> = {
 export const isFinalByVotes = (kind: FinalityKind): boolean => kind === 'checkpoints' || kind === 'instant'
 
 /** Clients that clients/ describes. */
-export const clientNames = ['cometbft', 'btcd', 'geth'] as const
+export const clientNames = ['cometbft', 'btcd', 'bitcoind', 'geth'] as const
 export type ClientName = (typeof clientNames)[number]
 /** Those that execute the blocks of Trellis' own chain: see `chain.execution`. */
 export const executionClients = ['geth'] as const satisfies readonly ClientName[]
@@ -34,6 +34,7 @@ export const executionClients = ['geth'] as const satisfies readonly ClientName[
 export const protocolOfClient: Readonly<Record<ClientName | 'exec', Protocol>> = {
   cometbft: 'cometbft',
   btcd: 'bitcoin',
+  bitcoind: 'bitcoin',
   geth: 'trellis',
   exec: 'exec',
 }

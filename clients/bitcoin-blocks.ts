@@ -1,4 +1,4 @@
-// Blocks and transactions of the testnets of Bitcoin's rules (btcd's simnet): at first half of all hashes are enough work. Pure.
+// Blocks and transactions of the testnets of Bitcoin's rules (simnet, regtest): at first half of all hashes are enough work. Pure.
 import { Block, crypto, opcodes, script, Transaction } from 'bitcoinjs-lib'
 import { SIMNET_GENESIS } from './simnet.ts'
 
@@ -47,39 +47,52 @@ export interface Mark {
   readonly madeAt: number
 }
 
-export function makeBlock(template: BlockTemplate, { producer, madeAt }: Mark): Block {
+function markBytes({ producer, madeAt }: Mark): Buffer {
   const mark = Buffer.alloc(MARK_BYTES)
   mark.write(producer, 'hex')
   mark.writeBigUInt64BE(BigInt(madeAt), KEY_BYTES)
-  return solved(template, mark, [{ script: script.compile([opcodes.OP_RETURN!]), value: 0n }])
+  return mark
 }
+
+export const makeBlock = (template: BlockTemplate, mark: Mark): Block =>
+  solved(template, markBytes(mark), [{ script: script.compile([opcodes.OP_RETURN!]), value: 0n }])
+
+/** For a client that builds the coinbase itself: an output script with the mark, in hex. */
+export const markScript = (mark: Mark): string => script.compile([opcodes.OP_RETURN!, markBytes(mark)]).toHex()
 
 /** Undefined for a block that no companion made. */
 export function markOf({ transactions }: Block): Mark | undefined {
-  const mark = script.decompile(transactions![0]!.ins[0]!.script)?.[1]
-  if (!(mark instanceof Uint8Array) || mark.length !== MARK_BYTES) return undefined
+  const { ins, outs } = transactions![0]!
+  const mark = [ins[0]!, outs[0]!]
+    .map(part => script.decompile(part.script)?.[1])
+    .find((data): data is Uint8Array => data instanceof Uint8Array && data.length === MARK_BYTES)
+  if (!mark) return undefined
   const bytes = Buffer.from(mark)
   return { producer: bytes.toString('hex', 0, KEY_BYTES), madeAt: Number(bytes.readBigUInt64BE(KEY_BYTES)) }
 }
 
-/** The blocks after the genesis that every node begins with, the same in all testnets: they make the coins of canaries spendable. */
+/** Every node begins with so many blocks after the genesis: they make the coins of canaries spendable. */
+export const STARTING_HEIGHT = MATURITY + 1
+
+/** Its coinbase is the same on all chains. `previous`: the hash of the block below. */
+export function startingBlock(height: number, previous: string): Block {
+  const seconds = GENESIS_SECONDS + 600 * height
+  const outputs = Array.from({ length: height === 1 ? CANARY_OUTPUTS : 1 }, () => ({
+    script: toAnybody,
+    value: height === 1 ? CANARY_VALUE : 0n,
+  }))
+  return solved(
+    { previous, height, version: VERSION, bits: BITS, seconds, transactions: [] },
+    Buffer.from('trellis'),
+    outputs,
+  )
+}
+
+/** Those of simnet. */
 export function startingBlocks(): Block[] {
   const blocks: Block[] = []
-  for (let height = 1; height <= MATURITY + 1; height++) {
-    const template = {
-      previous: blocks.at(-1)?.getId() ?? SIMNET_GENESIS,
-      height,
-      version: VERSION,
-      bits: BITS,
-      seconds: GENESIS_SECONDS + 600 * height,
-      transactions: [],
-    }
-    const outputs = Array.from({ length: height === 1 ? CANARY_OUTPUTS : 1 }, () => ({
-      script: toAnybody,
-      value: height === 1 ? CANARY_VALUE : 0n,
-    }))
-    blocks.push(solved(template, Buffer.from('trellis'), outputs))
-  }
+  while (blocks.length < STARTING_HEIGHT)
+    blocks.push(startingBlock(blocks.length + 1, blocks.at(-1)?.getId() ?? SIMNET_GENESIS))
   return blocks
 }
 
@@ -95,7 +108,7 @@ export function canaryTransaction(runAt: number, index: number): Uint8Array {
 
 let coinbase: Uint8Array | undefined
 function firstCoinbase(): Uint8Array {
-  coinbase ??= startingBlocks()[0]!.transactions![0]!.getHash()
+  coinbase ??= startingBlock(1, SIMNET_GENESIS).transactions![0]!.getHash()
   return coinbase
 }
 

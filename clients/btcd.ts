@@ -2,7 +2,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../api/node-config.ts'
-import type { ClientNode, Preset } from './client.ts'
+import type { ClientNode, GoPreset } from './client.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
 
 const CONFIG = 'btcd.conf'
@@ -26,7 +26,9 @@ function backoff(ms: number): number {
   return wait
 }
 
-export const btcd: Preset = {
+export const rpcPassword = ({ keys }: ClientNode): string => bytesToHex(sha256(utf8ToBytes(`api ${keys.network.seed}`)))
+
+export const btcd: GoPreset = {
   name: 'btcd',
   makesBlocks: false,
   program: 'btcd',
@@ -41,7 +43,7 @@ export const btcd: Preset = {
   },
   healMs: cutMs => CATCH_UP_MS + backoff(cutMs - STALL_MS),
   launch: node => {
-    const password = bytesToHex(sha256(utf8ToBytes(`api ${node.keys.network.seed}`)))
+    const password = rpcPassword(node)
     return {
       args: [`--configfile=${node.home}/${CONFIG}`],
       files: { [CONFIG]: config(node, password) },

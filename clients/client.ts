@@ -70,6 +70,8 @@ export interface Client {
   readonly name: ClientName | 'exec'
   /** Whether validators make blocks by themselves. Otherwise their companions do. */
   readonly makesBlocks: boolean
+  /** Whether another program may contain another application, with transactions of its own. */
+  readonly hasApplications?: true
   /** Its program: a name in PATH, or a path relative to the testnet's file. */
   readonly program: string
   /** Programs of its other commands, in the same form. */
@@ -93,7 +95,10 @@ export interface Client {
 /** A client that Trellis describes. */
 export interface Preset extends Client {
   readonly name: ClientName
-  /** The Go module that `trellis fetch` builds. */
-  readonly module: { readonly path: string; readonly version: string; readonly takes: string }
   readonly canary: NonNullable<Client['canary']>
+}
+
+/** A client that `trellis fetch` builds from its Go module. */
+export interface GoPreset extends Preset {
+  readonly module: { readonly path: string; readonly version: string; readonly takes: string }
 }

@@ -2,7 +2,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../api/node-config.ts'
-import type { ClientNode, Fields, KeyPair, Preset } from './client.ts'
+import type { ClientNode, Fields, GoPreset, KeyPair } from './client.ts'
 
 /** Identities are the first 20 bytes of the hash of a public key. */
 const ID_BYTES = 20
@@ -36,9 +36,10 @@ function backoff(ms: number): number {
 
 const VERSION = 'v0.38.26'
 
-export const cometbft: Preset = {
+export const cometbft: GoPreset = {
   name: 'cometbft',
   makesBlocks: true,
+  hasApplications: true,
   program: 'cometbft',
   module: { path: 'github.com/cometbft/cometbft/cmd/cometbft', version: VERSION, takes: '1 minute' },
   image: `cometbft/cometbft:${VERSION}`,

@@ -2,7 +2,7 @@
 // consensus layer (companion/execution/).
 import { bytesToHex } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../api/node-config.ts'
-import type { ClientNode, Preset } from './client.ts'
+import type { ClientNode, GoPreset } from './client.ts'
 import { CHAIN_ID, canaryText, enodeId, ethereumGenesis, gasLimit, nodeKey } from './ethereum.ts'
 
 /** Blocks that some nodes missed. */
@@ -17,7 +17,7 @@ const keepAllStates = ['--state.scheme', 'hash', '--gcmode', 'archive']
 
 const VERSION = 'v1.17.11'
 
-export const geth: Preset = {
+export const geth: GoPreset = {
   name: 'geth',
   makesBlocks: false,
   program: 'geth',

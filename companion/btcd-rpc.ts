@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { WebSocket } from 'ws'
 import { z } from 'zod'
 import type { CompanionConfig } from '../api/companion-config.ts'
+import { RpcError } from './bitcoin-dialect.ts'
 
 const ANSWER_WITHIN_MS = 3_000
 /** A block of 4 MB, in hex. */
@@ -17,17 +18,6 @@ const messageSchema = z.object({
   result: z.unknown().optional(),
   error: z.object({ code: z.int(), message: z.string() }).nullish(),
 })
-
-/** The client answered with an error. */
-export class RpcError extends Error {
-  /** As in Bitcoin Core's protocol.h. */
-  readonly code: number
-
-  constructor({ code, message }: { readonly code: number; readonly message: string }) {
-    super(message)
-    this.code = code
-  }
-}
 
 export class BtcdRpc {
   readonly #config: Pick<CompanionConfig, 'client' | 'dataDir'>

@@ -4,7 +4,9 @@ import { boundedText } from '../foundation/bounded-text.ts'
 
 /** An idle connection is closed before the client would close it, which could cross a request (CometBFT: after 10 s). */
 const IDLE_MS = 4_000
-const agent = new Agent({ keepAlive: true, timeout: IDLE_MS })
+/** Further requests wait: Bitcoin Core refuses them when more than 16 are open. */
+const MAX_CONNECTIONS = 12
+const agent = new Agent({ keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS })
 
 export interface JsonRequestOptions {
   /** The value of that header. */

@@ -1,5 +1,5 @@
 // Builds all Go programs that the tests run, once per machine. A build beside a test would overload the machine that it judges.
-import { clients } from '../clients/index.ts'
+import { goClients } from '../clients/index.ts'
 import { goProgram, goTools } from '../tools/go-tool.ts'
 import { kubeBinaries } from './cluster/kube-binary.ts'
 
@@ -11,7 +11,7 @@ const builds = [
       () =>
         goProgram(name, module, log),
   ),
-  ...Object.values(clients).map(
+  ...Object.values(goClients).map(
     ({ program, module }) =>
       () =>
         goProgram(program, module, log),

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import type { ChaosExperiment } from '../api/experiment.ts'
 import { protocolOf, runsClients, type Testnet } from '../api/testnet.ts'
-import { clients } from '../clients/index.ts'
+import { goClients } from '../clients/index.ts'
 import { nodeProgram } from '../operator/local/program.ts'
 import type { ProvisionOptions } from '../operator/local/provision.ts'
 import { builtProgram } from '../tools/cache-folder.ts'
@@ -51,7 +51,7 @@ export const programsOf = (
       if (isExecutable(path)) return path
       throw new UsageError(`group ${group}: ${path} is not a program`, 'correct `client` of the group, or build it')
     }
-    const preset = Object.values(clients).find(client => client.program === program)
+    const preset = Object.values(goClients).find(client => client.program === program)
     const found = findInPath(program, env) ?? (preset && builtProgram(program, preset.module.version))
     if (found) return found
     throw new UsageError(

@@ -43,10 +43,14 @@ export function canarySigner({ canaries, genesis }: ExpandedTestnet): CanarySign
 export const canarySource = (expanded: ExpandedTestnet): CanarySource | undefined =>
   expanded.protocol === 'trellis' && !expanded.genesis.execution ? canarySigner(expanded) : clientCanaries(expanded)
 
-/** Undefined where a client takes none, or a program other than the preset's runs: its application may not know them. */
+/** Undefined where a client takes none, or another program than the preset's may have an application that does not know them. */
 function clientCanaries({ nodes }: ExpandedTestnet): CanarySource | undefined {
   const [first] = nodes
-  if (!first?.client || nodes.some(({ client }) => client?.settings.command !== undefined)) return undefined
+  if (
+    !first?.client ||
+    nodes.some(({ client }) => client?.client.hasApplications && client.settings.command !== undefined)
+  )
+    return undefined
   const { canary } = first.client.client
   if (!canary || nodes.some(({ client }) => !client?.client.canary)) return undefined
   const runAt = Date.now()

@@ -31,6 +31,7 @@ const table: readonly {
   { client: 'geth', heal: ['halves', 'without-data'], unmeasured: [] },
   // Its blocks are never final.
   { client: 'btcd', heal: ['halves', 'without-data'], unmeasured: ['finality'] },
+  { client: 'bitcoind', heal: ['halves', 'without-data'], unmeasured: ['finality'] },
   // examples/clients/exec/chain.mjs, which reports no final blocks either.
   { client: 'exec', heal: ['halves', 'without-data'], unmeasured: ['finality'] },
 ]

@@ -1,25 +1,65 @@
 // What tests of testnets of other projects' clients share.
+
+import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
+import { machine } from 'node:os'
 import { join } from 'node:path'
 import { parse } from 'yaml'
 import { chainFieldOf } from '../../api/check/protocol.ts'
-import type { ClientName } from '../../api/protocols.ts'
+import type { ClientName, ClientSettings } from '../../api/protocols.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { clients } from '../../clients/index.ts'
 import { findByArgument } from '../../operator/local/process-identity.ts'
+import { cachedPackages } from '../../tools/debian-packages.ts'
 import { goProgram } from '../../tools/go-tool.ts'
+import { findInPath } from '../../tui/install/shell-line.ts'
 
 /** Builds the client if necessary. False, with the reason in the log, where that is impossible. */
 export async function hasClient(name: ClientName | 'exec'): Promise<boolean> {
   if (name === 'exec') return true
+  if (name === 'bitcoind') return await hasBitcoind()
   const { program, module } = clients[name]
   const found = await goProgram(program, module, line => console.log(line))
-  if ('missing' in found) console.log(`skipped: ${found.missing}`)
-  return 'program' in found
+  return 'program' in found || skipped(found.missing)
 }
 
-/** `client` of a group. For `exec` that of the example, whose scripts are beside it. */
+/** Debian 12 has no Bitcoin Core, but Litecoin Core, a fork with the same options and API. */
+const litecoinPackages = [
+  'litecoind',
+  'libboost-filesystem1.74.0',
+  'libboost-thread1.74.0',
+  'libdb5.3++',
+  'libevent-2.1-7',
+  'libevent-core-2.1-7',
+  'libevent-pthreads-2.1-7',
+  'libfmt9',
+  'libleveldb1d',
+  'libminiupnpc17',
+  'libsnappy1v5',
+]
+let bitcoind: Partial<ClientSettings> = { preset: 'bitcoind' }
+
+async function hasBitcoind(): Promise<boolean> {
+  if (findInPath('bitcoind', process.env)) return true
+  const found = await cachedPackages(litecoinPackages, line => console.log(line))
+  if ('missing' in found) return skipped(found.missing)
+  const command = join(found.folder, 'usr/bin/litecoind')
+  const env = { LD_LIBRARY_PATH: join(found.folder, `usr/lib/${machine()}-linux-gnu`) }
+  // Once its extension blocks are active, it builds no block without a transaction for them.
+  bitcoind = { preset: 'bitcoind', command, env, args: ['-vbparams=mweb:0:0'] }
+  const { status, stderr } = spawnSync(command, ['-version'], { env, encoding: 'utf8' })
+  return status === 0 || skipped(`litecoind does not run: ${stderr}`)
+}
+
+/** Logs the reason. */
+export function skipped(reason: string): false {
+  console.log(`skipped: ${reason}`)
+  return false
+}
+
+/** `client` of a group, once `hasClient` has found it. For `exec` that of the example, whose scripts are beside it. */
 export function settingsOf(client: ClientName | 'exec'): string {
+  if (client === 'bitcoind') return JSON.stringify(bitcoind)
   if (client !== 'exec') return client
   const example = parse(readFileSync(`${examples}/exec.yaml`, 'utf8')) as Testnet
   return JSON.stringify(example.spec.groups[0]!.client).replaceAll('"./', `"${examples}/`)

@@ -1,7 +1,6 @@
 // trellis fetch CLIENT: builds the program of a client of another project, once for this machine.
 import { Argument, type Command, InvalidArgumentError } from 'commander'
-import { type ClientName, clientNames } from '../../api/protocols.ts'
-import { clients } from '../../clients/index.ts'
+import { type GoClientName, goClients } from '../../clients/index.ts'
 import { UsageError } from '../exit-codes.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
@@ -13,9 +12,9 @@ export function addFetch(program: Command, terminal: Terminal): void {
     .description(
       'Builds a client of another project from its source, in a version that Trellis was tested with, once for this machine. `trellis up` then finds it. A program of the same name in PATH comes first. Needs Go. Prints the path of the program: for another version, write it into `client.command` of a group, or into `replace.command` of a fault.',
     )
-    .addArgument(new Argument('<client>').choices(clientNames))
+    .addArgument(new Argument('<client>').choices(Object.keys(goClients)))
     .argument('[version]', 'another version, such as v0.38.27', versionOf)
-    .action((name: ClientName, version: string | undefined) => fetchClient(name, version, terminal))
+    .action((name: GoClientName, version: string | undefined) => fetchClient(name, version, terminal))
 }
 
 /** As Go writes versions. */
@@ -24,14 +23,17 @@ function versionOf(text: string): string {
   throw new InvalidArgumentError('Write it like v1.2.3.')
 }
 
-async function fetchClient(name: ClientName, version: string | undefined, terminal: Terminal): Promise<void> {
-  const { program, module } = clients[name]
+async function fetchClient(name: GoClientName, version: string | undefined, terminal: Terminal): Promise<void> {
+  const { program, module } = goClients[name]
   const progress = stderrProgress(terminal.live)
   const { goProgram } = await import('../../tools/go-tool.ts')
   try {
     const found = await goProgram(program, { ...module, ...(version && { version }) }, line => progress.line(line))
     if ('missing' in found)
-      throw new UsageError(found.missing, `install Go (https://go.dev/dl), or put ${program} into PATH yourself`)
+      throw new UsageError(
+        found.missing,
+        `check the version and that Go is installed (https://go.dev/dl), or put ${program} into PATH yourself`,
+      )
     terminal.out(found.program)
   } finally {
     progress.clear()
