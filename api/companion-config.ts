@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { logLevels } from './log-line.ts'
 import { genesisSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
-import { clientNames } from './protocols.ts'
+import { clientNames, standardApis } from './protocols.ts'
 
 const port = z.int().min(1).max(65_535)
 const name = z.string().min(1).max(63)
@@ -65,6 +65,8 @@ export const companionConfigSchema = z.strictObject({
     prepare: z.array(command).default([]),
     /** Prints the state of the client, where the companion does not know its API. */
     ask: command.optional(),
+    /** The API that it serves instead. */
+    speaks: z.enum(standardApis).optional(),
     /** Sends a transaction. */
     submit: command.optional(),
     /** Where it listens. */

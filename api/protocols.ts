@@ -62,8 +62,12 @@ export const placeholders = [
   'peers',
 ] as const
 /** The same of one peer, in `exec.peer`. */
-export const peerPlaceholders = ['name', 'id', 'host', 'port'] as const
+export const peerPlaceholders = ['name', 'id', 'id.libp2p', 'host', 'port'] as const
 export const PLACEHOLDER = /\{([a-z]+(?:\.[a-z0-9]+)?)\}/g
+
+/** The Beacon API of Ethereum's consensus clients, and the JSON-RPC of Substrate. */
+export const standardApis = ['beacon', 'substrate'] as const
+export type StandardApi = (typeof standardApis)[number]
 
 /** Program first. */
 const command = z.array(text).min(1).max(64)
@@ -74,7 +78,9 @@ const execSettings = z.strictObject({
   /** Run one after the other before the first start, and again after a wipe. */
   prepare: z.array(command).max(16).default([]),
   /** Prints the state of the client as JSON. */
-  ask: command,
+  ask: command.optional(),
+  /** Instead of `ask`: the standard API that the client serves at `{host}:{port.api}`. */
+  api: z.enum(standardApis).optional(),
   /** Sends a transaction and prints its id. */
   submit: command.optional(),
   /** How a peer is written in `{peers}`. */

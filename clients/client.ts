@@ -1,6 +1,6 @@
 // What Trellis knows of a client of another project: its files, its command line and how its chain behaves. Pure; companion/
 // runs the client.
-import type { ClientName } from '../api/protocols.ts'
+import type { ClientName, StandardApi } from '../api/protocols.ts'
 
 /** A document that becomes a file: JSON, TOML or `name=value` lines (`.conf`), by the end of its name. */
 export type Fields = Readonly<Record<string, unknown>>
@@ -64,6 +64,8 @@ export interface Launch {
   readonly ask?: readonly string[]
   /** ... and the one that sends a transaction. */
   readonly submit?: readonly string[]
+  /** Instead of these commands. */
+  readonly speaks?: StandardApi
 }
 
 export interface Client {

@@ -1,4 +1,5 @@
 // A program without a preset: the testnet's file says how it is started and asked. docs/clients.md explains the placeholders.
+
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { type ExecSettings, PLACEHOLDER, type peerPlaceholders, type placeholders } from '../api/protocols.ts'
 import type { Client, ClientNode } from './client.ts'
@@ -24,9 +25,12 @@ const ownValues: Readonly<Record<Exclude<(typeof placeholders)[number], 'peers'>
 export const fill = (text: string, values: Readonly<Record<string, string>>): string =>
   text.replace(PLACEHOLDER, (whole, name: string) => values[name] ?? whole)
 
-export function execClient(exec: ExecSettings): Client {
+type IdOfKey = (publicKey: string) => string
+
+/** `libp2pId` is a parameter, so that companions do not load libp2p's keys. */
+export function execClient(exec: ExecSettings, libp2pId: IdOfKey): Client {
   const [program = '', ...args] = exec.command
-  const others = [...exec.prepare, exec.ask, exec.submit ?? []].flatMap(([first]) => first ?? [])
+  const others = [...exec.prepare, exec.ask ?? [], exec.submit ?? []].flatMap(([first]) => first ?? [])
   return {
     name: 'exec',
     makesBlocks: true,
@@ -38,7 +42,7 @@ export function execClient(exec: ExecSettings): Client {
     // Programs that dial less and less often wait at most as long as the peers were away.
     healMs: cutMs => CATCH_UP_MS + cutMs,
     launch: node => {
-      const values = valuesOf(node, exec.peer)
+      const values = valuesOf(node, exec.peer, libp2pId)
       const filled = (command: readonly string[]): string[] => command.map(word => fill(word, values))
       return {
         args: filled(args),
@@ -48,17 +52,24 @@ export function execClient(exec: ExecSettings): Client {
         chainData: exec.chainData ?? ['.'],
         placeholders: values,
         prepare: exec.prepare.map(filled),
-        ask: filled(exec.ask),
+        ...(exec.ask && { ask: filled(exec.ask) }),
+        ...(exec.api && { speaks: exec.api }),
         ...(exec.submit && { submit: filled(exec.submit) }),
       }
     },
   }
 }
 
-function valuesOf(node: ClientNode, peer: string): Record<string, string> {
+function valuesOf(node: ClientNode, peer: string, libp2pId: IdOfKey): Record<string, string> {
   const own = Object.entries(ownValues).map(([name, of]) => [name, of(node)])
   const peers = node.peers.map(({ name, peerId, host, port }) => {
-    const values: Record<(typeof peerPlaceholders)[number], string> = { name, id: peerId, host, port: String(port) }
+    const values: Record<(typeof peerPlaceholders)[number], string> = {
+      name,
+      id: peerId,
+      'id.libp2p': libp2pId(peerId),
+      host,
+      port: String(port),
+    }
     return fill(peer, values)
   })
   return { ...Object.fromEntries(own), peers: peers.join(',') }

@@ -1,7 +1,7 @@
 // The companion of one node: runs its client, carries the client's connections, and serves the ports of a node for it, so that
 // everything that reads or breaks nodes works with other clients too.
 import type { CompanionConfig, CompanionRoster } from '../api/companion-config.ts'
-import { type ForeignProtocol, finalityOf, protocolOfClient } from '../api/protocols.ts'
+import { type ForeignProtocol, finalityOf, protocolOfClient, type StandardApi } from '../api/protocols.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { SkewRefused, steadyNow } from '../node/clock.ts'
 import { ConfigError } from '../node/config.ts'
@@ -19,6 +19,7 @@ import { measureLinks } from '../node/observe/measure.ts'
 import { createMetrics } from '../node/observe/metrics.ts'
 import { Observer } from '../node/observe/observer.ts'
 import { Wire } from '../node/tls/wire.ts'
+import { beaconApi } from './beacon-api.ts'
 import { bitcoinApi } from './bitcoin-api.ts'
 import type { ChainApi, ChainApiParts } from './chain-api.ts'
 import { ClientProcess, type ClientProcessParts } from './client-process.ts'
@@ -26,12 +27,18 @@ import { ClientWatch } from './client-watch.ts'
 import { cometbftApi } from './cometbft-api.ts'
 import { execApi } from './exec-api.ts'
 import { ClientRelays } from './relays.ts'
+import { substrateApi } from './substrate-api.ts'
 import { ClientView } from './view.ts'
 
-const apis: Readonly<Record<ForeignProtocol, (parts: ChainApiParts) => ChainApi>> = {
+/** A companion mostly sleeps, and each wake-up costs processor time. */
+const LAG_RESOLUTION_MS = 500
+
+const apis: Readonly<Record<ForeignProtocol | StandardApi, (parts: ChainApiParts) => ChainApi>> = {
   cometbft: cometbftApi,
   bitcoin: bitcoinApi,
   exec: execApi,
+  beacon: beaconApi,
+  substrate: substrateApi,
 }
 
 export interface CompanionParts extends ClientProcessParts {
@@ -61,7 +68,7 @@ export class Companion {
     if (protocol === 'trellis')
       throw new ConfigError(`client.name: ${config.client.name} is an execution client: run it with execution.js`)
     this.#nodes = nodes
-    this.#metrics = createMetrics({ testnet, node: name, group })
+    this.#metrics = createMetrics({ testnet, node: name, group }, LAG_RESOLUTION_MS)
     this.#observer = new Observer({ log, metrics: this.#metrics, now: Date.now })
     this.#links = new LinkRows({
       ownHost: announce,
@@ -81,7 +88,7 @@ export class Companion {
       nodeNamed: name => this.#nodes.find(node => node.name === name && name !== config.name),
       onChange: () => this.#api.reportsBlocks && this.#watch.hurry(),
     })
-    this.#api = apis[protocol]({
+    this.#api = apis[config.client.speaks ?? protocol]({
       config,
       log,
       restart: () => this.#client.restart(),

@@ -13,8 +13,8 @@ export function install(folder: string, files: readonly string[]): void {
   rmSync(loader, { force: true })
   mkdirSync(lib, { recursive: true })
   const { sharedObjects } = process.report.getReport() as unknown as { readonly sharedObjects: readonly string[] }
-  // An object without a path belongs to the kernel.
-  for (const library of sharedObjects.filter(path => path.startsWith('/'))) {
+  // An object without a path belongs to the kernel; addons are copied with their packages.
+  for (const library of sharedObjects.filter(path => path.startsWith('/') && !path.endsWith('.node'))) {
     copyFileSync(library, join(lib, basename(library)))
     if (isLoader(library)) symlinkSync(`lib/${basename(library)}`, loader)
   }

@@ -19,6 +19,9 @@ export interface JsonRequestOptions {
 export const postJson = (url: string, value: unknown, limits: JsonRequestOptions): Promise<unknown> =>
   exchange(url, JSON.stringify(value), limits)
 
+/** As `postJson`. */
+export const getJson = (url: string, limits: JsonRequestOptions): Promise<unknown> => exchange(url, undefined, limits)
+
 async function exchange(
   url: string,
   text: string | undefined,

@@ -167,6 +167,7 @@ function checkClient(client: ClientSettings | undefined, at: Path, protocol: For
         message: 'does not apply with `exec`',
         fix: 'write the whole command in `exec.command`',
       })),
+    ...checkAsking(exec, [...at, 'exec']),
     ...unknownPlaceholders(exec).map(({ field, name, known }) => ({
       path: [...at, 'exec', field],
       message: `contains {${name}}, which is not a placeholder`,
@@ -175,11 +176,30 @@ function checkClient(client: ClientSettings | undefined, at: Path, protocol: For
   ]
 }
 
+function checkAsking(exec: ExecSettings, at: Path): RuleViolation[] {
+  if (!exec.ask && !exec.api)
+    return [
+      {
+        path: [...at, 'ask'],
+        message: 'is missing',
+        fix: 'write the command that prints the state of the client, or `api: beacon` or `api: substrate`',
+      },
+    ]
+  return (['ask', 'submit'] as const)
+    .filter(field => exec.api && exec[field])
+    .map(field => ({
+      path: [...at, field],
+      atKey: true,
+      message: 'does not apply with `api`',
+      fix: 'remove one of them',
+    }))
+}
+
 function unknownPlaceholders(exec: ExecSettings): { field: string; name: string; known: readonly string[] }[] {
   const places: readonly (readonly [keyof ExecSettings, readonly string[], readonly string[]])[] = [
     ['command', exec.command, placeholders],
     ['prepare', exec.prepare.flat(), placeholders],
-    ['ask', exec.ask, [...placeholders, 'from']],
+    ['ask', exec.ask ?? [], [...placeholders, 'from']],
     ['submit', exec.submit ?? [], [...placeholders, 'transaction']],
     ['peer', [exec.peer], peerPlaceholders],
   ]

@@ -5,12 +5,11 @@ import { companionRosterSchema } from '../../api/companion-config.ts'
 import { executionConfigSchema } from '../../api/execution-config.ts'
 import { runProcess } from '../../node/run-process.ts'
 import { exitWithClient } from '../exit.ts'
-import { install } from '../install.ts'
 import { ExecutionNode } from './execution-node.ts'
+import { installNode } from './install.ts'
 
 const [first, folder] = process.argv.slice(2)
-if (first === '--install' && folder !== undefined)
-  install(folder, ['execution.js', 'signature-worker.js', 'node_modules'])
+if (first === '--install' && folder !== undefined) installNode(folder)
 else
   runProcess({
     schema: executionConfigSchema,

@@ -9,9 +9,12 @@ export type Metrics = MetricsRegistry<NodeMetrics>
 const LAG_RESOLUTION_MS = 50
 
 /** Metrics of one node; `labels` are on every one. */
-export function createMetrics(labels: Readonly<Record<string, string>> = {}): Metrics {
+export function createMetrics(
+  labels: Readonly<Record<string, string>> = {},
+  lagResolutionMs = LAG_RESOLUTION_MS,
+): Metrics {
   const metrics = registerMetrics(nodeMetrics, { labels, ofProcess: true })
-  const delay = monitorEventLoopDelay({ resolution: LAG_RESOLUTION_MS })
+  const delay = monitorEventLoopDelay({ resolution: lagResolutionMs })
   delay.enable()
   const lag = metrics.get('trellis_node_event_loop_lag_seconds')
   metrics.onScrape(() => {
@@ -20,7 +23,7 @@ export function createMetrics(labels: Readonly<Record<string, string>> = {}): Me
       ['0.5', 50],
       ['0.99', 99],
     ] as const) {
-      lag.set({ quantile }, Math.max(0, delay.percentile(percent) / 1e9 - LAG_RESOLUTION_MS / 1_000))
+      lag.set({ quantile }, Math.max(0, delay.percentile(percent) / 1e9 - lagResolutionMs / 1_000))
     }
     delay.reset()
   })

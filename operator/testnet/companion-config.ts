@@ -130,6 +130,7 @@ export function companionConfigs(
         chainData: launch.chainData,
         ...(launch.prepare && { prepare: launch.prepare.map(absolute) }),
         ...(launch.ask && { ask: absolute(launch.ask) }),
+        ...(launch.speaks && { speaks: launch.speaks }),
         ...(launch.submit && { submit: absolute(launch.submit) }),
         host: clientHost,
         p2p: ownP2p,

@@ -19,7 +19,7 @@ import { execClient } from '../../clients/exec.ts'
 import { clients, defaultClients } from '../../clients/index.ts'
 import { seededRng } from '../../foundation/random.ts'
 import { genesisOf } from './genesis.ts'
-import { type Derive, derive as deriveIdentity } from './identity.ts'
+import { type Derive, derive as deriveIdentity, peerIdOf } from './identity.ts'
 import type { ExpandedTestnet, FundedAccount, NodeSpec, RegionLink } from './spec.ts'
 import { stackParameters } from './stack-parameters.ts'
 import { followings, peerings } from './topology.ts'
@@ -114,7 +114,7 @@ export function clientOf({ spec }: Pick<Testnet, 'spec'>, { client }: TestnetGro
   const settings = client ?? presetAlone
   if (protocol === 'trellis') return spec.chain.execution && { client: clients[spec.chain.execution], settings }
   // Checked documents have it.
-  if (protocol === 'exec') return { client: execClient(settings.exec!), settings }
+  if (protocol === 'exec') return { client: execClient(settings.exec!, peerIdOf), settings }
   return { client: settings.preset ? clients[settings.preset] : defaultClients[protocol], settings }
 }
 

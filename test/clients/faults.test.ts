@@ -22,22 +22,34 @@ const faults = {
   slow: '{ name: slow, duration: 10s, latency: { delay: 100ms } }',
 }
 
-const table: readonly {
-  client: ClientName | 'exec'
-  heal: readonly (keyof typeof faults)[]
-  unmeasured: readonly FindingId[]
-}[] = [
-  { client: 'cometbft', heal: ['halves', 'isolated', 'without-data', 'slow'], unmeasured: [] },
-  { client: 'geth', heal: ['halves', 'without-data'], unmeasured: [] },
-  // Its blocks are never final.
-  { client: 'btcd', heal: ['halves', 'without-data'], unmeasured: ['finality'] },
-  { client: 'bitcoind', heal: ['halves', 'without-data'], unmeasured: ['finality'] },
-  // examples/clients/exec/chain.mjs, which reports no final blocks either.
-  { client: 'exec', heal: ['halves', 'without-data'], unmeasured: ['finality'] },
+interface ClientCase {
+  readonly client: ClientName | 'exec'
+  readonly heal: readonly (keyof typeof faults)[]
+  readonly unmeasured: readonly FindingId[]
+}
+
+/** Runs mostly wait, so the lanes run side by side. Each has four runs, and one testnet at a time. */
+const lanes: readonly (readonly ClientCase[])[] = [
+  [{ client: 'cometbft', heal: ['halves', 'isolated', 'without-data', 'slow'], unmeasured: [] }],
+  [
+    { client: 'geth', heal: ['halves', 'without-data'], unmeasured: [] },
+    // Blocks of Bitcoin are never final.
+    { client: 'bitcoind', heal: ['halves', 'without-data'], unmeasured: ['finality'] },
+  ],
+  [
+    { client: 'btcd', heal: ['halves', 'without-data'], unmeasured: ['finality'] },
+    // examples/clients/exec/chain.mjs, which reports no final blocks either.
+    { client: 'exec', heal: ['halves', 'without-data'], unmeasured: ['finality'] },
+  ],
 ]
 
-for (const { client, heal, unmeasured } of table)
-  describe.skipIf(!(await hasClient(client)))(`four validators and a full node of ${client}`, () => {
+for (const [index, lane] of lanes.entries())
+  describe.concurrent(`lane ${index + 1}`, async () => {
+    for (const each of lane) describeClient(each, await hasClient(each.client))
+  })
+
+function describeClient({ client, heal, unmeasured }: ClientCase, isInstalled: boolean): void {
+  describe(`four validators and a full node of ${client}`, { concurrent: false, skip: !isInstalled }, () => {
     let cli: CommandLine
     beforeAll(async () => {
       cli = commandLine()
@@ -65,3 +77,4 @@ for (const { client, heal, unmeasured } of table)
       expect(processesOf(cli.home)).toEqual([])
     })
   })
+}

@@ -9,10 +9,12 @@ import { readRecord, type TestnetRecord } from '../../operator/local/record.ts'
 import installTools from '../agent/tools.setup.ts'
 import { whyNot } from '../agent/tools.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
-import { clientYaml, hasClient, processesOf } from './testnet.ts'
+import { until } from '../support/network.ts'
+import { clientYaml, hasClient, processesOf, skipped } from './testnet.ts'
 
 await installTools()
-const canRun = whyNot() === undefined && (await hasClient('cometbft'))
+const reason = whyNot()
+const canRun = (reason === undefined || skipped(reason)) && (await hasClient('cometbft'))
 
 const validators = (count: number): string =>
   clientYaml('cometbft', 'net', `    - { name: validator, role: miner, count: ${count} }`, {})
@@ -27,14 +29,41 @@ async function networkOf({ nodes: [first] }: TestnetRecord): Promise<string[]> {
   return [...namespaces, ...addresses.split('\n').filter(Boolean)]
 }
 
+async function passedVerdict(cli: CommandLine, experiment: string): Promise<Verdict> {
+  const run = await cli.run('chaos', 'run', cli.file('experiment.yaml', experiment), '-o', 'json')
+  expect(run.code, run.stdout + run.stderr).toBe(0)
+  return JSON.parse(run.stdout) as Verdict
+}
+
+const hasGeth = canRun && (await hasClient('geth'))
+
+describe.skipIf(!canRun).concurrent('with root', () => {
+  test.skipIf(!hasGeth)('geth heals after the kernel dropped the packets', async ({ onTestFinished }) => {
+    const cli = commandLine()
+    onTestFinished(() => cli.remove())
+    await cli.up(clientYaml('geth', 'net', '    - { name: validator, role: miner, count: 2 }', {}))
+    expect(await passedVerdict(cli, `${halves}  heal: { within: 90s }\n`)).toMatchObject({ fidelity: 'kernel' })
+  })
+
+  test('validators find each other through a seed, and the companions cut these connections too', async ({
+    onTestFinished,
+  }) => {
+    const cli = commandLine()
+    onTestFinished(() => cli.remove())
+    await cli.up(`${validators(2)}    - { name: seed, role: bootstrap }\n`)
+    const { host, http } = readRecord(join(cli.home, 'net'))!.nodes[0]!.address
+    const peers = async (): Promise<string> => (await fetch(`http://${host}:${http}/v1/peers`)).text()
+    await until('the validators are peers', 150_000, async () => (await peers()).includes('validator-1'), 500)
+    const cut =
+      '{ name: cut, duration: 10s, select: { names: [validator-0] }, partition: { shape: isolate }, during: { finality: stalls } }'
+    await passedVerdict(cli, `${experimentYaml('net', cut)}  injector: userspace\n  steadyState: { within: 180s }\n`)
+  })
+})
+
 describe.skipIf(!canRun)('CometBFT with root', () => {
   let cli: CommandLine
   const record = (): TestnetRecord => readRecord(join(cli.home, 'net'))!
-  const verdictOf = async (experiment: string): Promise<Verdict> => {
-    const run = await cli.run('chaos', 'run', cli.file('experiment.yaml', experiment), '-o', 'json')
-    expect(run.code, run.stdout + run.stderr).toBe(0)
-    return JSON.parse(run.stdout) as Verdict
-  }
+  const verdictOf = (experiment: string): Promise<Verdict> => passedVerdict(cli, experiment)
   beforeAll(async () => {
     cli = commandLine()
     await cli.up(validators(4))

@@ -43,7 +43,7 @@ async function hasBitcoind(): Promise<boolean> {
   if (findInPath('bitcoind', process.env)) return true
   const found = await cachedPackages(litecoinPackages, line => console.log(line))
   if ('missing' in found) return skipped(found.missing)
-  const command = join(found.folder, 'usr/bin/litecoind')
+  const command = join(found.folder, 'usr/lib/litecoin/litecoind')
   const env = { LD_LIBRARY_PATH: join(found.folder, `usr/lib/${machine()}-linux-gnu`) }
   // Once its extension blocks are active, it builds no block without a transaction for them.
   bitcoind = { preset: 'bitcoind', command, env, args: ['-vbparams=mweb:0:0'] }

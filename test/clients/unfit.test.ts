@@ -2,7 +2,7 @@
 import { chmodSync } from 'node:fs'
 import { join } from 'node:path'
 import { test as base, describe, expect } from 'vitest'
-import { type CommandLine, commandLine } from '../local/command-line.ts'
+import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { clientYaml, hasClient, processesOf } from './testnet.ts'
 
 /** A client that runs and does nothing, and is asked by a script. */
@@ -45,6 +45,11 @@ describe.concurrent('status or `up` says what is wrong with a client that', () =
       does: 'never answers',
       client: '{ command: ./client }',
       script: '#!/bin/sh\nexec sleep 1000\n',
+      says: 'cometbft does not answer on port 26657: connect ECONNREFUSED',
+    },
+    {
+      does: 'serves its API on another port',
+      client: '{ args: [--rpc.laddr, "tcp://127.0.0.1:0"] }',
       says: 'cometbft does not answer on port 26657: connect ECONNREFUSED',
     },
     {
@@ -103,6 +108,28 @@ describe.concurrent('status or `up` says what is wrong with a client that', () =
       expect(processesOf(cli.home)).toEqual([])
     },
   )
+
+  test.skipIf(!hasCometbft)('answers but produces no blocks, and no run on it passes', async ({ cli }) => {
+    const client = '{ files: { config/config.toml: { priv_validator_key_file: config/another-key.json } } }'
+    await cli.up(clientYaml('cometbft', 'still', `    - { name: a, role: miner, client: ${client} }`))
+    expect((await cli.run('status', 'still')).stdout).toContain('one head at height 0, waiting for it to advance')
+    const pause = experimentYaml('still', '{ name: pause, duration: 5s, select: { names: [a-0] }, pause: {} }')
+    const run = await cli.run(
+      'chaos',
+      'run',
+      cli.file('pause.yaml', `${pause}  steadyState: { within: 5s }\n`),
+      '-o',
+      'json',
+    )
+    expect(run.stdout, run.stderr).toMatch(/"result": ?"inconclusive"/)
+  })
+
+  test.skipIf(!hasCometbft)('is a seed without a network namespace', async ({ cli }) => {
+    const yaml = clientYaml('cometbft', 'bad', '    - { name: a, role: miner }\n    - { name: seed, role: bootstrap }')
+    const { code, stderr } = await cli.run('up', cli.file('bad.yaml', yaml), '--detach')
+    expect(stderr).toContain('has seeds, which need a network namespace for each node')
+    expect(code).toBe(3)
+  })
 
   test.skipIf(!hasCometbft).for([
     {

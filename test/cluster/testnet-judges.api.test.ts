@@ -16,6 +16,8 @@ const taken: Readonly<Record<string, string>> = {
   'too few miners at the beginning to finalize':
     'weights of single nodes stand in lists within lists, which cost the server too much; the operator says it in a condition',
   'the links of two regions in both lists': 'each with each would cost too much; the operator says it in a condition',
+  'what does not work with an execution client': 'the operator says it in a condition',
+  'seeds in a static topology': 'the operator says it in a condition',
   'a correlation of no jitter': 'it changes nothing; the operator says it in a condition',
   'transactions that no block has room for':
     'its rules cannot compare sizes such as 64KiB; the operator says it in a condition',
@@ -45,6 +47,8 @@ const refusedEarlier: ReadonlySet<string> = new Set([
   'all at once',
   'a client without commands',
   'a program besides the command of a client',
+  'a client that cannot be asked',
+  'btcd beside Bitcoin Core',
   'an unknown placeholder',
   'what only our own chain has',
 ])

@@ -1,4 +1,5 @@
 // Four validators of each client and of each of our stacks, cut into halves: the times that the verdicts report.
+import { setTimeout as delay } from 'node:timers/promises'
 import { clientNames } from '../../../api/protocols.ts'
 import { type StackName, stacks } from '../../../api/stacks.ts'
 import type { Verdict } from '../../../api/verdict.ts'
@@ -23,18 +24,32 @@ spec:
   groups: [{ name: validator, role: miner, count: 4 }]
 `
 
+/** Testnets that run at the same time. They mostly wait. */
+const AT_ONCE = 7
+/** Between the first starts, which take both cores. */
+const START_APART_MS = 5_000
+
 export const healRows: Bench = async options => {
-  const rows: Row[] = []
-  for (const client of [...clientNames, 'exec'] as const) {
-    const cases = casesOf(client, ['kernel', 'userspace'], options)
-    if (cases.length > 0 && (await hasClient(client)))
-      rows.push(...(await measure(fourValidators(client), cases, options)))
-  }
+  const networks: { yaml: string; cases: HealCase[] }[] = []
+  for (const client of [...clientNames, 'exec'] as const)
+    for (const injector of ['kernel', 'userspace'] as const) {
+      const cases = casesOf(client, injector, options)
+      if (cases.length > 0 && (await hasClient(client))) networks.push({ yaml: fourValidators(client), cases })
+    }
   for (const stack of stacks) {
-    const cases = casesOf(stack, ['userspace'], options)
-    if (cases.length > 0) rows.push(...(await measure(stackYaml(stack), cases, options)))
+    const cases = casesOf(stack, 'userspace', options)
+    if (cases.length > 0) networks.push({ yaml: stackYaml(stack), cases })
   }
-  return rows
+  const rows: Row[][] = []
+  const waiting = networks.entries()
+  const lanes = networks.slice(0, AT_ONCE).map(async (_, lane) => {
+    await delay(lane * START_APART_MS)
+    for (const [index, { yaml, cases }] of waiting) rows[index] = await measure(yaml, cases, options)
+  })
+  // All testnets are down before an error ends the process.
+  await Promise.allSettled(lanes)
+  await Promise.all(lanes)
+  return rows.flat()
 }
 
 interface HealCase {
@@ -44,16 +59,14 @@ interface HealCase {
   readonly count: number
 }
 
-const casesOf = (network: string, injectors: readonly HealCase['injector'][], options: BenchOptions): HealCase[] =>
-  injectors
-    .flatMap(injector =>
-      partitions.map(({ seconds, short, long }) => ({
-        name: `${network}, ${injector}, ${seconds} s`,
-        injector,
-        seconds,
-        count: options.trials ?? (options.long ? long : short),
-      })),
-    )
+const casesOf = (network: string, injector: HealCase['injector'], options: BenchOptions): HealCase[] =>
+  partitions
+    .map(({ seconds, short, long }) => ({
+      name: `${network}, ${injector}, ${seconds} s`,
+      injector,
+      seconds,
+      count: options.trials ?? (options.long ? long : short),
+    }))
     .filter(({ name }) => options.only.test(name))
 
 const measure = (yaml: string, cases: readonly HealCase[], { say }: BenchOptions): Promise<Row[]> =>

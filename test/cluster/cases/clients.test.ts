@@ -1,10 +1,10 @@
-// CometBFT in pods, in an image that contains nothing but the client: it is cut, killed and judged as our own nodes are.
-import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises'
+// CometBFT and geth in pods, in images that contain nothing but the client: they are cut, killed and judged as our own nodes are.
+import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { clients } from '../../../clients/index.ts'
-import { goProgram } from '../../../tools/go-tool.ts'
+import { type FoundTool, goProgram } from '../../../tools/go-tool.ts'
 import { writeImage } from '../../../tools/image-archive.ts'
 import { installed } from '../chart.ts'
 import { loadImages } from '../cluster-components.ts'
@@ -25,7 +25,7 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
 
   beforeAll(async () => {
     await installed()
-    await loadClient()
+    await loadClient(found, name, IMAGE)
     space = await TestNamespace.create('clients', 'privileged')
     const { spec } = await example('clients/cometbft')
     testnet = await space.testnet('cometbft', [], { ...spec, image: IMAGE, chaos: { kernel: true } })
@@ -70,15 +70,38 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
   })
 })
 
+const geth = notOurMachines ? { missing: notOurMachines } : await goProgram('geth', clients.geth.module, console.error)
+if ('missing' in geth) console.error(`geth in pods is skipped: ${geth.missing}`)
+
+test.skipIf('missing' in geth)('nodes with geth heal in a cluster', async ({ onTestFinished }) => {
+  const image = 'trellis.test/geth:built'
+  await installed()
+  await loadClient(geth, 'geth', image)
+  const space = await TestNamespace.create('geth', 'privileged')
+  onTestFinished(() => space.remove())
+  const chain = { execution: 'geth', finality: { checkpointInterval: 4 } }
+  const groups = [{ name: 'validator', role: 'miner', count: 2 }]
+  const testnet = await space.testnet('geth', [], { chain, groups, image, chaos: { kernel: true } })
+  await testnet.untilReady(180_000)
+  const chaos = new Experiments(testnet)
+  const faults = [{ name: 'cut', duration: '10s', partition: { shape: 'halves' } }]
+  await chaos.apply('cut', { faults, heal: { within: '90s', lostTransactions: 0 } })
+  const over = await chaos.untilOver('cut', 300_000)
+  expect(over, JSON.stringify(over, null, 1)).toMatchObject({ phase: 'Passed', fidelity: 'kernel' })
+})
+
 /** Makes an image of the client alone, and brings it to every machine. */
-async function loadClient(): Promise<void> {
+async function loadClient(found: FoundTool, name: string, reference: string): Promise<void> {
   if ('missing' in found) return
   const work = await mkdtemp(join(tmpdir(), 'trellis-client-'))
   try {
     const [folder, archive] = [join(work, 'root'), join(work, 'image.tar')]
     await mkdir(join(folder, 'usr/bin'), { recursive: true })
     await copyFile(found.program, join(folder, 'usr/bin', name))
-    await writeImage({ reference: IMAGE, folder, entrypoint: [`/usr/bin/${name}`] }, archive)
+    // The published images are based on Alpine, which native packages recognize by this file.
+    await mkdir(join(folder, 'etc'))
+    await writeFile(join(folder, 'etc/alpine-release'), '')
+    await writeImage({ reference, folder, entrypoint: [`/usr/bin/${name}`] }, archive)
     const machines = given.machines!
     await Promise.all(machines.nodes.map(node => loadImages(machines, node.name, [archive])))
   } finally {
