@@ -88,7 +88,7 @@ export async function provision(
     const placed = runsClients(testnet.spec) ? await withNamespaces(folder, testnet, record) : record
     if (placed.whyNoNamespaces !== undefined && seedNodesOf(expanded).length > 0)
       throw new LocalError(
-        'node-failed',
+        'no-addresses',
         `${file} has seeds, which need a network namespace for each node: ${placed.whyNoNamespaces}`,
         'run it as root or in a cluster, or remove the group with `role: bootstrap`',
       )

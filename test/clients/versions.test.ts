@@ -29,10 +29,11 @@ test('`fetch` says what to do when the build fails, and leaves no program', asyn
 })
 
 test.skipIf(!hasCometbft || !newest)('two lines of CometBFT commit blocks that need the votes of both', async () => {
-  const groups = `    - { name: old, role: miner }\n    - { name: new, role: miner, client: { command: ${newest} } }`
+  const groups = `    - { name: old, role: miner, count: 2 }\n    - { name: new, role: miner, client: { command: ${newest} } }`
   await cli.up(clientYaml('cometbft', 'mixed', groups))
   const { nodes } = readRecord(join(cli.home, 'mixed'))!
-  for (const [index, line] of ['0.38.', '0.40.'].entries()) {
+  // v0.40.1 calls itself 0.39.0.
+  for (const [index, line] of ['0.38.', '0.38.', '0.39.'].entries()) {
     const { host, http } = nodes[index]!.address
     const status = async () => (await (await fetch(`http://${host}:${http}/status`)).json()) as Partial<NodeStatus>
     await expect.poll(status, { interval: 500, timeout: 120_000 }).toMatchObject({

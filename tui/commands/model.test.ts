@@ -70,3 +70,10 @@ test.each([
 ])('%j with %s is refused', (network, options, message) => {
   expect(() => model(network, options)).toThrow(message)
 })
+
+test.each(['geth', 'cometbft'])('a testnet of %s is refused', client => {
+  const program = new Command()
+  addModel(program, {} as Terminal)
+  const file = join(import.meta.dirname, `../../examples/clients/${client}.yaml`)
+  expect(() => program.parse(['model', 'gossip', file], { from: 'user' })).toThrow(/no model/)
+})
