@@ -340,14 +340,20 @@ export const bad: readonly BadCase[] = [
   ),
   one(
     'a client that cannot be asked',
-    testnetText({ chain: { protocol: 'exec' }, groups: [{ ...validators, client: { exec: { command: ['chaind'] } } }] }),
+    testnetText({
+      chain: { protocol: 'exec' },
+      groups: [{ ...validators, client: { exec: { command: ['chaind'] } } }],
+    }),
     'spec.groups[0].client.exec.ask',
     'is missing',
     '`api: beacon`',
   ),
   one(
     'btcd beside Bitcoin Core',
-    testnetText({ chain: { protocol: 'bitcoin' }, groups: [validators, { name: 'core', role: 'full', client: 'bitcoind' }] }),
+    testnetText({
+      chain: { protocol: 'bitcoin' },
+      groups: [validators, { name: 'core', role: 'full', client: 'bitcoind' }],
+    }),
     'spec.groups[1].client',
     'have no common chain',
     'the same preset',

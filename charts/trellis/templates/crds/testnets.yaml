@@ -126,7 +126,7 @@ spec:
                       type: string
                       enum:
                         - geth
-                      description: Every node runs this execution client of Ethereum, and Trellis' own chain is its consensus layer (docs/clients.md). On one machine only.
+                      description: Every node runs this execution client of Ethereum, and Trellis' own chain is its consensus layer (docs/clients.md).
                     consensus:
                       type: string
                       enum:
@@ -217,10 +217,6 @@ spec:
                           message: must be at least 1KiB
                         - rule: "(type(self) == int ? quantity(string(self)) : quantity(string(self).replace('KB', 'kB').replace('B', ''))).compareTo(quantity('4Mi')) <= 0"
                           message: must be at most 4MiB
-                  x-kubernetes-validations:
-                    - rule: "!has(self.execution)"
-                      message: "does not work in a cluster, where no image has both the node and the execution client: run the testnet on one machine"
-                      fieldPath: .execution
                 network:
                   default:
                     stack: gossipsub
