@@ -17,7 +17,7 @@ const plural: Readonly<Record<string, string>> = { Testnet: 'testnets', ChaosExp
 interface Resource {
   readonly kind: string
   readonly metadata: { readonly name: string }
-  readonly spec: { readonly chain?: { readonly protocol?: string; execution?: string } }
+  readonly spec: { readonly chain?: { readonly protocol?: string } }
 }
 const create = (resource: unknown, kind: string) =>
   askApi(tier.address!, `${base}/${plural[kind]}?dryRun=All&fieldValidation=Strict`, { method: 'POST', body: resource })
@@ -43,7 +43,6 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
 
   test.each(documents)('%s holds what the server takes, or lacks the image of its client', async (_file, document) => {
     const { status, body } = await create(document, document.kind)
-    if (document.spec.chain?.execution) return expect(body.message).toContain('does not work in a cluster')
     const lacksImage = ['bitcoin', 'exec'].includes(document.spec.chain?.protocol ?? '')
     expect(status, body.message).toBe(lacksImage ? 422 : 201)
     if (!lacksImage) return

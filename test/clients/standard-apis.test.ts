@@ -1,0 +1,65 @@
+// The Beacon API and Substrate's RPC, with answers that were recorded from Lodestar 1.5.1 and Chopsticks 1.5.1.
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { gunzipSync } from 'node:zlib'
+import { expect, onTestFinished, test } from 'vitest'
+import type { StandardApi } from '../../api/protocols.ts'
+import { beaconApi } from '../../companion/beacon-api.ts'
+import type { StandardApiParts } from '../../companion/standard-api.ts'
+import { substrateApi } from '../../companion/substrate-api.ts'
+
+const genesisHash = 'a'.repeat(64)
+
+/** `change` edits the JSON of the record, which has the answers by the body or path of their request. */
+async function replay(api: StandardApi, change = (json: string) => json): Promise<StandardApiParts> {
+  const json = gunzipSync(readFileSync(new URL(`records/${api}-answers.json.gz`, import.meta.url))).toString()
+  const answers = JSON.parse(change(json)) as Record<string, unknown>
+  const server = createServer(async (request, response) => {
+    response.end(JSON.stringify(answers[(await text(request)) || request.url!] ?? { message: 'not found' }))
+  })
+  onTestFinished(() => void server.close())
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const client = { host: '127.0.0.1', api: (server.address() as AddressInfo).port }
+  return { config: { genesisHash, client }, peerAt: port => `behind ${port}`, connections: () => [] }
+}
+
+test('beacon blocks have consecutive heights although slots are empty, and the times of their slots', async () => {
+  const api = beaconApi(await replay('beacon'))
+  const { hash, height, finalized } = await api.head()
+  expect([height, finalized]).toEqual([28, undefined])
+  const blocks = await api.blocks(1, height)
+  expect(blocks.map(({ parent }) => parent)).toEqual([genesisHash, ...blocks.slice(0, -1).map(block => block.hash)])
+  // Slot 61.
+  expect(blocks[27]).toMatchObject({ hash, timestamp: 1_798_187_820_000 })
+  expect(await api.peers()).toMatchObject([{ id: 'behind 17500', direction: 'outbound' }])
+})
+
+test('a finalized checkpoint gets the height of its block', async () => {
+  const hash = '2582baad4d55ebb584a600c87697a7978f4c957358d15d030d3c9d0fd773ddfe'
+  const api = beaconApi(await replay('beacon', json => json.replace(/(?<="finalized":\{[^}]*"0x)0{64}/, hash)))
+  expect((await api.head()).finalized).toEqual({ hash, height: 27 })
+})
+
+test('an optimistic head is no answer', async () => {
+  const api = beaconApi(await replay('beacon', json => json.replaceAll('optimistic":false', 'optimistic":true')))
+  await expect(api.head()).rejects.toThrow('has not validated its head')
+})
+
+test('Substrate has a head, a finalized block, and blocks with the times of their states', async () => {
+  const api = substrateApi(await replay('substrate'))
+  const { hash, height, finalized } = await api.head()
+  expect(finalized).toEqual({ hash, height: 3 })
+  expect(await api.blocks(1, height)).toMatchObject([
+    { height: 1, parent: genesisHash, timestamp: 1_798_187_445_102 },
+    { height: 2 },
+    { height: 3, hash, timestamp: 1_798_187_457_102 },
+  ])
+})
+
+test('the answer of another API is quoted', async () => {
+  const api = substrateApi(await replay('beacon'))
+  await expect(api.head()).rejects.toThrow('unexpected answer to system_version: {"message":"not found"}')
+})
