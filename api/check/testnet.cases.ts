@@ -384,10 +384,10 @@ export const bad: readonly BadCase[] = [
       },
       load: { rate: 5 },
       network: { stack: 'casper' },
-      groups: [{ name: 'light', role: 'light' }, validators],
+      groups: [loaders, validators],
     }),
     problems: [
-      ['spec.groups[0].role', 'has no nodes of role `light`', '`role: full`'],
+      ['spec.groups[0].role', 'has no nodes of role `load`', '`role: full`'],
       ['spec.chain.blockInterval', 'is shorter than the votes', '300ms'],
       ['spec.chain.consensus', 'does not apply to the protocol `cometbft`', 'remove it'],
       ['spec.chain.finality.quorum', 'does not apply', 'remove it'],
