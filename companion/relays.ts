@@ -152,13 +152,17 @@ export class ClientRelays {
     for (const end of ends) this.#open.add(end)
     this.#connections.add(peer)
     onChange()
+    const forget = (): void => {
+      if (this.#connections.delete(peer)) onChange()
+    }
+    // When a client drops its peer during a partition, the other direction stays open.
+    for (const end of ends) end.once('end', forget)
     pipeline(from, other, to, () => {
       for (const end of ends) {
         this.#open.delete(end)
         end.destroy()
       }
-      this.#connections.delete(peer)
-      onChange()
+      forget()
     })
   }
 }
