@@ -18,6 +18,8 @@ const taken: Readonly<Record<string, string>> = {
   'the links of two regions in both lists': 'each with each would cost too much; the operator says it in a condition',
   'what does not work with an execution client': 'the operator says it in a condition',
   'seeds in a static topology': 'the operator says it in a condition',
+  'what only our own chain has': 'the operator says it in a condition',
+  'an execution client below another protocol': 'the operator says it in a condition',
   'a correlation of no jitter': 'it changes nothing; the operator says it in a condition',
   'transactions that no block has room for':
     'its rules cannot compare sizes such as 64KiB; the operator says it in a condition',
@@ -50,7 +52,6 @@ const refusedEarlier: ReadonlySet<string> = new Set([
   'a client that cannot be asked',
   'btcd beside Bitcoin Core',
   'an unknown placeholder',
-  'what only our own chain has',
 ])
 
 const create = (text: string): Promise<ApiAnswer> =>
