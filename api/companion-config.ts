@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { logLevels } from './log-line.ts'
 import { genesisSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
-import { clientNames } from './protocols.ts'
+import { clientNames, standardApis } from './protocols.ts'
 
 const port = z.int().min(1).max(65_535)
 const name = z.string().min(1).max(63)
@@ -65,6 +65,8 @@ export const companionConfigSchema = z.strictObject({
     prepare: z.array(command).default([]),
     /** Prints the state of the client, where the companion does not know its API. */
     ask: command.optional(),
+    /** The API that it serves instead. */
+    speaks: z.enum(standardApis).optional(),
     /** Sends a transaction. */
     submit: command.optional(),
     /** Where it listens. */
@@ -75,8 +77,8 @@ export const companionConfigSchema = z.strictObject({
     engine: port.optional(),
     /** Of its API. */
     password: z.string().optional(),
-    /** The peers that the client dials, each at a port of the companion on `host`. The other peers dial it. */
-    dials: z.array(z.strictObject({ peer: name, port })).max(MAX_ROSTER),
+    /** The peers that the client dials, each at a relay of the companion. The other peers dial it. */
+    dials: z.array(z.strictObject({ peer: name, host: z.string(), port })).max(MAX_ROSTER),
   }),
   /** The validator whose blocks the companion makes, and the mean time between them. */
   makes: z.strictObject({ producer: publicKey, everyMs: z.number().positive() }).optional(),

@@ -26,7 +26,7 @@ export const finalityOf: Readonly<Record<Protocol, FinalityKind>> = {
 export const isFinalByVotes = (kind: FinalityKind): boolean => kind === 'checkpoints' || kind === 'instant'
 
 /** Clients that clients/ describes. */
-export const clientNames = ['cometbft', 'btcd', 'geth'] as const
+export const clientNames = ['cometbft', 'btcd', 'bitcoind', 'geth'] as const
 export type ClientName = (typeof clientNames)[number]
 /** Those that execute the blocks of Trellis' own chain: see `chain.execution`. */
 export const executionClients = ['geth'] as const satisfies readonly ClientName[]
@@ -34,6 +34,7 @@ export const executionClients = ['geth'] as const satisfies readonly ClientName[
 export const protocolOfClient: Readonly<Record<ClientName | 'exec', Protocol>> = {
   cometbft: 'cometbft',
   btcd: 'bitcoin',
+  bitcoind: 'bitcoin',
   geth: 'trellis',
   exec: 'exec',
 }
@@ -61,8 +62,12 @@ export const placeholders = [
   'peers',
 ] as const
 /** The same of one peer, in `exec.peer`. */
-export const peerPlaceholders = ['name', 'id', 'host', 'port'] as const
+export const peerPlaceholders = ['name', 'id', 'id.libp2p', 'host', 'port'] as const
 export const PLACEHOLDER = /\{([a-z]+(?:\.[a-z0-9]+)?)\}/g
+
+/** The Beacon API of Ethereum's consensus clients, and the JSON-RPC of Substrate. */
+export const standardApis = ['beacon', 'substrate'] as const
+export type StandardApi = (typeof standardApis)[number]
 
 /** Program first. */
 const command = z.array(text).min(1).max(64)
@@ -73,7 +78,9 @@ const execSettings = z.strictObject({
   /** Run one after the other before the first start, and again after a wipe. */
   prepare: z.array(command).max(16).default([]),
   /** Prints the state of the client as JSON. */
-  ask: command,
+  ask: command.optional(),
+  /** Instead of `ask`: the standard API that the client serves at `{host}:{port.api}`. */
+  api: z.enum(standardApis).optional(),
   /** Sends a transaction and prints its id. */
   submit: command.optional(),
   /** How a peer is written in `{peers}`. */

@@ -1,6 +1,6 @@
 // What Trellis knows of a client of another project: its files, its command line and how its chain behaves. Pure; companion/
 // runs the client.
-import type { ClientName } from '../api/protocols.ts'
+import type { ClientName, StandardApi } from '../api/protocols.ts'
 
 /** A document that becomes a file: JSON, TOML or `name=value` lines (`.conf`), by the end of its name. */
 export type Fields = Readonly<Record<string, unknown>>
@@ -20,7 +20,9 @@ export interface ClientNode {
   }
   readonly keys: { readonly network: KeyPair; readonly validator?: KeyPair }
   readonly listen: { readonly host: string } & ClientPorts
-  /** Peers to dial. Each pair of peers has one that dials. */
+  /** Only in a testnet with seeds: their names, and the `host:port` at which all others reach this node. */
+  readonly discovery?: { readonly seeds: readonly string[]; readonly announce: string }
+  /** Peers to dial. Each pair of peers has one that dials; with `discovery` these are all other nodes. */
   readonly peers: readonly {
     readonly name: string
     readonly peerId: string
@@ -62,12 +64,16 @@ export interface Launch {
   readonly ask?: readonly string[]
   /** ... and the one that sends a transaction. */
   readonly submit?: readonly string[]
+  /** Instead of these commands. */
+  readonly speaks?: StandardApi
 }
 
 export interface Client {
   readonly name: ClientName | 'exec'
   /** Whether validators make blocks by themselves. Otherwise their companions do. */
   readonly makesBlocks: boolean
+  /** Whether another program may contain another application, with transactions of its own. */
+  readonly hasApplications?: true
   /** Its program: a name in PATH, or a path relative to the testnet's file. */
   readonly program: string
   /** Programs of its other commands, in the same form. */
@@ -80,7 +86,7 @@ export interface Client {
   peerId(publicKey: string): string
   launch(node: ClientNode): Launch
   /** How long healthy nodes may need after a partition until all have a new block, by their own timers. Milliseconds. */
-  healMs(cutMs: number): number
+  healMs(cutMs: number, hasSeeds: boolean): number
   /**
    * The transaction of an index for the chaos runner; absent where none can be sent. `runAt`: when the run began, milliseconds
    * since the epoch.
@@ -91,7 +97,10 @@ export interface Client {
 /** A client that Trellis describes. */
 export interface Preset extends Client {
   readonly name: ClientName
-  /** The Go module that `trellis fetch` builds. */
-  readonly module: { readonly path: string; readonly version: string; readonly takes: string }
   readonly canary: NonNullable<Client['canary']>
+}
+
+/** A client that `trellis fetch` builds from its Go module. */
+export interface GoPreset extends Preset {
+  readonly module: { readonly path: string; readonly version: string; readonly takes: string }
 }

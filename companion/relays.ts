@@ -49,8 +49,7 @@ export class ClientRelays {
   async start(): Promise<void> {
     const { config, wire, nodeNamed } = this.#parts
     await wire.listen(connection => void this.#accept(connection))
-    const { host, dials } = config.client
-    for (const { peer, port } of dials) {
+    for (const { peer, host, port } of config.client.dials) {
       const node = nodeNamed(peer)
       if (!node) continue
       const server = createServer({ noDelay: true }, socket => void this.#dial(socket, node))
@@ -153,13 +152,17 @@ export class ClientRelays {
     for (const end of ends) this.#open.add(end)
     this.#connections.add(peer)
     onChange()
+    const forget = (): void => {
+      if (this.#connections.delete(peer)) onChange()
+    }
+    // When a client drops its peer during a partition, the other direction stays open.
+    for (const end of ends) end.once('end', forget)
     pipeline(from, other, to, () => {
       for (const end of ends) {
         this.#open.delete(end)
         end.destroy()
       }
-      this.#connections.delete(peer)
-      onChange()
+      forget()
     })
   }
 }

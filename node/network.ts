@@ -66,7 +66,7 @@ export class Network implements StackEvents, ChainListener {
   readonly #traversal: Traversal | undefined
   readonly #exchange = new ExchangeServer()
   /** Connected peers that completed their handshake. */
-  readonly #ready = new Set<PeerId>()
+  readonly #ready = new Map<PeerId, readonly string[]>()
   #waiting: NodeJS.Timeout | undefined
   #running = false
   /** Present until the snapshot is installed or abandoned. */
@@ -282,7 +282,7 @@ export class Network implements StackEvents, ChainListener {
     this.#snapshotSyncer = undefined
     if (!this.#running) return
     this.syncer.resume()
-    for (const peer of this.#ready) this.#ledger.peerReady(peer, this.stack)
+    for (const [peer, capabilities] of this.#ready) this.#ledger.peerReady(peer, this.stack, capabilities)
   }
 
   #syncerEvents(): SyncerEvents {
@@ -294,7 +294,7 @@ export class Network implements StackEvents, ChainListener {
         if (isLight(status)) return
         this.#snapshotSyncer?.onStatus(peer, status)
         if (this.#ready.has(peer)) return
-        this.#ready.add(peer)
+        this.#ready.set(peer, status.capabilities)
         if (!this.isSyncHeld()) this.#ledger.peerReady(peer, this.stack, status.capabilities)
       },
       onWrongPeer: (peer, verdict) => {

@@ -13,7 +13,6 @@ import {
   MAX_STATIC_PEERS,
   MAX_VALIDATORS,
 } from '../testnet.ts'
-import { executionRules } from './execution.ts'
 import { joinRules } from './joins.ts'
 import { lightRules } from './light.ts'
 import { MAX_BOOTSTRAP_NODES } from './network.ts'
@@ -250,7 +249,6 @@ export const testnetRules: KindRules = {
     ...reachableRules,
     ...chain,
     ...protocolRules,
-    ...executionRules,
     ...unchangeableRules,
   ],
   listKeys: {

@@ -338,7 +338,34 @@ export const bad: readonly BadCase[] = [
     }),
     'spec.groups[0].client.exec.peer',
     'contains {ip}, which is not a placeholder',
-    'write one of {name}, {id}, {host}, {port}',
+    'write one of {name}, {id}, {id.libp2p}, {host}, {port}',
+  ),
+  one(
+    'a client that cannot be asked',
+    testnetText({
+      chain: { protocol: 'exec' },
+      groups: [{ ...validators, client: { exec: { command: ['chaind'] } } }],
+    }),
+    'spec.groups[0].client.exec.ask',
+    'is missing',
+    '`api: beacon`',
+  ),
+  one(
+    'btcd beside Bitcoin Core',
+    testnetText({
+      chain: { protocol: 'bitcoin' },
+      groups: [validators, { name: 'core', role: 'full', client: 'bitcoind' }],
+    }),
+    'spec.groups[1].client',
+    'have no common chain',
+    'the same preset',
+  ),
+  one(
+    'seeds in a static topology',
+    testnetText({ ...cometbft, network: { topology: { shape: 'full' } }, groups: [boot, validators] }),
+    'spec.network.topology',
+    'does not apply with seeds',
+    'remove it',
   ),
   one(
     'a file outside the data of a node',
@@ -359,10 +386,10 @@ export const bad: readonly BadCase[] = [
       },
       load: { rate: 5 },
       network: { stack: 'casper' },
-      groups: [boot, validators],
+      groups: [loaders, validators],
     }),
     problems: [
-      ['spec.groups[0].role', 'has no nodes of role `bootstrap`', '`role: full`'],
+      ['spec.groups[0].role', 'has no nodes of role `load`', '`role: full`'],
       ['spec.chain.blockInterval', 'is shorter than the votes', '300ms'],
       ['spec.chain.consensus', 'does not apply to the protocol `cometbft`', 'remove it'],
       ['spec.chain.finality.quorum', 'does not apply', 'remove it'],

@@ -3,6 +3,7 @@ import { isHonest } from '../../api/attack.ts'
 import { joinTimeOf } from '../../api/join-time.ts'
 import { finalityOf } from '../../api/protocols.ts'
 import type { TestnetFacts } from '../../api/run.ts'
+import { seedNodesOf } from './seeds.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 
 /** True for a node without discovery. */
@@ -19,6 +20,7 @@ export function testnetFacts(
 ): TestnetFacts {
   const { blockIntervalMs, checkpointInterval, quorum } = genesis
   const attackers = nodes.filter(node => !isHonest(node)).map(node => node.name)
+  const hasSeeds = seedNodesOf({ nodes }).length > 0
   return {
     name,
     seed,
@@ -38,7 +40,7 @@ export function testnetFacts(
       host: hostOf(name),
       ...(validator !== undefined && { validator }),
       ...(joins && { joins: joinTimeOf(joins, startedAt) }),
-      ...(isFixed(network) && { peers: [...new Set([...network.static, ...network.bootstrap])] }),
+      ...(isFixed(network) && !hasSeeds && { peers: [...new Set([...network.static, ...network.bootstrap])] }),
     })),
   }
 }

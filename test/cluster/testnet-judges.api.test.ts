@@ -18,6 +18,10 @@ const taken: Readonly<Record<string, string>> = {
   'the links of two regions in both lists': 'each with each would cost too much; the operator says it in a condition',
   'static peers that are both behind NAT':
     'its rules cannot order groups by their joining; the operator says it in a condition',
+  'what does not work with an execution client': 'the operator says it in a condition',
+  'seeds in a static topology': 'the operator says it in a condition',
+  'what only our own chain has': 'the operator says it in a condition',
+  'an execution client below another protocol': 'the operator says it in a condition',
   'a correlation of no jitter': 'it changes nothing; the operator says it in a condition',
   'transactions that no block has room for':
     'its rules cannot compare sizes such as 64KiB; the operator says it in a condition',
@@ -36,7 +40,7 @@ const taken: Readonly<Record<string, string>> = {
 }
 /**
  * Refused as well, but for another reason: by the path of the request, by the decoder, which stops at its first complaint, or
- * because a cluster needs the image of such a client, or runs no execution clients.
+ * because a cluster needs the image of such a client.
  */
 const refusedEarlier: ReadonlySet<string> = new Set([
   'another version',
@@ -47,9 +51,9 @@ const refusedEarlier: ReadonlySet<string> = new Set([
   'all at once',
   'a client without commands',
   'a program besides the command of a client',
+  'a client that cannot be asked',
+  'btcd beside Bitcoin Core',
   'an unknown placeholder',
-  'what only our own chain has',
-  'what does not work with an execution client',
 ])
 
 const create = (text: string): Promise<ApiAnswer> =>
@@ -81,9 +85,11 @@ describe.skipIf(tier.missing !== undefined)('the API server', () => {
     expect(status, body.message).toBe(201)
   })
 
-  test('refuses an execution client with the reason', async () => {
-    const { body } = await create(testnetText({ chain: { execution: 'geth' }, groups: [{ name: 'm', role: 'miner' }] }))
-    expect(body.message).toMatch(/spec.chain.execution.*does not work in a cluster/)
+  test('takes an execution client', async () => {
+    const { status, body } = await create(
+      testnetText({ chain: { execution: 'geth' }, groups: [{ name: 'm', role: 'miner' }] }),
+    )
+    expect(status, body.message).toBe(201)
   })
 
   test('fills in the defaults that the parser fills in', async () => {
