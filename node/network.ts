@@ -65,7 +65,7 @@ export class Network implements StackEvents, ChainListener {
   readonly #validator: InboundValidator
   readonly #traversal: Traversal | undefined
   readonly #exchange = new ExchangeServer()
-  /** Connected peers that completed their handshake. */
+  /** Connected peers that completed their handshake, with their capabilities. */
   readonly #ready = new Map<PeerId, readonly string[]>()
   #waiting: NodeJS.Timeout | undefined
   #running = false

@@ -203,7 +203,7 @@ export class Node {
       now: steadyNow,
     }
     const { stack, traversal, nat }: TraversingStack = config.nat
-      ? await (await import('./traversal/index.ts')).createTraversingStack(options)
+      ? await (await import('./traversal/index.ts')).createTraversingStack(options, this.#wiring.createStack)
       : { stack: await this.#wiring.createStack(options) }
     const network = new Network(this.#context, ledger, stack, parseJson(await store.slot('address-book')), traversal)
     ledger.attach(network)

@@ -2,7 +2,7 @@
 import { steadyNow } from '../clock.ts'
 import { Nat } from '../faults/nat.ts'
 import type { Stack, Traversal } from '../port/stack.ts'
-import { type AnyStackOptions, createStack } from '../stacks/create.ts'
+import type { AnyStackOptions, createStack } from '../stacks/create.ts'
 import { DialBack } from './dial-back.ts'
 import { HoleOpener } from './hole-opener.ts'
 
@@ -14,13 +14,16 @@ export interface TraversingStack {
 }
 
 /** Creates the stack, behind a NAT if the configuration says so, with the stack's own traversal or with dial-back. */
-export async function createTraversingStack(given: AnyStackOptions): Promise<TraversingStack> {
+export async function createTraversingStack(
+  given: AnyStackOptions,
+  create: typeof createStack,
+): Promise<TraversingStack> {
   const { config, wrapTransport = factory => factory } = given
   const nat = config.nat === 'inside' ? new Nat(steadyNow) : undefined
   const options: AnyStackOptions = nat
     ? { ...given, wrapTransport: factory => nat.wrap(wrapTransport(factory)) }
     : given
-  const stack = await createStack(options)
+  const stack = await create(options)
   const traversal =
     stack.traversal ??
     new DialBack({ stack, port: config.listen.p2p, opener: nat && new HoleOpener(options), now: steadyNow })

@@ -790,6 +790,9 @@ spec:
                           - full
                           - snapshot
                         description: "How a node without a chain catches up. `full`, the default: it executes every block. `snapshot`: it downloads the state of a finalized checkpoint and executes the blocks above it (docs/snapshots.md)."
+                      reachable:
+                        type: boolean
+                        description: "With `false` the nodes are behind NAT: they can dial, and others connect to them only by hole punching (docs/nat.md). `true` when absent."
                       image:
                         type: string
                         minLength: 1
@@ -1101,6 +1104,12 @@ spec:
                       - rule: self.role != 'bootstrap' || !has(self.joins)
                         message: "bootstrap nodes cannot join later: the others find each other through them"
                         fieldPath: .joins
+                      - rule: self.role != 'bootstrap' || self.?reachable.orValue(true)
+                        message: "bootstrap nodes must be reachable, because the others dial them first: remove reachable, or write another role"
+                        fieldPath: .reachable
+                      - rule: self.role != 'light' || self.?reachable.orValue(true)
+                        message: "light nodes do not listen, so a NAT changes nothing for them: remove reachable"
+                        fieldPath: .reachable
                       - rule: (has(self.role)) == (has(oldSelf.role)) && (!(has(self.role)) || !(has(oldSelf.role)) || self.role == oldSelf.role)
                         message: "cannot change: add a group of the other role"
                         fieldPath: .role
@@ -1243,6 +1252,12 @@ spec:
                   fieldPath: .groups
                 - rule: "!self.groups.exists(g, g.role == 'light' && has(g.sync) && g.sync == 'snapshot')"
                   message: "a light node keeps no state, so it cannot start from a snapshot: remove sync"
+                  fieldPath: .groups
+                - rule: self.groups.all(g, g.?reachable.orValue(true)) || (self.chain.?protocol.orValue('trellis') == 'trellis' && !has(self.chain.execution))
+                  message: "clients of other projects cannot be put behind NAT: remove reachable, or protocol and execution in spec.chain"
+                  fieldPath: .groups
+                - rule: self.groups.all(g, g.?reachable.orValue(true)) || self.groups.exists(g, g.?reachable.orValue(true) && g.role != 'light' && !has(g.joins))
+                  message: "no node can be dialled when the testnet starts: add a group without reachable: false and joins, for example of role bootstrap"
                   fieldPath: .groups
                 - rule: self.chain.?consensus.orValue('chain') != 'dag' || self.network.stack == 'kademlia'
                   message: "the stack synchronises chains only: write chain, or set network.stack to kademlia"
