@@ -152,8 +152,8 @@ describe('metrics', () => {
     const of = (node: TestNode, direction: string) =>
       node.meshControl.filter(line => line.startsWith('graft') && line.endsWith(` ${direction}`)).length
     expect(of(a, 'out') + of(b, 'out')).toBeGreaterThanOrEqual(3)
-    // When both ends graft at the same time, their messages are still on the way.
-    await expect.poll(() => of(a, 'in') + of(b, 'in'), { timeout: 10_000 }).toBeGreaterThanOrEqual(3)
+    // When both ends graft at the same time, each counts only its own: the library ignores a GRAFT of a mesh peer.
+    for (const node of [a, b]) expect(of(node, 'in') + of(node, 'out')).toBeGreaterThanOrEqual(3)
   })
 
   test('both ends count the same bytes of a request and its answer', async () => {
