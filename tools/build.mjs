@@ -40,6 +40,12 @@ const loadedFrom = (filter, path) => ({
     onResolve({ filter }, ({ kind }) => (kind === 'dynamic-import' ? { path, external: true } : undefined)),
 })
 const withoutWebrtc = loadedFrom(/^@libp2p\/webrtc$/, './node-webrtc.js')
+/** For a bundle that takes other things from the modules that import libsodium. */
+const sodiumOnlyIfUsed = {
+  name: 'sodium-only-if-used',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^sodium-native$/ }, ({ path }) => ({ path, external: true, sideEffects: false })),
+}
 const options = {
   outdir: OUT_FOLDER,
   bundle: true,
@@ -136,7 +142,7 @@ await bundle({
   ...inBrowser,
   entryPoints: { 'trellis-page-dial': 'node/browsers/dial.ts' },
   inject: ['web/light/stand-ins/globals.ts'],
-  plugins: [zodInEnglish, standIns('web/light/stand-ins', { 'node:stream': 'stream' })],
+  plugins: [zodInEnglish, sodiumOnlyIfUsed, standIns('web/light/stand-ins', { 'node:stream': 'stream' })],
 })
 await bundle({
   ...inBrowser,
