@@ -6,6 +6,8 @@ import type { Method, PeerId, RequestOptions, StackEvents } from '../port/stack.
 export const BROWSER_HOST = '127.0.0.1'
 /** Connections of one listener: twice the pages that one `trellis open` serves. */
 export const MAX_BROWSERS = 16
+/** A browser sends only requests and statuses; the longest lists 256 hashes. */
+export const MAX_BROWSER_MESSAGE_BYTES = 32 * 1024
 
 export interface BrowserConnection {
   /** The other end. */

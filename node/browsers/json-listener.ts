@@ -2,11 +2,15 @@
 import { randomUUID } from 'node:crypto'
 import { WebSocketServer } from 'ws'
 import { listen } from '../../foundation/http-listener.ts'
-import { BROWSER_HOST, type BrowserListener, type ListeningEnd, MAX_BROWSERS } from './connection.ts'
+import {
+  BROWSER_HOST,
+  type BrowserListener,
+  type ListeningEnd,
+  MAX_BROWSER_MESSAGE_BYTES,
+  MAX_BROWSERS,
+} from './connection.ts'
 import { JsonConnection } from './json-connection.ts'
 
-/** A browser sends only requests and statuses; the longest lists 256 hashes. */
-const MAX_MESSAGE_BYTES = 32 * 1024
 /** Browsers send the cookies of all other servers on loopback. */
 const MAX_HEADER_BYTES = 64 * 1024
 
@@ -19,7 +23,7 @@ export async function listenWithJson(end: ListeningEnd): Promise<BrowserListener
   })
   // Any site in the browser can reach the port, but cannot guess the path.
   const path = `/${randomUUID()}`
-  const sockets = new WebSocketServer({ server: server.listening, path, maxPayload: MAX_MESSAGE_BYTES })
+  const sockets = new WebSocketServer({ server: server.listening, path, maxPayload: MAX_BROWSER_MESSAGE_BYTES })
   sockets.on('connection', socket => {
     JsonConnection.open(socket, randomUUID(), 'full', end).then(end.onConnection, () => socket.terminate())
   })

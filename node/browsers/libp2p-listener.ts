@@ -1,12 +1,27 @@
 // Accepts browsers in the gossipsub stack, with the identity of the node.
-import { webSockets } from '@libp2p/websockets'
+
 import type { BrowserTransport } from '../../api/browser-transports.ts'
+import { guardedWebSockets, type WebSocketLimits } from '../stacks/gossipsub/web-sockets.ts'
 import { networkKeyOf } from '../stacks/network-key.ts'
-import { BROWSER_HOST, type BrowserListener, type ListeningEnd, MAX_BROWSERS } from './connection.ts'
+import {
+  BROWSER_HOST,
+  type BrowserListener,
+  type ListeningEnd,
+  MAX_BROWSER_MESSAGE_BYTES,
+  MAX_BROWSERS,
+} from './connection.ts'
 import { libp2pConnection, startRequestHost, WEBRTC_LIFETIME_MS, withoutStun } from './libp2p-connection.ts'
 
+const LOCAL_ORIGIN = /^http:\/\/(127\.0\.0\.1|localhost)(:\d+)?$/
+const socketLimits: WebSocketLimits = {
+  maxSockets: MAX_BROWSERS,
+  maxPayload: MAX_BROWSER_MESSAGE_BYTES,
+  // Any site in the browser can reach the port. Programs of this machine send no origin.
+  verifyClient: ({ origin }: { origin?: string }) => origin === undefined || LOCAL_ORIGIN.test(origin),
+}
+
 const transports = {
-  websocket: { port: 'tcp/0/ws', load: async () => webSockets() },
+  websocket: { port: 'tcp/0/ws', load: async () => guardedWebSockets(socketLimits) },
   webrtc: {
     port: 'udp/0/webrtc-direct',
     // A bundle of its own, with a native library (tools/build.mjs).

@@ -5,7 +5,6 @@ import type { ConnectionGater, Libp2p, PrivateKey } from '@libp2p/interface'
 import { type KadDHT, kadDHT, MessageType, passthroughMapper } from '@libp2p/kad-dht'
 import { ping } from '@libp2p/ping'
 import { type TCPSocketOptions, tcp } from '@libp2p/tcp'
-import { webSockets } from '@libp2p/websockets'
 import { createLibp2p } from 'libp2p'
 import type { PeerId, Traversal } from '../../port/stack.ts'
 import { announcedAddress, isLoopback } from '../addresses.ts'
@@ -18,6 +17,7 @@ import { muxer } from './muxer.ts'
 import { announceAddresses, type GossipsubStackOptions, listenAddresses, type ProtocolNames } from './options.ts'
 import { gossipsubService } from './router.ts'
 import { StreamTraffic, streamObserver } from './traffic.ts'
+import { guardedWebSockets } from './web-sockets.ts'
 
 /** Deadline for all handshakes of a connection: TCP, Noise, Yamux and protocol. */
 const UPGRADE_TIMEOUT_MS = 10_000
@@ -61,7 +61,7 @@ export async function createHost(
           outboundSocketInactivityTimeout: 0,
         }),
       ),
-      wrap(webSockets()),
+      wrap(guardedWebSockets({ maxSockets: limits.inbound + INBOUND_SLACK + MAX_PENDING_INBOUND })),
       ...(circuits ? [circuits.transport] : []),
     ],
     metrics: () => streamObserver(stream => traffic.count(stream)),

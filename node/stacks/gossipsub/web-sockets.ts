@@ -1,0 +1,46 @@
+// libp2p's WebSocket transport, with limits for its listener, and with errors that end one connection instead of the process.
+import type { Server } from 'node:net'
+import { webSockets } from '@libp2p/websockets'
+import type { ServerOptions, WebSocketServer } from 'ws'
+
+/** Browsers send the cookies of all other servers on loopback. */
+const MAX_HEADER_BYTES = 64 * 1024
+/** The library aborts with this code, which RFC 6455 (7.4.1) forbids to send. */
+const ABNORMAL_CLOSURE = 1006
+
+export interface WebSocketLimits extends Pick<ServerOptions, 'maxPayload' | 'verifyClient'> {
+  /** Including those that have not finished their handshakes. */
+  readonly maxSockets: number
+}
+
+/** Members of the listener that are not in libp2p's interface. No listener starts when an upgrade removes them. */
+interface ListenerInternals {
+  readonly server: Server
+  readonly wsServer: WebSocketServer
+}
+
+export const guardedWebSockets =
+  (limits: WebSocketLimits): ReturnType<typeof webSockets> =>
+  components => {
+    const transport = webSockets({ http: { maxHeaderSize: MAX_HEADER_BYTES } })(components)
+    const createListener = transport.createListener.bind(transport)
+    transport.createListener = options => {
+      const listener = createListener(options)
+      guard(listener as unknown as ListenerInternals, limits)
+      return listener
+    }
+    return transport
+  }
+
+function guard({ server, wsServer }: ListenerInternals, { maxSockets, ...options }: WebSocketLimits): void {
+  server.maxConnections = maxSockets
+  Object.assign(wsServer.options, options)
+  const upgrade = wsServer.handleUpgrade.bind(wsServer)
+  wsServer.handleUpgrade = (request, raw, head, onOpen) =>
+    upgrade(request, raw, head, socket => {
+      const close = socket.close.bind(socket)
+      socket.close = (code, reason) => (code === ABNORMAL_CLOSURE ? socket.terminate() : close(code, reason))
+      socket.on('error', () => socket.terminate())
+      onOpen(socket, request)
+    })
+}
