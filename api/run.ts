@@ -57,6 +57,8 @@ const testnetFactsSchema = z.object({
   nodes: z.array(runNodeSchema).min(1).max(MAX_RUN_NODES),
   /** Names of the attackers. They are not among `nodes`, so they are neither sampled nor judged. */
   attackers: z.array(node).max(MAX_RUN_NODES).optional(),
+  /** Of all attackers together. */
+  attackerWeight: z.number().nonnegative().optional(),
 })
 
 export const digestSchema = z.object({

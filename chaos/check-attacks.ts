@@ -4,7 +4,11 @@ import type { RuleViolation } from '../api/errors.ts'
 import { actsOnLinks, actsOnProcesses, type CompiledFault } from './matrix.ts'
 import type { SelectableNode } from './select.ts'
 
-export function checkAttacks(faults: readonly CompiledFault[], nodes: readonly SelectableNode[]): RuleViolation[] {
+export function checkAttacks(
+  faults: readonly CompiledFault[],
+  nodes: readonly SelectableNode[],
+  staysApart: boolean,
+): RuleViolation[] {
   const hasAttackers = !nodes.every(isHonest)
   const haveWeight = nodes.some(node => !isHonest(node) && (node.weight ?? 0) > 0)
   const first = faults.findIndex(({ fault }) => fault.action.kind === 'attack')
@@ -24,6 +28,7 @@ export function checkAttacks(faults: readonly CompiledFault[], nodes: readonly S
         'remove the `weight` of the attackers',
       )
     if (action.kind !== 'attack') return []
+    if (staysApart) return refuse('an attack is judged only in a network that should heal', 'remove `expect: apart`')
     if (!hasAttackers) return refuse('the testnet has no attackers', 'add a group with `role: attacker`')
     if (action.strategy === 'withhold' && !haveWeight)
       return refuse('the attackers make no blocks', 'give their group a `weight`')

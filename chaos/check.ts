@@ -42,7 +42,7 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
     fix: didYouMean(value, valid) ?? `it has ${valid.slice(0, 16).join(', ')}${valid.length > 16 ? ', ...' : ''}`,
   })
   const compiled = compile(resolveExperiment(experiment), nodes)
-  violations.push(...checkAttacks(compiled, nodes))
+  violations.push(...checkAttacks(compiled, nodes, spec.expect === 'apart'))
   for (const [index, fault] of spec.faults.entries()) {
     const path: Path = ['spec', 'faults', index]
     const before = violations.length

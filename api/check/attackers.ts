@@ -16,6 +16,17 @@ export function checkAttackers({ spec }: Testnet): RuleViolation[] {
       refuse(['groups', index, 'joins'], 'does not apply to attackers', 'remove it, and delay the attack with `at`')
   }
   if (spec.groups.every(isHonest)) return violations
+  const haveWeight = spec.groups.some(group => !isHonest(group) && (group.weight ?? 0) > 0)
+  for (const [index, group] of spec.groups.entries()) {
+    if (group.reachable === false)
+      refuse(['groups', index, 'reachable'], 'attackers do not punch holes', 'remove it, or the attackers')
+    if (haveWeight && group.role === 'miner' && group.joins)
+      refuse(
+        ['groups', index, 'joins'],
+        'the verdict cannot tell who has the quorum while attackers vote',
+        'remove it, or the `weight` of the attackers',
+      )
+  }
   if (spec.network.topology.shape !== 'discovered')
     refuse(['network', 'topology', 'shape'], 'attackers do not keep to a static topology', 'write `discovered`')
   if (spec.groups.reduce((sum, { count }) => sum + count, 0) > MAX_ATTACKED_NODES)

@@ -174,6 +174,7 @@ export const nodeMetrics = {
   },
   trellis_node_block_sent_bytes_total: {
     type: 'counter',
+    unit: 'bytes',
     labels: ['form'],
     values: { form: ['whole', 'compact', 'missing'] },
     help: 'Bytes that gossipsub and websocket sent to relay blocks; `missing`: requests and answers for transactions of compact blocks',

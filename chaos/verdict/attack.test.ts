@@ -25,6 +25,11 @@ const following: Change = run => {
 const silent: Change = run => {
   for (const sample of run.samples) if (sample.node === 'b' && sample.at > 22_000) sample.status = null
 }
+const brieflySilent: Change = run => {
+  for (const sample of run.samples)
+    if (sample.node === 'b' && sample.at > 22_000 && sample.at < 29_000) sample.status = null
+}
+const winnersAreVictims: Change = run => Object.assign(run.experiment.faults[0]!, { select: { names: ['a', 'c'] } })
 const timely: Change = run => {
   for (const { event } of run.events)
     if (event.kind === 'block') Object.assign(event, { delayMs: Math.min(40, event.delayMs) })
@@ -51,6 +56,8 @@ test.each<[FindingId, string, boolean | null, Change[], Partial<AttackAction>?]>
   ['victims', 'a victim on another branch', false, []],
   ['victims', 'a victim that only the end of the attack freed', null, [], { recoverWithinMs: 60_000 }],
   ['victims', 'a victim without samples', null, [following, silent]],
+  ['victims', 'a victim that was not seen for longer than it may be off', null, [following, brieflySilent]],
+  ['victims', 'two victims that share the higher branch', false, [winnersAreVictims]],
   ['honest-delivery', 'blocks as fast as before', true, [timely]],
   ['honest-delivery', 'late blocks', false, []],
   ['honest-delivery', 'a block that never arrived', false, [timely, lost]],

@@ -31,8 +31,9 @@ export function idleProducers(
       weight > 0 && expected.includes(name) && (newcomers.get(name)?.followsAt ?? Number.NEGATIVE_INFINITY) <= since,
   )
   const total = running.reduce((sum, { weight }) => sum + weight, 0)
+  const honestDue = (due * total) / (total + (record.testnet.attackerWeight ?? 0))
   // The expected number is too low after an unlucky time before the faults. Each block that was made was a chance for all.
-  const draws = Math.max(due, running.flatMap(({ name }) => madeBy.get(name) ?? []).length)
+  const draws = Math.max(honestDue, running.flatMap(({ name }) => madeBy.get(name) ?? []).length)
   const validators = running.map(({ name, weight }) => {
     const share = weight / total
     return { name, share, idleChance: Math.max(Number.MIN_VALUE, Math.exp(-draws * share)), isIdle: !madeBy.has(name) }

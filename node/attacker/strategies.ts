@@ -33,23 +33,23 @@ function flood({ order, holdings }: StrategyContext): Strategy {
   }
 }
 
-const censor = ({ victims, acted }: StrategyContext): Strategy => ({
+const censor = ({ victims, acted, connected }: StrategyContext): Strategy => ({
   relays: (topic, bytes) => {
     if (topic !== 'block') return true
     const producer = toHex(headerOfBlock(bytes).message.producer)
     const censored = victims.filter(({ validator }) => validator === producer)
-    acted(censored)
+    acted(connected().filter(victim => censored.includes(victim)))
     return censored.length === 0
   },
 })
 
 /** A validator that receives no blocks builds on its own. */
-const withhold = ({ acted, victims }: StrategyContext): Strategy => ({
+const withhold = ({ acted, connected }: StrategyContext): Strategy => ({
   freezesChain: true,
   relays: () => false,
   serves: method => method === 'status',
   withholds: topic => {
-    if (topic === 'block') acted(victims)
+    if (topic === 'block') acted(connected())
     return topic === 'block'
   },
 })

@@ -22,6 +22,7 @@ test.each([
   ['spec.groups.2.role', {}, { chain: { execution: 'geth' } }],
   ['spec.groups.2.identities', { role: 'full', identities: 2 }, {}],
   ['spec.groups.2.joins', { joins: { height: 5 } }, {}],
+  ['spec.groups.2.reachable', { reachable: false }, {}],
   ['spec.network.topology.shape', {}, { network: { topology: { shape: 'ring' } } }],
 ])('refuses %s of attackers with %j in %j', (path, group, spec) => {
   expect(checkTestnet(testnetWith(group, spec)).map(violation => violation.path.join('.'))).toContain(path)

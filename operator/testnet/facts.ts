@@ -19,7 +19,7 @@ export function testnetFacts(
   startedAt: number,
 ): TestnetFacts {
   const { blockIntervalMs, checkpointInterval, quorum } = genesis
-  const attackers = nodes.filter(node => !isHonest(node)).map(node => node.name)
+  const attackers = nodes.filter(node => !isHonest(node))
   const hasSeeds = seedNodesOf({ nodes }).length > 0
   return {
     name,
@@ -29,7 +29,10 @@ export function testnetFacts(
     quorum,
     finality: finalityOf[protocol],
     latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),
-    ...(attackers.length > 0 && { attackers }),
+    ...(attackers.length > 0 && {
+      attackers: attackers.map(node => node.name),
+      attackerWeight: attackers.reduce((sum, { weight }) => sum + weight, 0),
+    }),
     nodes: nodes.filter(isHonest).map(({ name, group, role, region, weight, peerId, validator, network, joins }) => ({
       name,
       group,

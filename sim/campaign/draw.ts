@@ -42,16 +42,17 @@ export function drawCase(seed: number): DrawnCase {
   return seed % ATTACK_EVERY === 0 ? underFlood(drawn, chance) : drawn
 }
 
-/** The same nodes with an attacker, which needs discovery and rules out faults on links. */
+/** The same nodes with an attacker, which needs discovery and rules out NAT and faults on links. */
 function underFlood({ testnet, experiment }: DrawnCase, chance: Chance): DrawnCase {
   const { network, groups = [] } = testnet.spec!
+  const reachable = groups.map(group => ({ ...group, reachable: true }))
   const attacker = { name: 'attacker', role: 'attacker', identities: chance.whole(1, 2) } as const
   const attack = { strategy: 'flood', requestsPerSecond: chance.whole(60, 100) } as const
   const faults = [{ name: 'flood', duration: '20s', select: { names: ['miner-0'] }, attack }]
   return {
     testnet: {
       ...testnet,
-      spec: { ...testnet.spec, network: { stack: network!.stack! }, groups: [...groups, attacker] },
+      spec: { ...testnet.spec, network: { stack: network!.stack! }, groups: [...reachable, attacker] },
     },
     experiment: { ...experiment, spec: { ...experiment.spec, faults } },
   }

@@ -197,6 +197,7 @@ async function openPage(protocol: Protocol, url: string): Promise<Page> {
   protocol.listen(({ method, params, sessionId: of }) => {
     if (of !== sessionId) return
     if (method === 'Network.requestWillBeSent') requests.push((params!.request as { url: string }).url)
+    if (method === 'Network.webSocketCreated') requests.push(params!.url as string)
     if (/^Network.webSocketFrame(Sent|Received)$/.test(method ?? ''))
       binaryBytes += binaryLength(params!.response as SocketFrame)
     if (method === 'Log.entryAdded') complaints.push((params!.entry as { text: string }).text)

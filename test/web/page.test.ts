@@ -208,7 +208,8 @@ describe.skipIf(path === undefined)('the page', () => {
     }
     expect(await textOf('#light')).not.toMatch(/no longer followed|does not run/)
     // The first request is for the file that redirects.
-    expect(new Set(page.requests.slice(1).map(request => new URL(request).origin))).toEqual(new Set([url.origin]))
+    const exceptToNodes = page.requests.slice(1).filter(request => !request.startsWith('ws://127.0.0.1:'))
+    expect(new Set(exceptToNodes.map(request => new URL(request).origin))).toEqual(new Set([url.origin]))
     expect(errors()).toEqual([])
   })
 

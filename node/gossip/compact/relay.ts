@@ -118,7 +118,7 @@ export class CompactRelay {
 
   /** Looks among the prefilled transactions, then in the pool, then in the previous blocks. */
   #search(compact: CompactBlock, from: PeerId): PartialBody {
-    let body = matchShortIds(compact, compact.prefilled)
+    let body = matchShortIds(compact, this.#maySearch(from) ? compact.prefilled : [])
     const previous = this.#previous.map(block => () => {
       this.#charge(from, block.length / BYTES_PER_SEARCH)
       return blockIn(block)?.transactions ?? []

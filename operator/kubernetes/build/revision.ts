@@ -14,7 +14,8 @@ export const TEMPLATE_ANNOTATION = 'trellis.dev/template'
  * The digest of a group's settings as they are written. It does not cover names, counts, keys and weights: weights are fixed
  * with the genesis. An override for one node changes the revision of its whole group, also when the node does not exist yet.
  */
-export function groupRevision({ network, defaults, load }: Testnet['spec'], group: TestnetGroup): string {
+export function groupRevision({ network, defaults, load, groups }: Testnet['spec'], group: TestnetGroup): string {
+  const hasNat = groups.some(({ reachable }) => reachable === false)
   // Nodes read links again while they run. The region of a node follows from the names of the regions.
   const { links: _, latency: __, regions, ...rest } = network
   return digest({
@@ -24,6 +25,7 @@ export function groupRevision({ network, defaults, load }: Testnet['spec'], grou
     overrides: group.overrides.map(({ index, ...settings }) => ({ index, ...ofProcess(settings) })),
     ...(group.role === 'load' && { load }),
     ...(group.identities && { identities: group.identities }),
+    ...(hasNat && { reachable: group.reachable ?? true }),
     ...(group.client && { client: group.client }),
   })
 }

@@ -88,6 +88,11 @@ describe('a group gets a new revision', () => {
     { change: 'more miners', groups: '{ name: m, role: miner, count: 9 }', revised: [] },
     { change: 'another group', groups: `${miners}, { name: x, role: bootstrap }`, revised: ['small-x'] },
     { change: 'a weight', groups: '{ name: m, role: miner, count: 3, weight: 7 }', revised: [] },
+    {
+      change: 'the first NAT',
+      groups: '{ name: m, role: miner, count: 3, reachable: false }',
+      revised: ['small-m', 'small-l'],
+    },
     { change: 'a time to live', more: 'ttl: 1h', revised: [] },
     { change: 'an image', groups: '{ name: m, role: miner, count: 3, image: other:2 }', revised: ['small-m'] },
     {
