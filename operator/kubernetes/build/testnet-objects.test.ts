@@ -91,7 +91,7 @@ describe('a group gets a new revision', () => {
     {
       change: 'the first NAT',
       groups: '{ name: m, role: miner, count: 3, reachable: false }',
-      revised: ['small-m', 'small-l'],
+      revised: ['small-b', 'small-m', 'small-l'],
     },
     { change: 'a time to live', more: 'ttl: 1h', revised: [] },
     { change: 'an image', groups: '{ name: m, role: miner, count: 3, image: other:2 }', revised: ['small-m'] },
