@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Chain, decodeBody, encodeBody, encodeTransaction, type SignedTransaction } from '../chain/index.ts'
 import { Pool } from '../chain/pool.ts'
 import { ed25519Key, ed25519Network, signTransaction } from '../chain/testing.ts'
@@ -89,4 +89,15 @@ describe('gossip', () => {
     expect(await mempool.onGossip(encodeTransaction(pay(0)))).toBe('reject')
     expect(await mempool.onGossip(encodeBody([]))).toBe('reject')
   })
+})
+
+test('the first batch leaves after 100 ms, and the next half a block interval later', async () => {
+  const { mempool, sent, pay } = setUp()
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] })
+  onTestFinished(() => void vi.useRealTimers())
+  for (let nonce = 0; nonce < 6; nonce++) {
+    await mempool.submit(pay(nonce), 'load')
+    vi.advanceTimersByTime(100)
+  }
+  expect(sent.map(batch => decodeBody(batch).length)).toEqual([1, 5])
 })

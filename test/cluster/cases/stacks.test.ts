@@ -1,4 +1,4 @@
-// The quickstart and a partition on each of the network stacks that no other case uses.
+// The quickstart and a partition on each of the network stacks that no other case uses, and the same with nodes behind NAT.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { stacks } from '../../../api/stacks.ts'
 import { installed } from '../chart.ts'
@@ -7,7 +7,9 @@ import { Experiments, example } from '../experiments.ts'
 import { TestNamespace, testnetKind } from '../testnets.ts'
 import { notInstallable } from '../under-test.ts'
 
-describe.skipIf(notInstallable).each(stacks.filter(stack => stack !== 'gossipsub'))('in pods, the stack %s', stack => {
+const cases = stacks.map(stack => [stack, stack === 'gossipsub' ? 'nat' : 'quickstart'] as const)
+
+describe.skipIf(notInstallable).each(cases)('in pods, the stack %s with the example %s', (stack, name) => {
   let space: TestNamespace
 
   beforeAll(async () => {
@@ -16,8 +18,8 @@ describe.skipIf(notInstallable).each(stacks.filter(stack => stack !== 'gossipsub
   })
   afterAll(() => space?.remove())
 
-  test('runs the quickstart, and heals from a partition by the kernel', async () => {
-    const { metadata, spec } = await example('quickstart')
+  test('converges, and heals from a partition by the kernel', async () => {
+    const { metadata, spec } = await example(name)
     const { apiVersion, kind } = testnetKind
     const network = { ...(spec.network as object), stack }
     await create(testnetKind, {
@@ -32,6 +34,7 @@ describe.skipIf(notInstallable).each(stacks.filter(stack => stack !== 'gossipsub
     const { spec: experiment } = await example('partition-halves')
     await chaos.apply('halves', {
       ...experiment,
+      testnet: metadata.name,
       heal: { ...(experiment.heal as object), within: '60s' },
       injector: 'kernel',
     })
