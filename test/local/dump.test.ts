@@ -60,7 +60,7 @@ beforeAll(async () => {
   )
   // It names this process, which `down` would end.
   writeRecord(folder, { ...record, supervisor: null })
-  const [program = '', ...args] = nodeProgram({})
+  const [program = '', ...args] = nodeProgram({ TRELLIS_NODE_PROGRAM: 'dist/node.js' })
   for (const node of ['miner-0', 'load-0']) {
     const log = openSync(nodeLogFile(folder, node), 'a')
     const config = ['--config', nodeConfigFile(folder, node)]

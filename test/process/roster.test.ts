@@ -47,8 +47,8 @@ it('a running node applies a changed roster and ignores an invalid one', async (
     return peers.find(({ name }) => name === 'late-0')?.latencyMs ?? null
   }
   const log = () => network.log('miner-0')
-  await until('a round trip is known', withinMs, async () => (await roundTrip()) !== null, 100, log)
-  expect(await roundTrip()).toBeLessThan(bothWaysMs)
+  // The first round trips also contain the work of starting.
+  await until('one end imposes it', withinMs, async () => ((await roundTrip()) ?? bothWaysMs) < bothWaysMs, 100, log)
 
   const whole = JSON.parse(readFileSync(shared!, 'utf8')) as NodeConfig
   const roster = network.expanded.nodes.map(({ name, peerId, region }) => ({ name, peerId, region }))

@@ -13,6 +13,6 @@ export const MAX_OBJECTS = 2_000
 /** Nodes asked at a time. */
 export const MAX_AT_ONCE = 16
 /** A node that takes longer to answer counts as silent. */
-export const ANSWER_WITHIN_MS = 3_000
+export const ANSWER_WITHIN_MS = 10_000
 /** Notes about what is missing or was cut. */
 export const MAX_NOTES = 2_000
