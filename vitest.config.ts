@@ -19,7 +19,7 @@ const kernelTests = '**/*.kernel.test.ts'
 const everydayTests = 'test/everyday/**'
 // What judges how a network heals, or measures it, does not run beside tests that start hundreds of processes.
 const judgingTests = [
-  'test/clients/{faults,namespaces}.test.ts',
+  'test/clients/namespaces.test.ts',
   'test/local/{judge,repeat}.test.ts',
   'test/observability/observability.test.ts',
   'test/process/{chaos,chaos-library,joining,matrix}.test.ts',
@@ -30,6 +30,8 @@ const judgingTests = [
   'test/web/page.test.ts',
   'test/web/light-node.test.ts',
 ]
+// Runs three testnets at a time, and judges them.
+const clientFaults = 'test/clients/faults.test.ts'
 // They start first, so that no project ends with one long file on an idle machine.
 const longestTests = [
   'chaos/adversary/adversary',
@@ -38,7 +40,6 @@ const longestTests = [
   'test/operator/crash.api',
   'test/process/kill',
   'test/process/simulated-campaign',
-  'test/clients/faults',
   'test/stacks/life',
   'test/process/chaos',
 ].map(name => `${name}.test.ts`)
@@ -88,7 +89,7 @@ export default defineConfig({
           ...networks,
           name: 'process',
           include: ['test/**/*.test.ts'],
-          exclude: ['test/cluster/**', everydayTests, apiTests, kernelTests, ...judgingTests],
+          exclude: ['test/cluster/**', everydayTests, apiTests, kernelTests, clientFaults, ...judgingTests],
           maxWorkers: 3,
           sequence: { groupOrder: 3 },
         },
@@ -102,6 +103,7 @@ export default defineConfig({
           sequence: { groupOrder: 5 },
         },
       },
+      { test: { ...networks, name: 'clients', include: [clientFaults], sequence: { groupOrder: 6 } } },
       {
         test: {
           ...networks,

@@ -1,6 +1,7 @@
 // Keeps what the client reports of its chain, peers and pool, and turns changes into events. Asks at every new block, and every
 // second without one.
 import { type BlockRef, type PeerStatus, UNSEEN } from '../api/observation.ts'
+import { dropOldest } from '../foundation/bounded-map.ts'
 import { pause } from '../foundation/pause.ts'
 import type { Observer } from '../node/observe/observer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
@@ -53,6 +54,8 @@ export class ClientWatch {
   #peers = new Map<string, Peer>()
   /** The newest blocks of the main chain, newest first. */
   #chain: readonly ClientBlock[] = []
+  /** Heights by hash. A client that returns to a branch that it had left does not import its blocks again. */
+  readonly #seen = new Map<string, number>()
   version = ''
   /** The newest final block; undefined before there is one. */
   finalized: BlockRef | undefined
@@ -237,6 +240,9 @@ export class ClientWatch {
     this.#chain = [...blocks.toReversed(), ...below].slice(0, KEPT_BLOCKS)
     const receivedAt = now()
     for (const block of blocks) {
+      if (this.#seen.has(block.hash)) continue
+      this.#seen.set(block.hash, block.height)
+      dropOldest(this.#seen, 2 * KEPT_BLOCKS)
       // The client had it before it was started.
       if (last === undefined && block.timestamp < this.#startedAt!) continue
       const isOld = receivedAt - block.timestamp > FRESH_MS
