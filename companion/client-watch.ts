@@ -54,8 +54,8 @@ export class ClientWatch {
   #peers = new Map<string, Peer>()
   /** The newest blocks of the main chain, newest first. */
   #chain: readonly ClientBlock[] = []
-  /** Heights by hash. A client that returns to a branch that it had left does not import its blocks again. */
-  readonly #seen = new Map<string, number>()
+  /** Hashes of reported blocks. A client that returns to a branch that it had left does not import its blocks again. */
+  readonly #seen = new Set<string>()
   version = ''
   /** The newest final block; undefined before there is one. */
   finalized: BlockRef | undefined
@@ -241,7 +241,7 @@ export class ClientWatch {
     const receivedAt = now()
     for (const block of blocks) {
       if (this.#seen.has(block.hash)) continue
-      this.#seen.set(block.hash, block.height)
+      this.#seen.add(block.hash)
       dropOldest(this.#seen, 2 * KEPT_BLOCKS)
       // The client had it before it was started.
       if (last === undefined && block.timestamp < this.#startedAt!) continue
