@@ -11,6 +11,7 @@ import { standingLinks } from './faults/standing.ts'
 import { linkTransport } from './faults/transport.ts'
 import { startAdminServer } from './http/admin.ts'
 import { startPublicServer } from './http/public.ts'
+import { syncRequests } from './http/sync-requests.ts'
 import type { NodeReader } from './http/view.ts'
 import { Ledger } from './ledger.ts'
 import { ownProcess } from './lifecycle/own-process.ts'
@@ -278,7 +279,9 @@ export class Node {
     const view = this.#execution?.view(own) ?? own
     const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
     const events = { events: observer.events, startedAt: this.#startedAt, onClients }
-    this.#servers.push(await startPublicServer({ host, port: http, view, sync, metrics, events, onDefect }))
+    this.#servers.push(
+      await startPublicServer({ host, port: http, view, sync: syncRequests(sync), metrics, events, onDefect }),
+    )
   }
 
   async #runMaintenance({ ledger, network }: Parts): Promise<void> {

@@ -40,7 +40,7 @@ const loadedFrom = (filter, path) => ({
     onResolve({ filter }, ({ kind }) => (kind === 'dynamic-import' ? { path, external: true } : undefined)),
 })
 const withoutWebrtc = loadedFrom(/^@libp2p\/webrtc$/, './node-webrtc.js')
-/** Companions in pods and browsers have no native packages, and take only other things from the modules that import libsodium. */
+/** For a bundle that takes only other things from the modules that import libsodium. */
 const sodiumOnlyIfUsed = {
   name: 'sodium-only-if-used',
   setup: ({ onResolve }) =>
@@ -57,7 +57,7 @@ const options = {
   logLevel: 'warning',
   // Ink loads React's developer tools only with DEV=true.
   external: ['classic-level', 'sodium-native', 'node-datachannel', 'react-devtools-core'],
-  plugins: [httpWithoutClient, zodInEnglish, withoutWebrtc, sodiumOnlyIfUsed],
+  plugins: [httpWithoutClient, zodInEnglish, withoutWebrtc],
   // CommonJS dependencies (express) call require at run time.
   banner: {
     js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url);",

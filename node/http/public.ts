@@ -1,12 +1,10 @@
 // The public server: health, status, metrics, the read API, transaction submission and events.
-import express, { type Express, type Request } from 'express'
+import express, { type Express, type Request, type RequestHandler } from 'express'
 import type { Registry } from 'prom-client'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
-import type { ServeReaders } from '../sync/serve.ts'
 import { errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'
 import { type EventStreamOptions, eventStream } from './event-stream.ts'
 import { hashOrHeight, hexParameter, integerQuery, onlyQuery } from './input.ts'
-import { syncRequests } from './sync-requests.ts'
 import type { NodeReader } from './view.ts'
 
 /** Blocks of one answer. */
@@ -19,8 +17,8 @@ export interface PublicOptions {
   readonly host: string
   readonly port: number
   readonly view: NodeReader
-  /** Absent for the clients of other projects, whose chains our light node cannot follow. */
-  readonly sync?: ServeReaders
+  /** Of sync-requests.ts. Absent for the clients of other projects, whose chains our light node cannot follow. */
+  readonly sync?: RequestHandler
   readonly metrics: { readonly registry: Registry; scrape(): Promise<string> }
   readonly events: EventStreamOptions
   /** Called with errors that are not the client's fault. */
@@ -87,7 +85,7 @@ function publicApp({ view, sync, metrics, events, onDefect }: PublicOptions): Ex
     const id = hexParameter(request, 'id')
     response.json(found(await view.transaction(id), `this node does not know transaction ${id}`))
   })
-  if (sync) app.route('/v1/sync/:method/:request').get(syncRequests(sync)).all(onlyMethods('GET', 'HEAD'))
+  if (sync) app.route('/v1/sync/:method/:request').get(sync).all(onlyMethods('GET', 'HEAD'))
   app.post(
     '/v1/transactions',
     express.raw({ type: 'application/octet-stream', limit: MAX_TRANSACTION_BODY_BYTES }),
