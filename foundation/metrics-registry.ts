@@ -30,7 +30,7 @@ export interface MetricsRegistry<M extends MetricDefinitions> {
 }
 
 /** Resolution of prom-client's histogram of the event loop: a timer fires this often, even in an idle process. */
-const LOOP_RESOLUTION_MS = 50
+const LOOP_RESOLUTION_MS = 500
 
 export interface RegisterOptions {
   /** Labels of every series, prom-client's own included. */

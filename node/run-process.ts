@@ -1,6 +1,7 @@
 // The life of a node's process, whatever it runs: `--config FILE` may be repeated; a later file overrides the earlier ones field
 // by field. Logs one JSON line an event on stdout.
 // Exit codes: 0 after SIGTERM or SIGINT, 3 for an error of the configuration or the machine, 1 for a defect.
+import { flushCompileCache } from 'node:module'
 import { parseArgs } from 'node:util'
 import type { z } from 'zod'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
@@ -92,6 +93,8 @@ async function run<Config extends Common & Roster, R extends Roster>(
 
   await running.start()
   watch.start()
+  // Otherwise Node keeps its copy of the cache until the process ends.
+  flushCompileCache()
 }
 
 function configFiles(): string[] {

@@ -21,6 +21,21 @@ const zodInEnglish = {
   name: 'zod-in-english',
   setup: ({ onLoad }) => onLoad({ filter: /zod\/v4\/locales\/index\.js$/ }, () => ({ contents: 'export {}' })),
 }
+/** express accepts JSON only in Unicode, but bundles tables of all other character sets: 500 kB of source. */
+const onlyUnicode = {
+  name: 'only-unicode',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /iconv-lite\/encodings\/[sd]bcs-data/ }, () => ({ contents: 'module.exports = {}' })),
+}
+/** The DHT has a table of 65,536 numbers. As an array literal it takes 2 MiB for its source, its lines and two copies. */
+const packedPrefixes = {
+  name: 'packed-prefixes',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /kad-dht\/.*generated-prefix-list\.js$/ }, async ({ path }) => {
+      const packed = Buffer.from(Uint32Array.from((await import(path)).default).buffer).toString('base64')
+      return { contents: `export default new Uint32Array(new Uint8Array(Buffer.from('${packed}', 'base64')).buffer)` }
+    }),
+}
 /** Replaces modules, given by their name or path, with files of the folder. */
 const standIns = (folder, names) => ({
   name: 'stand-ins',
@@ -57,7 +72,7 @@ const options = {
   logLevel: 'warning',
   // Ink loads React's developer tools only with DEV=true.
   external: ['classic-level', 'sodium-native', 'node-datachannel', 'react-devtools-core'],
-  plugins: [httpWithoutClient, zodInEnglish, withoutWebrtc],
+  plugins: [httpWithoutClient, zodInEnglish, onlyUnicode, packedPrefixes, withoutWebrtc],
   // CommonJS dependencies (express) call require at run time.
   banner: {
     js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url);",

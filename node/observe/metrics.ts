@@ -6,7 +6,7 @@ import { type MetricsRegistry, registerMetrics } from '../../foundation/metrics-
 export type Metrics = MetricsRegistry<NodeMetrics>
 
 /** Interval of the histogram's timer, which fires in an idle node too. */
-const LAG_RESOLUTION_MS = 50
+const LAG_RESOLUTION_MS = 100
 
 /** Metrics of one node; `labels` are on every one. */
 export function createMetrics(

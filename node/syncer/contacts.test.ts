@@ -64,3 +64,22 @@ test('a peer whose request brought its status stays, and is asked again after si
   contacts.tick()
   expect([seen.asked, seen.ended]).toEqual([['inbound'], []])
 })
+
+test.each([
+  { gossipSeconds: 60, askedAfter: 31 },
+  { gossipSeconds: 10, askedAfter: 17 },
+])(
+  'with blocks from others for $gossipSeconds s, a peer is asked after $askedAfter s',
+  ({ gossipSeconds, askedAfter }) => {
+    const { contacts, seen } = setUp()
+    contacts.connected(peer('inbound'))
+    contacts.learn('inbound', status)
+    for (let second = 1; second <= askedAfter; second++) {
+      expect(seen.asked).toEqual([])
+      seen.now += 1_000
+      if (second <= gossipSeconds) contacts.heard('other')
+      contacts.tick()
+    }
+    expect(seen.asked).toEqual(['inbound'])
+  },
+)

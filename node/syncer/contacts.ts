@@ -9,6 +9,8 @@ import { judgeStatus, type StatusVerdict } from '../sync/status.ts'
  * news comes sooner, by gossip, with a new connection or after a reorg.
  */
 const STATUS_INTERVAL_MS = 6_000
+/** The same while gossip brings blocks and finality advances: a peer that misses either asks by itself. */
+const CALM_STATUS_INTERVAL_MS = 30_000
 /** A connection without a handshake is closed after this. */
 const HANDSHAKE_MS = 5_000
 /** Our status goes to one peer at most this often, however our head moves. */
@@ -49,6 +51,7 @@ export interface ContactParts {
 export class Contacts {
   readonly #parts: ContactParts
   readonly #contacts = new Map<PeerId, Contact>()
+  #gossipAt = Number.NEGATIVE_INFINITY
 
   constructor(parts: ContactParts) {
     this.#parts = parts
@@ -89,10 +92,11 @@ export class Contacts {
     return this.#contacts.delete(peer)
   }
 
-  /** The peer's head was reported in another way, so it need not be asked. */
+  /** Gossip brought a new block from the peer, so it need not be asked. */
   heard(peer: PeerId): void {
     const contact = this.#contacts.get(peer)
-    if (contact) contact.heardAt = this.#parts.now()
+    this.#gossipAt = this.#parts.now()
+    if (contact) contact.heardAt = this.#gossipAt
   }
 
   /** Exchanges statuses, unless an exchange is in progress. */
@@ -137,12 +141,13 @@ export class Contacts {
   /** Renews old statuses, and disconnects peers without a handshake. */
   tick(): void {
     const now = this.#parts.now()
+    const intervalMs = now - this.#gossipAt > STATUS_INTERVAL_MS ? STATUS_INTERVAL_MS : CALM_STATUS_INTERVAL_MS
     for (const [peer, contact] of this.#contacts) {
       if (contact.wrong) continue
       if (contact.status === null && now - contact.connectedAt > HANDSHAKE_MS) {
         contact.wrong = true
         this.#parts.disconnect(peer, 'no handshake')
-      } else if (now - contact.heardAt > STATUS_INTERVAL_MS && now - contact.askedAt > STATUS_INTERVAL_MS) {
+      } else if (now - contact.heardAt > intervalMs && now - contact.askedAt > STATUS_INTERVAL_MS) {
         void this.ask(peer)
       }
     }

@@ -180,7 +180,7 @@ export class Syncer {
   sawBlock(peer: PeerId, block: { readonly hash: Hash; readonly height: number }, orphan = false): void {
     // Only a status shows what a peer has justified. It is needed where the stack fetches blocks itself, because gossip does not
     // bring all votes there; and when finality stands still, because peers that missed votes have justified other checkpoints.
-    if (this.#state.scope !== 'finality' && !this.#isFinalityLate()) this.#contacts.heard(peer)
+    if (!orphan && this.#state.scope !== 'finality' && !this.#isFinalityLate()) this.#contacts.heard(peer)
     this.#feed({ kind: 'saw', peer, hash: block.hash, height: block.height, orphan })
   }
 

@@ -81,9 +81,12 @@ export class ConnectionTable {
     this.#closed(peer, entry, undefined)
   }
 
-  addLatency(peer: PeerId, measuredMs: number): void {
+  /** Returns the average of the round trips before this one; null if there were none. */
+  addLatency(peer: PeerId, measuredMs: number): number | null {
     const entry = this.#entries.get(peer)
-    if (entry !== undefined) entry.latencyMs = smoothedLatency(entry.latencyMs, measuredMs)
+    const previousMs = entry?.latencyMs ?? null
+    if (entry !== undefined) entry.latencyMs = smoothedLatency(previousMs, measuredMs)
+    return previousMs
   }
 
   get(peer: PeerId): Connection | null {

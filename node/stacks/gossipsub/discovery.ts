@@ -11,8 +11,11 @@ import type { ConnectionTable } from './connections.ts'
 const TICK_MS = 500
 const WALK_TIMEOUT_MS = 5_000
 const EXCHANGE_TIMEOUT_MS = 5_000
-/** Answers of one lookup. It queries only connected peers, so it finds no more than their tables contain. */
-const MAX_WALK_ANSWERS = 32
+/**
+ * Answers of one lookup. It queries only connected peers, whose tables overlap, and each answer makes both ends decode up to 20
+ * records of their peer store.
+ */
+const MAX_WALK_ANSWERS = 3
 const KEY_BYTES = 32
 
 export interface DiscoveryInit {

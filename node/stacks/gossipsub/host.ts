@@ -12,9 +12,10 @@ import { INBOUND_SLACK, MAX_INBOUND_PER_HOST_PER_SECOND, MAX_PENDING_INBOUND } f
 import type { TransportFactory } from '../options.ts'
 import { encryption } from './encryption.ts'
 import type { GossipSubRouter } from './library.ts'
-import { MAX_STREAM_WINDOW_BYTES } from './limits.ts'
+import { MAX_STORED_PEERS, MAX_STREAM_WINDOW_BYTES } from './limits.ts'
 import { muxer } from './muxer.ts'
 import { announceAddresses, type GossipsubStackOptions, listenAddresses, type ProtocolNames } from './options.ts'
+import { boundPeerStore, storeNoStreams } from './peer-store.ts'
 import { gossipsubService } from './router.ts'
 import { StreamTraffic, streamObserver } from './traffic.ts'
 import { guardedWebSockets } from './web-sockets.ts'
@@ -90,7 +91,8 @@ export async function createHost(
           // Pods and loopback nodes have private addresses only.
           peerInfoMapper: passthroughMapper,
           allowQueryWithZeroPeers: true,
-          alpha: 3,
+          // Three requests at a time.
+          alpha: 1,
           disjointPaths: 3,
           maxInboundStreams: 4,
           maxOutboundStreams: 8,
@@ -102,6 +104,7 @@ export async function createHost(
   const dht = services.dht ?? null
   if (dht !== null) routeOnly(dht)
   storeNoStreams(libp2p)
+  boundPeerStore(libp2p, MAX_STORED_PEERS)
   circuits?.attach(libp2p)
   return { libp2p, router: services.pubsub as GossipSubRouter, dht, traffic, traversal: circuits }
 }
@@ -121,18 +124,5 @@ function routeOnly(dht: KadDHT): void {
     MessageType.GET_PROVIDERS,
   ]) {
     delete handlers[type]
-  }
-}
-
-/**
- * For each new stream, so for each request, libp2p decodes and encodes the peer's whole record to add the protocol. Identify
- * stores all protocols of a peer anyway.
- */
-function storeNoStreams({ peerStore, peerId }: Libp2p): void {
-  const store: { merge(...args: Parameters<typeof peerStore.merge>): Promise<unknown> } = peerStore
-  const merge = peerStore.merge.bind(peerStore)
-  store.merge = async (peer, data, options) => {
-    const isOfStream = Object.keys(data).join() === 'protocols' && !peer.equals(peerId)
-    return isOfStream ? undefined : await merge(peer, data, options)
   }
 }

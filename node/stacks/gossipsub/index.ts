@@ -1,6 +1,5 @@
 // The gossipsub stack (seeds 000 and 002): implements the interface of node/port/stack.ts with libp2p 3.
 
-import type { Libp2p } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
 import { withoutNatMark } from '../../../api/nat-address.ts'
@@ -27,7 +26,7 @@ import { ConnectionTable } from './connections.ts'
 import { Discovery } from './discovery.ts'
 import { connectionGater } from './gater.ts'
 import { createHost, type Host } from './host.ts'
-import { MAX_STORED_PEERS, peerRates } from './limits.ts'
+import { peerRates } from './limits.ts'
 import { Liveness } from './liveness.ts'
 import { meterLookups, meterStreams } from './meter.ts'
 import { type GossipsubStackOptions, protocolNames } from './options.ts'
@@ -269,7 +268,7 @@ class GossipsubStack implements Stack {
     })
   }
 
-  /** Reports peers that gossipsub ignores, disconnects those without gossip streams, and trims libp2p's peer store. */
+  /** Reports peers that gossipsub ignores, and disconnects those without gossip streams. */
   #reviewPeers(events: StackEvents): void {
     for (const peer of this.#connections.infos()) {
       if (this.#router.score(peer.id) - (this.#scores.get(peer.id) ?? 0) < scoreThresholds.graylistThreshold) {
@@ -280,16 +279,7 @@ class GossipsubStack implements Stack {
       if (this.#now() - peer.connectedAt > STREAMS_READY_MS) this.#connections.abort(peer.id, 'no gossip stream')
       else if (connection !== null) this.#router.reopen(connection)
     }
-    // The next review retries a failure.
-    trimPeerStore(this.#host.libp2p, peer => this.#connections.get(peer) !== null).catch(() => undefined)
   }
-}
-
-async function trimPeerStore(libp2p: Libp2p, isConnected: (peer: PeerId) => boolean): Promise<void> {
-  const peers = await libp2p.peerStore.all()
-  if (peers.length <= MAX_STORED_PEERS) return
-  const strangers = peers.filter(peer => !peer.id.equals(libp2p.peerId) && !isConnected(peer.id.toString()))
-  for (const peer of strangers.slice(0, peers.length - MAX_STORED_PEERS)) await libp2p.peerStore.delete(peer.id)
 }
 
 /** The address with the id that the peer must prove. */

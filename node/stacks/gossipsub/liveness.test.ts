@@ -3,6 +3,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { afterEach, expect, test } from 'vitest'
 import { DEAD_AFTER_TICKS, PING_INTERVAL_MS } from '../keep-alive.ts'
 import { startNode, type TestNode, until } from '../testing.ts'
+import { skippablePings } from './liveness.ts'
 
 class BreakableProxy {
   readonly #sockets = new Set<Socket>()
@@ -107,4 +108,9 @@ test('a new connection of a peer replaces the old one before that is detected as
     () => second.stack.mesh('block').length === 1 && b.stack.mesh('block').length === 1,
     () => [second.stack.mesh('block'), b.stack.mesh('block')],
   )
+})
+
+test('pings are left out only while the round trip is steady', () => {
+  expect(skippablePings(null, 80)).toBe(0)
+  expect([60, 75, 90, 100].map(measuredMs => skippablePings(80, measuredMs))).toEqual([0, 3, 3, 0])
 })

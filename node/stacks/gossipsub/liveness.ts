@@ -4,7 +4,7 @@
 // Foreign clients may not know this protocol: a silent dialler also receives a ping of Yamux, which every client answers.
 import type { Connection, Libp2p, Stream } from '@libp2p/interface'
 import type { PeerId } from '../../port/stack.ts'
-import { DEAD_AFTER_TICKS, PING_INTERVAL_MS, smoothedLatency, TickWatch } from '../keep-alive.ts'
+import { DEAD_AFTER_TICKS, PING_INTERVAL_MS, TickWatch } from '../keep-alive.ts'
 import type { ConnectionTable } from './connections.ts'
 
 /** Messages that a peer may send on the stream between two ticks. */
@@ -28,7 +28,6 @@ interface Pulse {
   /** Since the last tick. */
   reads: number
   skippablePings: number
-  latencyMs: number | null
   silentTicks: number
   stream: Stream | 'opening' | null
   sequence: number
@@ -86,7 +85,6 @@ export class Liveness {
       connection,
       reads: 1,
       skippablePings: 0,
-      latencyMs: null,
       silentTicks: 0,
       stream: null,
       sequence: 0,
@@ -176,14 +174,16 @@ export class Liveness {
     }
     if (sequence !== pulse.sequence) return
     const measuredMs = performance.now() - pulse.sentAt
-    this.#init.connections.addLatency(pulse.connection.remotePeer.toString(), measuredMs)
+    const averageMs = this.#init.connections.addLatency(pulse.connection.remotePeer.toString(), measuredMs)
     if (kind !== PONG) return
     send(pulse, ACK, sequence)
-    const isSteady = pulse.latencyMs !== null && Math.abs(measuredMs - pulse.latencyMs) <= STEADY_WITHIN_MS
-    pulse.skippablePings = isSteady ? MAX_SKIPPED_PINGS : 0
-    pulse.latencyMs = smoothedLatency(pulse.latencyMs, measuredMs)
+    pulse.skippablePings = skippablePings(averageMs, measuredMs)
   }
 }
+
+/** Pings to leave out on a busy link: none while its round trip changes, so that the average follows it quickly. */
+export const skippablePings = (averageMs: number | null, measuredMs: number): number =>
+  averageMs !== null && Math.abs(measuredMs - averageMs) <= STEADY_WITHIN_MS ? MAX_SKIPPED_PINGS : 0
 
 function send(pulse: Pulse, kind: number, sequence: number): void {
   const stream = pulse.stream

@@ -32,14 +32,17 @@ async function oneWayStream() {
       unread -= data.byteLength
     }),
   )
-  const stream = await factory.createStreamMuxer(ours).createStream()
+  const writes = vi.spyOn(ours, 'send')
+  const streams = factory.createStreamMuxer(ours)
+  const stream = await streams.createStream()
   const deliver = async (bytes: number): Promise<void> => {
     unread += bytes
     stream.send(new Uint8Array(bytes))
     await vi.waitUntil(() => unread === 0, { timeout: 30_000, interval: 0 })
   }
   await deliver(1)
-  return { deliver, answers: vi.spyOn(theirs, 'send') }
+  writes.mockClear()
+  return { streams, deliver, writes, answers: vi.spyOn(theirs, 'send') }
 }
 
 test('small messages get no window update, unless the connection would be silent', async () => {
@@ -55,4 +58,20 @@ test('a stream carries several times its window', async () => {
   const { deliver, answers } = await oneWayStream()
   await deliver(3 * MAX_STREAM_WINDOW_BYTES)
   expect(answers).toHaveBeenCalled()
+})
+
+test('the messages of one turn leave in one write', async () => {
+  const { deliver, writes } = await oneWayStream()
+  await Promise.all([100, 200, 300].map(deliver))
+  expect(writes).toHaveBeenCalledOnce()
+})
+
+test('nothing waits for the end of the turn once the multiplexer has closed', async () => {
+  const { streams, deliver, writes } = await oneWayStream()
+  const delivered = deliver(100)
+  await streams.close()
+  expect(writes).toHaveBeenCalled()
+  writes.mockClear()
+  await delivered
+  expect(writes).not.toHaveBeenCalled()
 })

@@ -1,7 +1,8 @@
-// Yamux with two changes: it tolerates a closed connection, and it does not answer every frame with a window update.
-import type { MessageStream, StreamMuxer, StreamMuxerFactory } from '@libp2p/interface'
+// Yamux with two changes: it writes its frames in batches, and it does not answer every frame with a window update.
+import type { StreamMuxer, StreamMuxerFactory } from '@libp2p/interface'
 import { type YamuxMuxerInit, yamux } from '@libp2p/yamux'
 import { PING_INTERVAL_MS } from '../keep-alive.ts'
+import { batchWrites } from './batched-writes.ts'
 
 /** A stream reports what it has read in steps of at least this share of its window. */
 const WINDOW_STEP = 1 / 8
@@ -24,27 +25,19 @@ export function muxer(init: YamuxMuxerInit): () => StreamMuxerFactory {
     const factory = factoryOf()
     return {
       protocol: factory.protocol,
-      createStreamMuxer: connection =>
-        withFewWindowUpdates(factory.createStreamMuxer(ignoringSendAfterClose(connection))),
+      createStreamMuxer: connection => {
+        const flush = batchWrites(connection)
+        return flushingOnClose(withFewWindowUpdates(factory.createStreamMuxer(connection)), flush)
+      },
     }
   }
 }
 
-/**
- * Drops what Yamux sends after its connection was closed. It sends in microtasks, where the error is not caught and would end
- * the process. (Similar: libp2p/js-libp2p#3415, #3512.)
- */
-function ignoringSendAfterClose(connection: MessageStream): MessageStream {
-  const send = connection.send.bind(connection)
-  connection.send = data => {
-    try {
-      return send(data)
-    } catch (error) {
-      if ((error as Error).name !== 'StreamStateError') throw error
-      return false
-    }
-  }
-  return connection
+/** libp2p closes the socket as soon as the multiplexer has closed. */
+function flushingOnClose(muxer: StreamMuxer, flush: () => void): StreamMuxer {
+  const close = muxer.close.bind(muxer)
+  muxer.close = options => close(options).finally(flush)
+  return muxer
 }
 
 /**

@@ -6,4 +6,13 @@ const withUnref = (id: number): unknown => Object.assign(id, { unref: () => {} }
 
 export const setTimeout = (work: () => void, ms: number): unknown => withUnref(self.setTimeout(work, ms))
 export const setInterval = (work: () => void, ms: number): unknown => withUnref(self.setInterval(work, ms))
-export const setImmediate = (work: () => void, ...values: unknown[]): unknown => self.setTimeout(work, 0, ...values)
+
+/** Through a message, because browsers delay the timers of a page that is not visible. */
+export function setImmediate(work: (...values: unknown[]) => void, ...values: unknown[]): void {
+  immediates.push(() => work(...values))
+  channel.port2.postMessage(null)
+}
+const immediates: (() => void)[] = []
+const channel = new MessageChannel()
+channel.port1.addEventListener('message', () => immediates.shift()?.())
+channel.port1.start()
