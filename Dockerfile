@@ -21,11 +21,9 @@ WORKDIR /app
 
 FROM runtime AS node
 COPY --from=files /image/node/ /app/
-# `npm run images` passes the settings that local nodes have (operator/local/program.ts).
-ARG NODE_OPTIONS
-ARG MALLOC_ARENA_MAX
-ENV NODE_OPTIONS=${NODE_OPTIONS} MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX}
-ENTRYPOINT ["/usr/local/bin/node", "/app/node.js"]
+# The settings that local nodes have (operator/local/program.ts). NODE_OPTIONS refuses the first flag.
+ENV MALLOC_ARENA_MAX=2
+ENTRYPOINT ["/usr/local/bin/node", "--min-semi-space-size=2", "--max-semi-space-size=16", "/app/node.js"]
 EXPOSE 4001 4002 8080 8081
 ARG VERSION=unknown
 ARG REVISION=unknown

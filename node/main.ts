@@ -1,11 +1,10 @@
 // A node process: `node main.ts --config FILE...`.
-import { setFlagsFromString } from 'node:v8'
-import { nodeConfigSchema, rosterSchema } from '../api/node-config.ts'
-import { Node } from './node.ts'
-import { runProcess } from './run-process.ts'
+import { adaptHeapToWorkload } from './heap-policy.ts'
 
-// With much free memory V8 lets the heap grow to four times what is in use before it collects. NODE_OPTIONS refuses this flag.
-setFlagsFromString('--heap-growing-percent=30')
+adaptHeapToWorkload()
+const { nodeConfigSchema, rosterSchema } = await import('../api/node-config.ts')
+const { Node } = await import('./node.ts')
+const { runProcess } = await import('./run-process.ts')
 
 runProcess({
   schema: nodeConfigSchema,

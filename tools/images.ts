@@ -7,7 +7,6 @@ import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, utimes } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { $, ProcessOutput } from 'zx'
-import { nodeEnvironment, nodeFlags } from '../operator/local/program.ts'
 import { cacheFolder } from './cache-folder.ts'
 import { canInstall } from './debian-packages.ts'
 import { installPrograms } from './debian-programs.ts'
@@ -67,7 +66,7 @@ export async function buildImage(name: ImageName, options: ImageOptions = {}): P
   const reference = `trellis-${name}:${tag}`
   const folder = join(cacheFolder(), 'images')
   const args = [
-    ...buildArguments(name, revision),
+    ...buildArguments(revision),
     ...Object.entries(labels).flatMap(([key, text]) => ['--label', `${key}=${text}`]),
   ]
   const archive = join(folder, `${name}-${key(name, [reference, ...args])}.tar`)
@@ -89,10 +88,9 @@ export async function buildImage(name: ImageName, options: ImageOptions = {}): P
   return { reference, archive, bytes: (await stat(archive)).size }
 }
 
-/** What the Dockerfile asks for; the flags of Node are those of node processes anywhere. */
-function buildArguments(name: ImageName, revision: string | undefined): string[] {
+/** What the Dockerfile asks for. */
+function buildArguments(revision: string | undefined): string[] {
   const values: Record<string, string> = { VERSION: version, ...(revision !== undefined && { REVISION: revision }) }
-  if (name === 'node') Object.assign(values, { NODE_OPTIONS: nodeFlags.join(' '), ...nodeEnvironment({}) })
   return Object.entries(values).flatMap(([key, value]) => ['--build-arg', `${key}=${value}`])
 }
 

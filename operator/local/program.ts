@@ -5,11 +5,8 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { protocolOf, type Testnet } from '../../api/testnet.ts'
 import { LocalError } from './errors.ts'
 
-/**
- * Node.js flags for a node process. The young generation gets 3 x 8 MiB instead of 3 x 16, which saves memory and still
- * suffices for many new connections at once (docs/benchmarks.md).
- */
-export const nodeFlags: readonly string[] = ['--max-semi-space-size=8']
+/** Node.js flags for a node process. Its young generation has 2 x 2 MiB until node/heap-policy.ts lets it grow. */
+export const nodeFlags: readonly string[] = ['--min-semi-space-size=2', '--max-semi-space-size=16']
 /** The same for a companion, which makes few objects: the young generation would only grow with time. */
 const companionFlags: readonly string[] = ['--max-semi-space-size=1']
 

@@ -34,7 +34,7 @@ export const lightLimits: Bench = async ({ long, say }) => {
     const rate = await smallest(RATES_KBIT, kbit => narrow(network, kbit))
     const heap = await smallest(HEAPS_MIB, async mib => {
       await network.kill(LIGHT)
-      await network.launch(LIGHT, [`--max-old-space-size=${mib}`, '--max-semi-space-size=1'])
+      await network.launch(LIGHT, [`--max-old-space-size=${mib}`, '--min-semi-space-size=1', '--max-semi-space-size=1'])
       await network.ready(LIGHT)
     })
     const note = `follows ${blocks} blocks`

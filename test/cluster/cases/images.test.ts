@@ -84,9 +84,9 @@ describe.skipIf(!root)('the image', () => {
   })
 
   test('of the node has the flags of node processes anywhere', () => {
-    const flags = { NODE_OPTIONS: nodeFlags.join(' '), ...nodeEnvironment({}) }
+    expect(contents.node.config.Entrypoint.slice(1, -1)).toEqual(nodeFlags)
     expect(contents.node.config.Env).toEqual(
-      expect.arrayContaining(Object.entries(flags).map(([name, value]) => `${name}=${value}`)),
+      expect.arrayContaining(Object.entries(nodeEnvironment({})).map(([name, value]) => `${name}=${value}`)),
     )
   })
 
