@@ -23,6 +23,13 @@ export const defencesSchema = z.strictObject({
   scores: defence('Peers that misbehave are disconnected and banned.'),
   requestLimits: defence('Each peer has a budget of requests, priced by items and bytes.'),
   hostLimits: defence('One host gets at most `limits.perHost` connections.'),
+  addressBuckets: defence('No host, reporting peer or network group can fill the address book.'),
+  testBeforeEvict: defence('An address that once worked leaves a full address book only after a failed dial.'),
+  anchors: defence('After a restart a node first dials the outbound peers that last delivered blocks.'),
+  stableAnswers: defence('A host that repeats a peer exchange gets the same sample of addresses.'),
+  outboundSpread: defence('Outbound peers are chosen at random, and spread over network groups and regions.'),
+  inboundEviction: defence('A node with full inbound slots makes room in its most crowded network group.'),
+  partitionSearch: defence('A node that seems cut off dials extra peers in other network groups.'),
 })
 export type Defences = z.infer<typeof defencesSchema>
 

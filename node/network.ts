@@ -92,7 +92,9 @@ export class Network implements StackEvents, ChainListener {
       bootstrap: config.network.bootstrap.map(({ peerId, addresses }) => ({ id: peerId, addresses })),
       static: config.network.static.map(({ peerId, addresses }) => ({ id: peerId, addresses })),
       savedBook,
-      ignoresOffences: config.defences?.scores === false,
+      secret: config.keys.network,
+      defences: config.defences,
+      regions: new Map(config.roster.map(({ peerId, region }) => [peerId, region])),
       onBanned: (peer, offence) => {
         metrics.get('trellis_node_bans_total').inc({ reason: offence })
         log.warn('peer banned', { peer, name: this.names.of(peer), offence })
@@ -211,7 +213,13 @@ export class Network implements StackEvents, ChainListener {
     try {
       if (method === 'peers' && bytes.length > 0 && this.#traversal?.onRequest)
         await this.#traversal.onRequest(bytes, from)
-      else if (method === 'peers') yield* this.#exchange.answer(this.stack.records(), from, steadyNow(), Math.random)
+      else if (method === 'peers')
+        yield* this.#exchange.answer(
+          () => this.peering.keeper.shownTo(from, this.stack.records(), steadyNow()),
+          from,
+          steadyNow(),
+          Math.random,
+        )
       else yield* this.syncer.onRequest(method, bytes, from)
       outcome = 'answered'
     } catch (error) {

@@ -213,11 +213,14 @@ export class Node {
       stack,
       keeper: network.peering.keeper,
       syncing: () => network.syncer.progress.state === 'syncing',
+      blockIntervalMs: config.genesis.blockIntervalMs,
       clock,
       now: steadyNow,
     })
+    network.peering.isCutOff = () => partition.isCutOff()
     observer.events.subscribe(({ event }) => {
       if (event.kind === 'head') partition.headMoved()
+      if (event.kind === 'block') network.peering.keeper.delivered(event.from.replace(/^sync:/, ''), steadyNow())
     })
     const { clockOffset } = observer
     metrics.onScrape(() => measure(metrics, { ledger, network, links, partition, clockOffset, now }))

@@ -1,18 +1,18 @@
-# Attackers with an old chain take the connection slots of a node while it restarts.
-# Runs on testnet.yaml; see docs/attacks.md.
+# Attackers with an old chain get into the address book of a node, and take its slots when it restarts.
+# Runs on scarce-slots.yaml; see docs/attacks.md.
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:
   name: eclipse
 spec:
-  testnet: attacked
+  testnet: scarce-slots
   faults:
     - name: eclipse
       duration: 40s
-      select: { names: [small-0] }
+      select: { names: [miner-0] }
       attack: { strategy: eclipse }
     - name: down
-      at: 3s
-      duration: 5s
-      select: { names: [small-0] }
+      at: 8s
+      duration: 4s
+      select: { names: [miner-0] }
       kill: {}

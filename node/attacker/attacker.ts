@@ -4,31 +4,48 @@ import type { NodeConfig, Roster } from '../../api/node-config.ts'
 import { HttpError } from '../http/errors.ts'
 import { Node, type NodeWiring } from '../node.ts'
 import type { Log } from '../observe/log.ts'
+import type { PeerRecord } from '../peers/exchange.ts'
+import type { Stack } from '../port/stack.ts'
+import { sealRecord } from '../stacks/address-record.ts'
 import { createStack } from '../stacks/create.ts'
+import { networkKeyOf } from '../stacks/network-key.ts'
 import { Interceptor } from './interceptor.ts'
 import { AttackOrders } from './orders.ts'
+import { Siege } from './siege.ts'
 
 export class Attacker {
   readonly #nodes: readonly Node[]
   readonly #orders: AttackOrders
+  readonly #identities: { readonly stack: Stack; readonly key: string }[] = []
+  readonly #records: PeerRecord[] = []
   #running = false
 
   constructor(given: NodeConfig, log: Log) {
-    // With scores it would ban the victims that refuse it.
-    const config = { ...given, defences: { scores: false } }
+    // With scores it would ban the victims that refuse it, and a chain that it freezes is no reason to search.
+    const config = { ...given, defences: { scores: false, partitionSearch: false } }
     const roster = config.attacker?.roster ?? []
     const listed = new Set(roster.map(({ peerId }) => peerId))
     const interceptors: Interceptor[] = []
     const intercepted: NodeWiring['createStack'] = async options => {
       const stack = await createStack({ ...options, deny: peer => !listed.has(peer) })
-      const interceptor = new Interceptor(stack, peer => listed.has(peer))
+      const interceptor = new Interceptor(
+        stack,
+        peer => listed.has(peer),
+        () => this.#records,
+      )
+      this.#identities.push({ stack, key: options.config.keys.network })
       interceptors.push(interceptor)
       return interceptor.stack
     }
     this.#orders = new AttackOrders(roster, (order, victims) => {
       if (!this.#running) throw new HttpError('refused', 'the attacker is not ready')
       const ends = interceptors.map(interceptor => interceptor.begin(order, victims))
-      return () => ends.map(end => end())
+      const besiegers = interceptors.flatMap(({ besieger }) => besieger ?? [])
+      const siege = besiegers.length > 0 ? new Siege(besiegers, victims) : undefined
+      return () => {
+        siege?.end()
+        return ends.map(end => end())
+      }
     })
     const others = (config.keys.identities ?? []).map((key, index) => {
       const own = identityConfig(config, key, index + 1)
@@ -44,6 +61,8 @@ export class Attacker {
 
   async start(): Promise<void> {
     for (const node of this.#nodes) await node.start()
+    for (const { stack, key } of this.#identities)
+      this.#records.push({ id: stack.id, bytes: await sealRecord(networkKeyOf(key), stack.addresses()) })
     this.#running = true
   }
 

@@ -23,8 +23,11 @@ export class Interceptor {
   #status: Uint8Array | undefined
   #attack: RunningAttack | undefined
 
-  /** `isListed`: whether a peer is in the roster. The node learns of no others. */
-  constructor(inner: Stack, isListed: (peer: PeerId) => boolean) {
+  /**
+   * `isListed`: whether a peer is in the roster. The node learns of no others.
+   * `accomplices`: the address records of all identities of the process.
+   */
+  constructor(inner: Stack, isListed: (peer: PeerId) => boolean, accomplices: Stack['records']) {
     this.#inner = inner
     this.#isListed = isListed
     this.stack = overriding(inner, {
@@ -35,7 +38,17 @@ export class Interceptor {
       publish: async (topic, bytes) =>
         this.#attack?.withhold(topic, bytes) || !this.#relays(topic, bytes) ? 0 : await inner.publish(topic, bytes),
       request: (...request) => this.#request(...request),
-      records: () => (this.#strategy.freezesChain ? [] : inner.records()),
+      records: () => {
+        if (this.#strategy.besieges) return accomplices()
+        return this.#strategy.freezesChain ? [] : inner.records()
+      },
+      connect: async (peer, options) => {
+        if (this.#isBesieged(peer.id)) throw new RequestFailed('refused', 'only the siege dials victims')
+        await inner.connect(peer, options)
+      },
+      disconnect: async (peer, reason) => {
+        if (!this.#isBesieged(peer)) await inner.disconnect(peer, reason)
+      },
     })
   }
 
@@ -56,8 +69,17 @@ export class Interceptor {
     }
   }
 
+  /** The stack itself, while the attack in force lays a siege. */
+  get besieger(): Stack | undefined {
+    return this.#strategy.besieges && this.#inner
+  }
+
   get #strategy(): Strategy {
     return this.#attack?.strategy ?? {}
+  }
+
+  #isBesieged(peer: PeerId): boolean {
+    return this.#attack?.strategy.besieges === true && this.#attack.isVictim(peer)
   }
 
   #relays(topic: Topic, bytes: Uint8Array): boolean {

@@ -69,7 +69,7 @@ export class RunningAttack {
 
   #tick(tick: number): void {
     const connected = new Set(this.#connected())
-    if (tick % DIAL_EVERY_TICKS === 0)
+    if (!this.strategy.besieges && tick % DIAL_EVERY_TICKS === 0)
       for (const victim of this.#victims.values()) if (!connected.has(victim)) void this.#dial(victim)
     for (const request of this.strategy.requests?.(tick) ?? [])
       for (const victim of connected) void this.#send(victim, request)

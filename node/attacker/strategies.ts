@@ -17,7 +17,11 @@ const relayNothing =
     return false
   }
 
-const eclipse = (context: StrategyContext): Strategy => ({ freezesChain: true, relays: relayNothing(context) })
+const eclipse = (context: StrategyContext): Strategy => ({
+  freezesChain: true,
+  besieges: true,
+  relays: relayNothing(context),
+})
 
 /** Still answers `status`, without which peers close a new connection. */
 const sybil = (context: StrategyContext): Strategy => ({

@@ -28,8 +28,10 @@ export interface HostileRequest {
 }
 
 export interface Strategy {
-  /** The node receives no blocks, so all its answers show an old chain. It reveals no peers either. */
+  /** The node receives no blocks, so all its answers show an old chain. It reveals no honest peers either. */
   readonly freezesChain?: true
+  /** siege.ts dials the victims. The node drops none of them, and its peer exchange names only its accomplices. */
+  readonly besieges?: true
   /** Whether a gossiped message is forwarded. */
   relays?(topic: Topic, bytes: Uint8Array): boolean
   /** Whether a message of the node itself is published only at the end of the attack. */

@@ -34,6 +34,8 @@ export class Peering {
   readonly keeper: PeerKeeper
   /** Why the newest dial failed; undefined when it did not. */
   dialFailure: string | undefined
+  /** Whether too few blocks arrive. The node sets it once it watches its chain. */
+  isCutOff = (): boolean => false
   readonly #parts: PeeringParts
   readonly #stopped = new AbortController()
   #timer: NodeJS.Timeout | undefined
@@ -123,7 +125,7 @@ export class Peering {
   #plan(): void {
     const { stack, now, metrics } = this.#parts
     if (this.#stopped.signal.aborted) return
-    const plan = this.keeper.plan(stack.peers(), now())
+    const plan = this.keeper.plan(stack.peers(), now(), this.isCutOff())
     for (const { peer, reason } of plan.disconnect) void stack.disconnect(peer, reason).catch(() => undefined)
     for (const { peer, timeoutMs } of plan.connect) {
       const backoffMs = this.keeper.sinceFailure(peer.id, now())

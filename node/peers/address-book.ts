@@ -1,10 +1,13 @@
 // Known peers and the results of dialling them. As in Bitcoin's address manager, addresses that worked (`tried`) are kept
-// apart from those that peers only reported (`new`), and neither one host nor one reporting peer can fill the book.
+// apart from those that peers only reported (`new`), and no host, reporting peer or network group can fill the book.
 
+import type { Defences } from '../../api/attack.ts'
 import type { Rng } from '../../foundation/random.ts'
 import type { PeerAddress, PeerId } from '../port/stack.ts'
+import { Buckets, fullestBucket } from './buckets.ts'
 import { MAX_ADDRESS_LENGTH, MAX_ADDRESSES } from './exchange.ts'
 import { hostOf, isShared } from './host.ts'
+import { MAX_ANCHORS } from './usefulness.ts'
 
 export const MAX_NEW = 1_024
 export const MAX_TRIED = 1_024
@@ -13,6 +16,8 @@ export const MAX_NEW_PER_HOST = 16
 export const MAX_NEW_PER_SOURCE = 128
 /** After so many failures a new address makes room for any other. */
 const HOPELESS_ATTEMPTS = 10
+/** Peers that wait, beyond MAX_TRIED, for the test of the entry that they would replace; as in Bitcoin. */
+export const MAX_CHALLENGES = 10
 
 /** A connection that is lost sooner was not wanted by the peer. */
 const REBUFF_WITHIN_MS = 1_000
@@ -25,6 +30,8 @@ export interface BookEntry {
   source: AddressSource
   /** The peer that reported it; empty for our own configuration. */
   from: PeerId
+  /** The network group of the first peer that reported it; empty when that is unknown. */
+  readonly sourceGroup: string
   /** Milliseconds since the epoch; null when it never happened. */
   lastSuccess: number | null
   lastAttempt: number | null
@@ -39,29 +46,45 @@ export interface BookEntry {
   rebuffs?: number
 }
 
-export class AddressBook {
-  readonly #self: PeerId
-  readonly #entries = new Map<PeerId, BookEntry>()
+export interface BookOptions {
+  /** Selects the buckets. Peers must not know it. */
+  readonly secret?: string
+  readonly defences?: Defences | undefined
+  /** Entries of each table. @default MAX_NEW and MAX_TRIED */
+  readonly tableSize?: number
+}
 
-  constructor(self: PeerId) {
+type SavedEntry = BookEntry & { readonly isAnchor?: true }
+
+export class AddressBook {
+  /** The peers to dial first after a restart. */
+  anchors: readonly PeerId[] = []
+  readonly #self: PeerId
+  readonly #options: BookOptions
+  /** Without buckets, a full table drops its oldest entry. */
+  readonly #buckets: Buckets | undefined
+  readonly #entries = new Map<PeerId, BookEntry>()
+  /** Tried peers that must answer a dial to stay, each with the peer that would replace it. */
+  readonly #challenges = new Map<PeerId, PeerId>()
+
+  constructor(self: PeerId, options: BookOptions = {}) {
     this.#self = self
+    this.#options = options
+    this.#buckets = options.defences?.addressBuckets === false ? undefined : new Buckets(options.secret ?? '')
   }
 
   /**
    * Adds reported addresses; those of the configuration (`bootstrap`, `static`) are never refused. Returns the count of
    * new peers.
    */
-  add(peers: readonly PeerAddress[], source: AddressSource, from: PeerId = ''): number {
+  add(peers: readonly PeerAddress[], source: AddressSource, from: PeerId = '', sourceGroup = ''): number {
     let added = 0
     for (const peer of peers) {
       const addresses = [...new Set(peer.addresses.filter(a => a.length <= MAX_ADDRESS_LENGTH))].slice(0, MAX_ADDRESSES)
       if (peer.id === this.#self || addresses.length === 0) continue
       const known = this.#entries.get(peer.id)
       if (known !== undefined) this.#update(known, addresses, source, from)
-      else if (this.#makeRoom(addresses, source, from)) {
-        this.#entries.set(peer.id, entryOf(peer.id, addresses, source, from))
-        added++
-      }
+      else if (this.#insert({ id: peer.id, addresses, source, from, sourceGroup, ...neverDialled })) added++
     }
     return added
   }
@@ -71,12 +94,14 @@ export class AddressBook {
     const entry = this.#entries.get(id)
     if (entry === undefined) return
     Object.assign(entry, { lastSuccess: now, lastAttempt: now, failures: 0, lostAt: null })
-    this.#boundTried()
+    this.#endChallenge(id, true)
+    this.#boundTried(id)
   }
 
   failed(id: PeerId, now: number, rng: Rng): void {
     const entry = this.#entries.get(id)
     if (entry !== undefined) Object.assign(entry, { lastAttempt: now, failures: entry.failures + 1, jitter: rng() })
+    this.#endChallenge(id, false)
   }
 
   /** The connection ended. `lost` when neither side closed it on purpose: the peer is dialled again. */
@@ -89,7 +114,12 @@ export class AddressBook {
     // A peer that dialled us was not dialled, but it is known to work.
     entry.lastSuccess ??= now
     entry.latencyMs = latencyMs ?? entry.latencyMs
-    this.#boundTried()
+    this.#boundTried(id)
+  }
+
+  /** The peers that should be dialled, because the result decides whether they stay in the book. */
+  challenged(): PeerId[] {
+    return [...this.#challenges.keys()]
   }
 
   get(id: PeerId): BookEntry | undefined {
@@ -105,13 +135,19 @@ export class AddressBook {
   }
 
   /** What is saved for the next start: peers that once worked. */
-  toJSON(): readonly BookEntry[] {
-    return this.entries().filter(entry => entry.lastSuccess !== null)
+  toJSON(): readonly SavedEntry[] {
+    return this.entries()
+      .filter(entry => entry.lastSuccess !== null)
+      .map(entry => (this.anchors.includes(entry.id) ? { ...entry, isAnchor: true } : entry))
   }
 
   /** Restores a saved book; malformed entries are skipped. */
   restore(saved: unknown): void {
     if (!Array.isArray(saved)) return
+    this.anchors = saved
+      .filter(isAnchor)
+      .slice(0, MAX_ANCHORS)
+      .map(({ id }) => id)
     for (const item of saved.slice(0, MAX_TRIED)) {
       if (!isKept(item)) continue
       this.add([item], item.source, item.from)
@@ -128,35 +164,66 @@ export class AddressBook {
     }
   }
 
-  #makeRoom(addresses: readonly string[], source: AddressSource, from: PeerId): boolean {
-    if (source === 'bootstrap' || source === 'static') return true
-    const fresh = this.entries().filter(entry => isNew(entry))
-    const host = hostOf(addresses[0]!)
-    const onHost = fresh.filter(entry => hostOf(entry.addresses[0]!) === host).length
-    if (!isShared(host) && onHost >= MAX_NEW_PER_HOST) return false
-    if (fresh.filter(entry => entry.from === from).length >= MAX_NEW_PER_SOURCE) return false
-    if (fresh.length < MAX_NEW) return true
-    const worst = fresh.reduce((a, b) => (b.failures > a.failures ? b : a))
-    if (worst.failures < HOPELESS_ATTEMPTS) return false
-    this.#entries.delete(worst.id)
+  /** False when the entry is refused. */
+  #insert(entry: BookEntry): boolean {
+    const evicted = isConfigured(entry) ? undefined : this.#evictedBy(entry)
+    if (evicted === entry) return false
+    if (evicted !== undefined) this.#entries.delete(evicted.id)
+    this.#entries.set(entry.id, entry)
     return true
   }
 
-  #boundTried(): void {
-    const tried = this.entries().filter(
-      e => e.lastSuccess !== null && e.source !== 'bootstrap' && e.source !== 'static',
-    )
-    if (tried.length <= MAX_TRIED) return
-    this.#entries.delete(tried.reduce((a, b) => (b.lastSuccess! < a.lastSuccess! ? b : a)).id)
+  /** The new entry that has to go, which may be the newcomer; undefined when there is room. */
+  #evictedBy(newcomer: BookEntry): BookEntry | undefined {
+    const buckets = this.#buckets
+    const fresh = this.entries().filter(entry => entry.lastSuccess === null && !isConfigured(entry))
+    if (buckets && exceedsShare(newcomer, fresh)) return newcomer
+    if (fresh.length < (this.#options.tableSize ?? MAX_NEW)) return undefined
+    const worst = mostFailed(fresh)
+    if (worst.failures >= HOPELESS_ATTEMPTS) return worst
+    if (!buckets) return fresh[0]
+    return mostFailed(fullestBucket([newcomer, ...fresh], entry => buckets.ofNew(entry, entry.sourceGroup)))
+  }
+
+  #boundTried(newcomer: PeerId): void {
+    const buckets = this.#buckets
+    const { defences, tableSize = MAX_TRIED } = this.#options
+    const tried = this.entries().filter(entry => entry.lastSuccess !== null && !isConfigured(entry))
+    if (tried.length - this.#challenges.size <= tableSize) return
+    const waiting = new Set([newcomer, ...[...this.#challenges].flat()])
+    const crowd = buckets ? fullestBucket(tried, entry => buckets.ofTried(entry)) : tried
+    const [oldest] = crowd.filter(({ id }) => !waiting.has(id)).sort((a, b) => a.lastSuccess! - b.lastSuccess!)
+    if (oldest === undefined || this.#challenges.size >= MAX_CHALLENGES) this.#entries.delete(newcomer)
+    else if (defences?.testBeforeEvict === false) this.#entries.delete(oldest.id)
+    else this.#challenges.set(oldest.id, newcomer)
+  }
+
+  #endChallenge(id: PeerId, hasAnswered: boolean): void {
+    const challenger = this.#challenges.get(id)
+    if (challenger === undefined) return
+    this.#challenges.delete(id)
+    this.#entries.delete(hasAnswered ? challenger : id)
   }
 }
 
-const isNew = (entry: BookEntry): boolean =>
-  entry.lastSuccess === null && entry.source !== 'bootstrap' && entry.source !== 'static'
+const neverDialled = { failures: 0, jitter: 0, lastSuccess: null, lastAttempt: null, lostAt: null, latencyMs: null }
 
-function entryOf(id: PeerId, addresses: readonly string[], source: AddressSource, from: PeerId): BookEntry {
-  const never = { lastSuccess: null, lastAttempt: null, lostAt: null, latencyMs: null }
-  return { id, addresses, source, from, failures: 0, jitter: 0, ...never }
+const isConfigured = ({ source }: BookEntry): boolean => source === 'bootstrap' || source === 'static'
+/** The first of those with the most failures. */
+const mostFailed = (entries: readonly BookEntry[]): BookEntry =>
+  entries.reduce((a, b) => (b.failures > a.failures ? b : a))
+
+/** Whether the host of the entry, or the peer that reported it, already has its share of the new entries. */
+function exceedsShare({ addresses, from }: BookEntry, fresh: readonly BookEntry[]): boolean {
+  const host = hostOf(addresses[0]!)
+  const onHost = fresh.filter(entry => hostOf(entry.addresses[0]!) === host).length
+  if (!isShared(host) && onHost >= MAX_NEW_PER_HOST) return true
+  return fresh.filter(entry => entry.from === from).length >= MAX_NEW_PER_SOURCE
+}
+
+function isAnchor(item: unknown): item is Pick<SavedEntry, 'id'> {
+  const entry = item as Partial<SavedEntry> | null
+  return typeof entry?.id === 'string' && entry.isAnchor === true
 }
 
 function isKept(item: unknown): item is BookEntry {

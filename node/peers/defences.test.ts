@@ -40,7 +40,7 @@ test('backs off from a static peer that closes every connection at once, until o
 })
 
 test.each([true, false])('bans an offender only with scores: %s', hasScores => {
-  const keeper = keeperWith({ ignoresOffences: !hasScores })
+  const keeper = keeperWith({ defences: { scores: hasScores } })
   keeper.offended('peer', 'wrong-network', 0)
   expect(keeper.denies('peer', 0)).toBe(hasScores)
 })

@@ -1,44 +1,39 @@
 // Chooses the peer to disconnect when there are too many.
 import type { PeerInfo } from '../port/stack.ts'
 import { networkGroup } from './host.ts'
+import { type BlockDeliveries, byUsefulness } from './usefulness.ts'
 
-export const PROTECTED_BY_LATENCY = 4
-export const PROTECTED_BY_AGE = 8
-export const PROTECTED_BY_GROUP = 4
+const PROTECTED_BY_BLOCKS = 4
+const PROTECTED_BY_GROUP = 4
+const PROTECTED_BY_LATENCY = 4
+const PROTECTED_BY_AGE = 8
+/** With fewer peers the counts shrink in proportion. If all peers were protected, the first to come would stay for ever. */
+const FULL_PROTECTION_FROM = 40
 
 /**
  * The inbound peer to disconnect, or null when there is none. After Bitcoin's AttemptToEvictConnection: protect those an
- * attacker cannot cheaply imitate (near, long connected, from rare networks), then thin out the largest network group.
- * When all are protected it is the youngest.
+ * attacker cannot cheaply imitate (useful, from rare networks, near, long connected), then take the youngest of the largest
+ * network groups.
  */
-export function chooseEviction(inbound: readonly PeerInfo[]): PeerInfo | null {
+export function chooseEviction(inbound: readonly PeerInfo[], deliveries: BlockDeliveries): PeerInfo | null {
   if (inbound.length === 0) return null
-  const guarded = new Set<string>()
-  const protect = (peers: readonly PeerInfo[], count: number) => {
-    for (const peer of peers.slice(0, count)) guarded.add(peer.id)
-  }
-  const open = () => inbound.filter(peer => !guarded.has(peer.id))
-  protect(
-    open()
-      .filter(peer => peer.latencyMs !== null)
-      .sort((a, b) => a.latencyMs! - b.latencyMs!),
-    PROTECTED_BY_LATENCY,
-  )
-  protect(
-    open().sort((a, b) => a.connectedAt - b.connectedAt),
-    PROTECTED_BY_AGE,
-  )
-  const rarest = [...byGroup(open()).values()].sort((a, b) => a.length - b.length)
-  // One group alone is no diversity.
-  if (rarest.length > 1) {
-    protect(
-      rarest.map(group => oldest(group)),
-      PROTECTED_BY_GROUP,
-    )
-  }
-  const candidates = open()
-  if (candidates.length === 0) return youngest(inbound)
-  return youngest([...byGroup(candidates).values()].reduce((a, b) => (b.length > a.length ? b : a)))
+  const groups = Map.groupBy(inbound, peer => networkGroup(peer.host))
+  const groupSize = (peer: PeerInfo): number => groups.get(networkGroup(peer.host))!.length
+  const byAge = inbound.toSorted((a, b) => a.connectedAt - b.connectedAt)
+  const useful = byAge.filter(({ id }) => deliveries.has(id))
+  const measured = byAge.filter(({ latencyMs }) => latencyMs !== null)
+  const rankings: [PeerInfo[], number][] = [
+    [byUsefulness(useful, deliveries), PROTECTED_BY_BLOCKS],
+    [byAge.toSorted((a, b) => groupSize(a) - groupSize(b)), PROTECTED_BY_GROUP],
+    [measured.toSorted((a, b) => latencyOf(a) - latencyOf(b)), PROTECTED_BY_LATENCY],
+    [byAge, PROTECTED_BY_AGE],
+  ]
+  const share = Math.min(1, inbound.length / FULL_PROTECTION_FROM)
+  const open = new Set(inbound)
+  for (const [ranking, count] of rankings)
+    for (const peer of ranking.filter(each => open.has(each)).slice(0, Math.round(count * share))) open.delete(peer)
+  const largest = Math.max(...[...open].map(groupSize))
+  return youngest([...open].filter(peer => groupSize(peer) === largest))
 }
 
 /**
@@ -67,8 +62,3 @@ function crowded(peers: readonly PeerInfo[], groupOf: (peer: PeerInfo) => unknow
 
 export const youngest = (peers: readonly PeerInfo[]): PeerInfo =>
   peers.reduce((a, b) => (b.connectedAt > a.connectedAt ? b : a))
-const oldest = (peers: readonly PeerInfo[]): PeerInfo => peers.reduce((a, b) => (b.connectedAt < a.connectedAt ? b : a))
-
-function byGroup(peers: readonly PeerInfo[]): Map<string, PeerInfo[]> {
-  return Map.groupBy(peers, peer => networkGroup(peer.host))
-}

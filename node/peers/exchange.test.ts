@@ -14,17 +14,17 @@ const rng = () => 0.5
 const records = Array.from({ length: 100 }, (_, i) => ({ id: `p${i}`, bytes: Uint8Array.of(i) }))
 
 test('an answer is a bounded sample without the client', () => {
-  const answer = new ExchangeServer().answer(records.slice(0, 10), 'p3', 0, rng)
+  const answer = new ExchangeServer().answer(() => records.slice(0, 10), 'p3', 0, rng)
   expect(answer.map(bytes => bytes[0]).sort()).toEqual([0, 1, 2, 4, 5, 6, 7, 8, 9])
-  expect(new ExchangeServer().answer(records, 'x', 0, rng)).toHaveLength(MAX_EXCHANGED)
+  expect(new ExchangeServer().answer(() => records, 'x', 0, rng)).toHaveLength(MAX_EXCHANGED)
 })
 
 test('refuses a peer that asks too often, and no others', () => {
   const server = new ExchangeServer()
-  for (let i = 0; i < EXCHANGE_RATE.burst; i++) server.answer(records, 'greedy', 0, rng)
-  expect(() => server.answer(records, 'greedy', 0, rng)).toThrow(RequestRefused)
-  expect(server.answer(records, 'other', 0, rng)).toHaveLength(MAX_EXCHANGED)
-  expect(server.answer(records, 'greedy', 1_001, rng)).toHaveLength(MAX_EXCHANGED)
+  for (let i = 0; i < EXCHANGE_RATE.burst; i++) server.answer(() => records, 'greedy', 0, rng)
+  expect(() => server.answer(() => records, 'greedy', 0, rng)).toThrow(RequestRefused)
+  expect(server.answer(() => records, 'other', 0, rng)).toHaveLength(MAX_EXCHANGED)
+  expect(server.answer(() => records, 'greedy', 1_001, rng)).toHaveLength(MAX_EXCHANGED)
 })
 
 test('received addresses are bounded', () => {

@@ -2,8 +2,10 @@
 // The answer to method `peers` is one frame per record. The stack verifies their signatures before an address arrives here.
 
 import { type Rng, sample } from '../../foundation/random.ts'
-import { type PeerAddress, type PeerId, RequestRefused } from '../port/stack.ts'
+import { type PeerAddress, type PeerId, type PeerInfo, RequestRefused } from '../port/stack.ts'
+import { isShared } from './host.ts'
 import { RateLimiter } from './rate.ts'
+import { secretHash } from './secret-hash.ts'
 
 /** A signed record as the stack keeps it. */
 export interface PeerRecord {
@@ -19,15 +21,35 @@ const MAX_ASKERS = 2_048
 export const MAX_ADDRESSES = 8
 export const MAX_ADDRESS_LENGTH = 256
 
+/** How long one host gets the same sample. Bitcoin caches its answers for a day; testnets change faster. */
+export const STABLE_ANSWER_MS = 600_000
+
+/** The records that may be shown to the asker. Neither more requests nor more identities on its host reveal others. */
+export function stableSample(
+  records: readonly PeerRecord[],
+  asker: Pick<PeerInfo, 'id' | 'host'>,
+  secret: string,
+  now: number,
+): readonly PeerRecord[] {
+  if (records.length <= MAX_EXCHANGED) return records
+  const viewer = isShared(asker.host) ? asker.id : asker.host
+  const period = Math.floor(now / STABLE_ANSWER_MS)
+  return records
+    .map(record => ({ record, rank: secretHash(secret, 'answer', viewer, period, record.id) }))
+    .sort((a, b) => a.rank - b.rank)
+    .slice(0, MAX_EXCHANGED)
+    .map(({ record }) => record)
+}
+
 export class ExchangeServer {
   readonly #limiter = new RateLimiter<PeerId>(EXCHANGE_RATE, MAX_ASKERS)
 
   /** A random sample of the records, without the asker's own. Throws RequestRefused when the asker comes too often. */
-  answer(records: readonly PeerRecord[], asker: PeerId, now: number, rng: Rng): Uint8Array[] {
+  answer(records: () => readonly PeerRecord[], asker: PeerId, now: number, rng: Rng): Uint8Array[] {
     if (!this.#limiter.take(asker, now))
       throw new RequestRefused('rate-limited', 'peer exchange is answered once a second')
     return sample(
-      records.filter(record => record.id !== asker),
+      records().filter(record => record.id !== asker),
       MAX_EXCHANGED,
       rng,
     ).map(record => record.bytes)

@@ -1,4 +1,5 @@
 // Hosts and network groups, by which connections are limited and spread.
+import type { PeerAddress } from '../port/stack.ts'
 
 /** Where a machine has one loopback address, all nodes of a testnet share it, and limits per host would refuse them. */
 const sharedHosts: ReadonlySet<string> = new Set(['127.0.0.1', '::1', 'localhost'])
@@ -21,3 +22,9 @@ export function networkGroup(host: string): string {
   if (host.includes(':')) return host.split(':').slice(0, 2).join(':')
   return host
 }
+
+/** The network group of the peer's first address. */
+export const groupOfPeer = ({ addresses }: PeerAddress): string => networkGroup(hostOf(addresses[0]!))
+
+/** False for an IP address. */
+export const isHostName = (host: string): boolean => !/^[\d.]+$|:/.test(host)

@@ -1,12 +1,17 @@
 // Combines address book, scores and policy: events in, a plan out. node/peering carries out the plan over a stack.
 
+import type { Defences } from '../../api/attack.ts'
 import { isBehindNat } from '../../api/nat-address.ts'
 import type { Rng } from '../../foundation/random.ts'
 import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
-import { AddressBook, type AddressSource } from './address-book.ts'
-import { type Limits, type PeerPlan, plan } from './policy.ts'
+import { AddressBook, type AddressSource, type BookOptions } from './address-book.ts'
+import { type PeerRecord, stableSample } from './exchange.ts'
+import { networkGroup } from './host.ts'
+import { PartitionSearch } from './partition-search.ts'
+import { type Limits, type PeerPlan, type PolicyState, plan } from './policy.ts'
 import { RelayTable } from './relay-table.ts'
 import { PeerScores, type PeerStanding } from './score.ts'
+import { chooseAnchors } from './usefulness.ts'
 
 /** How long a lost peer counts as lost. (It is dialled again for LOST_MEMORY_MS.) */
 export const LOST_RECENTLY_MS = 600_000
@@ -14,7 +19,7 @@ export const LOST_RECENTLY_MS = 600_000
 /** How a node knows of a peer. */
 export type PeerKind = 'static' | 'bootstrap' | 'discovered'
 
-export interface KeeperInit {
+export interface KeeperInit extends BookOptions {
   readonly self: PeerId
   readonly bootstrap: readonly PeerAddress[]
   readonly static: readonly PeerAddress[]
@@ -24,8 +29,8 @@ export interface KeeperInit {
   readonly savedBook?: unknown
   /** Without it, peers behind NAT are never dialled. */
   readonly canPunch?: boolean
-  /** For comparison (docs/attacks.md). */
-  readonly ignoresOffences?: boolean
+  /** Of the peers whose region is known. */
+  readonly regions?: ReadonlyMap<PeerId, string>
 }
 
 export class PeerKeeper {
@@ -35,27 +40,36 @@ export class PeerKeeper {
   readonly #canPunch: boolean
   readonly #limits: Limits
   readonly #rng: Rng
-  readonly #ignoresOffences: boolean
+  readonly #defences: Defences
+  readonly #secret: string
+  readonly #regions: ReadonlyMap<PeerId, string>
+  readonly #search = new PartitionSearch()
+  readonly #connected = new Map<PeerId, PeerInfo>()
+  readonly #deliveries = new Map<PeerId, number>()
   readonly #dialling = new Set<PeerId>()
   /** Peers we are disconnecting: their end is no loss. */
   readonly #dropping = new Set<PeerId>()
+  #savedAnchors: readonly PeerId[]
   #lastSeekAt = Number.NEGATIVE_INFINITY
   #lastFeelerAt: number | null = null
   #lastTrimAt = Number.NEGATIVE_INFINITY
 
   constructor(init: KeeperInit) {
-    this.book = new AddressBook(init.self)
+    this.book = new AddressBook(init.self, init)
     this.#limits = init.limits
     this.#rng = init.rng
     this.#canPunch = init.canPunch ?? false
-    this.#ignoresOffences = init.ignoresOffences ?? false
+    this.#defences = init.defences ?? {}
+    this.#secret = init.secret ?? ''
+    this.#regions = init.regions ?? new Map()
     this.book.restore(init.savedBook)
+    this.#savedAnchors = this.#defences.anchors === false ? [] : this.book.anchors
     this.book.add(init.bootstrap, 'bootstrap')
     this.book.add(init.static, 'static')
   }
 
   discovered(peers: readonly PeerAddress[], source: AddressSource, from?: PeerId): void {
-    this.book.add(peers, source, from)
+    this.book.add(peers, source, from, networkGroup(this.#connected.get(from ?? '')?.host ?? ''))
     if (from !== undefined) for (const { id } of peers.filter(isBehindNat)) this.relays.reported(id, from)
   }
 
@@ -67,12 +81,26 @@ export class PeerKeeper {
 
   connected(peer: PeerInfo, now: number): void {
     this.#dropping.delete(peer.id)
+    this.#connected.set(peer.id, peer)
     this.book.succeeded(peer.id, now)
   }
 
   /** The peer counts as lost unless the plan disconnected it. */
   disconnected(peer: PeerInfo, now: number): void {
+    this.#connected.delete(peer.id)
+    this.#deliveries.delete(peer.id)
     this.book.ended(peer.id, now, !this.#dropping.delete(peer.id), peer.latencyMs)
+  }
+
+  /** The peer was the first to deliver a block. */
+  delivered(peer: PeerId, now: number): void {
+    if (this.#connected.has(peer)) this.#deliveries.set(peer, now)
+  }
+
+  /** The records from which the asker's peer exchange is answered. */
+  shownTo(asker: PeerId, records: readonly PeerRecord[], now: number): readonly PeerRecord[] {
+    if (this.#defences.stableAnswers === false) return records
+    return stableSample(records, this.#connected.get(asker) ?? { id: asker, host: '' }, this.#secret, now)
   }
 
   kindOf(peer: PeerId): PeerKind {
@@ -99,35 +127,69 @@ export class PeerKeeper {
 
   /** Records an offence; the next plan disconnects the peer unless its standing is still `good`. */
   offended(peer: PeerId, offence: string, now: number): PeerStanding {
-    return this.#ignoresOffences ? 'good' : this.scores.offend(peer, offence, now)
+    return this.#defences.scores === false ? 'good' : this.scores.offend(peer, offence, now)
   }
 
   /** For the stack's gater: blocked peers are refused in both directions. */
   denies(peer: PeerId, now: number): boolean {
-    return this.scores.blocked(peer, now) !== null
+    return this.scores.blocked(peer, now) !== null || this.#lacksSlotFor(peer)
+  }
+
+  /** Without eviction, inbound slots go to the peers that come first. */
+  #lacksSlotFor(peer: PeerId): boolean {
+    if (this.#defences.inboundEviction !== false) return false
+    if (this.#connected.has(peer) || this.#dialling.has(peer) || this.kindOf(peer) === 'static') return false
+    const inbound = [...this.#connected.values()].filter(
+      ({ id, direction }) => direction === 'inbound' && this.kindOf(id) !== 'static',
+    )
+    return inbound.length >= this.#limits.inbound
   }
 
   /**
    * The plan for now. Each dial must be reported by `dialEnded`; call again a few times a second and after a peer was
-   * lost.
+   * lost. `isCutOff`: too few blocks arrive.
    */
-  plan(connected: readonly PeerInfo[], now: number): PeerPlan {
+  plan(connected: readonly PeerInfo[], now: number, isCutOff = false): PeerPlan {
+    this.#updateBook(connected, now)
+    const state = this.#state(connected, now)
+    const usual = this.#record(plan(state, this.#limits, now, this.#rng), now)
+    this.#savedAnchors = []
+    // Without outbound slots a node keeps to its static topology.
+    if (this.#defences.partitionSearch === false || this.#limits.outbound === 0) return usual
+    const disconnect = usual.disconnect.length > 0 ? [] : this.#search.settle(state, this.#limits, now)
+    const connect = this.#search.dial(state, isCutOff, now, this.#rng)
+    this.#record({ connect, disconnect }, now)
+    return { connect: [...usual.connect, ...connect], disconnect: [...usual.disconnect, ...disconnect] }
+  }
+
+  #updateBook(connected: readonly PeerInfo[], now: number): void {
+    // A connected peer needs no test.
+    for (const id of this.book.challenged()) if (this.#connected.has(id)) this.book.succeeded(id, now)
+    const anchors = chooseAnchors(connected, this.#deliveries, this.#limits.outbound)
+    if (anchors.length > 0) this.book.anchors = anchors
+  }
+
+  #state(connected: readonly PeerInfo[], now: number): PolicyState {
     this.#lastFeelerAt ??= now
-    const result = plan(
-      {
-        connected,
-        dialling: this.#dialling,
-        entries: this.book.entries(),
-        blocked: peer => this.scores.blocked(peer, now),
-        ...(this.#canPunch && { hasRelay: peer => this.relays.choose(peer, connected, now).length > 0 }),
-        lastSeekAt: this.#lastSeekAt,
-        lastFeelerAt: this.#lastFeelerAt,
-        lastTrimAt: this.#lastTrimAt,
-      },
-      this.#limits,
-      now,
-      this.#rng,
-    )
+    return {
+      connected,
+      dialling: this.#dialling,
+      entries: this.book.entries(),
+      blocked: peer => this.scores.blocked(peer, now),
+      ...(this.#canPunch && { hasRelay: peer => this.relays.choose(peer, connected, now).length > 0 }),
+      defences: this.#defences,
+      deliveries: this.#deliveries,
+      regions: this.#regions,
+      anchors: this.#savedAnchors,
+      challenged: this.book.challenged(),
+      scouts: this.#search.scouts,
+      lastSeekAt: this.#lastSeekAt,
+      lastFeelerAt: this.#lastFeelerAt,
+      lastTrimAt: this.#lastTrimAt,
+    }
+  }
+
+  #record(result: PeerPlan, now: number): PeerPlan {
     for (const { peer, reason } of result.connect) {
       this.#dialling.add(peer.id)
       if (reason === 'seek lost') this.#lastSeekAt = now

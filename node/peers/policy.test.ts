@@ -159,7 +159,7 @@ describe('policy', () => {
     const sybils = range(20).map(n => peer(`sybil${n}`, `66.6.0.${n}`, 1_000 + n, 100 + n))
     let all = [...honest, ...sybils]
     for (const _ of range(16)) {
-      const gone = chooseEviction(all)!
+      const gone = chooseEviction(all, new Map())!
       expect(gone.id).toMatch(/^sybil/)
       all = all.filter(other => other !== gone)
     }

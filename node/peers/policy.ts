@@ -1,12 +1,15 @@
 // Decides which peers to dial and which to disconnect: a pure function of the known peers.
+import type { Defences } from '../../api/attack.ts'
 import { isBehindNat } from '../../api/nat-address.ts'
 import type { NodeConfig } from '../../api/node-config.ts'
 import { type Rng, sample } from '../../foundation/random.ts'
 import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
 import type { BookEntry } from './address-book.ts'
 import { dialTimeoutMs, isDue } from './backoff.ts'
+import { byRandomGroup, missingRegionsFirst, mostRecentFirst } from './dial-order.ts'
 import { chooseEviction, leastUseful, youngest } from './eviction.ts'
-import { hostOf, isShared, networkGroup } from './host.ts'
+import { groupOfPeer, hostOf, isShared, networkGroup } from './host.ts'
+import { type BlockDeliveries, chooseAnchors } from './usefulness.ts'
 
 export type Limits = NodeConfig['network']['limits']
 
@@ -25,7 +28,7 @@ export const TRIM_AFTER_MS = 30_000
 export const SEEK_INTERVAL_MS = 1_000
 /** How long lost peers are dialled. */
 export const LOST_MEMORY_MS = 86_400_000
-/** With enough peers, an untried address is tested this often (Bitcoin's feeler). */
+/** With enough peers, a challenged or untried address is tested this often (Bitcoin's feeler). */
 export const FEELER_INTERVAL_MS = 120_000
 
 export interface PolicyState {
@@ -36,12 +39,22 @@ export interface PolicyState {
   readonly blocked: (peer: PeerId) => string | null
   /** Whether a connected peer can be asked for a hole punch with this one; absent when the node cannot punch. */
   readonly hasRelay?: (peer: PeerId) => boolean
+  readonly defences: Defences
+  readonly deliveries: BlockDeliveries
+  /** Of the peers whose region is known. */
+  readonly regions: ReadonlyMap<PeerId, string>
+  /** The anchors of the last run; empty after the first plan. */
+  readonly anchors: readonly PeerId[]
+  /** See AddressBook.challenged. */
+  readonly challenged: readonly PeerId[]
+  /** See partition-search.ts. */
+  readonly scouts: ReadonlySet<PeerId>
   readonly lastSeekAt: number
   readonly lastFeelerAt: number
   readonly lastTrimAt: number
 }
 
-export type DialReason = 'static' | 'bootstrap' | 'reconnect' | 'fill' | 'seek lost' | 'feeler'
+export type DialReason = 'static' | 'anchor' | 'scout' | 'bootstrap' | 'reconnect' | 'fill' | 'seek lost' | 'feeler'
 export interface Dial {
   readonly peer: PeerAddress
   readonly reason: DialReason
@@ -56,7 +69,7 @@ export interface PeerPlan {
   readonly disconnect: readonly Drop[]
 }
 
-/** Configured to stay connected. */
+/** Takes no slot: a static peer or a scout. */
 type Pinned = (peer: PeerId) => boolean
 
 /**
@@ -65,7 +78,7 @@ type Pinned = (peer: PeerId) => boolean
  */
 export function plan(state: PolicyState, limits: Limits, now: number, rng: Rng): PeerPlan {
   const ids = new Set(state.entries.filter(entry => entry.source === 'static').map(entry => entry.id))
-  const pinned = (id: PeerId) => ids.has(id)
+  const pinned = (id: PeerId) => ids.has(id) || state.scouts.has(id)
   const disconnect = drops(state, pinned, limits, now)
   const going = new Set(disconnect.map(drop => drop.peer))
   const staying = state.connected.filter(peer => !going.has(peer.id))
@@ -91,15 +104,23 @@ function drops(state: PolicyState, pinned: Pinned, limits: Limits, now: number):
     }
   }
   for (let peers = inbound(); peers.length > limits.inbound; peers = inbound()) {
-    drop(chooseEviction(peers)!, 'too many inbound connections')
+    const evicted =
+      state.defences.inboundEviction === false ? youngest(peers) : chooseEviction(peers, state.deliveries)!
+    drop(evicted, 'too many inbound connections')
   }
   // A new peer gets time to show its latency, and no settled peer makes room for a trial.
   const settled = left.filter(
     peer => peer.direction === 'outbound' && !pinned(peer.id) && now - peer.connectedAt >= TRIM_AFTER_MS,
   )
   if (settled.length > limits.outbound && now - state.lastTrimAt >= TRIM_AFTER_MS)
-    drop(leastUseful(settled)!, 'more outbound connections than wanted')
+    drop(toTrim(state, settled, limits), 'more outbound connections than wanted')
   return out
+}
+
+function toTrim({ defences, deliveries }: PolicyState, settled: readonly PeerInfo[], limits: Limits): PeerInfo {
+  const anchors = defences.anchors === false ? [] : chooseAnchors(settled, deliveries, limits.outbound)
+  const others = settled.filter(({ id }) => !anchors.includes(id))
+  return defences.outboundSpread === false ? youngest(others) : leastUseful(others)!
 }
 
 function dials(
@@ -112,7 +133,9 @@ function dials(
 ): Dial[] {
   const picked: Dial[] = []
   const busy = new Set([...state.connected.map(peer => peer.id), ...state.dialling])
-  const groups = new Set(connected.filter(peer => peer.direction === 'outbound').map(peer => networkGroup(peer.host)))
+  const dialled = connected.filter(peer => peer.direction === 'outbound')
+  const pending = state.entries.filter(entry => state.dialling.has(entry.id))
+  const groups = new Set([...dialled.map(peer => networkGroup(peer.host)), ...pending.map(groupOfPeer)])
   const perHost = new Map<string, number>()
   for (const { host } of connected) perHost.set(host, (perHost.get(host) ?? 0) + 1)
   const few = connected.length < limits.outbound
@@ -129,19 +152,19 @@ function dials(
   const allowed = unblocked.filter(
     entry => !isBehindNat(entry) || (entry.source !== 'static' && state.hasRelay?.(entry.id)),
   )
-  let punches = state.entries.filter(entry => state.dialling.has(entry.id) && isBehindNat(entry)).length
+  let punches = pending.filter(isBehindNat).length
   const mayDial = (entry: BookEntry) => !busy.has(entry.id) && (punches < MAX_PUNCHES || !isBehindNat(entry))
   const due = allowed.filter(entry => isDue(entry, now, urgent(entry)))
   const free = () => MAX_DIALS - state.dialling.size - picked.length
   const dial = (entry: BookEntry, reason: DialReason) => {
     busy.add(entry.id)
     if (isBehindNat(entry)) punches++
-    groups.add(groupOf(entry))
+    groups.add(groupOfPeer(entry))
     picked.push({ peer: { id: entry.id, addresses: entry.addresses }, reason, timeoutMs: dialTimeoutMs(entry) })
   }
   for (const entry of due) if (entry.source === 'static' && free() > 0) dial(entry, 'static')
 
-  const outbound = connected.filter(peer => peer.direction === 'outbound' && !pinned(peer.id)).length
+  const outbound = dialled.filter(peer => !pinned(peer.id)).length
   const underway = [...state.dialling].filter(id => !pinned(id)).length
   const failedBefore = new Set(state.entries.filter(entry => entry.failures > 0).map(entry => entry.id))
   let need = limits.outbound - outbound - underway
@@ -151,31 +174,50 @@ function dials(
   let retries = othersLeft
     ? Math.floor((limits.outbound - outbound) / 2) - [...state.dialling].filter(id => failedBefore.has(id)).length
     : MAX_DIALS
-  const fill = (wanted: (entry: BookEntry) => DialReason | null) => {
-    for (const entry of due) {
+  const fill = (entries: readonly BookEntry[], reason: DialReason, isWanted = (_: BookEntry) => true) => {
+    for (const entry of entries) {
       if (need <= 0 || free() <= 0) return
-      const reason = mayDial(entry) ? wanted(entry) : null
-      if (reason === null || (entry.failures > 0 && retries <= 0)) continue
+      if (!mayDial(entry) || !isWanted(entry) || (entry.failures > 0 && retries <= 0)) continue
       dial(entry, reason)
       if (entry.failures > 0) retries--
       need--
     }
   }
-  // While few peers are connected, those that once worked come first, then the bootstrap nodes.
-  if (few) fill(entry => (entry.lastSuccess === null ? null : 'reconnect'))
-  if (few) fill(entry => (entry.source === 'bootstrap' ? 'bootstrap' : null))
-  fill(entry => (groups.has(groupOf(entry)) ? null : 'fill'))
-  fill(() => 'fill')
+  const isInNewGroup = (entry: BookEntry) => !groups.has(groupOfPeer(entry))
+  const spreads = state.defences.outboundSpread !== false
+  fill(due, 'anchor', entry => state.anchors.includes(entry.id))
+  if (spreads && need > 0)
+    for (const [entries, reason] of byPriority(byRandomGroup(due, rng), few)) {
+      const taken = [...dialled, ...pending, ...picked.map(({ peer }) => peer)].map(({ id }) => id)
+      fill(missingRegionsFirst(entries, taken, state.regions), reason, isInNewGroup)
+    }
+  // No slot stays empty for lack of groups: all pods of a cluster may be in one.
+  for (const [entries, reason] of byPriority(spreads ? due : mostRecentFirst(due), few)) {
+    if (spreads && reason === 'fill') fill(entries, reason, isInNewGroup)
+    fill(entries, reason)
+  }
 
   const spare = limits.outbound + OUTBOUND_SLACK - outbound - underway - picked.length
   if (few || spare <= 0 || free() <= 0) return picked
   const sought = toSeek(state, allowed.filter(mayDial), now).slice(0, Math.min(spare, free()))
   if (sought.length > 0) for (const entry of sought) dial(entry, 'seek lost')
   else if (now - state.lastFeelerAt >= FEELER_INTERVAL_MS) {
-    const untried = due.find(entry => mayDial(entry) && entry.lastSuccess === null)
-    if (untried !== undefined) dial(untried, 'feeler')
+    const open = due.filter(mayDial)
+    const tested =
+      open.find(({ id }) => state.challenged.includes(id)) ?? open.find(entry => entry.lastSuccess === null)
+    if (tested !== undefined) dial(tested, 'feeler')
   }
   return picked
+}
+
+/** While few peers are connected, those that once worked come first, then the bootstrap nodes. */
+function byPriority(entries: readonly BookEntry[], few: boolean): [readonly BookEntry[], DialReason][] {
+  if (!few) return [[entries, 'fill']]
+  return [
+    [entries.filter(({ lastSuccess }) => lastSuccess !== null), 'reconnect'],
+    [entries.filter(({ source }) => source === 'bootstrap'), 'bootstrap'],
+    [entries, 'fill'],
+  ]
 }
 
 /**
@@ -197,5 +239,4 @@ function toSeek(state: PolicyState, allowed: readonly BookEntry[], now: number):
     .map(entries => entries.reduce(longestUntried))
 }
 
-const groupOf = (entry: BookEntry): string => networkGroup(hostOf(entry.addresses[0]!))
 const longestUntried = (a: BookEntry, b: BookEntry): BookEntry => ((b.lastAttempt ?? 0) < (a.lastAttempt ?? 0) ? b : a)

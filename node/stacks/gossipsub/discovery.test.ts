@@ -20,7 +20,7 @@ async function start(options: NodeOptions): Promise<TestNode> {
   }
   const server = new ExchangeServer()
   node.onRequest = async function* (method, _, from) {
-    if (method === 'peers') yield* server.answer(node.stack.records(), from, Date.now(), Math.random)
+    if (method === 'peers') yield* server.answer(() => node.stack.records(), from, Date.now(), Math.random)
   }
   return node
 }

@@ -1,0 +1,18 @@
+# Attackers take the free slots of all nodes, so that nodes that restart find no honest peer with room.
+# Runs on scarce-slots.yaml; see docs/attacks.md.
+apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata:
+  name: eclipse-network
+spec:
+  testnet: scarce-slots
+  faults:
+    - name: eclipse
+      duration: 40s
+      select: { roles: [bootstrap, miner, full] }
+      attack: { strategy: eclipse }
+    - name: down
+      at: 8s
+      duration: 4s
+      select: { roles: [miner, full], count: 3 }
+      kill: {}

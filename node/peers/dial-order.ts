@@ -1,0 +1,35 @@
+// In which order known peers are considered for free outbound slots.
+import { type Rng, shuffled } from '../../foundation/random.ts'
+import type { PeerId } from '../port/stack.ts'
+import type { BookEntry } from './address-book.ts'
+import { groupOfPeer, hostOf, isHostName } from './host.ts'
+
+/**
+ * Network groups in random order, so that a group gains nothing by having many identities. Leaves out DNS names, whose
+ * group is unknown.
+ */
+export function byRandomGroup(entries: readonly BookEntry[], rng: Rng): BookEntry[] {
+  const located = entries.filter(({ addresses }) => !isHostName(hostOf(addresses[0]!)))
+  return shuffled([...Map.groupBy(located, groupOfPeer).values()], rng).flat()
+}
+
+/** Moves one entry of each region that `taken` lacks to the front. Peers whose last dial failed stay where they are. */
+export function missingRegionsFirst(
+  entries: readonly BookEntry[],
+  taken: readonly PeerId[],
+  regions: ReadonlyMap<PeerId, string>,
+): BookEntry[] {
+  const covered = new Set(taken.map(id => regions.get(id)))
+  const first = new Set<BookEntry>()
+  for (const entry of entries) {
+    const region = regions.get(entry.id)
+    if (region === undefined || covered.has(region) || entry.failures > 0) continue
+    covered.add(region)
+    first.add(entry)
+  }
+  return [...first, ...entries.filter(entry => !first.has(entry))]
+}
+
+/** The order without `outboundSpread`. Bitcoin favoured recent addresses until 0.10.1 (Heilman et al. 2015). */
+export const mostRecentFirst = (entries: readonly BookEntry[]): BookEntry[] =>
+  entries.toSorted((a, b) => (b.lastSuccess ?? 0) - (a.lastSuccess ?? 0))
