@@ -14,7 +14,7 @@ function networkOf(parts: {
   createValidator?: object
   stack?: Partial<Stack>
 }) {
-  const config = testConfig({ index: 1 })
+  const config = { ...testConfig({ index: 1 }), roster: [] }
   const metrics = createMetrics({ testnet: 't', node: 'n', group: 'g' })
   onTestFinished(() => metrics.stop())
   const around = { config, metrics, log: parts.log, failed: parts.failed }

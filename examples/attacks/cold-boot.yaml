@@ -1,5 +1,5 @@
 # A node starts without chain and address book, while attackers fill its slots and those of the bootstrap nodes.
-# Runs on scarce-slots.yaml; see docs/attacks.md.
+#   trellis chaos run examples/attacks/cold-boot.yaml --on examples/attacks/scarce-slots.yaml --simulated
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:

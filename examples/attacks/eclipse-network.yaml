@@ -1,5 +1,5 @@
 # Attackers take the free slots of all nodes, so that nodes that restart find no honest peer with room.
-# Runs on scarce-slots.yaml; see docs/attacks.md.
+#   trellis chaos run examples/attacks/eclipse-network.yaml --on examples/attacks/scarce-slots.yaml --simulated
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:

@@ -1,5 +1,5 @@
 # Attackers surround two of five miners, which then restart. Without their votes the others cannot finalize.
-# Runs on scarce-slots.yaml; see docs/attacks.md.
+#   trellis chaos run examples/attacks/eclipse-publishers.yaml --on examples/attacks/scarce-slots.yaml --simulated
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:

@@ -1,5 +1,5 @@
 # Attackers with an old chain get into the address book of a node, and take its slots when it restarts.
-# Runs on scarce-slots.yaml; see docs/attacks.md.
+#   trellis chaos run examples/attacks/eclipse.yaml --on examples/attacks/scarce-slots.yaml --simulated
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:

@@ -19,6 +19,7 @@ export function missingRegionsFirst(
   taken: readonly PeerId[],
   regions: ReadonlyMap<PeerId, string>,
 ): BookEntry[] {
+  if (regions.size === 0) return [...entries]
   const covered = new Set(taken.map(id => regions.get(id)))
   const first = new Set<BookEntry>()
   for (const entry of entries) {

@@ -251,6 +251,18 @@ test.each<[string, (index: number) => string]>([
   expect(victim.step()).toHaveLength(limits.outbound)
 })
 
+test('a node with one slot returns to a bootstrap node with a DNS name while all other peers stay dead', () => {
+  const boot = { id: 'boot', addresses: ['/dns/boot.testnet/tcp/1'] }
+  const victim = new Victim(seededRng('names'), { bootstrap: [boot], limits: { ...limits, outbound: 1 } })
+  const all = [boot, ...peers('pod', 3, index => `10.244.0.${index}`)]
+  victim.remember(all)
+  for (const { id } of all) victim.dead.add(id)
+  for (let step = 0; step < 10; step++) victim.step(1_000)
+  victim.dead.delete(boot.id)
+  for (let step = 0; step < 40; step++) victim.step(1_000)
+  expect([...victim.connected.keys()]).toEqual([boot.id])
+})
+
 test('reads a book that was saved without anchors and source groups', () => {
   const savedBook = [{ ...honest[0], source: 'dht', from: 'boot', lastSuccess: 7, latencyMs: null }]
   expect(new Victim(seededRng('old'), { savedBook }).step()).toMatchObject([{ peer: honest[0], reason: 'reconnect' }])

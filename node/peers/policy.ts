@@ -186,7 +186,8 @@ function dials(
   const isInNewGroup = (entry: BookEntry) => !groups.has(groupOfPeer(entry))
   const spreads = state.defences.outboundSpread !== false
   fill(due, 'anchor', entry => state.anchors.includes(entry.id))
-  if (spreads && need > 0)
+  // When only peers that failed are left, all get the same chance: a dead group must not hold the last slot for ever.
+  if (spreads && need > 0 && othersLeft)
     for (const [entries, reason] of byPriority(byRandomGroup(due, rng), few)) {
       const taken = [...dialled, ...pending, ...picked.map(({ peer }) => peer)].map(({ id }) => id)
       fill(missingRegionsFirst(entries, taken, state.regions), reason, isInNewGroup)
