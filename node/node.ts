@@ -3,7 +3,7 @@ import type { Router } from 'express'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { BrowserPeers } from './browsers/browser-peers.ts'
-import { genesisBlock } from './chain/index.ts'
+import { type Chain, genesisBlock } from './chain/index.ts'
 import { ChainClock, steadyNow } from './clock.ts'
 import type { ExecutionPort } from './execution/port.ts'
 import { LinkRows } from './faults/link-rows.ts'
@@ -27,6 +27,7 @@ import { createMetrics } from './observe/metrics.ts'
 import { Observer } from './observe/observer.ts'
 import { PartitionWatch } from './observe/partition-watch.ts'
 import { measureStore } from './observe/store-sizes.ts'
+import { BlockSilence } from './peers/block-silence.ts'
 import { type AnyStackOptions, createStack } from './stacks/create.ts'
 import { restoreChain, restoreHeaders } from './store/restore.ts'
 import { Store } from './store/store.ts'
@@ -208,20 +209,7 @@ export class Node {
       : { stack: await this.#wiring.createStack(options) }
     const network = new Network(this.#context, ledger, stack, parseJson(await store.slot('address-book')), traversal)
     ledger.attach(network)
-    const partition = new PartitionWatch({
-      chain,
-      stack,
-      keeper: network.peering.keeper,
-      syncing: () => network.syncer.progress.state === 'syncing',
-      blockIntervalMs: config.genesis.blockIntervalMs,
-      clock,
-      now: steadyNow,
-    })
-    network.peering.isCutOff = () => partition.isCutOff()
-    observer.events.subscribe(({ event }) => {
-      if (event.kind === 'head') partition.headMoved()
-      if (event.kind === 'block') network.peering.keeper.delivered(event.from.replace(/^sync:/, ''), steadyNow())
-    })
+    const partition = this.#watchForPartition(chain, network)
     const { clockOffset } = observer
     metrics.onScrape(() => measure(metrics, { ledger, network, links, partition, clockOffset, now }))
     if (config.network.stack === 'gossipsub')
@@ -230,6 +218,23 @@ export class Node {
     metrics.get('trellis_node_block_interval_seconds').set(config.genesis.blockIntervalMs / 1_000)
     metrics.get('trellis_node_checkpoint_interval').set(config.genesis.checkpointInterval)
     return { ledger, network, links, partition, nat }
+  }
+
+  #watchForPartition(chain: Chain, { stack, peering, syncer }: Network): PartitionWatch {
+    const { config, observer, clock } = this.#context
+    const { keeper } = peering
+    const silence = new BlockSilence(config.genesis, steadyNow())
+    const syncing = () => syncer.progress.state === 'syncing'
+    const partition = new PartitionWatch({ chain, stack, keeper, silence, syncing, clock, now: steadyNow })
+    peering.isCutOff = () => partition.isCutOff()
+    observer.events.subscribe(({ event }) => {
+      if (event.kind === 'head') partition.headMoved()
+      if (event.kind !== 'block') return
+      if (event.from === 'self') return silence.produced(event.producer)
+      silence.received(steadyNow())
+      keeper.delivered(event.from.replace(/^sync:/, ''), steadyNow())
+    })
+    return partition
   }
 
   async #serve({ ledger, network, links, partition, nat }: Parts): Promise<void> {

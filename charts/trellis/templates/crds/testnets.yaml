@@ -502,6 +502,27 @@ spec:
                         hostLimits:
                           type: boolean
                           description: One host gets at most `limits.perHost` connections. On unless `false`.
+                        addressBuckets:
+                          type: boolean
+                          description: No host, reporting peer or network group can fill the address book. On unless `false`.
+                        testBeforeEvict:
+                          type: boolean
+                          description: An address that once worked leaves a full address book only after a failed dial. On unless `false`.
+                        anchors:
+                          type: boolean
+                          description: After a restart a node first dials the outbound peers that last delivered blocks. On unless `false`.
+                        stableAnswers:
+                          type: boolean
+                          description: A host that repeats a peer exchange gets the same sample of addresses. On unless `false`.
+                        outboundSpread:
+                          type: boolean
+                          description: Outbound peers are chosen at random, and spread over network groups and regions. On unless `false`.
+                        inboundEviction:
+                          type: boolean
+                          description: A node with full inbound slots makes room in its most crowded network group. On unless `false`.
+                        partitionSearch:
+                          type: boolean
+                          description: A node that seems cut off dials extra peers in other network groups. On unless `false`.
                     gossipsub:
                       type: object
                       properties:
