@@ -182,7 +182,7 @@ export class Node {
   }
 
   async #assemble(): Promise<Parts> {
-    const { config, metrics, observer, now, clock, log } = this.#context
+    const { config, metrics, observer, now, log } = this.#context
     if (await wipeIfAsked(config.dataDir)) log.info('starting without its chain, as requested')
     const store = await Store.open(config.dataDir, genesisBlock(config.genesis).record.hash, error =>
       this.#storeFailed(error),
@@ -229,6 +229,8 @@ export class Node {
     peering.isCutOff = () => partition.isCutOff()
     observer.events.subscribe(({ event }) => {
       if (event.kind === 'head') partition.headMoved()
+      // A light node imports no blocks, and all its heads come from peers.
+      if (event.kind === 'head' && config.role === 'light') silence.received(steadyNow())
       if (event.kind !== 'block') return
       if (event.from === 'self') return silence.produced(event.producer)
       silence.received(steadyNow())
