@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { nodeFlags } from '../operator/local/program.ts'
 import { nextWorkload } from './heap-policy.ts'
 
-const times = (count: number, cpuMs: number): number[] => Array(count).fill(cpuMs)
+const times = (count: number, workMs: number): number[] => Array(count).fill(workMs)
 
 test.each([
   ['while it starts', [1_200, 700, 50], 'calm'],

@@ -1,28 +1,31 @@
 // Keeps V8's heap small while the node has little to do, and lets it grow during a sync or under load. V8 alone sizes the heap
 // for the start of the process: 20 MiB more for each node. A heap that always stays small slows a sync by 15 %.
+import { performance } from 'node:perf_hooks'
 import { setFlagsFromString } from 'node:v8'
 
 const TICK_MS = 1_000
-/** Processor time in a tick that counts as little. */
-const CALM_CPU_MS = 200
+/** Time spent working in a tick that counts as little. */
+const CALM_MS = 200
 /** A node is busy when it has used this much more. Its start and the first connections take less. */
-const BURST_CPU_MS = 2_000
+const BURST_MS = 2_000
+/** From then on, waiting for the processor counts as work. Before, all nodes of a testnet wait for each other's start. */
+const STARTED_AFTER_MS = 15_000
 
 const flags = {
-  calm: '--semi-space-growth-factor=1 --heap-growing-percent=40',
+  calm: '--semi-space-growth-factor=1 --heap-growing-percent=60',
   busy: '--semi-space-growth-factor=2 --heap-growing-percent=100',
 }
 
 export interface Workload {
   readonly state: keyof typeof flags
-  /** From 0 to BURST_CPU_MS. The state changes only at these ends. */
+  /** From 0 to BURST_MS. The state changes only at these ends. */
   readonly excessMs: number
 }
 
-/** The workload after a tick in which the process used `cpuMs`. */
-export function nextWorkload(last: Workload, cpuMs: number): Workload {
-  const excessMs = last.excessMs + cpuMs - CALM_CPU_MS
-  if (excessMs >= BURST_CPU_MS) return { state: 'busy', excessMs: BURST_CPU_MS }
+/** The workload after a tick in which the process worked for `workMs`. */
+export function nextWorkload(last: Workload, workMs: number): Workload {
+  const excessMs = last.excessMs + workMs - CALM_MS
+  if (excessMs >= BURST_MS) return { state: 'busy', excessMs: BURST_MS }
   return excessMs <= 0 ? { state: 'calm', excessMs: 0 } : { ...last, excessMs }
 }
 
@@ -30,12 +33,15 @@ export function nextWorkload(last: Workload, cpuMs: number): Workload {
 export function adaptHeapToWorkload(): void {
   let workload: Workload = { state: 'calm', excessMs: 0 }
   let usage = process.cpuUsage()
+  let loop = performance.eventLoopUtilization()
   setFlagsFromString(flags.calm)
   setInterval(() => {
     const { user, system } = process.cpuUsage(usage)
-    const next = nextWorkload(workload, (user + system) / 1_000)
+    const activeMs = performance.now() < STARTED_AFTER_MS ? 0 : performance.eventLoopUtilization(loop).active
+    const next = nextWorkload(workload, Math.max((user + system) / 1_000, activeMs))
     if (next.state !== workload.state) setFlagsFromString(flags[next.state])
     workload = next
     usage = process.cpuUsage()
+    loop = performance.eventLoopUtilization()
   }, TICK_MS).unref()
 }

@@ -67,7 +67,7 @@ const delivery: Bench = async options => {
   const theirs = await pubsubDelivery(NODES, LINK_MS)
   const rows: Row[] = []
   for (const kind of ['small', 'large'] as const) {
-    const { delays } = await measureDelivery(deliveryCases[kind], options)
+    const { delays, relayedPerBlock, sentKiB } = await measureDelivery(deliveryCases[kind], options)
     for (const p of [50, 99] as const) {
       const name = `delivery of ${deliveryCases[kind].size} to ${NODES} nodes, p${p}`
       rows.push(
@@ -79,9 +79,18 @@ const delivery: Bench = async options => {
         }),
       )
     }
+    if (kind === 'large') rows.push(relayedBytes(relayedPerBlock, sentKiB))
   }
   return rows
 }
+
+const relayedBytes = (share: number, sentKiB: number): Row => ({
+  name: 'bytes that a node sends to relay a block of 100 KiB',
+  note: `${Math.round(sentKiB)} KiB with the gossip of its transactions and all other traffic`,
+  value: share,
+  unit: 'x the block',
+  aim: '<= 0.1 x the block',
+})
 
 const quickstart: Bench = async () => {
   const older = await quickstartCost(await checkoutOf(OLDER_COMMIT))
@@ -106,20 +115,6 @@ const heal =
     },
   ]
 
-const bytes: Bench = async options => {
-  const { relayedPerBlock, sentKiB } = await measureDelivery(deliveryCases.large, options)
-  const note = `${Math.round(sentKiB)} KiB with the gossip of its transactions and all other traffic`
-  return [
-    {
-      name: 'bytes that a node sends to relay a block of 100 KiB',
-      note,
-      value: relayedPerBlock,
-      unit: 'x the block',
-      aim: '<= 0.1 x the block',
-    },
-  ]
-}
-
 const nodes: Bench = async ({ say }) => [
   {
     name: 'nodes on two cores that converge and heal',
@@ -137,7 +132,6 @@ const parts: Readonly<Record<string, Bench>> = {
   import: importCost,
   load,
   delivery,
-  bytes,
   nodes,
   ...Object.fromEntries(stacks.map(stack => [`heal-${stack}`, heal(stack)])),
 }
