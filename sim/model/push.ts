@@ -1,5 +1,6 @@
 // Stacks that send a block without asking: websocket to all peers (node/gossip/flood.ts), gossipsub to those of its mesh.
 import type { NetworkOf } from '../../api/node-config.ts'
+import { MIN_COMPACT_BLOCK_BYTES } from '../../api/stacks.ts'
 import { type Rng, sample, shuffled } from '../../foundation/random.ts'
 import { messageCostMs } from '../costs.ts'
 import type { ModelNetwork } from './network.ts'
@@ -23,7 +24,9 @@ function pusher(
   const travel = network.travel(bytes)
   const push = (spread: Spread, node: number, source?: number): void => {
     let sentAt = spread.now
-    for (const peer of targets[node]!) {
+    // A producer sends a small block to all its peers.
+    const isFlooded = source === undefined && bytes < MIN_COMPACT_BLOCK_BYTES
+    for (const peer of (isFlooded ? network.peers : targets)[node]!) {
       if (peer === source) continue
       sentAt += messageCostMs(bytes)
       spread.sendCopy(peer, sentAt + travel(node, peer), () => push(spread, peer, node))

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { gossipsub, type Message, TopicValidatorResult } from '@libp2p/gossipsub'
 import type { Connection } from '@libp2p/interface'
 import type { NetworkOf } from '../../../api/node-config.ts'
+import { MIN_COMPACT_BLOCK_BYTES } from '../../../api/stacks.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { type PeerId, type StackEvents, type Topic, topics, type ValidationResult } from '../../port/stack.ts'
 import { topicLimits } from '../limits.ts'
@@ -158,7 +159,21 @@ export class GossipRouter {
 
   async publish(topic: Topic, bytes: Uint8Array): Promise<number> {
     const { recipients } = await this.#router.publish(this.#nameOf(topic), bytes)
-    return recipients.length
+    const isFlooded = topic === 'block' && bytes.length < MIN_COMPACT_BLOCK_BYTES && recipients.length > 0
+    return recipients.length + (isFlooded ? this.#flood(bytes, recipients.map(String)) : 0)
+  }
+
+  /**
+   * Sends an own block to the peers outside the mesh too, which saves them a hop, and returns their number. Source: "flood
+   * publishing" of gossipsub v1.1. The library offers it only for all messages, whatever their size.
+   */
+  #flood(data: Uint8Array, served: readonly PeerId[]): number {
+    const topic = this.#nameOf('block')
+    const others = [...(this.#router.topics.get(topic) ?? [])].filter(
+      peer => !served.includes(peer) && this.score(peer) >= scoreThresholds.publishThreshold,
+    )
+    for (const peer of others) this.#router.sendRpc(peer, { subscriptions: [], messages: [{ topic, data }] })
+    return others.length
   }
 
   mesh(topic: Topic): PeerId[] {

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest'
+import { MIN_COMPACT_BLOCK_BYTES } from '../../../api/stacks.ts'
 import { PeerKeeper } from '../../peers/keeper.ts'
 import { BAN_BELOW, HALF_LIFE_MS } from '../../peers/score.ts'
 import { topicLimits } from '../limits.ts'
@@ -53,6 +54,22 @@ describe('gossip', () => {
     )
     expect(await all[5]!.stack.publish('block', bytes('block 1')), 'a known object is not spread again').toBe(0)
     expect(all.map(node => node.received.length)).toEqual([0, 1, 1, 1, 1, 1])
+  })
+
+  test('only a small block is published to the peers outside the mesh too', async () => {
+    const { stack } = await start()
+    // More than a mesh may have.
+    const peers = await Promise.all(Array.from({ length: 13 }, () => start()))
+    for (const peer of peers) await stack.connect(peer.address, dial)
+    let attempt = 0
+    const recipients = async () => [
+      await stack.publish('block', bytes(`block ${++attempt}`)),
+      await stack.publish('block', bytes(`block ${attempt}`.padEnd(MIN_COMPACT_BLOCK_BYTES))),
+      await stack.publish('vote', bytes(`vote ${attempt}`)),
+    ]
+    await expect
+      .poll(async () => (await recipients()).map(count => count === peers.length), { timeout: 60_000, interval: 500 })
+      .toEqual([true, false, false])
   })
 
   test('a mesh peer that reconnects is grafted again, although the meshes are full enough without it', async () => {
