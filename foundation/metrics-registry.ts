@@ -29,8 +29,8 @@ export interface MetricsRegistry<M extends MetricDefinitions> {
   stop(): void
 }
 
-/** Resolution of prom-client's histogram of the event loop: a timer fires this often, even in an idle process. */
-const LOOP_RESOLUTION_MS = 500
+/** Resolution of prom-client's histogram of the event loop, which we do not use. Its timer wakes an idle process. */
+const LOOP_RESOLUTION_MS = 60_000
 
 export interface RegisterOptions {
   /** Labels of every series, prom-client's own included. */
@@ -47,6 +47,9 @@ export function registerMetrics<M extends MetricDefinitions>(
   const registry = new Registry()
   registry.setDefaultLabels({ ...labels })
   if (ofProcess) collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: LOOP_RESOLUTION_MS })
+  // They include the interval of their timer.
+  for (const figure of ['min', 'max', 'mean', 'stddev', 'p50', 'p90', 'p99'])
+    registry.removeSingleMetric(`nodejs_eventloop_lag_${figure}_seconds`)
   const metrics = new Map<string, Counter | Gauge | Histogram>()
   for (const [name, definition] of Object.entries(definitions)) {
     const metric = register(registry, name, definition)

@@ -29,7 +29,7 @@ export function nextWorkload(last: Workload, workMs: number): Workload {
   return excessMs <= 0 ? { state: 'calm', excessMs: 0 } : { ...last, excessMs }
 }
 
-/** To be called before other code is loaded, which would grow the heap. V8 ignores a growth factor of 1 on the command line. */
+/** Best called before other code is loaded, which would grow the heap. V8 ignores a growth factor of 1 on the command line. */
 export function adaptHeapToWorkload(): void {
   let workload: Workload = { state: 'calm', excessMs: 0 }
   let usage = process.cpuUsage()

@@ -3,6 +3,7 @@
 
 import { companionRosterSchema } from '../../api/companion-config.ts'
 import { executionConfigSchema } from '../../api/execution-config.ts'
+import { adaptHeapToWorkload } from '../../node/heap-policy.ts'
 import { runProcess } from '../../node/run-process.ts'
 import { exitWithClient } from '../exit.ts'
 import { ExecutionNode } from './execution-node.ts'
@@ -10,7 +11,8 @@ import { installNode } from './install.ts'
 
 const [first, folder] = process.argv.slice(2)
 if (first === '--install' && folder !== undefined) installNode(folder)
-else
+else {
+  adaptHeapToWorkload()
   runProcess({
     schema: executionConfigSchema,
     roster: companionRosterSchema,
@@ -22,3 +24,4 @@ else
         onEnd: end => exitWithClient(config.client.name, end, log),
       }),
   })
+}

@@ -65,21 +65,18 @@ test('a peer whose request brought its status stays, and is asked again after si
   expect([seen.asked, seen.ended]).toEqual([['inbound'], []])
 })
 
-test.each([
-  { gossipSeconds: 60, askedAfter: 31 },
-  { gossipSeconds: 10, askedAfter: 17 },
-])(
-  'with blocks from others for $gossipSeconds s, a peer is asked after $askedAfter s',
-  ({ gossipSeconds, askedAfter }) => {
-    const { contacts, seen } = setUp()
-    contacts.connected(peer('inbound'))
-    contacts.learn('inbound', status)
-    for (let second = 1; second <= askedAfter; second++) {
-      expect(seen.asked).toEqual([])
-      seen.now += 1_000
-      if (second <= gossipSeconds) contacts.heard('other')
-      contacts.tick()
-    }
-    expect(seen.asked).toEqual(['inbound'])
-  },
-)
+test('peers are asked in turn while gossip brings blocks, and all at once when it ends', () => {
+  const { contacts, seen } = setUp()
+  for (const id of 'abcde') {
+    contacts.connected({ id, direction: 'inbound' })
+    contacts.learn(id, status)
+  }
+  const askedAt: Record<string, number> = {}
+  for (let second = 1; second <= 20; second++) {
+    seen.now += 1_000
+    if (second <= 10) contacts.heard('other')
+    contacts.tick()
+    for (const id of seen.asked) askedAt[id] ??= second
+  }
+  expect(askedAt).toEqual({ a: 7, b: 14, c: 17, d: 17, e: 17 })
+})

@@ -9,8 +9,6 @@ import { judgeStatus, type StatusVerdict } from '../sync/status.ts'
  * news comes sooner, by gossip, with a new connection or after a reorg.
  */
 const STATUS_INTERVAL_MS = 6_000
-/** The same while gossip brings blocks and finality advances: a peer that misses either asks by itself. */
-const CALM_STATUS_INTERVAL_MS = 30_000
 /** A connection without a handshake is closed after this. */
 const HANDSHAKE_MS = 5_000
 /** Our status goes to one peer at most this often, however our head moves. */
@@ -52,6 +50,7 @@ export class Contacts {
   readonly #parts: ContactParts
   readonly #contacts = new Map<PeerId, Contact>()
   #gossipAt = Number.NEGATIVE_INFINITY
+  #renewedAt = Number.NEGATIVE_INFINITY
 
   constructor(parts: ContactParts) {
     this.#parts = parts
@@ -141,15 +140,25 @@ export class Contacts {
   /** Renews old statuses, and disconnects peers without a handshake. */
   tick(): void {
     const now = this.#parts.now()
-    const intervalMs = now - this.#gossipAt > STATUS_INTERVAL_MS ? STATUS_INTERVAL_MS : CALM_STATUS_INTERVAL_MS
     for (const [peer, contact] of this.#contacts) {
-      if (contact.wrong) continue
-      if (contact.status === null && now - contact.connectedAt > HANDSHAKE_MS) {
-        contact.wrong = true
-        this.#parts.disconnect(peer, 'no handshake')
-      } else if (now - contact.heardAt > intervalMs && now - contact.askedAt > STATUS_INTERVAL_MS) {
-        void this.ask(peer)
-      }
+      if (contact.wrong || contact.status !== null || now - contact.connectedAt <= HANDSHAKE_MS) continue
+      contact.wrong = true
+      this.#parts.disconnect(peer, 'no handshake')
+    }
+    this.#renew(now)
+  }
+
+  /** While gossip brings blocks and finality advances, peers are asked in turn: one that misses either asks by itself. */
+  #renew(now: number): void {
+    const isCalm = now - this.#gossipAt <= STATUS_INTERVAL_MS
+    if (isCalm && now - this.#renewedAt <= STATUS_INTERVAL_MS) return
+    const age = ({ heardAt, askedAt }: Contact): number => now - Math.max(heardAt, askedAt)
+    const due = [...this.#contacts]
+      .filter(([, contact]) => !contact.wrong && !contact.asking && age(contact) > STATUS_INTERVAL_MS)
+      .sort(([, a], [, b]) => age(b) - age(a))
+    for (const [peer] of isCalm ? due.slice(0, 1) : due) {
+      this.#renewedAt = now
+      void this.ask(peer)
     }
   }
 

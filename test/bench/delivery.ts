@@ -1,6 +1,7 @@
 // Blocks through 20 processes with 50 ms on every link: when they arrive, how often, and against the fewest hops that
 // the mesh of that moment allows.
 import { setTimeout as delay } from 'node:timers/promises'
+import { MIN_COMPACT_BLOCK_BYTES } from '../../api/stacks.ts'
 import { byteCount } from '../../api/units.ts'
 import { MIN_BYTES_IN_BODY } from '../../node/chain/body.ts'
 import { scrape } from '../support/metrics.ts'
@@ -95,7 +96,11 @@ export async function measureDelivery(
     const from = Date.now()
     await delay(long ? watchMs.long : watchMs.short)
     const after = await totals(network)
-    const measured = deliveries(events.heard, from, new Map(network.nodes.map(node => [node.config.name, node.name])))
+    const measured = deliveries(
+      events.heard,
+      from,
+      rate * byteCount(payload) < MIN_COMPACT_BLOCK_BYTES ? await peersOf(network) : new Map(),
+    )
     const spread = after.firsts - before.firsts
     const duplicates = (after.duplicates - before.duplicates) / spread
     const [delays, floors] = [measured.map(({ delayMs }) => delayMs), measured.map(({ floorMs }) => floorMs)]
@@ -111,29 +116,37 @@ export async function measureDelivery(
   }
 }
 
+async function peersOf({ nodes }: Network): Promise<Map<string, string[]>> {
+  const peers = await Promise.all(nodes.map(({ client }) => client.peers({ signal: AbortSignal.timeout(10_000) })))
+  return new Map(nodes.map((node, index) => [node.name, peers[index]!.flatMap(({ name }) => name ?? [])]))
+}
+
 interface Delivery {
   readonly delayMs: number
   readonly floorMs: number
 }
 
-/** Gossiped blocks since `from`, each against the distance from its producer over the meshes of that moment. */
-function deliveries(heard: readonly HeardEvent[], from: number, names: ReadonlyMap<string, string>): Delivery[] {
+/**
+ * Blocks received since `from`, by gossip or by sync, each against the distance from its producer over the meshes of that moment.
+ * `flooded`: the peers of each producer that sends its blocks to all of them.
+ */
+function deliveries(
+  heard: readonly HeardEvent[],
+  from: number,
+  flooded: ReadonlyMap<string, readonly string[]>,
+): Delivery[] {
   const mesh = new Map<string, readonly string[]>()
   const producers = new Map<string, string>()
   const found: Delivery[] = []
   for (const { node, event } of heard)
     if (event.kind === 'block' && event.from === 'self') producers.set(event.hash, node)
   for (const { node, event } of [...heard].sort((a, b) => a.event.at - b.event.at)) {
-    if (event.kind === 'mesh' && event.topic === 'block')
-      mesh.set(
-        node,
-        event.peers.map(peer => names.get(peer) ?? peer),
-      )
-    if (event.kind !== 'block' || event.at < from || event.from === 'self' || event.from.startsWith('sync:')) continue
+    if (event.kind === 'mesh' && event.topic === 'block') mesh.set(node, event.peers)
+    if (event.kind !== 'block' || event.at < from || event.from === 'self') continue
     const producer = producers.get(event.hash)
     if (producer === undefined) continue
-    const hops = distance(mesh, producer, node)
-    if (hops !== undefined) found.push({ delayMs: event.delayMs, floorMs: hops * LINK_MS })
+    const links = new Map(mesh).set(producer, flooded.get(producer) ?? mesh.get(producer) ?? [])
+    found.push({ delayMs: event.delayMs, floorMs: (distance(links, producer, node) ?? 1) * LINK_MS })
   }
   return found
 }

@@ -52,9 +52,11 @@ test('a large block waits for slow start, or for a slower link', () => {
 })
 
 test('offers reach the nodes that a thin mesh misses, but later', () => {
-  const thin = model({ gossipsub: { d: 1, dLow: 1, dHigh: 1, dOut: 0, dScore: 0 } }, '--nodes 200')
+  // Its producer would send a smaller block to all its peers.
+  const large = '--nodes 200 --block-size 14KiB'
+  const thin = model({ gossipsub: { d: 1, dLow: 1, dHigh: 1, dOut: 0, dScore: 0 } }, large)
   expect(thin.reached).toBe(1)
-  expect(thin.delayMs?.median).toBeGreaterThan(3 * model({}, '--nodes 200').delayMs!.median)
+  expect(thin.delayMs?.median).toBeGreaterThan(3 * model({}, large).delayMs!.median)
 })
 
 test('two offers of each node reach 80 % of a large network, as the theory of epidemics says', () => {

@@ -5,6 +5,8 @@ import { type DashboardState, topOf } from '../../tui/watch/model/state.ts'
 import { Card, Fact, grouped, HashLink, type OnLookUp, Table } from './elements.tsx'
 
 type OnSelect = (node: string) => void
+/** As the node itself reports it: what its peers know may be a minute old. */
+type HeightOf = (node: string | null) => number | null | undefined
 
 export function NodeCard({
   dashboard,
@@ -22,6 +24,7 @@ export function NodeCard({
   }, [node?.name])
   if (!node) return null
   const meshes = Object.entries(node.meshes ?? {}).map(([topic, size]) => `${topic} ${size}`)
+  const heightOf: HeightOf = peer => picture?.nodes.find(({ name }) => name === peer)?.height
   const close = (): void => {
     onSelect('')
     document.querySelector<HTMLElement>('#network select')?.focus()
@@ -47,12 +50,20 @@ export function NodeCard({
         <Fact name="Restarts">{node.restarts}</Fact>
         <Fact name="Mesh peers">{meshes.join(', ') || '–'}</Fact>
       </dl>
-      {detail?.node === node.name && <PeersAndLog detail={detail} onSelect={onSelect} />}
+      {detail?.node === node.name && <PeersAndLog detail={detail} heightOf={heightOf} onSelect={onSelect} />}
     </Card>
   )
 }
 
-const PeersAndLog = ({ detail: { peers, peersError, log }, onSelect }: { detail: NodeDetail; onSelect: OnSelect }) => (
+const PeersAndLog = ({
+  detail: { peers, peersError, log },
+  heightOf,
+  onSelect,
+}: {
+  detail: NodeDetail
+  heightOf: HeightOf
+  onSelect: OnSelect
+}) => (
   <>
     {peers.length === 0 ? (
       <p class="note">{peersError || 'It has no peers.'}</p>
@@ -72,7 +83,7 @@ const PeersAndLog = ({ detail: { peers, peersError, log }, onSelect }: { detail:
             <td>{reachable === false ? `${direction}, behind NAT` : direction}</td>
             <td>{score.toFixed(1)}</td>
             <td>{latencyMs === null ? '–' : `${Math.round(latencyMs)} ms`}</td>
-            <td>{grouped(head?.height)}</td>
+            <td>{grouped(heightOf(name) ?? head?.height)}</td>
           </tr>
         ))}
       </Table>

@@ -7,15 +7,13 @@ import type { PeerAddress, PeerId, StackEvents } from '../../port/stack.ts'
 import { receiveRecords } from '../address-record.ts'
 import { MAX_ADDRESSES_PER_PEER } from '../limits.ts'
 import type { ConnectionTable } from './connections.ts'
+import { LOOKUP_PATHS } from './limits.ts'
 
 const TICK_MS = 500
 const WALK_TIMEOUT_MS = 5_000
 const EXCHANGE_TIMEOUT_MS = 5_000
-/**
- * Answers of one lookup. It queries only connected peers, whose tables overlap, and each answer makes both ends decode up to 20
- * records of their peer store.
- */
-const MAX_WALK_ANSWERS = 3
+/** Answers of one lookup. It queries only connected peers, so it finds no more than their tables contain. */
+const MAX_WALK_ANSWERS = 32
 const KEY_BYTES = 32
 
 export interface DiscoveryInit {
@@ -84,6 +82,7 @@ export class Discovery {
   async #walk(dht: KadDHT, signal: AbortSignal): Promise<void> {
     const key = Uint8Array.from({ length: KEY_BYTES }, () => Math.floor(this.#init.rng() * 256))
     let answers = 0
+    const paths = new Set<number>()
     for await (const event of dht.getClosestPeers(key, { signal })) {
       if (event.name !== 'PEER_RESPONSE') continue
       this.#report(
@@ -94,7 +93,8 @@ export class Discovery {
         'dht',
         event.from.toString(),
       )
-      if (++answers === MAX_WALK_ANSWERS) return
+      // The peers' tables overlap, and each answer makes both ends decode up to 20 records of their peer store.
+      if (paths.add(event.path.index).size === LOOKUP_PATHS || ++answers === MAX_WALK_ANSWERS) return
     }
   }
 

@@ -12,7 +12,7 @@ import { INBOUND_SLACK, MAX_INBOUND_PER_HOST_PER_SECOND, MAX_PENDING_INBOUND } f
 import type { TransportFactory } from '../options.ts'
 import { encryption } from './encryption.ts'
 import type { GossipSubRouter } from './library.ts'
-import { MAX_STORED_PEERS, MAX_STREAM_WINDOW_BYTES } from './limits.ts'
+import { LOOKUP_PATHS, MAX_STORED_PEERS, MAX_STREAM_WINDOW_BYTES } from './limits.ts'
 import { muxer } from './muxer.ts'
 import { announceAddresses, type GossipsubStackOptions, listenAddresses, type ProtocolNames } from './options.ts'
 import { boundPeerStore, storeNoStreams } from './peer-store.ts'
@@ -91,9 +91,9 @@ export async function createHost(
           // Pods and loopback nodes have private addresses only.
           peerInfoMapper: passthroughMapper,
           allowQueryWithZeroPeers: true,
-          // Three requests at a time.
+          // One request at a time on each path.
           alpha: 1,
-          disjointPaths: 3,
+          disjointPaths: LOOKUP_PATHS,
           maxInboundStreams: 4,
           maxOutboundStreams: 8,
         }),

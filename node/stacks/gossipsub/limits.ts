@@ -45,3 +45,5 @@ export const MAX_STREAM_WINDOW_BYTES = 2 * MIB
 
 /** Disconnected peers in libp2p's peer store. */
 export const MAX_STORED_PEERS = 2_048
+/** Disjoint paths of a lookup in the DHT, so that no single peer decides its result. Source: S/Kademlia. */
+export const LOOKUP_PATHS = 3

@@ -172,8 +172,7 @@ export class GossipRouter {
     const others = [...(this.#router.topics.get(topic) ?? [])].filter(
       peer => !served.includes(peer) && this.score(peer) >= scoreThresholds.publishThreshold,
     )
-    for (const peer of others) this.#router.sendRpc(peer, { subscriptions: [], messages: [{ topic, data }] })
-    return others.length
+    return others.filter(peer => this.#router.sendRpc(peer, { subscriptions: [], messages: [{ topic, data }] })).length
   }
 
   mesh(topic: Topic): PeerId[] {
