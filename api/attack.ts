@@ -21,6 +21,10 @@ const defence = (description: string) =>
     .optional()
 export const defencesSchema = z.strictObject({
   scores: defence('Peers that misbehave are disconnected and banned.'),
+  floodPublish: z
+    .boolean()
+    .meta({ description: "Gossipsub sends a node's own messages to all its peers. Default: only blocks below 14 KiB." })
+    .optional(),
   requestLimits: defence('Each peer has a budget of requests, priced by items and bytes.'),
   hostLimits: defence('One host gets at most `limits.perHost` connections.'),
 })

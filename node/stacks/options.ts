@@ -10,7 +10,7 @@ export type TransportFactory = NonNullable<Libp2pInit['transports']>[number]
 
 export interface StackOptions<Name extends StackName> {
   /** Identity, addresses, peers, limits and the stack's own parameters. */
-  readonly config: Pick<NodeConfig, 'keys' | 'listen' | 'announce' | 'nat' | 'genesis'> & {
+  readonly config: Pick<NodeConfig, 'keys' | 'listen' | 'announce' | 'nat' | 'genesis' | 'defences'> & {
     readonly network: NetworkOf<Name>
     /** With `light` the stack does not listen and receives no gossip (node/port/stack.ts). */
     readonly role?: NodeConfig['role']

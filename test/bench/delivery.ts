@@ -1,6 +1,7 @@
 // Blocks through 20 processes with 50 ms on every link: when they arrive, how often, and against the fewest hops that
 // the mesh of that moment allows.
 import { setTimeout as delay } from 'node:timers/promises'
+import { readPeers } from '../../api/read-node.ts'
 import { MIN_COMPACT_BLOCK_BYTES } from '../../api/stacks.ts'
 import { byteCount } from '../../api/units.ts'
 import { MIN_BYTES_IN_BODY } from '../../node/chain/body.ts'
@@ -117,7 +118,9 @@ export async function measureDelivery(
 }
 
 async function peersOf({ nodes }: Network): Promise<Map<string, string[]>> {
-  const peers = await Promise.all(nodes.map(({ client }) => client.peers({ signal: AbortSignal.timeout(10_000) })))
+  const peers = await Promise.all(
+    nodes.map(async ({ client }) => readPeers(await (await fetch(`${client.endpoint.statusUrl}/v1/peers`)).text())),
+  )
   return new Map(nodes.map((node, index) => [node.name, peers[index]!.flatMap(({ name }) => name ?? [])]))
 }
 

@@ -50,8 +50,8 @@ export function gossipsubService(
     pruneBackoff: PRUNE_BACKOFF_MS,
     graftFloodThreshold: GRAFT_FLOOD_THRESHOLD_MS,
     opportunisticGraftTicks: OPPORTUNISTIC_GRAFT_TICKS,
-    // Sending a block to every peer would multiply the upload; the mesh is enough.
-    floodPublish: false,
+    // It multiplies the upload, so by default `publish` does it for small blocks only.
+    floodPublish: config.defences?.floodPublish ?? false,
     fallbackToFloodsub: false,
     doPX: false,
     tagMeshPeers: false,
@@ -100,6 +100,7 @@ export class GossipRouter {
   readonly #pending = new PendingVerdicts()
   readonly #meshes = new Map<Topic, string>()
   readonly #maxMesh: number
+  readonly #floodsBelowBytes: number
   /** Topics that this node subscribes to. */
   readonly #subscribed: readonly Topic[]
   /** For each disconnected peer: the topics in whose mesh it was. */
@@ -116,6 +117,7 @@ export class GossipRouter {
       maxBacklogBytes: gossipBacklog(maxBlockBytes),
     })
     this.#maxMesh = config.network.gossipsub.dHigh
+    this.#floodsBelowBytes = config.defences?.floodPublish === false ? 0 : MIN_COMPACT_BLOCK_BYTES
     this.#subscribed = config.role === 'light' ? [] : topics
     this.#topicOf = new Map(topics.map(topic => [names.topic(topic), topic]))
     this.#nameOf = names.topic
@@ -159,7 +161,7 @@ export class GossipRouter {
 
   async publish(topic: Topic, bytes: Uint8Array): Promise<number> {
     const { recipients } = await this.#router.publish(this.#nameOf(topic), bytes)
-    const isFlooded = topic === 'block' && bytes.length < MIN_COMPACT_BLOCK_BYTES && recipients.length > 0
+    const isFlooded = topic === 'block' && bytes.length < this.#floodsBelowBytes && recipients.length > 0
     return recipients.length + (isFlooded ? this.#flood(bytes, recipients.map(String)) : 0)
   }
 

@@ -496,6 +496,9 @@ spec:
                         scores:
                           type: boolean
                           description: Peers that misbehave are disconnected and banned. On unless `false`.
+                        floodPublish:
+                          type: boolean
+                          description: "Gossipsub sends a node's own messages to all its peers. Default: only blocks below 14 KiB."
                         requestLimits:
                           type: boolean
                           description: Each peer has a budget of requests, priced by items and bytes. On unless `false`.
