@@ -32,7 +32,7 @@ export interface SnapshotSyncerParts extends Pick<SyncerParts, 'verify' | 'now'>
 export class SnapshotSyncer {
   readonly #parts: SnapshotSyncerParts
   readonly #scheduler: SnapshotScheduler
-  readonly #assembly: SnapshotAssembly
+  #assembly: SnapshotAssembly
   readonly #stopped = new AbortController()
   #timer: NodeJS.Timeout | undefined
 
@@ -67,9 +67,10 @@ export class SnapshotSyncer {
   #run(effect: SnapshotEffect): void {
     switch (effect.kind) {
       case 'request':
-        this.#fetch(effect.peer, effect.part)
-          .then(event => this.#feed(event))
-          .catch(this.#parts.events.onError)
+        this.#request(effect.peer, effect.part).catch(this.#parts.events.onError)
+        break
+      case 'restart':
+        this.#assembly = new SnapshotAssembly(this.#parts.chain, this.#parts.verify)
         break
       case 'punish':
         this.#parts.events.onMisbehaviour(effect.peer, 'sync-wrong-snapshot')
@@ -87,15 +88,21 @@ export class SnapshotSyncer {
     this.#parts.onEnd(outcome)
   }
 
+  async #request(peer: PeerId, part: SnapshotPart): Promise<void> {
+    const assembly = this.#assembly
+    const event = await this.#fetch(peer, part, assembly)
+    if (assembly === this.#assembly) this.#feed(event)
+  }
+
   /** Rejects only when the store fails. */
-  async #fetch(peer: PeerId, part: SnapshotPart): Promise<SnapshotEvent> {
+  async #fetch(peer: PeerId, part: SnapshotPart, assembly: SnapshotAssembly): Promise<SnapshotEvent> {
     const { events, store } = this.#parts
     const answer = await this.#ask(peer, part).catch(reasonOf)
     if (typeof answer === 'string') {
       events.onRequest('snapshot', answer)
       return { kind: answer === 'malformed' ? 'refuted' : 'unserved', peer }
     }
-    const verified = await this.#assembly.add(part, answer).catch(error => {
+    const verified = await assembly.add(part, answer).catch(error => {
       if (!(error instanceof DecodeError)) throw error
     })
     events.onRequest('snapshot', verified ? 'answered' : 'malformed')

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import type { SnapshotPart } from './assembly.ts'
 import {
   CHECKPOINT_WAIT_MS,
+  MAX_SNAPSHOT_CERTIFICATES,
   MAX_SNAPSHOT_REQUESTS,
   SNAPSHOT_RETRY_MS,
   SNAPSHOT_STALL_MS,
@@ -46,6 +47,26 @@ test('retries a peer that did not serve, and gives up although it reconnects', (
   for (const event of [{ kind: 'gone', peer: 'a' } as const, tick, status('a')])
     scheduler.step(event, SNAPSHOT_STALL_MS - 1)
   expect(scheduler.step(tick, SNAPSHOT_STALL_MS)).toEqual([{ kind: 'abandon', reason: 'no peer serves the snapshot' }])
+})
+
+test('takes the certificate of another peer when nobody serves the snapshot of the first', () => {
+  const scheduler = withPeers('stale', 'honest')
+  scheduler.step({ kind: 'verified', peer: 'stale', next: [part('old')] }, 0)
+  scheduler.step({ kind: 'unserved', peer: 'honest' }, 0)
+  const later = SNAPSHOT_STALL_MS
+  expect(scheduler.step(tick, later)).toEqual([{ kind: 'restart' }, request('honest', checkpoint)])
+  expect(scheduler.step({ kind: 'verified', peer: 'honest', next: [] }, later)).toEqual([{ kind: 'install' }])
+})
+
+test('gives up after a few stale certificates', () => {
+  const scheduler = withPeers(...'abcdefgh')
+  let peer = 'a'
+  for (let tried = 1; tried <= MAX_SNAPSHOT_CERTIFICATES; tried++) {
+    scheduler.step({ kind: 'verified', peer, next: [part('old')] }, (tried - 1) * SNAPSHOT_STALL_MS)
+    const last = scheduler.step(tick, tried * SNAPSHOT_STALL_MS).at(-1)!
+    expect(last.kind).toBe(tried < MAX_SNAPSHOT_CERTIFICATES ? 'request' : 'abandon')
+    if (last.kind === 'request') peer = last.peer
+  }
 })
 
 test('gives up soon after its first peer when none has a checkpoint', () => {

@@ -14,6 +14,9 @@ export const SNAPSHOT_STALL_MS = 15_000
 /** Pause for a peer that did not deliver. Long enough that its rate limit never takes the retries for an offence. */
 export const SNAPSHOT_RETRY_MS = 2_500
 
+/** Certificates that are tried. A valid one may be so old that no peer keeps its state. */
+export const MAX_SNAPSHOT_CERTIFICATES = 3
+
 export type SnapshotEvent =
   /** `finalized`: the height that the peer claims. */
   | { readonly kind: 'status'; readonly peer: PeerId; readonly finalized: number }
@@ -28,6 +31,8 @@ export type SnapshotEvent =
 export type SnapshotEffect =
   | { readonly kind: 'request'; readonly peer: PeerId; readonly part: SnapshotPart }
   | { readonly kind: 'punish'; readonly peer: PeerId }
+  /** Forget all parts, and the open requests, which then end without an event. */
+  | { readonly kind: 'restart' }
   | { readonly kind: 'install' }
   | { readonly kind: 'abandon'; readonly reason: string }
 
@@ -43,13 +48,16 @@ export class SnapshotScheduler {
   readonly #aloneMs: number
   readonly #sources = new Map<PeerId, Source>()
   readonly #liars = new Set<PeerId>()
+  /** The peers whose certificates were used. */
+  readonly #choosers = new Set<PeerId>()
   readonly #open = new Map<PeerId, SnapshotPart>()
   /** Depth first, so it holds a few parts for each level of the state's tree. */
-  readonly #wanted: SnapshotPart[] = [{ kind: 'checkpoint' }]
+  #wanted: SnapshotPart[] = [{ kind: 'checkpoint' }]
   /** The start, the last verified part, or the end of a time alone. */
   #waitingSince: Millis
   #isAlone = true
   #sawCheckpoint = false
+  #hasCertificate = false
   #hasEnded = false
 
   /** `aloneMs`: how long to wait without any peer. */
@@ -61,9 +69,10 @@ export class SnapshotScheduler {
   step(event: SnapshotEvent, now: Millis): SnapshotEffect[] {
     if (this.#hasEnded) return []
     this.#take(event, now)
+    const restart = this.#restartIfStalled(now)
     const end = this.#end(now)
     this.#hasEnded = end !== undefined
-    const effects = end ? [end] : this.#plan(now)
+    const effects = end ? [end] : [...restart, ...this.#plan(now)]
     return event.kind === 'refuted' ? [{ kind: 'punish', peer: event.peer }, ...effects] : effects
   }
 
@@ -76,6 +85,8 @@ export class SnapshotScheduler {
         this.#sources.delete(event.peer)
         break
       case 'verified':
+        if (!this.#hasCertificate) this.#choosers.add(event.peer)
+        this.#hasCertificate = true
         this.#open.delete(event.peer)
         this.#wanted.unshift(...event.next)
         this.#waitingSince = now
@@ -115,6 +126,18 @@ export class SnapshotScheduler {
     source.retryAt = now + SNAPSHOT_RETRY_MS
   }
 
+  /** Begins again with the certificate of another peer. */
+  #restartIfStalled(now: Millis): SnapshotEffect[] {
+    const isStalled = this.#hasCertificate && now - this.#waitingSince >= SNAPSHOT_STALL_MS
+    if (!isStalled || this.#choosers.size >= MAX_SNAPSHOT_CERTIFICATES) return []
+    if (!this.#sources.values().some(({ id, finalized }) => finalized > 0 && !this.#choosers.has(id))) return []
+    this.#open.clear()
+    this.#wanted = [{ kind: 'checkpoint' }]
+    this.#hasCertificate = false
+    this.#waitingSince = now
+    return [{ kind: 'restart' }]
+  }
+
   #end(now: Millis): SnapshotEffect | undefined {
     if (this.#wanted.length + this.#open.size === 0) return { kind: 'install' }
     const after = (limitMs: number, reason: string): SnapshotEffect | undefined =>
@@ -127,6 +150,7 @@ export class SnapshotScheduler {
   #plan(now: Millis): SnapshotEffect[] {
     return [...this.#sources.values()]
       .filter(({ id, finalized, retryAt }) => finalized > 0 && retryAt <= now && !this.#open.has(id))
+      .filter(({ id }) => this.#hasCertificate || !this.#choosers.has(id))
       .sort((a, b) => a.failures - b.failures || a.asked - b.asked || b.finalized - a.finalized)
       .slice(0, Math.min(this.#wanted.length, MAX_SNAPSHOT_REQUESTS - this.#open.size))
       .map(source => this.#request(source))
