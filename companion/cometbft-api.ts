@@ -4,6 +4,7 @@ import { WebSocket } from 'ws'
 import { z } from 'zod'
 import { cometbft } from '../clients/cometbft.ts'
 import { pause } from '../foundation/pause.ts'
+import { HttpError } from '../node/http/errors.ts'
 import type { Submission, TransactionView } from '../node/http/view.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { type JsonRequestOptions, postJson } from './json-request.ts'
@@ -13,6 +14,8 @@ const limits: JsonRequestOptions = { withinMs: 3_000, maxBytes: 64 * 1_024 * 1_0
 const BLOCKS_PER_REQUEST = 20
 /** Transactions that `unconfirmed_txs` returns at most. */
 const MAX_PENDING = 100
+/** A transaction leaves the pool a moment before it is in the index. */
+const INDEXING_MS = 250
 const START_RETRY_MS = 100
 const RECONNECT_MS = 1_000
 /** Of a commit's signature: for the block, not for none. */
@@ -60,7 +63,7 @@ const schemas = {
     ),
   }),
   num_unconfirmed_txs: z.object({ total: count, total_bytes: count }),
-  unconfirmed_txs: z.object({ txs: z.array(base64).nullable() }),
+  unconfirmed_txs: z.object({ total: count, txs: z.array(base64).nullable() }),
   broadcast_tx_sync: z.object({ code: z.int(), log: z.string(), hash }),
   tx: z.object({ height: count }),
 }
@@ -68,7 +71,7 @@ type Method = keyof typeof schemas
 type Answer<M extends Method> = z.infer<(typeof schemas)[M]>
 
 const answerSchema = z.object({
-  result: z.unknown(),
+  result: z.unknown().optional(),
   error: z.object({ message: z.string(), data: z.string().default('') }).optional(),
 })
 
@@ -164,19 +167,29 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
       }
     },
     async transaction(id): Promise<TransactionView | undefined> {
-      const height = await heightOf(id)
-      if (height !== undefined) {
-        const [block] = await this.blocks(height, height)
-        return block && { id, state: 'included', block: block.hash, height, finalized: true }
+      let height = await heightOf(id)
+      if (height === undefined) {
+        if (await isPending(id)) return { id, state: 'pending' }
+        await pause(INDEXING_MS)
+        height = await heightOf(id)
       }
-      const { txs } = await ask('unconfirmed_txs', { limit: String(MAX_PENDING) })
-      return txs?.some(tx => idOf(tx) === id) ? { id, state: 'pending' } : undefined
+      const [block] = height === undefined ? [] : await this.blocks(height, height)
+      return block && { id, state: 'included', block: block.hash, height: block.height, finalized: true }
     },
     async start(onBlock, signal) {
       // Connections of peers wait meanwhile: a peer that is refused dials again only after 5 s.
       while (!signal.aborted && !(await ask('status').catch(() => undefined))) await pause(START_RETRY_MS, signal)
       void follow(`ws://${host}:${port}/websocket`, onBlock, signal)
     },
+  }
+
+  /** @throws HttpError when the client cannot tell */
+  async function isPending(id: string): Promise<boolean> {
+    const { txs, total } = await ask('unconfirmed_txs', { limit: String(MAX_PENDING) })
+    if (txs?.some(tx => idOf(tx) === id)) return true
+    if (total > MAX_PENDING)
+      throw new HttpError('busy', `CometBFT lists only ${MAX_PENDING} of its ${total} pending transactions`)
+    return false
   }
 
   async function heightOf(id: string): Promise<number | undefined> {

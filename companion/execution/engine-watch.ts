@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { pause } from '../../foundation/pause.ts'
 import type { Engine } from './engine.ts'
-import { ethereumBlock, ethereumNumber } from './ethereum-rpc.ts'
+import { EthereumError, ethereumBlock, ethereumNumber } from './ethereum-rpc.ts'
 import type { PatientRpc } from './patient-rpc.ts'
 
 const LOOK_EVERY_MS = 1_000
@@ -18,14 +18,14 @@ const poolSchema = z.object({ pending: ethereumNumber, queued: ethereumNumber })
 
 export class EngineWatch {
   readonly #rpc: PatientRpc
-  readonly #engine: Pick<Engine, 'chosen'>
+  readonly #engine: Pick<Engine, 'chosen' | 'buildFailure'>
   #mismatch: string | undefined
   /** Whether the client has taken a fork choice since it was started. */
   #hasStarted = false
   /** Transactions in its pool. */
   pooled = 0
 
-  constructor(rpc: PatientRpc, engine: Pick<Engine, 'chosen'>) {
+  constructor(rpc: PatientRpc, engine: Pick<Engine, 'chosen' | 'buildFailure'>) {
     this.#rpc = rpc
     this.#engine = engine
   }
@@ -37,7 +37,11 @@ export class EngineWatch {
 
   /** What is wrong with the client at this moment. */
   get failure(): string | undefined {
-    return this.#rpc.silence(this.#hasStarted ? FAILED_AFTER_MS : START_WITHIN_MS) ?? this.#mismatch
+    return (
+      this.#rpc.silence(this.#hasStarted ? FAILED_AFTER_MS : START_WITHIN_MS) ??
+      this.#mismatch ??
+      this.#engine.buildFailure
+    )
   }
 
   /** Resolves when the signal has aborted. */
@@ -55,8 +59,9 @@ export class EngineWatch {
   }
 
   async #look(): Promise<void> {
-    const { pending, queued } = await this.#rpc.ask(poolSchema, 'txpool_status')
-    this.pooled = pending + queued
+    const pool = await this.#rpc.attempt(poolSchema, 'txpool_status')
+    // Not every client has this method, and no verdict depends on it.
+    this.pooled = pool instanceof EthereumError ? 0 : pool.pending + pool.queued
     const { chosen } = this.#engine
     if (chosen === undefined) return
     const mismatch =
@@ -65,7 +70,9 @@ export class EngineWatch {
   }
 
   async #compare(tag: string, chosen: string): Promise<string | undefined> {
-    const { hash, number } = await this.#rpc.ask(ethereumBlock, 'eth_getBlockByNumber', tag, false)
+    const block = await this.#rpc.attempt(ethereumBlock, 'eth_getBlockByNumber', tag, false)
+    if (block instanceof EthereumError) return block.message
+    const { hash, number } = block
     return `0x${hash}` === chosen ? undefined : `shows block ${number} 0x${hash} as \`${tag}\` instead of ${chosen}`
   }
 }

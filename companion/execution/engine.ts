@@ -10,7 +10,7 @@ import type {
   PayloadOrGenesis,
   PayloadRequest,
 } from '../../node/execution/port.ts'
-import { ethereumBlock } from './ethereum-rpc.ts'
+import { EthereumError, ethereumBlock } from './ethereum-rpc.ts'
 import type { PatientRpc } from './patient-rpc.ts'
 import {
   decodePayload,
@@ -29,7 +29,7 @@ const statusSchema = z.object({
   status: z.enum(['VALID', 'INVALID', 'SYNCING', 'ACCEPTED']),
   validationError: z.string().nullish(),
 })
-const updatedSchema = z.object({ payloadStatus: statusSchema })
+const updatedSchema = z.object({ payloadStatus: statusSchema }).transform(answer => answer.payloadStatus)
 type PayloadStatus = z.infer<typeof statusSchema>
 type PayloadHeader = Pick<ExecutionPayload, 'blockHash' | 'timestamp'>
 
@@ -44,6 +44,8 @@ export class Engine implements ExecutionPort {
   #genesis: PayloadHeader | undefined
   /** The fork choice that the client has confirmed; undefined before the first, and while it changes. */
   chosen: TaggedBlocks | undefined
+  /** Why the client did not build the last payload that it was asked for. */
+  buildFailure: string | undefined
 
   /** `onRefusal`: the client refuses a block that a validator has signed. */
   constructor(rpc: PatientRpc, onRefusal: (reason: string) => void) {
@@ -52,7 +54,7 @@ export class Engine implements ExecutionPort {
   }
 
   /** Not by `engine_getPayload`, which returns an empty block unless the client was given enough time (ADR 22). */
-  async build({ parent, producer, timestamp, maxBytes }: PayloadRequest): Promise<Payload> {
+  async build({ parent, producer, timestamp, maxBytes }: PayloadRequest): Promise<Payload | undefined> {
     const below = await this.#headerOf(parent)
     const attributes = {
       timestamp: quantity(Math.max(Number(below.timestamp) + 1, Math.floor(timestamp / 1_000))),
@@ -61,9 +63,12 @@ export class Engine implements ExecutionPort {
       withdrawals: [],
     }
     /** `null`: the client selects them. */
-    const buildWith = async (transactions: readonly string[] | null): Promise<Payload> => {
+    const buildWith = async (transactions: readonly string[] | null): Promise<Payload | undefined> => {
       const given = [below.blockHash, attributes, transactions, null]
-      const { executionPayload } = await this.#rpc.ask(builtSchema, 'testing_buildBlockV1', ...given)
+      const built = await this.#rpc.attempt(builtSchema, 'testing_buildBlockV1', ...given)
+      this.buildFailure = built instanceof EthereumError ? built.message : undefined
+      if (built instanceof EthereumError) return undefined
+      const { executionPayload } = built
       const payload = encodePayload(executionPayload)
       const taken = executionPayload.transactions
       if (payload.length <= maxBytes || taken.length === 0) return payload
@@ -112,7 +117,8 @@ export class Engine implements ExecutionPort {
   }
 
   async #newPayload(fields: ExecutionPayload): Promise<PayloadStatus> {
-    const send = (): Promise<PayloadStatus> => this.#rpc.ask(statusSchema, 'engine_newPayloadV2', fields)
+    const send = (): Promise<PayloadStatus> =>
+      this.#rpc.attempt(statusSchema, 'engine_newPayloadV2', fields).then(errorAsRefusal)
     const first = await send()
     if (first.status !== 'ACCEPTED') return first
     // The client has the parent but not its state, as after a crash. It computes the state when the parent becomes its head.
@@ -131,7 +137,7 @@ export class Engine implements ExecutionPort {
   async #forkchoiceUpdated({ latest, safe, finalized }: TaggedBlocks): Promise<PayloadStatus> {
     this.chosen = undefined
     const state = { headBlockHash: latest, safeBlockHash: safe, finalizedBlockHash: finalized }
-    return (await this.#rpc.ask(updatedSchema, 'engine_forkchoiceUpdatedV2', state, null)).payloadStatus
+    return errorAsRefusal(await this.#rpc.attempt(updatedSchema, 'engine_forkchoiceUpdatedV2', state, null))
   }
 
   /** Of a block that the client has. */
@@ -146,6 +152,9 @@ export class Engine implements ExecutionPort {
     return { blockHash: `0x${hash}`, timestamp: quantity(timestamp) }
   }
 }
+
+const errorAsRefusal = (answer: PayloadStatus | EthereumError): PayloadStatus =>
+  answer instanceof EthereumError ? { status: 'INVALID', validationError: `it ${answer.message}` } : answer
 
 const reasonOf = ({ status, validationError }: PayloadStatus): string | undefined =>
   status === 'VALID' ? undefined : validationError || `it answered ${status}`

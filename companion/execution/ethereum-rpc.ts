@@ -28,7 +28,7 @@ export const ethereumBlock = z.object({
 })
 
 const answerSchema = z.object({
-  result: z.unknown(),
+  result: z.unknown().optional(),
   error: z.object({ code: z.int(), message: z.string() }).optional(),
 })
 

@@ -3,11 +3,14 @@
 import type { z } from 'zod'
 import { pause } from '../../foundation/pause.ts'
 import { steadyNow } from '../../node/clock.ts'
-import { ETHEREUM_ANSWER_WITHIN_MS, type EthereumRpc } from './ethereum-rpc.ts'
+import { ETHEREUM_ANSWER_WITHIN_MS, EthereumError, type EthereumRpc } from './ethereum-rpc.ts'
 
 const RETRY_MS = 200
 /** Blocks and votes queue up behind a call, and a client that hangs must not go unnoticed because it recovers. */
 const GIVE_UP_AFTER_MS = { starting: 120_000, running: 16_000 }
+
+/** An error that the client gives so often in a row is its answer. */
+const MAX_ERRORS = 5
 
 interface Call {
   readonly method: string
@@ -39,8 +42,28 @@ export class PatientRpc {
     return oldest && steadyNow() - oldest.since > afterMs ? describe(oldest) : undefined
   }
 
-  /** @throws the reason of the signal once it has aborted */
-  async ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
+  /** For calls without which the node cannot work. @throws the reason of the signal once it has aborted */
+  ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
+    return this.#repeat(method, () => this.#rpc.ask(schema, method, ...params))
+  }
+
+  /** As `ask`, but resolves with an error that the client keeps answering with. */
+  attempt<S extends z.ZodType>(
+    schema: S,
+    method: string,
+    ...params: readonly unknown[]
+  ): Promise<z.infer<S> | EthereumError> {
+    let errors = 0
+    return this.#repeat(method, () =>
+      this.#rpc.ask(schema, method, ...params).catch(error => {
+        errors = error instanceof EthereumError ? errors + 1 : 0
+        if (errors < MAX_ERRORS) throw error
+        return new EthereumError(`answers ${method} with an error: ${error.message}`)
+      }),
+    )
+  }
+
+  async #repeat<T>(method: string, send: () => Promise<T>): Promise<T> {
     const call: Call = { method, since: steadyNow(), error: 'no answer yet' }
     this.#waiting.add(call)
     try {
@@ -49,7 +72,7 @@ export class PatientRpc {
         this.#signal.throwIfAborted()
         const sentAt = steadyNow()
         try {
-          return await this.#rpc.ask(schema, method, ...params)
+          return await send()
         } catch (error) {
           const { message, cause } = error as Error
           call.error = cause instanceof Error ? `${message}: ${cause.message}` : message

@@ -27,7 +27,7 @@ export class Payloads {
     this.#store = store
   }
 
-  /** The body of a block on the head; undefined when the client refuses the head. */
+  /** The body of a block on the head; undefined when the client refuses the head or builds no payload. */
   async build(key: SigningKey, timestamp: Millis): Promise<SignedTransaction[] | undefined> {
     const chain = this.#chain
     if (!(await this.follow())) return undefined
@@ -37,7 +37,7 @@ export class Payloads {
       timestamp,
       maxBytes: payloadRoom(chain.genesis.maxBlockBytes),
     })
-    return carriersOf(payload, key, chain.account(key.publicKey).nonce, chain.domain)
+    return payload && carriersOf(payload, key, chain.account(key.publicKey).nonce, chain.domain)
   }
 
   /** Has the client execute the payload of a block before the chain takes it. Undefined unless the client refuses it. */

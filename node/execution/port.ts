@@ -19,8 +19,8 @@ export type PayloadChoice = Readonly<Record<'head' | 'justified' | 'finalized', 
 
 /** The node makes one call at a time. Calls wait while the client does not answer, and reject only when the process stops. */
 export interface ExecutionPort {
-  /** A payload with transactions from the client's pool. */
-  build(request: PayloadRequest): Promise<Payload>
+  /** A payload with transactions from the client's pool; undefined when the client cannot build one. */
+  build(request: PayloadRequest): Promise<Payload | undefined>
   /** False for a payload that the client has not executed, or has lost in a crash. */
   has(payload: Payload): Promise<boolean>
   /** Executes a payload on a parent that the client has; the head stays. Returns why it is invalid, or undefined. */

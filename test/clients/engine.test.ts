@@ -56,8 +56,8 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     folder.remove()
   })
 
-  const build = (producer = '1', maxBytes = 1_000_000): Promise<Payload> =>
-    engine.build({ parent: head, producer: producer.repeat(64), timestamp: 0, maxBytes })
+  const build = async (producer = '1', maxBytes = 1_000_000): Promise<Payload> =>
+    (await engine.build({ parent: head, producer: producer.repeat(64), timestamp: 0, maxBytes }))!
 
   async function choose(payload: PayloadOrGenesis, by = engine): Promise<void> {
     await by.choose({ head: payload, justified: 'genesis', finalized: 'genesis' })
@@ -93,6 +93,19 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     expect(await engine.execute(good, 'genesis')).toContain('its parent is not the genesis block')
     expect(await engine.has(good)).toBe(false)
     expect(refusals.splice(0)).toHaveLength(2)
+  })
+
+  test('reports the errors that geth answers with, and goes on', async () => {
+    const [own, other] = [await build(), await build('2')]
+    const watch = new EngineWatch(rpc, engine)
+    const onUnknownParent = { parent: other, producer: '1'.repeat(64), timestamp: 0, maxBytes: 1_000_000 }
+    expect(await engine.build(onUnknownParent)).toBeUndefined()
+    expect(watch.failure).toContain('answers testing_buildBlockV1 with an error: ')
+    await append(own)
+    await engine.choose({ head, justified: other, finalized: other })
+    expect(refusals.splice(0)).toEqual([expect.stringContaining('answers engine_forkchoiceUpdatedV2 with an error: ')])
+    await append(await build())
+    expect(watch.failure).toBeUndefined()
   })
 
   test('reverts more blocks than the 128 states that geth keeps by default', async () => {
