@@ -1,8 +1,8 @@
 // Asks a consensus client of Ethereum (github.com/ethereum/beacon-APIs). Slots can be empty, and the API has no heights: the height
 // of a block is the number of its ancestors, which the companion counts.
 import { z } from 'zod'
-import { dropOldest } from '../foundation/bounded-map.ts'
 import type { ChainApi, ClientBlock } from './chain-api.ts'
+import { CountedBlocks, MAX_COUNTED_BLOCKS } from './counted-blocks.ts'
 import { getJson } from './json-request.ts'
 import {
   parseAnswer,
@@ -11,9 +11,6 @@ import {
   standardLimits,
   withoutTransactions,
 } from './standard-api.ts'
-
-/** Blocks that are kept, and the longest chain that is counted after a start: a week of slots of 12 s. */
-const MAX_BLOCKS = 50_000
 
 const count = z
   .string()
@@ -41,8 +38,9 @@ interface BeaconFacts {
   readonly slotMs: number
 }
 
-export function beaconApi({ config: { client, genesisHash }, peerAt }: StandardApiParts): ChainApi {
-  const known = new Map<string, ClientBlock>()
+export function beaconApi({ config: { client, genesisHash, dataDir }, peerAt }: StandardApiParts): ChainApi {
+  /** Read at the first request, which comes after a wipe. */
+  let known: CountedBlocks
   let head: ClientBlock | undefined
   let facts: BeaconFacts | undefined
 
@@ -56,13 +54,15 @@ export function beaconApi({ config: { client, genesisHash }, peerAt }: StandardA
   })
 
   /** This block and its ancestors, down to a known one or to the genesis, lowest first. */
-  async function unknownUpTo(newest: BeaconHeader): Promise<BeaconHeader[]> {
+  async function unknownUpTo(newest: BeaconHeader, onAnswer?: () => void): Promise<BeaconHeader[]> {
     const unknown: BeaconHeader[] = []
-    for (let next = newest; next.header.message.slot > 0 && !known.has(next.root); ) {
-      if (unknown.push(next) > MAX_BLOCKS) throw new Error(`more than ${MAX_BLOCKS} blocks are too many to count`)
+    for (let next = newest; next.header.message.slot > 0 && !known.get(next.root); ) {
+      if (unknown.push(next) > MAX_COUNTED_BLOCKS)
+        throw new Error(`more than ${MAX_COUNTED_BLOCKS} blocks are too many to count`)
       const parent = next.header.message.parent_root
-      if (known.has(parent)) break
+      if (known.get(parent)) break
       next = (await ask(headerSchema, `beacon/headers/0x${parent}`)).data
+      onAnswer?.()
     }
     return unknown.reverse()
   }
@@ -70,19 +70,19 @@ export function beaconApi({ config: { client, genesisHash }, peerAt }: StandardA
   function keep({ root: hash, header: { message } }: BeaconHeader, { genesisAt, slotMs }: BeaconFacts): void {
     const { hash: parent = genesisHash, height = 0 } = known.get(message.parent_root) ?? {}
     const timestamp = genesisAt + message.slot * slotMs
-    known.set(hash, { hash, parent, height: height + 1, timestamp, producer: '', transactionCount: 0 })
-    dropOldest(known, MAX_BLOCKS)
+    known.add({ hash, parent, height: height + 1, timestamp })
   }
 
   return {
     ...withoutTransactions,
-    async head() {
+    async head(onAnswer) {
+      known ??= new CountedBlocks(dataDir)
       facts ??= await readFacts()
       // First, so that it is an ancestor of the head.
       const checkpoints = await ask(checkpointsSchema, 'beacon/states/head/finality_checkpoints')
       const { data, execution_optimistic } = await ask(headerSchema, 'beacon/headers/head')
       if (execution_optimistic) throw new Error('its execution client has not validated its head')
-      for (const header of await unknownUpTo(data)) keep(header, facts)
+      for (const header of await unknownUpTo(data, onAnswer)) keep(header, facts)
       head = known.get(data.root)
       const final = known.get(checkpoints.data.finalized.root)
       return {

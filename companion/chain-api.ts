@@ -33,7 +33,8 @@ export type ClientPeer = Pick<PeerStatus, 'id' | 'address' | 'direction'>
 export interface ChainApi {
   /** Whether `start` calls `onBlock` soon after each new block. Otherwise nobody knows when a block arrived. */
   readonly reportsBlocks: boolean
-  head(): Promise<ClientHead>
+  /** Where this takes many requests, it calls `onAnswer` after each. */
+  head(onAnswer?: () => void): Promise<ClientHead>
   /** Blocks of the main chain, lowest first; fewer where the client has none. */
   blocks(from: number, to: number): Promise<readonly ClientBlock[]>
   /** Ids of the transactions of a block, 64 lowercase hex digits. Where reorgs occur, also of a reverted block. */

@@ -1,26 +1,69 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ClientWatch, type ClientWatchParts } from './client-watch.ts'
 
-test('a block is reported once, also when the client leaves its branch and returns to it', async () => {
-  let chain = ['a1']
-  const reported: string[] = []
-  const blocks = () => chain.map((hash, below) => ({ hash, height: below + 1, parent: chain[below - 1], timestamp: 0 }))
+const MS_PER_BLOCK = 20
+const named = (letter: string, length: number): string[] =>
+  Array.from({ length }, (_, below) => `${letter}${below + 1}`)
+
+/** A client whose chain is a list of hashes. Time passes only while it answers. */
+async function watched() {
+  const client = { chain: ['a1'], now: 0, fails: false }
+  const seen = { blocks: [] as string[], reorgs: [] as object[], silence: false }
+  const blocks = () =>
+    client.chain.map((hash, below) => {
+      return { hash, height: below + 1, parent: client.chain[below - 1], timestamp: 0, transactionCount: 1 }
+    })
+  const slowly = async <T>(answer: T[]): Promise<T[]> => {
+    client.now += answer.length * MS_PER_BLOCK
+    seen.silence ||= watch.hasAnswered && watch.silence !== undefined
+    if (client.fails) throw new Error('no such block')
+    return answer
+  }
   const api = {
     start: async () => {},
     head: async () => blocks().at(-1),
-    blocks: async (from: number, to: number) => blocks().slice(from - 1, to),
-    transactions: async () => [],
+    blocks: (from: number, to: number) => slowly(blocks().slice(from - 1, to)),
+    transactions: ({ hash }: { hash: string }) => slowly([`in ${hash}`]),
     peers: async () => [],
     pool: async () => ({ count: 0, bytes: 0 }),
   }
-  const observer = { head() {}, block: ({ hash }: { hash: string }) => reported.push(hash) }
-  const watch = new ClientWatch({ api, observer, now: () => 0, connections: () => [] } as unknown as ClientWatchParts)
-  onTestFinished(() => watch.stop())
-  await watch.start()
-  for (const hashes of ['a1 a2', 'a1 b2 b3', 'a1 a2 a3 a4']) {
-    chain = hashes.split(' ')
-    watch.hurry()
-    await vi.waitUntil(() => watch.head?.hash === chain.at(-1), 30_000)
+  const observer = {
+    head: (_: unknown, { reverted }: { reverted: string[] }, returned: number) =>
+      reverted.length > 0 && seen.reorgs.push({ depth: reverted.length, returned }),
+    block: ({ hash }: { hash: string }) => seen.blocks.push(hash),
   }
-  expect(reported).toEqual(['a1', 'a2', 'b2', 'b3', 'a3', 'a4'])
+  const parts = { api, observer, now: () => client.now, connections: () => [] }
+  const watch: ClientWatch = new ClientWatch(parts as unknown as ClientWatchParts)
+  onTestFinished(() => watch.stop())
+  const lookUntil = (isDone: () => unknown) =>
+    vi.waitUntil(() => isDone() || watch.hurry(), { timeout: 30_000, interval: 1 })
+  const moveTo = async (chain: string[]): Promise<void> => {
+    client.chain = chain
+    await lookUntil(() => watch.head?.hash === chain.at(-1))
+  }
+  await watch.start()
+  await lookUntil(() => watch.hasAnswered)
+  return { client, seen, watch, moveTo, lookUntil }
+}
+
+test('a block is reported once, also when the client leaves its branch and returns to it', async () => {
+  const { seen, moveTo } = await watched()
+  for (const hashes of ['a1 a2', 'a1 b2 b3', 'a1 a2 a3 a4']) await moveTo(hashes.split(' '))
+  expect(seen.blocks).toEqual(['a1', 'a2', 'b2', 'b3', 'a3', 'a4'])
+})
+
+test('a client is not silent while a deep reorg is read', async () => {
+  const { seen, moveTo } = await watched()
+  await moveTo(named('a', 500))
+  await moveTo(named('b', 600))
+  expect(seen).toMatchObject({ silence: false, reorgs: [{ depth: 500, returned: 500 }] })
+})
+
+test('a client that names its head but fails to show its blocks is silent, with the reason', async () => {
+  const { client, watch, lookUntil } = await watched()
+  Object.assign(client, { chain: named('a', 50), fails: true })
+  expect(await lookUntil(() => watch.failure)).toBe('no such block')
+  client.fails = false
+  await lookUntil(() => watch.silence === undefined)
+  expect(watch.head?.hash).toBe('a50')
 })

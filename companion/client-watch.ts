@@ -2,7 +2,6 @@
 // second without one.
 import { type BlockRef, type PeerStatus, UNSEEN } from '../api/observation.ts'
 import { dropOldest } from '../foundation/bounded-map.ts'
-import { pause } from '../foundation/pause.ts'
 import type { Observer } from '../node/observe/observer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 
@@ -14,7 +13,7 @@ const PEERS_EVERY_MS = 5_000
 /** Blocks that the status lists. */
 const LISTED_BLOCKS = 64
 /** Blocks of one question: a client that catches up answers several, and its height in between is right. */
-const BLOCKS_AT_ONCE = 100
+const BLOCKS_AT_ONCE = 40
 /**
  * Blocks that are kept, and the most that one look reports: a client that synchronises a long chain commits thousands in a second.
  * A deeper reorganisation is reported with this depth.
@@ -22,6 +21,8 @@ const BLOCKS_AT_ONCE = 100
 const KEPT_BLOCKS = 2_000
 /** A block that is older when it is first seen was synchronised, not gossiped. */
 const FRESH_MS = 5_000
+/** Failed looks in a row after which only a complete one counts as an answer. A reorg or a pause can make one fail. */
+const MAX_FAILED_LOOKS = 3
 /** The client counts as silent after this. */
 const SILENT_AFTER_MS = 4_000
 /** ... and as unable to run after this, which is longer than the delays of a busy machine. */
@@ -44,11 +45,13 @@ export class ClientWatch {
   /** When the client was started; undefined before that. */
   #startedAt: number | undefined
   readonly #ended = new AbortController()
-  #waiting = new AbortController()
+  /** Ends the wait for the next look. Not a signal: each abort would build two errors with their stacks. */
+  #wake = (): void => {}
   #answeredAt: number | undefined
   /** When the client answered with the head that is shown. */
   #headAt: number | undefined
   #error = 'no answer yet'
+  #failedLooks = 0
   #peersAt = 0
   #isDue = false
   #peers = new Map<string, Peer>()
@@ -74,13 +77,13 @@ export class ClientWatch {
 
   stop(): void {
     this.#ended.abort()
-    this.#waiting.abort()
+    this.hurry()
   }
 
   /** Asks again now. */
   hurry(): void {
     this.#isDue = true
-    this.#waiting.abort()
+    this.#wake()
   }
 
   /** Undefined before the first block. */
@@ -132,33 +135,42 @@ export class ClientWatch {
       try {
         await this.#look()
         this.#answeredAt = this.#parts.now()
+        this.#failedLooks = 0
       } catch (error) {
+        this.#failedLooks++
         const { message, cause } = error as Error
         this.#error = cause instanceof Error ? `${message}: ${cause.message}` : message
       }
       if (this.#isDue) continue
-      this.#waiting = new AbortController()
       const wasReported = this.#parts.api.reportsBlocks && this.head !== before
-      await pause(wasReported ? LOOK_AFTER_BLOCK_MS : LOOK_EVERY_MS, this.#waiting.signal)
+      const { promise, resolve } = Promise.withResolvers<void>()
+      const timer = setTimeout(resolve, wasReported ? LOOK_AFTER_BLOCK_MS : LOOK_EVERY_MS)
+      this.#wake = resolve
+      await promise
+      clearTimeout(timer)
     }
   }
 
-  /** Before the first look is complete, its figures are not those of the client. */
+  /** A look has advanced. That does not count before the first one is complete, or while all fail at a later question. */
   #heard(): void {
-    if (this.hasAnswered) this.#answeredAt = this.#parts.now()
+    if (this.hasAnswered && this.#failedLooks < MAX_FAILED_LOOKS) this.#answeredAt = this.#parts.now()
   }
 
   async #look(): Promise<void> {
     const { api, now } = this.#parts
-    const { hash, height, version, finalized } = await api.head()
+    const { hash, height, version, finalized } = await api.head(() => this.#heard())
     const headAt = now()
     this.#heard()
     this.version = version
-    if (hash !== undefined && hash !== this.head?.hash) await this.#follow(height)
+    const isNew = hash !== undefined && hash !== this.head?.hash
+    if (isNew) await this.#follow(height)
     this.#headAt = headAt
     if (finalized && finalized.hash !== this.finalized?.hash) this.#finalize(finalized)
-    if (this.#arePeersDue()) this.#comparePeers(await api.peers())
-    this.pool = await api.pool()
+    const arePeersDue = this.#arePeersDue()
+    if (arePeersDue) this.#comparePeers(await api.peers())
+    // While empty blocks follow each other, an empty pool is checked only as often as the peers.
+    const isIdle = isNew && this.head?.transactionCount === 0 && this.pool.count === 0
+    if (arePeersDue || !isIdle) this.pool = await api.pool()
   }
 
   #arePeersDue(): boolean {
@@ -178,48 +190,65 @@ export class ClientWatch {
     const last = this.head
     if (last && height <= last.height) return this.#reorganise(height)
     const oldest = height - (last ? KEPT_BLOCKS : LISTED_BLOCKS) + 1
-    let from = Math.max(oldest, (last?.height ?? 0) + 1)
-    while (from <= height && !this.#ended.signal.aborted) {
-      const blocks = await this.#parts.api.blocks(from, Math.min(height, from + BLOCKS_AT_ONCE - 1))
-      this.#heard()
-      const [first, newest] = [blocks[0], blocks.at(-1)]
-      if (first === undefined || newest === undefined) return
+    for await (const blocks of this.#read(Math.max(oldest, (last?.height ?? 0) + 1), height)) {
+      const first = blocks[0]!
       if (first.height - 1 === this.head?.height && first.parent !== this.head.hash) return this.#reorganise(height)
       this.#report(blocks)
-      from = newest.height + 1
+    }
+  }
+
+  /** Blocks of the main chain, lowest first, in batches that are not empty. */
+  async *#read(from: number, to: number): AsyncGenerator<readonly ClientBlock[]> {
+    for (let next = from; next <= to && !this.#ended.signal.aborted; ) {
+      const blocks = await this.#parts.api.blocks(next, Math.min(to, next + BLOCKS_AT_ONCE - 1))
+      this.#heard()
+      if (blocks.length === 0) return
+      yield blocks
+      next = blocks.at(-1)!.height + 1
     }
   }
 
   /** The client left blocks for others, up to this height. */
   async #reorganise(height: number): Promise<void> {
-    const { api, observer } = this.#parts
-    const before = this.#chain
-    const isKept = async (block: ClientBlock): Promise<boolean> => {
-      const [now] = block.height > height ? [] : await api.blocks(block.height, block.height)
-      return now?.hash === block.hash
-    }
-    // All blocks up to the fork are kept, and none above it.
-    let [left, end] = [0, before.length]
-    while (left < end) {
-      const middle = Math.floor((left + end) / 2)
-      if (await isKept(before[middle]!)) end = middle
-      else left = middle + 1
-    }
-    const lowest = before[left - 1]
+    const reverted = await this.#reverted(height)
+    const lowest = reverted.at(-1)
     if (lowest === undefined) return
     const ancestor = { hash: lowest.parent, height: lowest.height - 1 }
-    const branch = await api.blocks(lowest.height, height)
+    const batches = await Array.fromAsync(this.#read(lowest.height, Math.min(height, this.head!.height + KEPT_BLOCKS)))
+    const branch = batches.flat()
     const newest = branch.at(-1)
     if (newest === undefined) return
-    const reverted = before.slice(0, left)
-    const included = new Set((await Promise.all(branch.map(block => api.transactions(block)))).flat())
-    const returned = (await Promise.all(reverted.map(block => api.transactions(block))))
-      .flat()
-      .filter(id => !included.has(id))
-    this.#heard()
-    this.#chain = before.slice(left)
+    if (branch.some((block, index) => index > 0 && block.parent !== branch[index - 1]!.hash))
+      throw new Error('a reorg changed the chain while it was read')
+    const returned = (await this.#transactionsOf(reverted)).difference(await this.#transactionsOf(branch))
+    this.#chain = this.#chain.slice(reverted.length)
     this.#take(branch)
-    observer.head({ ...newest, work: 0n }, { reverted: reverted.map(({ hash }) => hash), ancestor }, returned.length)
+    const reorg = { reverted: reverted.map(({ hash }) => hash), ancestor }
+    this.#parts.observer.head({ ...newest, work: 0n }, reorg, returned.size)
+    if (newest.height < height) await this.#follow(height)
+  }
+
+  /** The kept blocks that are not in the client's chain of this height, newest first: all above the fork. */
+  async #reverted(height: number): Promise<readonly ClientBlock[]> {
+    let [left, end] = [0, this.#chain.length]
+    while (left < end) {
+      const middle = Math.floor((left + end) / 2)
+      const kept = this.#chain[middle]!
+      const [now] = kept.height > height ? [] : await this.#parts.api.blocks(kept.height, kept.height)
+      this.#heard()
+      if (now?.hash === kept.hash) end = middle
+      else left = middle + 1
+    }
+    return this.#chain.slice(0, left)
+  }
+
+  async #transactionsOf(blocks: readonly ClientBlock[]): Promise<Set<string>> {
+    const ids = new Set<string>()
+    for (const block of blocks.filter(({ transactionCount }) => transactionCount > 0)) {
+      for (const id of await this.#parts.api.transactions(block)) ids.add(id)
+      this.#heard()
+    }
+    return ids
   }
 
   #report(blocks: readonly ClientBlock[]): void {

@@ -5,7 +5,11 @@ import type { ChainApi, ChainApiParts } from './chain-api.ts'
 import type { JsonRequestOptions } from './json-request.ts'
 
 export interface StandardApiParts extends Pick<ChainApiParts, 'peerAt' | 'connections'> {
-  readonly config: { readonly genesisHash: string; readonly client: { readonly host: string; readonly api: number } }
+  readonly config: {
+    readonly dataDir: string
+    readonly genesisHash: string
+    readonly client: { readonly host: string; readonly api: number }
+  }
 }
 
 export const standardLimits: JsonRequestOptions = { withinMs: 3_000, maxBytes: 4 * 1_024 * 1_024 }

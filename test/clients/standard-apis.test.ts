@@ -1,6 +1,6 @@
 // The Beacon API and Substrate's RPC, with answers that were recorded from Lodestar 1.5.1 and Chopsticks 1.5.1.
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { appendFileSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
@@ -10,6 +10,7 @@ import type { StandardApi } from '../../api/protocols.ts'
 import { beaconApi } from '../../companion/beacon-api.ts'
 import type { StandardApiParts } from '../../companion/standard-api.ts'
 import { substrateApi } from '../../companion/substrate-api.ts'
+import { temporaryRoot } from '../local/testnet-folder.ts'
 
 const genesisHash = 'a'.repeat(64)
 
@@ -23,7 +24,9 @@ async function replay(api: StandardApi, change = (json: string) => json): Promis
   onTestFinished(() => void server.close())
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const client = { host: '127.0.0.1', api: (server.address() as AddressInfo).port }
-  return { config: { genesisHash, client }, peerAt: port => `behind ${port}`, connections: () => [] }
+  const { root: dataDir, remove } = temporaryRoot()
+  onTestFinished(remove)
+  return { config: { genesisHash, client, dataDir }, peerAt: port => `behind ${port}`, connections: () => [] }
 }
 
 test('beacon blocks have consecutive heights although slots are empty, and the times of their slots', async () => {
@@ -35,6 +38,18 @@ test('beacon blocks have consecutive heights although slots are empty, and the t
   // Slot 61.
   expect(blocks[27]).toMatchObject({ hash, timestamp: 1_798_187_820_000 })
   expect(await api.peers()).toMatchObject([{ id: 'behind 17500', direction: 'outbound' }])
+})
+
+test('a restarted companion does not count the blocks again, also after a crash cut its file off', async () => {
+  const parts = await replay('beacon')
+  let requests = 0
+  const [before, after] = [beaconApi(parts), beaconApi(parts)]
+  const head = await before.head(() => requests++)
+  expect(requests).toBe(28)
+  appendFileSync(`${parts.config.dataDir}/counted-blocks.txt`, `\n29 1 ${head.hash} 12`)
+  expect(await after.head(() => requests++)).toEqual(head)
+  expect(requests).toBe(28)
+  expect(await after.blocks(1, 28)).toEqual(await before.blocks(1, 28))
 })
 
 test('a finalized checkpoint gets the height of its block', async () => {
