@@ -7,9 +7,8 @@ import { type ConfigLayer, mergeLayers } from '../../api/config-layers.ts'
 import type { ClientSettings } from '../../api/protocols.ts'
 import type { Launch } from '../../clients/client.ts'
 import { fill } from '../../clients/exec.ts'
-import { publicKey } from './identity.ts'
 import { rosterOf } from './node-config.ts'
-import { DISCOVERY_HOST, seedNodesOf } from './seeds.ts'
+import { discoveryAddress, seedNodesOf } from './seeds.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 
 export interface CompanionAddresses {
@@ -85,10 +84,10 @@ export function companionConfigs(
   }
   const totalWeight = genesis.validators.reduce((sum, { weight }) => sum + weight, 0)
   const seeds = seedNodesOf(expanded)
-  const toAll = nodes.map(({ name }, index) => ({ peer: name, host: DISCOVERY_HOST, port: FIRST_RELAY_PORT + index }))
+  const toAll = nodes.map(({ name }) => ({ peer: name, ...discoveryAddress(name) }))
   return nodes.map((node, index) => {
     const { name, keys, validator } = node
-    const { client, settings } = node.client!
+    const { client, settings, publicKey } = node.client!
     const { host, clientHost = host, p2p, http, admin, client: ports = {} } = addressOf(name)
     const { p2p: ownP2p = 0, api = 0, engine } = ports
     const dials =
@@ -100,12 +99,12 @@ export function companionConfigs(
       home: dataDirOf(name),
       chain,
       keys: {
-        network: { seed: keys.network, publicKey: publicKey(keys.network) },
+        network: { seed: keys.network, publicKey },
         ...(keys.validator && validator && { validator: { seed: keys.validator, publicKey: validator } }),
       },
       listen: { host: clientHost, p2p: ownP2p, api, ...(engine !== undefined && { engine }) },
       peers: dials.map(({ peer, ...relay }) => ({ name: peer, peerId: peerIdOf(nodes, peer), ...relay })),
-      ...(seeds.length > 0 && { discovery: { seeds, announce: `${DISCOVERY_HOST}:${toAll[index]!.port}` } }),
+      ...(seeds.length > 0 && { discovery: { seeds, announce: `${toAll[index]!.host}:${toAll[index]!.port}` } }),
     })
     const files = textsOf(launch, settings)
     const absolute = ([program = '', ...args]: readonly string[]): string[] =>

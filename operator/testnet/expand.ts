@@ -88,7 +88,7 @@ export function expand(
         static: staticPeers?.get(name) ?? [],
       },
       ...(sending.has(name) && { load: loadOf(load, senders.length, seed, name, derive) }),
-      ...(client && { client }),
+      ...(client && { client: { ...client, publicKey: network.publicKey } }),
       ...(group.reachable === false && { reachable: false }),
       ...(group.joins && { joins: group.joins }),
     }
@@ -122,7 +122,10 @@ export function expand(
 }
 
 /** The program of a group's nodes, or their execution client; undefined for our own chain without one. */
-export function clientOf({ spec }: Pick<Testnet, 'spec'>, { client }: TestnetGroup): NodeSpec['client'] {
+export function clientOf(
+  { spec }: Pick<Testnet, 'spec'>,
+  { client }: TestnetGroup,
+): Omit<NonNullable<NodeSpec['client']>, 'publicKey'> | undefined {
   const protocol = protocolOf(spec)
   const settings = client ?? presetAlone
   if (protocol === 'trellis') return spec.chain.execution && { client: clients[spec.chain.execution], settings }

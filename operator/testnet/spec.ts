@@ -37,7 +37,12 @@ export interface NodeSpec {
   }
   readonly load?: NonNullable<NodeConfig['load']>
   /** The program of the node, or its execution client; absent for nodes of our own chain without one. */
-  readonly client?: { readonly client: Client; readonly settings: ClientSettings }
+  readonly client?: {
+    readonly client: Client
+    readonly settings: ClientSettings
+    /** Of `keys.network`. */
+    readonly publicKey: string
+  }
   /** Present for nodes behind NAT. */
   readonly reachable?: false
   /** Absent for nodes that do not join later. */
