@@ -70,7 +70,7 @@ const { values, positionals } = parseArgs({
 })
 /**
  * Only when named: `cluster`, `chaos-cluster` and `operator` bring a Kubernetes up, all but the last need root, as `agent` and `versus` do.
- * `clients` builds the clients and takes most of an hour, as do long runs of `following` and `light-limits`. `following` and `page` need Chromium.
+ * `clients` builds the clients. Long runs of it, of `following` and of `light-limits` take most of an hour. `following` and `page` need Chromium.
  */
 const special = new Set([
   'cluster',

@@ -8,9 +8,10 @@ import { type CommandLine, experimentYaml } from '../../local/command-line.ts'
 import { type Bench, type BenchOptions, median, percentile, type Row } from '../row.ts'
 import { BENCH_TESTNET, fourValidators, withTestnet } from './running.ts'
 
+/** `lastRepeatS`: a short benchmark repeats no run later than this after its start, so that slow clients do not prolong it. */
 const partitions = [
-  { seconds: 10, short: 3, long: 15 },
-  { seconds: 60, short: 1, long: 7 },
+  { seconds: 10, short: 3, long: 15, lastRepeatS: 100 },
+  { seconds: 60, short: 2, long: 7, lastRepeatS: 180 },
 ]
 /** Columns, by the figures of the finding `one-head`. */
 const steps = { noticedMs: 'noticed', reconnectedMs: 'reconnected', caughtUpMs: 'caught up', tookMs: 'one head' }
@@ -24,10 +25,8 @@ spec:
   groups: [{ name: validator, role: miner, count: 4 }]
 `
 
-/** Testnets that run at the same time. They mostly wait. */
-const AT_ONCE = 7
-/** Between the first starts, which take both cores. */
-const START_APART_MS = 5_000
+/** All testnets run at the same time, because they mostly wait. Only their starts take both cores. */
+const START_APART_MS = 2_000
 
 export const healRows: Bench = async options => {
   const networks: { yaml: string; cases: HealCase[] }[] = []
@@ -40,16 +39,17 @@ export const healRows: Bench = async options => {
     const cases = casesOf(stack, 'userspace', options)
     if (cases.length > 0) networks.push({ yaml: stackYaml(stack), cases })
   }
-  const rows: Row[][] = []
-  const waiting = networks.entries()
-  const lanes = networks.slice(0, AT_ONCE).map(async (_, lane) => {
-    await delay(lane * START_APART_MS)
-    for (const [index, { yaml, cases }] of waiting) rows[index] = await measure(yaml, cases, options)
+  const startedAt = performance.now()
+  const elapsedS = (): number => (performance.now() - startedAt) / 1_000
+  const measured = networks.map(async ({ yaml, cases }, index) => {
+    await delay(index * START_APART_MS)
+    // One testnet that fails must not cost the figures of all others.
+    return await measure(yaml, cases, elapsedS, options).catch(error => {
+      options.say(`${cases[0]!.name}: not measured: ${error}`)
+      return cases.flatMap(({ name }) => rowsOf(name, []))
+    })
   })
-  // All testnets are down before an error ends the process.
-  await Promise.allSettled(lanes)
-  await Promise.all(lanes)
-  return rows.flat()
+  return (await Promise.all(measured)).flat()
 }
 
 interface HealCase {
@@ -57,19 +57,26 @@ interface HealCase {
   readonly injector: Verdict['fidelity']
   readonly seconds: number
   readonly count: number
+  readonly lastRepeatS: number
 }
 
 const casesOf = (network: string, injector: HealCase['injector'], options: BenchOptions): HealCase[] =>
   partitions
-    .map(({ seconds, short, long }) => ({
+    .map(({ seconds, short, long, lastRepeatS }) => ({
       name: `${network}, ${injector}, ${seconds} s`,
       injector,
       seconds,
       count: options.trials ?? (options.long ? long : short),
+      lastRepeatS: options.long || options.trials ? Number.POSITIVE_INFINITY : lastRepeatS,
     }))
     .filter(({ name }) => options.only.test(name))
 
-const measure = (yaml: string, cases: readonly HealCase[], { say }: BenchOptions): Promise<Row[]> =>
+const measure = (
+  yaml: string,
+  cases: readonly HealCase[],
+  elapsedS: () => number,
+  { say }: BenchOptions,
+): Promise<Row[]> =>
   withTestnet(yaml, async ({ cli, record }) => {
     const rows: Row[] = []
     for (const each of cases) {
@@ -78,11 +85,11 @@ const measure = (yaml: string, cases: readonly HealCase[], { say }: BenchOptions
         continue
       }
       const verdicts: Verdict[] = []
-      while (verdicts.length < each.count) {
+      do {
         const verdict = await cut(cli, each)
-        say(`${each.name}: ${verdict.result}: ${verdict.reason}`)
+        say(`${elapsedS().toFixed()} s: ${each.name}: ${verdict.result}: ${verdict.reason}`)
         verdicts.push(verdict)
-      }
+      } while (verdicts.length < each.count && elapsedS() < each.lastRepeatS)
       rows.push(...rowsOf(each.name, verdicts))
     }
     return rows
@@ -90,7 +97,10 @@ const measure = (yaml: string, cases: readonly HealCase[], { say }: BenchOptions
 
 async function cut(cli: CommandLine, { seconds, injector }: HealCase): Promise<Verdict> {
   const fault = `{ name: cut, duration: ${seconds}s, partition: { shape: halves } }`
-  const file = cli.file('cut.yaml', `${experimentYaml(BENCH_TESTNET, fault)}  injector: ${injector}\n`)
+  const file = cli.file(
+    'cut.yaml',
+    `${experimentYaml(BENCH_TESTNET, fault)}  injector: ${injector}\n  heal: { observe: 3s }\n`,
+  )
   const { stdout, stderr } = await cli.run('chaos', 'run', file, '-o', 'json')
   if (stdout === '') throw new Error(stderr)
   return JSON.parse(stdout) as Verdict

@@ -1,4 +1,5 @@
 // Four CometBFT validators from nothing to a first block on all: with `trellis up`, and as bare processes with the same files.
+import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CompanionConfig } from '../../../api/companion-config.ts'
 import { ClientProcess } from '../../../companion/client-process.ts'
@@ -14,9 +15,9 @@ import { BENCH_TESTNET, fourValidators, withTestnet } from './running.ts'
 const WITHIN_MS = 120_000
 const POLL_MS = 100
 
-export const startRows: Bench = async ({ long, trials = long ? 15 : 5, say }) => {
+export const startRows: Bench = async ({ long, trials = long ? 15 : 7, say }) => {
   if (!(await hasClient('cometbft'))) return []
-  const [ours, bare]: [number[], number[]] = [[], []]
+  const [ours, launched, bare]: [number[], number[], number[]] = [[], [], []]
   while (ours.length < trials) {
     const from = performance.now()
     // On loopback, where the bare processes can then take the same addresses.
@@ -24,14 +25,27 @@ export const startRows: Bench = async ({ long, trials = long ? 15 : 5, say }) =>
       const configs = record.nodes.map(({ name }) => readJson(nodeConfigFile(folder, name)) as CompanionConfig)
       await until('Converged', WITHIN_MS, async () => (await haveBlock(configs)) && isConverged(record), POLL_MS)
       ours.push((performance.now() - from) / 1_000)
+      launched.push((Date.now() - Math.min(...configs.map(launchedAt))) / 1_000)
       await cli.run('down', BENCH_TESTNET)
       bare.push(await bareSeconds(configs, cli.folder))
     })
-    say(`start: ${ours.at(-1)!.toFixed(1)} s, bare ${bare.at(-1)!.toFixed(1)} s`)
+    say(
+      `start: ${ours.at(-1)!.toFixed(1)} s, from the first client ${launched.at(-1)!.toFixed(1)} s, bare ${bare.at(-1)!.toFixed(1)} s`,
+    )
   }
   const name = 'start: four CometBFT validators Converged, p50'
-  return [against(median(bare), { name, value: median(ours), unit: 's', aim: 'ratio <= 1.2', note: `n=${trials}` })]
+  return [
+    against(median(bare), { name, value: median(ours), unit: 's', aim: 'ratio <= 1.2', note: `n=${trials}` }),
+    against(median(bare), {
+      name: 'start: the same from the launch of the first client',
+      value: median(launched),
+      unit: 's',
+    }),
+  ]
 }
+
+/** A companion writes the files of its client just before it launches it. */
+const launchedAt = ({ dataDir }: CompanionConfig): number => statSync(join(dataDir, 'config/genesis.json')).mtimeMs
 
 async function isConverged({ name, nodes, chain }: TestnetRecord): Promise<boolean> {
   const now = await observe({ name, nodes: nodes.map(node => ({ ...node, state: 'ready' as const })) })
