@@ -44,8 +44,14 @@ export class ClientProcess {
     this.#writeFiles()
     for (const [path, text] of Object.entries(client.initial))
       if (!existsSync(join(dataDir, path))) this.#write(path, text)
-    if (await this.#prepare()) void this.#run(client.command).then(end => end && this.#parts.onEnd(end))
+    if (await this.#prepare()) void this.#runClient()
     return wiped
+  }
+
+  async #runClient(): Promise<void> {
+    const end = await this.#run(this.#parts.config.client.command)
+    if (end)
+      this.#parts.onEnd(end.code === 0 ? { ...end, reason: `${end.reason} (it must stay in the foreground)` } : end)
   }
 
   /** False when a command failed, or the companion stops. */

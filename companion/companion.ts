@@ -1,16 +1,13 @@
 // The companion of one node: runs its client, carries the client's connections, and serves the ports of a node for it, so that
 // everything that reads or breaks nodes works with other clients too.
 import type { CompanionConfig, CompanionRoster } from '../api/companion-config.ts'
-import { type ForeignProtocol, finalityOf, protocolOfClient, type StandardApi } from '../api/protocols.ts'
+import { finalityOf, protocolOfClient } from '../api/protocols.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { SkewRefused, steadyNow } from '../node/clock.ts'
-import { ConfigError } from '../node/config.ts'
 import { LinkRows } from '../node/faults/link-rows.ts'
 import { standingLinks } from '../node/faults/standing.ts'
 import { linkTransport } from '../node/faults/transport.ts'
-import { startAdminServer } from '../node/http/admin.ts'
 import { HttpError } from '../node/http/errors.ts'
-import { startPublicServer } from '../node/http/public.ts'
 import type { NodeControl } from '../node/http/view.ts'
 import { ownProcess } from '../node/lifecycle/own-process.ts'
 import { Lateness } from '../node/observe/lateness.ts'
@@ -19,31 +16,20 @@ import { measureLinks } from '../node/observe/measure.ts'
 import { createMetrics } from '../node/observe/metrics.ts'
 import { Observer } from '../node/observe/observer.ts'
 import { Wire } from '../node/tls/wire.ts'
-import { beaconApi } from './beacon-api.ts'
-import { bitcoinApi } from './bitcoin-api.ts'
-import type { ChainApi, ChainApiParts } from './chain-api.ts'
+import type { ChainApi } from './chain-api.ts'
 import { ClientProcess, type ClientProcessParts } from './client-process.ts'
 import { ClientWatch } from './client-watch.ts'
-import { cometbftApi } from './cometbft-api.ts'
-import { execApi } from './exec-api.ts'
+import type { ChainApiFactory } from './load-api.ts'
 import { ClientRelays } from './relays.ts'
-import { substrateApi } from './substrate-api.ts'
 import { ClientView } from './view.ts'
 
 /** A companion mostly sleeps, and each wake-up costs processor time. */
 const LAG_RESOLUTION_MS = 500
 
-const apis: Readonly<Record<ForeignProtocol | StandardApi, (parts: ChainApiParts) => ChainApi>> = {
-  cometbft: cometbftApi,
-  bitcoin: bitcoinApi,
-  exec: execApi,
-  beacon: beaconApi,
-  substrate: substrateApi,
-}
-
 export interface CompanionParts extends ClientProcessParts {
   readonly config: CompanionConfig
   readonly log: Log
+  readonly createApi: ChainApiFactory
 }
 
 export class Companion {
@@ -64,9 +50,6 @@ export class Companion {
     this.#parts = parts
     const { config, log } = parts
     const { listen, announce = listen.host, nodes, testnet, name, group } = config
-    const protocol = protocolOfClient[config.client.name]
-    if (protocol === 'trellis')
-      throw new ConfigError(`client.name: ${config.client.name} is an execution client: run it with execution.js`)
     this.#nodes = nodes
     this.#metrics = createMetrics({ testnet, node: name, group }, LAG_RESOLUTION_MS)
     this.#observer = new Observer({ log, metrics: this.#metrics, now: Date.now })
@@ -88,7 +71,7 @@ export class Companion {
       nodeNamed: name => this.#nodes.find(node => node.name === name && name !== config.name),
       onChange: () => this.#api.reportsBlocks && this.#watch.hurry(),
     })
-    this.#api = apis[config.client.speaks ?? protocol]({
+    this.#api = parts.createApi({
       config,
       log,
       restart: () => this.#client.restart(),
@@ -108,9 +91,9 @@ export class Companion {
   /** @throws the system's error for a port */
   async start(): Promise<void> {
     const { config, log } = this.#parts
-    await this.#serve()
     await this.#relays.start()
-    const wiped = await this.#client.start()
+    // The client first: it spends most of its start waiting, and the servers are loaded meanwhile.
+    const [wiped] = await Promise.all([this.#client.start(), this.#serve()])
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
     void this.#watch.start().then(() => this.#relays.open())
   }
@@ -137,6 +120,8 @@ export class Companion {
   }
 
   async #serve(): Promise<void> {
+    const { startAdminServer } = await import('../node/http/admin.ts')
+    const { startPublicServer } = await import('../node/http/public.ts')
     const { config, log } = this.#parts
     const { host, http, admin } = config.listen
     const onDefect = (error: unknown, path: string): void => log.error('http', { path, error: String(error) })

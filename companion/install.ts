@@ -1,7 +1,7 @@
 // Copies the companion, Node.js and the libraries that it needs into a folder, from which they run in the image of any client:
 //
 //   FOLDER/loader --library-path FOLDER/lib FOLDER/node FOLDER/companion.js --config FILE...
-import { copyFileSync, cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { copyFileSync, cpSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 
 /** The C library's program that loads others; the kernel would look for it in the client's image. */
@@ -22,4 +22,10 @@ export function install(folder: string, files: readonly string[]): void {
   for (const file of [...files, 'pause-child.js'])
     cpSync(join(import.meta.dirname, file), join(folder, file), { recursive: true })
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n')
+}
+
+/** As `install`, with the parts that this bundle loads on demand. */
+export function installCompanion(folder: string): void {
+  const parts = readdirSync(import.meta.dirname).filter(file => /^companion-part-.*\.js$/.test(file))
+  install(folder, ['companion.js', ...parts])
 }

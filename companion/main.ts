@@ -4,18 +4,20 @@ import { companionConfigSchema, companionRosterSchema } from '../api/companion-c
 import { runProcess } from '../node/run-process.ts'
 import { Companion } from './companion.ts'
 import { exitWithClient } from './exit.ts'
-import { install } from './install.ts'
+import { installCompanion } from './install.ts'
+import { loadApi } from './load-api.ts'
 
 const [first, folder] = process.argv.slice(2)
-if (first === '--install' && folder !== undefined) install(folder, ['companion.js'])
+if (first === '--install' && folder !== undefined) installCompanion(folder)
 else
   runProcess({
     schema: companionConfigSchema,
     roster: companionRosterSchema,
-    create: (config, log) =>
+    create: async (config, log) =>
       new Companion({
         config,
         log,
+        createApi: await loadApi(config.client),
         write: output => process.stdout.write(output),
         onEnd: end => exitWithClient(config.client.name, end, log),
       }),

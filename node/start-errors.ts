@@ -2,7 +2,7 @@
 // a stack trace.
 import { GenesisError } from './chain/genesis-error.ts'
 import { ConfigError } from './config.ts'
-import { AdminRefused } from './http/admin.ts'
+import { AdminRefused } from './http/errors.ts'
 import { StoreError } from './store/store-error.ts'
 
 const reasons: Readonly<Record<string, string>> = {

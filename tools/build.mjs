@@ -112,13 +112,13 @@ await bundle({
     'node-webrtc': '@libp2p/webrtc',
     'pause-child': 'node/lifecycle/pause-child.ts',
     'signature-worker': 'node/validation/signature-worker.ts',
-    companion: 'companion/main.ts',
     execution: 'companion/execution/main.ts',
     operator: 'operator/kubernetes/main.ts',
     runner: 'operator/kubernetes/runner/main.ts',
     agent: 'chaos/agent/main.ts',
   },
 })
+await bundleInParts('companion', 'companion/main.ts')
 // The simulator runs the same nodes, with other modules below them.
 const simulated = standIns('sim/stand-ins', {
   'classic-level': 'level',

@@ -1,5 +1,8 @@
 // The `trellis` command.
-import { main } from './program.ts'
 import { processTerminal } from './terminal.ts'
 
-process.exitCode = await main(process.argv.slice(2), processTerminal())
+const args = process.argv.slice(2)
+// The nodes wait for their supervisor, so it does not load the commands. Only `up` starts it with a channel for messages.
+const isSupervisor = args[0] === 'supervise' && process.send !== undefined
+const run = isSupervisor ? (await import('./detached.ts')).runSupervisor : (await import('./program.ts')).main
+process.exitCode = await run(args, processTerminal())

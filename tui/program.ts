@@ -15,7 +15,6 @@ import { addOpen } from './commands/open.ts'
 import { addPlan } from './commands/plan.ts'
 import { addRestart } from './commands/restart.ts'
 import { addStatus } from './commands/status.ts'
-import { addSupervise } from './commands/supervise.ts'
 import { addUp } from './commands/up.ts'
 import { addVersion, version } from './commands/version.ts'
 import { addWatch } from './commands/watch.ts'
@@ -87,7 +86,6 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
   addDemo(program, terminal, setExit)
   addCompletion(program, terminal)
   addVersion(program, terminal)
-  addSupervise(program, terminal)
   // Hidden, because the first screen names `--help`.
   program.command('help [words...]', { hidden: true }).action((words: string[]) => {
     let at = program
@@ -115,7 +113,7 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
 const EXIT_CODES = 'Exit codes: 0 passed or done, 1 failed, 2 inconclusive, 3 usage, 130 interrupted'
 
 /** Commands that work only on this machine. */
-const localCommands: ReadonlySet<string> = new Set(['demo', 'supervise'])
+const localCommands: ReadonlySet<string> = new Set(['demo'])
 
 function* all(command: Command): Generator<Command> {
   yield command

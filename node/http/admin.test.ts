@@ -4,7 +4,8 @@ import type { RunningServer } from '../../foundation/http-listener.ts'
 import { ChainClock } from '../clock.ts'
 import { LinkRows } from '../faults/link-rows.ts'
 import { ownProcess } from '../lifecycle/own-process.ts'
-import { AdminRefused, isLoopback, startAdminServer } from './admin.ts'
+import { isLoopback, startAdminServer } from './admin.ts'
+import { AdminRefused } from './errors.ts'
 
 const token = 'correct horse battery staple'
 const peer = { name: 'miner-1', host: '127.1.0.2', peerId: 'id-1' }

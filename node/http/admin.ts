@@ -10,7 +10,7 @@ import { SkewRefused } from '../clock.ts'
 import { RowRefused } from '../faults/table.ts'
 import { answerLifecycle, isLifecycle } from '../lifecycle/requests.ts'
 import { authorizer } from './authorization.ts'
-import { errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'
+import { AdminRefused, errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'
 import { onlyQuery, parameter, textQuery } from './input.ts'
 import type { NodeControl } from './view.ts'
 
@@ -28,14 +28,6 @@ export interface AdminOptions {
   /** Further routes, behind the same authorization. */
   readonly routes?: Router | undefined
   readonly onDefect: (error: unknown, path: string) => void
-}
-
-/** The configuration is unsafe. */
-export class AdminRefused extends Error {
-  constructor(message: string) {
-    super(message)
-    this.name = 'AdminRefused'
-  }
 }
 
 /** Starts listening. @throws AdminRefused for a host off loopback without a token; else the system's error */

@@ -91,3 +91,11 @@ function asHttpError(error: unknown): HttpError {
   }
   return new HttpError('internal', 'internal error; the node’s log has more')
 }
+
+/** The configuration is unsafe. */
+export class AdminRefused extends Error {
+  constructor(message: string) {
+    super(message)
+    this.name = 'AdminRefused'
+  }
+}

@@ -1,6 +1,9 @@
-// Reads /readyz of a node process.
+// Reads /readyz of a node process. With node:http, because loading `fetch` would delay the start of the nodes.
+import { get, type IncomingMessage } from 'node:http'
+import { boundedText } from '../../foundation/bounded-text.ts'
 
 const REQUEST_MS = 1_000
+const MAX_ANSWER_BYTES = 1_048_576
 const MAX_REASON_CHARS = 300
 
 /** `unable`: it runs but cannot work until it is restarted. */
@@ -9,9 +12,11 @@ export type Readiness = { readonly state: 'ready' | 'starting' } | { readonly st
 /** Undefined when it does not answer. */
 export async function readinessOf(host: string, port: number): Promise<Readiness | undefined> {
   try {
-    const answer = await fetch(`http://${host}:${port}/readyz`, { signal: AbortSignal.timeout(REQUEST_MS) })
-    const text = await answer.text()
-    if (answer.status === 200) return { state: 'ready' }
+    const answer = await new Promise<IncomingMessage>((resolve, reject) =>
+      get({ host, port, path: '/readyz', signal: AbortSignal.timeout(REQUEST_MS) }, resolve).on('error', reject),
+    )
+    const text = await boundedText({ body: answer }, MAX_ANSWER_BYTES)
+    if (answer.statusCode === 200) return { state: 'ready' }
     const reason = reasonIn(text)
     return reason === undefined ? { state: 'starting' } : { state: 'unable', reason }
   } catch {

@@ -3,6 +3,7 @@
 import { sep } from 'node:path'
 import { pause } from '../../foundation/pause.ts'
 import { askStop } from './control-client.ts'
+import { killDaemons } from './daemons.ts'
 import { LocalError } from './errors.ts'
 import { removeNamespaces } from './namespaces.ts'
 import { findByArgument, isAlive, signalGroup, signalProcess } from './process-identity.ts'
@@ -37,6 +38,7 @@ export async function stopTestnet(testnet: LocalTestnet, progress: (text: string
     }
   }
   const orphans = await endOrphans(testnet, progress)
+  if (testnet.record?.nodes.some(({ address }) => address.client)) killDaemons(folder)
   await removeNamespaces(folder)
   const record = readRecord(folder)
   if (record) leaveStopped(folder, record)

@@ -10,6 +10,7 @@ import { inNamespace } from '../../chaos/agent/kernel.ts'
 import type { ProcessAct } from '../../chaos/runner/target.ts'
 import { pause } from '../../foundation/pause.ts'
 import { alarmAt } from './alarm.ts'
+import { daemonMark, killDaemons } from './daemons.ts'
 import { fromSystemError } from './errors.ts'
 import { boundLog, tailLog } from './log-file.ts'
 import { otherBuild } from './other-build.ts'
@@ -102,7 +103,7 @@ export class SupervisedNode {
       // In a new session, so that Ctrl-C in the terminal reaches only the supervisor, which then ends the nodes in order.
       const child = spawn(command, args, {
         cwd: nodeFolder(folder, name),
-        env: nodeEnvironment(process.env),
+        env: { ...nodeEnvironment(process.env), ...daemonMark(nodeFolder(folder, name)) },
         detached: true,
         stdio: ['ignore', fd, fd],
       })
@@ -265,6 +266,7 @@ export class SupervisedNode {
     this.#child = undefined
     const { process: ended } = this.#record
     if (ended) killGroupOf(ended.pid)
+    if (this.#record.address.client) killDaemons(nodeFolder(this.#options.folder, this.#record.name))
     this.#record = { ...this.#record, process: null }
     if (this.#wanted === 'up') this.#afterCrash(code, signal, failure)
     done()

@@ -104,5 +104,5 @@ test.for(shells)('%s lists every command, and none that is hidden', (shell, { sk
   if ('missing' in prefix) return skip(`no ${shell} here: ${prefix.missing}`)
   const found = complete[shell](prefix.folder, 'trellis ', 'watch')
   for (const command of ['up', 'down', 'status', 'chaos', 'dump', 'watch']) expect(found).toContain(command)
-  expect(found).not.toContain('supervise')
+  expect(found).not.toContain('help')
 })

@@ -138,7 +138,7 @@ async function runDetached(
   onChange: (record: TestnetRecord) => void,
 ): Promise<TestnetRecord> {
   const entry = resolve(process.argv[1] ?? '')
-  const command = [process.execPath, entry, 'supervise', name, '--ready-timeout', String(readyTimeoutMs)]
+  const command = [process.execPath, entry, 'supervise', name, String(readyTimeoutMs)]
   try {
     return await superviseDetached(command, folder, stop, onChange)
   } catch (error) {
