@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { dirname, join } from 'node:path'
 import type { CompanionConfig } from '../api/companion-config.ts'
 import { WIPE_FILE } from '../api/wipe.ts'
+import { ConfigError } from '../node/config.ts'
 import { endText } from './process-end.ts'
 
 /** A client that has not ended so long after SIGTERM is killed; before the supervisor kills the companion. */
@@ -142,7 +143,13 @@ export class ClientProcess {
 
   #write(path: string, text: string): void {
     const file = join(this.#parts.config.dataDir, path)
-    mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
-    writeFileSync(file, text, { mode: 0o600 })
+    try {
+      mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
+      writeFileSync(file, text, { mode: 0o600 })
+    } catch (error) {
+      const { code = '' } = error as NodeJS.ErrnoException
+      if (!['EISDIR', 'ENOTDIR', 'EEXIST'].includes(code)) throw error
+      throw new ConfigError(`client.files: ${path} is a folder, or below a file; name a file`, { cause: error })
+    }
   }
 }

@@ -67,3 +67,10 @@ test('a client that names its head but fails to show its blocks is silent, with 
   await lookUntil(() => watch.silence === undefined)
   expect(watch.head?.hash).toBe('a50')
 })
+
+test('a client that has lost blocks is not shown with them', async () => {
+  const { client, watch, moveTo, lookUntil } = await watched()
+  await moveTo(named('a', 5))
+  client.chain = named('a', 3)
+  expect(await lookUntil(() => watch.silence)).toBe('its chain shrank from 5 to 3 blocks')
+})

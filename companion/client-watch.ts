@@ -164,6 +164,9 @@ export class ClientWatch {
     this.version = version
     const isNew = hash !== undefined && hash !== this.head?.hash
     if (isNew) await this.#follow(height)
+    // btcd shows such heads for a moment during a reorg. If it lasts, the blocks above must not be shown as its chain.
+    if (this.head && height < this.head.height)
+      throw new Error(`its chain shrank from ${this.head.height} to ${height} blocks`)
     this.#headAt = headAt
     if (finalized && finalized.hash !== this.finalized?.hash) this.#finalize(finalized)
     const arePeersDue = this.#arePeersDue()

@@ -90,10 +90,14 @@ export class Companion {
 
   /** @throws the system's error for a port */
   async start(): Promise<void> {
-    const { config, log } = this.#parts
     await this.#relays.start()
     // The client first: it spends most of its start waiting, and the servers are loaded meanwhile.
-    const [wiped] = await Promise.all([this.#client.start(), this.#serve()])
+    await Promise.all([this.#startClient(), this.#serve()])
+  }
+
+  async #startClient(): Promise<void> {
+    const { config, log } = this.#parts
+    const wiped = await this.#client.start()
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
     void this.#watch.start().then(() => this.#relays.open())
   }

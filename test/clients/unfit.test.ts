@@ -37,6 +37,11 @@ describe.concurrent('status or `up` says what is wrong with a client that', () =
     },
     { does: 'is no program', client: '{ command: ./nowhere }', says: '/nowhere is not a program' },
     {
+      does: 'has a folder among its files',
+      client: '{ files: { config: text } }',
+      says: 'client.files: config is a folder',
+    },
+    {
       does: 'ends at once',
       client: '{ command: ./client }',
       script: '#!/bin/sh\necho "cannot open the database: disk is full" >&2\nexit 4\n',
