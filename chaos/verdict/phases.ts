@@ -106,7 +106,8 @@ function finalizedIn(observations: Observations, spans: readonly TimeSpan[]): nu
     if (counted.length < 2) return []
     const earlier = rounds.filter(({ at, digests }) => at < from && digests.size > 0)
     const already = isFromInside && earlier.length > 0 ? earlier : rounds.filter(({ at }) => at <= counted[0]!.at)
-    return [highestFinalized(counted) - highestFinalized(already)]
+    // Nodes that were wiped report less than before.
+    return [Math.max(0, highestFinalized(counted) - highestFinalized(already))]
   })
   return grown.length > 0 ? grown.reduce((a, b) => a + b, 0) : null
 }
