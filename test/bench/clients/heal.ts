@@ -31,7 +31,7 @@ const START_APART_MS = 2_000
 export const healRows: Bench = async options => {
   const networks: { yaml: string; cases: HealCase[] }[] = []
   for (const client of [...clientNames, 'exec'] as const)
-    for (const injector of ['kernel', 'userspace'] as const) {
+    for (const injector of injectorsOf(client, options)) {
       const cases = casesOf(client, injector, options)
       if (cases.length > 0 && (await hasClient(client))) networks.push({ yaml: fourValidators(client), cases })
     }
@@ -58,6 +58,13 @@ interface HealCase {
   readonly seconds: number
   readonly count: number
   readonly lastRepeatS: number
+}
+
+/** Both injectors for every client would overload two cores, so a short run of all rows compares them on CometBFT only. */
+function injectorsOf(client: string, { long, only }: BenchOptions): HealCase['injector'][] {
+  const isSelection = !only.test('')
+  if (long || isSelection || client === 'cometbft') return ['kernel', 'userspace']
+  return [process.getuid?.() === 0 ? 'kernel' : 'userspace']
 }
 
 const casesOf = (network: string, injector: HealCase['injector'], options: BenchOptions): HealCase[] =>
