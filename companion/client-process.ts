@@ -83,7 +83,8 @@ export class ClientProcess {
     const { dataDir, client } = this.#parts.config
     const child = spawn(program, args, {
       cwd: dataDir,
-      env: { ...process.env, ...client.env },
+      // These settings are for the companion (operator/local/program.ts).
+      env: { ...process.env, MALLOC_ARENA_MAX: undefined, MALLOC_MMAP_THRESHOLD_: undefined, ...client.env },
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     this.#child = child

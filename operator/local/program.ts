@@ -13,6 +13,9 @@ const companionFlags: readonly string[] = ['--max-semi-space-size=1']
 /** The environment of a node process. Two malloc arenas instead of one for each thread save 5 MiB. */
 export const nodeEnvironment = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => ({ MALLOC_ARENA_MAX: '2', ...env })
 
+/** For a companion. With a fixed threshold, malloc returns the large buffers of the start, which saves 3 MiB. */
+export const companionEnvironment: NodeJS.ProcessEnv = { MALLOC_MMAP_THRESHOLD_: '131072' }
+
 /** The source of each bundle. */
 const sources = { node: 'node/main.ts', companion: 'companion/main.ts', execution: 'companion/execution/main.ts' }
 

@@ -15,7 +15,7 @@ import { fromSystemError } from './errors.ts'
 import { boundLog, tailLog } from './log-file.ts'
 import { otherBuild } from './other-build.ts'
 import { identityOf, killGroupOf, signalGroup } from './process-identity.ts'
-import { nodeEnvironment } from './program.ts'
+import { companionEnvironment, nodeEnvironment } from './program.ts'
 import { type Readiness, readinessOf } from './readiness.ts'
 import type { NodeRecord } from './record.ts'
 import { CRASH_WINDOW_MS, decideRestart, EXIT_UNUSABLE } from './restart-policy.ts'
@@ -103,7 +103,10 @@ export class SupervisedNode {
       // In a new session, so that Ctrl-C in the terminal reaches only the supervisor, which then ends the nodes in order.
       const child = spawn(command, args, {
         cwd: nodeFolder(folder, name),
-        env: { ...nodeEnvironment(process.env), ...daemonMark(nodeFolder(folder, name)) },
+        env: {
+          ...nodeEnvironment(process.env),
+          ...(this.#record.address.client && { ...companionEnvironment, ...daemonMark(nodeFolder(folder, name)) }),
+        },
         detached: true,
         stdio: ['ignore', fd, fd],
       })
