@@ -79,7 +79,8 @@ test('status shows the conditions and different heads', async () => {
   )
   await cli.run('up', cli.file('b.yaml', testnetYaml('cut', { good: 2, split: 1 })), '-d')
   const cut = await cli.run('status', 'cut')
-  expect(cut.stdout).toMatch(/▲ Converged +2 heads: 2 nodes at \d+, 1 node at \d+/)
+  // The higher head comes first, and the heights grow while the nodes are asked.
+  expect(cut.stdout).toMatch(/▲ Converged +2 heads: (2 nodes at \d+, 1 node|1 node at \d+, 2 nodes) at \d+/)
   expect(cut.stdout).toMatch(/head b\w+ at \d+.*: 1 \(split-0\)/)
 })
 
