@@ -16,14 +16,14 @@ const flags = {
   busy: '--semi-space-growth-factor=2 --heap-growing-percent=100',
 }
 
-export interface Workload {
+export interface NodeWorkload {
   readonly state: keyof typeof flags
   /** From 0 to BURST_MS. The state changes only at these ends. */
   readonly excessMs: number
 }
 
 /** The workload after a tick in which the process worked for `workMs`. */
-export function nextWorkload(last: Workload, workMs: number): Workload {
+export function nextWorkload(last: NodeWorkload, workMs: number): NodeWorkload {
   const excessMs = last.excessMs + workMs - CALM_MS
   if (excessMs >= BURST_MS) return { state: 'busy', excessMs: BURST_MS }
   return excessMs <= 0 ? { state: 'calm', excessMs: 0 } : { ...last, excessMs }
@@ -31,7 +31,7 @@ export function nextWorkload(last: Workload, workMs: number): Workload {
 
 /** Best called before other code is loaded, which would grow the heap. V8 ignores a growth factor of 1 on the command line. */
 export function adaptHeapToWorkload(): void {
-  let workload: Workload = { state: 'calm', excessMs: 0 }
+  let workload: NodeWorkload = { state: 'calm', excessMs: 0 }
   let usage = process.cpuUsage()
   let loop = performance.eventLoopUtilization()
   setFlagsFromString(flags.calm)

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { nodeFlags } from '../operator/local/program.ts'
-import { nextWorkload } from './heap-policy.ts'
+import { nextWorkload } from '../../node/heap-policy.ts'
+import { nodeFlags } from '../../operator/local/program.ts'
 
 const times = (count: number, workMs: number): number[] => Array(count).fill(workMs)
 
@@ -18,7 +18,7 @@ test.each([
 
 test('V8 obeys: the young generation grows only after the process has become busy', () => {
   const program = `
-    require(${JSON.stringify(join(import.meta.dirname, 'heap-policy.ts'))}).adaptHeapToWorkload()
+    require(${JSON.stringify(join(import.meta.dirname, '../../node/heap-policy.ts'))}).adaptHeapToWorkload()
     const youngBytes = () => v8.getHeapSpaceStatistics().find(space => space.space_name === 'new_space').space_size
     const allocate = () => Array.from({ length: 500_000 }, () => ({}))
     allocate()
