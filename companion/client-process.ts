@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { dirname, join } from 'node:path'
 import type { CompanionConfig } from '../api/companion-config.ts'
 import { WIPE_FILE } from '../api/wipe.ts'
+import { ConfigError } from '../node/config.ts'
 import { endText } from './process-end.ts'
 
 /** A client that has not ended so long after SIGTERM is killed; before the supervisor kills the companion. */
@@ -44,8 +45,14 @@ export class ClientProcess {
     this.#writeFiles()
     for (const [path, text] of Object.entries(client.initial))
       if (!existsSync(join(dataDir, path))) this.#write(path, text)
-    if (await this.#prepare()) void this.#run(client.command).then(end => end && this.#parts.onEnd(end))
+    if (await this.#prepare()) void this.#runClient()
     return wiped
+  }
+
+  async #runClient(): Promise<void> {
+    const end = await this.#run(this.#parts.config.client.command)
+    if (end)
+      this.#parts.onEnd(end.code === 0 ? { ...end, reason: `${end.reason} (it must stay in the foreground)` } : end)
   }
 
   /** False when a command failed, or the companion stops. */
@@ -76,7 +83,8 @@ export class ClientProcess {
     const { dataDir, client } = this.#parts.config
     const child = spawn(program, args, {
       cwd: dataDir,
-      env: { ...process.env, ...client.env },
+      // These settings are for the companion (operator/local/program.ts).
+      env: { ...process.env, MALLOC_ARENA_MAX: undefined, MALLOC_MMAP_THRESHOLD_: undefined, ...client.env },
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     this.#child = child
@@ -136,7 +144,13 @@ export class ClientProcess {
 
   #write(path: string, text: string): void {
     const file = join(this.#parts.config.dataDir, path)
-    mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
-    writeFileSync(file, text, { mode: 0o600 })
+    try {
+      mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
+      writeFileSync(file, text, { mode: 0o600 })
+    } catch (error) {
+      const { code = '' } = error as NodeJS.ErrnoException
+      if (!['EISDIR', 'ENOTDIR', 'EEXIST'].includes(code)) throw error
+      throw new ConfigError(`client.files: ${path} is a folder, or below a file; name a file`, { cause: error })
+    }
   }
 }

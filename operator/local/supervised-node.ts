@@ -10,11 +10,12 @@ import { inNamespace } from '../../chaos/agent/kernel.ts'
 import type { ProcessAct } from '../../chaos/runner/target.ts'
 import { pause } from '../../foundation/pause.ts'
 import { alarmAt } from './alarm.ts'
+import { daemonMark, killDaemons } from './daemons.ts'
 import { fromSystemError } from './errors.ts'
 import { boundLog, tailLog } from './log-file.ts'
 import { otherBuild } from './other-build.ts'
 import { identityOf, killGroupOf, signalGroup } from './process-identity.ts'
-import { nodeEnvironment } from './program.ts'
+import { companionEnvironment, nodeEnvironment } from './program.ts'
 import { type Readiness, readinessOf } from './readiness.ts'
 import type { NodeRecord } from './record.ts'
 import { CRASH_WINDOW_MS, decideRestart, EXIT_UNUSABLE } from './restart-policy.ts'
@@ -102,7 +103,10 @@ export class SupervisedNode {
       // In a new session, so that Ctrl-C in the terminal reaches only the supervisor, which then ends the nodes in order.
       const child = spawn(command, args, {
         cwd: nodeFolder(folder, name),
-        env: nodeEnvironment(process.env),
+        env: {
+          ...nodeEnvironment(process.env),
+          ...(this.#record.address.client && { ...companionEnvironment, ...daemonMark(nodeFolder(folder, name)) }),
+        },
         detached: true,
         stdio: ['ignore', fd, fd],
       })
@@ -265,6 +269,7 @@ export class SupervisedNode {
     this.#child = undefined
     const { process: ended } = this.#record
     if (ended) killGroupOf(ended.pid)
+    if (this.#record.address.client) killDaemons(nodeFolder(this.#options.folder, this.#record.name))
     this.#record = { ...this.#record, process: null }
     if (this.#wanted === 'up') this.#afterCrash(code, signal, failure)
     done()

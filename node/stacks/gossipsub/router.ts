@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { gossipsub, type Message, TopicValidatorResult } from '@libp2p/gossipsub'
 import type { Connection } from '@libp2p/interface'
 import type { NetworkOf } from '../../../api/node-config.ts'
+import { MIN_COMPACT_BLOCK_BYTES } from '../../../api/stacks.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { type PeerId, type StackEvents, type Topic, topics, type ValidationResult } from '../../port/stack.ts'
 import { topicLimits } from '../limits.ts'
@@ -49,8 +50,8 @@ export function gossipsubService(
     pruneBackoff: PRUNE_BACKOFF_MS,
     graftFloodThreshold: GRAFT_FLOOD_THRESHOLD_MS,
     opportunisticGraftTicks: OPPORTUNISTIC_GRAFT_TICKS,
-    // Sending a block to every peer would multiply the upload; the mesh is enough.
-    floodPublish: false,
+    // It multiplies the upload, so by default `publish` does it for small blocks only.
+    floodPublish: config.defences?.floodPublish ?? false,
     fallbackToFloodsub: false,
     doPX: false,
     tagMeshPeers: false,
@@ -99,6 +100,7 @@ export class GossipRouter {
   readonly #pending = new PendingVerdicts()
   readonly #meshes = new Map<Topic, string>()
   readonly #maxMesh: number
+  readonly #floodsBelowBytes: number
   /** Topics that this node subscribes to. */
   readonly #subscribed: readonly Topic[]
   /** For each disconnected peer: the topics in whose mesh it was. */
@@ -115,6 +117,7 @@ export class GossipRouter {
       maxBacklogBytes: gossipBacklog(maxBlockBytes),
     })
     this.#maxMesh = config.network.gossipsub.dHigh
+    this.#floodsBelowBytes = config.defences?.floodPublish === false ? 0 : MIN_COMPACT_BLOCK_BYTES
     this.#subscribed = config.role === 'light' ? [] : topics
     this.#topicOf = new Map(topics.map(topic => [names.topic(topic), topic]))
     this.#nameOf = names.topic
@@ -158,7 +161,20 @@ export class GossipRouter {
 
   async publish(topic: Topic, bytes: Uint8Array): Promise<number> {
     const { recipients } = await this.#router.publish(this.#nameOf(topic), bytes)
-    return recipients.length
+    const isFlooded = topic === 'block' && bytes.length < this.#floodsBelowBytes && recipients.length > 0
+    return recipients.length + (isFlooded ? this.#flood(bytes, recipients.map(String)) : 0)
+  }
+
+  /**
+   * Sends an own block to the peers outside the mesh too, which saves them a hop, and returns their number. Source: "flood
+   * publishing" of gossipsub v1.1. The library offers it only for all messages, whatever their size.
+   */
+  #flood(data: Uint8Array, served: readonly PeerId[]): number {
+    const topic = this.#nameOf('block')
+    const others = [...(this.#router.topics.get(topic) ?? [])].filter(
+      peer => !served.includes(peer) && this.score(peer) >= scoreThresholds.publishThreshold,
+    )
+    return others.filter(peer => this.#router.sendRpc(peer, { subscriptions: [], messages: [{ topic, data }] })).length
   }
 
   mesh(topic: Topic): PeerId[] {
