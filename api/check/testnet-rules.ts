@@ -13,6 +13,7 @@ import {
   MAX_STATIC_PEERS,
   MAX_VALIDATORS,
 } from '../testnet.ts'
+import { attackerRules } from './attackers.ts'
 import { joinRules } from './joins.ts'
 import { lightRules } from './light.ts'
 import { MAX_BOOTSTRAP_NODES } from './network.ts'
@@ -246,6 +247,7 @@ export const testnetRules: KindRules = {
     ...stackRules,
     ...lightRules,
     ...syncRules,
+    ...attackerRules,
     ...reachableRules,
     ...chain,
     ...protocolRules,

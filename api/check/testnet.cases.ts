@@ -15,6 +15,7 @@ export function testnetText(spec: Record<string, unknown> = {}, top: Record<stri
 const boot = { name: 'boot', role: 'bootstrap' }
 const miners = { name: 'miner', role: 'miner', count: 3 }
 const homes = { ...miners, reachable: false }
+const attackers = { name: 'attacker', role: 'attacker' }
 const loaders = { name: 'load', role: 'load', count: 2 }
 const account = (digit: string, balance = 1) => ({ address: digit.repeat(64), balance })
 const twoRegions = [{ name: 'a' }, { name: 'b' }]
@@ -32,6 +33,13 @@ export const good: readonly (readonly [name: string, text: string])[] = [
     testnetText({ groups: [{ name: 'm', role: 'miner' }], ...network({ topology: { shape: 'full' } }) }),
   ],
   ['one miner alone', testnetText({ groups: [{ name: 'm', role: 'miner' }] })],
+  [
+    'attackers on slow links',
+    testnetText({
+      groups: [boot, miners, { ...attackers, identities: 2 }],
+      ...network({ links: [{ delay: '5ms' }], defences: { scores: false } }),
+    }),
+  ],
   ['miners behind NAT', testnetText({ groups: [boot, homes] })],
   ['a whole number as seed', testnetText({ seed: 7 })],
   [
@@ -169,6 +177,64 @@ const one = (name: string, text: string, path: string, message: string, fix: str
 export const bad: readonly BadCase[] = [
   one('another version', testnetText({}, { apiVersion: 'trellis.dev/v2' }), 'apiVersion', 'is not one of', 'v1alpha1'),
   one('a kind misspelt', testnetText({}, { kind: 'Testnest' }), 'kind', 'is not a kind', 'did you mean `Testnet`?'),
+  one(
+    'defences of another protocol',
+    testnetText({ ...cometbft, groups: [validators], ...network({ defences: {} }) }),
+    'spec.network.defences',
+    'own nodes only',
+    'remove',
+  ),
+  one(
+    'attackers of another protocol',
+    testnetText({ ...cometbft, groups: [validators, attackers] }),
+    'spec.groups[1].role',
+    'has no nodes of role',
+    'write',
+  ),
+  one(
+    'identities of a miner',
+    testnetText({ groups: [boot, { ...miners, identities: 2 }] }),
+    'spec.groups[1].identities',
+    'attackers only',
+    'remove',
+  ),
+  one(
+    'attackers that join later',
+    testnetText({ groups: [boot, miners, { ...attackers, joins: { height: 5 } }] }),
+    'spec.groups[2].joins',
+    'does not apply',
+    'remove',
+  ),
+  one(
+    'attackers and NAT',
+    testnetText({ groups: [boot, homes, attackers] }),
+    'spec.groups[1].reachable',
+    'punch holes',
+    'remove',
+  ),
+  one(
+    'attackers with weight and a miner that joins later',
+    testnetText({
+      groups: [boot, miners, { name: 'late', role: 'miner', joins: { height: 5 } }, { ...attackers, weight: 1 }],
+    }),
+    'spec.groups[2].joins',
+    'quorum',
+    'remove',
+  ),
+  one(
+    'attackers in a ring',
+    testnetText({ groups: [miners, attackers], ...network({ topology: { shape: 'ring' } }) }),
+    'spec.network.topology.shape',
+    'static topology',
+    'discovered',
+  ),
+  one(
+    'too many nodes for attackers',
+    testnetText({ groups: [boot, miners, { ...attackers, count: 1_000 }] }),
+    'spec.groups',
+    'at most 1000',
+    'lower',
+  ),
   one('no kind', testnetText({}, { kind: undefined }), 'kind', 'is missing', 'add `kind: Testnet`'),
   one('no spec', testnetText({}, { spec: undefined }), 'spec', 'is missing', '`groups`'),
   one('no name', testnetText({}, { metadata: {} }), 'metadata.name', 'is missing', '`quickstart`'),
