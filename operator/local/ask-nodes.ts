@@ -1,4 +1,5 @@
 // Asks the nodes of a testnet on this machine for their status, as close to one moment as their number allows.
+import { isHonest } from '../../api/attack.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { askNode } from '../ask-node.ts'
 import type { Observation } from '../testnet/convergence.ts'
@@ -40,5 +41,5 @@ export async function askNodes(
     }
   }
   await Promise.all(Array.from({ length: Math.min(MAX_AT_ONCE, joined.length) }, next))
-  return { at: Date.now(), nodes: answers }
+  return { at: Date.now(), nodes: answers, attackers: nodes.flatMap(node => (isHonest(node) ? [] : node.name)) }
 }

@@ -18,6 +18,8 @@ export interface Observation {
   readonly at: number
   /** Every node that has joined; null for one that did not answer. */
   readonly nodes: ReadonlyMap<string, NodeStatus | null>
+  /** Names of the attackers among them. */
+  readonly attackers?: readonly string[]
 }
 
 export interface ChainTerms {
@@ -36,6 +38,8 @@ export interface NetworkAnswers {
   readonly present: readonly StatusExcerpt[]
   /** Names of the nodes that do not answer. */
   readonly silent: readonly string[]
+  /** Names of the attackers: a silent node cannot tell its role. */
+  readonly attackers?: readonly string[] | undefined
   /** Blocks that heads of one round may be apart. */
   readonly maxLag: number
   /** Age of the newest head in milliseconds; infinite when it is not known. */
@@ -82,6 +86,7 @@ export function conditions(now: Observation, chain: ChainTerms, remark = ''): Na
     earlier: [],
     present: latest,
     silent,
+    attackers: now.attackers,
     maxLag: maxLag(
       latest.map(({ ageMs }) => -(ageMs ?? 0)),
       chain.blockIntervalMs,
@@ -101,7 +106,7 @@ export function conditions(now: Observation, chain: ChainTerms, remark = ''): Na
 
 /**
  * Connected, Converged and, where blocks become final, Finalizing. `held`: whether a condition held before. Such a one is given
- * up only when two rounds say so, or when finality falls behind further. The peers and chains of attackers do not count.
+ * up only when two rounds say so, or when finality falls behind further. Attackers do not count.
  */
 export function networkConditions(
   all: NetworkAnswers,
@@ -113,6 +118,7 @@ export function networkConditions(
     latest: all.latest.filter(isHonest),
     earlier: all.earlier.filter(isHonest),
     present: all.present.filter(isHonest),
+    silent: all.silent.filter(name => !all.attackers?.includes(name)),
   }
   const connected = connection(answers)
   const { checkpointInterval } = chain

@@ -1,4 +1,5 @@
 // Assesses what was observed: the state of each group's pods, and of the chain by the nodes' answers.
+import { isHonest } from '../../../api/attack.ts'
 import type { JoinTime } from '../../../api/join-time.ts'
 import { milliseconds } from '../../../api/units.ts'
 import { groupObject, podName } from '../build/names.ts'
@@ -56,7 +57,10 @@ export function assess(world: TestnetWorld, { groups, owner }: Blueprint, now: n
         ready: nodes.filter(node => readyPods.has(podName(name, node.name))).length,
       }
     }),
-    answers,
+    answers: {
+      ...answers,
+      attackers: groups.flatMap(group => (isHonest(group) ? [] : group.nodes.map(node => node.name))),
+    },
     health: chainHealth(answersOf(ready, rounds, blockIntervalMs, now), blockIntervalMs),
     waiting: names.filter(node => !readyPods.has(podName(name, node))),
     awaited,
