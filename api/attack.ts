@@ -4,6 +4,18 @@ import { z } from 'zod'
 export const attackStrategies = ['eclipse', 'sybil', 'flood', 'censor', 'withhold', 'lie'] as const
 export type StrategyName = (typeof attackStrategies)[number]
 
+/** Variants of strategies, and the strategy that each belongs to. */
+export const strategyOfTactic = {
+  'free-transactions': 'flood',
+  'half-open': 'flood',
+  'slow-reads': 'flood',
+  degrade: 'sybil',
+  'double-sign': 'withhold',
+  'always-new': 'lie',
+} as const satisfies Record<string, StrategyName>
+export type Tactic = keyof typeof strategyOfTactic
+export const tacticSchema = z.enum(Object.keys(strategyOfTactic) as Tactic[])
+
 /** In one process. Each has a chain and a store of its own. */
 export const MAX_IDENTITIES = 32
 /** Nodes of a testnet with attackers: the configuration of an attacker lists them. */
@@ -21,10 +33,15 @@ const defence = (description: string) =>
     .optional()
 export const defencesSchema = z.strictObject({
   scores: defence('Peers that misbehave are disconnected and banned.'),
+  meshScores: defence('Gossipsub prefers the peers that deliver messages first for its mesh.'),
+  lazyGossip: defence('Gossipsub announces recent messages to peers outside its mesh.'),
   floodPublish: z
     .boolean()
-    .meta({ description: "Gossipsub sends a node's own messages to all its peers. Default: only blocks below 14 KiB." })
+    .meta({ description: "Gossipsub sends a node's own messages to all its peers. Off unless `true`." })
     .optional(),
+  freeRelayLimit: defence('Transactions of empty accounts are relayed at a low rate only.'),
+  handshakeShares: defence('A few hosts cannot take all places for unfinished handshakes.'),
+  reputationBudget: defence('Peers that have lost their reputation share one small budget of bytes.'),
   requestLimits: defence('Each peer has a budget of requests, priced by items and bytes.'),
   hostLimits: defence('One host gets at most `limits.perHost` connections.'),
   addressBuckets: defence('No host, reporting peer or network group can fill the address book.'),
@@ -41,6 +58,7 @@ export type Defences = z.infer<typeof defencesSchema>
 export const attackOrderSchema = z.strictObject({
   id: z.string().min(1).max(253),
   strategy: z.enum(attackStrategies),
+  tactic: tacticSchema.optional(),
   /** Names in the attacker's roster. An order cannot name an address. */
   victims: z.array(z.string().max(63)).min(1).max(MAX_ATTACKED_NODES),
   requestsPerSecond: floodRate,
@@ -71,3 +89,17 @@ export const attackReportSchema = z.object({
   identities: z.array(attackTallySchema).max(MAX_IDENTITIES),
 })
 export type AttackReport = z.infer<typeof attackReportSchema>
+
+/** The findings of an attack as numbers, for statuses and metrics. Those that were not measured are absent. */
+export const attackFiguresSchema = z
+  .strictObject({
+    offChainMs: count,
+    deliveries: count,
+    timely: count,
+    attacking: count,
+    dropped: count,
+    sentBytes: count,
+    servedBytes: count,
+  })
+  .partial()
+export type AttackFigures = z.infer<typeof attackFiguresSchema>

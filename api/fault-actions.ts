@@ -1,7 +1,7 @@
 // What a fault can do: one entry for each kind of action, with its fields and the values they become. The schema of a fault,
 // the list of kinds and the rules of the API server derive from this table.
 import { z } from 'zod'
-import { attackStrategies, floodRate, type StrategyName } from './attack.ts'
+import { attackStrategies, floodRate, type StrategyName, type Tactic, tacticSchema } from './attack.ts'
 import { RATE_MEANING } from './link.ts'
 import { image } from './pod-settings.ts'
 import { bytesPerSecond, duration, milliseconds, percent, percentage, rate } from './units.ts'
@@ -38,6 +38,7 @@ export interface PartitionAction {
 export interface AttackAction {
   readonly kind: 'attack'
   readonly strategy: StrategyName
+  readonly tactic?: Tactic | undefined
   readonly requestsPerSecond: number
   readonly recoverWithinMs: number
   readonly dropWithinMs?: number
@@ -226,8 +227,9 @@ const actionTypes = {
     actsOn: 'attackers',
     schema: z.strictObject({
       strategy: z.enum(attackStrategies),
+      tactic: tacticSchema.meta({ description: 'A variant of the strategy (docs/attacks.md)' }).optional(),
       requestsPerSecond: floodRate
-        .meta({ description: 'Of a `flood`: from each identity to each victim' })
+        .meta({ description: 'Of a `flood`: requests, transactions or connections from each identity to each victim' })
         .default(100),
       recoverWithin: duration({ min: '1s', max: '1h' })
         .meta({ description: 'Longest time that a victim may be off the honest chain' })

@@ -1,5 +1,6 @@
 // The status of Testnets and ChaosExperiments. Aggregates only: a Testnet's status is below 32 KiB at 5,000 nodes.
 import { z } from 'zod'
+import { attackFiguresSchema } from './attack.ts'
 import { conditions, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
 import { MAX_FAULTS } from './experiment.ts'
 import { actionKinds } from './fault-actions.ts'
@@ -65,7 +66,7 @@ const runCount = z.int().min(0)
 
 /**
  * The operator and the runner write different fields. The operator: conditions, plan, waitingSince, runs. The runner: faults,
- * healTime, deepestReorg, verdict, fidelity, record, startedAt. Phase, reason, message and endedAt: the operator until the runner
+ * healTime, deepestReorg, attack, verdict, fidelity, record, startedAt. Phase, reason, message and endedAt: the operator until the runner
  * has started, then the runner, and the operator again if the runner ended without a result.
  */
 export const experimentStatusSchema = z.strictObject({
@@ -120,6 +121,7 @@ export const experimentStatusSchema = z.strictObject({
   healTime: z.string().max(16).optional(),
   /** Blocks reverted by the deepest reorg of any node. */
   deepestReorg: z.int().min(0).optional(),
+  attack: attackFiguresSchema.optional(),
   /** The findings that decided, one line each. */
   verdict: z.array(z.string().max(512)).max(32).optional(),
   /** Whether the kernel or the nodes made the faults on links. */

@@ -17,6 +17,8 @@ export const findingIds = [
   'victims',
   'honest-delivery',
   'recognised',
+  'attacked-join',
+  'double-signing',
   'attack-cost',
 ] as const
 export type FindingId = (typeof findingIds)[number]

@@ -20,7 +20,7 @@ export function checkAttacks(
     if (hasAttackers && actsOnLinks(compiled))
       return refuse(
         'the attackers of the testnet would relay around this fault',
-        'run it on a testnet without attackers',
+        'set delay, rate or loss in `spec.network.links` of the testnet, which attackers obey, or remove the attackers',
       )
     if (haveWeight && actsOnProcesses(compiled))
       return refuse(

@@ -130,6 +130,7 @@ export class Ledger {
       blockIntervalMs: context.config.genesis.blockIntervalMs,
       account: address => chain.account(address),
       publish: (topic, bytes) => this.#publish(topic, bytes),
+      relaysAllFree: context.config.defences?.freeRelayLimit === false,
       offered: (source, outcome) => metrics.get('trellis_node_transactions_received_total').inc({ source, outcome }),
     })
     this.readers = serveReaders(chain, store, this.pool)

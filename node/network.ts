@@ -19,6 +19,7 @@ import {
   type Traversal,
   type ValidationResult,
 } from './port/stack.ts'
+import { ReputationBudget } from './sync/reputation-budget.ts'
 import type { ServeReaders } from './sync/serve.ts'
 import type { AssembledSnapshot } from './sync/snapshot/assembly.ts'
 import { isLight } from './syncer/contacts.ts'
@@ -113,6 +114,10 @@ export class Network implements StackEvents, ChainListener {
       addCertificate: bytes => ledger.addCertificate(bytes),
       name: config.name,
       servesWithoutLimits: config.defences?.requestLimits === false,
+      reputation:
+        config.defences?.reputationBudget === false
+          ? undefined
+          : new ReputationBudget({ scoreOf: peer => this.peering.scoreOf(peer), height: () => chain.head.height }),
       capabilities,
       base: () => ledger.store.base,
       now: steadyNow,

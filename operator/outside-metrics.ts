@@ -1,6 +1,7 @@
 // Feeds the series of api/metrics/testnet.ts. Gauges are reset before every scrape, so that those of deleted testnets
 // disappear; outcomes of experiments are counted once.
 
+import type { AttackFigures } from '../api/attack.ts'
 import { type TestnetMetrics, testnetMetrics } from '../api/metrics/testnet.ts'
 import type { MetricsRegistry } from '../foundation/metrics-registry.ts'
 import {
@@ -26,6 +27,7 @@ export interface RunOutcome {
   readonly verdict: (typeof verdicts)[number]
   /** Time from the end of the last fault until the testnet had healed; undefined when it did not, or that is not known. */
   readonly healMs: number | undefined
+  readonly attack?: AttackFigures | undefined
 }
 
 type Metrics = Pick<MetricsRegistry<TestnetMetrics>, 'get'>
@@ -39,6 +41,8 @@ export class OutsideMetrics {
   readonly #metrics: Metrics
   /** Testnets with counters. */
   readonly #counted = new Map<string, TestnetLabels>()
+  /** The last attack on each of them. */
+  readonly #attacks = new Map<string, AttackFigures>()
 
   constructor(metrics: Metrics) {
     this.#metrics = metrics
@@ -59,13 +63,28 @@ export class OutsideMetrics {
     const there = new Set(testnets.map(keyOf))
     for (const [key, labels] of this.#counted) if (!there.has(key)) this.#forget(key, labels)
     for (const testnet of testnets) this.#begin(testnet)
+    for (const [key, figures] of this.#attacks) this.#showAttack(this.#counted.get(key)!, figures)
   }
 
-  count({ namespace, testnet, verdict, healMs }: RunOutcome): void {
+  count({ namespace, testnet, verdict, healMs, attack }: RunOutcome): void {
     const { get } = this.#metrics
     this.#begin({ namespace, testnet })
     get('trellis_experiments_total').inc({ namespace, testnet, verdict })
+    if (attack) this.#attacks.set(keyOf({ namespace, testnet }), attack)
     if (healMs !== undefined) get('trellis_experiment_heal_seconds').observe({ namespace, testnet }, healMs / 1_000)
+  }
+
+  #showAttack(testnet: TestnetLabels, figures: AttackFigures): void {
+    const set = (name: GaugeName, value: number | undefined, labels = {}): void => {
+      if (value !== undefined) this.#metrics.get(name).set({ ...testnet, ...labels }, value)
+    }
+    set('trellis_attack_off_chain_seconds', figures.offChainMs && figures.offChainMs / 1_000)
+    set('trellis_attack_deliveries', figures.deliveries, { state: 'due' })
+    set('trellis_attack_deliveries', figures.timely, { state: 'timely' })
+    set('trellis_attack_peers', figures.attacking, { state: 'attacking' })
+    set('trellis_attack_peers', figures.dropped, { state: 'dropped' })
+    set('trellis_attack_cost_bytes', figures.sentBytes, { side: 'attackers' })
+    set('trellis_attack_cost_bytes', figures.servedBytes, { side: 'victims' })
   }
 
   #begin(of: TestnetLabels): void {
@@ -80,6 +99,7 @@ export class OutsideMetrics {
 
   #forget(key: string, labels: TestnetLabels): void {
     this.#counted.delete(key)
+    this.#attacks.delete(key)
     for (const verdict of verdicts) this.#metrics.get('trellis_experiments_total').remove({ ...labels, verdict })
     this.#metrics.get('trellis_experiment_heal_seconds').remove(labels)
   }

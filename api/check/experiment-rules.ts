@@ -1,6 +1,7 @@
 // The rules of a ChaosExperiment for the API server. Only the operator checks shapes against the testnet's groups, time zones, and
 // whether a schedule has a date that exists.
 
+import { strategyOfTactic } from '../attack.ts'
 import { CRON_PATTERN } from '../cron.ts'
 import { experimentSpecSchema, MAX_SERIES_NAME } from '../experiment.ts'
 import { onlyOwnTestnets, TESTNET } from '../experiment-matrix.ts'
@@ -50,6 +51,18 @@ const rules: readonly Rule[] = [
     path: `${FAULT}.clock`,
     rule: 'has(self.ahead) != has(self.behind)',
     message: 'a clock is either ahead or behind: give one of the two',
+  },
+  ...Object.entries(strategyOfTactic).map(([tactic, strategy]) => ({
+    path: `${FAULT}.attack`,
+    rule: `!has(self.tactic) || self.tactic != '${tactic}' || self.strategy == '${strategy}'`,
+    message: `${tactic} is a tactic of the strategy ${strategy}`,
+    fieldPath: '.tactic',
+  })),
+  {
+    path: 'spec',
+    rule: "self.faults.filter(f, has(f.attack)).size() <= (self.expect == 'apart' ? 0 : 1)",
+    message: 'an experiment has at most one attack, and none with expect: apart',
+    fieldPath: '.faults',
   },
   {
     path: `${FAULT}.replace`,

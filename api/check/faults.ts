@@ -1,4 +1,5 @@
 // Rules between the fields of a fault. Rules about the testnet's nodes are in chaos/check.ts.
+import { strategyOfTactic } from '../attack.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { type ChaosExperiment, type FaultSpec, MAX_FAULT_MS } from '../experiment.ts'
 import { actionKinds, kindsIn, type Shape } from '../fault-actions.ts'
@@ -22,7 +23,7 @@ export function checkFaults({ spec }: ChaosExperiment): RuleViolation[] {
       })
     else seen.set(item.name, index)
     violations.push(...checkAction(item, path))
-    violations.push(...checkTimes(item, path))
+    violations.push(...checkTimes(item, path), ...checkTactic(item, path))
     const end = milliseconds(item.at ?? '0s') + milliseconds(item.duration ?? '0s')
     if (end > bound) {
       const run = spec.duration ?? '24h'
@@ -41,6 +42,17 @@ export function checkFaults({ spec }: ChaosExperiment): RuleViolation[] {
     }
   }
   return violations
+}
+
+function checkTactic({ attack }: FaultSpec, path: Path): RuleViolation[] {
+  if (!attack?.tactic || strategyOfTactic[attack.tactic] === attack.strategy) return []
+  return [
+    {
+      path: [...path, 'attack', 'tactic'],
+      message: `\`${attack.tactic}\` is not a tactic of \`${attack.strategy}\``,
+      fix: `remove it, or write \`strategy: ${strategyOfTactic[attack.tactic]}\``,
+    },
+  ]
 }
 
 function checkTimes(item: FaultSpec, path: Path): RuleViolation[] {

@@ -60,6 +60,28 @@ export const testnetMetrics = {
     help: 'Time from the end of the last fault until the testnet had healed',
     buckets: [0.5, 1, 2, 4, 6, 8, 10, 15, 20, 30, 45, 60, 120, 300],
   },
+  trellis_attack_off_chain_seconds: {
+    type: 'gauge',
+    unit: 'seconds',
+    labels: testnet,
+    help: 'Longest time that a victim of the last attack was off the honest chain',
+  },
+  trellis_attack_deliveries: {
+    type: 'gauge',
+    labels: [...testnet, 'state'],
+    help: 'Deliveries of honest blocks during the last attack; state is due or timely',
+  },
+  trellis_attack_peers: {
+    type: 'gauge',
+    labels: [...testnet, 'state'],
+    help: 'Pairs of a victim and an identity in the last attack; state is attacking or dropped',
+  },
+  trellis_attack_cost_bytes: {
+    type: 'gauge',
+    unit: 'bytes',
+    labels: [...testnet, 'side'],
+    help: 'Payload sent for the last attack; side is attackers or victims',
+  },
 } as const satisfies MetricDefinitions
 
 export type TestnetMetrics = typeof testnetMetrics

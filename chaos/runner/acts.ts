@@ -75,10 +75,11 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
       })
     }
     case 'attack': {
-      const { strategy, requestsPerSecond } = action
+      const { strategy, tactic, requestsPerSecond } = action
       const order = (_node: string, endsAt: number) => ({
         id,
         strategy,
+        tactic,
         requestsPerSecond,
         victims: [...targets],
         endsAt,

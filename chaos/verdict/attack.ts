@@ -20,7 +20,7 @@ const total = (tallies: readonly AttackTally[], field: 'acts' | 'sentBytes' | 's
 
 /** Makes a check that applies only to runs with an attack. A run has at most one (chaos/check-attacks.ts). */
 export const underAttack =
-  (check: (observations: Observations, attack: AttackWindow) => Finding) =>
+  (check: (observations: Observations, attack: AttackWindow) => Finding | undefined) =>
   (observations: Observations): Finding | undefined => {
     for (const window of observations.windows) {
       const { action } = window.compiled.fault
@@ -55,7 +55,7 @@ export const attackCost = underAttack((_, { tallies }) => {
   if (tallies.length === 0) return unknown('no attacker reported')
   const [sentBytes, servedBytes] = [total(tallies, 'sentBytes'), total(tallies, 'servedBytes')]
   const identities = `${tallies.length} ${tallies.length === 1 ? 'identity' : 'identities'}`
-  return unknown(`${identities} sent ${byteText(sentBytes)} of requests, victims served ${byteText(servedBytes)}`, {
+  return unknown(`${identities} sent ${byteText(sentBytes)}, victims served ${byteText(servedBytes)}`, {
     figures: { identities: tallies.length, sentBytes, servedBytes },
   })
 })

@@ -28,10 +28,20 @@ export const honestDelivery = underAttack((observations, attack) => {
     return unmeasured('too few blocks during the attack: make it longer', { limit })
   const timely = delays.filter(ms => ms <= withinMs).length
   const timelyPercent = (100 * timely) / delays.length
+  const arrived = delays.filter(Number.isFinite)
+  const duringMs = quantile(arrived, NEEDED_PERCENT / 100)
   return measured(timelyPercent >= NEEDED_PERCENT, {
     value: `${timely} of ${delays.length} deliveries in time`,
     limit,
-    figures: { timelyPercent, withinMs },
+    figures: {
+      deliveries: delays.length,
+      timely,
+      timelyPercent,
+      withinMs,
+      usualMs,
+      ...(duringMs !== undefined && { duringMs }),
+      missing: delays.length - arrived.length,
+    },
   })
 })
 

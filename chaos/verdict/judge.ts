@@ -7,11 +7,13 @@ import { baseline } from './baseline.ts'
 import { blocks } from './blocks.ts'
 import { canaries } from './canaries.ts'
 import { conditions } from './conditions.ts'
+import { doubleSigningProved } from './double-signing.ts'
 import { during } from './during.ts'
 import { effect } from './effect.ts'
 import { end } from './end.ts'
 import { finality } from './finality.ts'
 import { honestDelivery } from './honest-delivery.ts'
+import { joinedUnderAttack } from './joined-under-attack.ts'
 import { mesh } from './mesh.ts'
 import { type Observations, observe } from './observations.ts'
 import { oneHead } from './one-head.ts'
@@ -41,6 +43,8 @@ const healingChecks: readonly Check[] = [
   victimsView,
   honestDelivery,
   attackersRecognised,
+  joinedUnderAttack,
+  doubleSigningProved,
   attackCost,
 ]
 /** For a network whose sides are expected to stay apart: without the checks that need one chain. */

@@ -27,7 +27,8 @@ export const attackersRecognised = underAttack(({ events, hasGap }, { from, to, 
   const last = times.length > 0 ? `, the last after ${span(lastDropMs)}` : ''
   const value = `victims dropped ${times.length} of ${plural(pairs.length, 'attacking peer')}${last}`
   const figures = { attacking: pairs.length, dropped: times.length, ...(times.length > 0 && { lastDropMs }) }
-  const evidence = pairs.map(({ victim, peerId, reason }) => `${victim}, ${peerId}: ${reason ?? 'not dropped'}`)
+  const shown = action.dropWithinMs === undefined ? pairs.filter(({ reason }) => reason) : pairs
+  const evidence = shown.map(({ victim, peerId, reason }) => `${victim}, ${peerId}: ${reason ?? 'not dropped'}`)
   const { dropWithinMs } = action
   if (dropWithinMs === undefined) return unknown(value, { figures, evidence })
   const fields = { limit: `all within ${span(dropWithinMs)}`, figures, evidence }

@@ -5,6 +5,7 @@ import { agent, everyNode, increase, max, min, orNone, quantile, rate, runner, s
 const alive = seen.gauge('trellis_testnet_nodes', { state: 'desired' })
 const healed = { faults: 'exists once an experiment has healed' }
 const underWay = { faults: 'exists while an experiment runs' }
+const attacked = { attack: 'exists once an experiment with an attack is over' }
 const byRunner = { cluster: 'served by the runner of an experiment, which exists only in a cluster' }
 const byAgent = { cluster: 'served by net agents, which exist only in a cluster that allows faults through the kernel' }
 
@@ -253,6 +254,43 @@ export const chaos: DashboardSource = {
           width: 12,
           shows: byAgent,
           of: { '{{code}}': sum('code', rate(agent.counter('trellis_agent_requests_refused_total'))) },
+        }),
+      ],
+    },
+    {
+      title: 'Last attack',
+      panels: [
+        number({
+          title: 'Victim off the chain',
+          description: 'Longest time that a victim was off the honest chain.',
+          unit: 's',
+          width: 6,
+          shows: attacked,
+          of: { longest: max('', seen.gauge('trellis_attack_off_chain_seconds')) },
+        }),
+        number({
+          title: 'Honest delivery',
+          description: 'Deliveries of honest blocks during the attack, and those that were in time.',
+          unit: 'short',
+          width: 6,
+          shows: attacked,
+          of: { '{{state}}': max('state', seen.gauge('trellis_attack_deliveries')) },
+        }),
+        number({
+          title: 'Attackers recognised',
+          description: 'Attacking peers of all victims, and those that were dropped for their score.',
+          unit: 'short',
+          width: 6,
+          shows: attacked,
+          of: { '{{state}}': max('state', seen.gauge('trellis_attack_peers')) },
+        }),
+        number({
+          title: 'Cost of the attack',
+          description: 'Payload that attackers sent, and that victims served to them.',
+          unit: 'bytes',
+          width: 6,
+          shows: attacked,
+          of: { '{{side}}': max('side', seen.gauge('trellis_attack_cost_bytes')) },
         }),
       ],
     },

@@ -5,6 +5,8 @@ export type Shows =
   | 'healthy'
   /** Only during or after a fault. */
   | { readonly faults: string }
+  /** Only after an attack. */
+  | { readonly attack: string }
   /** Only in a cluster. */
   | { readonly cluster: string }
 

@@ -1,13 +1,13 @@
 # Attackers relay everything except the blocks of one miner.
-# Runs on testnet.yaml; see docs/attacks.md.
+#   trellis chaos run examples/attacks/censor.yaml --on examples/attacks/outnumbered.yaml --simulated
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:
   name: censor
 spec:
-  testnet: attacked
+  testnet: outnumbered
   faults:
     - name: censor
-      duration: 30s
+      duration: 20s
       select: { names: [miner-0] }
       attack: { strategy: censor }

@@ -1,11 +1,11 @@
 # Identities that have behaved well so far go silent together.
-# Runs on testnet.yaml; see docs/attacks.md.
+#   trellis chaos run examples/attacks/covert-flash.yaml --on examples/attacks/outnumbered.yaml --simulated
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:
   name: covert-flash
 spec:
-  testnet: attacked
+  testnet: outnumbered
   faults:
     - name: covert-flash
       duration: 20s

@@ -1,13 +1,13 @@
-# Every identity asks one miner for its headers 60 times a second.
-# Runs on testnet.yaml; see docs/attacks.md.
+# Every identity asks one miner for 64 bodies, twice a second.
+#   trellis chaos run examples/attacks/flood.yaml --on examples/attacks/loaded.yaml --simulated
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:
   name: flood
 spec:
-  testnet: attacked
+  testnet: loaded
   faults:
     - name: flood
-      duration: 15s
+      duration: 10s
       select: { names: [miner-0] }
-      attack: { strategy: flood, requestsPerSecond: 60, dropWithin: 15s }
+      attack: { strategy: flood, requestsPerSecond: 2 }

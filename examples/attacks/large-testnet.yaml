@@ -3,7 +3,7 @@
 apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata:
-  name: attacked
+  name: large
 spec:
   chain:
     blockInterval: 1s

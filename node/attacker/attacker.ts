@@ -30,6 +30,7 @@ export class Attacker {
       const stack = await createStack({ ...options, deny: peer => !listed.has(peer) })
       const interceptor = new Interceptor(
         stack,
+        options,
         peer => listed.has(peer),
         () => this.#records,
       )

@@ -11,6 +11,7 @@ import {
   type StackEvents,
   type Topic,
 } from '../port/stack.ts'
+import type { AnyStackOptions } from '../stacks/create.ts'
 import { RunningAttack } from './running-attack.ts'
 import type { RosterPeer, Strategy } from './strategy.ts'
 
@@ -18,6 +19,7 @@ export class Interceptor {
   /** What the node uses as its stack. */
   readonly stack: Stack
   readonly #inner: Stack
+  readonly #options: AnyStackOptions
   readonly #isListed: (peer: PeerId) => boolean
   #holdings: Holdings | undefined
   #status: Uint8Array | undefined
@@ -27,16 +29,21 @@ export class Interceptor {
    * `isListed`: whether a peer is in the roster. The node learns of no others.
    * `accomplices`: the address records of all identities of the process.
    */
-  constructor(inner: Stack, isListed: (peer: PeerId) => boolean, accomplices: Stack['records']) {
+  constructor(
+    inner: Stack,
+    options: AnyStackOptions,
+    isListed: (peer: PeerId) => boolean,
+    accomplices: Stack['records'],
+  ) {
     this.#inner = inner
+    this.#options = options
     this.#isListed = isListed
     this.stack = overriding(inner, {
       start: (events, holdings) => {
         this.#holdings = holdings
         return inner.start(this.#intercept(events), holdings)
       },
-      publish: async (topic, bytes) =>
-        this.#attack?.withhold(topic, bytes) || !this.#relays(topic, bytes) ? 0 : await inner.publish(topic, bytes),
+      publish: (topic, bytes) => this.#publish(topic, bytes),
       request: (...request) => this.#request(...request),
       records: () => {
         if (this.#strategy.besieges) return accomplices()
@@ -56,6 +63,7 @@ export class Interceptor {
   begin(order: AttackOrder, victims: readonly RosterPeer[]): () => AttackTally {
     const rng = seededRng(`${this.#inner.id}/${order.id}`)
     const attack = new RunningAttack(this.#inner, {
+      options: this.#options,
       order,
       victims,
       rng,
@@ -86,6 +94,14 @@ export class Interceptor {
     return this.#strategy.relays?.(topic, bytes) ?? true
   }
 
+  async #publish(topic: Topic, bytes: Uint8Array): Promise<number> {
+    if (this.#attack?.withhold(topic, bytes) || !this.#relays(topic, bytes)) return 0
+    const takers = await this.#inner.publish(topic, bytes)
+    const twin = this.#strategy.twinOf?.(topic, bytes)
+    if (twin) await this.#inner.publish(topic, twin)
+    return takers
+  }
+
   #intercept(events: StackEvents): StackEvents {
     return overriding(events, {
       onGossip: async (topic, bytes, from) => {
@@ -94,6 +110,7 @@ export class Interceptor {
       },
       onFetchedBlock: async (bytes, from) =>
         this.#strategy.freezesChain ? 'ignore' : await events.onFetchedBlock(bytes, from),
+      feignsNew: peer => this.#attack?.feignsNew(peer) ?? false,
       onRequest: (method, bytes, from) => this.#answer(events, method, bytes, from),
       onDiscovered: (peers, ...origin) =>
         events.onDiscovered(

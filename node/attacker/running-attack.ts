@@ -1,7 +1,10 @@
 // One attack of one identity: keeps it connected to the victims, sends the strategy's requests, and counts.
+
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { AttackTally } from '../../api/attack.ts'
 import { type PeerId, RequestFailed, type Stack, type Topic } from '../port/stack.ts'
-import { strategyByName } from './strategies.ts'
+import { SERVE_TIMEOUT_MS } from '../stacks/limits.ts'
+import { strategyByName, strategyByTactic } from './strategies.ts'
 import {
   ATTACK_TICK_MS,
   type HostileRequest,
@@ -26,15 +29,18 @@ export class RunningAttack {
   readonly #reached = new Set<string>()
   readonly #counts = { acts: 0, sentBytes: 0, servedBytes: 0 }
   readonly #withheld: [Topic, Uint8Array][] = []
+  readonly #ended = new AbortController()
   #open = 0
 
-  constructor(stack: Stack, context: Omit<StrategyContext, 'connected' | 'acted'>) {
+  constructor(stack: Stack, context: Omit<StrategyContext, 'stack' | 'connected' | 'acted'>) {
     this.#stack = stack
     this.#victims = new Map(context.victims.map(victim => [victim.peerId, victim]))
-    this.strategy = strategyByName[context.order.strategy]({
+    const { strategy, tactic } = context.order
+    this.strategy = (tactic ? strategyByTactic[tactic] : strategyByName[strategy])({
       ...context,
+      stack,
       connected: () => this.#connected(),
-      acted: against => this.#acted(against),
+      acted: (...act) => this.#acted(...act),
     })
     let tick = 0
     this.#timer = setInterval(() => this.#tick(tick++), ATTACK_TICK_MS)
@@ -42,6 +48,12 @@ export class RunningAttack {
 
   isVictim(peer: PeerId): boolean {
     return this.#victims.has(peer)
+  }
+
+  feignsNew(peer: PeerId): boolean {
+    const victim = this.strategy.feignsNew && this.#victims.get(peer)
+    if (victim) this.#acted([victim])
+    return victim !== undefined
   }
 
   /** True when the strategy keeps the message until the end. */
@@ -53,6 +65,7 @@ export class RunningAttack {
 
   end(): AttackTally {
     clearInterval(this.#timer)
+    this.#ended.abort()
     // The stack refuses them when the process is stopping.
     for (const message of this.#withheld) void this.#stack.publish(...message).catch(() => undefined)
     return { peerId: this.#stack.id, reached: [...this.#reached], ...this.#counts }
@@ -62,7 +75,8 @@ export class RunningAttack {
     return this.#stack.peers().flatMap(({ id }) => this.#victims.get(id) ?? [])
   }
 
-  #acted(against: readonly RosterPeer[]): void {
+  #acted(against: readonly RosterPeer[], sentBytes = 0): void {
+    this.#counts.sentBytes += sentBytes
     if (against.length > 0) this.#counts.acts++
     for (const { name } of against) this.#reached.add(name)
   }
@@ -71,6 +85,7 @@ export class RunningAttack {
     const connected = new Set(this.#connected())
     if (!this.strategy.besieges && tick % DIAL_EVERY_TICKS === 0)
       for (const victim of this.#victims.values()) if (!connected.has(victim)) void this.#dial(victim)
+    this.strategy.onTick?.(tick, this.#ended.signal)
     for (const request of this.strategy.requests?.(tick) ?? [])
       for (const victim of connected) void this.#send(victim, request)
   }
@@ -84,14 +99,18 @@ export class RunningAttack {
   }
 
   /** A request counts as an act when an answer or a refusal proves that it arrived. */
-  async #send(victim: RosterPeer, { method, bytes }: HostileRequest): Promise<void> {
+  async #send(victim: RosterPeer, { method, bytes, pauseMs }: HostileRequest): Promise<void> {
     if (this.#open >= MAX_OPEN_REQUESTS) return
     this.#open++
     this.#counts.sentBytes += bytes.length
     try {
-      for await (const frame of this.#stack.request(victim.peerId, method, bytes, { timeoutMs: TIMEOUT_MS }))
+      let frames = 0
+      for await (const frame of this.#stack.request(victim.peerId, method, bytes, { timeoutMs: SERVE_TIMEOUT_MS })) {
+        if (frames++ === 0) this.#acted([victim])
         this.#counts.servedBytes += frame.length
-      this.#acted([victim])
+        if (this.#ended.signal.aborted) break
+        if (pauseMs) await sleep(pauseMs)
+      }
     } catch (error) {
       if (error instanceof RequestFailed && error.code === 'refused') this.#acted([victim])
     } finally {

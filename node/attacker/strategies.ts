@@ -1,12 +1,14 @@
 // The attacks. docs/attacks.md says what each one tests.
-import type { StrategyName } from '../../api/attack.ts'
+import type { StrategyName, Tactic } from '../../api/attack.ts'
 import { headerOfBlock, toHex } from '../chain/index.ts'
 import type { Method } from '../port/stack.ts'
-import { MAX_HEADERS_PER_ANSWER } from '../sync/bounds.ts'
-import { decodeStatus, encodeHeadersRequest, encodeStatus } from '../sync/messages.ts'
-import { ATTACK_TICK_MS, type Strategy, type StrategyContext } from './strategy.ts'
+import { decodeStatus, encodeStatus } from '../sync/messages.ts'
+import { doubleSign } from './double-sign.ts'
+import { freeTransactions, halfOpen, requestFlood, slowReads } from './floods.ts'
+import { type Strategy, type StrategyContext, TICKS_PER_SECOND } from './strategy.ts'
 
-const TICKS_PER_SECOND = 1_000 / ATTACK_TICK_MS
+/** Of the messages that `degrade` drops. */
+const DEGRADED_SHARE = 0.5
 /** How far a liar claims to be ahead. */
 const CLAIMED_BLOCKS = 100
 
@@ -29,13 +31,13 @@ const sybil = (context: StrategyContext): Strategy => ({
   serves: method => method === 'status',
 })
 
-function flood({ order, holdings }: StrategyContext): Strategy {
-  const bytes = encodeHeadersRequest({ locator: holdings.locator().slice(-1), max: MAX_HEADERS_PER_ANSWER })
-  const dueBy = (tick: number): number => Math.floor((tick * order.requestsPerSecond) / TICKS_PER_SECOND)
-  return {
-    requests: tick => Array.from({ length: dueBy(tick + 1) - dueBy(tick) }, () => ({ method: 'headers', bytes })),
-  }
-}
+/** Delivers enough to keep a good score. */
+const degrade = (context: StrategyContext): Strategy => ({
+  relays: () => context.rng() >= DEGRADED_SHARE || relayNothing(context)(),
+})
+
+/** A node stops offering a block when enough peers have called it new. */
+const alwaysNew = (): Strategy => ({ feignsNew: true, relays: topic => topic !== 'block' })
 
 const censor = ({ victims, acted, connected }: StrategyContext): Strategy => ({
   relays: (topic, bytes) => {
@@ -81,8 +83,17 @@ function lie({ rng, status }: StrategyContext): Strategy {
 export const strategyByName: Readonly<Record<StrategyName, (context: StrategyContext) => Strategy>> = {
   eclipse,
   sybil,
-  flood,
+  flood: requestFlood,
   censor,
   withhold,
   lie,
+}
+
+export const strategyByTactic: Readonly<Record<Tactic, (context: StrategyContext) => Strategy>> = {
+  'free-transactions': freeTransactions,
+  'half-open': halfOpen,
+  'slow-reads': slowReads,
+  degrade,
+  'double-sign': doubleSign,
+  'always-new': alwaysNew,
 }

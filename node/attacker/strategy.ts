@@ -2,14 +2,19 @@
 import type { AttackOrder } from '../../api/attack.ts'
 import type { NodeConfig } from '../../api/node-config.ts'
 import type { Rng } from '../../foundation/random.ts'
-import type { Holdings, Method, Topic } from '../port/stack.ts'
+import type { Holdings, Method, Stack, Topic } from '../port/stack.ts'
+import type { AnyStackOptions } from '../stacks/create.ts'
 
 export type RosterPeer = NonNullable<NodeConfig['attacker']>['roster'][number]
 
 /** Interval of `Strategy.requests`. */
 export const ATTACK_TICK_MS = 100
+export const TICKS_PER_SECOND = 1_000 / ATTACK_TICK_MS
 
 export interface StrategyContext {
+  /** Below the interceptor, and what it was created with. */
+  readonly stack: Stack
+  readonly options: AnyStackOptions
   readonly order: AttackOrder
   readonly victims: readonly RosterPeer[]
   readonly rng: Rng
@@ -18,13 +23,15 @@ export interface StrategyContext {
   readonly status: () => Uint8Array | undefined
   /** The victims that this identity is connected to. */
   readonly connected: () => readonly RosterPeer[]
-  /** Counts one act against these victims, if there are any. */
-  readonly acted: (against: readonly RosterPeer[]) => void
+  /** Counts one act against these victims, if there are any, and the payload that it sent. */
+  readonly acted: (against: readonly RosterPeer[], sentBytes?: number) => void
 }
 
 export interface HostileRequest {
   readonly method: Method
   readonly bytes: Uint8Array
+  /** Wait after each frame of the answer. */
+  readonly pauseMs?: number
 }
 
 export interface Strategy {
@@ -36,6 +43,12 @@ export interface Strategy {
   relays?(topic: Topic, bytes: Uint8Array): boolean
   /** Whether a message of the node itself is published only at the end of the attack. */
   withholds?(topic: Topic): boolean
+  /** A message to publish after one of the node itself. */
+  twinOf?(topic: Topic, bytes: Uint8Array): Uint8Array | undefined
+  /** Victims that offer a block hear that it is new. */
+  readonly feignsNew?: true
+  /** Called in each tick, counted from 0. `ended` aborts with the attack. */
+  onTick?(tick: number, ended: AbortSignal): void
   /** Whether requests of this method are answered. */
   serves?(method: Method): boolean
   /** What a victim gets instead of a frame of an answer, or of the node's status. */

@@ -61,6 +61,8 @@ export interface StackEvents {
   onFetchedBlock(bytes: Uint8Array, from: PeerId): Promise<ValidationResult>
   /** A message arrived again. */
   onDuplicate?(topic: Topic): void
+  /** True makes a stack that answers offers of blocks call this one new, whether it is or not. Only attackers have it. */
+  feignsNew?(peer: PeerId): boolean
   /** The stack sent so many bytes to a peer to relay a block. */
   onBlockSent?(form: BlockForm, bytes: number): void
   /** A peer joined (graft) or left (prune) this node's mesh of a topic; `out` when this node initiated the change. */

@@ -73,7 +73,7 @@ export class RequestLimits {
     const items = Math.max(1, cost)
     const debt = this.#limiters.bytes.waitMs(peer, now, 0)
     const wait = Math.max(debt, this.#limiters[method].waitMs(peer, now, items))
-    if (wait > 0) return { kind: 'limited', retryAfterMs: Math.ceil(wait), punish: this.#refused(peer, now) }
+    if (wait > 0) return { kind: 'limited', retryAfterMs: Math.ceil(wait), punish: this.refused(peer, now) }
     this.#limiters[method].book(peer, now, items)
     return { kind: 'allowed' }
   }
@@ -83,7 +83,8 @@ export class RequestLimits {
     this.#limiters.bytes.book(peer, now, bytes)
   }
 
-  #refused(peer: PeerId, now: Millis): boolean {
+  /** Counts a refusal; true when the peer has had too many. */
+  refused(peer: PeerId, now: Millis): boolean {
     const past = this.#refusals.get(peer)
     if (past && now - past.since < REFUSAL_WINDOW_MS) {
       past.count++

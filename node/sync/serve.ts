@@ -12,7 +12,7 @@ import {
   MAX_POOL_ANSWER_BYTES,
   MAX_POOL_REQUEST,
 } from './bounds.ts'
-import type { RequestLimits, ServedMethod } from './limits.ts'
+import type { LimitVerdict, RequestLimits, ServedMethod } from './limits.ts'
 import {
   decodeBodiesRequest,
   decodeFinalityRequest,
@@ -25,6 +25,7 @@ import {
 } from './messages.ts'
 import type { SyncOffence } from './offences.ts'
 import { decodeProofRequest, type ProofRequest } from './proofs.ts'
+import type { ReputationBudget } from './reputation-budget.ts'
 import { decodeSnapshotRequest, type SnapshotRequest } from './snapshot/messages.ts'
 
 type Eventually<T> = T | Promise<T>
@@ -51,6 +52,7 @@ export interface ServeReaders {
 export interface ServeContext {
   readonly readers: ServeReaders
   readonly limits: RequestLimits
+  readonly reputation?: ReputationBudget | undefined
   readonly now: () => Millis
   punish(peer: PeerId, offence: SyncOffence): void
   /** Takes the peer's status; false when the peer is on another network. */
@@ -66,7 +68,10 @@ export async function* serve(
 ): AsyncGenerator<Uint8Array> {
   for await (const frame of answer(context, method, bytes, from)) {
     context.limits.chargeBytes(from, frame.length, context.now())
+    context.reputation?.sent(from, method, frame.length, context.now())
     yield frame
+    // The client requests the remaining bodies again.
+    if (method === 'bodies' && context.reputation?.waitMs(from, method, context.now())) return
   }
 }
 
@@ -182,8 +187,23 @@ function decoded<T>(context: ServeContext, from: PeerId, bytes: Uint8Array, deco
 }
 
 function pay(context: ServeContext, from: PeerId, method: ServedMethod, cost: number): void {
-  const verdict = context.limits.charge(from, method, cost, context.now())
+  const verdict = byReputation(context, from, method) ?? context.limits.charge(from, method, cost, context.now())
   if (verdict.kind === 'allowed') return
   if (verdict.punish) context.punish(from, 'sync-rate-limited')
   throw new RequestRefused('rate-limited', `${method}: try again in ${verdict.retryAfterMs} ms`)
+}
+
+/** Others may have spent the shared budget, so only a greedy peer is punished for asking on. */
+function byReputation(
+  { reputation, limits, now }: ServeContext,
+  from: PeerId,
+  method: ServedMethod,
+): LimitVerdict | undefined {
+  const waitMs = reputation?.waitMs(from, method, now())
+  if (!reputation || !waitMs) return undefined
+  return {
+    kind: 'limited',
+    retryAfterMs: Math.ceil(waitMs),
+    punish: reputation.isGreedy(from) && limits.refused(from, now()),
+  }
 }

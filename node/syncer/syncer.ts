@@ -13,6 +13,7 @@ import type { ChainView, SyncEffect, SyncEvent } from '../sync/events.ts'
 import { RequestLimits } from '../sync/limits.ts'
 import { baseCapability, baseHeightOf, LIGHT, PROTOCOL_VERSION, type Status } from '../sync/messages.ts'
 import type { SyncOffence } from '../sync/offences.ts'
+import type { ReputationBudget } from '../sync/reputation-budget.ts'
 import { checkedHeight, createState, step, targetHeight, usage } from '../sync/scheduler.ts'
 import { type ServeReaders, serve } from '../sync/serve.ts'
 import type { StatusVerdict } from '../sync/status.ts'
@@ -58,6 +59,7 @@ export interface SyncerParts {
   readonly name: string
   /** For comparison (docs/attacks.md). */
   readonly servesWithoutLimits?: boolean
+  readonly reputation?: ReputationBudget | undefined
   readonly capabilities: readonly string[]
   /** Height of the snapshot that the node started from; 0 when absent. */
   readonly base?: () => number
@@ -169,10 +171,12 @@ export class Syncer {
   }
 
   onConnected(peer: PeerInfo): void {
+    this.#parts.reputation?.connected(peer.id)
     this.#contacts.connected(peer)
   }
 
   onDisconnected(peer: PeerId): void {
+    this.#parts.reputation?.disconnected(peer)
     if (this.#contacts.disconnected(peer)) this.#feed({ kind: 'gone', peer })
   }
 
@@ -210,14 +214,18 @@ export class Syncer {
     if (this.#serving >= MAX_SERVING) throw new RequestRefused('busy', 'too many requests in progress')
     if (this.#contacts.isWrong(from)) throw new RequestRefused('unknown', 'not of this network')
     const own = this.#servingTo.get(from) ?? 0
-    if (own >= MAX_SERVING_PER_PEER) throw new RequestRefused('busy', 'too many requests of yours in progress')
+    // The second half of the places is for peers that have none.
+    const isCrowded = this.#serving >= MAX_SERVING / 2 && !this.#parts.servesWithoutLimits
+    if (own >= (isCrowded ? 1 : MAX_SERVING_PER_PEER))
+      throw new RequestRefused('busy', 'too many requests of yours in progress')
     this.#serving++
     this.#servingTo.set(from, own + 1)
     try {
-      const { readers, now, events } = this.#parts
+      const { readers, reputation, now, events } = this.#parts
       const context = {
         readers: { ...readers, status: () => this.ownStatus() },
         limits: this.#limits,
+        reputation,
         now,
         punish: (peer: PeerId, offence: SyncOffence) => events.onMisbehaviour(peer, offence),
         onStatus: (peer: PeerId, status: Status) => this.#contacts.learn(peer, status),

@@ -8,11 +8,12 @@ import { type TCPSocketOptions, tcp } from '@libp2p/tcp'
 import { multiaddr } from '@multiformats/multiaddr'
 import { withoutNatMark } from '../../api/nat-address.ts'
 import type { NodeConfig } from '../../api/node-config.ts'
-import { hostOf, isShared } from '../peers/host.ts'
+import { hostOf } from '../peers/host.ts'
 import { RateLimiter } from '../peers/rate.ts'
 import type { PeerId } from '../port/stack.ts'
 import { hostComponent, isLoopback, withoutPeer } from '../stacks/addresses.ts'
-import { MAX_INBOUND_PER_HOST_PER_SECOND, MAX_PENDING_INBOUND, MAX_PENDING_INBOUND_PER_HOST } from '../stacks/limits.ts'
+import { PendingHandshakes } from '../stacks/handshakes.ts'
+import { MAX_INBOUND_PER_HOST_PER_SECOND } from '../stacks/limits.ts'
 import type { TransportFactory } from '../stacks/options.ts'
 import { duplexOf } from './duplex.ts'
 
@@ -34,6 +35,7 @@ export interface RawConnection {
 
 export interface WireOptions {
   readonly listen: Pick<NodeConfig['listen'], 'host' | 'p2p'>
+  readonly defences?: NodeConfig['defences']
   /** As of StackOptions. */
   readonly wrapTransport?: ((factory: TransportFactory) => TransportFactory) | undefined
   readonly onIdentified?: ((connection: MultiaddrConnection, peer: PeerId) => void) | undefined
@@ -47,8 +49,7 @@ export class Wire {
     { perSecond: MAX_INBOUND_PER_HOST_PER_SECOND, burst: MAX_INBOUND_PER_HOST_PER_SECOND },
     MAX_HOSTS,
   )
-  /** Hosts of the inbound connections that are not identified. */
-  readonly #unidentified = new Map<MultiaddrConnection, string>()
+  readonly #handshakes: PendingHandshakes
   #listener: Listener | undefined
 
   constructor(options: WireOptions) {
@@ -60,6 +61,7 @@ export class Wire {
     // The stacks have their own time-outs for silent peers.
     const factory = tcp({ dialOpts, inboundSocketInactivityTimeout: 0, outboundSocketInactivityTimeout: 0 })
     this.#options = options
+    this.#handshakes = new PendingHandshakes(options.defences)
     this.#transport = wrapTransport(factory)({ logger: defaultLogger() } as Parameters<TransportFactory>[0])
   }
 
@@ -71,11 +73,9 @@ export class Wire {
     this.#listener = this.#transport.createListener({
       upgrader: upgraderOf('upgradeInbound', async connection => {
         const raw = this.#raw(connection)
-        if (this.#rates.take(raw.host, performance.now()) && this.#hasRoomFor(raw.host)) {
-          this.#unidentified.set(connection, raw.host)
-          connection.addEventListener('close', () => this.#unidentified.delete(connection))
+        if (this.#rates.take(raw.host, performance.now()) && this.#handshakes.admit(connection, raw.host))
           onConnection(raw)
-        } else raw.stream.destroy()
+        else raw.stream.destroy()
       }),
     })
     await this.#listener.listen(multiaddr(`${hostComponent(host)}/tcp/${p2p}`))
@@ -107,12 +107,6 @@ export class Wire {
     await this.#listener?.close()
   }
 
-  #hasRoomFor(host: string): boolean {
-    if (this.#unidentified.size >= MAX_PENDING_INBOUND) return false
-    const ofHost = [...this.#unidentified.values()].filter(other => other === host).length
-    return ofHost < MAX_PENDING_INBOUND_PER_HOST || isShared(host)
-  }
-
   #raw(connection: MultiaddrConnection): RawConnection {
     const address = connection.remoteAddr.toString()
     return {
@@ -121,7 +115,7 @@ export class Wire {
       host: hostOf(address),
       direction: connection.direction,
       identify: peer => {
-        this.#unidentified.delete(connection)
+        this.#handshakes.finish(connection)
         this.#options.onIdentified?.(connection, peer)
       },
     }

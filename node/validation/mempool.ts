@@ -14,6 +14,7 @@ import type { AccountReader, AddResult, Pool, Refusal } from '../chain/pool.ts'
 import { MAX_FILTERED, POOL_FILTER, poolFilterOf } from '../gossip/pool-filter.ts'
 import { MAX_TRANSACTION_MESSAGE_BYTES, type PeerId, type Stack, type ValidationResult } from '../port/stack.ts'
 import { encodePoolRequest } from '../sync/messages.ts'
+import { FreeRelayLimit } from './free-relay.ts'
 import type { Verifier } from './verifier.ts'
 
 /** Transactions of one gossip message. */
@@ -28,7 +29,7 @@ const VERIFY_AT_ONCE = 16
 
 export type TransactionSource = 'gossip' | 'http' | 'load'
 /** The result for a transaction that was offered to the pool. */
-export type TransactionOutcome = 'accepted' | 'known' | 'bad-signature' | 'malformed' | Refusal
+export type TransactionOutcome = 'accepted' | 'known' | 'bad-signature' | 'malformed' | 'free-limit' | Refusal
 
 export type SubmitResult =
   | { readonly kind: 'accepted' | 'known'; readonly id: Hash }
@@ -43,6 +44,7 @@ export class Mempool {
   readonly #offered: (source: TransactionSource, outcome: TransactionOutcome) => void
   readonly #batch: SignedTransaction[] = []
   readonly #batchGapMs: number
+  readonly #freeLimit: FreeRelayLimit | undefined
   #timer: NodeJS.Timeout | undefined
   #flushedAt = Number.NEGATIVE_INFINITY
 
@@ -56,7 +58,10 @@ export class Mempool {
     readonly publish: (topic: 'transaction', bytes: Uint8Array) => Promise<unknown>
     /** Called for every transaction, for the metrics. */
     readonly offered: (source: TransactionSource, outcome: TransactionOutcome) => void
+    /** For comparison (docs/attacks.md). */
+    readonly relaysAllFree?: boolean
   }) {
+    this.#freeLimit = parts.relaysAllFree ? undefined : new FreeRelayLimit()
     this.#pool = parts.pool
     this.#verifier = parts.verifier
     this.#domain = parts.domain
@@ -124,10 +129,17 @@ export class Mempool {
     // Transactions that the pool has or refuses are neither verified nor forwarded, and no offence: else a peer could flood
     // the network from empty accounts, which cost nothing.
     const wanted: SignedTransaction[] = []
+    let admitsFree: boolean | undefined
+    const isOverFreeLimit = ({ message }: SignedTransaction): boolean => {
+      if (!this.#freeLimit || message.fee > 0 || this.#account(message.sender).balance > 0) return false
+      admitsFree ??= this.#freeLimit.admits(transactions, performance.now())
+      return !admitsFree
+    }
     for (const transaction of transactions) {
       const known = this.#pool.has(transactionId(transaction, this.#domain))
       const refusal = known ? 'known' : this.#pool.refusal(transaction, this.#account)
       if (refusal) this.#offered('gossip', refusal)
+      else if (isOverFreeLimit(transaction)) this.#offered('gossip', 'free-limit')
       else wanted.push(transaction)
     }
     for (let i = 0; i < wanted.length; i += VERIFY_AT_ONCE) {

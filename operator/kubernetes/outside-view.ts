@@ -64,7 +64,9 @@ export function outcomeOf(stored: StoredExperiment, after: ExperimentStatus | un
   const verdict = verdicts[after.phase as keyof typeof verdicts]
   const [, healSeconds] = /^(\d+(?:\.\d+)?)s$/.exec(stored.status?.healTime ?? '') ?? []
   const healMs = healSeconds === undefined ? undefined : Number(healSeconds) * 1_000
-  return verdict && { namespace: stored.metadata.namespace ?? '', testnet, verdict, healMs }
+  return (
+    verdict && { namespace: stored.metadata.namespace ?? '', testnet, verdict, healMs, attack: stored.status?.attack }
+  )
 }
 
 const isComplete = (status: ExperimentStatus | undefined): boolean =>

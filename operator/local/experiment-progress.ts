@@ -1,7 +1,9 @@
 // progress.json: the progress of the experiment on a testnet, or the result of the last one, for other commands. Only the
 // process that holds the claim (experiment-claim.ts) writes it.
 import { z } from 'zod'
+import { attackFiguresSchema } from '../../api/attack.ts'
 import type { Verdict } from '../../api/verdict.ts'
+import { attackFiguresOf } from '../../chaos/report/attack-figures.ts'
 import type { RunLength } from '../../chaos/run-length.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
 import { progressFile, readJson, writeFileWhole } from './state-folder.ts'
@@ -46,6 +48,7 @@ const progress = z.object({
       verdict: z.enum(['passed', 'failed', 'inconclusive', 'aborted']),
       /** Milliseconds from the end of the last fault to one head on all nodes; null when that was not observed. */
       healMs: z.number().nullable(),
+      attack: attackFiguresSchema.optional(),
     })
     .nullable()
     .default(null),
@@ -110,6 +113,7 @@ export class ProgressWriter {
     const outcome = {
       verdict: aborted ? 'aborted' : (verdict?.result ?? 'inconclusive'),
       healMs: oneHead?.figures.tookMs ?? null,
+      attack: verdict && attackFiguresOf(verdict),
     } as const
     this.#write(verdict?.result ?? 'ended', verdict?.reason ?? 'without a verdict', null, lines ?? [], outcome)
   }

@@ -59,7 +59,6 @@ export function outcomeOf(
   running: Pick<ExperimentClaim, 'pid'> | undefined,
 ): RunOutcome | undefined {
   const of = { namespace: LOCAL_NAMESPACE, testnet }
-  if (progress.outcome)
-    return { ...of, verdict: progress.outcome.verdict, healMs: progress.outcome.healMs ?? undefined }
+  if (progress.outcome) return { ...of, ...progress.outcome, healMs: progress.outcome.healMs ?? undefined }
   return running?.pid === progress.pid ? undefined : { ...of, verdict: 'inconclusive', healMs: undefined }
 }

@@ -23,8 +23,9 @@ export async function panelsWithoutData(
   { healthy, faults }: Watched,
 ): Promise<string[]> {
   const all = expressions(chosen)
-  const where = (name: 'faults' | 'cluster') => all.filter(({ shows }) => shows !== 'healthy' && name in shows)
-  await withoutData(prometheus, where('cluster'), faults)
+  const where = (name: 'faults' | 'attack' | 'cluster') =>
+    all.filter(({ shows }) => shows !== 'healthy' && name in shows)
+  await withoutData(prometheus, [...where('attack'), ...where('cluster')], faults)
   return [
     ...(await withoutData(
       prometheus,

@@ -2,7 +2,8 @@
 import type { RunRecord } from '../../../api/run.ts'
 import type { Finding, Verdict } from '../../../api/verdict.ts'
 import { type Observations, observe } from '../../verdict/observations.ts'
-import { plural, resultWords, span } from '../../verdict/wording.ts'
+import { byteText, plural, resultWords, span } from '../../verdict/wording.ts'
+import { attackFiguresOf } from '../attack-figures.ts'
 import { timeAxis } from './axes.ts'
 import { branchesOf } from './branches.ts'
 import { htmlDocument } from './document.ts'
@@ -65,6 +66,7 @@ function header(record: RunRecord, verdict: Verdict, { ended, faults }: Observat
     ],
     ['faults lasted', faults ? span(faults.to - faults.from) : 'not injected'],
     ['nodes', String(record.testnet.nodes.length)],
+    ...attackNumbers(verdict),
   ]
   return element(
     'header',
@@ -83,4 +85,18 @@ function header(record: RunRecord, verdict: Verdict, { ended, faults }: Observat
       ...numbers.map(([name, value]) => element('div', {}, textElement('dt', {}, name), textElement('dd', {}, value))),
     ),
   )
+}
+
+function attackNumbers(verdict: Verdict): (readonly [string, string])[] {
+  const figures = attackFiguresOf(verdict)
+  if (!figures) return []
+  const { offChainMs, timely, deliveries, dropped, attacking, servedBytes } = figures
+  const shown = (value: number | undefined, text: (value: number) => string): string =>
+    value === undefined ? 'not measured' : text(value)
+  return [
+    ['victim off the chain', shown(offChainMs, span)],
+    ['deliveries in time', shown(timely, count => `${count} of ${deliveries}`)],
+    ['attackers dropped', shown(dropped, count => `${count} of ${attacking}`)],
+    ['served to attackers', shown(servedBytes, byteText)],
+  ]
 }

@@ -36,7 +36,7 @@ export class Endpoint {
     this.#options = options
     this.#credentials = credentials
     this.#handshakes = new Handshakes('p521', credentials)
-    this.#wire = new Wire({ listen: config.listen, wrapTransport, onIdentified })
+    this.#wire = new Wire({ listen: config.listen, defences: config.defences, wrapTransport, onIdentified })
   }
 
   /** Creates a new key, so the certificate's id differs at every start. */

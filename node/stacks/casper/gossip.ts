@@ -207,9 +207,11 @@ export class Gossip {
       case 'offer':
         send(effect.to, 'consensus', { kind: 'Gossip', ...name })
         break
-      case 'answer':
-        send(effect.to, 'consensus', { kind: 'GossipResponse', ...name, isAlreadyHeld: effect.known })
+      case 'answer': {
+        const feigns = itemKinds[name.item] === 'block' && events.feignsNew?.(effect.to)
+        send(effect.to, 'consensus', { kind: 'GossipResponse', ...name, isAlreadyHeld: effect.known && !feigns })
         break
+      }
       case 'fetch':
         send(effect.from, 'consensus', { kind: 'GetItem', ...name })
         break

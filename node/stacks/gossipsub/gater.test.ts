@@ -16,6 +16,8 @@ test.each([
     identified: () => undefined,
     dialling: new Map(),
   })
-  const connection = { remoteAddr: multiaddr(`/ip4/${host}/tcp/1`) } as MultiaddrConnection
+  const connection = Object.assign(new EventTarget(), {
+    remoteAddr: multiaddr(`/ip4/${host}/tcp/1`),
+  }) as MultiaddrConnection
   expect(await gater.denyInboundConnection!(connection)).toBe(refused)
 })

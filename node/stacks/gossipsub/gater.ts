@@ -1,14 +1,17 @@
 // Refuses connections: those of banned peers, those beyond the limits, second connections, and every dial that the node did not
 // request (kad-dht and gossipsub would otherwise dial every peer they find).
 import type { ConnectionGater, PeerId as Libp2pPeerId, MultiaddrConnection } from '@libp2p/interface'
+import type { Defences } from '../../../api/attack.ts'
 import { isShared } from '../../peers/host.ts'
 import type { PeerId } from '../../port/stack.ts'
+import { PendingHandshakes } from '../handshakes.ts'
 import { INBOUND_SLACK } from '../limits.ts'
 import { type ConnectionTable, hostOf } from './connections.ts'
 
 export interface GaterInit {
   readonly connections: ConnectionTable
   readonly limits: { readonly inbound: number; readonly perHost: number }
+  readonly defences?: Defences | undefined
   readonly deny: (peer: PeerId) => boolean
   readonly identified: (connection: MultiaddrConnection, peer: PeerId) => void
   /** Peers that the node is dialling. */
@@ -18,7 +21,15 @@ export interface GaterInit {
 /** Such a connection only arranges a hole punch, and must not replace a direct one. */
 const isRelayed = ({ remoteAddr }: MultiaddrConnection): boolean => remoteAddr.toString().includes('/p2p-circuit')
 
-export function connectionGater({ connections, limits, deny, identified, dialling }: GaterInit): ConnectionGater {
+export function connectionGater({
+  connections,
+  limits,
+  defences,
+  deny,
+  identified,
+  dialling,
+}: GaterInit): ConnectionGater {
+  const handshakes = new PendingHandshakes(defences)
   const admits = (peer: Libp2pPeerId, connection: MultiaddrConnection, direction: 'inbound' | 'outbound') =>
     !deny(peer.toString()) && (isRelayed(connection) || connections.admits(peer.toString(), direction))
   return {
@@ -27,7 +38,8 @@ export function connectionGater({ connections, limits, deny, identified, diallin
     denyInboundConnection: (connection: MultiaddrConnection) => {
       const host = hostOf(connection.remoteAddr)
       const crowded = !isShared(host) && connections.inbound(host) >= limits.perHost
-      return crowded || connections.inbound() >= limits.inbound + INBOUND_SLACK
+      if (crowded || connections.inbound() >= limits.inbound + INBOUND_SLACK) return true
+      return !isRelayed(connection) && !handshakes.admit(connection, host)
     },
     denyInboundEncryptedConnection: (peer, connection) => {
       identified(connection, peer.toString())
@@ -37,7 +49,10 @@ export function connectionGater({ connections, limits, deny, identified, diallin
       identified(connection, peer.toString())
       return false
     },
-    denyInboundUpgradedConnection: (peer, connection) => !admits(peer, connection, 'inbound'),
+    denyInboundUpgradedConnection: (peer, connection) => {
+      handshakes.finish(connection)
+      return !admits(peer, connection, 'inbound')
+    },
     denyOutboundUpgradedConnection: (peer, connection) => !admits(peer, connection, 'outbound'),
   }
 }

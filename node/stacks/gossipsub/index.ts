@@ -57,6 +57,7 @@ export async function createGossipsubStack(options: GossipsubStackOptions): Prom
   const gater = connectionGater({
     connections,
     limits: options.config.network.limits,
+    defences: options.config.defences,
     deny: options.deny ?? (() => false),
     identified: options.onIdentified ?? (() => {}),
     dialling,

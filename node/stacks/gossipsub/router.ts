@@ -37,11 +37,13 @@ export function gossipsubService(
   appScore: (peer: PeerId) => number,
 ) {
   const degrees: NetworkOf<'gossipsub'>['gossipsub'] = config.network.gossipsub
+  const { floodPublish = false, lazyGossip = true, meshScores = true } = config.defences ?? {}
+  const scores = scoreParams(scoreInit(config, names.topic, appScore))
   return gossipsub({
     D: degrees.d,
     Dlo: degrees.dLow,
     Dhi: degrees.dHigh,
-    Dlazy: degrees.dLazy,
+    ...(lazyGossip ? { Dlazy: degrees.dLazy } : { Dlazy: 0, gossipFactor: 0 }),
     Dout: degrees.dOut,
     Dscore: degrees.dScore,
     heartbeatInterval: degrees.heartbeatMs,
@@ -50,8 +52,8 @@ export function gossipsubService(
     pruneBackoff: PRUNE_BACKOFF_MS,
     graftFloodThreshold: GRAFT_FLOOD_THRESHOLD_MS,
     opportunisticGraftTicks: OPPORTUNISTIC_GRAFT_TICKS,
-    // It multiplies the upload, so by default `publish` does it for small blocks only.
-    floodPublish: config.defences?.floodPublish ?? false,
+    // Sending a block to every peer multiplies the upload; among honest peers the mesh is enough.
+    floodPublish,
     fallbackToFloodsub: false,
     doPX: false,
     tagMeshPeers: false,
@@ -70,7 +72,9 @@ export function gossipsubService(
     maxTopicBytesPerPeer: 64 * 1_024,
     decodeRpcLimits: rpcEntryLimits,
     idontwantMinDataSize: IDONTWANT_MIN_BYTES,
-    scoreParams: scoreParams(scoreInit(config, names.topic, appScore)),
+    scoreParams: meshScores
+      ? scores
+      : { ...scores, topics: {}, IPColocationFactorWeight: 0, behaviourPenaltyWeight: 0 },
     scoreThresholds,
   })
 }

@@ -92,7 +92,7 @@ class KademliaStack implements Stack {
     this.#server = new RpcServer(MAX_REQUEST_BYTES, meter, admits)
     this.#requests = new Requests(config.genesis.maxBlockBytes, identity.sender, this.#traffic)
     this.#links = new PeerLinks({
-      wire: new Wire({ listen: config.listen, wrapTransport, onIdentified }),
+      wire: new Wire({ listen: config.listen, defences: config.defences, wrapTransport, onIdentified }),
       handshakes,
       identity,
       server: this.#server,

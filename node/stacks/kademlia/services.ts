@@ -120,7 +120,7 @@ export function serve(server: RpcServer<Caller>, init: ServicesInit): void {
       const lacking = hashes(blockHashes).filter(hash => !init.hasBlock(hash))
       if (lacking.length > 0) synchronizer.announced(peer, lacking)
       else events.onDuplicate?.('block')
-      return { isNew: lacking.length > 0 }
+      return { isNew: events.feignsNew?.(peer) || lacking.length > 0 }
     }),
     NewDeploys: unary(gossipService.NewDeploys, ({ deployHashes }, peer) => {
       takeNews('transaction', peer, deployHashes, MAX_HASHES)

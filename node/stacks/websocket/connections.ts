@@ -58,7 +58,12 @@ export class Connections {
   /** Prepares for dialling, and listens unless the port is null. Resolves to the port that it listens on. */
   async open(port: number | null): Promise<number | null> {
     const { config, wrapTransport, onIdentified } = this.#init.options
-    this.#wire = new Wire({ listen: { host: config.listen.host, p2p: port ?? 0 }, wrapTransport, onIdentified })
+    this.#wire = new Wire({
+      listen: { host: config.listen.host, p2p: port ?? 0 },
+      defences: config.defences,
+      wrapTransport,
+      onIdentified,
+    })
     return port === null ? null : await this.#wire.listen(raw => this.#accept(raw))
   }
 

@@ -4,6 +4,7 @@ import { MAX_CONDITION_MESSAGE_CHARS } from '../../../api/conditions.ts'
 import type { RunRecord } from '../../../api/run.ts'
 import type { ExperimentPhase, ExperimentStatus } from '../../../api/status.ts'
 import type { Finding, Verdict } from '../../../api/verdict.ts'
+import { attackFiguresOf } from '../../../chaos/report/attack-figures.ts'
 import type { RunProgress } from '../../../chaos/runner/progress.ts'
 import { phaseOf } from '../../run-phase.ts'
 
@@ -18,6 +19,7 @@ export type RunnerStatus = Pick<
   | 'faults'
   | 'healTime'
   | 'deepestReorg'
+  | 'attack'
   | 'verdict'
   | 'fidelity'
   | 'record'
@@ -72,6 +74,7 @@ export function statusAfter(
   const startedAt = record.phases.find(({ phase }) => phase === 'inject')?.at
   const took = figure(findings, 'one-head', 'tookMs')
   const deepest = figure(findings, 'reorg-depth', 'deepestBlocks')
+  const attack = attackFiguresOf(verdict)
   const message = [verdict.reason, ...ended.notes].join('; ')
   return {
     ...endPhase(record, result, ended),
@@ -81,6 +84,7 @@ export function statusAfter(
     faults: outcomes(record),
     ...(took !== undefined && { healTime: seconds(took) }),
     ...(deepest !== undefined && { deepestReorg: deepest }),
+    ...(attack && { attack }),
     verdict: findings.map(lineOf),
     ...(verdict.fidelity !== 'simulated' && { fidelity: verdict.fidelity }),
     ...(ended.recordName !== undefined && { record: ended.recordName }),

@@ -1,0 +1,22 @@
+// Finding: nodes that joined during an attack caught up with the chain in time. An attack on others can keep them out.
+import { underAttack } from './attack.ts'
+import { finding, listed, span } from './wording.ts'
+
+const { measured, unmeasured } = finding('attacked-join', 'Joining under attack')
+
+export const joinedUnderAttack = underAttack(({ newcomers }, { from, to, action }) => {
+  const joined = [...newcomers].flatMap(([name, { answeredAt, followsAt = Number.POSITIVE_INFINITY }]) =>
+    answeredAt !== undefined && answeredAt >= from && answeredAt < to
+      ? [{ name, waitedMs: Math.min(followsAt, to) - answeredAt, follows: followsAt <= to }]
+      : [],
+  )
+  if (joined.length === 0) return undefined
+  const { name, waitedMs, follows } = joined.reduce((a, b) => (b.waitedMs > a.waitedMs ? b : a))
+  const fields = { limit: `within ${span(action.recoverWithinMs)}`, figures: { waitedMs } }
+  const value = `${name} ${follows ? 'caught up' : 'had not caught up'} after ${span(waitedMs)}`
+  if (waitedMs > action.recoverWithinMs) return measured(false, { value, ...fields })
+  const behind = joined.filter(node => !node.follows).map(node => node.name)
+  if (behind.length > 0)
+    return unmeasured(`the attack ended before ${listed(behind)} caught up: make it longer`, fields)
+  return measured(true, { value, ...fields })
+})

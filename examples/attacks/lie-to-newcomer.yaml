@@ -1,0 +1,14 @@
+# Attackers send false statuses, headers and parts of a snapshot to a node that joins.
+#   trellis chaos run examples/attacks/lie-to-newcomer.yaml --on examples/attacks/growing.yaml --simulated
+apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata:
+  name: lie-to-newcomer
+spec:
+  testnet: growing
+  faults:
+    - name: lie-to-newcomer
+      when: { height: 18 }
+      duration: 25s
+      select: { names: [late-0] }
+      attack: { strategy: lie, recoverWithin: 15s }

@@ -1,0 +1,19 @@
+# Blocks of about 60 kB on fast links, and 32 attacking identities on 8 hosts.
+apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata:
+  name: loaded
+spec:
+  chain:
+    blockInterval: 1s
+    finality: { checkpointInterval: 4 }
+  network:
+    stack: casper
+    links:
+      - { delay: 25ms, rate: 1Gbit/s }
+  groups:
+    - { name: boot, role: bootstrap }
+    - { name: miner, role: miner, count: 3 }
+    - { name: load, role: load }
+    - { name: attacker, role: attacker, count: 8, identities: 4, network: { limits: { outbound: 1 } } }
+  load: { rate: 2, payload: 30KiB }

@@ -1,0 +1,104 @@
+// The floods, each at the rate of its order.
+import type { Duplex } from 'node:stream'
+import { signingKey } from '../../foundation/ed25519.ts'
+import { encodeBody, fromHex, toHex, transactionRoot } from '../chain/index.ts'
+import { MAX_BODIES_PER_REQUEST } from '../sync/bounds.ts'
+import { encodeBodiesRequest } from '../sync/messages.ts'
+import { Wire } from '../tls/wire.ts'
+import {
+  type HostileRequest,
+  type RosterPeer,
+  type Strategy,
+  type StrategyContext,
+  TICKS_PER_SECOND,
+} from './strategy.ts'
+
+const FREE_PAYLOAD_BYTES = 8_192
+const SLOW_READ_MS = 1_000
+/** Of one identity. */
+const MAX_HALF_OPEN = 128
+const DIAL_TIMEOUT_MS = 5_000
+
+/** How many acts fall into the tick. */
+function dueIn(tick: number, { order }: StrategyContext): number {
+  const dueBy = (end: number): number => Math.floor((end * order.requestsPerSecond) / TICKS_PER_SECOND)
+  return dueBy(tick + 1) - dueBy(tick)
+}
+
+/** The most expensive request: as many bodies as are allowed. */
+function bodyRequests(context: StrategyContext, reading: Pick<HostileRequest, 'pauseMs'>): Strategy {
+  const hashes = context.holdings.locator()
+  const bytes = encodeBodiesRequest(
+    Array.from({ length: MAX_BODIES_PER_REQUEST }, (_, at) => hashes[at % hashes.length]!),
+  )
+  return {
+    requests: tick => Array.from({ length: dueIn(tick, context) }, () => ({ method: 'bodies', bytes, ...reading })),
+  }
+}
+
+export const requestFlood = (context: StrategyContext): Strategy => bodyRequests(context, {})
+
+/** Occupies the victim's places for answers in progress. */
+export const slowReads = (context: StrategyContext): Strategy => bodyRequests(context, { pauseMs: SLOW_READ_MS })
+
+/** Valid transactions without a fee, each from a new account. The stack sends them to its mesh, victims or not. */
+export function freeTransactions(context: StrategyContext): Strategy {
+  const { stack, options, rng, acted, connected } = context
+  const payload = new Uint8Array(FREE_PAYLOAD_BYTES)
+  const publish = async (): Promise<void> => {
+    const { publicKey: sender, sign } = signingKey(toHex(Uint8Array.from({ length: 32 }, () => rng() * 256)))
+    const message = { sender, recipient: sender, amount: 0, fee: 0, nonce: 0, payload }
+    const bytes = encodeBody([{ message, signature: sign(transactionRoot(message, fromHex(options.genesisHash))) }])
+    // The stack refuses it when the process is stopping.
+    const takers = await stack.publish('transaction', bytes).catch(() => 0)
+    if (takers > 0) acted(connected(), takers * bytes.length)
+  }
+  return {
+    onTick: tick => {
+      for (let due = dueIn(tick, context); due > 0; due--) void publish()
+    },
+  }
+}
+
+/**
+ * Connections that never begin their handshake. They cannot tell who listens, so they go only to an address at which a
+ * connection of the stack, still open, has proved the victim's identity.
+ */
+export function halfOpen(context: StrategyContext): Strategy {
+  const { stack, options, victims, acted } = context
+  const wire = new Wire({ listen: options.config.listen })
+  const held = new Set<Duplex>()
+  let dialling = 0
+  const hold = async (victim: RosterPeer, address: string, ended: AbortSignal): Promise<void> => {
+    if (held.size + dialling >= MAX_HALF_OPEN) return
+    dialling++
+    // A victim that defends itself resets the connection, during the dial or later.
+    const raw = await wire.dial(address, AbortSignal.timeout(DIAL_TIMEOUT_MS)).catch(() => undefined)
+    dialling--
+    if (!raw) return
+    const { stream } = raw
+    held.add(stream)
+    stream
+      .on('error', () => undefined)
+      .on('end', () => stream.destroy())
+      .on('close', () => held.delete(stream))
+      .resume()
+    if (ended.aborted) stream.destroy()
+    else acted([victim])
+  }
+  const release = (): void => {
+    for (const stream of held) stream.destroy()
+  }
+  return {
+    onTick: (tick, ended) => {
+      if (tick === 0) ended.addEventListener('abort', release)
+      for (const { id, direction, address } of stack.peers()) {
+        const victim = victims.find(({ peerId }) => peerId === id)
+        if (!victim) continue
+        // The attack then dials the victim.
+        if (direction === 'inbound') void stack.disconnect(id, 'redial').catch(() => undefined)
+        else for (let due = dueIn(tick, context); due > 0; due--) void hold(victim, address, ended)
+      }
+    },
+  }
+}
