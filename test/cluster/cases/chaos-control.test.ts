@@ -6,6 +6,7 @@ import { experiments } from '../../../operator/kubernetes/chaos/stored-experimen
 import { resources } from '../../../operator/kubernetes/runtime/resource.ts'
 import { installed } from '../chart.ts'
 import { change, create, get, list } from '../cluster-api.ts'
+import { Experiments } from '../experiments.ts'
 import { boot, miners, type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { notInstallable } from '../under-test.ts'
 import { until } from '../until.ts'
@@ -46,6 +47,23 @@ describe.skipIf(notInstallable)('experiments', () => {
     expect(runs).toMatchObject({ made: 3, inconclusive: 3 })
     const left = (await list(experiments, space.name)).map(({ metadata }) => metadata.name)
     expect(left.toSorted()).toEqual(['many', 'many-3'])
+  })
+
+  // Beside other cases no time is certain, so the test reads the figures and leaves the verdict alone.
+  test('with an attack reach their victim from every identity of a pod', async () => {
+    const attacked = await space.testnet('attacked', [boot, miners(1), { name: 'x', role: 'attacker', identities: 2 }])
+    await attacked.untilReady(120_000)
+    const chaos = new Experiments(attacked)
+    const attack = { strategy: 'flood', requestsPerSecond: 2 }
+    await chaos.apply('flood', {
+      steadyState: { within: '2m', finalizing: false },
+      faults: [{ name: 'flood', duration: '8s', select: { names: ['boot-0'] }, attack }],
+      heal: { observe: '1s' },
+    })
+    const over = await chaos.untilOver('flood', 300_000)
+    expect(over.attack?.attacking, JSON.stringify(over, null, 1)).toBe(2)
+    expect(over.attack?.servedBytes).toBeGreaterThan(0)
+    await attacked.delete()
   })
 
   test('that are aborted while their faults are in force leave nothing running', async () => {
