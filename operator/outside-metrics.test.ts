@@ -20,7 +20,14 @@ test('the series of a testnet exist as long as it does, with counters from 0', a
   const outside = new OutsideMetrics(registered)
   const series = async () =>
     (await registered.scrape()).split('\n').filter(line => line !== '' && !line.startsWith('#'))
-  const count = (testnet: string) => outside.count({ namespace: 'team', testnet, verdict: 'passed', healMs: 1_500 })
+  const count = (testnet: string) =>
+    outside.count({
+      namespace: 'team',
+      testnet,
+      verdict: 'passed',
+      healMs: 1_500,
+      attack: { offChainMs: 500, dropped: 0 },
+    })
   const total = 'trellis_experiments_total{namespace="team",testnet="a",verdict="passed"}'
 
   outside.show({ testnets: [seen('a'), seen('b')], experiments: [] })
@@ -30,6 +37,10 @@ test('the series of a testnet exist as long as it does, with counters from 0', a
   outside.show({ testnets: [seen('a'), seen('b')], experiments: [] })
   expect(await series()).toContain(`${total} 1`)
   expect(await series()).toContain('trellis_experiment_heal_seconds_sum{namespace="team",testnet="a"} 1.5')
+  expect((await series()).filter(line => line.startsWith('trellis_attack_'))).toEqual([
+    'trellis_attack_off_chain_seconds{namespace="team",testnet="a"} 0.5',
+    'trellis_attack_peers{namespace="team",testnet="a",state="dropped"} 0',
+  ])
 
   count('gone')
   outside.show({ testnets: [seen('b')], experiments: [] })

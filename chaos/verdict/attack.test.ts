@@ -45,6 +45,17 @@ const drop =
       node,
       event: { at, kind: 'peer', change: 'disconnected', peer: 'id-x', name: 'x', direction: 'inbound', reason },
     })
+const proof =
+  (node: string): Change =>
+  run =>
+    run.events.push({ node, event: { at: 22_000, kind: 'equivocation', producer: 'key-x', height: 22 } })
+const twice = { strategy: 'withhold', tactic: 'double-sign' } as const
+/** It answers once its side has left the chain of the others, and d stays away, so b finds no node to follow. */
+const joining: Change = run => {
+  Object.assign(run.testnet.nodes.find(({ name }) => name === 'b')!, { joins: { at: 28_000 } })
+  for (const sample of run.samples)
+    if (sample.node === 'd' || (sample.node === 'b' && sample.at < 28_000)) sample.status = null
+}
 const soon = { dropWithinMs: 5_000 }
 
 test.each<[FindingId, string, boolean | null, Change[], Partial<AttackAction>?]>([
@@ -62,6 +73,12 @@ test.each<[FindingId, string, boolean | null, Change[], Partial<AttackAction>?]>
   ['honest-delivery', 'late blocks', false, []],
   ['honest-delivery', 'a block that never arrived', false, [timely, lost]],
   ['honest-delivery', 'missing events', null, [timely, gap]],
+  ['attacked-join', 'a newcomer that follows', true, [following, joining]],
+  ['attacked-join', 'a newcomer that is kept out', false, [joining]],
+  ['attacked-join', 'an attack that ended first', null, [joining], { recoverWithinMs: 60_000 }],
+  ['double-signing', 'a victim with proof', true, [proof('b')], twice],
+  ['double-signing', 'proof on another node only', false, [proof('a')], twice],
+  ['double-signing', 'missing events', null, [gap], twice],
   ['recognised', 'a ban in time', true, [drop('b', 22_000)], soon],
   ['recognised', 'a late ban', false, [drop('b', 30_000)], soon],
   ['recognised', 'a ban by another node', false, [drop('a', 22_000)], soon],

@@ -1,13 +1,14 @@
-# Attackers call every block that is offered to them new, and relay none. For the stacks casper and kademlia.
-#   trellis chaos run examples/attacks/always-new.yaml --on examples/attacks/loaded.yaml --simulated
+# Attackers call every block that is offered to them new, and relay none.
+#   trellis chaos run examples/attacks/always-new.yaml --on examples/attacks/infected.yaml --simulated
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:
   name: always-new
 spec:
-  testnet: loaded
+  testnet: infected
   faults:
     - name: always-new
       duration: 20s
       select: { groups: [miner] }
       attack: { strategy: lie, tactic: always-new }
+  heal: { observe: 2s }

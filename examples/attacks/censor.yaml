@@ -11,3 +11,4 @@ spec:
       duration: 20s
       select: { names: [miner-0] }
       attack: { strategy: censor }
+  heal: { observe: 2s }

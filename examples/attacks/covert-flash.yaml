@@ -8,6 +8,7 @@ spec:
   testnet: outnumbered
   faults:
     - name: covert-flash
-      duration: 20s
+      duration: 12s
       select: { groups: [miner] }
       attack: { strategy: sybil }
+  heal: { observe: 2s }

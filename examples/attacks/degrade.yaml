@@ -8,6 +8,7 @@ spec:
   testnet: outnumbered
   faults:
     - name: degrade
-      duration: 20s
+      duration: 12s
       select: { groups: [miner] }
       attack: { strategy: sybil, tactic: degrade }
+  heal: { observe: 2s }

@@ -10,3 +10,4 @@ spec:
     - name: double-sign
       duration: 20s
       attack: { strategy: withhold, tactic: double-sign }
+  heal: { observe: 2s }

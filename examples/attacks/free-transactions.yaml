@@ -11,3 +11,4 @@ spec:
       duration: 10s
       select: { groups: [miner] }
       attack: { strategy: flood, tactic: free-transactions, requestsPerSecond: 10 }
+  heal: { observe: 2s }

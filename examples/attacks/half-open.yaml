@@ -8,7 +8,8 @@ spec:
   testnet: growing
   faults:
     - name: half-open
-      when: { height: 18 }
-      duration: 25s
+      when: { height: 32 }
+      duration: 18s
       select: { names: [boot-0] }
-      attack: { strategy: flood, tactic: half-open, requestsPerSecond: 20, recoverWithin: 5s }
+      attack: { strategy: flood, tactic: half-open, requestsPerSecond: 10, recoverWithin: 5s }
+  heal: { observe: 2s }

@@ -8,7 +8,8 @@ spec:
   testnet: growing
   faults:
     - name: lie-to-newcomer
-      when: { height: 18 }
+      when: { height: 32 }
       duration: 25s
       select: { names: [late-0] }
       attack: { strategy: lie, recoverWithin: 15s }
+  heal: { observe: 2s }

@@ -8,7 +8,8 @@ spec:
   testnet: light
   faults:
     - name: lie
-      duration: 30s
+      duration: 20s
       select: { names: [phone-0] }
-      attack: { strategy: lie, recoverWithin: 15s }
-    - { name: restart, at: 1s, duration: 3s, select: { names: [boot-0] }, kill: {} }
+      attack: { strategy: lie, recoverWithin: 10s }
+    - { name: down, at: 1s, duration: 19s, select: { names: [boot-0] }, kill: {} }
+  heal: { observe: 2s }

@@ -1,4 +1,4 @@
-# Blocks of about 60 kB on fast links, and 32 attacking identities on 8 hosts.
+# Blocks of about 60 kB on fast links, and 8 attackers.
 apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata:
@@ -8,12 +8,12 @@ spec:
     blockInterval: 1s
     finality: { checkpointInterval: 4 }
   network:
-    stack: casper
+    stack: gossipsub
     links:
       - { delay: 25ms, rate: 1Gbit/s }
   groups:
     - { name: boot, role: bootstrap }
     - { name: miner, role: miner, count: 3 }
     - { name: load, role: load }
-    - { name: attacker, role: attacker, count: 8, identities: 4, network: { limits: { outbound: 1 } } }
+    - { name: attacker, role: attacker, count: 8, network: { limits: { outbound: 1 } } }
   load: { rate: 2, payload: 30KiB }

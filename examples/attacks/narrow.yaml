@@ -5,7 +5,7 @@ metadata:
   name: narrow
 spec:
   chain:
-    blockInterval: 1s
+    blockInterval: 500ms
     finality: { checkpointInterval: 4 }
   network:
     stack: websocket

@@ -1,4 +1,5 @@
-# 12 honest nodes, and 24 attacking identities that enter the mesh of every node they find.
+# 12 honest nodes, and 24 attackers that ask each of their peers for a place in its mesh.
+# The meshes are scaled down with the network: one of the usual size would hold half of the honest nodes.
 apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata:
@@ -11,14 +12,15 @@ spec:
     stack: gossipsub
     links:
       - { delay: 25ms }
+    gossipsub: { d: 3, dLow: 2, dHigh: 4, dOut: 1, dScore: 2 }
+    discovery: { dht: false }
   groups:
     - { name: boot, role: bootstrap }
     - { name: miner, role: miner, count: 4 }
     - { name: full, role: full, count: 7 }
     - name: attacker
       role: attacker
-      count: 3
-      identities: 8
+      count: 24
       network:
-        limits: { outbound: 12 }
-        gossipsub: { d: 12, dLow: 12, dHigh: 12 }
+        limits: { outbound: 3 }
+        gossipsub: { d: 8, dLow: 8, dHigh: 8 }

@@ -14,6 +14,7 @@ import {
   encodeStatus,
   type Status,
 } from './messages.ts'
+import { ReputationBudget, sharedRate } from './reputation-budget.ts'
 import { type ServeContext, serve } from './serve.ts'
 
 const network = hashNetwork(2, 1)
@@ -36,7 +37,7 @@ const status: Status = {
   capabilities: [],
 }
 
-function server(quotas = defaultQuotas) {
+function server(quotas = defaultQuotas, reputation?: ReputationBudget) {
   const [punished, heard]: [string[], Status[]] = [[], []]
   const context: ServeContext = {
     readers: {
@@ -48,6 +49,7 @@ function server(quotas = defaultQuotas) {
       bestTransactions: () => Array.from({ length: 1_000 }, () => transaction),
     },
     limits: new RequestLimits(quotas),
+    reputation,
     now: () => 0,
     punish: (_, offence) => punished.push(offence),
     onStatus: (_, theirs) => heard.push(theirs) > 0,
@@ -125,3 +127,22 @@ test('ten thousand requests are punished, and served in bounded number', async (
   expect(punished.length).toBeGreaterThan(9_000)
   expect(new Set(punished)).toEqual(new Set(['sync-rate-limited']))
 })
+
+test.each([
+  { peer: 'in good standing', score: 0, height: 150, served: 40, isPunished: false },
+  { peer: 'with a low score', score: -10, height: 150, served: 0, isPunished: false },
+  { peer: 'that fetches the chain a third time', score: 0, height: 3, served: 7, isPunished: true },
+])(
+  'once others have spent the shared budget, a peer $peer gets $served bodies',
+  async ({ score, height, served, isPunished }) => {
+    const reputation = new ReputationBudget({ scoreOf: peer => (peer === 'peer' ? score : -15), height: () => height })
+    reputation.connected('peer')
+    reputation.sent('other', 'headers', 2 * sharedRate.burst, 0)
+    const { ask, punished } = server(defaultQuotas, reputation)
+    const request = encodeBodiesRequest([...bodies.keys()].slice(0, 4))
+    let frames = 0
+    for (let i = 0; i < 10; i++) frames += (await ask('bodies', request).catch(() => [])).length
+    expect([frames, punished.length > 0]).toEqual([served, isPunished])
+    expect(await ask('status', encodeStatus(status))).toHaveLength(1)
+  },
+)

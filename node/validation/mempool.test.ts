@@ -101,3 +101,13 @@ test('the first batch leaves after 100 ms, and the next half a block interval la
   }
   expect(sent.map(batch => decodeBody(batch).length)).toEqual([1, 5])
 })
+
+test('takes few bytes from empty accounts, and the paying transactions beside them', async () => {
+  const { chain, mempool, pay, outcomes } = setUp()
+  const free = (nonce: number, bytes: number) =>
+    signTransaction(stranger, chain.domain, { nonce, amount: 0, fee: 0, payload: new Uint8Array(bytes) })
+  expect(await mempool.onGossip(encodeBody([free(0, 100)]))).toBe('accept')
+  expect(await mempool.onGossip(encodeBody([free(1, 20_000)]))).toBe('ignore')
+  await mempool.onGossip(encodeBody([free(1, 100), pay(0, 20_000)]))
+  expect(outcomes.slice(1)).toEqual(['gossip free-limit', 'gossip free-limit', 'gossip accepted'])
+})

@@ -132,3 +132,12 @@ test('head groups have the depth of their fork from the highest head', () => {
     { members: ['a'] },
   ])
 })
+
+test.each([
+  [['z'], ['Provisioned', 'Ready']],
+  [[], ['Provisioned', 'Connected', 'Converged', 'Ready']],
+])('with the attackers %j, a silent node z turns %j false', (attackers, missing) => {
+  const nodes = new Map([...two('abcd', 'abcd').nodes, ['z', null]])
+  const all = conditions({ at: 0, nodes, attackers }, { blockIntervalMs: 1_000, checkpointInterval: null })
+  expect(all.filter(({ holds }) => !holds).map(({ name }) => name)).toEqual(missing)
+})

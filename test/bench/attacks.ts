@@ -1,52 +1,62 @@
-// The experiments of examples/attacks, simulated, with all defences and with none.
-import { readFileSync } from 'node:fs'
-import { parseDocument } from 'yaml'
-import { defencesSchema } from '../../api/attack.ts'
+// The experiments of examples/attacks, simulated, with the default defences and with none; then what defences cost real nodes.
+// `--only` selects examples by name, or `speed`.
+import { readdirSync } from 'node:fs'
+import { parse } from 'yaml'
 import { stacks } from '../../api/stacks.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { figureOf } from '../../chaos/report/comparison.ts'
-import { type CommandLine, commandLine } from '../local/command-line.ts'
-import type { Bench, Row } from './row.ts'
+import { commandLine } from '../local/command-line.ts'
+import { attackExample, noDefences, simulateAttack } from '../support/simulated-attack.ts'
+import { defenceSpeed } from './defence-speed.ts'
+import type { Bench, BenchOptions, Row } from './row.ts'
 
-const experiments = ['eclipse', 'covert-flash', 'flood', 'censor', 'withhold', 'lie']
+/** Flood publishing is off by default, and meant for these. */
+const againstMeshes = ['covert-flash', 'degrade', 'censor']
 const figures = [
   ['victims', 'offChainMs', 'victim off the chain', 'ms'],
   ['honest-delivery', 'timelyPercent', 'deliveries in time', '%'],
+  ['honest-delivery', 'duringMs', 'delay, 99th percentile', 'ms'],
+  ['attacked-join', 'waitedMs', 'newcomer waited', 'ms'],
   ['recognised', 'dropped', 'dropped', 'peers'],
   ['attack-cost', 'servedBytes', 'served to attackers', 'bytes'],
 ] as const
 
-const example = (name: string): string =>
-  readFileSync(new URL(`../../examples/attacks/${name}.yaml`, import.meta.url), 'utf8')
+export const attacks: Bench = async options => {
+  const experiments = readdirSync(new URL('../../examples/attacks', import.meta.url))
+    .map(file => file.replace(/\.yaml$/, ''))
+    .filter(name => options.only.test(name) && parse(attackExample(name)).kind === 'ChaosExperiment')
+  const rows: Row[] = []
+  for (const name of experiments)
+    for (const stack of options.long ? stacks : [undefined]) rows.push(...(await compare(name, stack, options)))
+  return options.only.test('speed') ? [...rows, ...(await defenceSpeed())] : rows
+}
 
-export const attacks: Bench = async ({ long, only, say }) => {
+/** Without `stack` on that of the example. */
+async function compare(name: string, stack: string | undefined, { say }: BenchOptions): Promise<Row[]> {
+  const columns = {
+    'with defences': {},
+    without: noDefences,
+    ...(againstMeshes.includes(name) && { 'with floodPublish': { floodPublish: true } }),
+  }
+  const title = stack ? `${name} on ${stack}` : name
   const cli = commandLine()
   const rows: Row[] = []
-  const cases = (long ? stacks : ['websocket']).flatMap(stack => experiments.map(name => ({ stack, name })))
   try {
-    for (const { stack, name } of cases.filter(each => only.test(each.name)))
-      for (const isDefended of [true, false]) {
-        const verdict = await simulate(cli, name, stack, isDefended)
-        const column = isDefended ? 'with defences' : 'without'
-        say(`${name}, ${stack}, ${column}: ${verdict.result}: ${verdict.reason}`)
-        for (const [id, figure, title, unit] of figures) {
-          const value = figureOf(verdict, id, figure)
-          if (value !== undefined) rows.push({ name: `${name}: ${stack}, ${title}`, column, value, unit })
-        }
-      }
+    for (const [column, defences] of Object.entries(columns)) {
+      const verdict = await simulateAttack(cli, name, { defences, ...(stack && { stack }) })
+      say(`${title}, ${column}: ${verdict.result}: ${verdict.reason}`)
+      rows.push(...rowsOf(verdict, title, column))
+    }
     return rows
   } finally {
     await cli.remove()
   }
 }
 
-async function simulate(cli: CommandLine, name: string, stack: string, isDefended: boolean): Promise<Verdict> {
-  const testnet = parseDocument(example(name === 'withhold' ? 'staked' : 'testnet'))
-  testnet.setIn(['spec', 'network', 'stack'], stack)
-  for (const defence of Object.keys(defencesSchema.shape))
-    testnet.setIn(['spec', 'network', 'defences', defence], isDefended)
-  const files = [cli.file('attack.yaml', example(name)), '--on', cli.file('testnet.yaml', String(testnet))]
-  const { stdout, stderr } = await cli.run('chaos', 'run', ...files, '--simulated', '-o', 'json')
-  if (stdout === '') throw new Error(`${name} on ${stack} did not run: ${stderr}`)
-  return JSON.parse(stdout) as Verdict
-}
+const rowsOf = (verdict: Verdict, title: string, column: string): Row[] => [
+  { name: `${title}: passed`, column, value: Number(verdict.result === 'passed'), unit: 'runs' },
+  ...figures.flatMap(([id, figure, what, unit]) => {
+    const value = figureOf(verdict, id, figure)
+    return value === undefined ? [] : { name: `${title}: ${what}`, column, value, unit }
+  }),
+]

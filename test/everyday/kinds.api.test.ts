@@ -77,6 +77,7 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
       experiment({ replace: { command: './x' } }),
       'name the image of the other build',
     ],
+    ['a tactic of another strategy', experiment({ attack: { strategy: 'lie', tactic: 'degrade' } }), 'strategy sybil'],
     ['a clock that is right', experiment({ clock: {} }), 'either ahead or behind'],
     ['a clock wrong both ways', experiment({ clock: { ahead: '1s', behind: '1s' } }), 'either ahead or behind'],
     ['a clock wrong by too much', experiment({ clock: { ahead: '61m' } }), 'at most 1h'],

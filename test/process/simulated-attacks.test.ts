@@ -1,0 +1,24 @@
+// The cheapest examples of examples/attacks in virtual time: each succeeds without one defence, and fails with it.
+import { expect, onTestFinished, test } from 'vitest'
+import { commandLine } from '../local/command-line.ts'
+import { simulateAttack } from '../support/simulated-attack.ts'
+
+const options = { timeout: 600_000 }
+
+async function simulate(example: string, network: object) {
+  const cli = commandLine()
+  onTestFinished(() => cli.remove())
+  const { findings } = await simulateAttack(cli, example, network, '--report', 'report.html')
+  return { passed: Object.fromEntries(findings.map(({ id, passed }) => [id, passed])), report: cli.read('report.html') }
+}
+
+test.each([true, false])('free transactions leave blocks in time, with freeRelayLimit: %s', options, async isOn => {
+  const { passed, report } = await simulate('free-transactions', { defences: { freeRelayLimit: isOn } })
+  expect(passed).toMatchObject({ bit: true, 'honest-delivery': isOn })
+  expect(report).toMatch(/deliveries in time<\/dt>\s*<dd>\d+ of \d+/)
+})
+
+test.each([true, false])('half-open connections let a node join, with handshakeShares: %s', options, async isOn => {
+  const { passed } = await simulate('half-open', { defences: { handshakeShares: isOn } })
+  expect(passed).toMatchObject({ bit: true, 'attacked-join': isOn })
+})
