@@ -37,7 +37,10 @@ export const defencesSchema = z.strictObject({
   lazyGossip: defence('Gossipsub announces recent messages to peers outside its mesh.'),
   floodPublish: z
     .boolean()
-    .meta({ description: "Gossipsub sends a node's own messages to all its peers. Off unless `true`." })
+    .meta({
+      description:
+        "Gossipsub sends a node's own messages to all its peers, and casper offers its own blocks to all. Off unless `true`.",
+    })
     .optional(),
   freeRelayLimit: defence('Transactions of empty accounts are relayed at a low rate only.'),
   handshakeShares: defence('A few hosts cannot take all places for unfinished handshakes.'),

@@ -52,9 +52,9 @@ const proof =
 const twice = { strategy: 'withhold', tactic: 'double-sign' } as const
 /** It answers once its side has left the chain of the others, and d stays away, so b finds no node to follow. */
 const joining: Change = run => {
-  Object.assign(run.testnet.nodes.find(({ name }) => name === 'b')!, { joins: { at: 28_000 } })
+  Object.assign(run.testnet.nodes.find(({ name }) => name === 'b')!, { joins: { at: 33_000 } })
   for (const sample of run.samples)
-    if (sample.node === 'd' || (sample.node === 'b' && sample.at < 28_000)) sample.status = null
+    if (sample.node === 'd' || (sample.node === 'b' && sample.at < 33_000)) sample.status = null
 }
 const soon = { dropWithinMs: 5_000 }
 

@@ -1,12 +1,14 @@
 // Finding: nodes that joined during an attack caught up with the chain in time. An attack on others can keep them out.
+import { actsOnProcesses } from '../matrix.ts'
 import { underAttack } from './attack.ts'
 import { finding, listed, span } from './wording.ts'
 
 const { measured, unmeasured } = finding('attacked-join', 'Joining under attack')
 
-export const joinedUnderAttack = underAttack(({ newcomers }, { from, to, action }) => {
+export const joinedUnderAttack = underAttack(({ newcomers, windows }, { from, to, action }) => {
+  const disturbed = windows.flatMap(({ compiled }) => (actsOnProcesses(compiled) ? compiled.targets : []))
   const joined = [...newcomers].flatMap(([name, { answeredAt, followsAt = Number.POSITIVE_INFINITY }]) =>
-    answeredAt !== undefined && answeredAt >= from && answeredAt < to
+    answeredAt !== undefined && answeredAt >= from && answeredAt < to && !disturbed.includes(name)
       ? [{ name, waitedMs: Math.min(followsAt, to) - answeredAt, follows: followsAt <= to }]
       : [],
   )

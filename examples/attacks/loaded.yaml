@@ -1,4 +1,4 @@
-# Blocks of about 60 kB on fast links, and 8 attackers.
+# Blocks of about 60 kB on fast links, and 16 attackers.
 apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata:
@@ -15,5 +15,5 @@ spec:
     - { name: boot, role: bootstrap }
     - { name: miner, role: miner, count: 3 }
     - { name: load, role: load }
-    - { name: attacker, role: attacker, count: 8, network: { limits: { outbound: 1 } } }
+    - { name: attacker, role: attacker, count: 16, network: { limits: { outbound: 1 } } }
   load: { rate: 2, payload: 30KiB }

@@ -248,3 +248,11 @@ function spread(nodes: number, rounds: number): { reached: number; offers: numbe
   }
   return { reached: reached / rounds / nodes, offers: offers / rounds / nodes }
 }
+
+test('an item for all is sent to every peer that lacks it, however many took it before', () => {
+  const table = tableOf(20)
+  expect(offered(table.step({ kind: 'held', item: 'x', toAll: true }, 0))).toHaveLength(20)
+  const effects = names(20).flatMap(from => table.step({ kind: 'answered', item: 'x', from, known: false }, 0))
+  expect(effects.filter(({ kind }) => kind === 'send')).toHaveLength(20)
+  expect(reason(effects)).toBe('infected')
+})

@@ -45,8 +45,8 @@ export type InfectionEvent =
   | { readonly kind: 'arrived'; readonly item: ItemId }
   /** The peer sent something else under the item's id, or answered that it does not have it. */
   | { readonly kind: 'unserved'; readonly item: ItemId; readonly from: PeerId }
-  /** This node has the item and all it depends on, and found it valid: it may be offered to others. */
-  | { readonly kind: 'held'; readonly item: ItemId }
+  /** This node has the item and all it depends on, and found it valid: it may be offered to others, or `toAll` at once. */
+  | { readonly kind: 'held'; readonly item: ItemId; readonly toAll?: boolean }
   /** The item is invalid or useless: it is not offered to others. */
   | { readonly kind: 'refused'; readonly item: ItemId }
   /** A peer's answer to our offer. */
@@ -136,7 +136,7 @@ export class InfectionTable {
         this.#unserved(event.item, event.from)
         break
       case 'held':
-        this.#held(event.item)
+        this.#held(event.item, event.toAll ?? false)
         break
       case 'refused':
         if (this.#active.has(event.item)) this.#finish(event.item, 'refused')
@@ -204,7 +204,7 @@ export class InfectionTable {
     this.#fetchFromNext(item, entry)
   }
 
-  #held(item: ItemId): void {
+  #held(item: ItemId, toAll: boolean): void {
     if (this.#finished.has(item)) return
     let entry = this.#active.get(item)
     if (entry?.phase === 'spreading') return
@@ -215,7 +215,7 @@ export class InfectionTable {
     }
     this.#release(entry)
     entry.phase = 'spreading'
-    this.#spread(item, entry)
+    this.#spread(item, entry, toAll)
   }
 
   #answered(item: ItemId, from: PeerId, known: boolean): void {
@@ -246,10 +246,10 @@ export class InfectionTable {
   }
 
   /** Offers the item to as many more peers as the target needs if all of them take it, or finishes it. */
-  #spread(item: ItemId, entry: Entry): void {
+  #spread(item: ItemId, entry: Entry, toAll = false): void {
     const { infectionTarget, answerTimeoutMs } = this.#options
     const left = attemptLimit(this.#options) - entry.attempts
-    const wanted = Math.min(left, infectionTarget - entry.infected - entry.waiting.size)
+    const wanted = toAll ? this.#peers.size : Math.min(left, infectionTarget - entry.infected - entry.waiting.size)
     if (wanted > 0) {
       const strangers = [...this.#peers].filter(peer => !entry.holders.has(peer))
       for (const peer of sample(strangers, wanted, this.#rng)) {

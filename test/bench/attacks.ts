@@ -11,7 +11,7 @@ import { defenceSpeed } from './defence-speed.ts'
 import type { Bench, BenchOptions, Row } from './row.ts'
 
 /** Flood publishing is off by default, and meant for these. */
-const againstMeshes = ['covert-flash', 'degrade', 'censor']
+const againstRelay = ['covert-flash', 'degrade', 'censor', 'always-new']
 const figures = [
   ['victims', 'offChainMs', 'victim off the chain', 'ms'],
   ['honest-delivery', 'timelyPercent', 'deliveries in time', '%'],
@@ -36,7 +36,7 @@ async function compare(name: string, stack: string | undefined, { say }: BenchOp
   const columns = {
     'with defences': {},
     without: noDefences,
-    ...(againstMeshes.includes(name) && { 'with floodPublish': { floodPublish: true } }),
+    ...(againstRelay.includes(name) && { 'with floodPublish': { floodPublish: true } }),
   }
   const title = stack ? `${name} on ${stack}` : name
   const cli = commandLine()

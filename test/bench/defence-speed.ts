@@ -13,6 +13,7 @@ const FLOOD_MS = 15_000
 const MEMORY_EVERY_MS = 250
 const WARM_HEIGHT = 8
 const START_WITHIN_MS = 120_000
+const ATTACKERS = ['attacker-0', 'attacker-1']
 const VICTIM = 'miner-0'
 
 export const defenceSpeed = async (): Promise<Row[]> => [await restCost(), ...(await underFlood())]
@@ -62,17 +63,18 @@ async function restingPercent({ nodes }: Network): Promise<number> {
   return (100 * ((await used()) - before)) / nodes.length / (REST_MS / 1_000)
 }
 
-/** The attackers share one process, so that they leave the victim a core. */
+/** The attackers share two processes, so that they leave the victim its share of the machine. */
 function underFlood(): Promise<Row[]> {
   const testnet = parseDocument(attackExample('loaded'))
   const attackers = ['spec', 'groups', 3]
-  testnet.setIn([...attackers, 'identities'], testnet.getIn([...attackers, 'count']))
-  testnet.setIn([...attackers, 'count'], 1)
+  testnet.setIn([...attackers, 'identities'], Number(testnet.getIn([...attackers, 'count'])) / ATTACKERS.length)
+  testnet.setIn([...attackers, 'count'], ATTACKERS.length)
   const { strategy, requestsPerSecond } = parse(attackExample('flood')).spec.faults[0].attack
   return running(String(testnet), async network => {
     const before = await watchVictim(network)
     const order = { id: 'flood', strategy, requestsPerSecond, victims: [VICTIM], endsAt: Date.now() + FLOOD_MS }
-    await network.node('attacker-0').client.putAttack(order, { signal: AbortSignal.timeout(FLOOD_MS) })
+    for (const name of ATTACKERS)
+      await network.node(name).client.putAttack(order, { signal: AbortSignal.timeout(FLOOD_MS) })
     const during = await watchVictim(network)
     return [
       against(before.delayMs, {

@@ -23,6 +23,8 @@ import { Transactions, type TransactionsInit } from './transactions.ts'
 
 export interface GossipInit {
   readonly infection: InfectionOptions
+  /** The node offers the blocks that it publishes to all peers. */
+  readonly floodsBlocks: boolean
   /** Hash of the genesis: ids of transactions depend on it. */
   readonly genesis: Uint8Array
   /** Largest object of each topic. */
@@ -86,7 +88,7 @@ export class Gossip {
     if (kind !== 'block') return this.#spread(`${kind}/${hashOf(bytes)}`, bytes)
     const block = decodeBlock(bytes)
     const id = `block/${blockHash(block.header.message)}`
-    return this.#spread(id, encodeBlockItem(block, this.#init.genesis), bytes)
+    return this.#spread(id, encodeBlockItem(block, this.#init.genesis), bytes, this.#init.floodsBlocks)
   }
 
   onMessage(from: PeerId, message: GossipMessage): void {
@@ -189,9 +191,9 @@ export class Gossip {
     }
   }
 
-  #spread(item: ItemId, content: Uint8Array, block?: Uint8Array): number {
+  #spread(item: ItemId, content: Uint8Array, block?: Uint8Array, toAll = false): number {
     this.#contents.add(item, content, this.#init.now(), block)
-    return this.#feed({ kind: 'held', item }).filter(({ kind }) => kind === 'offer').length
+    return this.#feed({ kind: 'held', item, toAll }).filter(({ kind }) => kind === 'offer').length
   }
 
   #feed(event: InfectionEvent): InfectionEffect[] {

@@ -122,6 +122,7 @@ class CasperStack implements Stack {
         ...infection,
         ...config.network.casper,
       },
+      floodsBlocks: config.defences?.floodPublish ?? false,
       genesis: fromHex(genesisHash),
       maxBytes: topicLimits(config.genesis.maxBlockBytes),
       events,

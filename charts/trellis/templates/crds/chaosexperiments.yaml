@@ -472,12 +472,22 @@ spec:
                               - censor
                               - withhold
                               - lie
+                          tactic:
+                            type: string
+                            enum:
+                              - free-transactions
+                              - half-open
+                              - slow-reads
+                              - degrade
+                              - double-sign
+                              - always-new
+                            description: A variant of the strategy (docs/attacks.md)
                           requestsPerSecond:
                             default: 100
                             type: integer
                             minimum: 1
                             maximum: 1000
-                            description: "Of a `flood`: from each identity to each victim"
+                            description: "Of a `flood`: requests, transactions or connections from each identity to each victim"
                           recoverWithin:
                             default: 20s
                             type: string
@@ -501,6 +511,25 @@ spec:
                                 message: must be at most 1h
                         required:
                           - strategy
+                        x-kubernetes-validations:
+                          - rule: "!has(self.tactic) || self.tactic != 'free-transactions' || self.strategy == 'flood'"
+                            message: free-transactions is a tactic of the strategy flood
+                            fieldPath: .tactic
+                          - rule: "!has(self.tactic) || self.tactic != 'half-open' || self.strategy == 'flood'"
+                            message: half-open is a tactic of the strategy flood
+                            fieldPath: .tactic
+                          - rule: "!has(self.tactic) || self.tactic != 'slow-reads' || self.strategy == 'flood'"
+                            message: slow-reads is a tactic of the strategy flood
+                            fieldPath: .tactic
+                          - rule: "!has(self.tactic) || self.tactic != 'degrade' || self.strategy == 'sybil'"
+                            message: degrade is a tactic of the strategy sybil
+                            fieldPath: .tactic
+                          - rule: "!has(self.tactic) || self.tactic != 'double-sign' || self.strategy == 'withhold'"
+                            message: double-sign is a tactic of the strategy withhold
+                            fieldPath: .tactic
+                          - rule: "!has(self.tactic) || self.tactic != 'always-new' || self.strategy == 'lie'"
+                            message: always-new is a tactic of the strategy lie
+                            fieldPath: .tactic
                       during:
                         type: object
                         properties:
@@ -851,6 +880,9 @@ spec:
                 - testnet
                 - faults
               x-kubernetes-validations:
+                - rule: "self.faults.filter(f, has(f.attack)).size() <= (self.expect == 'apart' ? 0 : 1)"
+                  message: "an experiment has at most one attack, and none with expect: apart"
+                  fieldPath: .faults
                 - rule: "self.faults.all(f, duration(has(f.at) ? f.at : '0s') + duration(has(f.duration) ? f.duration : '0s') <= duration(has(self.duration) ? self.duration : '24h'))"
                   message: "a fault ends after the run: end it earlier or raise spec.duration"
                   fieldPath: .faults
@@ -1044,6 +1076,37 @@ spec:
                   type: integer
                   minimum: 0
                   maximum: 9007199254740991
+                attack:
+                  type: object
+                  properties:
+                    offChainMs:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    deliveries:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    timely:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    attacking:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    dropped:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    sentBytes:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
+                    servedBytes:
+                      type: integer
+                      minimum: 0
+                      maximum: 9007199254740991
                 verdict:
                   maxItems: 32
                   type: array

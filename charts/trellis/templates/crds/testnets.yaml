@@ -496,9 +496,24 @@ spec:
                         scores:
                           type: boolean
                           description: Peers that misbehave are disconnected and banned. On unless `false`.
+                        meshScores:
+                          type: boolean
+                          description: Gossipsub prefers the peers that deliver messages first for its mesh. On unless `false`.
+                        lazyGossip:
+                          type: boolean
+                          description: Gossipsub announces recent messages to peers outside its mesh. On unless `false`.
                         floodPublish:
                           type: boolean
-                          description: "Gossipsub sends a node's own messages to all its peers. Default: only blocks below 14 KiB."
+                          description: Gossipsub sends a node's own messages to all its peers. Off unless `true`.
+                        freeRelayLimit:
+                          type: boolean
+                          description: Transactions of empty accounts are relayed at a low rate only. On unless `false`.
+                        handshakeShares:
+                          type: boolean
+                          description: A few hosts cannot take all places for unfinished handshakes. On unless `false`.
+                        reputationBudget:
+                          type: boolean
+                          description: Peers that have lost their reputation share one small budget of bytes. On unless `false`.
                         requestLimits:
                           type: boolean
                           description: Each peer has a budget of requests, priced by items and bytes. On unless `false`.
@@ -1128,6 +1143,12 @@ spec:
                       - rule: self.role != 'bootstrap' || !has(self.joins)
                         message: "bootstrap nodes cannot join later: the others find each other through them"
                         fieldPath: .joins
+                      - rule: self.role == 'attacker' || !has(self.identities)
+                        message: applies to attackers only
+                        fieldPath: .identities
+                      - rule: self.role != 'attacker' || !has(self.joins)
+                        message: "does not apply to attackers: delay the attack with at"
+                        fieldPath: .joins
                       - rule: self.role != 'bootstrap' || self.?reachable.orValue(true)
                         message: "bootstrap nodes must be reachable, because the others dial them first: remove reachable, or write another role"
                         fieldPath: .reachable
@@ -1276,6 +1297,24 @@ spec:
                   fieldPath: .groups
                 - rule: "!self.groups.exists(g, g.role == 'light' && has(g.sync) && g.sync == 'snapshot')"
                   message: "a light node keeps no state, so it cannot start from a snapshot: remove sync"
+                  fieldPath: .groups
+                - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || !has(self.network.defences)"
+                  message: "applies to Trellis' own nodes only: remove it"
+                  fieldPath: .network.defences
+                - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis' || has(self.chain.execution)) || self.groups.all(g, g.role != 'attacker')"
+                  message: "attackers test Trellis' own nodes only: remove them"
+                  fieldPath: .groups
+                - rule: self.groups.all(g, g.role != 'attacker') || self.groups.all(g, !has(g.reachable) || g.reachable)
+                  message: "attackers do not punch holes: remove reachable, or the attackers"
+                  fieldPath: .groups
+                - rule: "!self.groups.exists(g, g.role == 'attacker' && has(g.weight)) || !self.groups.exists(g, g.role == 'miner' && has(g.joins))"
+                  message: "no miner can join later while attackers vote: remove joins, or the weight of the attackers"
+                  fieldPath: .groups
+                - rule: self.groups.all(g, g.role != 'attacker') || self.network.topology.shape == 'discovered'
+                  message: "attackers do not keep to a static topology: write discovered"
+                  fieldPath: .network.topology.shape
+                - rule: self.groups.all(g, g.role != 'attacker') || self.groups.map(g, g.count).sum() <= 1000
+                  message: a testnet with attackers has at most 1000 nodes
                   fieldPath: .groups
                 - rule: self.groups.all(g, g.?reachable.orValue(true)) || (self.chain.?protocol.orValue('trellis') == 'trellis' && !has(self.chain.execution))
                   message: "clients of other projects cannot be put behind NAT: remove reachable, or protocol and execution in spec.chain"
