@@ -10,7 +10,7 @@ import { attackExample, noDefences, simulateAttack } from '../support/simulated-
 import { defenceSpeed } from './defence-speed.ts'
 import type { Bench, BenchOptions, Row } from './row.ts'
 
-/** Flood publishing is off by default, and meant for these. */
+/** The defences that are off by default are meant for these. */
 const againstRelay = ['covert-flash', 'degrade', 'censor', 'always-new']
 const figures = [
   ['victims', 'offChainMs', 'victim off the chain', 'ms'],
@@ -36,7 +36,7 @@ async function compare(name: string, stack: string | undefined, { say }: BenchOp
   const columns = {
     'with defences': {},
     without: noDefences,
-    ...(againstRelay.includes(name) && { 'with floodPublish': { floodPublish: true } }),
+    ...(againstRelay.includes(name) && { 'with the optional ones': { floodPublish: true, eagerGossip: true } }),
   }
   const title = stack ? `${name} on ${stack}` : name
   const cli = commandLine()

@@ -39,6 +39,8 @@ export function connectionGater({
       const host = hostOf(connection.remoteAddr)
       const crowded = !isShared(host) && connections.inbound(host) >= limits.perHost
       if (crowded || connections.inbound() >= limits.inbound + INBOUND_SLACK) return true
+      // A connection that has closed already would never give its place back.
+      if (connection.status !== 'open') return true
       return !isRelayed(connection) && !handshakes.admit(connection, host)
     },
     denyInboundEncryptedConnection: (peer, connection) => {

@@ -104,7 +104,7 @@ export class GossipRouter {
   readonly #pending = new PendingVerdicts()
   readonly #meshes = new Map<Topic, string>()
   readonly #maxMesh: number
-  readonly #floodsBelowBytes: number
+  readonly #isEager: boolean
   /** Topics that this node subscribes to. */
   readonly #subscribed: readonly Topic[]
   /** For each disconnected peer: the topics in whose mesh it was. */
@@ -121,7 +121,7 @@ export class GossipRouter {
       maxBacklogBytes: gossipBacklog(maxBlockBytes),
     })
     this.#maxMesh = config.network.gossipsub.dHigh
-    this.#floodsBelowBytes = config.defences?.floodPublish === false ? 0 : MIN_COMPACT_BLOCK_BYTES
+    this.#isEager = config.defences?.eagerGossip ?? false
     this.#subscribed = config.role === 'light' ? [] : topics
     this.#topicOf = new Map(topics.map(topic => [names.topic(topic), topic]))
     this.#nameOf = names.topic
@@ -165,20 +165,8 @@ export class GossipRouter {
 
   async publish(topic: Topic, bytes: Uint8Array): Promise<number> {
     const { recipients } = await this.#router.publish(this.#nameOf(topic), bytes)
-    const isFlooded = topic === 'block' && bytes.length < this.#floodsBelowBytes && recipients.length > 0
-    return recipients.length + (isFlooded ? this.#flood(bytes, recipients.map(String)) : 0)
-  }
-
-  /**
-   * Sends an own block to the peers outside the mesh too, which saves them a hop, and returns their number. Source: "flood
-   * publishing" of gossipsub v1.1. The library offers it only for all messages, whatever their size.
-   */
-  #flood(data: Uint8Array, served: readonly PeerId[]): number {
-    const topic = this.#nameOf('block')
-    const others = [...(this.#router.topics.get(topic) ?? [])].filter(
-      peer => !served.includes(peer) && this.score(peer) >= scoreThresholds.publishThreshold,
-    )
-    return others.filter(peer => this.#router.sendRpc(peer, { subscriptions: [], messages: [{ topic, data }] })).length
+    if (this.#isEager) this.#announce(this.#nameOf(topic), bytes, recipients.map(String))
+    return recipients.length
   }
 
   mesh(topic: Topic): PeerId[] {
@@ -235,6 +223,19 @@ export class GossipRouter {
   async #validate(events: StackEvents, message: Message, id: string, from: PeerId): Promise<void> {
     const verdict = await this.#verdictOn(events, message, from)
     this.#router.reportMessageValidationResult(id, from, acceptance[verdict])
+    if (this.#isEager && verdict === 'accept')
+      this.#announce(message.topic, message.data, [from, ...this.mesh('block')])
+  }
+
+  /** Sends IHAVE for a block to all other peers. The heartbeat tells only a sample of them, and later. */
+  #announce(topic: string, data: Uint8Array, holders: readonly PeerId[]): void {
+    if (this.#topicOf.get(topic) !== 'block') return
+    const messageIDs = [messageId(topic, data)]
+    for (const peer of this.#router.topics.get(topic) ?? []) {
+      if (holders.includes(peer)) continue
+      const control = { ihave: [{ topicID: topic, messageIDs }], iwant: [], graft: [], prune: [], idontwant: [] }
+      this.#router.sendRpc(peer, { subscriptions: [], messages: [], control })
+    }
   }
 
   async #verdictOn(events: StackEvents, message: Message, from: PeerId): Promise<ValidationResult> {
