@@ -214,10 +214,7 @@ export class Syncer {
     if (this.#serving >= MAX_SERVING) throw new RequestRefused('busy', 'too many requests in progress')
     if (this.#contacts.isWrong(from)) throw new RequestRefused('unknown', 'not of this network')
     const own = this.#servingTo.get(from) ?? 0
-    // The second half of the places is for peers that have none.
-    const isCrowded = this.#serving >= MAX_SERVING / 2 && !this.#parts.servesWithoutLimits
-    if (own >= (isCrowded ? 1 : MAX_SERVING_PER_PEER))
-      throw new RequestRefused('busy', 'too many requests of yours in progress')
+    if (own >= MAX_SERVING_PER_PEER) throw new RequestRefused('busy', 'too many requests of yours in progress')
     this.#serving++
     this.#servingTo.set(from, own + 1)
     try {
