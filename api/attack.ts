@@ -31,19 +31,21 @@ const defence = (description: string) =>
     .boolean()
     .meta({ description: `${description} On unless \`false\`.` })
     .optional()
-const costlyDefence = (description: string) =>
-  z
-    .boolean()
-    .meta({ description: `${description} Off unless \`true\`.` })
-    .optional()
 export const defencesSchema = z.strictObject({
   scores: defence('Peers that misbehave are disconnected and banned.'),
   meshScores: defence('Gossipsub prefers the peers that deliver messages first for its mesh.'),
   lazyGossip: defence('Gossipsub announces recent messages to peers outside its mesh.'),
-  eagerGossip: costlyDefence('Gossipsub announces each block at once to all peers outside its mesh.'),
-  floodPublish: costlyDefence(
-    "Gossipsub sends a node's own messages to all its peers, and casper offers its own blocks to all.",
-  ),
+  eagerGossip: z
+    .boolean()
+    .meta({ description: 'Gossipsub announces each block at once to all peers outside its mesh. Off unless `true`.' })
+    .optional(),
+  floodPublish: z
+    .boolean()
+    .meta({
+      description:
+        "Gossipsub sends a node's own messages to all its peers, and casper offers its own blocks to all. Default: only gossipsub, and only blocks below 14 KiB.",
+    })
+    .optional(),
   freeRelayLimit: defence('Transactions of empty accounts are relayed at a low rate only.'),
   handshakeShares: defence('A few hosts cannot take all places for unfinished handshakes.'),
   reputationBudget: defence('Peers that have lost their reputation share one small budget of bytes.'),

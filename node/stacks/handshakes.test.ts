@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { PendingHandshakes } from './handshakes.ts'
+import { HANDSHAKE_PLACE_MS, PendingHandshakes } from './handshakes.ts'
 import { MAX_PENDING_INBOUND } from './limits.ts'
 
 test.each([
@@ -10,8 +10,9 @@ test.each([
   const handshakes = new PendingHandshakes({ handshakeShares })
   const silent = Array.from({ length: hosts * MAX_PENDING_INBOUND }, () => new EventTarget())
   for (const [index, connection] of silent.entries())
-    handshakes.admit(connection, `10.0.0.${Math.floor(index / MAX_PENDING_INBOUND)}`)
-  expect(handshakes.admit(new EventTarget(), '10.1.0.1')).toBe(hasRoom)
+    handshakes.admit(connection, `10.0.0.${Math.floor(index / MAX_PENDING_INBOUND)}`, 0)
+  expect(handshakes.admit(new EventTarget(), '10.1.0.1', 0)).toBe(hasRoom)
   silent[0]!.dispatchEvent(new Event('close'))
-  expect(handshakes.admit(new EventTarget(), '10.1.0.2')).toBe(true)
+  expect(handshakes.admit(new EventTarget(), '10.1.0.2', 0)).toBe(true)
+  expect(handshakes.admit(new EventTarget(), '10.1.0.3', HANDSHAKE_PLACE_MS)).toBe(true)
 })

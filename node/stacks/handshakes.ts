@@ -3,32 +3,36 @@ import type { Defences } from '../../api/attack.ts'
 import { isShared } from '../peers/host.ts'
 import { MAX_PENDING_INBOUND, MAX_PENDING_INBOUND_PER_HOST } from './limits.ts'
 
+/** Longer than any handshake may take. A connection that fails while a link row holds its bytes reports no `close`. */
+export const HANDSHAKE_PLACE_MS = 15_000
+
 export class PendingHandshakes {
-  readonly #hosts = new Map<EventTarget, string>()
+  readonly #places = new Map<EventTarget, { readonly host: string; readonly until: number }>()
   readonly #hasShares: boolean
 
   constructor(defences: Defences | undefined) {
     this.#hasShares = defences?.handshakeShares !== false
   }
 
-  /** Gives the connection a place until `finish` or its event `close`. False when there is none for its host. */
-  admit(connection: EventTarget, host: string): boolean {
+  /** Gives the connection a place until `finish` or its event `close`; false when its host gets none. `now`: milliseconds. */
+  admit(connection: EventTarget, host: string, now: number): boolean {
+    for (const [other, { until }] of this.#places) if (until <= now) this.finish(other)
     if (!this.#hasRoomFor(host)) return false
-    this.#hosts.set(connection, host)
+    this.#places.set(connection, { host, until: now + HANDSHAKE_PLACE_MS })
     connection.addEventListener('close', () => this.finish(connection))
     return true
   }
 
   finish(connection: EventTarget): void {
-    this.#hosts.delete(connection)
+    this.#places.delete(connection)
   }
 
   /** The second half of the places is for hosts that have none, so it takes 34 hosts to fill all. */
   #hasRoomFor(host: string): boolean {
-    const { size } = this.#hosts
+    const { size } = this.#places
     if (size >= MAX_PENDING_INBOUND) return false
     if (!this.#hasShares || isShared(host)) return true
-    const own = [...this.#hosts.values()].filter(other => other === host).length
+    const own = [...this.#places.values()].filter(other => other.host === host).length
     return own < (size < MAX_PENDING_INBOUND / 2 ? MAX_PENDING_INBOUND_PER_HOST : 1)
   }
 }

@@ -73,7 +73,10 @@ export class Wire {
     this.#listener = this.#transport.createListener({
       upgrader: upgraderOf('upgradeInbound', async connection => {
         const raw = this.#raw(connection)
-        if (this.#rates.take(raw.host, performance.now()) && this.#handshakes.admit(connection, raw.host))
+        if (
+          this.#rates.take(raw.host, performance.now()) &&
+          this.#handshakes.admit(connection, raw.host, performance.now())
+        )
           onConnection(raw)
         else raw.stream.destroy()
       }),

@@ -17,7 +17,6 @@ test.each([
     dialling: new Map(),
   })
   const connection = Object.assign(new EventTarget(), {
-    status: 'open',
     remoteAddr: multiaddr(`/ip4/${host}/tcp/1`),
   }) as MultiaddrConnection
   expect(await gater.denyInboundConnection!(connection)).toBe(refused)

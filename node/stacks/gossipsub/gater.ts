@@ -39,9 +39,7 @@ export function connectionGater({
       const host = hostOf(connection.remoteAddr)
       const crowded = !isShared(host) && connections.inbound(host) >= limits.perHost
       if (crowded || connections.inbound() >= limits.inbound + INBOUND_SLACK) return true
-      // A connection that has closed already would never give its place back.
-      if (connection.status !== 'open') return true
-      return !isRelayed(connection) && !handshakes.admit(connection, host)
+      return !isRelayed(connection) && !handshakes.admit(connection, host, performance.now())
     },
     denyInboundEncryptedConnection: (peer, connection) => {
       identified(connection, peer.toString())

@@ -52,7 +52,7 @@ export function gossipsubService(
     pruneBackoff: PRUNE_BACKOFF_MS,
     graftFloodThreshold: GRAFT_FLOOD_THRESHOLD_MS,
     opportunisticGraftTicks: OPPORTUNISTIC_GRAFT_TICKS,
-    // Sending a block to every peer multiplies the upload; among honest peers the mesh is enough.
+    // It multiplies the upload, so by default `publish` does it for small blocks only.
     floodPublish,
     fallbackToFloodsub: false,
     doPX: false,
@@ -104,6 +104,7 @@ export class GossipRouter {
   readonly #pending = new PendingVerdicts()
   readonly #meshes = new Map<Topic, string>()
   readonly #maxMesh: number
+  readonly #floodsBelowBytes: number
   readonly #isEager: boolean
   /** Topics that this node subscribes to. */
   readonly #subscribed: readonly Topic[]
@@ -121,6 +122,7 @@ export class GossipRouter {
       maxBacklogBytes: gossipBacklog(maxBlockBytes),
     })
     this.#maxMesh = config.network.gossipsub.dHigh
+    this.#floodsBelowBytes = config.defences?.floodPublish === false ? 0 : MIN_COMPACT_BLOCK_BYTES
     this.#isEager = config.defences?.eagerGossip ?? false
     this.#subscribed = config.role === 'light' ? [] : topics
     this.#topicOf = new Map(topics.map(topic => [names.topic(topic), topic]))
@@ -165,8 +167,21 @@ export class GossipRouter {
 
   async publish(topic: Topic, bytes: Uint8Array): Promise<number> {
     const { recipients } = await this.#router.publish(this.#nameOf(topic), bytes)
-    if (this.#isEager) this.#announce(this.#nameOf(topic), bytes, recipients.map(String))
-    return recipients.length
+    const isFlooded = topic === 'block' && bytes.length < this.#floodsBelowBytes && recipients.length > 0
+    if (this.#isEager && !isFlooded) this.#announce(this.#nameOf(topic), bytes, recipients.map(String))
+    return recipients.length + (isFlooded ? this.#flood(bytes, recipients.map(String)) : 0)
+  }
+
+  /**
+   * Sends an own block to the peers outside the mesh too, which saves them a hop, and returns their number. Source: "flood
+   * publishing" of gossipsub v1.1. The library offers it only for all messages, whatever their size.
+   */
+  #flood(data: Uint8Array, served: readonly PeerId[]): number {
+    const topic = this.#nameOf('block')
+    const others = [...(this.#router.topics.get(topic) ?? [])].filter(
+      peer => !served.includes(peer) && this.score(peer) >= scoreThresholds.publishThreshold,
+    )
+    return others.filter(peer => this.#router.sendRpc(peer, { subscriptions: [], messages: [{ topic, data }] })).length
   }
 
   mesh(topic: Topic): PeerId[] {
