@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parse, parseDocument } from 'yaml'
 import type { Defences } from '../../api/attack.ts'
-import { Network, untilAgreed } from '../support/network.ts'
+import { Network, until } from '../support/network.ts'
 import { NodeEvents } from '../support/node-events.ts'
 import { attackExample, noDefences } from '../support/simulated-attack.ts'
 import { cpuSeconds, memory } from './process-usage.ts'
@@ -22,7 +22,9 @@ async function running<T>(yaml: string, measure: (network: Network) => Promise<T
   const network = await Network.create(yaml)
   try {
     await network.start()
-    await untilAgreed(network, WARM_HEIGHT, START_WITHIN_MS)
+    await until('the first blocks', START_WITHIN_MS, async () =>
+      (await network.statuses([VICTIM])).some(({ head }) => head.height >= WARM_HEIGHT),
+    )
     return await measure(network)
   } finally {
     await network.stop()

@@ -502,9 +502,12 @@ spec:
                         lazyGossip:
                           type: boolean
                           description: Gossipsub announces recent messages to peers outside its mesh. On unless `false`.
+                        eagerGossip:
+                          type: boolean
+                          description: Gossipsub announces each block at once to all peers outside its mesh. Off unless `true`.
                         floodPublish:
                           type: boolean
-                          description: Gossipsub sends a node's own messages to all its peers. Off unless `true`.
+                          description: "Gossipsub sends a node's own messages to all its peers, and casper offers its own blocks to all. Default: only gossipsub, and only blocks below 14 KiB."
                         freeRelayLimit:
                           type: boolean
                           description: Transactions of empty accounts are relayed at a low rate only. On unless `false`.
