@@ -198,5 +198,9 @@ async function fateInPools(id: string, clients: readonly NodeClient[], signal: A
   const states = answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value?.state] : []))
   if (states.includes('included')) return 'included'
   if (states.includes('pending')) return 'pool'
-  return states.length > 0 ? 'lost' : 'unknown'
+  // A node that is too busy to tell may have it.
+  const isAnyBusy = answers.some(
+    answer => answer.status === 'rejected' && answer.reason instanceof NodeRefused && answer.reason.status === 503,
+  )
+  return states.length > 0 && !isAnyBusy ? 'lost' : 'unknown'
 }

@@ -55,7 +55,7 @@ describe('canaries', () => {
     [
       'no accounts',
       null,
-      'no accounts',
+      'knows no transactions',
       run => {
         run.canaryAccounts = 0
         run.canaries = []

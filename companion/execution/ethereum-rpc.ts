@@ -32,6 +32,9 @@ const answerSchema = z.object({
   error: z.object({ code: z.int(), message: z.string() }).optional(),
 })
 
+/** Server error, timeout and internal error. They say nothing about a block, so they count as no answer. */
+const OWN_FAILURES = new Set([-32000, -32002, -32603])
+
 /** The client answered with an error. */
 export class EthereumError extends Error {}
 
@@ -57,7 +60,8 @@ export class EthereumRpc {
       signal: AbortSignal.timeout(ETHEREUM_ANSWER_WITHIN_MS),
     })
     const { result, error } = answerSchema.parse(JSON.parse(await boundedText(response, MAX_ANSWER_BYTES)))
-    if (error) throw new EthereumError(error.message)
+    if (error)
+      throw isEngine && OWN_FAILURES.has(error.code) ? new Error(error.message) : new EthereumError(error.message)
     return result
   }
 

@@ -38,7 +38,6 @@ export async function stopTestnet(testnet: LocalTestnet, progress: (text: string
     }
   }
   const orphans = await endOrphans(testnet, progress)
-  if (testnet.record?.nodes.some(({ address }) => address.client)) killDaemons(folder)
   await removeNamespaces(folder)
   const record = readRecord(folder)
   if (record) leaveStopped(folder, record)
@@ -71,8 +70,7 @@ export function liveNodes(testnet: LocalTestnet): ProcessRef[] {
 /** Ends node processes without a supervisor; resolves with their number. Throws LocalError. */
 export async function endOrphans(testnet: LocalTestnet, progress: (text: string) => void): Promise<number> {
   const orphans = liveNodes(testnet)
-  if (orphans.length === 0) return 0
-  progress(`ending node processes without a supervisor: ${orphans.length}`)
+  if (orphans.length > 0) progress(`ending node processes without a supervisor: ${orphans.length}`)
   for (const ref of orphans) {
     signalProcess(ref, 'SIGTERM')
     signalGroup(ref, 'SIGCONT')
@@ -88,6 +86,7 @@ export async function endOrphans(testnet: LocalTestnet, progress: (text: string)
       )
     }
   }
+  if (testnet.record?.nodes.some(({ address }) => address.client)) killDaemons(testnet.folder)
   return orphans.length
 }
 

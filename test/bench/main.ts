@@ -114,4 +114,4 @@ for (const name of names) {
   if (!values['dry-run'] && values.only === undefined) await record({ [name]: run })
 }
 // Keep-alive connections to nodes that are gone would hold the process.
-process.exit(0)
+process.exit()

@@ -46,6 +46,7 @@ export const healRows: Bench = async options => {
     // One testnet that fails must not cost the figures of all others.
     return await measure(yaml, cases, elapsedS, options).catch(error => {
       options.say(`${cases[0]!.name}: not measured: ${error}`)
+      process.exitCode = 1
       return cases.flatMap(({ name }) => rowsOf(name, []))
     })
   })
@@ -60,10 +61,10 @@ interface HealCase {
   readonly lastRepeatS: number
 }
 
-/** Both injectors for every client would overload two cores, so a short run of all rows compares them on CometBFT only. */
-function injectorsOf(client: string, { long, only }: BenchOptions): HealCase['injector'][] {
+/** Both injectors for every client would overload two cores, so a run of all rows compares them on CometBFT only. */
+function injectorsOf(client: string, { only }: BenchOptions): HealCase['injector'][] {
   const isSelection = !only.test('')
-  if (long || isSelection || client === 'cometbft') return ['kernel', 'userspace']
+  if (isSelection || client === 'cometbft') return ['kernel', 'userspace']
   return [process.getuid?.() === 0 ? 'kernel' : 'userspace']
 }
 
