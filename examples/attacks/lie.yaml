@@ -1,11 +1,11 @@
 # Attackers send false statuses and headers to a light node, which then loses its bootstrap node.
-#   trellis chaos run examples/attacks/lie.yaml --on examples/attacks/light.yaml --simulated
+#   trellis chaos run examples/attacks/lie.yaml --on examples/attacks/surrounded.yaml --simulated
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:
   name: lie
 spec:
-  testnet: light
+  testnet: surrounded
   faults:
     - name: lie
       duration: 20s

@@ -2,7 +2,7 @@
 apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata:
-  name: light
+  name: surrounded
 spec:
   chain:
     blockInterval: 1s
