@@ -5,7 +5,7 @@ import type { Testnet } from './testnet.ts'
 /** Each loads the whole program, and one of them passes on all packets. */
 export const MAX_SIMULATOR_PROCESSES = 64
 
-/** A JSON file that the simulator gets as its only argument. */
+/** A message to the simulator's process. */
 export interface SimulationJob {
   readonly testnet: Testnet
   /** A single run, without a matrix. */
@@ -14,8 +14,6 @@ export interface SimulationJob {
   readonly seed: string
   /** How many processes share the nodes. The run is the same with any number. */
   readonly processes: number
-  /** Where the simulator writes the record of the run, as JSON. */
-  readonly recordFile: string
-  /** Where it writes the log lines of all nodes. */
+  /** Where the simulator writes the log lines of all nodes. */
   readonly logFile?: string
 }

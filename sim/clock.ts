@@ -95,6 +95,14 @@ export function kernelOf(host: number): SimulatedProcess {
 export const runner = kernelOf(0)
 let current = runner
 
+/** Back to virtual time 0, without events. Kernels stay: they are never paused or busy. */
+export function resetClock(): void {
+  while (timers.first) timers.pop()
+  now = 0
+  lastOrder = 0
+  current = runner
+}
+
 /** The process whose event runs. */
 export const currentProcess = (): SimulatedProcess => current
 /** Virtual milliseconds since the start. */

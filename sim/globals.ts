@@ -2,6 +2,7 @@
 // timers from the globals when they are loaded or when they call.
 import { installChance } from './chance.ts'
 import { currentProcess, EPOCH, SimulatedTimer, schedule, virtualNow } from './clock.ts'
+import { PlainAbortController, PlainAbortSignal } from './stand-ins/abort.ts'
 import { PlainEvent, TypedEventEmitter } from './stand-ins/events.ts'
 
 type Callback = (...args: unknown[]) => void
@@ -16,6 +17,8 @@ const start = (callback: Callback, ms: number, args: readonly unknown[], everyMs
 const clear = (timer: unknown): void => {
   if (timer instanceof SimulatedTimer) timer.run = undefined
 }
+
+const resolved = Promise.resolve()
 
 const dateNow = (): number => EPOCH + Math.floor(virtualNow())
 class VirtualDate extends Date {
@@ -33,6 +36,10 @@ Object.assign(globalThis, {
   clearTimeout: clear,
   clearInterval: clear,
   clearImmediate: clear,
+  // Node's makes an asynchronous resource for each call.
+  queueMicrotask: (callback: () => void) => void resolved.then(callback),
+  AbortController: PlainAbortController,
+  AbortSignal: PlainAbortSignal,
   Date: VirtualDate,
   Event: PlainEvent,
   CustomEvent: PlainEvent,
@@ -40,12 +47,6 @@ Object.assign(globalThis, {
 })
 Object.defineProperty(performance, 'now', { value: virtualNow, configurable: true })
 Object.defineProperty(performance, 'timeOrigin', { value: EPOCH, configurable: true })
-const timedOut = new DOMException('The operation was aborted due to timeout', 'TimeoutError')
-AbortSignal.timeout = (ms: number): AbortSignal => {
-  const controller = new AbortController()
-  setTimeout(() => controller.abort(timedOut), ms)
-  return controller.signal
-}
 // Nodes report it, and a restarted one has another.
 Object.defineProperty(process, 'pid', { get: () => currentProcess().id })
 // Stacks of errors cost more than the errors, of which libp2p makes thousands.

@@ -1,16 +1,19 @@
-// Runs one experiment on a testnet in virtual time: `node sim.js JOB`. Prints its progress, one JSON line each. tools/build.mjs
-// puts the modules of stand-ins/ in the place of others.
-// Exit codes: 0 when the record is written, 3 when the experiment could not begin, 1 for a defect.
+// Runs experiments on testnets in virtual time, one for each message of its parent (operator/local/simulator.ts). tools/build.mjs
+// puts the modules of stand-ins/ in the place of others. A defect ends the process with code 1 and the reason on standard error.
 import './globals.ts'
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { on } from 'node:events'
+import { appendFileSync, writeFileSync } from 'node:fs'
+import { flushCompileCache } from 'node:module'
 import type { SimulationJob } from '../api/simulation-job.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
 import type { RunProgress } from '../chaos/runner/progress.ts'
 import { Log } from '../node/observe/log.ts'
+import { type SimulatorMessage, shiftedProgress } from '../operator/local/simulator.ts'
 import { setSeed } from './chance.ts'
-import { runner, schedule } from './clock.ts'
+import { resetClock, runner, schedule } from './clock.ts'
 import { runInWorld } from './experiment.ts'
 import { guardAgainstRealWorld } from './guard.ts'
+import { clearRunMaps } from './run-map.ts'
 import { Shard } from './shards.ts'
 import { setHostMap } from './sockets.ts'
 import { fetch } from './stand-ins/http-listener.ts'
@@ -19,20 +22,21 @@ import { World } from './world.ts'
 import { writeFully } from './write-fully.ts'
 
 const MAX_LOGGED = 20
-/** Between two lines of progress, in real time. */
+/** Between two reports of progress, in real time. */
 const TELL_EVERY_MS = 200
 
 const realMs = (): number => Number(process.hrtime.bigint() / 1_000_000n)
 /** The last lines of this shard's nodes, for a run that fails. */
 const logged: string[] = []
 
+/** It fails only when the parent has exited, which ends this process. */
+const answer = (message: SimulatorMessage): void => void process.send!(message, () => {})
+
 let toldAt = 0
 function tell(progress: RunProgress): void {
   if (realMs() - toldAt < TELL_EVERY_MS) return
   toldAt = realMs()
-  const left = (until: number | null): number | null => until && until - Date.now()
-  const faults = progress.faults.map(fault => ({ ...fault, until: left(fault.until) }))
-  writeFully(1, `${JSON.stringify({ ...progress, until: left(progress.until), faults })}\n`)
+  answer({ kind: 'progress', progress: shiftedProgress(progress, -Date.now()) })
 }
 
 function createWorld({ testnet, seed, logFile }: SimulationJob): World {
@@ -47,37 +51,52 @@ function createWorld({ testnet, seed, logFile }: SimulationJob): World {
   )
 }
 
+/** Leaves nothing of an earlier run. */
+function prepare(shard: Shard, job: SimulationJob): World {
+  logged.length = 0
+  resetClock()
+  clearRunMaps()
+  const world = createWorld(job)
+  setSeed(job.seed)
+  setHostMap(world.hostMap())
+  attachWire({ route: envelope => shard.route(envelope), receive: envelope => world.receive(envelope) })
+  return world
+}
+
 async function lead(shard: Shard, world: World, job: SimulationJob): Promise<void> {
-  let isDone = false
+  let result: SimulatorMessage | undefined
   if (job.logFile !== undefined) writeFileSync(job.logFile, '')
-  schedule(runner, 0, () => {
-    runInWorld(world, job, tell).then(record => {
-      writeFileSync(job.recordFile, JSON.stringify(record))
-      isDone = true
-    }, fail)
+  schedule(runner, 0, async () => {
+    try {
+      result = { kind: 'record', json: JSON.stringify(await runInWorld(world, job, tell)) }
+    } catch (error) {
+      result = error instanceof PreflightFailed ? { kind: 'refused', problems: error.problems } : fail(error)
+    }
   })
-  await shard.lead(() => isDone)
+  await shard.lead(() => result !== undefined)
+  // Node would write it at the exit, but the parent kills this process.
+  flushCompileCache()
+  answer(result!)
 }
 
 function fail(error: unknown, lines: readonly string[] = logged): never {
-  const isRefusal = error instanceof PreflightFailed
-  writeFully(2, `${isRefusal ? '' : lines.join('')}${error instanceof Error ? error.message : error}\n`)
-  process.exit(isRefusal ? 3 : 1)
+  writeFully(2, `${lines.join('')}${error instanceof Error ? error.message : error}\n`)
+  process.exit(1)
 }
 
 process.on('uncaughtException', error => fail(error))
 process.on('unhandledRejection', error => fail(error))
-const [, , jobFile = '', index = '0'] = process.argv
-const job = JSON.parse(readFileSync(jobFile, 'utf8')) as SimulationJob
-const isLeader = index === '0'
-const shard = new Shard(Number(index), job.processes)
-// A follower that fails has printed its own log lines.
-if (isLeader) shard.startFollowers(error => fail(error, []))
-const world = createWorld(job)
-setSeed(job.seed)
-setHostMap(world.hostMap())
-attachWire({ route: envelope => shard.route(envelope), receive: envelope => world.receive(envelope) })
+process.on('disconnect', () => process.exit(0))
 Object.assign(globalThis, { fetch })
+const messages = on(process, 'message')
+const nextJob = async (): Promise<SimulationJob> => (await messages.next()).value![0]
+const first = await nextJob()
+const index = Number(process.argv[2] ?? 0)
+const shard = new Shard(index, first.processes)
+// A follower that fails has printed its own log lines.
+if (index === 0) shard.startFollowers(first, error => fail(error, []))
 guardAgainstRealWorld(fail)
-await (isLeader ? lead(shard, world, job) : shard.follow())
-process.exit(0)
+for (let job = first; ; job = await nextJob()) {
+  const world = prepare(shard, job)
+  await (index === 0 ? lead(shard, world, job) : shard.follow(messages))
+}

@@ -1,7 +1,7 @@
 // One simulation in several processes of the operating system, called shards. No packet arrives sooner than WIRE_MS, so all shards
 // run a window of that length on their own and then exchange packets: conservative parallel simulation, without rollback (ADR 23).
 import { type ChildProcess, fork } from 'node:child_process'
-import { on } from 'node:events'
+import type { SimulationJob } from '../api/simulation-job.ts'
 import { nextEventAt, play } from './clock.ts'
 import { WIRE_MS } from './costs.ts'
 import { deliverEnvelope, type Envelope } from './wire.ts'
@@ -36,9 +36,9 @@ export class Shard {
     else this.#outbox.push(envelope)
   }
 
-  /** Runs this program again for each other shard, with its index as a further argument. They exit when this process does. */
-  startFollowers(onLost: (error: Error) => void): void {
-    this.#followers = Array.from({ length: this.#count - 1 }, (_, index) => new Follower(index + 1, onLost))
+  /** Runs this program again for each other shard, with its index as the argument. They exit when this process does. */
+  startFollowers(job: SimulationJob, onLost: (error: Error) => void): void {
+    this.#followers = Array.from({ length: this.#count - 1 }, (_, index) => new Follower(index + 1, job, onLost))
   }
 
   /** Runs all shards until `isOver`. Rejects with what an event throws, and when no event is left. */
@@ -59,13 +59,13 @@ export class Shard {
   }
 
   /** Runs the windows that the leader asks for, until it is gone. */
-  async follow(): Promise<void> {
-    for await (const [message] of on(process, 'message', { close: ['disconnect'] })) {
+  async follow(messages: AsyncIterable<unknown[]>): Promise<void> {
+    for await (const [message] of messages) {
       const { endsAt, envelopes } = message as TimeWindow
       for (const envelope of envelopes) deliverEnvelope(envelope)
       await play(() => false, endsAt)
       const report: WindowReport = { nextEventAt: nextEventAt(), envelopes: this.#outbox.splice(0) }
-      // It fails only when the leader has exited, which ends this loop.
+      // It fails only when the leader has exited, which ends this process.
       process.send!(report, () => {})
     }
   }
@@ -78,9 +78,9 @@ class Follower {
   /** Sent with its next window. */
   readonly #inbox: Envelope[] = []
 
-  constructor(index: number, onLost: (error: Error) => void) {
-    const [, program = '', ...args] = process.argv
-    this.#child = fork(program, [...args, `${index}`], { serialization: 'advanced' })
+  constructor(index: number, job: SimulationJob, onLost: (error: Error) => void) {
+    this.#child = fork(process.argv[1]!, [`${index}`], { serialization: 'advanced' })
+    this.#child.send(job)
     this.#child.once('exit', (code, signal) =>
       onLost(new Error(`process ${index + 1} of the simulator ended with ${signal ?? `code ${code}`}`)),
     )

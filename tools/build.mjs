@@ -124,6 +124,9 @@ const simulated = standIns('sim/stand-ins', {
   'classic-level': 'level',
   'main-event': 'events',
   mortice: 'mortice',
+  'multiformats/hashes/sha2': 'sha2',
+  'uint8arrays/alloc': 'bytes',
+  'uint8arrays/concat': 'bytes',
   '@libp2p/logger': 'logger',
   '@libp2p/peer-id': 'peer-id',
   '@libp2p/tcp': 'tcp',
@@ -131,6 +134,8 @@ const simulated = standIns('sim/stand-ins', {
   'node:fs/promises': 'files',
   'node:timers/promises': 'timers',
   'foundation/http-listener.ts': 'http-listener',
+  'node/http/public.ts': 'public-server',
+  'node/observe/metrics.ts': 'metrics',
   'node/stacks/gossipsub/encryption.ts': 'noise',
   'node/stacks/kademlia/rpc/channel.ts': 'rpc',
   'node/stacks/kademlia/rpc/server.ts': 'rpc',
@@ -139,10 +144,13 @@ const simulated = standIns('sim/stand-ins', {
   'node/tls/handshake.ts': 'handshake',
   'node/validation/signature.ts': 'signature',
   'node/validation/signature-thread.ts': 'signature',
+  'node_modules/@libp2p/crypto/dist/src/keys/ed25519/index.js': 'ed25519',
+  'node_modules/@libp2p/peer-store/dist/src/pb/peer.js': 'stored-peer',
+  'node_modules/@libp2p/peer-store/dist/src/utils/peer-id-to-datastore-key.js': 'stored-peer',
 })
 await bundle({
   entryPoints: { sim: 'sim/main.ts' },
-  plugins: [httpWithoutClient, withoutWebrtc, simulated],
+  plugins: [httpWithoutClient, zodInEnglish, withoutWebrtc, simulated],
 })
 const inBrowser = { platform: 'browser', target: 'es2024', minify: true, external: [], banner: {} }
 await bundle({

@@ -1,10 +1,10 @@
 // In the place of main-event, and of the globals for events: what libp2p uses of them. Node's cost several times as much time and
 // memory, and libp2p has a target for each stream and an event for each read.
-type Listener = ((event: PlainEvent) => void) | { handleEvent(event: PlainEvent): void }
+export type EventHandler = ((event: PlainEvent) => void) | { handleEvent(event: PlainEvent): void }
 
 interface Registration {
   readonly type: string
-  readonly listener: Listener
+  readonly listener: EventHandler
   readonly once: boolean
   isRemoved: boolean
 }
@@ -32,15 +32,15 @@ export class TypedEventEmitter {
 
   addEventListener(
     type: string,
-    listener: Listener,
+    listener: EventHandler,
     { once = false, signal }: { once?: boolean; signal?: AbortSignal } = {},
   ): void {
     if (signal?.aborted || this.#indexOf(type, listener) >= 0) return
-    this.#registrations = this.#registrations.concat({ type, listener, once, isRemoved: false })
+    this.#registrations = this.#registrations.toSpliced(this.#registrations.length, 0, { type, listener, once, isRemoved: false })
     signal?.addEventListener('abort', () => this.removeEventListener(type, listener))
   }
 
-  removeEventListener(type: string, listener: Listener): void {
+  removeEventListener(type: string, listener: EventHandler): void {
     const index = this.#indexOf(type, listener)
     if (index < 0) return
     this.#registrations[index]!.isRemoved = true
@@ -53,13 +53,7 @@ export class TypedEventEmitter {
     for (const { type, listener, once, isRemoved } of this.#registrations) {
       if (type !== dispatched || isRemoved) continue
       if (once) this.removeEventListener(type, listener)
-      try {
-        if (typeof listener === 'function') listener(event)
-        else listener.handleEvent(event)
-      } catch (error) {
-        // As in Node: the caller does not see it, and it ends the process.
-        void Promise.reject(error)
-      }
+      notify(listener, event)
     }
     return true
   }
@@ -68,10 +62,20 @@ export class TypedEventEmitter {
     return this.dispatchEvent(new PlainEvent(type, init))
   }
 
-  #indexOf(type: string, listener: Listener): number {
+  #indexOf(type: string, listener: EventHandler): number {
     return this.#registrations.findIndex(each => each.listener === listener && each.type === type)
   }
 }
 
 /** Neither these targets nor abort signals have a limit. */
 export const setMaxListeners = (): void => {}
+
+export function notify(listener: EventHandler, event: PlainEvent): void {
+  try {
+    if (typeof listener === 'function') listener(event)
+    else listener.handleEvent(event)
+  } catch (error) {
+    // As in Node: the caller does not see it, and it ends the process.
+    void Promise.reject(error)
+  }
+}

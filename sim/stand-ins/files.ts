@@ -1,7 +1,8 @@
 // In the place of node:fs/promises: files in memory, of which nodes use only names and small texts.
 import { dirname, sep } from 'node:path'
+import { runMap } from '../run-map.ts'
 
-const files = new Map<string, string>()
+const files = runMap<string, string>()
 
 function existing(path: string): string {
   const text = files.get(path)

@@ -72,7 +72,7 @@ class SocketStream extends Duplex {
 interface Answer {
   readonly ok: boolean
   readonly status: number
-  readonly body: AsyncIterable<Uint8Array> & { cancel(): Promise<void> }
+  readonly body: readonly Uint8Array[] | (AsyncIterable<Uint8Array> & { cancel(): Promise<void> })
 }
 
 /** In the place of the global `fetch`. */
@@ -80,6 +80,7 @@ export async function fetch(input: string | URL, init: RequestInit = {}): Promis
   const url = new URL(input)
   const { signal, method = 'GET', headers, body } = init
   signal?.throwIfAborted()
+  if (url.pathname === '/status') return await fetchStatus(url, signal)
   const near = new SocketStream(connectSocket(url.hostname, Number(url.port)))
   const answered = Promise.withResolvers<Answer>()
   const sent = request(url, {
@@ -101,4 +102,24 @@ export async function fetch(input: string | URL, init: RequestInit = {}): Promis
   near.once('close', () => signal?.removeEventListener('abort', onAbort))
   sent.end(body ?? undefined)
   return await answered.promise
+}
+
+/** Where a node sends its status to whoever connects (public-server.ts). No other port is negative. */
+export const statusPortOf = (httpPort: number): number => -httpPort
+
+function fetchStatus({ hostname, port }: URL, signal: RequestInit['signal']): Promise<Answer> {
+  const { promise, resolve, reject } = Promise.withResolvers<Answer>()
+  const socket = connectSocket(hostname, statusPortOf(Number(port)))
+  const body: Uint8Array[] = []
+  const onAbort = (): void => {
+    socket.close('reset')
+    reject(signal?.reason)
+  }
+  socket.onSegment = segment => {
+    if (segment.kind === 'data') body.push(segment.bytes)
+    else if (segment.kind === 'closed') resolve({ ok: true, status: 200, body })
+    else reject(new TypeError('fetch failed', { cause: new Error('the connection was reset') }))
+  }
+  signal?.addEventListener('abort', onAbort)
+  return promise.finally(() => signal?.removeEventListener('abort', onAbort))
 }

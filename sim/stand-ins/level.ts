@@ -1,5 +1,6 @@
 // In the place of classic-level: what node/store uses of it, in memory. Data stay after the process that wrote them.
 import { join } from 'node:path'
+import { runMap } from '../run-map.ts'
 import { rm, writeFile } from './files.ts'
 
 interface Range {
@@ -17,7 +18,7 @@ interface Data {
   /** Keys in order, by their first letter; absent after a change. */
   readonly sorted: Map<string, string[]>
 }
-const byLocation = new Map<string, Data>()
+const byLocation = runMap<string, Data>()
 
 export class ClassicLevel {
   readonly location: string

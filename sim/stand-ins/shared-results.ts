@@ -1,4 +1,5 @@
 // Nodes call pure functions with the same arguments, so all nodes of a shard share the results.
+import { runMap } from '../run-map.ts'
 
 /** Of each function. Then all are forgotten, which costs only time. */
 const MAX_RESULTS = 65_536
@@ -11,7 +12,7 @@ export function sharingResults<Args extends unknown[], Result>(
   keyOf: (...args: Args) => string,
   compute: (...args: Args) => Result,
 ): (...args: Args) => Result {
-  const results = new Map<string, Result>()
+  const results = runMap<string, Result>()
   return (...args) => {
     const key = keyOf(...args)
     const known = results.get(key)

@@ -7,6 +7,7 @@ import { currentProcess, schedule, spend } from '../clock.ts'
 import { costMs, messageCostMs } from '../costs.ts'
 import type { Segment } from '../packet.ts'
 import { connectSocket, openPort, type SimulatedSocket, unusedPort } from '../sockets.ts'
+import { concat } from './bytes.ts'
 
 /** Accepted connections come from these ports in turn. */
 const FIRST_PORT = 30_000
@@ -72,7 +73,7 @@ class MemoryConnection extends AbstractMultiaddrConnection {
     const parts = this.#written
     if (parts.length === 0) return
     this.#written = []
-    const bytes = parts.length === 1 ? parts[0]! : new Uint8Array(Buffer.concat(parts))
+    const bytes = parts.length === 1 ? parts[0]! : concat(parts)
     spend(messageCostMs(bytes.byteLength))
     this.#socket.write(bytes)
   }

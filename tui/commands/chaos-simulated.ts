@@ -14,6 +14,7 @@ import { runJson } from '../../chaos/report/json.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { resultWords } from '../../chaos/verdict/wording.ts'
+import type { Simulator } from '../../operator/local/simulator.ts'
 import { stateRoot } from '../../operator/local/state-folder.ts'
 import { findTestnet } from '../../operator/local/testnets.ts'
 import { assertNoNamespace, readExperiment, readTestnet, refuse } from '../documents.ts'
@@ -23,7 +24,7 @@ import { type Interrupts, listenForInterrupts } from '../interrupts.ts'
 import { type ProgressDisplay, stderrProgress } from '../progress.ts'
 import { RunDisplay } from '../run-display.ts'
 import { checkWithoutCluster, warn } from '../run-experiment.ts'
-import { simulate } from '../simulator.ts'
+import { withSimulator } from '../simulator.ts'
 import type { Terminal } from '../terminal.ts'
 import type { RunHereOptions } from './chaos-here.ts'
 import { checkReports, report, reportComparison, secondsOf, writeReport } from './chaos-reports.ts'
@@ -114,11 +115,8 @@ async function runOne(
   const display = new RunDisplay(progress, terminal)
   try {
     const { testnet, experiment } = planned
-    const record = await simulate(
-      { testnet, experiment, seed, processes, ...(logFile !== undefined && { logFile }) },
-      now => display.update(now),
-      stop,
-    )
+    const job = { testnet, experiment, seed, processes, ...(logFile !== undefined && { logFile }) }
+    const record = await withSimulator(simulator => simulator.run(job, stop, now => display.update(now)))
     return { record, verdict: judge(record) }
   } finally {
     display.close()
@@ -136,17 +134,17 @@ async function runAll(
   const waiting = [...all.entries()]
   const failed = new AbortController()
   const signal = AbortSignal.any([stop, failed.signal])
-  const work = async (): Promise<void> => {
+  const work = async (simulator: Simulator): Promise<void> => {
     for (let next = waiting.shift(); next && !signal.aborted; next = waiting.shift()) {
       const [index, { planned, seed, processes, values }] = next
-      const record = await simulate({ ...planned, seed, processes }, () => {}, signal)
+      const record = await simulator.run({ testnet: planned.testnet, experiment: planned.experiment, seed, processes }, signal)
       done[index] = { values, seconds: secondsOf(record.phases), verdict: judge(record) }
       progress.update(`${done.filter(Boolean).length} of ${all.length} runs simulated`)
     }
   }
   // All have ended when this does, and so have their simulators.
   const workers = Array.from({ length: Math.min(jobs, all.length) }, () =>
-    work().catch(error => {
+    withSimulator(work).catch(error => {
       failed.abort(error)
     }),
   )

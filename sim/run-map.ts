@@ -1,0 +1,13 @@
+// State of modules that lasts for one run. A process of the simulator does many runs.
+const maps: Map<unknown, unknown>[] = []
+
+/** A map that is empty at the start of each run. Call it when the module is loaded. */
+export function runMap<Key, Value>(): Map<Key, Value> {
+  const map = new Map<Key, Value>()
+  maps.push(map)
+  return map
+}
+
+export function clearRunMaps(): void {
+  for (const map of maps) map.clear()
+}
