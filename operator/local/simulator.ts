@@ -68,7 +68,11 @@ export class Simulator {
   }
 
   #start(): ChildProcess {
-    const child = fork(this.#script, { execArgv: flags, serialization: 'advanced', stdio: ['ignore', 'ignore', 'pipe', 'ipc'] })
+    const child = fork(this.#script, {
+      execArgv: flags,
+      serialization: 'advanced',
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    })
     child.stderr!.setEncoding('utf8').on('data', text => {
       this.#said = (this.#said + text).slice(-MAX_SAID_CHARS)
     })

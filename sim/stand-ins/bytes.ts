@@ -19,7 +19,10 @@ export function alloc(size = 0): Uint8Array {
 
 export const allocUnsafe = alloc
 
-export function concat(parts: readonly Uint8Array[], size = parts.reduce((sum, part) => sum + part.length, 0)): Uint8Array {
+export function concat(
+  parts: readonly Uint8Array[],
+  size = parts.reduce((sum, part) => sum + part.length, 0),
+): Uint8Array {
   const bytes = alloc(size)
   let at = 0
   for (const part of parts) {

@@ -36,7 +36,12 @@ export class TypedEventEmitter {
     { once = false, signal }: { once?: boolean; signal?: AbortSignal } = {},
   ): void {
     if (signal?.aborted || this.#indexOf(type, listener) >= 0) return
-    this.#registrations = this.#registrations.toSpliced(this.#registrations.length, 0, { type, listener, once, isRemoved: false })
+    this.#registrations = this.#registrations.toSpliced(this.#registrations.length, 0, {
+      type,
+      listener,
+      once,
+      isRemoved: false,
+    })
     signal?.addEventListener('abort', () => this.removeEventListener(type, listener))
   }
 

@@ -18,5 +18,8 @@ export const Peer = {
     peerRecordEnvelope: peer.peerRecordEnvelope && detached(peer.peerRecordEnvelope),
     metadata: [...peer.metadata].map(([name, value]) => [name, detached(value)] as const),
   }),
-  decode: (peer: { readonly metadata: readonly [string, Uint8Array][] }) => ({ ...peer, metadata: new Map(peer.metadata) }),
+  decode: (peer: { readonly metadata: readonly [string, Uint8Array][] }) => ({
+    ...peer,
+    metadata: new Map(peer.metadata),
+  }),
 }

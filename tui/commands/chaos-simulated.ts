@@ -137,7 +137,10 @@ async function runAll(
   const work = async (simulator: Simulator): Promise<void> => {
     for (let next = waiting.shift(); next && !signal.aborted; next = waiting.shift()) {
       const [index, { planned, seed, processes, values }] = next
-      const record = await simulator.run({ testnet: planned.testnet, experiment: planned.experiment, seed, processes }, signal)
+      const record = await simulator.run(
+        { testnet: planned.testnet, experiment: planned.experiment, seed, processes },
+        signal,
+      )
       done[index] = { values, seconds: secondsOf(record.phases), verdict: judge(record) }
       progress.update(`${done.filter(Boolean).length} of ${all.length} runs simulated`)
     }
