@@ -56,12 +56,7 @@ const definitions = {
   delayMs: { schema: milliseconds, neutral: 0, compose: sum, kernelOnly: null },
   jitterMs: { schema: milliseconds, neutral: 0, compose: Math.hypot, kernelOnly: null },
   correlation: { schema: fraction, neutral: 0, compose: Math.max, kernelOnly: null },
-  reordering: {
-    schema: fraction,
-    neutral: 0,
-    compose: either,
-    kernelOnly: 'nodes delay streams, which keep their order',
-  },
+  reordering: { schema: fraction, neutral: 0, compose: either, kernelOnly: null },
   loss: { schema: fraction, neutral: 0, compose: either, kernelOnly: null },
   corruption: {
     schema: fraction,

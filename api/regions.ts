@@ -19,7 +19,9 @@ export const hasCoordinates = (region: Region): boolean => coordinatesOf(region)
 export const linkEntries = ({ links, latency }: TestnetNetwork): readonly LinkEntry[] => [...links, ...latency]
 
 /** How to read each property from an entry. Nodes apply permanent links themselves, so these are the properties of streams. */
-const values: { readonly [Name in Exclude<StreamProperty, 'drop'>]: (entry: LinkEntry) => number | undefined } = {
+const values: {
+  readonly [Name in Exclude<StreamProperty, 'drop' | 'reordering'>]: (entry: LinkEntry) => number | undefined
+} = {
   delayMs: ({ delay }) => parsed(delay, milliseconds),
   jitterMs: ({ jitter }) => parsed(jitter, milliseconds),
   correlation: ({ correlation }) => parsed(correlation, percentage),

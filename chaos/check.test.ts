@@ -100,10 +100,6 @@ test.each([
   ['{name: a, duration: 20s, explode: {}}', 'has no field `explode`'],
   ['{name: a, duration: 20s, latency: {delay: 50ms, reordering: 60%}}', 'must be at most 50%'],
   [
-    '{name: a, duration: 20s, latency: {delay: 50ms, reordering: 10%}}',
-    'spec.faults[0].latency.reordering: reordering needs the kernel',
-  ],
-  [
     '{name: a, duration: 20s, corruption: {percent: 1%}}',
     'spec.faults[0].corruption: corruption needs the kernel: TCP retransmits corrupted packets',
   ],

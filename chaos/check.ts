@@ -197,9 +197,8 @@ function checkRunWithoutKernel(document: ChaosExperiment): RuleViolation[] {
   for (const [index, fault] of resolveExperiment(document).faults.entries()) {
     const why = whyOnlyKernel(fault)
     if (why === undefined) continue
-    const { kind } = fault.action
     violations.push({
-      path: ['spec', 'faults', index, ...(kind === 'latency' ? [kind, 'reordering'] : [kind])],
+      path: ['spec', 'faults', index, fault.action.kind],
       message: `${why}, and Trellis' own nodes have net agents only in clusters`,
       fix: 'remove it, or apply the experiment to a cluster',
     })

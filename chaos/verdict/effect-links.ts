@@ -60,7 +60,9 @@ export function latencyEffect(observations: Observations, window: Window): Fault
   const { action } = window.compiled.fault
   const surely = action.kind === 'latency' ? action.delayMs - 2 * action.jitterMs : 0
   const slowed = during.filter(delay => delay - calm >= surely * VISIBLE_SHARE)
-  if (surely >= VISIBLE_MS && slowed.length < during.length / 2)
+  // Reordered packets skip the delay.
+  const expected = during.length * (1 - (window.compiled.link.reordering ?? 0))
+  if (surely >= VISIBLE_MS && slowed.length < expected / 2)
     return { seen: false, why: `${line}: no delay of ${span(surely)}`, lines: [bytes.line, line], figures: all }
   return { seen: true, why: line, lines: [bytes.line, line], figures: all }
 }

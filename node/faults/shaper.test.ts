@@ -21,6 +21,7 @@ const linkArbitrary: fc.Arbitrary<Link> = fc.record(
     delayMs: fc.integer({ min: 0, max: 500 }),
     jitterMs: fc.integer({ min: 0, max: 200 }),
     correlation: fc.double({ min: 0, max: 1, noNaN: true }),
+    reordering: fc.double({ min: 0, max: 0.5, noNaN: true }),
     loss: fc.double({ min: 0, max: 1, noNaN: true }),
     rate: fc.integer({ min: 100, max: 1_000_000 }),
   },
@@ -36,6 +37,19 @@ const rngArbitrary = fc
   .map(numbers)
 
 describe('shaper', () => {
+  test.each([
+    ['skips the delay', 100, [0.4, 0.6], [0, 50]],
+    ['waits for the bytes before it', 100, [0.6, 0.4], [50, 50]],
+    ['waits for the other packets of its piece', 2_000, [0.2, 0.4], [0, 50]],
+  ])('a reordered packet %s', (_, byteLength, draws, expected) => {
+    const shaper = new Shaper<Piece>()
+    shaper.relink({ drop: false, delayMs: 50, reordering: 0.5 }, 0)
+    for (const [index, draw] of draws.entries()) shaper.put({ byteLength, index }, 0, () => draw)
+    const arrivals: number[] = []
+    for (let now = 0; now <= 50; now++) while (shaper.take(now)) arrivals.push(now)
+    expect(arrivals).toEqual(expected)
+  })
+
   test('with any links every byte leaves once and in order, none during a drop, and all once the link opens', () => {
     fc.assert(
       fc.property(fc.array(stepArbitrary, { maxLength: 60 }), rngArbitrary, (steps, rng) => {

@@ -1,6 +1,7 @@
 // One direction of one connection as a state machine: pieces of bytes arrive, and leave in the same order when the
 // link lets them. It reads no clock and draws no randomness: `now` (milliseconds of any monotonic clock) and `rng` are
 // arguments. A byte stream cannot lose bytes, so a lost packet is what TCP makes of it: a wait for its retransmission.
+// Likewise a packet that overtakes others waits at the receiver until they have arrived.
 import { blocks, isOpen, type Link, openLink, type StreamProperty, sameLink } from '../../api/link.ts'
 import type { Rng } from '../../foundation/random.ts'
 
@@ -33,6 +34,8 @@ interface Queued<T> {
   dueAt: number
   /** The piece's own draws, kept so that a changed link reschedules it without drawing again. */
   readonly deviation: number
+  /** All its packets skip the delay, which is how netem reorders. */
+  readonly overtakes: boolean
   readonly lossDraws: readonly number[]
 }
 
@@ -85,12 +88,21 @@ export class Shaper<T extends { readonly byteLength: number }> {
 
   /** Takes a piece that arrived at `now`. It never refuses one: the caller stops the source when `full` is true. */
   put(item: T, now: number, rng: Rng): void {
-    const { jitterMs, correlation = 0, loss } = this.#link
+    const { jitterMs, correlation = 0, reordering, loss } = this.#link
     if (jitterMs)
       this.#deviation = correlation * this.#deviation + Math.sqrt(1 - correlation * correlation) * normalDeviate(rng)
     const draws: number[] = []
     if (loss && item.byteLength > 0) for (let i = 0; i < MAX_RETRANSMISSIONS; i++) draws.push(rng())
-    this.#queue.push({ item, arrivedAt: now, sentAt: 0, dueAt: 0, deviation: this.#deviation, lossDraws: draws })
+    const overtakes = reordering !== undefined && rng() < reordering ** packetsOf(item.byteLength)
+    this.#queue.push({
+      item,
+      arrivedAt: now,
+      sentAt: 0,
+      dueAt: 0,
+      deviation: this.#deviation,
+      overtakes,
+      lossDraws: draws,
+    })
     this.#heldBytes += item.byteLength
     if (this.#heldBytes >= MAX_HELD_BYTES) this.#full = true
     this.#send(now)
@@ -105,7 +117,8 @@ export class Shaper<T extends { readonly byteLength: number }> {
     this.#line = line
     if (sameLink(this.#link, link)) return
     // A property of streams that this class does not handle does not compile.
-    const { drop, delayMs, jitterMs, correlation, loss, rate, ...unhandled }: Pick<Link, StreamProperty> = link
+    const { drop, delayMs, jitterMs, correlation, reordering, loss, rate, ...unhandled }: Pick<Link, StreamProperty> =
+      link
     unhandled satisfies Record<string, never>
     const dropped = this.#blocks
     this.#link = link
@@ -170,10 +183,12 @@ export class Shaper<T extends { readonly byteLength: number }> {
   /** From the line to the other end. */
   #travel(held: Queued<T>): void {
     const { delayMs = 0, jitterMs = 0, loss = 0 } = this.#link
-    const travel = Math.max(0, delayMs + jitterMs * held.deviation)
+    const travel = held.overtakes ? 0 : Math.max(0, delayMs + jitterMs * held.deviation)
     held.dueAt = held.sentAt + travel + retransmissionMs(held.item.byteLength, loss, held.lossDraws)
   }
 }
+
+const packetsOf = (bytes: number): number => Math.max(1, Math.ceil(bytes / PACKET_BYTES))
 
 /** Bytes on the wire for so many bytes of a connection. */
 export const wireBytes = (bytes: number): number => bytes + Math.ceil(bytes / PACKET_BYTES) * HEADER_BYTES
@@ -186,7 +201,7 @@ export function retransmissionMs(bytes: number, loss: number, draws: readonly nu
   if (loss <= 0) return 0
   let total = 0
   let timeout = RETRANSMISSION_TIMEOUT_MS
-  let chance = 1 - (1 - loss) ** Math.max(1, Math.ceil(bytes / PACKET_BYTES))
+  let chance = 1 - (1 - loss) ** packetsOf(bytes)
   for (let i = 0; i < MAX_RETRANSMISSIONS; i++) {
     const draw = draws[i]
     if (draw === undefined || draw >= chance) break

@@ -42,11 +42,7 @@ describe('link table', () => {
     { name: 'ends in 24 h', row: row('r', drop, [], now + MAX_ROW_MS), code: 'taken' },
     { name: 'ends later than that', row: row('r', drop, [], now + MAX_ROW_MS + 1), code: 'too-far' },
     { name: 'has the configuration’s id', row: row('standing', drop), code: 'reserved' },
-    {
-      name: 'reorders what is a stream',
-      row: row('r', { drop: false, delayMs: 9, reordering: 0.1 }),
-      code: 'unsupported',
-    },
+    { name: 'reorders packets', row: row('r', { drop: false, delayMs: 9, reordering: 0.1 }), code: 'taken' },
     { name: 'damages what is a stream', row: row('r', { drop: false, corruption: 0.1 }), code: 'unsupported' },
     {
       name: 'names too many peers',

@@ -102,10 +102,10 @@ describe('faults that cannot be injected', () => {
     ['auto', latency(), 'userspace', lacks, undefined],
     ['kernel', latency(), 'userspace', lacks, '`injector: kernel` is not possible: a: the kernel lacks netem'],
     ['auto', latency(0.1), 'kernel', [], undefined],
-    ['auto', latency(0.1), 'userspace', lacks, /^reordering needs the kernel.*: a: the kernel lacks netem$/],
+    ['auto', latency(0.1), 'userspace', lacks, undefined],
     ['auto', damage, 'kernel', [], undefined],
     ['auto', damage, 'userspace', lacks, /^corruption needs the kernel.*: a: the kernel lacks netem$/],
-    ['userspace', latency(0.1), 'userspace', [], /the experiment says `injector: userspace`$/],
+    ['userspace', damage, 'userspace', [], /the experiment says `injector: userspace`$/],
   ] as const)('injector %s, %j, %s of %j', (injector, fault, fidelity, reasons, expected) => {
     const told = whyUnsupported({ injector, faults: [fault] }, { fidelity, reasons })
     if (expected instanceof RegExp) expect(told).toMatch(expected)

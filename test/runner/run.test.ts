@@ -346,9 +346,9 @@ test('preflight names every node that is missing or has another name, and inject
   await expect(
     run(toy, { experiment: experiment({ faults: [{ ...halves, action: { kind: 'clock', offsetMs: 500 } }] }) }),
   ).rejects.toThrow('the clocks of these nodes cannot be skewed')
-  const reordered = { kind: 'latency', delayMs: 50, jitterMs: 0, correlation: 0, reordering: 0.1 } as const
-  await expect(run(toy, { experiment: experiment({ faults: [{ ...halves, action: reordered }] }) })).rejects.toThrow(
-    'reordering needs the kernel',
+  const damage = { kind: 'corruption', corruption: 0.1 } as const
+  await expect(run(toy, { experiment: experiment({ faults: [{ ...halves, action: damage }] }) })).rejects.toThrow(
+    'corruption needs the kernel',
   )
   await expect(run(toy, { experiment: experiment({ injector: 'kernel' }) })).rejects.toThrow(
     'kernel injector is not available',

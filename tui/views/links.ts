@@ -14,7 +14,7 @@ function rate(bytes: number): string {
 }
 
 /** Empty for values without an effect. */
-const words: { readonly [Name in Exclude<StreamProperty, 'drop'>]: (value: number) => string } = {
+const words: { readonly [Name in Exclude<StreamProperty, 'drop' | 'reordering'>]: (value: number) => string } = {
   delayMs: ms => (ms > 0 ? `delay ${figure(ms)} ms` : ''),
   jitterMs: ms => (ms > 0 ? `jitter ${figure(ms)} ms` : ''),
   correlation: value => (value > 0 ? `correlation ${percent(value)}` : ''),
