@@ -120,14 +120,14 @@ const network = z.discriminatedUnion('stack', [
   z.strictObject({
     stack: z.literal('casper'),
     ...everyNetwork,
-    casper: z.strictObject({ infectionTarget: z.int().min(1).max(32), saturation }),
+    casper: z.strictObject({ infectionTarget: z.int().min(1), saturation }),
   }),
   z.strictObject({
     stack: z.literal('kademlia'),
     ...everyNetwork,
     kademlia: z.strictObject({
       bucketSize: z.int().min(1).max(64),
-      relayFactor: z.int().min(1).max(32),
+      relayFactor: z.int().min(1),
       relaySaturation: saturation,
     }),
   }),

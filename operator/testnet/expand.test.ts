@@ -199,6 +199,16 @@ test('a group that joins later is in the genesis, and the others are connected w
   expect(nodeOf(star, 'phone-0').network.static).toEqual(['boot-0', 'boot-1'])
 })
 
+// Seed 121 of the campaign: each block and vote reached three of seven nodes, and the others only by sync.
+test.each([
+  ['casper', { infectionTarget: 40 }, { infectionTarget: 3 }],
+  ['kademlia', { relayFactor: 40 }, { relayFactor: 5 }],
+])('with the stack %s the hub of a star offers each item to all its peers', (stack, hub, other) => {
+  const star = expanded({ network: { stack, topology: { shape: 'star' } }, groups: [{ ...miners, count: 41 }] })
+  expect(nodeOf(star, 'miner-0').network).toMatchObject({ [stack]: hub })
+  expect(nodeOf(star, 'miner-1').network).toMatchObject({ [stack]: other })
+})
+
 describe('a given genesis', () => {
   const first = expanded({ seed: 's', groups: [boot, miners, load] })
   const later = (groups: object[], spec: object = {}) =>

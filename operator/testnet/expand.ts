@@ -63,6 +63,7 @@ export function expand(
       { length: (group.identities ?? 1) - 1 },
       (_, at) => derive(seed, `network/${name}/${at + 1}`).seed,
     )
+    const peers = staticPeers?.get(name) ?? []
     return {
       name,
       group: group.name,
@@ -81,11 +82,11 @@ export function expand(
       peerId: client && !spec.chain.execution ? client.client.peerId(network.publicKey) : network.peerId,
       ...(validator && weight > 0 && { validator: validator.publicKey }),
       network: {
-        ...stackParameters(spec.network, settings),
+        ...stackParameters(spec.network, settings, spec.network.topology.shape === 'star' ? peers.length : 0),
         discovery: { dht, exchange },
         limits: settings.limits,
         bootstrap: first.bootstrap ? without(bootstrap, name, group.role) : [],
-        static: staticPeers?.get(name) ?? [],
+        static: peers,
       },
       ...(sending.has(name) && { load: loadOf(load, senders.length, seed, name, derive) }),
       ...(client && { client: { ...client, publicKey: network.publicKey } }),

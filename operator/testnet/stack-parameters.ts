@@ -11,26 +11,27 @@ export type StackParameters = Own<NodeConfig['network']>
 
 /**
  * The parameters of spec.network with defaults. Those of gossipsub come from the node's settings, because nodes may differ.
+ * `spokes`: the number of the node's peers in a star, else 0. They cannot pass an item on to each other, so it offers it to all.
  */
-export function stackParameters(network: TestnetNetwork, { gossipsub }: Settings): StackParameters {
+export function stackParameters(network: TestnetNetwork, { gossipsub }: Settings, spokes: number): StackParameters {
   switch (network.stack) {
     case 'gossipsub':
       return { stack: 'gossipsub', gossipsub }
     case 'websocket':
       return { stack: 'websocket' }
     case 'casper':
-      return { stack: 'casper', casper: casperParameters(network.casper) }
+      return { stack: 'casper', casper: casperParameters(network.casper, spokes) }
     case 'kademlia':
-      return { stack: 'kademlia', kademlia: kademliaParameters(network.kademlia) }
+      return { stack: 'kademlia', kademlia: kademliaParameters(network.kademlia, spokes) }
   }
 }
 
-function casperParameters(given: TestnetNetwork['casper']): NetworkOf<'casper'>['casper'] {
+function casperParameters(given: TestnetNetwork['casper'], spokes: number): NetworkOf<'casper'>['casper'] {
   const { infectionTarget, saturation } = casper.parse(given ?? {})
-  return { infectionTarget, saturation: percentage(saturation) }
+  return { infectionTarget: Math.max(infectionTarget, spokes), saturation: percentage(saturation) }
 }
 
-function kademliaParameters(given: TestnetNetwork['kademlia']): NetworkOf<'kademlia'>['kademlia'] {
+function kademliaParameters(given: TestnetNetwork['kademlia'], spokes: number): NetworkOf<'kademlia'>['kademlia'] {
   const { bucketSize, relayFactor, relaySaturation } = kademlia.parse(given ?? {})
-  return { bucketSize, relayFactor, relaySaturation: percentage(relaySaturation) }
+  return { bucketSize, relayFactor: Math.max(relayFactor, spokes), relaySaturation: percentage(relaySaturation) }
 }
