@@ -9,6 +9,7 @@ export type LogLevel = (typeof logLevels)[number]
 /** The fields that every line has; an event adds further ones. */
 const head = z.object({ time: z.iso.datetime(), level: z.enum(logLevels), msg: z.string() })
 export type LogHead = z.infer<typeof head>
+const wholeLine = z.looseObject(head.shape)
 
 /** True for names that events cannot use for their own fields. */
 export const isHeadField = (name: string): name is keyof LogHead => Object.hasOwn(head.shape, name)
@@ -30,7 +31,7 @@ export function readLogLine(text: string): LogLine | undefined {
   } catch {
     return undefined
   }
-  const { success, data } = z.looseObject(head.shape).safeParse(value)
+  const { success, data } = wholeLine.safeParse(value)
   if (!success) return undefined
   const { time, level, msg, ...fields } = data
   return { at: Date.parse(time), level, message: msg, fields }

@@ -15,6 +15,8 @@ import { experimentOn } from '../operator/testnet/heal-time.ts'
 import type { World } from './world.ts'
 
 const HASH_DIGITS = 16
+/** Without a limit, a node that never becomes ready would keep the simulation running forever. */
+const READY_WITHIN_MS = 600_000
 /** Between two looks at whether a node is ready. */
 const LOOK_EVERY_MS = 100
 /** Between two looks at whether the time of a later node has come. */
@@ -31,7 +33,7 @@ export async function runInWorld(
   const later = new Map(target.testnet.nodes.flatMap(({ name, joins }) => (joins ? [[name, joins] as const] : [])))
   const first = target.nodes.filter(({ name }) => !later.has(name))
   for (const { name } of first) start(name)
-  await Promise.all(first.map(({ statusUrl }) => ready(statusUrl)))
+  await Promise.all(first.map(ready))
   void join(later, first, start)
   const { record } = await runExperiment({ target, experiment: experimentOn(experiment, testnet), onProgress })
   const checksums = await Promise.all(target.nodes.map(({ name }) => world.command(name, { kind: 'checksum' })))
@@ -71,12 +73,13 @@ const lifecycleOf = (world: World): Lifecycle => ({
   },
 })
 
-async function ready(url: string): Promise<void> {
-  for (;;) {
-    const answer = await fetch(`${url}/readyz`).catch(() => undefined)
+async function ready({ name, statusUrl }: NodeEndpoint): Promise<void> {
+  for (const deadline = Date.now() + READY_WITHIN_MS; Date.now() < deadline; ) {
+    const answer = await fetch(`${statusUrl}/readyz`).catch(() => undefined)
     if (answer?.ok) return
     await pause(LOOK_EVERY_MS)
   }
+  throw new Error(`${name} was not ready within ${READY_WITHIN_MS / 1_000} s; --log writes its log`)
 }
 
 /** Starts nodes when their time or height has come, as a supervisor does. */

@@ -18,6 +18,7 @@ import {
 import type { HostCommand } from './packet.ts'
 import { receivedChecksum, resetSockets } from './sockets.ts'
 import { writeFile } from './stand-ins/files.ts'
+import { WITNESSED, type WitnessedChain, witness } from './witness.ts'
 
 /** Until a process runs its first line. */
 const START_MS = 500
@@ -49,10 +50,13 @@ export class NodeHost {
         this.#undo?.close()
         this.#start()
         return null
-      case 'kill':
+      case 'kill': {
         if (command.wipe) await writeFile(join(this.#config.dataDir, WIPE_FILE), '')
         this.#undoAt(command.until, () => this.#start())
-        return this.#kill()
+        const ended = this.#kill()
+        if (command.wipe) this.#log.info(WITNESSED, { moment: 'wiped' })
+        return ended
+      }
       case 'pause':
         this.#undoAt(command.until, () => process && resume(process))
         if (process?.state !== 'running') return null
@@ -69,6 +73,7 @@ export class NodeHost {
         return ended
       }
       case 'checksum':
+        this.#witness('last')
         return receivedChecksum()
     }
   }
@@ -79,7 +84,10 @@ export class NodeHost {
     this.#process = createProcess(this.#kernel.host, ++this.#starts)
     schedule(this.#process, START_MS, () => {
       this.#node = new (this.#config.role === 'attacker' ? Attacker : Node)(this.#config, this.#log)
-      void this.#node.start().catch(error => Promise.reject(new Error(`${this.#config.name} cannot run: ${error}`)))
+      void this.#node.start().then(
+        () => this.#witness('started'),
+        error => Promise.reject(new Error(`${this.#config.name} cannot run: ${error}`)),
+      )
     })
   }
 
@@ -96,11 +104,16 @@ export class NodeHost {
   #kill(): number | null {
     const process = this.#process
     if (!process) return null
+    this.#witness('ended')
     this.#process = undefined
     this.#node = undefined
     end(process)
     resetSockets()
     return process.id
+  }
+
+  #witness(moment: Exclude<WitnessedChain['moment'], 'wiped'>): void {
+    if (this.#process && this.#config.role !== 'attacker') witness(this.#log, this.#process.id, moment)
   }
 
   #undoAt(until: number, undo: () => void): void {

@@ -19,6 +19,9 @@ const flags = [
   '--max-semi-space-size=64',
   // V8 would let the old space grow to four times what is alive in it.
   '--heap-growing-percent=50',
+  '--initial-old-space-size=192',
+  // Threads of the collector take more processor time in all, and the other cores are for other runs.
+  '--single-threaded-gc',
   // The profile is flat, so the highest tier of the compiler costs a short run more than it gains.
   '--invocation-count-for-turbofan=50000',
 ]
@@ -40,7 +43,11 @@ export class Simulator {
   }
 
   /** @throws PreflightFailed when the run cannot begin, AbortError when the signal aborts, Error when the simulator fails */
-  async run(job: SimulationJob, signal: AbortSignal, onProgress?: (progress: RunProgress) => void): Promise<RunRecord> {
+  async run(
+    job: SimulationJob,
+    signal?: AbortSignal,
+    onProgress?: (progress: RunProgress) => void,
+  ): Promise<RunRecord> {
     // The shards of a run start and end together.
     if (job.processes > 1 || this.#runs >= MAX_RUNS || !this.#child?.connected) this.stop()
     const child = this.#child ?? this.#start()

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import type { LogLine } from '../../api/log-line.ts'
-import { violationIn } from './checks.ts'
+import { WITNESSED, type WitnessedChain } from '../witness.ts'
+import { chainLostIn, splitAtEndOf, violationIn } from './checks.ts'
 
 const finalized = (node: string, height: number, hash: string): LogLine => ({
   at: 0,
@@ -16,4 +17,31 @@ test.each([
   ['a logged an error: gossip: TypeError', [error]],
 ])('the violation is: %s', (violation, log) => {
   expect(violationIn(log)).toBe(violation)
+})
+
+const seen = (moment: WitnessedChain['moment'], chain: Partial<WitnessedChain> = {}, at = 0): LogLine => ({
+  at,
+  level: 'info',
+  message: WITNESSED,
+  fields: { node: 'a', moment, work: '10', justified: 8, finalized: 4, tip: ['x', 'y'], ...chain },
+})
+
+test.each([
+  [undefined, [seen('started')]],
+  ['a lost blocks of its chain', [seen('started', { work: '9' })]],
+  [undefined, [seen('started', { work: '9', justified: 12 })]],
+  ['a lost finalized blocks above height 0', [seen('started', { finalized: 0 })]],
+  [undefined, [seen('wiped'), seen('started', { work: '0', finalized: 0 })]],
+])('after a restart the violation is: %s', (violation, later) => {
+  expect(chainLostIn([seen('ended'), ...later])).toBe(violation)
+})
+
+test.each([
+  [false, ['y', 'z'], 0],
+  [true, ['z'], 0],
+  [false, ['z'], 59_000],
+])('a pass is contradicted (%s) by a node with the blocks %j that joined at %i ms', (isSplit, tip, joinedAt) => {
+  const started = [seen('started'), seen('started', { node: 'b' }, joinedAt)]
+  const last = [seen('last', {}, 60_000), seen('last', { node: 'b', tip }, 60_000)]
+  expect(splitAtEndOf([...started, ...last]) !== undefined).toBe(isSplit)
 })

@@ -2,6 +2,7 @@
 import type { LogLine } from '../../api/log-line.ts'
 import type { RunRecord } from '../../api/run.ts'
 import { FOR_MISBEHAVIOUR } from '../../chaos/verdict/recognised.ts'
+import { WITNESSED, type WitnessedChain } from '../witness.ts'
 
 /** What must happen in some of the runs. */
 export const sometimes: Readonly<Record<string, (record: RunRecord) => boolean>> = {
@@ -40,4 +41,36 @@ export function violationIn(log: readonly LogLine[]): string | undefined {
     finalized.set(fields.height, fields.hash)
   }
   return undefined
+}
+
+/** A node that joined less than this before the end may still be syncing. */
+const JOINING_MS = 10_000
+
+const witnessedIn = (log: readonly LogLine[]): (WitnessedChain & { readonly at: number })[] =>
+  log.flatMap(({ at, message, fields }) =>
+    message === WITNESSED ? { ...(fields as unknown as WitnessedChain), at } : [],
+  )
+
+/** The first node that lost blocks which it had accepted, although it kept its data. */
+export function chainLostIn(log: readonly LogLine[]): string | undefined {
+  const earlier = new Map<string, WitnessedChain>()
+  for (const chain of witnessedIn(log)) {
+    const { node, moment, finalized, justified, work } = chain
+    const before = earlier.get(node)
+    earlier.set(node, chain)
+    if (!before || before.moment === 'wiped' || moment === 'wiped') continue
+    if (finalized < before.finalized) return `${node} lost finalized blocks above height ${finalized}`
+    // Fork choice leaves a head with more work only for a later checkpoint.
+    if (justified <= before.justified && BigInt(work) < BigInt(before.work)) return `${node} lost blocks of its chain`
+  }
+  return undefined
+}
+
+/** For a run that passed: why the simulator disagrees. */
+export function splitAtEndOf(log: readonly LogLine[]): string | undefined {
+  const chains = witnessedIn(log)
+  const joinedAt = (name: string): number => chains.find(({ node }) => node === name)!.at
+  const last = chains.filter(({ moment, node, at }) => moment === 'last' && at - joinedAt(node) >= JOINING_MS)
+  const isShared = (hash: string): boolean => last.every(({ tip }) => tip.includes(hash))
+  return last[0]?.tip.some(isShared) ? undefined : 'the run passed, but the nodes have no recent block in common'
 }

@@ -116,7 +116,13 @@ const actions = {
     partition: { shape: 'isolate', direction: chance.pick(['in', 'out'] as const) },
   }),
   bandwidth: chance => ({ bandwidth: { rate: `${chance.whole(2, 50)}KiB/s` } }),
-  latency: chance => ({ latency: { delay: `${chance.whole(50, 500)}ms`, jitter: `${chance.whole(0, 50)}ms` } }),
+  latency: chance => ({
+    latency: {
+      delay: `${chance.whole(50, 500)}ms`,
+      jitter: `${chance.whole(0, 50)}ms`,
+      reordering: `${chance.pick([0, 0, 10, 25])}%`,
+    },
+  }),
   loss: chance => ({ loss: { percent: `${chance.whole(5, 30)}%` } }),
   kill: (chance, miners) => ({ ...some(chance, miners), kill: { wipe: chance.is(0.4) } }),
   'kill all': () => ({ select: { groups: ['miner'] }, kill: {} }),

@@ -1,61 +1,40 @@
 // `npm run campaign`: simulates random experiments on random testnets. A healthy network passes each of them, so every failure
 // is a defect of the nodes or of the judge.
-import { execFile } from 'node:child_process'
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { stringify } from 'yaml'
-import { readLogLine } from '../../api/log-line.ts'
-import { parseRunRecord } from '../../api/run.ts'
-import type { Result, Verdict } from '../../api/verdict.ts'
 import { withoutNames } from '../../chaos/adversary/tally.ts'
-import { sometimes, violationIn } from './checks.ts'
-import { drawCase } from './draw.ts'
+import { Simulator } from '../../operator/local/simulator.ts'
+import { sometimes } from './checks.ts'
+import { commandOfSeed, runSeed, type SeedOutcome } from './run-seed.ts'
+import { addToTally, openTally } from './tally.ts'
 
-const USAGE = `usage: npm run campaign -- [--seeds COUNT] [--from SEED] [--jobs COUNT] [--out FOLDER]`
-const MAX_OUTPUT_BYTES = 64 * 1_024 * 1_024
+const USAGE = `usage: npm run campaign -- [--seeds COUNT] [--from SEED] [--jobs COUNT] [--out FOLDER] [--resume | --report]
+  --resume  skips the seeds that are in the folder's tally
+  --report  only prints the summary of the tally`
 /** A campaign of this many runs in which one of `sometimes` never happened tests less than it should. */
 const ENOUGH_RUNS = 100
+const SHOWN_SEEDS = 5
 
-interface Outcome {
-  readonly seed: number
-  /** `error`: the run could not begin or did not end. */
-  readonly result: Result | 'error'
-  readonly reason: string
-  readonly command: string
-  readonly seen: readonly string[]
-}
-
-async function run(seed: number, out: string): Promise<Outcome> {
-  const { testnet, experiment } = drawCase(seed)
-  const [testnetFile, file, recordFile, logFile] = ['testnet.yaml', 'experiment.yaml', 'run.json', 'nodes.log'].map(
-    name => join(out, `${seed}-${name}`),
-  ) as [string, string, string, string]
-  writeFileSync(testnetFile, stringify(testnet))
-  writeFileSync(file, stringify(experiment))
-  const args = ['chaos', 'run', file, '--on', testnetFile, '--simulated', '--seed', `${seed}`]
-  const command = ['bin/trellis', ...args].join(' ')
-  const { stdout, stderr } = await new Promise<{ stdout: string; stderr: string }>(resolve =>
-    execFile(
-      'bin/trellis',
-      [...args, '-o', 'json', '--record', recordFile, '--log', logFile],
-      { maxBuffer: MAX_OUTPUT_BYTES },
-      (_, ...said) => resolve({ stdout: said[0], stderr: said[1] }),
-    ),
+/** Prints the summary. True when the campaign found no defect and was effective. */
+function summarize(outcomes: readonly SeedOutcome[]): boolean {
+  const print = (count: number, what: string): void => console.log(`${`${count}`.padStart(6)} ${what}`)
+  const reasons = Map.groupBy(
+    outcomes.filter(({ result }) => result !== 'passed'),
+    ({ result, reason }) => `${result}: ${withoutNames(reason)}`,
   )
-  if (stdout === '') return { seed, command, result: 'error', reason: stderr.trim(), seen: [] }
-  const violation = violationIn(
-    readFileSync(logFile, 'utf8')
-      .split('\n')
-      .flatMap(line => readLogLine(line) ?? []),
+  for (const [reason, alike] of [...reasons].sort(([, a], [, b]) => b.length - a.length)) {
+    const seeds = alike.slice(0, SHOWN_SEEDS).map(({ seed }) => seed)
+    print(alike.length, `${reason} (seeds: ${seeds.join(', ')})`)
+  }
+  const runsWith = (what: string): number => outcomes.filter(({ seen }) => seen.includes(what)).length
+  for (const what of Object.keys(sometimes)) print(runsWith(what), `runs with ${what}`)
+  const wrong = outcomes.filter(({ result }) => result === 'failed' || result === 'error')
+  const inconclusive = outcomes.filter(({ result }) => result === 'inconclusive')
+  console.log(`${outcomes.length} runs, ${wrong.length} failed, ${inconclusive.length} inconclusive`)
+  return (
+    wrong.length === 0 && (outcomes.length < ENOUGH_RUNS || Object.keys(sometimes).every(what => runsWith(what) > 0))
   )
-  const { result, reason } = violation
-    ? { result: 'failed' as const, reason: violation }
-    : (JSON.parse(stdout) as Verdict)
-  const record = parseRunRecord(readFileSync(recordFile, 'utf8'))
-  if (result === 'passed') for (const path of [testnetFile, file, recordFile, logFile]) rmSync(path)
-  return { seed, command, result, reason, seen: Object.keys(sometimes).filter(what => sometimes[what]!(record)) }
 }
 
 async function main(): Promise<number> {
@@ -65,6 +44,8 @@ async function main(): Promise<number> {
       from: { type: 'string', default: '1' },
       jobs: { type: 'string', default: `${availableParallelism()}` },
       out: { type: 'string', default: 'dist/campaign' },
+      resume: { type: 'boolean', default: false },
+      report: { type: 'boolean', default: false },
     },
   })
   const [count, from, jobs] = [values.seeds, values.from, values.jobs].map(Number) as [number, number, number]
@@ -72,32 +53,25 @@ async function main(): Promise<number> {
     console.error(USAGE)
     return 2
   }
-  mkdirSync(values.out, { recursive: true })
-  const outcomes: Outcome[] = []
-  let next = from
+  const file = join(values.out, 'tally.jsonl')
+  const tally = openTally(file)
+  if (values.report) return summarize([...tally.values()]) ? 0 : 1
+  const seeds = Array.from({ length: count }, (_, index) => from + index)
+  // One iterator for all workers.
+  const waiting = seeds.filter(seed => !(values.resume && tally.has(seed))).values()
   const work = async (): Promise<void> => {
-    while (next < from + count) {
-      const outcome = await run(next++, values.out)
-      outcomes.push(outcome)
-      const { result, seed, reason, command } = outcome
-      if (result !== 'passed') console.log(`seed ${seed}: ${result}: ${reason}\n    ${command}`)
+    const simulator = new Simulator(join(import.meta.dirname, '../../dist/sim.js'))
+    for (const seed of waiting) {
+      const outcome = await runSeed(simulator, values.out, seed)
+      addToTally(file, outcome)
+      tally.set(seed, outcome)
+      const { result, reason } = outcome
+      if (result !== 'passed') console.log(`seed ${seed}: ${result}: ${reason}\n    ${commandOfSeed(values.out, seed)}`)
     }
+    simulator.stop()
   }
   await Promise.all(Array.from({ length: jobs }, work))
-
-  const reasons = Map.groupBy(
-    outcomes.filter(({ result }) => result !== 'passed'),
-    ({ result, reason }) => `${result}: ${withoutNames(reason)}`,
-  )
-  console.log('')
-  for (const [reason, { length }] of [...reasons].sort(([, a], [, b]) => b.length - a.length))
-    console.log(`${`${length}`.padStart(6)} ${reason}`)
-  for (const what of Object.keys(sometimes))
-    console.log(`${`${outcomes.filter(({ seen }) => seen.includes(what)).length}`.padStart(6)} runs with ${what}`)
-  const wrong = outcomes.filter(({ result }) => result === 'failed' || result === 'error')
-  const missing = Object.keys(sometimes).filter(what => !outcomes.some(({ seen }) => seen.includes(what)))
-  console.log(`${outcomes.length} runs, ${wrong.length} failed`)
-  return wrong.length > 0 || (count >= ENOUGH_RUNS && missing.length > 0) ? 1 : 0
+  return summarize(seeds.map(seed => tally.get(seed)!)) ? 0 : 1
 }
 
 process.exitCode = await main()

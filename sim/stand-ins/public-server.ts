@@ -3,10 +3,12 @@
 import type { RunningServer } from '../../foundation/http-listener.ts'
 import { type PublicOptions, startPublicServer as start } from '../../node/http/public.ts'
 import { openPort } from '../sockets.ts'
+import { showToWitness } from '../witness.ts'
 import { statusPortOf } from './http-listener.ts'
 
 export async function startPublicServer(options: PublicOptions): Promise<RunningServer> {
   const server = await start(options)
+  showToWitness(() => options.view.status())
   const closePort = openPort(statusPortOf(options.port), socket => {
     socket.write(Buffer.from(JSON.stringify(options.view.status())))
     socket.close('closed')

@@ -1,0 +1,63 @@
+// Simulates and checks the case of one seed.
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { stringify } from 'yaml'
+import { experimentKind } from '../../api/check/experiment.ts'
+import { testnetKind } from '../../api/check/testnet.ts'
+import { readLogLine } from '../../api/log-line.ts'
+import { type Kind, parseDocuments } from '../../api/parse.ts'
+import type { Result } from '../../api/verdict.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
+import type { Simulator } from '../../operator/local/simulator.ts'
+import { chainLostIn, sometimes, splitAtEndOf, violationIn } from './checks.ts'
+import { drawCase } from './draw.ts'
+
+export interface SeedOutcome {
+  readonly seed: number
+  /** `error`: the run could not begin or did not end. */
+  readonly result: Result | 'error'
+  /** Empty when it passed. */
+  readonly reason: string
+  /** Names of `sometimes`. */
+  readonly seen: readonly string[]
+  readonly hash?: string | undefined
+}
+
+const fileOf = (out: string, seed: number, name = ''): string => join(out, `${seed}`, name)
+
+/** Repeats a run that did not pass. */
+export const commandOfSeed = (out: string, seed: number): string =>
+  `bin/trellis chaos run ${fileOf(out, seed, 'experiment.yaml')} --on ${fileOf(out, seed, 'testnet.yaml')} --simulated --seed ${seed}`
+
+/** Unless the run passes, its documents and its log stay in a folder of `out`; if it fails, so does its record. */
+export async function runSeed(simulator: Simulator, out: string, seed: number): Promise<SeedOutcome> {
+  const drawn = drawCase(seed)
+  const logFile = fileOf(out, seed, 'nodes.log')
+  mkdirSync(fileOf(out, seed), { recursive: true })
+  try {
+    const testnet = written(fileOf(out, seed, 'testnet.yaml'), drawn.testnet, testnetKind)
+    const experiment = written(fileOf(out, seed, 'experiment.yaml'), drawn.experiment, experimentKind)
+    const record = await simulator.run({ testnet, experiment, seed: `${seed}`, processes: 1, logFile })
+    const log = readFileSync(logFile, 'utf8')
+      .split('\n')
+      .flatMap(line => readLogLine(line) ?? [])
+    const verdict = judge(record)
+    const violation =
+      violationIn(log) ?? chainLostIn(log) ?? (verdict.result === 'passed' ? splitAtEndOf(log) : undefined)
+    const result = violation ? 'failed' : verdict.result
+    if (result === 'passed') rmSync(fileOf(out, seed), { recursive: true })
+    if (result === 'failed') writeFileSync(fileOf(out, seed, 'run.json'), JSON.stringify(record))
+    const reason = result === 'passed' ? '' : (violation ?? verdict.reason)
+    const seen = Object.keys(sometimes).filter(what => sometimes[what]!(record))
+    return { seed, result, reason, seen, hash: record.simulation?.hash }
+  } catch (error) {
+    return { seed, result: 'error', reason: (error as Error).message, seen: [] }
+  }
+}
+
+/** The document as the command would read it from the file. @throws InputError */
+function written<T>(file: string, draft: object, kind: Kind<T>): T {
+  const text = stringify(draft)
+  writeFileSync(file, text)
+  return parseDocuments(text, file, [kind])[0]!.value
+}
