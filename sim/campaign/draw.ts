@@ -115,7 +115,8 @@ const actions = {
     ...some(chance, miners),
     partition: { shape: 'isolate', direction: chance.pick(['in', 'out'] as const) },
   }),
-  bandwidth: chance => ({ bandwidth: { rate: `${chance.whole(2, 50)}KiB/s` } }),
+  // A link without load carries about 1 kB a second, so a higher limit would have no effect.
+  bandwidth: chance => ({ bandwidth: { rate: `${chance.whole(4, 12)}kbit/s` } }),
   latency: chance => ({
     latency: {
       delay: `${chance.whole(50, 500)}ms`,

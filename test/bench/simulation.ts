@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { parseRunRecord } from '../../api/run.ts'
 import { stacks } from '../../api/stacks.ts'
-import { type CommandLine, commandLine } from '../local/command-line.ts'
+import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
 import { meanDelays, wideTestnet } from '../support/gossip-delays.ts'
 import { memory } from './process-usage.ts'
 import type { Bench, Row } from './row.ts'
@@ -28,10 +28,14 @@ interface Usage {
 }
 
 export const simulation: Bench = async ({ long, say }) => {
-  const cli = commandLine()
+  const cli = commandLine(realNodes)
+  const filesOf = (nodes: number): string =>
+    `${cli.file('halves.yaml', halves)} --on ${cli.file('wide.yaml', wideTestnet('gossipsub', nodes))}`
   const partition = async (nodes: number, processes: number): Promise<Usage & { virtualSeconds: number }> => {
-    const files = `${cli.file('halves.yaml', halves)} --on ${cli.file('wide.yaml', wideTestnet('gossipsub', nodes))}`
-    const usage = await usageOf(cli, `chaos run ${files} --simulated --processes ${processes} --record run.json`)
+    const usage = await usageOf(
+      cli,
+      `chaos run ${filesOf(nodes)} --simulated --processes ${processes} --record run.json`,
+    )
     const { samples } = parseRunRecord(cli.read('run.json'))
     const figures = { ...usage, virtualSeconds: (samples.at(-1)!.at - samples[0]!.at) / 1_000 }
     say(JSON.stringify({ nodes, processes, ...figures }))
@@ -39,6 +43,7 @@ export const simulation: Bench = async ({ long, say }) => {
   }
   try {
     const [small, large, divided] = [await partition(8, 1), await partition(100, 1), await partition(100, 2)]
+    const real = await usageOf(cli, `chaos run ${filesOf(8)}`)
     const rows: Row[] = [
       {
         name: '8 nodes, a partition and its verdict',
@@ -47,6 +52,7 @@ export const simulation: Bench = async ({ long, say }) => {
         unit: 's of CPU',
         aim: '<= 5 s',
       },
+      { name: 'the same as processes', value: real.seconds / small.seconds, unit: 'times as long' },
       {
         name: '100 nodes, one process',
         value: large.virtualSeconds / large.cpuSeconds,

@@ -51,8 +51,10 @@ export const worlds: Bench = async ({ long, say }) => {
   const repeat = async (options: (run: number) => string[]): Promise<RunRecord[]> => {
     const records: RunRecord[] = []
     for (let run = 1; run <= (long ? runs.long : runs.short); run++) {
+      // A run in a cluster can have a verdict but no record, and the record of the run before must not count again.
+      cli.file('run.json', '')
       const { stdout, stderr } = await cli.run('chaos', 'run', file, '--record', 'run.json', ...options(run))
-      if (stdout === '') throw new Error(stderr)
+      if (cli.read('run.json') === '') throw new Error(`${stdout}${stderr}`)
       say(stdout.trim().split('\n').slice(-2).join('; '))
       records.push(parseRunRecord(cli.read('run.json')))
     }

@@ -55,7 +55,18 @@ test.each(['gossipsub', 'websocket', 'casper', 'kademlia'])(
 )
 
 test('runs of several seeds on the testnet beside the experiment are compared, and the slowest can be repeated', async () => {
-  const { stdout, stderr } = await cli.run('chaos', 'run', file, '--simulated', '--seeds', '2', '-o', 'json')
+  const { stdout, stderr } = await cli.run(
+    'chaos',
+    'run',
+    file,
+    '--simulated',
+    '--seeds',
+    '2',
+    '--jobs',
+    '1',
+    '-o',
+    'json',
+  )
   const { runs } = JSON.parse(stdout || '{}') as Comparison
   expect(
     runs.map(({ values }) => values),

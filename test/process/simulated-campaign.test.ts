@@ -1,18 +1,37 @@
 import { execFile } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
-import { expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test } from 'vitest'
 
-// Every change of the nodes gives a seed another run, so a defect that a campaign finds needs a test of its own.
-test('random simulated experiments pass', async () => {
-  const out = mkdtempSync(join(tmpdir(), 'trellis-campaign-'))
-  try {
-    const args = ['sim/campaign/main.ts', '--seeds', '4', '--from', '1000', '--out', out]
-    const { stdout } = await promisify(execFile)(process.execPath, args)
-    expect(stdout).toContain('4 runs, 0 failed')
-  } finally {
-    rmSync(out, { recursive: true, force: true })
-  }
+let out: string
+let tally: string
+beforeEach(() => {
+  out = mkdtempSync(join(tmpdir(), 'trellis-campaign-'))
+  tally = join(out, 'tally.jsonl')
+})
+afterEach(() => rmSync(out, { recursive: true, force: true }))
+
+/** Its output and its exit code. */
+const campaign = (options: string): Promise<string> =>
+  new Promise(resolve => {
+    const args = ['sim/campaign/main.ts', '--jobs', '1', '--out', out, ...options.split(' ')]
+    execFile(process.execPath, args, (error, stdout, stderr) => resolve(`${stdout}${stderr}exit ${error?.code ?? 0}`))
+  })
+
+test('random simulated experiments pass, and a run does not depend on those before it in its process', async () => {
+  expect(await campaign('--from 1000 --seeds 4')).toMatch(/4 runs, 0 failed.*exit 0/s)
+  await campaign('--from 1003 --seeds 1')
+  const [warm, cold] = readFileSync(tally, 'utf8').split('\n').slice(3)
+  expect(warm).toContain('"hash"')
+  expect(cold).toBe(warm)
+})
+
+// Every change of the nodes gives a seed another run, so a defect that a campaign finds also needs a test of its own.
+test('seed 121, a star of casper nodes, passes in a campaign that continues after it was killed', async () => {
+  writeFileSync(tally, '{"seed":120,"result":"failed","reason":"earlier","seen":[]}\n')
+  appendFileSync(tally, '{"seed":121,"res')
+  const summary = await campaign('--from 120 --seeds 2 --resume')
+  expect(summary).toMatch(/failed: earlier \(seeds: 120\).*2 runs, 1 failed, 0 inconclusive\nexit 1/s)
+  expect(await campaign('--report')).toBe(summary)
 })
