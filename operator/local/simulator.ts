@@ -5,6 +5,7 @@ import { parseRunRecord, type RunRecord } from '../../api/run.ts'
 import type { SimulationJob } from '../../api/simulation-job.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import type { RunProgress } from '../../chaos/runner/progress.ts'
+import { placements } from '../testnet/expand.ts'
 
 /** What the simulator answers to a job: its progress, and then one of the others. */
 export type SimulatorMessage =
@@ -19,6 +20,10 @@ const flags = [
   '--max-semi-space-size=64',
   // V8 would let the old space grow to four times what is alive in it.
   '--heap-growing-percent=50',
+]
+/** A testnet up to this size has a small heap and a short run. */
+const FEW_NODES = 30
+const flagsForFewNodes = [
   '--initial-old-space-size=192',
   // Threads of the collector take more processor time in all, and the other cores are for other runs.
   '--single-threaded-gc',
@@ -50,7 +55,7 @@ export class Simulator {
   ): Promise<RunRecord> {
     // The shards of a run start and end together.
     if (job.processes > 1 || this.#runs >= MAX_RUNS || !this.#child?.connected) this.stop()
-    const child = this.#child ?? this.#start()
+    const child = this.#child ?? this.#start(job)
     this.#runs += job.processes > 1 ? MAX_RUNS : 1
     try {
       // It fails only when the process has ended, which is reported below.
@@ -74,9 +79,9 @@ export class Simulator {
     this.#child = undefined
   }
 
-  #start(): ChildProcess {
+  #start({ testnet }: SimulationJob): ChildProcess {
     const child = fork(this.#script, {
-      execArgv: flags,
+      execArgv: placements(testnet).length <= FEW_NODES ? [...flags, ...flagsForFewNodes] : flags,
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     })

@@ -1,5 +1,5 @@
 // trellis chaos run --simulated: the same experiment on the same node code, in virtual time, once or for many seeds.
-import { readdirSync, readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { dirname, join } from 'node:path'
 import { isDocument, parseAllDocuments } from 'yaml'
@@ -167,24 +167,32 @@ function replays(runs: readonly ComparedRun[], command: string): string[] {
   })
 }
 
-/** A file, a testnet of this machine, or the one of that name in a file beside the experiment. */
+/** A file, a testnet of this machine, or the one of that name in a file beside the experiment or one folder up. */
 function testnetOf(on: string | undefined, { spec }: ChaosExperiment, file: string, env: NodeJS.ProcessEnv): Testnet {
   if (on !== undefined && isFile(on)) return readTestnet(on, undefined)
   const name = on ?? spec.testnet
   const local = findTestnet(stateRoot(env), name)?.record?.testnet as Testnet | undefined
   if (local) return local
-  const folder = dirname(file)
-  const beside = readdirSync(folder).find(
-    other => /\.ya?ml$/.test(other) && declares(readFileSync(join(folder, other), 'utf8'), name),
-  )
-  if (beside) return readTestnet(join(folder, beside), undefined)
+  for (const folder of [dirname(file), join(dirname(file), '..')]) {
+    const found = globSync('*.{yaml,yml}', { cwd: folder })
+      .sort()
+      .find(other => declares(join(folder, other), name))
+    if (found) return readTestnet(join(folder, found), undefined)
+  }
   throw new UsageError(
-    `there is no testnet ${name} on this machine, nor in a file beside ${file}`,
+    `there is no testnet ${name} on this machine, nor in a file beside ${file} or one folder up`,
     'name its file with --on',
   )
 }
 
-function declares(text: string, name: string): boolean {
+/** False for a file that cannot be read: it may be anybody's. */
+function declares(file: string, name: string): boolean {
+  let text: string
+  try {
+    text = readFileSync(file, 'utf8')
+  } catch {
+    return false
+  }
   if (!text.includes(name) || text.length > MAX_INPUT_CHARS) return false
   return parseAllDocuments(text).some(document => {
     if (!isDocument(document) || document.errors.length > 0) return false
