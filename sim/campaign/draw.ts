@@ -115,8 +115,15 @@ const actions = {
     ...some(chance, miners),
     partition: { shape: 'isolate', direction: chance.pick(['in', 'out'] as const) },
   }),
-  bandwidth: chance => ({ bandwidth: { rate: `${chance.whole(2, 50)}KiB/s` } }),
-  latency: chance => ({ latency: { delay: `${chance.whole(50, 500)}ms`, jitter: `${chance.whole(0, 50)}ms` } }),
+  // A link without load carries about 1 kB a second, so a higher limit would have no effect.
+  bandwidth: chance => ({ bandwidth: { rate: `${chance.whole(4, 12)}kbit/s` } }),
+  latency: chance => ({
+    latency: {
+      delay: `${chance.whole(50, 500)}ms`,
+      jitter: `${chance.whole(0, 50)}ms`,
+      reordering: `${chance.pick([0, 0, 10, 25])}%`,
+    },
+  }),
   loss: chance => ({ loss: { percent: `${chance.whole(5, 30)}%` } }),
   kill: (chance, miners) => ({ ...some(chance, miners), kill: { wipe: chance.is(0.4) } }),
   'kill all': () => ({ select: { groups: ['miner'] }, kill: {} }),

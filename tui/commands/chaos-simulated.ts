@@ -1,5 +1,5 @@
 // trellis chaos run --simulated: the same experiment on the same node code, in virtual time, once or for many seeds.
-import { readdirSync, readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { dirname, join } from 'node:path'
 import { isDocument, parseAllDocuments } from 'yaml'
@@ -14,6 +14,7 @@ import { runJson } from '../../chaos/report/json.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { resultWords } from '../../chaos/verdict/wording.ts'
+import type { Simulator } from '../../operator/local/simulator.ts'
 import { stateRoot } from '../../operator/local/state-folder.ts'
 import { findTestnet } from '../../operator/local/testnets.ts'
 import { assertNoNamespace, readExperiment, readTestnet, refuse } from '../documents.ts'
@@ -23,7 +24,7 @@ import { type Interrupts, listenForInterrupts } from '../interrupts.ts'
 import { type ProgressDisplay, stderrProgress } from '../progress.ts'
 import { RunDisplay } from '../run-display.ts'
 import { checkWithoutCluster, warn } from '../run-experiment.ts'
-import { simulate } from '../simulator.ts'
+import { withSimulator } from '../simulator.ts'
 import type { Terminal } from '../terminal.ts'
 import type { RunHereOptions } from './chaos-here.ts'
 import { checkReports, report, reportComparison, secondsOf, writeReport } from './chaos-reports.ts'
@@ -114,11 +115,8 @@ async function runOne(
   const display = new RunDisplay(progress, terminal)
   try {
     const { testnet, experiment } = planned
-    const record = await simulate(
-      { testnet, experiment, seed, processes, ...(logFile !== undefined && { logFile }) },
-      now => display.update(now),
-      stop,
-    )
+    const job = { testnet, experiment, seed, processes, ...(logFile !== undefined && { logFile }) }
+    const record = await withSimulator(simulator => simulator.run(job, stop, now => display.update(now)))
     return { record, verdict: judge(record) }
   } finally {
     display.close()
@@ -136,17 +134,20 @@ async function runAll(
   const waiting = [...all.entries()]
   const failed = new AbortController()
   const signal = AbortSignal.any([stop, failed.signal])
-  const work = async (): Promise<void> => {
+  const work = async (simulator: Simulator): Promise<void> => {
     for (let next = waiting.shift(); next && !signal.aborted; next = waiting.shift()) {
       const [index, { planned, seed, processes, values }] = next
-      const record = await simulate({ ...planned, seed, processes }, () => {}, signal)
+      const record = await simulator.run(
+        { testnet: planned.testnet, experiment: planned.experiment, seed, processes },
+        signal,
+      )
       done[index] = { values, seconds: secondsOf(record.phases), verdict: judge(record) }
       progress.update(`${done.filter(Boolean).length} of ${all.length} runs simulated`)
     }
   }
   // All have ended when this does, and so have their simulators.
   const workers = Array.from({ length: Math.min(jobs, all.length) }, () =>
-    work().catch(error => {
+    withSimulator(work).catch(error => {
       failed.abort(error)
     }),
   )
@@ -166,24 +167,32 @@ function replays(runs: readonly ComparedRun[], command: string): string[] {
   })
 }
 
-/** A file, a testnet of this machine, or the one of that name in a file beside the experiment. */
+/** A file, a testnet of this machine, or the one of that name in a file beside the experiment or one folder up. */
 function testnetOf(on: string | undefined, { spec }: ChaosExperiment, file: string, env: NodeJS.ProcessEnv): Testnet {
   if (on !== undefined && isFile(on)) return readTestnet(on, undefined)
   const name = on ?? spec.testnet
   const local = findTestnet(stateRoot(env), name)?.record?.testnet as Testnet | undefined
   if (local) return local
-  const folder = dirname(file)
-  const beside = readdirSync(folder).find(
-    other => /\.ya?ml$/.test(other) && declares(readFileSync(join(folder, other), 'utf8'), name),
-  )
-  if (beside) return readTestnet(join(folder, beside), undefined)
+  for (const folder of [dirname(file), join(dirname(file), '..')]) {
+    const found = globSync('*.{yaml,yml}', { cwd: folder })
+      .sort()
+      .find(other => declares(join(folder, other), name))
+    if (found) return readTestnet(join(folder, found), undefined)
+  }
   throw new UsageError(
-    `there is no testnet ${name} on this machine, nor in a file beside ${file}`,
+    `there is no testnet ${name} on this machine, nor in a file beside ${file} or one folder up`,
     'name its file with --on',
   )
 }
 
-function declares(text: string, name: string): boolean {
+/** False for a file that cannot be read: it may be anybody's. */
+function declares(file: string, name: string): boolean {
+  let text: string
+  try {
+    text = readFileSync(file, 'utf8')
+  } catch {
+    return false
+  }
   if (!text.includes(name) || text.length > MAX_INPUT_CHARS) return false
   return parseAllDocuments(text).some(document => {
     if (!isDocument(document) || document.errors.length > 0) return false
