@@ -198,9 +198,11 @@ async function fateInPools(id: string, clients: readonly NodeClient[], signal: A
   const states = answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value?.state] : []))
   if (states.includes('included')) return 'included'
   if (states.includes('pending')) return 'pool'
-  // A node that is too busy to tell may have it.
-  const isAnyBusy = answers.some(
-    answer => answer.status === 'rejected' && answer.reason instanceof NodeRefused && answer.reason.status === 503,
-  )
-  return states.length > 0 && !isAnyBusy ? 'lost' : 'unknown'
+  // A running node that cannot tell may have it. One on standby refuses its status too.
+  const refusing = clients.filter((_, index) => {
+    const answer = answers[index]!
+    return answer.status === 'rejected' && answer.reason instanceof NodeRefused && answer.reason.status === 503
+  })
+  const statuses = await Promise.allSettled(refusing.map(client => client.status({ signal })))
+  return states.length > 0 && statuses.every(({ status }) => status === 'rejected') ? 'lost' : 'unknown'
 }

@@ -18,7 +18,7 @@ import {
 import { byUsefulness } from './usefulness.ts'
 
 export const MAX_SCOUTS = 4
-/** The wait doubles with each scout, up to the interval of feelers: the whole chain may have stopped. */
+/** The whole chain may have stopped, so nodes wait up to twice as long, by chance, and double the wait with each scout. */
 const FIRST_WAIT_MS = 500
 /** So many lost peers that do not answer explain the missing blocks. Scouts are then as rare as feelers. */
 const EXPLAINING_LOSSES = 2
@@ -45,7 +45,7 @@ export class PartitionSearch {
 
   /** The scout to dial now, if one is due. */
   dial(state: PolicyState, isCutOff: boolean, now: number, rng: Rng): Dial[] {
-    this.#wait = isCutOff ? (this.#wait ?? { since: now, ms: FIRST_WAIT_MS }) : undefined
+    this.#wait = isCutOff ? (this.#wait ?? { since: now, ms: FIRST_WAIT_MS * (1 + rng()) }) : undefined
     if (this.#wait === undefined || this.scouts.size >= MAX_SCOUTS || state.dialling.size >= MAX_DIALS) return []
     const losses = state.entries.filter(({ lostAt, failures }) => lostAt !== null && failures > 0).length
     if (now - this.#wait.since < (losses >= EXPLAINING_LOSSES ? FEELER_INTERVAL_MS : this.#wait.ms)) return []

@@ -103,11 +103,12 @@ test('the first batch leaves after 100 ms, and the next half a block interval la
 })
 
 test('takes few bytes from empty accounts, and the paying transactions beside them', async () => {
-  const { chain, mempool, pay, outcomes } = setUp()
+  const { chain, mempool, pay, outcomes, sent } = setUp()
   const free = (nonce: number, bytes: number) =>
     signTransaction(stranger, chain.domain, { nonce, amount: 0, fee: 0, payload: new Uint8Array(bytes) })
   expect(await mempool.onGossip(encodeBody([free(0, 100)]))).toBe('accept')
   expect(await mempool.onGossip(encodeBody([free(1, 20_000)]))).toBe('ignore')
-  await mempool.onGossip(encodeBody([free(1, 100), pay(0, 20_000)]))
+  expect(await mempool.onGossip(encodeBody([free(1, 100), pay(0, 20_000)]))).toBe('ignore')
+  expect(sent.map(bytes => decodeBody(bytes).length)).toEqual([1])
   expect(outcomes.slice(1)).toEqual(['gossip free-limit', 'gossip free-limit', 'gossip accepted'])
 })

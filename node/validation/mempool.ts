@@ -148,13 +148,16 @@ export class Mempool {
       this.#offered('gossip', 'bad-signature')
       return 'reject'
     }
-    let took = false
+    const taken: SignedTransaction[] = []
     for (const transaction of wanted) {
       const result = this.#pool.add(transaction, this.#account)
-      took ||= result.kind === 'added'
+      if (result.kind === 'added') taken.push(transaction)
       this.#offered('gossip', outcomeOf(result))
     }
-    return took ? 'accept' : 'ignore'
+    if (admitsFree !== false) return taken.length > 0 ? 'accept' : 'ignore'
+    // One paying transaction must not carry free ones past the limit.
+    this.#publishAll(taken)
+    return 'ignore'
   }
 
   /**
