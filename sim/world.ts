@@ -6,6 +6,7 @@ import { addressesIn } from '../operator/local/addresses.ts'
 import { expand } from '../operator/testnet/expand.ts'
 import { nodeConfigs } from '../operator/testnet/node-config.ts'
 import type { ExpandedTestnet } from '../operator/testnet/spec.ts'
+import { EPOCH } from './clock.ts'
 import { NodeHost } from './node-host.ts'
 import type { HostCommand } from './packet.ts'
 import { type HostMap, receiveConnect, receiveSegment } from './sockets.ts'
@@ -13,6 +14,14 @@ import { type Envelope, sendPacket } from './wire.ts'
 
 const FIRST_PORT = 17_400
 const RUNNER_ADDRESS = '127.0.0.1'
+
+/** Nobody makes a block before the time of the genesis, so one that is later than virtual time 0 moves there. */
+function withPastGenesis(testnet: Testnet): Testnet {
+  const { chain } = testnet.spec
+  if (chain.genesis?.time === undefined || Date.parse(chain.genesis.time) <= EPOCH) return testnet
+  const genesis = { ...chain.genesis, time: new Date(EPOCH).toISOString() }
+  return { ...testnet, spec: { ...testnet.spec, chain: { ...chain, genesis } } }
+}
 
 export class World {
   readonly testnet: ExpandedTestnet
@@ -26,7 +35,7 @@ export class World {
 
   /** `onLogLine`: takes the lines of `log` packets. */
   constructor(testnet: Testnet, log: Log, onLogLine: (line: string) => void) {
-    const { nodes, ...rest } = expand(testnet)
+    const { nodes, ...rest } = expand(withPastGenesis(testnet))
     // Only browsers need their WebSocket port, which would be a real one.
     this.testnet = { ...rest, nodes: nodes.map(node => ({ ...node, websocket: false })) }
     const names = nodes.map(({ name }) => name)
