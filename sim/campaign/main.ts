@@ -7,14 +7,15 @@ import { withoutNames } from '../../chaos/adversary/tally.ts'
 import { Simulator } from '../../operator/local/simulator.ts'
 import { sometimes } from './checks.ts'
 import { commandOfSeed, runSeed, type SeedOutcome } from './run-seed.ts'
-import { addToTally, openTally } from './tally.ts'
+import { addToTally, openTally, tallyFile } from './tally.ts'
 
 const USAGE = `usage: npm run campaign -- [--seeds COUNT] [--from SEED] [--jobs COUNT] [--out FOLDER] [--resume | --report]
-  --resume  skips the seeds that are in the folder's tally
+  --resume  skips the seeds that are in the folder's tally for this build
   --report  only prints the summary of the tally`
 /** A campaign of this many runs in which one of `sometimes` never happened tests less than it should. */
 const ENOUGH_RUNS = 100
 const SHOWN_SEEDS = 5
+const SIMULATOR = join(import.meta.dirname, '../../dist/sim.js')
 
 /** Prints the summary. True when the campaign found no defect and was effective. */
 function summarize(outcomes: readonly SeedOutcome[]): boolean {
@@ -53,14 +54,14 @@ async function main(): Promise<number> {
     console.error(USAGE)
     return 2
   }
-  const file = join(values.out, 'tally.jsonl')
+  const file = tallyFile(values.out, SIMULATOR)
   const tally = openTally(file)
-  if (values.report) return summarize([...tally.values()]) ? 0 : 1
+  if (values.report) return summarize([...tally.values()]) && tally.size > 0 ? 0 : 1
   const seeds = Array.from({ length: count }, (_, index) => from + index)
   // One iterator for all workers.
   const waiting = seeds.filter(seed => !(values.resume && tally.has(seed))).values()
   const work = async (): Promise<void> => {
-    const simulator = new Simulator(join(import.meta.dirname, '../../dist/sim.js'))
+    const simulator = new Simulator(SIMULATOR)
     for (const seed of waiting) {
       const outcome = await runSeed(simulator, values.out, seed)
       addToTally(file, outcome)

@@ -3,12 +3,13 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { tallyFile } from '../../sim/campaign/tally.ts'
 
 let out: string
 let tally: string
 beforeEach(() => {
   out = mkdtempSync(join(tmpdir(), 'trellis-campaign-'))
-  tally = join(out, 'tally.jsonl')
+  tally = tallyFile(out, 'dist/sim.js')
 })
 afterEach(() => rmSync(out, { recursive: true, force: true }))
 

@@ -17,6 +17,7 @@ import { median } from '../row.ts'
 
 /** Until most code that runs often is compiled. */
 const WARM_UP_MS = 25_000
+const STARTS = 3
 const WATCH_MS = 20_000
 
 /** The folder of that commit, installed and built once per machine. */
@@ -71,19 +72,24 @@ async function withQuickstart<T>(
   }
 }
 
-/** The time from `trellis up` to Converged, and the median node's share of a core and proportional set size. */
-export const quickstartCost = (checkout: string) =>
-  withQuickstart(checkout, 'gossipsub', async ({ convergedAfterSeconds, nodePids }) => {
+/** The median time from `trellis up` to Converged, and the median node's share of a core and proportional set size. */
+export async function quickstartCost(checkout: string) {
+  // The lottery decides when the first blocks come, and the first start of a build fills its cache of compiled code.
+  const earlier: number[] = []
+  while (earlier.length < STARTS - 1)
+    earlier.push(await withQuickstart(checkout, 'gossipsub', async running => running.convergedAfterSeconds))
+  return await withQuickstart(checkout, 'gossipsub', async ({ convergedAfterSeconds, nodePids }) => {
     await delay(WARM_UP_MS)
     const before = await Promise.all(nodePids.map(cpuSeconds))
     await delay(WATCH_MS)
     const after = await Promise.all(nodePids.map(cpuSeconds))
     return {
-      convergedAfterSeconds,
+      convergedAfterSeconds: median([...earlier, convergedAfterSeconds]),
       cpuPercent: (100_000 * median(after.map((seconds, index) => seconds - before[index]!))) / WATCH_MS,
       memoryMiB: median(await Promise.all(nodePids.map(proportionalMiB))),
     }
   })
+}
 
 /** Seconds to one head after examples/partition-halves.yaml. @throws Error unless the run passes */
 export const healSeconds = (checkout: string, stack: StackName): Promise<number> =>
