@@ -93,11 +93,13 @@ const measure = (
         continue
       }
       const verdicts: Verdict[] = []
+      let runs = 0
       do {
         const verdict = await cut(cli, each)
         say(`${elapsedS().toFixed()} s: ${each.name}: ${verdict.result}: ${verdict.reason}`)
-        verdicts.push(verdict)
-      } while (verdicts.length < each.count && elapsedS() < each.lastRepeatS)
+        // Its fault may have ended early, so its times mean nothing.
+        if (verdict.result !== 'inconclusive') verdicts.push(verdict)
+      } while (++runs < each.count && elapsedS() < each.lastRepeatS)
       rows.push(...rowsOf(each.name, verdicts))
     }
     return rows
