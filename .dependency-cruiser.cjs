@@ -45,6 +45,13 @@ module.exports = {
       to: { path: '^(clients|companion|operator|tui|test)/' },
     },
     {
+      name: 'only-the-node-knows-its-parts',
+      comment: 'others talk to a node over HTTP; the operator signs transactions and shares its log',
+      severity: 'error',
+      from: { path: '^(chaos|operator|tui)/', pathNot: tests },
+      to: { path: '^(node|companion)/', pathNot: '^node/(chain/|observe/log\\.ts$)' },
+    },
+    {
       name: 'operator-not-tui',
       severity: 'error',
       from: { path: '^operator/' },

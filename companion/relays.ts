@@ -74,7 +74,7 @@ export class ClientRelays {
   /** Why the client has no connections, as far as the relays know. */
   get dialFailure(): string | undefined {
     const isIdle = !this.#hasDialled && this.#servers.length > 0
-    return this.#acceptFailure ?? (isIdle ? 'its client has not dialled any of its peers' : this.#dialFailure)
+    return this.#acceptFailure ?? (isIdle ? 'its client has not dialled any of its peers yet' : this.#dialFailure)
   }
 
   /** To each peer the oldest one. */

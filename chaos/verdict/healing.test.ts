@@ -18,7 +18,7 @@ describe('sides reconnected', () => {
     [
       'one chain on nodes that are no peers of each other',
       null,
-      'no connection or block across the cut',
+      'no node reported a new connection or the sender of a block across the cut',
       run => {
         run.events = run.events.filter(
           ({ event }) => event.at < times.gone || (event.kind === 'block' && event.from === 'self'),
@@ -37,7 +37,7 @@ describe('sides reconnected', () => {
     [
       'no events',
       null,
-      'no connection or block across the cut',
+      'no node reported a new connection or the sender of a block across the cut',
       run => {
         run.events = []
       },

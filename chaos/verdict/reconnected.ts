@@ -36,7 +36,7 @@ export function reconnected(observations: Observations): Finding {
   const peers = back ? `peers back after ${span(back.at - faults.to)}` : 'not all peers back'
   const cut = partitions(observations).length > 0
   const value = cut
-    ? `${first ? `first contact across the cut after ${span(first.at - faults.to)}` : 'no connection or block across the cut'}, ${peers}`
+    ? `${first ? `first contact across the cut after ${span(first.at - faults.to)}` : 'no node reported a new connection or the sender of a block across the cut'}, ${peers}`
     : peers
   // One chain on all nodes proves that they are connected.
   const healed = healedRound(observations) !== undefined
