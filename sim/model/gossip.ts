@@ -32,7 +32,7 @@ export interface GossipFigures {
 export function modelGossip(testnet: Testnet, { nodes, blocks, blockBytes, seed }: GossipModelOptions): GossipFigures {
   const rng = fastRng(seed)
   const network = modelNetwork(testnet, nodes, rng)
-  const begin = ruleOf(network, blockBytes, testnet.spec.network.topology.shape === 'star' ? nodes : 0, rng)
+  const begin = ruleOf(network, blockBytes, rng)
   const miners = network.nodes.flatMap(({ role }, node) => (role === 'miner' ? [node] : []))
   const arrivals = new Float64Array(blocks * nodes)
   let [copies, offers] = [0, 0]
@@ -58,8 +58,7 @@ export function modelGossip(testnet: Testnet, { nodes, blocks, blockBytes, seed 
   }
 }
 
-/** `spokes`: of a star, whose hub offers a block to all of them; else 0. */
-function ruleOf(network: ModelNetwork, bytes: number, spokes: number, rng: Rng): GossipRule {
+function ruleOf(network: ModelNetwork, bytes: number, rng: Rng): GossipRule {
   const parameters = network.nodes[0]!.network
   switch (parameters.stack) {
     case 'gossipsub': {
@@ -70,11 +69,11 @@ function ruleOf(network: ModelNetwork, bytes: number, spokes: number, rng: Rng):
       return floodRule(network, bytes)
     case 'casper': {
       const { infectionTarget: target, saturation } = parameters.casper
-      return offerRule(network, bytes, { target: Math.max(target, spokes), saturation, isGrouped: false }, rng)
+      return offerRule(network, bytes, { target, saturation, isGrouped: false }, rng)
     }
     case 'kademlia': {
       const { relayFactor: target, relaySaturation: saturation } = parameters.kademlia
-      return offerRule(network, bytes, { target: Math.max(target, spokes), saturation, isGrouped: true }, rng)
+      return offerRule(network, bytes, { target, saturation, isGrouped: true }, rng)
     }
   }
 }

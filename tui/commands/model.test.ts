@@ -79,7 +79,3 @@ test.each(['geth', 'cometbft'])('a testnet of %s is refused', client => {
   const file = join(import.meta.dirname, `../../examples/clients/${client}.yaml`)
   expect(() => program.parse(['model', 'gossip', file], { from: 'user' })).toThrow(/no model/)
 })
-
-test.each(['casper', 'kademlia'])('on %s, the hub of a star serves more nodes than its file has', stack => {
-  expect(model({ topology: { shape: 'star' } }, `--nodes 50 --stack ${stack}`).reached).toBe(1)
-})
