@@ -74,7 +74,13 @@ async function life(seed: string, disturb: (proxy: FaultProxy, seed: string) => 
         expect(await endState(net), error.message).toEqual(undisturbed)
       })
     }
-    return await endState(net)
+    // After a shrink, Ready can turn false once more for a moment.
+    let end: string[] = []
+    await net.until('it is ready at its end', async () => {
+      end = await endState(net)
+      return end.some(line => line.includes('"Ready True '))
+    })
+    return end
   } finally {
     stop.abort()
     await supervised
