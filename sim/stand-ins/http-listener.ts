@@ -104,7 +104,7 @@ export async function fetch(input: string | URL, init: RequestInit = {}): Promis
   return await answered.promise
 }
 
-/** Where a node sends its status to whoever connects (public-server.ts). No other port is negative. */
+/** Where a node sends its status on every connection (public-server.ts). No other port is negative. */
 export const statusPortOf = (httpPort: number): number => -httpPort
 
 function fetchStatus({ hostname, port }: URL, signal: RequestInit['signal']): Promise<Answer> {
