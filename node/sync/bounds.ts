@@ -29,6 +29,8 @@ export const MAX_BODY_BYTES_AHEAD = 64 * 1024 * 1024
 export const MAX_HELD_BODY_BYTES = 16 * 1024 * 1024
 /** Blocks handed to the importer and not answered yet: enough for it to keep its signature threads busy. */
 export const MAX_IMPORTING = 64
+/** The importer gets more blocks only when it has room for so many: it verifies signatures faster in large batches. */
+export const MIN_IMPORT_ROOM = 20
 /** Hashes of invalid blocks remembered, so that no peer makes us fetch them again. */
 export const MAX_INVALID = 1_024
 /** How often the importer may return a block without a verdict before its branch is dropped. */

@@ -1,7 +1,7 @@
 // Gives held blocks to the importer, parents first, and handles its results.
 import type { Block, Hash, Millis } from '../chain/types.ts'
 import type { PeerId } from '../port/stack.ts'
-import { MAX_IMPORT_ATTEMPTS, MAX_IMPORTING } from './bounds.ts'
+import { MAX_IMPORT_ATTEMPTS, MAX_IMPORTING, MIN_IMPORT_ROOM } from './bounds.ts'
 import type { SyncEffect, SyncEvent } from './events.ts'
 import { childrenOf, type HeaderEntry, removeEntry, subtree } from './header-tree.ts'
 import { backOff } from './peer-table.ts'
@@ -33,6 +33,7 @@ function enqueue(state: SyncState, entry: HeaderEntry): void {
 }
 
 export function drainQueue(state: SyncState): SyncEffect[] {
+  if (MAX_IMPORTING - state.importing < MIN_IMPORT_ROOM) return []
   const effects: SyncEffect[] = []
   while (state.importing < MAX_IMPORTING) {
     const entry = state.queue.shift()

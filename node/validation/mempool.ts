@@ -24,8 +24,8 @@ const BATCH_DELAY_MS = 100
 /** In a steady flow, batches that are not full leave half a block interval apart, or this: peers pay per message, not per byte. */
 const MAX_BATCH_GAP_MS = 500
 const PULL_TIMEOUT_MS = 5_000
-/** Signatures verified at once: after a bad one the rest of the message is skipped. */
-const VERIFY_AT_ONCE = 16
+/** Signatures of a message that are verified before the others, so that a message of garbage costs little. */
+const VERIFY_FIRST = 16
 
 export type TransactionSource = 'gossip' | 'http' | 'load'
 /** The result for a transaction that was offered to the pool. */
@@ -142,8 +142,8 @@ export class Mempool {
       else if (isOverFreeLimit(transaction)) this.#offered('gossip', 'free-limit')
       else wanted.push(transaction)
     }
-    for (let i = 0; i < wanted.length; i += VERIFY_AT_ONCE) {
-      const jobs = wanted.slice(i, i + VERIFY_AT_ONCE).map(transaction => transactionJob(transaction, this.#domain))
+    for (const part of [wanted.slice(0, VERIFY_FIRST), wanted.slice(VERIFY_FIRST)]) {
+      const jobs = part.map(transaction => transactionJob(transaction, this.#domain))
       if (await this.#verifier.verify(jobs)) continue
       this.#offered('gossip', 'bad-signature')
       return 'reject'

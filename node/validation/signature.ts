@@ -1,10 +1,18 @@
-// The one rule for signatures of blocks, votes and transactions: that of libsodium (ADR 20).
+// Checks signatures by the rule of zebra/, with libsodium where that is faster (ADR 20).
 import sodium from 'sodium-native'
 import type { SignatureJob } from '../chain/types.ts'
+import { isValidBatch, isWellFormed } from './zebra/index.ts'
 
-/** False too for a key or a signature of the wrong length, of small order, or not in its canonical encoding. */
-export const isSigned = ({ publicKey, message, signature }: SignatureJob): boolean =>
-  publicKey.length === sodium.crypto_sign_PUBLICKEYBYTES &&
-  signature.length === sodium.crypto_sign_BYTES &&
+/** From so many signatures on, a batch is as fast as libsodium even when all keys differ. With few keys it is up to three times faster. */
+const MIN_BATCH_JOBS = 128
+
+/** True when every signature is valid. */
+export function areSigned(jobs: readonly SignatureJob[]): boolean {
+  if (jobs.length >= MIN_BATCH_JOBS) return isValidBatch(jobs)
+  // libsodium accepts nothing that the rule refuses, but it refuses some valid signatures that have a part of small order.
+  return jobs.every(job => isWellFormed(job) && (passesLibsodium(job) || isValidBatch([job])))
+}
+
+const passesLibsodium = ({ publicKey, message, signature }: SignatureJob): boolean =>
   // Its types ask for buffers, but it takes any array of bytes.
   sodium.crypto_sign_verify_detached(signature as Buffer, message as Buffer, publicKey as Buffer)

@@ -60,6 +60,17 @@ test('batches at the same time keep their own results, and small batches do not 
   expect(order[0]).toBe('header')
 })
 
+test.each([
+  ['the main thread', []],
+  ['another thread', [thread]],
+])('on %s, a forged signature fails only its own block of those that are verified together', async (_, threads) => {
+  const verifier = new Verifier(threads)
+  const blocks = Array.from({ length: 10 }, (_, index) => many.slice(60 * index, 60 * (index + 1)))
+  blocks[1]![55] = blocks[7]![0] = forged(1)
+  const results = await Promise.all(blocks.map(jobs => verifier.verify(jobs)))
+  expect(results).toEqual(blocks.map((_, index) => index !== 1 && index !== 7))
+})
+
 test('a large batch does not wait for a flood of small ones', async () => {
   const verifier = new Verifier([])
   const flood = Promise.all(many.map(each => verifier.verify([each]))).then(() => 'flood')
@@ -69,14 +80,14 @@ test('a large batch does not wait for a flood of small ones', async () => {
 test('the signatures of one block go to a thread that runs, but do not start one', async () => {
   const own = new SignatureThread()
   const verifier = new Verifier([own])
-  const slicesOfThread = async (): Promise<number> => {
+  const messagesOfThread = async (): Promise<number> => {
     const verified = verifier.verify(many.slice(0, 100))
     await new Promise(setImmediate)
     const { pending } = own
     await verified
     return pending
   }
-  expect(await slicesOfThread()).toBe(0)
+  expect(await messagesOfThread()).toBe(0)
   await own.verify(good(1))
-  expect(await slicesOfThread()).toBe(2)
+  expect(await messagesOfThread()).toBe(1)
 })

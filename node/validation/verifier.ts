@@ -1,18 +1,23 @@
 // Verifies signatures in short slices between the other events of the node. When many wait, as during a sync, threads help.
 import type { SignatureJob } from '../chain/types.ts'
-import { isSigned } from './signature.ts'
+import { areSigned } from './signature.ts'
 import { type SignatureThread, signatureThreads } from './signature-thread.ts'
 
-/** Signatures of each queue in one turn of the event loop, or in one message to a thread: about 3 ms. */
+/** Signatures of one caller that stay together, and urgent ones in one turn of the event loop: about 3 ms. */
 const SLICE_JOBS = 50
-/** Slices that a thread gets ahead, so that it stays busy during a long turn of the event loop. */
-const SLICES_PER_THREAD = 8
+/** Other signatures in one turn of the event loop: at most about 15 ms. */
+const JOBS_PER_TURN = 250
+/** Signatures in one message to a thread. Larger batches are hardly faster. */
+const JOBS_PER_MESSAGE = 1_000
+/** Messages that a thread gets ahead, so that it stays busy during a long turn of the event loop. */
+const MESSAGES_PER_THREAD = 4
 /** The main thread verifies fewer waiting signatures sooner than a thread starts. */
 const MIN_JOBS_FOR_THREADS = 512
-/** Batches up to this size come first: they are headers and votes, which other nodes wait for. */
+/** Requests up to this size come first: they are headers and votes, which other nodes wait for. */
 const URGENT_JOBS = 4
 
-interface Batch {
+/** One call of `verify`. */
+interface Request {
   readonly resolve: (isValid: boolean) => void
   /** Signatures that are not known to be valid yet. */
   open: number
@@ -20,7 +25,7 @@ interface Batch {
 }
 
 interface Slice {
-  readonly batch: Batch
+  readonly request: Request
   readonly jobs: readonly SignatureJob[]
 }
 
@@ -42,9 +47,10 @@ export class Verifier {
   verify(jobs: readonly SignatureJob[]): Promise<boolean> {
     if (jobs.length === 0) return Promise.resolve(true)
     return new Promise(resolve => {
-      const batch = { resolve, open: jobs.length, isForged: false }
+      const request = { resolve, open: jobs.length, isForged: false }
       const queue = jobs.length <= URGENT_JOBS ? this.#urgent : this.#bulk
-      for (let at = 0; at < jobs.length; at += SLICE_JOBS) queue.push({ batch, jobs: jobs.slice(at, at + SLICE_JOBS) })
+      for (let at = 0; at < jobs.length; at += SLICE_JOBS)
+        queue.push({ request, jobs: jobs.slice(at, at + SLICE_JOBS) })
       if (this.#waitingJobs === 0) setImmediate(() => this.#work())
       this.#waitingJobs += jobs.length
     })
@@ -52,39 +58,43 @@ export class Verifier {
 
   #work(): void {
     for (const thread of this.#threads) this.#feed(thread)
-    // Some of both, so that a flood of small batches does not stop the import of blocks.
-    for (const queue of [this.#urgent, this.#bulk]) {
-      for (let done = 0; done < SLICE_JOBS; ) {
-        const slice = this.#take(queue)
-        if (slice === undefined) break
-        settle(slice, slice.jobs.every(isSigned))
-        done += slice.jobs.length
-      }
-    }
+    // Some of both, so that a flood of small requests does not stop the import of blocks.
+    for (const slice of this.#take(this.#urgent, SLICE_JOBS)) settle(slice, areSigned(slice.jobs))
+    void verifyTogether(this.#take(this.#bulk, JOBS_PER_TURN), areSigned)
     if (this.#waitingJobs > 0) setImmediate(() => this.#work())
   }
 
   #feed(thread: SignatureThread): void {
-    // A sync adds one block for each that was executed, so after its start few signatures wait at a time.
     if (thread.pending === 0 && this.#waitingJobs < (thread.isRunning ? SLICE_JOBS : MIN_JOBS_FOR_THREADS)) return
-    while (thread.pending < SLICES_PER_THREAD) {
-      const slice = this.#take(this.#bulk)
-      if (slice === undefined) return
-      void thread.verify(slice.jobs).then(isValid => settle(slice, isValid))
-    }
+    while (thread.pending < MESSAGES_PER_THREAD && this.#bulk.length > 0)
+      void verifyTogether(this.#take(this.#bulk, JOBS_PER_MESSAGE), jobs => thread.verify(jobs))
   }
 
-  #take(queue: Slice[]): Slice | undefined {
-    for (let slice = queue.shift(); slice; slice = queue.shift()) {
+  /** Removes slices until they have `enough` signatures, and leaves out those of requests that have failed. */
+  #take(queue: Slice[], enough: number): Slice[] {
+    const slices: Slice[] = []
+    for (let taken = 0; taken < enough && queue.length > 0; ) {
+      const slice = queue.shift()!
       this.#waitingJobs -= slice.jobs.length
-      if (!slice.batch.isForged) return slice
+      if (slice.request.isForged) continue
+      slices.push(slice)
+      taken += slice.jobs.length
     }
-    return undefined
+    return slices
   }
 }
 
-function settle({ batch, jobs }: Slice, isValid: boolean): void {
-  if (isValid) batch.open -= jobs.length
-  else batch.isForged = true
-  if (batch.isForged || batch.open === 0) setImmediate(batch.resolve, !batch.isForged)
+/** A batch does not say which signature is forged. Then its slices are verified one by one, so that no other caller fails. */
+async function verifyTogether(
+  slices: readonly Slice[],
+  verify: (jobs: readonly SignatureJob[]) => boolean | Promise<boolean>,
+): Promise<void> {
+  const areAllValid = slices.length > 1 && (await verify(slices.flatMap(({ jobs }) => jobs)))
+  for (const slice of slices) if (!slice.request.isForged) settle(slice, areAllValid || (await verify(slice.jobs)))
+}
+
+function settle({ request, jobs }: Slice, isValid: boolean): void {
+  if (isValid) request.open -= jobs.length
+  else request.isForged = true
+  if (request.isForged || request.open === 0) setImmediate(request.resolve, !request.isForged)
 }

@@ -1,16 +1,20 @@
 // In the place of node/validation/signature.ts and its threads. Nodes verify the same signatures, so results are shared.
 import type { SignatureJob } from '../../node/chain/types.ts'
-import { isSigned as verify } from '../../node/validation/signature.ts'
+import { areSigned as verify } from '../../node/validation/signature.ts'
 import { spend } from '../clock.ts'
 import { costMs } from '../costs.ts'
 import { keyOfBytes, sharingResults } from './shared-results.ts'
 
-const verifyOnce = sharingResults((job: SignatureJob) => keyOfBytes(job.publicKey, job.signature, job.message), verify)
+const verifyOnce = sharingResults(
+  (job: SignatureJob) => keyOfBytes(job.publicKey, job.signature, job.message),
+  job => verify([job]),
+)
 
-export function isSigned(job: SignatureJob): boolean {
-  spend(costMs.signature)
-  return verifyOnce(job)
-}
+export const areSigned = (jobs: readonly SignatureJob[]): boolean =>
+  jobs.every(job => {
+    spend(costMs.signature)
+    return verifyOnce(job)
+  })
 
 /** A simulated node has one core. */
 export const signatureThreads = (): never[] => []

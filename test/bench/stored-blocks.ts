@@ -10,7 +10,7 @@ import {
   transactionJob,
 } from '../../node/chain/index.ts'
 import { Store } from '../../node/store/store.ts'
-import { MAX_IMPORTING } from '../../node/sync/bounds.ts'
+import { MAX_IMPORTING, MIN_IMPORT_ROOM } from '../../node/sync/bounds.ts'
 import { Verifier } from '../../node/validation/verifier.ts'
 import type { PreparedChain } from '../support/prepared-chain.ts'
 
@@ -66,10 +66,12 @@ export async function timed(work: () => Promise<unknown>): Promise<Cost> {
   return { seconds: (performance.now() - start) / 1_000, cpuSeconds: (user + system) / 1e6 }
 }
 
+/** Starts the work as sync hands blocks to the importer: whenever there is room for enough of them. */
 export async function inFlight<T>(items: readonly T[], work: (item: T) => Promise<unknown>): Promise<void> {
-  let next = 0
-  const lane = async (): Promise<void> => {
-    while (next < items.length) await work(items[next++]!)
+  const running: Promise<unknown>[] = []
+  for (const item of items) {
+    if (running.length === MAX_IMPORTING) await Promise.all(running.splice(0, MIN_IMPORT_ROOM))
+    running.push(work(item))
   }
-  await Promise.all(Array.from({ length: MAX_IMPORTING }, lane))
+  await Promise.all(running)
 }

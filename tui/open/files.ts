@@ -8,7 +8,7 @@ import { UsageError } from '../exit-codes.ts'
 /** Nodes accept browsers on any free port of loopback. */
 const PAGE_POLICY =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' ws://127.0.0.1:*; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
-/** The worker compiles libsodium, which is WebAssembly. */
+/** The worker verifies signatures in WebAssembly. */
 const WORKER_POLICY = "default-src 'none'; script-src 'wasm-unsafe-eval'"
 
 const HTML = `<!doctype html>

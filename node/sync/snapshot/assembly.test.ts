@@ -4,7 +4,7 @@ import { accountsOf, stateRoot } from '../../chain/accounts.ts'
 import { Chain, DecodeError, encodeCertificate, encodeHeaders, type SignedHeader } from '../../chain/index.ts'
 import { MAX_CHUNK_ACCOUNTS, stateChunkAt } from '../../chain/state-chunks.ts'
 import { certify, ed25519Network, hashNetwork, nextBlock } from '../../chain/testing.ts'
-import { isSigned } from '../../validation/signature.ts'
+import { areSigned } from '../../validation/signature.ts'
 import { SnapshotAssembly, type SnapshotPart } from './assembly.ts'
 import { decodeSnapshotRequest, encodeSnapshotRequest, encodeStateChunk } from './messages.ts'
 
@@ -17,7 +17,7 @@ const checkpoint = chain.mainAt(4)!
 const state = chain.stateAt(checkpoint.hash)!
 const headers = [4, 3, 2, 1].map(height => chain.mainAt(height)!.header)
 
-const newAssembly = () => new SnapshotAssembly(empty, async jobs => jobs.every(isSigned))
+const newAssembly = () => new SnapshotAssembly(empty, async jobs => areSigned(jobs))
 const certificate = (source: number, target: number, voters = validators, domain = chain.domain) =>
   encodeCertificate(certify(voters, domain, { source: chain.mainAt(source)!, target: chain.mainAt(target)! }))
 

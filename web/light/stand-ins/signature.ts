@@ -1,9 +1,5 @@
-// libsodium as WebAssembly, so that a browser accepts the same signatures as the nodes (ADR 20).
-import sodium from 'libsodium-wrappers'
-
-await sodium.ready
-
-export default sodium
+// In the place of node/validation/signature.ts and its threads: the same rule, without libsodium (ADR 20).
+export { isValidBatch as areSigned } from '../../../node/validation/zebra/index.ts'
 
 /** The light node already has a thread of its own. */
 export const signatureThreads = (): never[] => []

@@ -1,0 +1,28 @@
+// Which encodings of a point a signature may use. A point is its y in 255 bits, little endian, and the sign of its x (RFC 8032).
+import { fromHex } from '../../chain/hex.ts'
+
+export const POINT_BYTES = 32
+const WITHOUT_SIGN = 0x7f
+
+/** p - 1, the largest canonical y. */
+const MAX_Y = fromHex(`ec${'ff'.repeat(30)}7f`)
+/** The y of the eight points of small order. Anyone can sign for such a key. */
+const SMALL_ORDER_YS = [
+  fromHex('00'.repeat(32)),
+  fromHex(`01${'00'.repeat(31)}`),
+  fromHex('26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05'),
+  fromHex('c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a'),
+  MAX_Y,
+]
+
+/** Negative, zero or positive as the y of the point is below, at or above `y`. */
+function compareY(point: Uint8Array, y: Uint8Array): number {
+  let at = POINT_BYTES - 1
+  let difference = (point[at]! & WITHOUT_SIGN) - y[at]!
+  while (difference === 0 && at-- > 0) difference = point[at]! - y[at]!
+  return difference
+}
+
+/** False when the first 32 bytes are not canonical, or are a point of small order. They may still be no point of the curve. */
+export const isStrictPoint = (point: Uint8Array): boolean =>
+  compareY(point, MAX_Y) <= 0 && SMALL_ORDER_YS.every(y => compareY(point, y) !== 0)
