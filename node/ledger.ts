@@ -213,6 +213,7 @@ export class Ledger {
 
   async runMaintenance(): Promise<void> {
     this.importer.expireOrphans()
+    if (this.#load) this.mempool.repeatStalled(this.chain.head.height)
     await this.importer.exclusive(() => this.#snapshots.save())
   }
 

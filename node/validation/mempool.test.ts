@@ -36,6 +36,22 @@ function setUp() {
   return { chain, pool, mempool, sent, pay, outcomes, verified: () => verified }
 }
 
+test('publishes again what has waited for three blocks, and nothing newer', () => {
+  const { chain, pool, mempool, sent, pay } = setUp()
+  const add = (nonce: number) => pool.add(pay(nonce), address => chain.account(address))
+  const repeatedAt = (height: number): number[] => {
+    mempool.repeatStalled(height)
+    return sent.splice(0).flatMap(bytes => decodeBody(bytes).map(({ message }) => message.nonce))
+  }
+  add(0)
+  add(1)
+  expect(repeatedAt(10)).toEqual([])
+  add(2)
+  expect(repeatedAt(12)).toEqual([])
+  expect(repeatedAt(13)).toEqual([0, 1])
+  expect(repeatedAt(16)).toEqual([0, 1, 2])
+})
+
 test('no message exceeds the limit of peers, whatever the size of the transactions', () => {
   const { pay } = setUp()
   for (const bytes of [0, 200, 1_024, 20_000, 65_536]) {

@@ -26,6 +26,10 @@ const MAX_BATCH_GAP_MS = 500
 const PULL_TIMEOUT_MS = 5_000
 /** Signatures of a message that are verified before the others, so that a message of garbage costs little. */
 const VERIFY_FIRST = 16
+/** A transaction that was among the best for so many blocks, and is in none of them, has probably not reached the producers. */
+const STALLED_AFTER_BLOCKS = 3
+/** Published again at one time: half of what the smallest send queue of a stack holds. */
+const MAX_REPEATED = { count: 2_048, bytes: 1_048_576 }
 
 export type TransactionSource = 'gossip' | 'http' | 'load'
 /** The result for a transaction that was offered to the pool. */
@@ -47,6 +51,8 @@ export class Mempool {
   readonly #freeLimit: FreeRelayLimit | undefined
   #timer: NodeJS.Timeout | undefined
   #flushedAt = Number.NEGATIVE_INFINITY
+  /** The best transactions of the pool when `repeatStalled` last looked. */
+  #waiting = { height: 0, transactions: new Set<SignedTransaction>() }
 
   constructor(parts: {
     readonly pool: Pool
@@ -73,17 +79,18 @@ export class Mempool {
 
   /** Takes a transaction of our own load or of a client. */
   async submit(transaction: SignedTransaction, source: 'http' | 'load'): Promise<SubmitResult> {
-    const result = await this.#submit(transaction)
+    const result = await this.#submit(transaction, source)
     this.#offered(source, result.kind === 'refused' ? result.code : result.kind)
     return result
   }
 
-  async #submit(transaction: SignedTransaction): Promise<SubmitResult> {
+  async #submit(transaction: SignedTransaction, source: 'http' | 'load'): Promise<SubmitResult> {
     const id = transactionId(transaction, this.#domain)
     if (this.#pool.has(id)) return { kind: 'known', id }
     const code = this.#pool.refusal(transaction, this.#account)
     if (code) return { kind: 'refused', id, code }
-    if (!(await this.#verifier.verify([transactionJob(transaction, this.#domain)])))
+    // This node has just signed its load itself.
+    if (source === 'http' && !(await this.#verifier.verify([transactionJob(transaction, this.#domain)])))
       return { kind: 'refused', id, code: 'bad-signature' }
     const added = this.#pool.add(transaction, this.#account)
     if (added.kind !== 'added') return added
@@ -166,6 +173,17 @@ export class Mempool {
    */
   respread(ids: readonly Hash[]): void {
     this.#publishAll(ids.flatMap(id => this.#pool.get(id) ?? []))
+  }
+
+  /**
+   * Publishes again what the producers seem to lack; call it regularly with the height of the head. Gossip sends a transaction
+   * once, and if that is lost, no later one of its sender can be included.
+   */
+  repeatStalled(height: number): void {
+    if (height < this.#waiting.height + STALLED_AFTER_BLOCKS) return
+    const best = [...this.#pool.select(this.#account, MAX_REPEATED.bytes).take(MAX_REPEATED.count)]
+    this.#publishAll(best.filter(transaction => this.#waiting.transactions.has(transaction)))
+    this.#waiting = { height, transactions: new Set(best) }
   }
 
   stop(): void {
