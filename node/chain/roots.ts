@@ -54,20 +54,29 @@ const rootBytes = new Uint8Array(KIND_BYTES + ROOT_BYTES + MAX_TRANSACTION_BYTES
 rootBytes.set(kinds.transaction)
 const rootOutput = { uint8Array: rootBytes, dataView: new DataView(rootBytes.buffer) }
 
-const transactionRoots = new WeakMap<Transaction, { readonly genesis: Uint8Array; readonly root: Uint8Array }>()
+interface TransactionName {
+  readonly genesis: Uint8Array
+  readonly root: Uint8Array
+  readonly id: Hash
+}
+/** A hidden property, which a changed copy does not inherit. A WeakMap of all transactions made an import a tenth slower. */
+const NAME = Symbol('name')
 
-/** What the sender signs, 32 bytes; also the transaction's id, so the id does not depend on the signature. */
-export function transactionRoot(message: Transaction, genesis: Uint8Array): Uint8Array {
-  const known = transactionRoots.get(message)
-  if (known?.genesis === genesis) return known.root
+function nameOf(message: Transaction & { readonly [NAME]?: TransactionName }, genesis: Uint8Array): TransactionName {
+  const known = message[NAME]
+  if (known?.genesis === genesis) return known
   rootBytes.set(genesis, KIND_BYTES)
   const end = transactionType.value_serializeToBytes(rootOutput, KIND_BYTES + ROOT_BYTES, message)
   const root = digest(rootBytes.subarray(0, end))
-  transactionRoots.set(message, { genesis, root })
-  return root
+  const value = { genesis, root, id: toHex(root) }
+  Object.defineProperty(message, NAME, { value, configurable: true })
+  return value
 }
+
+/** What the sender signs, 32 bytes; also the transaction's id, so the id does not depend on the signature. */
+export const transactionRoot = (message: Transaction, genesis: Uint8Array): Uint8Array => nameOf(message, genesis).root
 export const transactionId = (signed: SignedTransaction, genesis: Uint8Array): Hash =>
-  toHex(transactionRoot(signed.message, genesis))
+  nameOf(signed.message, genesis).id
 
 const SIGNATURE_BYTES = 64
 // Filled and hashed at once, so one buffer serves all.
