@@ -20,6 +20,9 @@ export const miners = (count: number, more: Changes = {}) => ({ name: 'miner', r
 /** Pods that the namespace takes: as harmless as Kubernetes can ask for, unless a case needs others. */
 type Profile = 'restricted' | 'privileged'
 
+/** On the namespaces of cases. */
+export const CASE_LABEL = 'trellis.test/case'
+
 export class TestNamespace {
   readonly name: string
 
@@ -29,9 +32,8 @@ export class TestNamespace {
 
   static async create(name: string, profile: Profile = 'restricted'): Promise<TestNamespace> {
     const full = `trellis-${name}-${process.pid}`
-    await create(resources.namespaces, {
-      metadata: { name: full, labels: { 'pod-security.kubernetes.io/enforce': profile } },
-    })
+    const labels = { 'pod-security.kubernetes.io/enforce': profile, [CASE_LABEL]: name }
+    await create(resources.namespaces, { metadata: { name: full, labels } })
     await until(
       `the service account of ${full}`,
       { withinMs: 20_000 },
@@ -53,12 +55,16 @@ export class TestNamespace {
     return new RunningTestnet(this.name, name)
   }
 
+  /** Resolves when nothing runs in it. The namespace itself takes longer; cases/namespaces.test.ts checks that it goes. */
   async remove(): Promise<void> {
     await remove(resources.namespaces, { name: this.name })
+    // Kubernetes waits five seconds before it begins to empty a namespace.
+    for (const { metadata } of await list(testnetKind, this.name)) await remove(testnetKind, metadata)
+    const hasEnded = ({ status }: Pod) => status?.phase === 'Succeeded' || status?.phase === 'Failed'
     await until(
-      `namespace ${this.name} is gone`,
+      `no pod runs in ${this.name}`,
       { withinMs: 90_000, everyMs: 200, describe: () => stateOf(this.name) },
-      async () => (await get(resources.namespaces, { name: this.name })) === undefined,
+      async () => (await list(resources.pods, this.name)).every(hasEnded),
     )
   }
 }

@@ -6,7 +6,7 @@ import { inOrder } from '../in-order.ts'
 // end what looks back at the whole run. Whole testnets that are judged by how they heal have the machine to themselves.
 const first = ['cluster', 'quickstart', 'stacks', 'clients', 'chaos-partition', 'chaos-command']
 const killing = ['scale', 'rollout', 'suspend', 'chaos-campaign']
-const last = ['chaos-changes', 'machines', 'deletion', 'permissions']
+const last = ['chaos-changes', 'machines', 'deletion', 'namespaces', 'permissions']
 
 const files = (names: readonly string[]): string[] => names.map(name => `cases/${name}.test.ts`)
 const order = [...first, ...killing, ...last]
