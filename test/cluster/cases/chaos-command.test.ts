@@ -4,6 +4,7 @@ import type { Verdict } from '../../../api/verdict.ts'
 import { experiments } from '../../../operator/kubernetes/chaos/stored-experiment.ts'
 import { installed } from '../chart.ts'
 import { get } from '../cluster-api.ts'
+import { Experiments } from '../experiments.ts'
 import { stateOf } from '../explanation.ts'
 import { boot, miners, TestNamespace } from '../testnets.ts'
 import { type Shell, shellIn } from '../typed.ts'
@@ -60,10 +61,12 @@ describe.skipIf(notInstallable)('the command on experiments in pods', () => {
   })
 
   test('Ctrl-C lifts the faults, and the run is judged by what was recorded', async () => {
-    // As `timeout` does it: a signal to the command, and its own code when that ends in order.
     const name = `stopped-${++runs}`
-    const line = `timeout --preserve-status -s TERM 60 kubectl trellis chaos run - -o json ${cut(name, 120)}`
-    const { stdout, stderr } = await type(`{ ${line}\n} || test $? -eq 2`)
+    const line = `sh -c 'echo $$ > command.pid; exec kubectl trellis chaos run - -o json' ${cut(name, 120)}`
+    const [{ stdout, stderr }] = await Promise.all([
+      type(`{ ${line}\n} || test $? -eq 2`),
+      new Experiments(space.running('net')).untilInForce(name).then(() => type('kill -TERM $(cat command.pid)')),
+    ])
     expect(stderr).toContain('aborting: lifting the faults')
     expect(JSON.parse(stdout)).toMatchObject({ result: 'inconclusive', reason: expect.stringMatching(/^aborted: /) })
     expect((await stored(name))?.status).toMatchObject({ phase: 'Aborted' })
