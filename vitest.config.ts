@@ -42,6 +42,12 @@ const longestTests = [
   'test/process/simulated-campaign',
   'test/stacks/life',
   'test/process/chaos',
+  'test/clients/namespaces',
+  'test/readme',
+  'test/process/chaos-library',
+  'test/process/joining',
+  'test/observability/observability',
+  'test/process/matrix',
 ].map(name => `${name}.test.ts`)
 
 export default defineConfig({

@@ -5,6 +5,8 @@ import { inOrder } from '../in-order.ts'
 // go on side by side; what kills the operator; what takes machines, the operator or the definitions away, and at the very
 // end what looks back at the whole run. Whole testnets that are judged by how they heal have the machine to themselves.
 const first = ['cluster', 'quickstart', 'stacks', 'clients', 'chaos-partition', 'chaos-command']
+// So that the calm phase does not end with one long file on an idle cluster.
+const longestCalm = ['chaos-control', 'images', 'causes', 'removal']
 const killing = ['scale', 'rollout', 'suspend', 'chaos-campaign']
 const last = ['chaos-changes', 'machines', 'deletion', 'namespaces', 'permissions']
 
@@ -29,7 +31,7 @@ const phases: readonly Phase[] = [
 export default defineConfig({
   test: {
     root: 'test/cluster',
-    sequence: { sequencer: inOrder(files(order)) },
+    sequence: { sequencer: inOrder(files([...order, ...longestCalm])) },
     projects: phases.map((phase, index) => ({
       test: {
         ...phase,
