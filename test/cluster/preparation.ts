@@ -1,7 +1,7 @@
 // What a run needs before its first case: images on every machine, and the programs that users have.
 import { $ } from 'zx'
 import { goTool } from '../../tools/go-tool.ts'
-import { buildImage, buildImages } from '../../tools/images.ts'
+import { type BuiltImage, buildImage, type ImageName } from '../../tools/images.ts'
 import type { Cluster } from './cluster.ts'
 import { loadImages } from './cluster-components.ts'
 import type { ClusterPlan } from './cluster-plan.ts'
@@ -10,13 +10,22 @@ import { kubeBinaries } from './kube-binary.ts'
 
 type Tell = (line: string) => void
 
-/** Builds the images of the sources as they are and loads them into every machine of the cluster. */
-export async function imagesOn(
+/** The images of the bundles in dist/, and a second one of the node for rollouts. They are cached. */
+export async function testImages(tell: Tell): Promise<Record<ImageName | 'next', BuiltImage>> {
+  return {
+    node: await buildImage('node', { tell }),
+    operator: await buildImage('operator', { tell }),
+    agent: await buildImage('agent', { tell }),
+    next: await buildImage('node', { tell, tag: 'next', labels: { 'dev.trellis.test': 'next' } }),
+  }
+}
+
+/** Loads the images into every machine of the cluster. */
+async function imagesOn(
   plan: ClusterPlan,
   tell: Tell,
 ): Promise<Pick<Given, 'nodeImage' | 'nextNodeImage' | 'operatorImage' | 'agentImage'>> {
-  const { node, operator, agent } = await buildImages({ tell })
-  const next = await buildImage('node', { tell, tag: 'next', labels: { 'dev.trellis.test': 'next' } })
+  const { node, next, operator, agent } = await testImages(tell)
   const archives = [node, next, operator, agent].map(({ archive }) => archive)
   await Promise.all(plan.nodes.map(({ name }) => loadImages(plan, name, archives)))
   tell(`images: node ${size(node.bytes)}, operator ${size(operator.bytes)}, agent ${size(agent.bytes)}`)

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { nodeEnvironment, nodeFlags } from '../../../operator/local/program.ts'
-import { buildImage, buildImages, type ImageName, imageNames } from '../../../tools/images.ts'
+import { buildImage, type ImageName, imageNames } from '../../../tools/images.ts'
 import { Network, type TestNode, untilAgreed } from '../../support/network.ts'
 import { type ImageContents, processInside, runImage, unpackImage } from '../image-root.ts'
 import { until } from '../until.ts'
@@ -43,10 +43,10 @@ describe.skipIf(!root)('the image', () => {
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'trellis-images-'))
-    const built = await buildImages({ tell: line => console.error(line) })
     for (const name of imageNames) {
-      contents[name] = await unpackImage(built[name].archive, join(folder, name))
-      bytes[name] = built[name].bytes
+      const built = await buildImage(name, { tell: line => console.error(line) })
+      contents[name] = await unpackImage(built.archive, join(folder, name))
+      bytes[name] = built.bytes
     }
   })
   afterAll(() => rm(folder, { recursive: true, force: true }))
