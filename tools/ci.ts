@@ -48,15 +48,26 @@ async function tests(directory: string, script: string, files: readonly string[]
   return code === 0 || report.failed > 0 ? report : { ...report, ...failed(`npm run ${script}: code ${code}`) }
 }
 
+/** Not a check: if it fails, `npm run test:cluster` tries again and reports why. */
+async function cacheImages(): Promise<void> {
+  if (process.env.KUBECONFIG) return
+  if ((await run('npm', ['run', '--silent', 'build'])) === 0) await run('node', ['test/cluster/main.ts', 'images'])
+}
+
 const failed = (what: string): TestReport => ({ passed: 0, failed: 1, skipped: 0, failures: [`failed: ${what}`] })
 
 const began = Date.now()
 const directory = await mkdtemp(join(tmpdir(), 'trellis-ci-'))
 const reports: TestReport[] = []
 try {
-  reports.push(await check('type check', 'npm', ['run', '--silent', 'typecheck']))
-  reports.push(await check('lint', 'npm', ['run', '--silent', 'lint']))
-  reports.push(await check('generated files are current', 'node', ['tools/generate.ts', '--check']))
+  // None of these depends on timing, and most use one core.
+  const [, ...checks] = await Promise.all([
+    cacheImages(),
+    check('type check', 'npm', ['run', '--silent', 'typecheck']),
+    check('lint', 'npm', ['run', '--silent', 'lint']),
+    check('generated files are current', 'node', ['tools/generate.ts', '--check']),
+  ])
+  reports.push(...checks)
   reports.push(await tests(directory, 'test:all'))
   const isLate = Date.now() - began > LATEST_CLUSTER_START_MS
   if (isLate)

@@ -1,5 +1,6 @@
-// `node test/cluster/main.ts up [NODES] | load ARCHIVE | down | test [arguments of vitest]`. `load` imports an image into every
-// node. `test` uses the cluster of KUBECONFIG if that is set, else it starts one and takes it down again.
+// `node test/cluster/main.ts images | up [NODES] | load ARCHIVE | down | test [arguments of vitest]`. `images` builds those of the
+// cases ahead of time, and `load` imports one into every node. `test` uses the cluster of KUBECONFIG if that is set, else it
+// starts one and takes it down again.
 import { spawn } from 'node:child_process'
 
 import { down, up } from './cluster.ts'
@@ -7,7 +8,7 @@ import { loadImages } from './cluster-components.ts'
 import { defaultState } from './cluster-plan.ts'
 import { runningNodes } from './cluster-process.ts'
 import { asEnvironment, type Given, notInstallableWith, notOurMachinesWith } from './given.ts'
-import { prepared, programs } from './preparation.ts'
+import { prepared, programs, testImages } from './preparation.ts'
 
 /** Draining one, or losing it, needs another. */
 const NODES = 2
@@ -27,7 +28,8 @@ function vitest(given: Partial<Given>): Promise<number> {
   })
 }
 
-if (command === 'up') {
+if (command === 'images') await testImages(tell)
+else if (command === 'up') {
   const cluster = await up({ nodes: Number(args[0] ?? 1), tell })
   console.log(cluster.kubeconfig)
 } else if (command === 'load' && args[0]) {
@@ -48,6 +50,6 @@ else if (command === 'test') {
     }
   }
 } else {
-  console.error('usage: node test/cluster/main.ts up [NODES] | load ARCHIVE | down | test [ARGUMENTS]')
+  console.error('usage: node test/cluster/main.ts images | up [NODES] | load ARCHIVE | down | test [ARGUMENTS]')
   process.exitCode = 3
 }
