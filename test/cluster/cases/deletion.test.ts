@@ -4,8 +4,8 @@ import { $ } from 'zx'
 import { isNotFound } from '../../../operator/kubernetes/runtime/api-error.ts'
 import { resource, resources } from '../../../operator/kubernetes/runtime/resource.ts'
 import { installed, operatorPod, operatorReady, release, uninstalled } from '../chart.ts'
-import { change, get, list, remove } from '../cluster-api.ts'
-import { objectsOf, untilNothingIsLeft } from '../leftovers.ts'
+import { change, get, list } from '../cluster-api.ts'
+import { untilNothingIsLeft } from '../leftovers.ts'
 import { miners, type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { given, notInstallable } from '../under-test.ts'
 import { until } from '../until.ts'
@@ -29,16 +29,6 @@ describe.skipIf(notInstallable)('deletion', () => {
   afterAll(async () => {
     await installed()
     await Promise.all(spaces.map(space => space.remove()))
-  })
-
-  test('of the namespace', async () => {
-    const { namespace } = await living('namespace')
-    await remove(resources.namespaces, { name: namespace })
-    await until(
-      'the namespace is gone',
-      { withinMs: 90_000, everyMs: 200, describe: async () => (await objectsOf(namespace)).join('\n') },
-      async () => (await get(resources.namespaces, { name: namespace })) === undefined,
-    )
   })
 
   test('of the operator first, then of the testnet', async () => {

@@ -1,12 +1,13 @@
-// Parts of a testnet that are no longer asked for, and a testnet whose time is over.
+// Parts of a testnet that are no longer asked for, a testnet whose time is over, and one whose namespace is deleted.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Testnet } from '../../../api/testnet.ts'
 import { resources } from '../../../operator/kubernetes/runtime/resource.ts'
 import { installed } from '../chart.ts'
-import { get } from '../cluster-api.ts'
+import { get, remove } from '../cluster-api.ts'
 import { objectsOf, untilNothingIsLeft } from '../leftovers.ts'
 import { boot, miners, TestNamespace, testnetKind } from '../testnets.ts'
 import { notInstallable } from '../under-test.ts'
+import { until } from '../until.ts'
 
 describe.skipIf(notInstallable)('the operator removes', () => {
   let space: TestNamespace
@@ -42,4 +43,18 @@ describe.skipIf(notInstallable)('the operator removes', () => {
     await testnet.until('it is gone', 90_000, async () => (await get(testnetKind, testnet)) === undefined)
     await untilNothingIsLeft(space.name, 'brief')
   })
+})
+
+test.skipIf(notInstallable)('a namespace with a running testnet can be deleted', async ({ onTestFinished }) => {
+  await installed()
+  const space = await TestNamespace.create('delete-namespace')
+  onTestFinished(() => space.remove())
+  const testnet = await space.testnet('doomed', [miners(1)])
+  await testnet.untilReady(60_000)
+  await remove(resources.namespaces, space)
+  await until(
+    'the namespace is gone',
+    { withinMs: 90_000, everyMs: 200, describe: async () => (await objectsOf(space.name)).join('\n') },
+    async () => (await get(resources.namespaces, space)) === undefined,
+  )
 })
