@@ -65,9 +65,15 @@ function phaseOf({ phase, reason }: ExperimentStatus): RunProgress['phase'] | un
       return 'inject'
     case 'Healing':
       return reason === 'WaitingForBaseline' ? 'observe' : reason === 'Judging' ? 'done' : 'heal'
-    default:
+    case undefined:
+    case 'Pending':
+    case 'Passed':
+    case 'Failed':
+    case 'Inconclusive':
+    case 'Aborted':
       return undefined
   }
+  phase satisfies never
 }
 
 function faultsOf(

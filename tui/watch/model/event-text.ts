@@ -50,9 +50,14 @@ export function eventLine(node: string, event: NodeEvent): EventLine | undefined
       // Only its lease was renewed.
       if (event.change === 'replaced') return undefined
       return line(event.change === 'ended' ? 'good' : 'warn', `fault ${event.id} ${event.change}`)
-    default:
+    case 'block':
+    case 'head':
+    case 'justified':
+    case 'finalized':
+    case 'mesh':
       return undefined
   }
+  event satisfies never
 }
 
 /** The new timeline entries of experiments since the picture before; empty without one. */

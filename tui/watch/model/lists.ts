@@ -26,7 +26,8 @@ export type AnyListing =
 
 /** Undefined for text views. */
 export function listingOf(state: DashboardState): AnyListing | undefined {
-  switch (topOf(state).kind) {
+  const { kind } = topOf(state)
+  switch (kind) {
     case 'testnets':
       return testnetListing(state)
     case 'testnet':
@@ -37,9 +38,13 @@ export function listingOf(state: DashboardState): AnyListing | undefined {
       return libraryListing(state)
     case 'blocks':
       return blockListing(state)
-    default:
+    case 'node':
+    case 'log':
+    case 'describe':
+    case 'help':
       return undefined
   }
+  kind satisfies never
 }
 
 export const testnetListing = (state: DashboardState): ViewListing<TestnetReport> =>
