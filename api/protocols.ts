@@ -31,13 +31,17 @@ export type ClientName = (typeof clientNames)[number]
 /** Those that execute the blocks of Trellis' own chain: see `chain.execution`. */
 export const executionClients = ['geth'] as const satisfies readonly ClientName[]
 /** The protocol of each client's testnets; `exec` is a program that the testnet describes. */
-export const protocolOfClient: Readonly<Record<ClientName | 'exec', Protocol>> = {
+export const protocolOfClient = {
   cometbft: 'cometbft',
   btcd: 'bitcoin',
   bitcoind: 'bitcoin',
   geth: 'trellis',
   exec: 'exec',
-}
+} as const satisfies Record<ClientName | 'exec', Protocol>
+/** The clients of a protocol. */
+export type ClientOf<P extends Protocol> = {
+  [Name in ClientName]: (typeof protocolOfClient)[Name] extends P ? Name : never
+}[ClientName]
 
 const MAX_FILE_CHARS = 262_144
 const text = z.string().min(1).max(4_096)
@@ -91,7 +95,7 @@ const execSettings = z.strictObject({
 export type ExecSettings = z.infer<typeof execSettings>
 
 const clientSettings = z.strictObject({
-  /** The client that the others are changes to. The protocol's own when absent. */
+  /** The client whose defaults the other fields change. The protocol's own when absent. */
   preset: z.enum(clientNames).optional(),
   /** A program without a preset. */
   exec: execSettings.optional(),

@@ -1,10 +1,11 @@
 // Asks a Bitcoin node, and makes the blocks of its validator.
 import { Block, Transaction } from 'bitcoinjs-lib'
 import { z } from 'zod'
+import type { ClientOf } from '../api/protocols.ts'
 import { markOf } from '../clients/bitcoin-blocks.ts'
 import { pause } from '../foundation/pause.ts'
 import type { Submission, TransactionView } from '../node/http/view.ts'
-import { bitcoinHash as hash, RpcError } from './bitcoin-dialect.ts'
+import { type BitcoinDialect, bitcoinHash as hash, RpcError } from './bitcoin-dialect.ts'
 import { bitcoindDialect } from './bitcoind-dialect.ts'
 import { btcdDialect } from './btcd-dialect.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
@@ -24,9 +25,14 @@ const peersSchema = z.array(z.object({ addr: z.string(), inbound: z.boolean() })
 const poolSchema = z.object({ size: count, bytes: count })
 const transactionSchema = z.object({ blockhash: hash.optional(), confirmations: z.int().optional() })
 
+const dialects: Readonly<Record<ClientOf<'bitcoin'>, (parts: ChainApiParts) => BitcoinDialect>> = {
+  btcd: btcdDialect,
+  bitcoind: bitcoindDialect,
+}
+
 export function bitcoinApi(parts: ChainApiParts): ChainApi {
   const { config, log, peerAt } = parts
-  const rpc = config.client.name === 'btcd' ? btcdDialect(parts) : bitcoindDialect(parts)
+  const rpc = dialects[config.client.name as ClientOf<'bitcoin'>](parts)
   const validators = new Set(config.genesis.validators.map(({ publicKey }) => publicKey))
   let version: string | undefined
 

@@ -2,33 +2,35 @@ import { execFile } from 'node:child_process'
 import { cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test } from 'vitest'
 
-// Adds a kind of fault and two properties of links to a copy of the sources, and expects a type error in every place that has
-// to handle them. A missing place would ignore the new fault silently.
+// Adds a kind of fault, properties of links or a client to a copy of the sources, and expects a type error in every place that
+// has to handle them. A missing place would ignore them silently.
 
 const root = join(import.meta.dirname, '..')
 let copy: string
 
-beforeAll(async () => {
+beforeEach(async () => {
   copy = await mkdtemp(join(tmpdir(), 'trellis-new-fault-'))
-  for (const folder of ['api', 'chaos', 'foundation', 'node/faults', 'package.json'])
+  for (const folder of ['api', 'chaos', 'clients', 'companion', 'foundation', 'node', 'package.json'])
     await cp(join(root, folder), join(copy, folder), { recursive: true })
   await symlink(join(root, 'node_modules'), join(copy, 'node_modules'))
 })
-afterAll(async () => await rm(copy, { recursive: true }))
+afterEach(async () => await rm(copy, { recursive: true }))
 
-async function insertAfter(file: string, line: string, added: string): Promise<void> {
+async function replace(file: string, old: string, changed: string): Promise<void> {
   const text = await readFile(join(copy, file), 'utf8')
-  expect(text, file).toContain(`${line}\n`)
-  await writeFile(join(copy, file), text.replace(`${line}\n`, `${line}\n${added}\n`))
+  expect(text, file).toContain(old)
+  await writeFile(join(copy, file), text.replace(old, changed))
 }
 
+const insertAfter = (file: string, line: string, added: string): Promise<void> =>
+  replace(file, `${line}\n`, `${line}\n${added}\n`)
+
 /** Files with type errors, without tests. */
-async function filesWithErrors(): Promise<string[]> {
+async function filesWithErrors(include: readonly string[]): Promise<string[]> {
   const { compilerOptions } = JSON.parse(await readFile(join(root, 'tsconfig.json'), 'utf8'))
   const options = { ...compilerOptions, incremental: false, tsBuildInfoFile: undefined }
-  const include = ['api', 'chaos', 'node/faults/shaper.ts']
   await writeFile(
     join(copy, 'tsconfig.json'),
     JSON.stringify({ compilerOptions: options, include, exclude: ['**/*.test.ts'] }),
@@ -57,7 +59,7 @@ test('a new kind of fault or property of a link does not compile until every pla
     `  duplication: ${property('null')}\n  marking: ${property("'streams have no packets'")}`,
   )
   await insertAfter('chaos/agent/steering.ts', 'const mechanisms = {', "  marking: 'class',")
-  expect(await filesWithErrors()).toEqual([
+  expect(await filesWithErrors(['api', 'chaos', 'node/faults/shaper.ts'])).toEqual([
     'api/fault-actions.ts',
     'api/regions.ts',
     'chaos/adversary/effect.ts',
@@ -70,4 +72,11 @@ test('a new kind of fault or property of a link does not compile until every pla
     'chaos/verdict/effect.ts',
     'node/faults/shaper.ts',
   ])
+})
+
+test('a new client does not compile until it has a preset and a dialect', async () => {
+  await replace('api/protocols.ts', 'export const clientNames = [', "export const clientNames = ['knots', ")
+  await insertAfter('api/protocols.ts', 'export const protocolOfClient = {', "  knots: 'bitcoin',")
+  const expected = ['clients/index.ts', 'companion/bitcoin-api.ts']
+  expect(await filesWithErrors(expected)).toEqual(expected)
 })
