@@ -12,8 +12,9 @@ export const DRAIN_MS = 20_000
 /** A process without an answer of the API server for so long should be restarted, because the fault may be its own. */
 export const RESTART_AFTER_MS = 5 * 60_000
 
-// biome-ignore lint/suspicious/noExplicitAny: informers of different resources are in one list
-type Informers = readonly Informer<any>[]
+/** What informers of different resources have in common. */
+type ManagedInformer = Pick<Informer<KubeObject>, 'name' | 'run' | 'settled' | 'hasSynced' | 'problem' | 'silentMs'>
+type Informers = readonly ManagedInformer[]
 
 export interface OperatorParts {
   /** The start does not wait for informers that the server refuses: reconcilers check whether their stores have listed. */
@@ -63,13 +64,13 @@ export function informerChecks(...places: readonly Informers[]): {
   ready: Record<string, HealthCheck>
   live: Record<string, HealthCheck>
 } {
-  const named = (informers: Informers, check: (informer: Informer<KubeObject>) => string | undefined) =>
+  const named = (informers: Informers, check: (informer: ManagedInformer) => string | undefined) =>
     Object.fromEntries(informers.map(informer => [`informer-${informer.name}`, () => check(informer)]))
-  const silent = (limitMs: number) => (informer: Informer<KubeObject>) =>
+  const silent = (limitMs: number) => (informer: ManagedInformer) =>
     informer.silentMs > limitMs
       ? `the API server has not answered for ${Math.round(informer.silentMs / 1_000)} s`
       : undefined
-  const unready = (informer: Informer<KubeObject>): string | undefined =>
+  const unready = (informer: ManagedInformer): string | undefined =>
     informer.problem ?? (informer.hasSynced ? silent(DEAF_AFTER_MS)(informer) : 'has no list yet')
   const live = named(places.flat(), silent(RESTART_AFTER_MS))
   const [only] = places
