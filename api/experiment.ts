@@ -28,7 +28,7 @@ const select = z.strictObject({
   regions: names.optional(),
   names: names.optional(),
   /** Of the nodes that match, a seeded sample: a share, or a number. */
-  percent: percent({ min: '0.1%' }).meta({ description: 'Of the nodes that match, rounded up' }).optional(),
+  percent: percent({ min: '0.1%' }).meta({ description: 'Share of the matching nodes, rounded up' }).optional(),
   count: z.int().min(1).max(10_000).optional(),
 })
 

@@ -124,7 +124,7 @@ const actionTypes = {
         .optional(),
       each: z
         .enum(togetherness)
-        .meta({ description: 'Of shape `isolate`: whether the selected nodes can still reach each other.' })
+        .meta({ description: 'For shape `isolate`: whether the selected nodes can still reach each other.' })
         .optional(),
     }),
     resolve: fields => ({ kind: 'partition', ...fields }),
@@ -229,7 +229,7 @@ const actionTypes = {
       strategy: z.enum(attackStrategies),
       tactic: tacticSchema.meta({ description: 'A variant of the strategy (docs/attacks.md)' }).optional(),
       requestsPerSecond: floodRate
-        .meta({ description: 'Of a `flood`: requests, transactions or connections from each identity to each victim' })
+        .meta({ description: 'For a `flood`: requests, transactions or connections from each identity to each victim' })
         .default(100),
       recoverWithin: duration({ min: '1s', max: '1h' })
         .meta({ description: 'Longest time that a victim may be off the honest chain' })

@@ -199,7 +199,7 @@ const group = z.strictObject({
     .int()
     .min(1)
     .max(MAX_IDENTITIES)
-    .meta({ description: 'Of attackers: the peers that each node appears as; 1 when absent (docs/attacks.md).' })
+    .meta({ description: 'For attackers: how many peers each node appears as; 1 when absent (docs/attacks.md).' })
     .optional(),
   joins: joins
     .meta({

@@ -64,7 +64,7 @@ test.each([
   ],
   [
     '{name: a, duration: 20s, partition: {shape: groups, groups: [[miner], [load, miner]]}}',
-    'group `miner` is on side 1 already',
+    'group `miner` is already on side 1',
   ],
   ['{name: a, duration: 20s, partition: {shape: bridge, direction: in}}', 'needs exactly two sides'],
   ['{name: a, duration: 20s, partition: {shape: halfs}}', 'did you mean `halves`?'],

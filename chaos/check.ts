@@ -147,7 +147,7 @@ function onTwoSides(
       return [
         {
           path: [...path, 'partition', 'groups', side],
-          message: `\`${name}\` is on side ${other + 1} already`,
+          message: `\`${name}\` is already on side ${other + 1}`,
           fix: 'a node can be on one side only: name it, or its group, once',
         },
       ]

@@ -58,7 +58,7 @@ export function beaconApi({ config: { client, genesisHash, dataDir }, peerAt }: 
     const unknown: BeaconHeader[] = []
     for (let next = newest; next.header.message.slot > 0 && !known.get(next.root); ) {
       if (unknown.push(next) > MAX_COUNTED_BLOCKS)
-        throw new Error(`more than ${MAX_COUNTED_BLOCKS} blocks are too many to count`)
+        throw new Error(`its height is unknown: it has more than ${MAX_COUNTED_BLOCKS} blocks to count`)
       const parent = next.header.message.parent_root
       if (known.get(parent)) break
       next = (await ask(headerSchema, `beacon/headers/0x${parent}`)).data

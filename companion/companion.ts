@@ -149,7 +149,7 @@ export class Companion {
   #control(): NodeControl {
     const { dataDir, adminToken } = this.#parts.config
     const bySupervisor = async (): Promise<never> => {
-      throw new HttpError('refused', 'the supervisor of the testnet does this')
+      throw new HttpError('refused', 'only the supervisor of the testnet kills, pauses and restarts this node')
     }
     return {
       faults: this.#links,

@@ -159,7 +159,7 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
     async submit(bytes): Promise<Submission> {
       if (!client.submit) return { kind: 'refused', reason: 'the testnet has no command `submit`' }
       const text = Buffer.from(bytes).toString('utf8')
-      if (!/^[\x20-\x7e]+$/.test(text)) return { kind: 'malformed', reason: 'it is no printable text' }
+      if (!/^[\x20-\x7e]+$/.test(text)) return { kind: 'malformed', reason: 'it is not printable text' }
       const printed = (await run(client.submit, { transaction: text })).trim()
       const id = hash.safeParse(printed)
       if (!id.success) throw new Error(`the command \`submit\` printed no transaction id: ${shown(printed)}`)
@@ -191,7 +191,7 @@ function answerOf(printed: string): Answer {
   const { success, data, error } = answerSchema.safeParse(json)
   if (!success) {
     const [{ path, message } = { path: [], message: '' }] = error.issues
-    throw new Error(`the command \`ask\` printed a wrong ${path.join('.') || 'answer'}: ${message}`)
+    throw new Error(`the command \`ask\` printed an invalid ${path.join('.') || 'answer'}: ${message}`)
   }
   for (const [index, { height, parent }] of data.blocks.entries()) {
     const below = data.blocks[index - 1]

@@ -30,7 +30,7 @@ export function checkAttackers({ spec }: Testnet): RuleViolation[] {
       )
   }
   if (spec.network.topology.shape !== 'discovered')
-    refuse(['network', 'topology', 'shape'], 'attackers do not keep to a static topology', 'write `discovered`')
+    refuse(['network', 'topology', 'shape'], 'attackers do not follow a static topology', 'write `discovered`')
   if (spec.groups.reduce((sum, { count }) => sum + count, 0) > MAX_ATTACKED_NODES)
     refuse(['groups'], `a testnet with attackers has at most ${MAX_ATTACKED_NODES} nodes`, 'lower a `count`')
   return violations
@@ -79,7 +79,7 @@ export const attackerRules: readonly Rule[] = [
   {
     path: 'spec',
     rule: `${ALL_HONEST} || self.network.topology.shape == 'discovered'`,
-    message: 'attackers do not keep to a static topology: write discovered',
+    message: 'attackers do not follow a static topology: write discovered',
     fieldPath: '.network.topology.shape',
   },
   {

@@ -143,7 +143,7 @@ test.each<[string, string, string, string?]>([
   [
     'a field with two entries',
     '{ field: seed, values: [a] }\n{ field: seed, values: [b] }',
-    '8: spec.matrix[1].field: `seed` has an entry already; write all its values into that entry',
+    '8: spec.matrix[1].field: `seed` already has an entry; write all its values into that entry',
   ],
   [
     'too many runs',

@@ -123,7 +123,7 @@ function checkMatrix(experiment: ChaosExperiment, matrix: Matrix): RuleViolation
     else if (matrix.findIndex(other => other.field === field) < entry)
       violations.push({
         path,
-        message: `\`${field}\` has an entry already`,
+        message: `\`${field}\` already has an entry`,
         fix: 'write all its values into that entry',
       })
   }

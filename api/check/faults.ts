@@ -172,7 +172,7 @@ function checkPartition(item: FaultSpec, partition: NonNullable<FaultSpec['parti
       else
         violations.push({
           path: [...at, 'groups', side, position],
-          message: `group \`${group}\` is on side ${other + 1} already`,
+          message: `group \`${group}\` is already on side ${other + 1}`,
           fix: 'a node can be on one side only: remove one of the two',
         })
     }

@@ -44,7 +44,7 @@ function checkGroup(
     if (seen.has(override.index)) {
       violations.push({
         path: [...at, 'index'],
-        message: `node ${override.index} has an override already`,
+        message: `node ${override.index} already has an override`,
         fix: 'merge the two',
       })
     }

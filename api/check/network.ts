@@ -92,7 +92,7 @@ function checkLinks({ spec }: Testnet): RuleViolation[] {
     const key = JSON.stringify([from, to])
     if (seen.has(key)) {
       const which = from === undefined ? 'for all links' : `from \`${from}\` to \`${to}\``
-      violations.push({ path, message: `there is an entry ${which} already`, fix: 'keep one of the two' })
+      violations.push({ path, message: `there is already an entry ${which}`, fix: 'keep one of the two' })
     }
     seen.add(key)
     return violations

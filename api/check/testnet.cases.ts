@@ -759,7 +759,7 @@ export const bad: readonly BadCase[] = [
       }),
     ),
     'spec.network.latency[0]',
-    'an entry from `a` to `a` already',
+    'already an entry from `a` to `a`',
     'keep one',
   ),
   one(
@@ -893,7 +893,7 @@ export const bad: readonly BadCase[] = [
     'two overrides of one node',
     testnetText({ groups: [boot, { ...miners, overrides: [{ index: 1 }, { index: 1 }] }] }),
     'spec.groups[1].overrides[1].index',
-    'an override already',
+    'already has an override',
     'merge',
   ),
   one(

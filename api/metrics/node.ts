@@ -207,7 +207,7 @@ export const nodeMetrics = {
     type: 'histogram',
     unit: 'seconds',
     labels: [],
-    help: 'Time from a failed dial to the next one of the same peer',
+    help: 'Time from a failed dial until the same peer is dialled again',
     buckets: [0.25, 0.5, 1, 2, 4, 8, 15, 30, 60, 120, 300],
   },
   trellis_node_disconnects_total: { type: 'counter', labels: ['reason'], help: 'Connections that ended' },

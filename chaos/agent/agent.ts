@@ -231,7 +231,7 @@ export class Agent {
   }
 
   async #exclusively<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#waiting >= MAX_WAITING) throw new Busy(`${MAX_WAITING} requests are waiting already`)
+    if (this.#waiting >= MAX_WAITING) throw new Busy(`${MAX_WAITING} requests are already waiting`)
     this.#waiting++
     const turn = this.#turn.then(work)
     this.#turn = turn.catch(() => {})

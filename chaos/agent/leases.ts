@@ -83,7 +83,7 @@ export class Leases {
     }
     const { experiment } = claim
     if (!this.#held.has(experiment) && this.#held.size >= MAX_EXPERIMENTS) {
-      const message = `${MAX_EXPERIMENTS} experiments have fault rules on this agent already; end one of them`
+      const message = `${MAX_EXPERIMENTS} experiments already have fault rules on this agent; end one of them`
       throw new LeaseRefused('too-many', 'experiment', message)
     }
     const others = [...this.#held].filter(([name]) => name !== experiment).flatMap(([, held]) => held.rows)

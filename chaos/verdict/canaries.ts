@@ -11,7 +11,7 @@ export function canaries(observations: Observations): Finding {
   const allowed = lostTransactions ?? 0
   const limit = `at most ${allowed} lost, none twice`
   const fail = lostTransactions === undefined ? unknown : unmeasured
-  if (record.canaryAccounts === 0) return fail('Trellis knows no transactions that these clients accept', { limit })
+  if (record.canaryAccounts === 0) return fail('Trellis cannot create transactions for these clients', { limit })
   // No node takes one while faults keep all of them down.
   if (record.canaries.length === 0) {
     const wereAllDown = faults && connectivity.between(faults).some(({ network }) => network.sides().length === 0)

@@ -55,7 +55,7 @@ describe('canaries', () => {
     [
       'no accounts',
       null,
-      'knows no transactions',
+      'cannot create transactions',
       run => {
         run.canaryAccounts = 0
         run.canaries = []

@@ -68,7 +68,7 @@ export class AgentClient {
       ...(body && { body: JSON.stringify(body) }),
     })
     const text = await response.text()
-    if (text.length > MAX_ANSWER_BYTES) throw new Error(`the agent answered with ${text.length} bytes`)
+    if (text.length > MAX_ANSWER_BYTES) throw new Error(`the agent’s answer is longer than ${MAX_ANSWER_BYTES} bytes`)
     const answer = JSON.parse(text) as { error?: { message?: string } }
     if (!response.ok)
       throw new NodeRefused(response.status, answer.error?.message ?? `${method} ${path} answered ${response.status}`)

@@ -91,7 +91,7 @@ require('node:child_process').spawn('sh', args, { detached: process.platform ===
     {
       does: 'is asked by a script that leaves something out',
       client: exec({ ask: ['echo', '{"height": 5, "hash": "0x12", "blocks": []}'] }),
-      says: 'the command `ask` printed a wrong hash: expected 64 hex digits',
+      says: 'the command `ask` printed an invalid hash: expected 64 hex digits',
     },
     {
       does: 'is asked by a script that does not end',

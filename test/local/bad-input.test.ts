@@ -156,7 +156,7 @@ const cases: Case[] = [
       ),
     },
     args: run('c.yaml'),
-    says: /c\.yaml:8:\d+: spec\.faults\[0\]\.partition\.groups\[1\]\[0\]: group `a` is on side 1 already; \S/,
+    says: /c\.yaml:8:\d+: spec\.faults\[0\]\.partition\.groups\[1\]\[0\]: group `a` is already on side 1; \S/,
   },
   {
     name: 'kernel faults',

@@ -54,7 +54,7 @@ export async function runInCluster(
       // The first interrupt must not leave an experiment behind that no command follows.
       interrupts.force,
     )
-    progress.line(`${name} ${fresh ? 'created' : 'is running already; following it'} ${cluster.place}`)
+    progress.line(`${name} ${fresh ? 'created' : 'is already running; following it'} ${cluster.place}`)
     if (options.detach)
       return terminal.err(
         `${cluster.command('chaos list')} shows its state, ${cluster.command(`chaos abort ${name}`)} ends it`,

@@ -37,5 +37,7 @@ test.each([
 
 test('a malformed answer is an error, not an absence', async () => {
   const read = async () => ({ status: 200, text: '{"hash":{}}' })
-  await expect(lookUp('7', { nodes: ['node'], prove: async () => undefined, read })).rejects.toThrow('is not a block')
+  await expect(lookUp('7', { nodes: ['node'], prove: async () => undefined, read })).rejects.toThrow(
+    'is not a valid block',
+  )
 })

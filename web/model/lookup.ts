@@ -82,7 +82,7 @@ async function reports(
     const { status, text } = await read(node, `/v1/${kind}s/${query}`)
     if (status === 404) return []
     const item = status === 200 && itemSchema.safeParse({ ...JSON.parse(text), kind }).data
-    if (!item) throw new Error(`the answer of ${node} (status ${status}) is not a ${kind}`)
+    if (!item) throw new Error(`the answer of ${node} (status ${status}) is not a valid ${kind}`)
     return [{ item, reportedBy: node }]
   }
   const answers = await Promise.allSettled(

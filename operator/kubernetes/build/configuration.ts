@@ -90,5 +90,7 @@ const secret = (metadata: Secret['metadata'], texts: Readonly<Record<string, str
 function bounded(kind: string, name: string, data: Record<string, string> | undefined, help: string): void {
   const bytes = Object.entries(data ?? {}).reduce((sum, [file, text]) => sum + file.length + Buffer.byteLength(text), 0)
   if (bytes > MAX_DATA_BYTES)
-    throw new TooLargeError(`${kind} ${name} would have ${bytes} bytes of at most ${MAX_DATA_BYTES}: ${help}`)
+    throw new TooLargeError(
+      `${kind} ${name} would have ${bytes} bytes, more than the limit of ${MAX_DATA_BYTES}: ${help}`,
+    )
 }

@@ -200,7 +200,7 @@ describe('the objects of a testnet', () => {
     expect(() => testnetObjects(large)).toThrow(TooLargeError)
     expect(() => testnetObjects(large)).toThrow(
       new RegExp(
-        `^ConfigMap small--testnet would have \\d+ bytes of at most ${MAX_DATA_BYTES}: fewer genesis accounts`,
+        `^ConfigMap small--testnet would have \\d+ bytes, more than the limit of ${MAX_DATA_BYTES}: fewer genesis accounts`,
       ),
     )
   })

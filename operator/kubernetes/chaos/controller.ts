@@ -149,7 +149,7 @@ export class ChaosController {
         const found = await this.#find(resource, { namespace, name }, signal)
         if (found?.metadata.ownerReferences?.some(({ uid }) => uid === owner)) continue
         if (found)
-          return `${resource.kind} ${name} exists already, with another owner or of an experiment that is being deleted: delete it, or choose another name`
+          return `${resource.kind} ${name} already exists, and belongs to another owner or to an experiment that is being deleted: delete it, or choose another name`
         this.memory.wrote(resource, await writer.create(resource as ApiResource<KubeObject>, object, signal))
       } catch (error) {
         if (!isRefusal(error)) throw error

@@ -16,7 +16,8 @@ export async function cutRecord(
   let packed = await pack(record)
   for (let attempt = 1, share = KEEP; packed.length > maxBytes && attempt <= MAX_ATTEMPTS; attempt++, share *= KEEP)
     packed = await pack(withoutMiddle(record, share))
-  if (packed.length > maxBytes) throw new RangeError(`the record has ${packed.length} bytes of at most ${maxBytes}`)
+  if (packed.length > maxBytes)
+    throw new RangeError(`the record has ${packed.length} bytes, more than the limit of ${maxBytes}`)
   return packed
 }
 

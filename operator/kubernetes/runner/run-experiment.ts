@@ -74,7 +74,7 @@ export async function runStored(options: StoredRunOptions): Promise<void> {
     if (uid !== undefined && stored.metadata.uid !== uid)
       return log.info('the experiment was deleted, and another one has its name', { uid })
     if (endPhases.some(phase => phase === stored.status?.phase))
-      return log.info('the experiment is over already', { ...stored.status })
+      return log.info('the experiment is already over', { ...stored.status })
     const status = new StatusWriter(
       writer,
       { ...name, uid: stored.metadata.uid },

@@ -206,7 +206,7 @@ spec:
                             type: string
                             maxLength: 32
                             pattern: ^\d{1,3}(\.\d+)?%$
-                            description: a percentage, such as 30%. Of the nodes that match, rounded up
+                            description: a percentage, such as 30%. Share of the matching nodes, rounded up
                             x-kubernetes-validations:
                               - rule: double(self.replace('%', '')) >= double('0.1')
                                 message: must be at least 0.1%
@@ -260,7 +260,7 @@ spec:
                             enum:
                               - together
                               - alone
-                            description: "Of shape `isolate`: whether the selected nodes can still reach each other."
+                            description: "For shape `isolate`: whether the selected nodes can still reach each other."
                         required:
                           - shape
                         x-kubernetes-validations:
@@ -487,7 +487,7 @@ spec:
                             type: integer
                             minimum: 1
                             maximum: 1000
-                            description: "Of a `flood`: requests, transactions or connections from each identity to each victim"
+                            description: "For a `flood`: requests, transactions or connections from each identity to each victim"
                           recoverWithin:
                             default: 20s
                             type: string

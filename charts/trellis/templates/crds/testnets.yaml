@@ -805,7 +805,7 @@ spec:
                         type: integer
                         minimum: 1
                         maximum: 32
-                        description: "Of attackers: the peers that each node appears as; 1 when absent (docs/attacks.md)."
+                        description: "For attackers: how many peers each node appears as; 1 when absent (docs/attacks.md)."
                       joins:
                         type: object
                         properties:
@@ -1314,7 +1314,7 @@ spec:
                   message: "no miner can join later while attackers vote: remove joins, or the weight of the attackers"
                   fieldPath: .groups
                 - rule: self.groups.all(g, g.role != 'attacker') || self.network.topology.shape == 'discovered'
-                  message: "attackers do not keep to a static topology: write discovered"
+                  message: "attackers do not follow a static topology: write discovered"
                   fieldPath: .network.topology.shape
                 - rule: self.groups.all(g, g.role != 'attacker') || self.groups.map(g, g.count).sum() <= 1000
                   message: a testnet with attackers has at most 1000 nodes
