@@ -44,7 +44,7 @@ export interface AttackAction {
   readonly dropWithinMs?: number
 }
 
-interface Staggered {
+interface Stagger {
   /** From one target to the next, milliseconds; absent when all are hit at once. */
   readonly staggerMs?: number | undefined
 }
@@ -73,16 +73,16 @@ export type FaultAction =
   | { readonly kind: 'loss'; readonly loss: number }
   /** 0..1 */
   | { readonly kind: 'corruption'; readonly corruption: number }
-  | (Staggered & {
+  | (Stagger & {
       readonly kind: 'kill'
       /** Absent when the process is killed and the pod stays. */
       readonly how?: 'pod' | undefined
       /** Absent when the node keeps its data. */
       readonly wipe?: true | undefined
     })
-  | (Staggered & { readonly kind: 'pause' })
-  | (Staggered & { readonly kind: 'restart' })
-  | (Staggered & { readonly kind: 'replace' } & Build)
+  | (Stagger & { readonly kind: 'pause' })
+  | (Stagger & { readonly kind: 'restart' })
+  | (Stagger & { readonly kind: 'replace' } & Build)
   /** Milliseconds the clock runs ahead; behind when negative. */
   | { readonly kind: 'clock'; readonly offsetMs: number }
 export type ActionKind = FaultAction['kind']
@@ -100,7 +100,7 @@ const define = <On extends ActsOn, Schema extends z.ZodType, Action extends Faul
 
 /** Time from one target to the next; each target has the fault for the whole duration. */
 const stagger = duration({ max: '1h' }).default('0s')
-const staggered = (fields: { readonly stagger: string }): Staggered => {
+const staggered = (fields: { readonly stagger: string }): Stagger => {
   const staggerMs = milliseconds(fields.stagger)
   return staggerMs > 0 ? { staggerMs } : {}
 }

@@ -99,9 +99,9 @@ describe('bounds', () => {
   })
   test('more problems than are listed', () => {
     const fields = Array.from({ length: MAX_PROBLEMS + 7 }, (_, n) => `  field${n}: 1\n`).join('')
-    const told = lines(`${head}${spec}${fields}`)
-    expect(told).toHaveLength(MAX_PROBLEMS + 1)
-    expect(told.at(-1)).toMatch(/has 7 more problems/)
+    const printed = lines(`${head}${spec}${fields}`)
+    expect(printed).toHaveLength(MAX_PROBLEMS + 1)
+    expect(printed.at(-1)).toMatch(/has 7 more problems/)
   })
   test('a prototype is not a field', () => {
     expect(lines(`${head}${spec}  __proto__: {seed: 1}\n`)[0]).toMatch(/^demo\.yaml:12:3: spec\.__proto__: /)

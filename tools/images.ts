@@ -39,7 +39,7 @@ export interface BuiltImage {
 }
 
 export interface ImageOptions {
-  readonly tell?: (line: string) => void
+  readonly log?: (line: string) => void
   /** The version by default. */
   readonly tag?: string
   /** The commit, for a label. Without it, two commits with the same sources give the same images. */
@@ -60,7 +60,7 @@ const bundle = () => $({ quiet: true, cwd: root })`${process.execPath} tools/bui
 
 /** One image of the bundles as they are. */
 export async function buildImage(name: ImageName, options: ImageOptions = {}): Promise<BuiltImage> {
-  const { tell = () => {}, tag = version, revision, labels = {} } = options
+  const { log = () => {}, tag = version, revision, labels = {} } = options
   if (!existsSync(join(root, 'dist', `${name}.js`)))
     throw new Error(`dist/${name}.js is missing: run \`npm run build\``)
   const reference = `trellis-${name}:${tag}`
@@ -74,13 +74,13 @@ export async function buildImage(name: ImageName, options: ImageOptions = {}): P
   await exclusively(join(folder, 'lock'), MAX_BUILD_MS, async () => {
     if (existsSync(archive)) return utimes(archive, new Date(), new Date())
     if (canInstall()) {
-      await installPrograms({ '/usr/bin/buildah': 'buildah' }, tell)
-      const base = await imageBase(folder, tell)
-      tell(`building ${reference}`)
+      await installPrograms({ '/usr/bin/buildah': 'buildah' }, log)
+      const base = await imageBase(folder, log)
+      log(`building ${reference}`)
       await build(name, { base, reference, args, archive })
     } else {
       const program = await containerProgram()
-      tell(`building ${reference} with ${program}`)
+      log(`building ${reference} with ${program}`)
       await buildInContainers(program, name, { reference, args, archive })
     }
     await removeOld(folder, name)
@@ -174,7 +174,7 @@ async function removeOld(folder: string, name: ImageName): Promise<void> {
 if (import.meta.main) {
   const [tag = version] = process.argv.slice(2)
   try {
-    console.log(JSON.stringify(await buildImages({ tell: line => console.error(line), tag }), null, 2))
+    console.log(JSON.stringify(await buildImages({ log: line => console.error(line), tag }), null, 2))
   } catch (error) {
     // `trellis install` quotes the last lines, so they must be the reason and not a stack trace.
     console.error((error instanceof ProcessOutput && error.stderr) || (error as Error).message)

@@ -84,7 +84,7 @@ function archive(folder: string, file: string): void {
 async function copyImages(folder: string, version: string): Promise<void> {
   const head = await run({ nothrow: true })`git rev-parse HEAD`
   const revision = head.exitCode === 0 ? { revision: head.stdout.trim() } : {}
-  const images = await buildImages({ tell: line => console.error(line), ...revision })
+  const images = await buildImages({ log: line => console.error(line), ...revision })
   for (const [name, image] of Object.entries(images))
     copyFileSync(image.archive, join(folder, `trellis-${name}-${version}-linux-${architecture}.tar`))
 }

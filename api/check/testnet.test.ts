@@ -12,13 +12,13 @@ test.each(good)('%s is a Testnet', (_name, text) => {
 })
 
 test.each(bad)('$name is refused', ({ text, problems }) => {
-  const told = problemsOf(text)
-  expect(told.map(({ path }) => path)).toEqual(problems.map(([path]) => path))
+  const reported = problemsOf(text)
+  expect(reported.map(({ path }) => path)).toEqual(problems.map(([path]) => path))
   for (const [index, [, message, fix]] of problems.entries()) {
-    expect(told[index]?.message).toContain(message)
-    expect(told[index]?.fix).toContain(fix)
-    expect(told[index]?.fix).not.toBe('')
-    expect(told[index]).toMatchObject({ file: 'demo.yaml', line: 1 })
+    expect(reported[index]?.message).toContain(message)
+    expect(reported[index]?.fix).toContain(fix)
+    expect(reported[index]?.fix).not.toBe('')
+    expect(reported[index]).toMatchObject({ file: 'demo.yaml', line: 1 })
   }
 })
 
@@ -34,11 +34,11 @@ function problemsOf(text: string) {
 
 test.each(changes)('a change of a live testnet: $name', ({ before, after, problem }) => {
   const [old, now] = [before, after].map(spec => parseResources(testnetText(spec), 'demo.yaml')[0]!.value as Testnet)
-  const told = checkChange(old!, now!).map(({ path, message, fix }) => [formatPath(path), message, fix] as const)
-  expect(told.map(([path]) => path)).toEqual(problem ? [problem[0]] : [])
+  const reported = checkChange(old!, now!).map(({ path, message, fix }) => [formatPath(path), message, fix] as const)
+  expect(reported.map(([path]) => path)).toEqual(problem ? [problem[0]] : [])
   if (problem) {
-    expect(told[0]?.[1]).toContain(problem[1])
-    expect(told[0]?.[2]).toContain(problem[2])
+    expect(reported[0]?.[1]).toContain(problem[1])
+    expect(reported[0]?.[2]).toContain(problem[2])
   }
   expect(checkChange(old!, old!)).toEqual([])
 })

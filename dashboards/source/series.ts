@@ -12,7 +12,7 @@ declare const of: unique symbol
 export type Series<Type extends MetricDefinition['type']> = string & { readonly [of]: Type }
 
 type Matchers<M extends MetricDefinitions, N extends keyof M> = Partial<Record<M[N]['labels'][number], string>>
-type Named<M extends MetricDefinitions, T extends MetricDefinition['type']> = {
+type NameOfType<M extends MetricDefinitions, T extends MetricDefinition['type']> = {
   [N in keyof M]: M[N]['type'] extends T ? N : never
 }[keyof M] &
   string
@@ -20,14 +20,14 @@ type Named<M extends MetricDefinitions, T extends MetricDefinition['type']> = {
 /** Selectors for the metrics of catalogue `M`. */
 interface Selectors<M extends MetricDefinitions> {
   /** A gauge. A label's value is literal, or a regular expression after `~`. */
-  gauge<N extends Named<M, 'gauge'>>(name: N, labels?: Matchers<M, N>): Series<'gauge'>
-  counter<N extends Named<M, 'counter'>>(name: N, labels?: Matchers<M, N>): Series<'counter'>
+  gauge<N extends NameOfType<M, 'gauge'>>(name: N, labels?: Matchers<M, N>): Series<'gauge'>
+  counter<N extends NameOfType<M, 'counter'>>(name: N, labels?: Matchers<M, N>): Series<'counter'>
   /** The buckets of a histogram, by `le`. */
-  buckets<N extends Named<M, 'histogram'>>(name: N, labels?: Matchers<M, N>): Series<'counter'>
+  buckets<N extends NameOfType<M, 'histogram'>>(name: N, labels?: Matchers<M, N>): Series<'counter'>
   /** The number of observations of a histogram. */
-  count<N extends Named<M, 'histogram'>>(name: N, labels?: Matchers<M, N>): Series<'counter'>
+  count<N extends NameOfType<M, 'histogram'>>(name: N, labels?: Matchers<M, N>): Series<'counter'>
   /** The sum of the observations of a histogram. */
-  sum<N extends Named<M, 'histogram'>>(name: N, labels?: Matchers<M, N>): Series<'counter'>
+  sum<N extends NameOfType<M, 'histogram'>>(name: N, labels?: Matchers<M, N>): Series<'counter'>
 }
 
 const matcher = ([label, text]: [string, string]): string =>

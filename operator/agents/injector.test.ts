@@ -107,8 +107,8 @@ describe('faults that cannot be injected', () => {
     ['auto', damage, 'userspace', lacks, /^corruption needs the kernel.*: a: the kernel lacks netem$/],
     ['userspace', damage, 'userspace', [], /the experiment says `injector: userspace`$/],
   ] as const)('injector %s, %j, %s of %j', (injector, fault, fidelity, reasons, expected) => {
-    const told = whyUnsupported({ injector, faults: [fault] }, { fidelity, reasons })
-    if (expected instanceof RegExp) expect(told).toMatch(expected)
-    else expect(told).toBe(expected)
+    const refusal = whyUnsupported({ injector, faults: [fault] }, { fidelity, reasons })
+    if (expected instanceof RegExp) expect(refusal).toMatch(expected)
+    else expect(refusal).toBe(expected)
   })
 })

@@ -47,19 +47,19 @@ test.each(['', '{', '{"pid": 1}', '[]'])('an invalid claim does not block: %s', 
 
 test('a queued experiment gets the testnet when it is free, and is informed once of the holder', async () => {
   const first = claimTestnet(folder, 'first')
-  const told: string[] = []
+  const reported: string[] = []
   const turn = queueForTestnet(
     folder,
     'second',
-    ({ experiment }) => told.push(experiment),
+    ({ experiment }) => reported.push(experiment),
     new AbortController().signal,
   )
-  await expect.poll(() => told).toEqual(['first'])
+  await expect.poll(() => reported).toEqual(['first'])
   release(first)
   const back = await turn
   expect(claimed(folder)?.experiment).toBe('second')
   back?.()
-  expect(told).toEqual(['first'])
+  expect(reported).toEqual(['first'])
 })
 
 test('waiting can be aborted', async () => {

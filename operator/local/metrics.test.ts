@@ -44,7 +44,7 @@ beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'trellis-metrics-'))
   silent = new Promise(() => {})
   const answers = [status('miner-0', 9), status('miner-1', 8), undefined].map(
-    told => async () => (told ? { status: 200, body: JSON.stringify(told) } : await silent),
+    reported => async () => (reported ? { status: 200, body: JSON.stringify(reported) } : await silent),
   )
   for (const answer of answers) servers.push(await servePlain('127.0.0.1', 0, { '/status': answer }))
   nodes = servers.map(
@@ -86,8 +86,9 @@ test('an experiment is shown from its claim on, and counted once when it is over
   const claim = claimTestnet(folder, 'cut')
   if (!('release' in claim)) throw new Error('the testnet is already claimed')
   expect(await scrape(0.4)).toContain(`trellis_experiment_active{${own},experiment="cut",phase="Pending"} 1`)
-  const told = { experiment: 'cut', pid: process.pid, startedAt: 5, message: '', until: null, faults: [] }
-  const progress = (more: object) => writeFileSync(join(folder, 'progress.json'), JSON.stringify({ ...told, ...more }))
+  const reported = { experiment: 'cut', pid: process.pid, startedAt: 5, message: '', until: null, faults: [] }
+  const progress = (more: object) =>
+    writeFileSync(join(folder, 'progress.json'), JSON.stringify({ ...reported, ...more }))
   progress({ phase: 'heal', endsBy: 7_000, verdict: null })
   const during = await scrape(0.4)
   expect(during).toContain(`trellis_experiment_active{${own},experiment="cut",phase="Healing"} 1`)

@@ -49,7 +49,7 @@ describe('a testnet of this machine', () => {
 
 describe('an experiment on it', () => {
   const fault = (state: string) => ({ name: state, state, until: null, targets: 2, sides: [] })
-  const told = (more: Partial<StoredProgress> = {}): StoredProgress => ({
+  const reported = (more: Partial<StoredProgress> = {}): StoredProgress => ({
     experiment: 'cut',
     pid: 7,
     startedAt: 1,
@@ -71,19 +71,19 @@ describe('an experiment on it', () => {
 
   test('is shown while it runs', () => {
     const of = { namespace: 'local', testnet: 'net', experiment: 'cut' }
-    expect(seenExperiment('net', running, told())).toEqual({ ...of, phase: 'Injecting', faults: 2, endsAt: 5_000 })
+    expect(seenExperiment('net', running, reported())).toEqual({ ...of, phase: 'Injecting', faults: 2, endsAt: 5_000 })
     // The stored progress belongs to an earlier run.
     const pending = { ...of, phase: 'Pending', faults: 0, endsAt: undefined }
-    expect(seenExperiment('net', running, told({ pid: 6 }))).toEqual(pending)
+    expect(seenExperiment('net', running, reported({ pid: 6 }))).toEqual(pending)
     expect(seenExperiment('net', running, undefined)).toEqual(pending)
-    expect(seenExperiment('net', running, told(over))).toBeUndefined()
-    expect(seenExperiment('net', undefined, told())).toBeUndefined()
+    expect(seenExperiment('net', running, reported(over))).toBeUndefined()
+    expect(seenExperiment('net', undefined, reported())).toBeUndefined()
   })
 
   test('has an outcome when it is over', () => {
     const of = { namespace: 'local', testnet: 'net' }
-    expect(outcomeOf('net', told(), running)).toBeUndefined()
-    expect(outcomeOf('net', told(over), running)).toEqual({ ...of, verdict: 'passed', healMs: 1_200 })
-    expect(outcomeOf('net', told(), undefined)).toEqual({ ...of, verdict: 'inconclusive', healMs: undefined })
+    expect(outcomeOf('net', reported(), running)).toBeUndefined()
+    expect(outcomeOf('net', reported(over), running)).toEqual({ ...of, verdict: 'passed', healMs: 1_200 })
+    expect(outcomeOf('net', reported(), undefined)).toEqual({ ...of, verdict: 'inconclusive', healMs: undefined })
   })
 })

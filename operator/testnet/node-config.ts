@@ -18,7 +18,7 @@ export interface NodeAddresses {
 const MAX_PER_HOST = 1_000
 
 type Peers = NodeConfig['network']['bootstrap']
-type Shared = Pick<NodeConfig, 'genesis' | 'roster' | 'links'>
+type SharedConfig = Pick<NodeConfig, 'genesis' | 'roster' | 'links'>
 
 /**
  * The shared parts are checked only once. Checked for each node, their cost would grow with the square of the number of
@@ -44,7 +44,7 @@ export function nodeConfigs(
       )
     return address
   }
-  const shared: Shared = sharedSchema.parse({
+  const shared: SharedConfig = sharedSchema.parse({
     genesis: expanded.genesis,
     ...rosterOf(expanded, name => addressOf(name).host),
   })

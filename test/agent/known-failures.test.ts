@@ -14,7 +14,7 @@ test.each<[failure: string, where: string, file: string, seenBy: string]>([
     'a node that is killed and comes back is under the same rules, until their lease ends and no longer',
   ],
   [
-    'rules outlive whoever made them',
+    'rules outlive the process that made them',
     'litmus#2359',
     'test/agent/lease.kernel.test.ts',
     'when the agent is killed the kernel ends the fault, at the lease and not before',

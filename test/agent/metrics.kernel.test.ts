@@ -26,7 +26,7 @@ describe.skipIf(skipped)('the net agent', () => {
     expect(await passes(a, b)).toBe('none')
     expect(await passes(b, a)).toBe('none')
     await agentA.renew(name, 20_000)
-    const during = await until('the drops are told', { withinMs: 5_000, everyMs: 300 }, async () => {
+    const during = await until('the drops are reported', { withinMs: 5_000, everyMs: 300 }, async () => {
       const now = await scrape()
       return (now.get(dropped('out')) ?? 0) >= 10 && (now.get(dropped('in')) ?? 0) >= 10 && now
     })

@@ -48,7 +48,7 @@ export const chaosCluster: Bench = async options => {
     return await onCluster((await import('../cluster/under-test.ts')).given.machines!, options)
   const state = `${cacheFolder()}/cluster-bench`
   try {
-    const made = await up({ state, nodes: machines, tell: options.say })
+    const made = await up({ state, nodes: machines, log: options.say })
     // The helpers of the cases read where they are from the environment.
     Object.assign(process.env, asEnvironment(await prepared(made, options.say)))
     return await onCluster(made.plan, options)

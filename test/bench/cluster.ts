@@ -18,7 +18,7 @@ const machines = 2
 export const cluster: Bench = async options => {
   const state = join(cacheFolder(), 'cluster-bench')
   try {
-    const made = await up({ state, nodes: machines, tell: options.say })
+    const made = await up({ state, nodes: machines, log: options.say })
     // The helpers of the cases read where they are from the environment.
     Object.assign(process.env, asEnvironment(await prepared(made, options.say)))
     return [...(await sizesOfImages()), ...(await times(options))]

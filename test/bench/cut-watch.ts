@@ -25,7 +25,7 @@ const QUIET = [
 export interface CutWatch {
   /** Milliseconds since the epoch when a packet was first refused; undefined until then. */
   cutAt: number | undefined
-  /** When one was let go again. */
+  /** When one was released again. */
   openAt: number | undefined
   close(): void
 }

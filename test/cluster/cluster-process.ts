@@ -62,7 +62,7 @@ export async function killAll(state: string): Promise<void> {
     process.kill(pid, 'SIGKILL')
     await until(`${name} (process ${pid}) is gone`, { withinMs: KILL_MS, everyMs: 20 }, async () => {
       const status = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '')
-      // A zombie has let go of everything but its pid.
+      // A zombie has released everything but its pid.
       return status === '' || / Z /.test(status)
     })
   }

@@ -28,7 +28,7 @@ export interface ClusterOptions {
   readonly nodes?: number
   /** OCI archives that every node holds. */
   readonly images?: readonly string[]
-  readonly tell?: (line: string) => void
+  readonly log?: (line: string) => void
 }
 
 export interface Cluster {
@@ -42,17 +42,17 @@ export async function up({
   state = defaultState(),
   nodes = 1,
   images = [],
-  tell = () => {},
+  log = () => {},
 }: ClusterOptions = {}): Promise<Cluster> {
   if (process.getuid?.() !== 0) throw new Error('a cluster on this machine needs root')
-  await installPrograms(clusterPrograms, tell)
-  const found = await kubeBinaries(tell)
+  await installPrograms(clusterPrograms, log)
+  const found = await kubeBinaries(log)
   if ('missing' in found) throw new Error(found.missing)
   const plan = planCluster(state, found.folder, nodes)
   await down(state)
   await mkdir(join(state, 'volumes'), { recursive: true, mode: 0o755 })
   try {
-    return await start(plan, images, tell)
+    return await start(plan, images, log)
   } catch (error) {
     const logs = await mkdtemp(join(tmpdir(), 'trellis-cluster-logs-'))
     await $({ quiet: true })`cp -a ${join(state, 'log')}/. ${logs}`.nothrow()
@@ -83,9 +83,9 @@ async function mountedAnywhere(folder: string): Promise<boolean> {
   return false
 }
 
-async function start(plan: ClusterPlan, images: readonly string[], tell: (line: string) => void): Promise<Cluster> {
+async function start(plan: ClusterPlan, images: readonly string[], log: (line: string) => void): Promise<Cluster> {
   const begun = performance.now()
-  const step = (name: string) => tell(`${((performance.now() - begun) / 1000).toFixed(1)} s ${name}`)
+  const step = (name: string) => log(`${((performance.now() - begun) / 1000).toFixed(1)} s ${name}`)
   const { state, binaries } = plan
   const control = controlNode(plan)
   await Promise.all([makeKeys(plan), makeCgroups(plan)])

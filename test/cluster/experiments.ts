@@ -36,7 +36,7 @@ export class Experiments {
     const { apiVersion, kind } = experiments
     const metadata = { namespace: this.#testnet.namespace, name }
     await remove(experiments, metadata)
-    await this.#testnet.until(`${name} is nobody's name`, 60_000, async () => !(await get(experiments, metadata)))
+    await this.#testnet.until(`the earlier ${name} is gone`, 60_000, async () => !(await get(experiments, metadata)))
     const whole = { testnet: this.#testnet.name, ...spec }
     await create(experiments, { apiVersion, kind, metadata, spec: whole } as StoredExperiment)
   }

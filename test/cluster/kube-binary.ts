@@ -27,7 +27,7 @@ export type Component = (typeof components)[number]
 /** A cold build takes 4 minutes on two idle cores; on a busy machine several times that. */
 const MAX_BUILD_MS = 40 * 60_000
 
-export type Found = { readonly folder: string } | { readonly missing: string }
+export type FoundBinaries = { readonly folder: string } | { readonly missing: string }
 
 /** Kubernetes' version as go.mod pins it. */
 export function kubernetesVersion(): string {
@@ -68,7 +68,7 @@ function cached(go: string | null): string | undefined {
  * The folder that holds one executable for each component: `KUBEBUILDER_ASSETS` when set (etcd, kube-apiserver and
  * kubectl are enough for the API tier), else the cache. Builds nothing; `missing` says how to get them.
  */
-export async function cachedKubeBinaries(): Promise<Found> {
+export async function cachedKubeBinaries(): Promise<FoundBinaries> {
   const assets = process.env.KUBEBUILDER_ASSETS
   if (assets) {
     if (existsSync(join(assets, 'kube-apiserver'))) return { folder: assets }
@@ -81,8 +81,8 @@ export async function cachedKubeBinaries(): Promise<Found> {
   return { missing: go === null ? `${none}, and no Go to make one` : `${none}; \`npm run test:all\` makes one` }
 }
 
-/** The same, with a build by Go where the cache has none. `tell` receives a line before that, because it takes minutes. */
-export async function kubeBinaries(tell: (line: string) => void): Promise<Found> {
+/** The same, with a build by Go where the cache has none. `log` receives a line before that, because it takes minutes. */
+export async function kubeBinaries(log: (line: string) => void): Promise<FoundBinaries> {
   const found = await cachedKubeBinaries()
   const go = await goVersion()
   if ('folder' in found || process.env.KUBEBUILDER_ASSETS || go === null) return found
@@ -91,7 +91,7 @@ export async function kubeBinaries(tell: (line: string) => void): Promise<Found>
   try {
     await exclusively(`${folder}.lock`, MAX_BUILD_MS, async () => {
       if (existsSync(folder)) return
-      tell(`building Kubernetes ${kubernetesVersion()} with ${go}, once for this machine: 4 minutes or more`)
+      log(`building Kubernetes ${kubernetesVersion()} with ${go}, once for this machine: 4 minutes or more`)
       await build(folder)
     })
   } catch (error) {

@@ -13,14 +13,14 @@ import { prepared, programs, testImages } from './preparation.ts'
 /** Draining one, or losing it, needs another. */
 const NODES = 2
 const [command, ...args] = process.argv.slice(2)
-const tell = (line: string) => console.error(line)
+const log = (line: string) => console.error(line)
 
 function vitest(given: Partial<Given>): Promise<number> {
   const config = ['--config', 'test/cluster/vitest.config.ts']
   const env = { ...process.env, ...asEnvironment(given) }
   const [nothing, less] = [notInstallableWith(env), notOurMachinesWith(env)]
-  if (nothing) tell(`cases that install the chart are skipped: ${nothing}`)
-  else if (less) tell(`cases that kill processes or machines are skipped: ${less}`)
+  if (nothing) log(`cases that install the chart are skipped: ${nothing}`)
+  else if (less) log(`cases that kill processes or machines are skipped: ${less}`)
   return new Promise((resolve, reject) => {
     const child = spawn('node_modules/.bin/vitest', ['run', ...config, ...args], { stdio: 'inherit', env })
     child.on('error', reject)
@@ -28,9 +28,9 @@ function vitest(given: Partial<Given>): Promise<number> {
   })
 }
 
-if (command === 'images') await testImages(tell)
+if (command === 'images') await testImages(log)
 else if (command === 'up') {
-  const cluster = await up({ nodes: Number(args[0] ?? 1), tell })
+  const cluster = await up({ nodes: Number(args[0] ?? 1), log })
   console.log(cluster.kubeconfig)
 } else if (command === 'load' && args[0]) {
   const state = process.env.TRELLIS_CLUSTER_STATE ?? defaultState()
@@ -39,12 +39,12 @@ else if (command === 'up') {
 else if (command === 'test') {
   const kubeconfig = process.env.KUBECONFIG
   // Images are whatever TRELLIS_NODE_IMAGE and its like name: that cluster has to have them, or a registry for them.
-  if (kubeconfig) process.exitCode = await vitest({ kubeconfig, ...(await programs(tell)) })
+  if (kubeconfig) process.exitCode = await vitest({ kubeconfig, ...(await programs(log)) })
   else {
     // Ctrl-C reaches the tests too; they end, and the cluster is taken down after them.
     process.on('SIGINT', () => {})
     try {
-      process.exitCode = await vitest(await prepared(await up({ nodes: NODES, tell }), tell))
+      process.exitCode = await vitest(await prepared(await up({ nodes: NODES, log }), log))
     } finally {
       await down()
     }

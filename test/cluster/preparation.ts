@@ -8,27 +8,27 @@ import type { ClusterPlan } from './cluster-plan.ts'
 import type { Given } from './given.ts'
 import { kubeBinaries } from './kube-binary.ts'
 
-type Tell = (line: string) => void
+type Logger = (line: string) => void
 
 /** The images of the bundles in dist/, and a second one of the node for rollouts. They are cached. */
-export async function testImages(tell: Tell): Promise<Record<ImageName | 'next', BuiltImage>> {
+export async function testImages(log: Logger): Promise<Record<ImageName | 'next', BuiltImage>> {
   return {
-    node: await buildImage('node', { tell }),
-    operator: await buildImage('operator', { tell }),
-    agent: await buildImage('agent', { tell }),
-    next: await buildImage('node', { tell, tag: 'next', labels: { 'dev.trellis.test': 'next' } }),
+    node: await buildImage('node', { log }),
+    operator: await buildImage('operator', { log }),
+    agent: await buildImage('agent', { log }),
+    next: await buildImage('node', { log, tag: 'next', labels: { 'dev.trellis.test': 'next' } }),
   }
 }
 
 /** Loads the images into every machine of the cluster. */
 async function imagesOn(
   plan: ClusterPlan,
-  tell: Tell,
+  log: Logger,
 ): Promise<Pick<Given, 'nodeImage' | 'nextNodeImage' | 'operatorImage' | 'agentImage'>> {
-  const { node, next, operator, agent } = await testImages(tell)
+  const { node, next, operator, agent } = await testImages(log)
   const archives = [node, next, operator, agent].map(({ archive }) => archive)
   await Promise.all(plan.nodes.map(({ name }) => loadImages(plan, name, archives)))
-  tell(`images: node ${size(node.bytes)}, operator ${size(operator.bytes)}, agent ${size(agent.bytes)}`)
+  log(`images: node ${size(node.bytes)}, operator ${size(operator.bytes)}, agent ${size(agent.bytes)}`)
   return {
     nodeImage: node.reference,
     nextNodeImage: next.reference,
@@ -40,14 +40,14 @@ async function imagesOn(
 const size = (bytes: number): string => `${(bytes / 2 ** 20).toFixed(1)} MiB`
 
 /** What is tested on a cluster that the harness made. */
-export async function prepared({ plan, kubeconfig }: Cluster, tell: Tell): Promise<Partial<Given>> {
-  const images = await imagesOn(plan, tell)
-  return { kubeconfig, machines: plan, ...images, ...(await programs(tell)) }
+export async function prepared({ plan, kubeconfig }: Cluster, log: Logger): Promise<Partial<Given>> {
+  const images = await imagesOn(plan, log)
+  return { kubeconfig, machines: plan, ...images, ...(await programs(log)) }
 }
 
 /** kubectl and Helm: ours where Go has made them, else those of the machine. Without them the cases that need one are skipped. */
-export async function programs(tell: Tell): Promise<Partial<Pick<Given, 'kubectl' | 'helm'>>> {
-  const [kubernetes, helm] = await Promise.all([kubeBinaries(tell), goTool('helm', tell)])
+export async function programs(log: Logger): Promise<Partial<Pick<Given, 'kubectl' | 'helm'>>> {
+  const [kubernetes, helm] = await Promise.all([kubeBinaries(log), goTool('helm', log)])
   const kubectl = 'missing' in kubernetes ? await onPath('kubectl') : `${kubernetes.folder}/kubectl`
   const program = 'missing' in helm ? await onPath('helm') : helm.program
   return { ...(kubectl && { kubectl }), ...(program && { helm: program }) }

@@ -173,7 +173,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     await cut.placedRunner()
     await cut.say(inForce())
     const abort = start('abort', 'cut')
-    await cut.until('its runner is told to end', async () => (await cut.job())?.metadata.deletionTimestamp)
+    await cut.until('its runner is asked to end', async () => (await cut.job())?.metadata.deletionTimestamp)
     await end(cut, { phase: 'Aborted', reason: 'Aborted', message: 'aborted' })
     expect(await abort.ended).toMatchObject({ code: 0, stdout: 'cut is aborted; its faults are lifted\n' })
   })
@@ -192,9 +192,12 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     const second = start('run', fileOf('bare'), '--junit', 'bare.xml', '--report', 'bare.html')
     await bare.runner()
     await end(bare, { ...passed, phase: 'Failed', reason: 'ExpectationsNotMet', message: 'two heads' })
-    const told = await second.ended
-    expect(told).toMatchObject({ code: 1, stdout: expect.stringContaining('Failed: bare on net: ExpectationsNotMet') })
-    expect(told.stderr).toContain('no recorded run: the runner stored none; nothing was written for --report')
+    const outcome = await second.ended
+    expect(outcome).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('Failed: bare on net: ExpectationsNotMet'),
+    })
+    expect(outcome.stderr).toContain('no recorded run: the runner stored none; nothing was written for --report')
     expect(cli.read('bare.xml')).toContain('failures="1"')
   })
 
@@ -225,7 +228,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     await cut.say(inForce())
     await says(run, /fault cut/)
     run.child.kill('SIGTERM')
-    await cut.until('its runner is told to end', async () => (await cut.job())?.metadata.deletionTimestamp)
+    await cut.until('its runner is asked to end', async () => (await cut.job())?.metadata.deletionTimestamp)
     expect((await cut.stored())?.spec).toMatchObject({ abort: true })
     expect(run.child.exitCode).toBeNull()
     const record = recordOf('stopped', { aborted: 'the runner was stopped' })
@@ -321,7 +324,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     expect(plugin.stdout).toMatch(new RegExp(`^NAMESPACE .*\n${namespace} +first `))
 
     const abort = start('abort')
-    await first.until('its runner is told to end', async () => (await first.job())?.metadata.deletionTimestamp)
+    await first.until('its runner is asked to end', async () => (await first.job())?.metadata.deletionTimestamp)
     await end(first, { phase: 'Aborted', reason: 'Aborted', message: 'aborted' })
     expect(await abort.ended).toMatchObject({ code: 0, stdout: expect.stringContaining('first is aborted') })
     expect(await inCluster('abort', 'first')).toMatchObject({

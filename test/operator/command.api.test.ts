@@ -241,7 +241,7 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     const { hold } = cluster.kubelet
     cluster.kubelet.hold = pod => hold(pod) || pod.metadata.name === 'slow-miners-1'
     const up = cli.start(['up', small('slow'), '-n', namespace])
-    await until('progress is told', { withinMs: 30_000, describe: () => JSON.stringify(up.output()) }, () =>
+    await until('progress is printed', { withinMs: 30_000, describe: () => JSON.stringify(up.output()) }, () =>
       up.output().stderr.includes('2/3 nodes ready'),
     )
     up.child.kill('SIGTERM')
@@ -285,7 +285,7 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     logs.say('net-miners-0', 'third')
     await says('miners-0 third')
     logs.restart('net-miners-0')
-    await until('nobody follows', { withinMs: 20_000 }, () => logs.following('net-miners-0') === 0)
+    await until('no log is followed', { withinMs: 20_000 }, () => logs.following('net-miners-0') === 0)
     logs.say('net-miners-0', 'after the restart')
     await says('miners-0 after the restart')
     // Each once, also those of the same second as the last one before.
@@ -461,8 +461,8 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
       ['status', /net +running(.|\n)*● Ready/],
       ['nodes', /miners-1 .*● ready/],
     ] as const) {
-      const told = await inCluster(name, 'net')
-      expect(told).toMatchObject({
+      const outcome = await inCluster(name, 'net')
+      expect(outcome).toMatchObject({
         code: 0,
         stdout: expect.stringMatching(text),
         stderr: expect.stringMatching(/^the operator cannot be reached: /),

@@ -99,7 +99,7 @@ describe.each([...new Set(chosen.map(({ testnet }) => testnet))])('on %s', name 
     const value = (id: FindingId) => verdict.findings?.find(finding => finding.id === id)?.value
     const seconds = ((performance.now() - began) / 1_000).toFixed(0)
     console.log(`${file}: ${verdict.result} in ${seconds} s; ${value('one-head')}; ${value('reorg-depth')}`)
-    const told = verdict.findings ? verdictText(verdict, { color: false, verbose: true }) : ran.stderr
-    expect([verdict.result, ran.code], `${told}\n${ran.stderr}`).toEqual(['passed', 0])
+    const explanation = verdict.findings ? verdictText(verdict, { color: false, verbose: true }) : ran.stderr
+    expect([verdict.result, ran.code], `${explanation}\n${ran.stderr}`).toEqual(['passed', 0])
   })
 })

@@ -22,7 +22,7 @@ afterEach(() => network?.stop())
 
 const urlOf = (name: string) => network.node(name).client.endpoint.statusUrl
 const all = async (holds: (status: NodeStatus) => boolean) => (await network.statuses()).every(holds)
-const told = async () => describeStatuses(await network.statuses())
+const describeNodes = async () => describeStatuses(await network.statuses())
 
 /** The first block of the main chain from a height up that merged another. */
 async function firstMerging(from: number): Promise<{ readonly parents: readonly string[] } | undefined> {
@@ -36,7 +36,7 @@ it('miners propose in parallel, and every node merges their blocks and finalizes
   expect(network.expanded.genesis.consensus).toBe('dag')
   await network.start()
   await untilAgreed(network, 10, 60_000)
-  await until('something finalized', 60_000, () => all(({ finalized }) => finalized.height > 0), 100, told)
+  await until('something finalized', 60_000, () => all(({ finalized }) => finalized.height > 0), 100, describeNodes)
   await until('every node to merge', 60_000, async () => {
     const merged = await Promise.all(
       network.nodes.map(async ({ name }) => (await scrape(urlOf(name)))('trellis_node_blocks_merged_total')),

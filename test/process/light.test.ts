@@ -25,7 +25,7 @@ let network: Network
 const urlOf = (node: string): string => network.node(node).client.endpoint.statusUrl
 
 /** The answer of a node's read API, as text: equal answers are equal to the letter. */
-async function told(node: string, path: string): Promise<string> {
+async function answerOf(node: string, path: string): Promise<string> {
   const response = await fetch(`${urlOf(node)}${path}`, { signal: AbortSignal.timeout(20_000) })
   return `${response.status} ${await response.text()}`
 }
@@ -52,15 +52,15 @@ it('follows head and finality, forwards a transaction, and answers like a full n
     100,
     describeAll,
   )
-  const { block } = JSON.parse((await told('phone-0', `/v1/transactions/${id}`)).slice(4)) as { block: string }
+  const { block } = JSON.parse((await answerOf('phone-0', `/v1/transactions/${id}`)).slice(4)) as { block: string }
   const body = (answer: string) => JSON.parse(answer.slice(4)) as { transactions: string[]; stateRoot: string }
-  const [ours, theirs] = await Promise.all(['phone-0', 'miner-1'].map(node => told(node, `/v1/blocks/${block}`)))
+  const [ours, theirs] = await Promise.all(['phone-0', 'miner-1'].map(node => answerOf(node, `/v1/blocks/${block}`)))
   expect(body(ours!).transactions).toContain(id)
   expect({ ...body(ours!), finalized: null }).toEqual({ ...body(theirs!), finalized: null })
-  const account = JSON.parse((await told('phone-0', `/v1/accounts/${address}`)).slice(4)) as { nonce: number }
+  const account = JSON.parse((await answerOf('phone-0', `/v1/accounts/${address}`)).slice(4)) as { nonce: number }
   expect(account.nonce).toBe(1)
-  expect(await told('phone-0', `/v1/accounts/${'ab'.repeat(32)}`)).toContain('404')
-  expect(await told('phone-0', `/v1/transactions/${'ab'.repeat(32)}`)).toContain('404')
+  expect(await answerOf('phone-0', `/v1/accounts/${'ab'.repeat(32)}`)).toContain('404')
+  expect(await answerOf('phone-0', `/v1/transactions/${'ab'.repeat(32)}`)).toContain('404')
   // Nobody asked it for bodies, or counted on it in a mesh.
   const read = await scrape(urlOf('phone-0'))
   expect(read('trellis_node_served_requests_total', { method: 'bodies' })).toBe(0)
@@ -126,7 +126,7 @@ it('serves no bodies, drops a full peer that sends false proofs, and still answe
     await expect(Array.fromAsync(bodies)).rejects.toThrow('a light node has no bodies')
 
     const address = canarySigner(network.expanded).addresses[1]!
-    const truth = JSON.parse((await told('miner-0', `/v1/accounts/${address}`)).slice(4)) as { balance: number }
+    const truth = JSON.parse((await answerOf('miner-0', `/v1/accounts/${address}`)).slice(4)) as { balance: number }
     await until(
       'the lie to be noticed',
       60_000,
@@ -145,7 +145,7 @@ it('serves no bodies, drops a full peer that sends false proofs, and still answe
         }
         const tell = liar.stack.request(phone.peer.peerId, 'status', encodeStatus(claim), { timeoutMs: 5_000 })
         await Array.fromAsync(tell).catch(() => undefined)
-        const account = await told('phone-2', `/v1/accounts/${address}`)
+        const account = await answerOf('phone-2', `/v1/accounts/${address}`)
         expect(JSON.parse(account.slice(4))).toMatchObject({ balance: truth.balance })
         const read = await scrape(urlOf('phone-2'))
         return read('trellis_node_offences_total', { offence: 'sync-wrong-proof' }) > 0

@@ -45,7 +45,7 @@ const heights = async (names: readonly string[]) => (await network.statuses(name
 
 /** The isolated miner suspects a partition or not, and the majority does not. */
 async function untilSuspected(expected: boolean): Promise<void> {
-  const told = async () =>
+  const describeNodes = async () =>
     (await network.statuses()).map(({ name, partitionSuspected }) => `${name} ${partitionSuspected}`).join(', ')
   await until(
     `only miner-0 to suspect a partition: ${expected}`,
@@ -60,7 +60,7 @@ async function untilSuspected(expected: boolean): Promise<void> {
       return statuses.every(right) && metric === Number(expected)
     },
     100,
-    told,
+    describeNodes,
   )
 }
 

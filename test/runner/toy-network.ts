@@ -187,18 +187,18 @@ class ToyNode {
 
   #admin(network: ToyNetwork, request: IncomingMessage, response: ServerResponse, body: Buffer): void {
     const id = decodeURIComponent(new URL(request.url ?? '', 'http://toy').pathname.split('/')[3] ?? '')
-    const told = ({ row, held }: { row: LinkRow; held: number }): object => ({
+    const rowReport = ({ row, held }: { row: LinkRow; held: number }): object => ({
       id: row.id,
       endsAt: row.endsAt,
       links: [{ peer: 'all', direction: 'out', heldBytes: held, delayedBytes: 0, leakedBytes: 0 }],
     })
     if (request.method === 'GET') {
       const entry = this.rows.get(id)
-      answer(response, id ? entry && told(entry) : { faults: [...this.rows.values()].map(told) })
+      answer(response, id ? entry && rowReport(entry) : { faults: [...this.rows.values()].map(rowReport) })
     } else if (request.method === 'DELETE') {
       const entry = this.rows.get(id)
       this.rows.delete(id)
-      answer(response, entry && told(entry))
+      answer(response, entry && rowReport(entry))
       network.flush()
     } else if (this.refusesRows) answer(response, { error: { code: 'refused', message: 'no rows here' } }, 409)
     else {

@@ -95,7 +95,9 @@ describe.each(stacks)('a testnet on the stack %s', stack => {
       const { head } = await network.status(name)
       await network.kill(name)
       await network.start(name)
-      expect((await network.status(name)).head.height, 'what was told is kept').toBeGreaterThanOrEqual(head.height - 1)
+      expect((await network.status(name)).head.height, 'the reported head is kept').toBeGreaterThanOrEqual(
+        head.height - 1,
+      )
     }
     await healthy()
   })

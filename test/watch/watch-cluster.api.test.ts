@@ -123,7 +123,7 @@ spec:
     await screen.keys('C-d')
     await screen.shows(/abort cut and lift its faults\? y yes/)
     await screen.keys('y')
-    await cut.until('its runner is told to end', async () => (await cut.job())?.metadata.deletionTimestamp)
+    await cut.until('its runner is asked to end', async () => (await cut.job())?.metadata.deletionTimestamp)
     expect((await cluster.get(experiments, namespace, 'cut'))?.spec).toMatchObject({ testnet: 'net', abort: true })
     const verdict = ['aborted: by you']
     await cut.say({

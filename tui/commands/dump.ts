@@ -71,7 +71,7 @@ async function dump(name: string | undefined, options: DumpOptions, terminal: Te
   }
 }
 
-interface Found {
+interface DumpSource {
   readonly name: string
   readonly place: string
   readonly fill: (archive: Archive, onProgress: (text: string) => void) => Promise<void>
@@ -82,7 +82,7 @@ async function find(
   cluster: Cluster | undefined,
   terminal: Terminal,
   signal: AbortSignal,
-): Promise<Found> {
+): Promise<DumpSource> {
   if (!cluster) {
     const testnet = chooseTestnet(stateRoot(terminal.env), name)
     return {

@@ -17,7 +17,7 @@ export interface ImageOrigin {
   readonly images: ImagesByName
 }
 
-interface Wanted {
+interface ImageRequirements {
   readonly version: string
   /** Of the cluster's machines, as images name it: `amd64`. */
   readonly architecture: string
@@ -26,7 +26,7 @@ interface Wanted {
 }
 
 /** @throws UsageError when there are no images for this architecture */
-export function imageOrigin({ version, architecture, folder }: Wanted): ImageOrigin {
+export function imageOrigin({ version, architecture, folder }: ImageRequirements): ImageOrigin {
   const images = (archive: (name: string) => string): ImagesByName => {
     const entries = imageNames.map(name => [name, { reference: `trellis-${name}:${version}`, archive: archive(name) }])
     return Object.fromEntries(entries) as ImagesByName

@@ -13,14 +13,14 @@ const MAX_RETRY_MS = 10_000
 
 type Listener = (node: string, event: NodeEvent) => void
 
-interface Followed {
+interface Subscription {
   readonly listeners: Set<Listener>
   readonly stop: AbortController
 }
 
 export class NodeEvents {
   readonly #source: ReadSource
-  readonly #followed = new Map<string, Followed>()
+  readonly #followed = new Map<string, Subscription>()
 
   constructor(source: ReadSource) {
     this.#source = source
@@ -52,14 +52,14 @@ export class NodeEvents {
     }
   }
 
-  #follow(of: TestnetName, node: string, key: string): Followed {
-    const followed: Followed = { listeners: new Set(), stop: new AbortController() }
+  #follow(of: TestnetName, node: string, key: string): Subscription {
+    const followed: Subscription = { listeners: new Set(), stop: new AbortController() }
     this.#followed.set(key, followed)
     void this.#run(of, node, followed)
     return followed
   }
 
-  async #run(of: TestnetName, node: string, { listeners, stop }: Followed): Promise<void> {
+  async #run(of: TestnetName, node: string, { listeners, stop }: Subscription): Promise<void> {
     let retryMs = FIRST_RETRY_MS
     while (!stop.signal.aborted) {
       // Looked up for each attempt, because a replaced pod has another address.

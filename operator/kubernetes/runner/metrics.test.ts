@@ -52,8 +52,8 @@ test('shows faults with their kind and their targets', async () => {
     targets: ['a', 'b'],
     sides: [],
   })
-  const told = [{ name: 'halves', targets: 2, injected: 2, recovered: 0 }]
-  meters.show([fault('halves', 'active'), fault('later', 'waiting')], told, new Map([['halves', 'partition']]))
+  const reported = [{ name: 'halves', targets: 2, injected: 2, recovered: 0 }]
+  meters.show([fault('halves', 'active'), fault('later', 'waiting')], reported, new Map([['halves', 'partition']]))
   const text = await meters.scrape()
   expect(text).toContain(`trellis_runner_faults_active{fault="halves",kind="partition",${labels}} 1`)
   expect(text).toContain(`trellis_runner_faults_active{fault="later",kind="",${labels}} 0`)

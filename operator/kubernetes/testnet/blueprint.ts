@@ -36,7 +36,7 @@ export interface BlueprintGroup extends Group {
   readonly keepsData: boolean
 }
 
-interface Kept {
+interface CacheEntry {
   readonly spec: unknown
   readonly pinned: string | undefined
   /** The genesis that was pinned when this process first saw the testnet. Later edits of the ConfigMap do not change it. */
@@ -47,7 +47,7 @@ interface Kept {
 
 export class Blueprints {
   readonly #settings: OperatorConfig
-  readonly #kept = new Map<string, Kept>()
+  readonly #kept = new Map<string, CacheEntry>()
   readonly #derive = identities()
 
   constructor(settings: OperatorConfig) {

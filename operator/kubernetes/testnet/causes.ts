@@ -31,7 +31,7 @@ const SYNCED_WITHIN_MS = 25_000
 /** All present causes, the most fundamental first. `now`: milliseconds since the epoch. */
 export function causesOf(input: CauseInput, now: number): Cause[] {
   const ofPods = [...findingsByPod(input, now)].map(([pod, finding]) => ({ object: `Pod ${pod}`, pods: 1, finding }))
-  const findings: Found[] = [...refused(input.refusals), ...notMade(input, now), ...ofPods]
+  const findings: ObjectProblem[] = [...refused(input.refusals), ...notMade(input, now), ...ofPods]
   return causeReasons.flatMap(reason => {
     const same = findings.filter(({ finding }) => finding.reason === reason)
     const [first] = same
@@ -42,17 +42,17 @@ export function causesOf(input: CauseInput, now: number): Cause[] {
   })
 }
 
-interface Found {
+interface ObjectProblem {
   readonly object: string
   readonly pods: number
   readonly finding: PodProblem
 }
 
-function refused(refusals: readonly ObjectRefusal[]): Found[] {
+function refused(refusals: readonly ObjectRefusal[]): ObjectProblem[] {
   return refusals.map(({ kind, name, message }) => ({ object: `${kind} ${name}`, pods: 0, finding: refusal(message) }))
 }
 
-function notMade(input: CauseInput, now: number): Found[] {
+function notMade(input: CauseInput, now: number): ObjectProblem[] {
   return input.statefulSets.flatMap(set => {
     const missing = missingPods(set, input)
     if (!missing) return []

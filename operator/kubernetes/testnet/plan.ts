@@ -127,14 +127,14 @@ function changedAt({ metadata, status }: ValidTestnet, now: number): number {
   return isKnown ? Date.parse(provisioned.lastTransitionTime) : now
 }
 
-interface Decided {
+interface Decision {
   readonly blueprint: Blueprint
   readonly seen: Assessment
   readonly rollout: Rollout
   readonly changes: ObjectChanges
 }
 
-function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }: Decided, now: number): Condition[] {
+function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }: Decision, now: number): Condition[] {
   const { metadata, spec, status } = world.testnet
   const desired = seen.groups.reduce((total, { replicas }) => total + replicas, 0)
   const { joinedAfterGenesis } = blueprint.expanded

@@ -75,13 +75,13 @@ describe('requesting the status of a node', () => {
 
   test('that does not exist, or answers', async () => {
     expect((await askNode({ name: 'f-0', host: '127.0.0.1', port: 1 }, asking(64))).error).toContain('ECONNREFUSED')
-    const { status: told } = await askNode(
+    const { status: reported } = await askNode(
       { name: 'f-0', ...(await node(() => JSON.stringify({ ...status('f-0', 70), more: 'x' }))) },
       asking(16),
     )
-    expect(told).toMatchObject({ name: 'f-0', head: { height: 70 } })
-    expect(told!.recent.length).toBe(16)
-    expect(told).not.toHaveProperty('more')
+    expect(reported).toMatchObject({ name: 'f-0', head: { height: 70 } })
+    expect(reported!.recent.length).toBe(16)
+    expect(reported).not.toHaveProperty('more')
   })
 })
 

@@ -20,7 +20,7 @@ const MAX_REMEMBERED = 8
 /** The first answer about a testnet waits at most so long for a poll round: less than clients wait for the answer. */
 const FIRST_ROUND_MS = 5_000
 
-interface Seen {
+interface CachedView {
   /** Monotonic. */
   readonly at: number
   readonly nodes: readonly NodeView[]
@@ -34,7 +34,7 @@ export class TestnetReadSource implements ReadSource {
   readonly #controller: TestnetController
   readonly #poller: NodePoller
   readonly #listeners = new Map<string, Set<() => void>>()
-  readonly #remembered = new RecentMap<string, Seen>(MAX_REMEMBERED)
+  readonly #remembered = new RecentMap<string, CachedView>(MAX_REMEMBERED)
 
   constructor(stores: Stores, controller: TestnetController, poller: NodePoller) {
     this.#stores = stores
@@ -92,7 +92,7 @@ export class TestnetReadSource implements ReadSource {
     }
   }
 
-  #seen(of: TestnetName): Seen {
+  #seen(of: TestnetName): CachedView {
     const key = keyOf(of)
     const at = performance.now()
     const known = this.#remembered.get(key)

@@ -19,14 +19,14 @@ const provision: Provision = {
 }
 
 /** A chain as a text, one letter a block from genesis on. Empty for a node that does not answer. */
-interface Told {
+interface NodeFacts {
   readonly chain: string
   readonly finalized?: number
   readonly peers?: number
   readonly headAgeMs?: number
   readonly dialFailure?: string
 }
-const round = (agoMs: number, ...nodes: Told[]): Map<string, NodeAnswer> =>
+const round = (agoMs: number, ...nodes: NodeFacts[]): Map<string, NodeAnswer> =>
   new Map(
     nodes.map(({ chain, finalized = 1, peers = 2, headAgeMs = 500, dialFailure }, index) => {
       const name = `m-${index}`
@@ -46,12 +46,12 @@ const round = (agoMs: number, ...nodes: Told[]): Map<string, NodeAnswer> =>
       return [name, { at: NOW - agoMs, status: chain === '' ? undefined : status }]
     }),
   )
-const both = (chain: string, more: Partial<Told> = {}): Told[] => [
+const both = (chain: string, more: Partial<NodeFacts> = {}): NodeFacts[] => [
   { chain, ...more },
   { chain, ...more },
 ]
 
-function judge(latest: Told[], earlier: Told[], was?: 'True' | 'False', more: Partial<Provision> = {}) {
+function judge(latest: NodeFacts[], earlier: NodeFacts[], was?: 'True' | 'False', more: Partial<Provision> = {}) {
   const previous = (['Connected', 'Converged', 'Finalizing'] as const).map(type => ({
     type,
     status: was ?? ('Unknown' as const),
@@ -76,7 +76,7 @@ const short = (conditions: ReturnType<typeof judge>) =>
 const well = { Provisioned: true, Connected: true, Converged: true, Finalizing: true, Ready: true }
 
 describe('conditions', () => {
-  test.each<{ name: string; latest: Told[]; earlier: Told[]; was?: 'True' | 'False'; expected: object }>([
+  test.each<{ name: string; latest: NodeFacts[]; earlier: NodeFacts[]; was?: 'True' | 'False'; expected: object }>([
     { name: 'a healthy network', latest: both('abcd'), earlier: both('abc'), expected: well },
     {
       name: 'a question lost',

@@ -14,15 +14,15 @@ import { until } from '../until.ts'
 const root = process.getuid?.() === 0 && process.platform === 'linux'
 if (!root) console.error('tests of the images are skipped: they are built and unpacked as root, on Linux')
 
-interface Held {
+interface Expectation {
   /** Files beside Node, its libraries and the program. */
   readonly files: readonly string[]
   readonly libraries: number
   readonly user: string
 }
-const plain: Held = { files: [], libraries: 11, user: '65532:65532' }
+const plain: Expectation = { files: [], libraries: 11, user: '65532:65532' }
 /** The agent needs the tools that write rules, and the kernel takes those from root only. */
-const agent: Held = {
+const agent: Expectation = {
   files: [
     // Left by the builder, which runs the tools once.
     ...['/etc/hostname', '/etc/hosts', '/etc/resolv.conf'],
@@ -31,7 +31,7 @@ const agent: Held = {
   libraries: 25,
   user: '0:0',
 }
-const held: Readonly<Record<ImageName, Held>> = { node: plain, operator: plain, agent }
+const expected: Readonly<Record<ImageName, Expectation>> = { node: plain, operator: plain, agent }
 
 /** A pull of it over 100 Mbit/s takes five seconds; who makes it larger should know. */
 const MAX_COMPRESSED_BYTES = 60 * 2 ** 20
@@ -44,7 +44,7 @@ describe.skipIf(!root)('the image', () => {
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'trellis-images-'))
     for (const name of imageNames) {
-      const built = await buildImage(name, { tell: line => console.error(line) })
+      const built = await buildImage(name, { log: line => console.error(line) })
       contents[name] = await unpackImage(built.archive, join(folder, name))
       bytes[name] = built.bytes
     }
@@ -57,9 +57,9 @@ describe.skipIf(!root)('the image', () => {
       const programs = contents[name].files.filter(file => !file.startsWith('/app/') && !file.endsWith('.dist'))
       const libraries = programs.filter(file => /\.so(\.\d+)*$/.test(file))
       expect(programs.filter(file => !libraries.includes(file)).toSorted()).toEqual(
-        ['/etc/group', '/etc/nsswitch.conf', '/etc/passwd', '/usr/local/bin/node', ...held[name].files].toSorted(),
+        ['/etc/group', '/etc/nsswitch.conf', '/etc/passwd', '/usr/local/bin/node', ...expected[name].files].toSorted(),
       )
-      expect(libraries.length).toBeLessThanOrEqual(held[name].libraries)
+      expect(libraries.length).toBeLessThanOrEqual(expected[name].libraries)
       // LevelDB and libsodium, for this platform only.
       expect(contents[name].files.filter(file => file.endsWith('.node')).length).toBe(name === 'node' ? 2 : 0)
       expect(bytes[name]).toBeLessThan(MAX_COMPRESSED_BYTES)
@@ -67,7 +67,7 @@ describe.skipIf(!root)('the image', () => {
 
     test('runs as a numbered user, and says what it is', () => {
       const { config } = contents[name]
-      expect(config.User).toBe(held[name].user)
+      expect(config.User).toBe(expected[name].user)
       expect(config.Labels).toMatchObject({
         'org.opencontainers.image.title': `trellis-${name}`,
         'org.opencontainers.image.version': expect.stringMatching(/^\d+\.\d+\.\d+$/),
