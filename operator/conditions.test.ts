@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { testnetConditions as names } from '../api/conditions.ts'
 import type { NodeStatus } from '../api/observation.ts'
 import { answersOf } from './kubernetes/testnet/answers.ts'
-import { testnetConditions } from './kubernetes/testnet/testnet-conditions.ts'
+import { assessConditions } from './kubernetes/testnet/testnet-conditions.ts'
 import { conditions } from './testnet/convergence.ts'
 
 const NOW = Date.parse('2026-06-01T12:00:00Z')
@@ -48,7 +48,7 @@ function onOneMachine(cases: readonly NodeCase[]): string[] {
 function inCluster(cases: readonly NodeCase[]): string[] {
   const all = nodes(cases)
   const waiting = all.filter(({ status }) => !status || status.storeFailure).map(({ name }) => name)
-  const found = testnetConditions({
+  const found = assessConditions({
     provision: {
       suspended: false,
       withoutStorage: [],

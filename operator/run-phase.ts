@@ -2,7 +2,7 @@
 import type { PhaseName } from '../api/run.ts'
 import type { ExperimentPhase } from '../api/status.ts'
 
-export const phaseOf = {
+export const experimentPhaseOf = {
   preflight: 'SteadyState',
   'steady-state': 'SteadyState',
   inject: 'Injecting',

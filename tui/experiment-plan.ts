@@ -31,7 +31,11 @@ export interface ClusterSite {
 }
 
 /** `on`: a file or a testnet on this machine; by default the one that the experiment names. @throws UsageError, LocalError */
-export function placeOf(on: string | undefined, { spec }: ChaosExperiment, env: NodeJS.ProcessEnv): ExperimentSite {
+export function experimentSiteOf(
+  on: string | undefined,
+  { spec }: ChaosExperiment,
+  env: NodeJS.ProcessEnv,
+): ExperimentSite {
   if (on !== undefined && isFile(on)) return { testnet: readTestnet(on, undefined), file: on }
   const local = chooseTestnet(stateRoot(env), on ?? spec.testnet)
   // Written by `up` from a checked document.

@@ -1,6 +1,6 @@
 // Connects with the token of the address, and draws the page whenever its state changes.
 import { render } from 'preact'
-import { nameOf } from '../tui/watch/model/state.ts'
+import { testnetNameOf } from '../tui/watch/model/state.ts'
 import { openSocket, type PageSocket } from './socket.ts'
 import { PageStore } from './store.ts'
 import { NoAccess, TestnetPage } from './views/page.tsx'
@@ -8,7 +8,7 @@ import { NoAccess, TestnetPage } from './views/page.tsx'
 const root = document.body.appendChild(document.createElement('div'))
 
 function show(socket: PageSocket): void {
-  document.title = `${nameOf(socket.greeting.testnet)} · Trellis`
+  document.title = `${testnetNameOf(socket.greeting.testnet)} · Trellis`
   const store = new PageStore(socket)
   store.onChange = () => render(<TestnetPage store={store} state={store.state} />, root)
 }

@@ -2,7 +2,7 @@
 import { isHonest, MAX_ATTACKED_NODES } from '../attack.ts'
 import type { Path, RuleViolation } from '../errors.ts'
 import { protocolOf, type Testnet } from '../testnet.ts'
-import { isForeign } from './protocol.ts'
+import { isForeignInCel } from './protocol.ts'
 import type { Rule } from './rules.ts'
 
 export function checkAttackers({ spec }: Testnet): RuleViolation[] {
@@ -42,13 +42,13 @@ const ALL_HONEST = "self.groups.all(g, g.role != 'attacker')"
 export const attackerRules: readonly Rule[] = [
   {
     path: 'spec',
-    rule: `!(${isForeign}) || !has(self.network.defences)`,
+    rule: `!(${isForeignInCel}) || !has(self.network.defences)`,
     message: "applies to Trellis' own nodes only: remove it",
     fieldPath: '.network.defences',
   },
   {
     path: 'spec',
-    rule: `!(${isForeign} || has(self.chain.execution)) || ${ALL_HONEST}`,
+    rule: `!(${isForeignInCel} || has(self.chain.execution)) || ${ALL_HONEST}`,
     message: "attackers test Trellis' own nodes only: remove them",
     fieldPath: '.groups',
   },

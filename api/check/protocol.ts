@@ -212,7 +212,7 @@ function unknownPlaceholders(exec: ExecSettings): { field: string; name: string;
 }
 
 /** In CEL, where `self` is the spec: whether the nodes are clients of other projects. */
-export const isForeign = "self.chain.?protocol.orValue('trellis') != 'trellis'"
+export const isForeignInCel = "self.chain.?protocol.orValue('trellis') != 'trellis'"
 /** Whose makers publish an image. */
 const published: readonly ForeignProtocol[] = ['cometbft']
 
@@ -220,7 +220,7 @@ const published: readonly ForeignProtocol[] = ['cometbft']
 export const protocolRules: readonly Rule[] = [
   {
     path: 'spec',
-    rule: `!(${isForeign}) || self.chain.protocol in ${JSON.stringify(published).replaceAll('"', "'")} || has(self.image) || self.groups.all(group, has(group.image))`,
+    rule: `!(${isForeignInCel}) || self.chain.protocol in ${JSON.stringify(published).replaceAll('"', "'")} || has(self.image) || self.groups.all(group, has(group.image))`,
     message: 'is missing: in a cluster, this protocol needs an image with the client',
     fieldPath: '.image',
   },

@@ -1,7 +1,7 @@
 // Rules of groups that start from a snapshot.
 import type { RuleViolation } from '../errors.ts'
 import { runsClients, type Testnet, type TestnetGroup } from '../testnet.ts'
-import { isForeign } from './protocol.ts'
+import { isForeignInCel } from './protocol.ts'
 import type { Rule } from './rules.ts'
 
 const OF_CLIENTS = 'a snapshot does not contain the state of a client of another project'
@@ -22,7 +22,7 @@ const fromSnapshot = "has(g.sync) && g.sync == 'snapshot'"
 export const syncRules: readonly Rule[] = [
   {
     path: 'spec',
-    rule: `!(${isForeign}) || !self.groups.exists(g, ${fromSnapshot})`,
+    rule: `!(${isForeignInCel}) || !self.groups.exists(g, ${fromSnapshot})`,
     message: `${OF_CLIENTS}: remove sync`,
     fieldPath: '.groups',
   },

@@ -17,7 +17,7 @@ import { attackerRules } from './attackers.ts'
 import { joinRules } from './joins.ts'
 import { lightRules } from './light.ts'
 import { MAX_BOOTSTRAP_NODES } from './network.ts'
-import { isForeign, protocolRules } from './protocol.ts'
+import { isForeignInCel, protocolRules } from './protocol.ts'
 import { reachableRules } from './reachable.ts'
 import { isGiven, type KindRules, type Rule } from './rules.ts'
 import { stackRules } from './stack.ts'
@@ -199,7 +199,7 @@ const network: readonly Rule[] = [
   },
   {
     path: 'spec',
-    rule: `${SHAPE} != 'discovered' || ${isForeign} || has(self.chain.execution) || ${nodes} == 1 || self.groups.exists(g, g.role == 'bootstrap')`,
+    rule: `${SHAPE} != 'discovered' || ${isForeignInCel} || has(self.chain.execution) || ${nodes} == 1 || self.groups.exists(g, g.role == 'bootstrap')`,
     message: 'nodes cannot find each other: add a group of role bootstrap, or a static topology',
     fieldPath: '.groups',
   },

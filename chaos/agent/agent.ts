@@ -8,7 +8,7 @@ import { MAX_CLASSES, MAX_ENDED, MAX_MEMBERS } from './limits.ts'
 import { AgentMeters } from './metrics.ts'
 import { type ActiveRow, partsOf } from './parts.ts'
 import { type KernelPlan, type Numbering, planKernel } from './plan.ts'
-import { missingFor, type Primitive, preflight } from './preflight.ts'
+import { missingFor, type Primitive, tryPrimitives } from './preflight.ts'
 import type { PartReport, Preflight, Report, RowReport } from './protocol.ts'
 import { loadState, saveState } from './state-file.ts'
 import { noCount } from './table-content.ts'
@@ -78,7 +78,7 @@ export class Agent {
     const agent = new Agent(options, leases, numbering)
     await agent.#rules.takeUp()
     await agent.#exclusively(() => agent.#sync())
-    agent.#primitives = await preflight(agent.#run)
+    agent.#primitives = await tryPrimitives(agent.#run)
     return agent
   }
 
@@ -130,7 +130,7 @@ export class Agent {
 
   async preflight(): Promise<Preflight> {
     return await this.#exclusively(async () => {
-      this.#primitives = await preflight(this.#run)
+      this.#primitives = await tryPrimitives(this.#run)
       return { primitives: this.#primitives }
     })
   }

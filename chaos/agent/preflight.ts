@@ -55,7 +55,7 @@ const tcTrials: Partial<Record<PrimitiveName, string>> = {
 }
 
 /** Tries every primitive; takes some tens of milliseconds. Never throws: a primitive that cannot be tried counts as missing. */
-export async function preflight(run: RunTool = toolsIn()): Promise<Primitive[]> {
+export async function tryPrimitives(run: RunTool = toolsIn()): Promise<Primitive[]> {
   const results = new Map<PrimitiveName, Primitive>()
   const attempt = async (name: PrimitiveName, trial: () => Promise<unknown>): Promise<void> => {
     const result = await trial().then(

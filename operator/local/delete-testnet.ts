@@ -2,12 +2,12 @@
 // it. In all other cases in which a testnet ends or fails to start, its data is kept.
 import { rmSync } from 'node:fs'
 import { fromSystemError } from './errors.ts'
-import { removal } from './state-folder.ts'
+import { removalOptions } from './state-folder.ts'
 
 /** No process of the testnet may run any more. Throws LocalError when the folder cannot be deleted. */
 export function deleteTestnet(folder: string): void {
   try {
-    rmSync(folder, removal)
+    rmSync(folder, removalOptions)
   } catch (error) {
     throw fromSystemError(error, folder)
   }

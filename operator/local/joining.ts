@@ -1,7 +1,7 @@
 // Starts the nodes of groups that join later. The heights of the other nodes are requested only while a group waits for one.
 import { hasCome } from '../../api/join-time.ts'
 import { pause } from '../../foundation/pause.ts'
-import { highest } from '../testnet/convergence.ts'
+import { greatestOf } from '../testnet/convergence.ts'
 import { askNodes } from './ask-nodes.ts'
 import type { Supervisor } from './supervisor.ts'
 
@@ -20,7 +20,7 @@ export async function awaitJoins(supervisor: Pick<Supervisor, 'record' | 'join'>
     const answers = byHeight
       ? [...(await askNodes(record, { states: ['ready', 'starting'], withinMs: everyMs })).nodes.values()]
       : []
-    const height = highest(
+    const height = greatestOf(
       answers.flatMap(status => status ?? []),
       ({ head }) => head.height,
     )

@@ -8,7 +8,7 @@ import { metricsAnswer, servePlain } from '../plain-server.ts'
 import { askNodes } from './ask-nodes.ts'
 import { claimed } from './experiment-claim.ts'
 import { readProgress } from './experiment-progress.ts'
-import { outcomeOf, runKey, seenExperiment, seenTestnet } from './outside-view.ts'
+import { localOutcomeOf, runKey, seenExperiment, seenTestnet } from './outside-view.ts'
 import type { Supervisor } from './supervisor.ts'
 
 /**
@@ -34,11 +34,11 @@ export async function serveMetrics(folder: string, supervisor: Pick<Supervisor, 
   const { name } = supervisor.record
   // A run that ended under an earlier supervisor is not counted again.
   const found = readProgress(folder)
-  let counted = found && outcomeOf(name, found, claimed(folder)) ? runKey(found) : ''
+  let counted = found && localOutcomeOf(name, found, claimed(folder)) ? runKey(found) : ''
   const look = () => {
     const running = claimed(folder)
     const progress = readProgress(folder)
-    const outcome = progress && runKey(progress) !== counted ? outcomeOf(name, progress, running) : undefined
+    const outcome = progress && runKey(progress) !== counted ? localOutcomeOf(name, progress, running) : undefined
     if (progress && outcome) {
       counted = runKey(progress)
       outside.count(outcome)

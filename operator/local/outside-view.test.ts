@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { NodeStatus } from '../../api/observation.ts'
 import type { StoredProgress } from './experiment-progress.ts'
-import { outcomeOf, seenExperiment, seenTestnet } from './outside-view.ts'
+import { localOutcomeOf, seenExperiment, seenTestnet } from './outside-view.ts'
 import type { NodeRecord } from './record.ts'
 
 /** `side`: makes the node follow a separate chain. */
@@ -82,8 +82,8 @@ describe('an experiment on it', () => {
 
   test('has an outcome when it is over', () => {
     const of = { namespace: 'local', testnet: 'net' }
-    expect(outcomeOf('net', reported(), running)).toBeUndefined()
-    expect(outcomeOf('net', reported(over), running)).toEqual({ ...of, verdict: 'passed', healMs: 1_200 })
-    expect(outcomeOf('net', reported(), undefined)).toEqual({ ...of, verdict: 'inconclusive', healMs: undefined })
+    expect(localOutcomeOf('net', reported(), running)).toBeUndefined()
+    expect(localOutcomeOf('net', reported(over), running)).toEqual({ ...of, verdict: 'passed', healMs: 1_200 })
+    expect(localOutcomeOf('net', reported(), undefined)).toEqual({ ...of, verdict: 'inconclusive', healMs: undefined })
   })
 })

@@ -1,8 +1,8 @@
 // Collects the values of the metrics in api/metrics/testnet.ts for a testnet of this machine. Pure.
 import type { RunOutcome } from '../outside-metrics.ts'
-import { phaseOf } from '../run-phase.ts'
+import { experimentPhaseOf } from '../run-phase.ts'
 import { conditions, type Observation } from '../testnet/convergence.ts'
-import { followers, headGroups } from '../testnet/head-groups.ts'
+import { followers, forkedHeadGroups } from '../testnet/head-groups.ts'
 import type { SeenExperiment, SeenTestnet } from '../testnet/outside-view.ts'
 import type { ExperimentClaim } from './experiment-claim.ts'
 import type { StoredProgress } from './experiment-progress.ts'
@@ -24,7 +24,7 @@ export function seenTestnet(
     desired: joined.length,
     ready: joined.filter(({ state }) => state === 'ready').length,
     conditions: conditions(now, chain).map(({ name, holds }) => ({ type: name, holds })),
-    heads: headGroups(answered),
+    heads: forkedHeadGroups(answered),
     heights: followers(answered).map(({ head, finalized }) => ({ head: head.height, finalized: finalized.height })),
   }
 }
@@ -38,7 +38,8 @@ export function seenExperiment(
   if (!running) return undefined
   const own = progress?.pid === running.pid && progress.experiment === running.experiment ? progress : undefined
   if (own?.verdict) return undefined
-  const phase = own && own.phase in phaseOf ? phaseOf[own.phase as keyof typeof phaseOf] : 'Pending'
+  const phase =
+    own && own.phase in experimentPhaseOf ? experimentPhaseOf[own.phase as keyof typeof experimentPhaseOf] : 'Pending'
   return {
     namespace: LOCAL_NAMESPACE,
     testnet,
@@ -53,7 +54,7 @@ export function seenExperiment(
 export const runKey = ({ experiment, pid, startedAt }: StoredProgress): string => `${experiment} ${pid} ${startedAt}`
 
 /** The outcome of the run; undefined while it is running. It is inconclusive when its process died. */
-export function outcomeOf(
+export function localOutcomeOf(
   testnet: string,
   progress: StoredProgress,
   running: Pick<ExperimentClaim, 'pid'> | undefined,

@@ -66,7 +66,7 @@ const node = z.object({
 export type NodeRecord = z.infer<typeof node>
 
 /** Join times of the groups that have not joined yet, by name. */
-export const awaitedGroups = (nodes: readonly NodeRecord[]): ReadonlyMap<string, JoinTime> =>
+export const pendingJoins = (nodes: readonly NodeRecord[]): ReadonlyMap<string, JoinTime> =>
   new Map(nodes.flatMap(({ group, joins }) => (joins ? [[group, joins] as const] : [])))
 
 const record = z.object({

@@ -16,7 +16,7 @@ import { fromSystemError, LocalError } from './errors.ts'
 /** More folders than this are ignored. */
 export const MAX_TESTNETS = 1_024
 /** With retries, because a process that is just ending may still write a file. */
-export const removal = { recursive: true, force: true, maxRetries: 3, retryDelay: 50 } as const
+export const removalOptions = { recursive: true, force: true, maxRetries: 3, retryDelay: 50 } as const
 /** Larger state files are refused. */
 export const MAX_STATE_FILE_BYTES = 64 * 1024 * 1024
 
@@ -93,7 +93,7 @@ export function keepFromNowOn(folder: string): void {
 /** Removes the folder of a testnet of which no node was ever ready. False when it may contain a chain. */
 export function discardUnused(folder: string): boolean {
   if (!existsSync(unusedFile(folder))) return false
-  rmSync(folder, removal)
+  rmSync(folder, removalOptions)
   return true
 }
 

@@ -4,7 +4,7 @@ import type { TestnetCondition } from '../../api/conditions.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { MAX_LAG_BLOCKS } from '../../chaos/convergence.ts'
 import { plural, pluralIs } from '../../chaos/verdict/wording.ts'
-import { followers, type HeadStatus, headGroups } from './head-groups.ts'
+import { followers, forkedHeadGroups, type HeadStatus } from './head-groups.ts'
 
 /** The part of a node's status that conditions depend on. */
 export type StatusExcerpt = Pick<
@@ -190,7 +190,7 @@ function whyAlone(alone: readonly StatusExcerpt[], present: readonly StatusExcer
 /** All nodes follow one chain, and it grows. */
 function convergence(answers: NetworkAnswers, { blockIntervalMs }: ChainTerms, held: boolean): ConditionState {
   const { latest, earlier, maxLag, headAgeMs } = answers
-  const height = highest(latest, ({ head }) => head.height) ?? 0
+  const height = greatestOf(latest, ({ head }) => head.height) ?? 0
   const growing = { holds: true, code: 'OneHead', reason: `one head, height ${height}` }
   const agreed = oneChain(latest, maxLag)
   if (!agreed.holds) {
@@ -208,7 +208,7 @@ export function oneChain(answered: readonly HeadStatus[], maxLag: number): Condi
   if (answered.length === 0) return noAnswer([])
   const following = followers(answered)
   if (following.length === 0) return withoutStore(answered)
-  const groups = headGroups(following)
+  const groups = forkedHeadGroups(following)
   const heights = following.map(({ head }) => head.height)
   const [low, high] = [Math.min(...heights), Math.max(...heights)]
   if (groups.length > 1) {
@@ -226,16 +226,16 @@ export function hasGrown(
   answered: readonly Pick<StatusExcerpt, 'head'>[],
   earlier: readonly Pick<StatusExcerpt, 'head'>[],
 ): boolean {
-  const height = highest(answered, ({ head }) => head.height)
-  const before = highest(earlier, ({ head }) => head.height)
+  const height = greatestOf(answered, ({ head }) => head.height)
+  const before = greatestOf(earlier, ({ head }) => head.height)
   return before !== undefined && height !== undefined && height > before
 }
 
 /** Finality keeps up with the chain. */
 function finality({ latest }: NetworkAnswers, checkpointInterval: number, held: boolean): ConditionState {
   if (latest.length === 0) return noAnswer([])
-  const height = highest(latest, ({ finalized }) => finalized.height) ?? 0
-  const lag = (highest(latest, ({ head }) => head.height) ?? 0) - height
+  const height = greatestOf(latest, ({ finalized }) => finalized.height) ?? 0
+  const lag = (greatestOf(latest, ({ head }) => head.height) ?? 0) - height
   if (height === 0) return { holds: false, code: 'NothingFinalized', reason: 'nothing finalized yet' }
   const holds = lag <= FINALITY_CHECKPOINTS * checkpointInterval * (held ? LAG_SLACK : 1)
   return {
@@ -246,7 +246,7 @@ function finality({ latest }: NetworkAnswers, checkpointInterval: number, held: 
 }
 
 /** The greatest of the values; undefined when there are none. */
-export function highest<T>(list: readonly T[], of: (item: T) => number): number | undefined {
+export function greatestOf<T>(list: readonly T[], of: (item: T) => number): number | undefined {
   return list.length === 0 ? undefined : list.reduce((most, item) => Math.max(most, of(item)), Number.NEGATIVE_INFINITY)
 }
 

@@ -26,7 +26,7 @@ export const chainView = ({ name, head, recent }: HeadStatus): NodeChain => ({
  * The chains of the `followers`, the highest head first. Nodes that differ only at the tip are one group, because that is
  * normal in healthy networks.
  */
-export function headGroups(statuses: readonly HeadStatus[]): ForkedHeadGroup[] {
+export function forkedHeadGroups(statuses: readonly HeadStatus[]): ForkedHeadGroup[] {
   // Chains are compared once for each head, because thousands of nodes may share one.
   const byHead = Map.groupBy(followers(statuses), ({ head }) => head.hash)
   const views = [...byHead.values()].map(([first]) => chainView(first!))

@@ -2,7 +2,7 @@
 // Prometheus scrapes and judges every second here.
 import { setTimeout as delay } from 'node:timers/promises'
 import type { NodeStatus } from '../../api/observation.ts'
-import { headGroups } from '../../operator/testnet/head-groups.ts'
+import { forkedHeadGroups } from '../../operator/testnet/head-groups.ts'
 import { prometheusPrograms } from '../observability/debian-prometheus.ts'
 import { observeRun } from '../observability/observed-run.ts'
 import { type Bench, percentile, type Row } from './row.ts'
@@ -76,7 +76,7 @@ async function splitAt(urls: readonly string[]): Promise<number> {
     const statuses = await Promise.all(
       urls.map(async url => (await (await fetch(`${url}/status`)).json()) as NodeStatus),
     )
-    if (headGroups(statuses).length > 1) return Date.now()
+    if (forkedHeadGroups(statuses).length > 1) return Date.now()
   }
   return Number.NaN
 }

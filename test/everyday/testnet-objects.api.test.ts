@@ -5,7 +5,7 @@ import { parseResources } from '../../api/kinds.ts'
 import type { BuildInput } from '../../operator/kubernetes/build/input.ts'
 import { testnetObjects } from '../../operator/kubernetes/build/testnet-objects.ts'
 import { operatorConfigSchema } from '../../operator/kubernetes/config.ts'
-import { isSettled } from '../../operator/kubernetes/runtime/drift.ts'
+import { matchesIntent } from '../../operator/kubernetes/runtime/drift.ts'
 import { controlledBy } from '../../operator/kubernetes/runtime/owner.ts'
 import { resources, type StatefulSet } from '../../operator/kubernetes/runtime/resource.ts'
 import { expand } from '../../operator/testnet/expand.ts'
@@ -48,7 +48,7 @@ describe.skipIf(tier.missing !== undefined)('the objects of a testnet', () => {
   ])('of %s are accepted as they are, and need no second write', async (file, defaults) => {
     for (const { resource, object } of testnetObjects(inputOf(file, defaults))) {
       const stored = await space.writer.apply(resource, object, never)
-      const again = isSettled(stored, object)
+      const again = matchesIntent(stored, object)
       expect([object.metadata.name, again]).toEqual([object.metadata.name, true])
       const { metadata } = await space.writer.apply(resource, object, never)
       expect(metadata.resourceVersion, object.metadata.name).toBe(stored.metadata.resourceVersion)

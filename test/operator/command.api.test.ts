@@ -461,8 +461,8 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
       ['status', /net +running(.|\n)*● Ready/],
       ['nodes', /miners-1 .*● ready/],
     ] as const) {
-      const outcome = await inCluster(name, 'net')
-      expect(outcome).toMatchObject({
+      const ended = await inCluster(name, 'net')
+      expect(ended).toMatchObject({
         code: 0,
         stdout: expect.stringMatching(text),
         stderr: expect.stringMatching(/^the operator cannot be reached: /),

@@ -4,7 +4,7 @@ import { operatorMetrics } from '../../api/metrics/operator.ts'
 import { registerMetrics } from '../../foundation/metrics-registry.ts'
 import { type ApiError, isTerminal, TerminalError } from '../../operator/kubernetes/runtime/api-error.ts'
 import { Controller, type ReconcileResult } from '../../operator/kubernetes/runtime/controller.ts'
-import { isSettled, marked } from '../../operator/kubernetes/runtime/drift.ts'
+import { marked, matchesIntent } from '../../operator/kubernetes/runtime/drift.ts'
 import { EventRecorder } from '../../operator/kubernetes/runtime/events.ts'
 import { serveHealth } from '../../operator/kubernetes/runtime/health.ts'
 import { Informer } from '../../operator/kubernetes/runtime/informer.ts'
@@ -66,7 +66,7 @@ function copier(identity: string, { concurrency = 4 } = {}) {
         data: source.data ?? {},
       })
       const stored = copies.store.get(`${namespace}/copy-${name}`)
-      if (!stored || !isSettled(stored, wanted))
+      if (!stored || !matchesIntent(stored, wanted))
         await writer.apply(resources.configMaps, { ...wanted, apiVersion: 'v1', kind: 'ConfigMap' }, signal)
       return {}
     } finally {

@@ -7,7 +7,7 @@ import type { RunResult } from '../../chaos/runner/run.ts'
 import type { LocalTestnet } from '../../operator/local/testnets.ts'
 import { assertNoNamespace, readExperiment, refuse } from '../documents.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
-import { type ExperimentSite, type PlannedRun, placeOf, planRuns } from '../experiment-plan.ts'
+import { type ExperimentSite, experimentSiteOf, type PlannedRun, planRuns } from '../experiment-plan.ts'
 import { listenForInterrupts } from '../interrupts.ts'
 import { type CommandContext, withOwnTestnet } from '../own-testnet.ts'
 import { withPrograms } from '../programs.ts'
@@ -32,7 +32,7 @@ export async function runHere(
   const document = readExperiment(file)
   const experiment = document.value
   checkWithoutCluster(document)
-  const place = placeOf(options.on, experiment, terminal.env)
+  const place = experimentSiteOf(options.on, experiment, terminal.env)
   if (!runsClients(place.testnet.spec)) refuse(document, checkWithoutKernel(experiment))
   assertNoNamespace(experiment, place.testnet)
   if ('local' in place) assertRunning(place.local)

@@ -14,7 +14,7 @@ import { warn } from '../run-experiment.ts'
 import { applyExperiment, chooseExperiment, findExperiment, isOver } from '../source/cluster/chaos-experiments.ts'
 import { awaitAborted, followExperiment } from '../source/cluster/chaos-follow.ts'
 import type { Cluster } from '../source/cluster/connect.ts'
-import { chooseTestnet } from '../source/cluster/testnet-objects.ts'
+import { chooseClusterTestnet } from '../source/cluster/testnet-objects.ts'
 import type { Terminal } from '../terminal.ts'
 import { tellOutcome } from './chaos-outcome.ts'
 import { checkReports, type ReportOptions } from './chaos-reports.ts'
@@ -101,7 +101,7 @@ function assertFollowable(
 /** The testnet of the experiment. @throws UsageError when there is none, or it is invalid */
 async function siteOf({ spec }: ChaosExperiment, cluster: Cluster, signal: AbortSignal): Promise<ClusterSite> {
   const { testnet } = spec
-  const stored = await chooseTestnet(cluster, testnet, signal)
+  const stored = await chooseClusterTestnet(cluster, testnet, signal)
   const checked = checkStored(stored)
   if (!checked.valid)
     throw new UsageError(`testnet ${testnet} is invalid: ${checked.problems.join('; ')}`, 'fix it first')

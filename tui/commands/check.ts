@@ -26,8 +26,8 @@ export function addCheck(program: Command, terminal: Terminal, setExit: SetExit)
     .addOption(outputOption(['table', 'json', 'yaml']))
     .action((options: CheckOptions) => check(options, terminal, setExit))
   program.command(TRIAL, { hidden: true }).action(async () => {
-    const { preflight } = await import('../../chaos/agent/preflight.ts')
-    terminal.out(JSON.stringify(await preflight()))
+    const { tryPrimitives } = await import('../../chaos/agent/preflight.ts')
+    terminal.out(JSON.stringify(await tryPrimitives()))
   })
 }
 

@@ -91,9 +91,9 @@ async function find(
       fill: (archive, onProgress) => dumpLocal(testnet, archive, onProgress),
     }
   }
-  const { chooseTestnet: chooseStored } = await import('../source/cluster/testnet-objects.ts')
+  const { chooseClusterTestnet } = await import('../source/cluster/testnet-objects.ts')
   const { dumpCluster } = await import('../dump/cluster.ts')
-  const testnet = await chooseStored(cluster, name, signal)
+  const testnet = await chooseClusterTestnet(cluster, name, signal)
   return {
     name: testnet.metadata.name,
     place: `namespace ${cluster.namespace} of context ${cluster.context}`,

@@ -10,7 +10,7 @@ import { stateRoot, testnetFolder } from '../../operator/local/state-folder.ts'
 import { expand } from '../../operator/testnet/expand.ts'
 import { assertNoNamespace, readDocuments, readExperiment, readTestnetFile } from '../documents.ts'
 import { exitCode, type SetExit, UsageError } from '../exit-codes.ts'
-import { placeOf, planRuns } from '../experiment-plan.ts'
+import { experimentSiteOf, planRuns } from '../experiment-plan.ts'
 import { plan, type TestnetPreview } from '../model/plan.ts'
 import { encode, type Format, outputOption } from '../output.ts'
 import type { Cluster } from '../source/cluster/connect.ts'
@@ -72,7 +72,7 @@ function experimentPlan(
 ): void {
   const document = readExperiment(file, documents)
   const { metadata, spec } = document.value
-  const runs = planRuns(document, placeOf(on, document.value, terminal.env), Date.now())
+  const runs = planRuns(document, experimentSiteOf(on, document.value, terminal.env), Date.now())
   const all = {
     experiment: metadata.name,
     testnet: runs[0]?.plan.testnet,

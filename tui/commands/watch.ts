@@ -27,9 +27,9 @@ async function watch(
   terminal: Terminal,
 ): Promise<void> {
   if (isPlain(options, terminal)) {
-    const { followLines } = await import('../watch/plain-lines.ts')
+    const { printChanges } = await import('../watch/plain-lines.ts')
     const interrupts = listenForInterrupts()
-    await followLines({ testnet, feed, terminal, signal: interrupts.stop })
+    await printChanges({ testnet, feed, terminal, signal: interrupts.stop })
     return interrupts.release()
   }
   // Ink's React has a development build, which is slow and keeps every frame in memory.

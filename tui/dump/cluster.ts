@@ -8,7 +8,7 @@ import { clusterReport } from '../model/cluster-report.ts'
 import { clusterSource } from '../source/cluster/cluster-source.ts'
 import type { Cluster } from '../source/cluster/connect.ts'
 import { OPERATOR_LABEL, operatorServices } from '../source/cluster/operator-service.ts'
-import { podsOf, type TestnetPod } from '../source/cluster/pods.ts'
+import { listTestnetPods, type TestnetPod } from '../source/cluster/pods.ts'
 import { listAll } from '../source/cluster/testnet-objects.ts'
 import { fetchText, parsed } from '../source/cluster/text.ts'
 import type { Archive } from './archive.ts'
@@ -91,7 +91,7 @@ export async function dumpCluster(
   }
   await addOperator(cluster, archive, env, attempt, signal)
 
-  const pods = await attempt('nodes', () => podsOf(cluster, testnet, signal))
+  const pods = await attempt('nodes', () => listTestnetPods(cluster, testnet, signal))
   const all = (pods ?? []).map(each => ({ ...each, name: each.node, group: each.node.replace(/-\d+$/, '') }))
   const chosen = chooseNodes(all, MAX_NODES)
   if (chosen.length < all.length)

@@ -1,7 +1,7 @@
 // What stays in a cluster without an operator, and how to remove it.
 import { UsageError } from '../exit-codes.ts'
 import type { Cluster } from '../source/cluster/connect.ts'
-import { listTestnets } from '../source/cluster/testnet-objects.ts'
+import { listClusterTestnets } from '../source/cluster/testnet-objects.ts'
 import { shellLine } from './shell-line.ts'
 
 const definitions = ['testnets.trellis.dev', 'chaosexperiments.trellis.dev']
@@ -9,7 +9,7 @@ const definitions = ['testnets.trellis.dev', 'chaosexperiments.trellis.dev']
 /** @throws ApiError, ConnectionError */
 export async function remainingTestnets(cluster: Cluster, signal: AbortSignal): Promise<string> {
   try {
-    return remainingText((await listTestnets(cluster, undefined, signal)).length, cluster.context)
+    return remainingText((await listClusterTestnets(cluster, undefined, signal)).length, cluster.context)
   } catch (error) {
     // The cluster does not know Testnets.
     if (error instanceof UsageError) return 'nothing of Trellis stays'

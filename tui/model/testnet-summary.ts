@@ -2,7 +2,7 @@
 import type { TestnetRecord } from '../../operator/local/record.ts'
 import type { LocalState } from '../../operator/local/testnets.ts'
 import type { Observation } from '../../operator/testnet/convergence.ts'
-import { followers, headGroups } from '../../operator/testnet/head-groups.ts'
+import { followers, forkedHeadGroups } from '../../operator/testnet/head-groups.ts'
 
 export interface HeadSummary {
   readonly hash: string
@@ -63,7 +63,7 @@ export function summarize(
   const answered = [...(observation?.nodes.values() ?? [])].flatMap(status => status ?? [])
   const following = followers(answered)
   const heights = following.map(status => status.head.height)
-  const heads = headGroups(answered)
+  const heads = forkedHeadGroups(answered)
   return {
     name,
     namespace: '',

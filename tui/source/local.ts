@@ -5,7 +5,7 @@ import { joinsText } from '../../api/join-time.ts'
 import { downAdvice, upAdvice } from '../../operator/local/advice.ts'
 import { tailLog } from '../../operator/local/log-file.ts'
 import { followLogs } from '../../operator/local/log-follow.ts'
-import { awaitedGroups } from '../../operator/local/record.ts'
+import { pendingJoins } from '../../operator/local/record.ts'
 import { restartNode } from '../../operator/local/restart-node.ts'
 import { nodeLogFile, supervisorLog } from '../../operator/local/state-folder.ts'
 import { takeDown } from '../../operator/local/take-down.ts'
@@ -92,7 +92,7 @@ async function report(testnet: LocalTestnet): Promise<WithNotes<TestnetReport>> 
   const now = await observe(record)
   const value = {
     ...summarize(testnet, now, Date.now()),
-    conditions: conditions(now, record.chain, joinsText(awaitedGroups(record.nodes))),
+    conditions: conditions(now, record.chain, joinsText(pendingJoins(record.nodes))),
   }
   return { value, notes: nodeTroubles(name, nodeRows(record.nodes, now.nodes)) }
 }

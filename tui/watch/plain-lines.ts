@@ -1,7 +1,7 @@
 // `trellis watch` as plain lines: one when something changed, and one every few seconds when only the height did.
 import type { Terminal } from '../terminal.ts'
 import type { Feed, OnFeed } from './feed/feed.ts'
-import { keyOf } from './model/picture.ts'
+import { testnetKeyOf } from './model/picture.ts'
 import { type DashboardState, initialState, update } from './model/state.ts'
 import { stateLine } from './views/state-line.ts'
 
@@ -16,7 +16,7 @@ export interface LinesOptions {
 }
 
 /** Resolves with the signal. */
-export async function followLines({ testnet, feed, terminal, signal }: LinesOptions): Promise<void> {
+export async function printChanges({ testnet, feed, terminal, signal }: LinesOptions): Promise<void> {
   let state: DashboardState = initialState('', true, testnet)
   const written = new Map<string, { readonly key: string; readonly at: number }>()
   const print = (id: string, { key, text }: { key: string; text: string }): void => {
@@ -31,7 +31,7 @@ export async function followLines({ testnet, feed, terminal, signal }: LinesOpti
     if (event.kind === 'testnet') print('testnet', stateLine(event.picture, state.sides))
     if (event.kind === 'lost') print('testnet', { key: `lost ${event.reason}`, text: event.reason })
     if (event.kind === 'testnets' && testnet === undefined) {
-      for (const report of event.reports) print(keyOf(report), stateLine({ report, experiments: [] }, []))
+      for (const report of event.reports) print(testnetKeyOf(report), stateLine({ report, experiments: [] }, []))
       if (event.reports.length === 0) print('', { key: event.note, text: event.note })
     }
     if (event.kind === 'node-event') {

@@ -75,7 +75,7 @@ export async function startInCluster(cluster: Cluster, testnet: string, file: st
 }
 
 /** Aborts the experiment. Returns a sentence about it. @throws ApiError */
-export async function abortInCluster(cluster: Cluster, name: string): Promise<string> {
+export async function requestAbort(cluster: Cluster, name: string): Promise<string> {
   const { findExperiment, setAbort } = await import('../source/cluster/chaos-experiments.ts')
   const signal = AbortSignal.timeout(STARTED_WITHIN_MS)
   const found = await findExperiment(cluster, name, signal)

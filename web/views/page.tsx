@@ -1,7 +1,7 @@
 // The whole page: header, key figures and cards.
 import { useState } from 'preact/hooks'
 import type { TestnetPicture } from '../../tui/watch/model/picture.ts'
-import { type DashboardState, nameOf, topOf } from '../../tui/watch/model/state.ts'
+import { type DashboardState, testnetNameOf, topOf } from '../../tui/watch/model/state.ts'
 import { faultsInForce } from '../model/chains.ts'
 import type { PageState, PageStore } from '../store.ts'
 import { BlocksCard } from './blocks.tsx'
@@ -24,7 +24,7 @@ export function TestnetPage({ store, state }: { store: PageStore; state: PageSta
       <header class="top">
         <img src="/icon.svg" alt="Trellis" width={36} height={36} />
         <div>
-          <h1>{nameOf(topOf(dashboard).testnet)}</h1>
+          <h1>{testnetNameOf(topOf(dashboard).testnet)}</h1>
           <p class="note">on {place}</p>
         </div>
         <p id="summary" role="status" class={`badge ${tone}`}>

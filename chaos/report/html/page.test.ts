@@ -10,7 +10,7 @@ import { delaySpreads } from './delays.ts'
 import { MAX_ROWS, rowNames } from './heads-chart.ts'
 import { verdictHtml } from './page.ts'
 import { connectionsAcross } from './peers.ts'
-import { MAX_TIMELINE, timelineOf } from './timeline.ts'
+import { MAX_TIMELINE, momentsOf } from './timeline.ts'
 
 type Change = (run: RunRecord) => void
 const changed = (change: Change = () => {}): RunRecord => {
@@ -187,7 +187,7 @@ test('groups rows by side and bounds rows and timeline', () => {
   })
   const rows = rowNames(observe(crowd))
   expect(new Set(rows).size).toBe(MAX_ROWS)
-  const timeline = timelineOf(observe(crowd), judge(crowd))
+  const timeline = momentsOf(observe(crowd), judge(crowd))
   expect(timeline).toHaveLength(MAX_TIMELINE)
   expect(timeline.at(-1)!.what).toMatch(/^and \d+ more$/)
   expect(timeline.map(({ at }) => at)).toEqual(timeline.map(({ at }) => at).sort((a, b) => a - b))

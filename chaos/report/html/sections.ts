@@ -12,7 +12,7 @@ import { branchKey, lineKey } from './key.ts'
 import { heightsChart, peersChart } from './line-charts.ts'
 import { element, escaped, textElement } from './markup.ts'
 import { connectionsAcross, peersPerNode } from './peers.ts'
-import { timelineOf } from './timeline.ts'
+import { momentsOf } from './timeline.ts'
 
 export const section = (title: string, ...children: readonly string[]): string =>
   element('section', {}, `${textElement('h2', {}, title)}\n`, children.join('\n'))
@@ -109,7 +109,7 @@ export const timelineSection = (observations: Observations, verdict: Verdict, ax
       element(
         'tbody',
         {},
-        ...timelineOf(observations, verdict).map(({ at, what }) =>
+        ...momentsOf(observations, verdict).map(({ at, what }) =>
           element(
             'tr',
             {},

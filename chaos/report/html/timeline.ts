@@ -20,7 +20,7 @@ const phases: Readonly<Record<string, string>> = {
 }
 
 /** In order of time, at most MAX_TIMELINE. */
-export function timelineOf(observations: Observations, verdict: Verdict): Moment[] {
+export function momentsOf(observations: Observations, verdict: Verdict): Moment[] {
   const { record, faults } = observations
   const moments: Moment[] = record.phases.map(({ phase, at }) => ({ at, what: phases[phase] ?? phase }))
   for (const { fault, injectedAt, liftedAt, endedAt, targets, failures, hits } of record.windows) {

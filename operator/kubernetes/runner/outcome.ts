@@ -6,7 +6,7 @@ import type { ExperimentPhase, ExperimentStatus } from '../../../api/status.ts'
 import type { Finding, Verdict } from '../../../api/verdict.ts'
 import { attackFiguresOf } from '../../../chaos/report/attack-figures.ts'
 import type { RunProgress } from '../../../chaos/runner/progress.ts'
-import { phaseOf } from '../../run-phase.ts'
+import { experimentPhaseOf } from '../../run-phase.ts'
 
 /** The runner's fields of the status (api/status.ts). */
 export type RunnerStatus = Pick<
@@ -44,7 +44,7 @@ export function statusWhile(
 ): RunnerStatus {
   const { phase, message, faults } = progress
   return {
-    phase: phaseOf[phase],
+    phase: experimentPhaseOf[phase],
     reason: reasons[phase],
     message: message === '' ? 'judging the record' : `waiting for ${message}`,
     ...(startedAt !== undefined && { startedAt: time(startedAt) }),

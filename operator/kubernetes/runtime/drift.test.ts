@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { covers, digest, isSettled, marked } from './drift.ts'
+import { covers, digest, marked, matchesIntent } from './drift.ts'
 import type { ConfigMap } from './resource.ts'
 
 describe('drift', () => {
@@ -26,7 +26,7 @@ describe('drift', () => {
     const base = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'x', namespace: 'y' } }
     const before: ConfigMap = marked({ ...base, data: { a: '1', b: '2' } })
     const after: ConfigMap = marked({ ...base, data: { a: '1' } })
-    expect([isSettled(before, before), isSettled(before, after), covers(before.data, after.data)]).toEqual([
+    expect([matchesIntent(before, before), matchesIntent(before, after), covers(before.data, after.data)]).toEqual([
       true,
       false,
       true,

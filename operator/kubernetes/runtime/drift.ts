@@ -15,7 +15,7 @@ export function marked<T extends KubeObject>(intent: T): T {
 /**
  * True only when applying the marked intent would change nothing. May be false by mistake, which costs one needless write.
  */
-export function isSettled(stored: KubeObject, intent: KubeObject): boolean {
+export function matchesIntent(stored: KubeObject, intent: KubeObject): boolean {
   const mark = intent.metadata.annotations?.[INTENT_ANNOTATION]
   return mark !== undefined && stored.metadata.annotations?.[INTENT_ANNOTATION] === mark && covers(stored, intent)
 }

@@ -2,7 +2,7 @@
 import { GROUP_LABEL, testnetObject } from '../build/names.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import { ApiError, isConflict, NotLeaderError } from '../runtime/api-error.ts'
-import { isSettled } from '../runtime/drift.ts'
+import { matchesIntent } from '../runtime/drift.ts'
 import { type ApiResource, type KubeObject, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
 import type { TestnetPlan, TestnetWorld } from './world.ts'
@@ -84,7 +84,7 @@ export async function applyPlan(
             ? await writer.create(resource as ApiResource<KubeObject>, object, signal)
             : await writer.apply(resource as ApiResource<KubeObject>, object, signal)
         memory.wrote(resource, stored)
-        if (isSettled(stored, object)) taken.push(wanted)
+        if (matchesIntent(stored, object)) taken.push(wanted)
         else altered.push(wanted)
         continue
       }

@@ -1,5 +1,5 @@
 // Whether the chain is healthy enough for the next step of a rollout.
-import { hasGrown, highest, listed, oneChain } from '../../testnet/convergence.ts'
+import { greatestOf, hasGrown, listed, oneChain } from '../../testnet/convergence.ts'
 import type { PollAnswers } from './answers.ts'
 import type { ChainHealth } from './rollout.ts'
 
@@ -7,7 +7,7 @@ import type { ChainHealth } from './rollout.ts'
 export function chainHealth(answers: PollAnswers, blockIntervalMs: number): ChainHealth {
   const { asked, latest, earlier, silent, maxLag, earlierAt, headAgeMs } = answers
   const agreed = oneChain(latest, maxLag)
-  const height = highest(latest, ({ head }) => head.height) ?? 0
+  const height = greatestOf(latest, ({ head }) => head.height) ?? 0
   const split = !asked
     ? 'the nodes to be polled'
     : silent.length > 0

@@ -2,7 +2,7 @@
 // Objects with another owner are left alone, and StatefulSets that would read them wait.
 import { GROUP_LABEL, groupObject } from '../build/names.ts'
 import { type WantedObject, withPartition } from '../build/testnet-objects.ts'
-import { isSettled } from '../runtime/drift.ts'
+import { matchesIntent } from '../runtime/drift.ts'
 import { isForeign } from '../runtime/owner.ts'
 import { type ApiResource, type KubeObject, resources, type StatefulSet } from '../runtime/resource.ts'
 import type { Blueprint } from './blueprint.ts'
@@ -50,7 +50,7 @@ export function planChanges(
     const final = isSet ? withPartition(wanted, partitionOf.get(name) ?? 0) : wanted
     const stored = world.stored.get(keyOf(final.resource, final.object))
     if (outdated.some(set => set === stored)) return []
-    if (!stored || !isSettled(stored, final.object)) return [final]
+    if (!stored || !matchesIntent(stored, final.object)) return [final]
     return isSet && isRetryDue(stored, world, now) ? [withRetry(final, now)] : []
   })
   const wantedKeys = new Set(objects.map(({ resource, object }) => keyOf(resource, object)))

@@ -1,7 +1,7 @@
 // Groups that join later (spec.groups[].joins) and have not yet. A group has joined when its StatefulSet is stored; nothing
 // else records it. Pure.
 import { hasCome, type JoinTime, joinTimeOf } from '../../../api/join-time.ts'
-import { highest } from '../../testnet/convergence.ts'
+import { greatestOf } from '../../testnet/convergence.ts'
 import { groupObject } from '../build/names.ts'
 import { madeAt } from './pods.ts'
 import type { TestnetWorld } from './world.ts'
@@ -14,7 +14,7 @@ export function awaitedGroups(
   const { metadata, spec } = testnet
   const stored = new Set(statefulSets.map(set => set.metadata.name))
   const answered = [...rounds.latest.values()].flatMap(({ status }) => status ?? [])
-  const height = highest(answered, ({ head }) => head.height)
+  const height = greatestOf(answered, ({ head }) => head.height)
   return new Map(
     spec.groups.flatMap(({ name, joins }) => {
       if (!joins || stored.has(groupObject(metadata.name, name))) return []

@@ -1,7 +1,7 @@
 // The view of a node, from the state of its pod and from its own status.
 import { type JoinTime, joinText } from '../../../api/join-time.ts'
 import type { HeadView, NodeView, NodeViewState } from '../../../api/read-api.ts'
-import { headGroups } from '../../testnet/head-groups.ts'
+import { forkedHeadGroups } from '../../testnet/head-groups.ts'
 import { reportedView } from '../../testnet/reported-view.ts'
 import type { NodeSpec } from '../../testnet/spec.ts'
 import { podName, ports } from '../build/names.ts'
@@ -78,5 +78,5 @@ function reasonOf(state: NodeViewState, finding: PodProblem | undefined, answer:
 
 /** Nodes by the chain they follow, the highest head first. */
 export function headViews({ rounds }: Pick<TestnetWorld, 'rounds'>): HeadView[] {
-  return headGroups([...rounds.latest.values()].flatMap(({ status }) => status ?? []))
+  return forkedHeadGroups([...rounds.latest.values()].flatMap(({ status }) => status ?? []))
 }

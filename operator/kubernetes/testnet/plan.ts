@@ -1,5 +1,5 @@
 // Plans the writes for a Testnet. Pure: the same world gives the same plan, and after its writes the next plan is empty.
-import { type Condition, testnetConditions as conditionTypes } from '../../../api/conditions.ts'
+import { type Condition, testnetConditions } from '../../../api/conditions.ts'
 import { joinsText } from '../../../api/join-time.ts'
 import type { HeadView, NodeView } from '../../../api/read-api.ts'
 import type { TestnetStatus } from '../../../api/status.ts'
@@ -15,7 +15,7 @@ import { headViews, nodeViews } from './node-views.ts'
 import { afterGenesis, transitions } from './notices.ts'
 import { type Rollout, rollOut } from './rollout.ts'
 import { testnetStatus, worthWriting } from './status.ts'
-import { testnetConditions, withConditions } from './testnet-conditions.ts'
+import { assessConditions, withConditions } from './testnet-conditions.ts'
 import type { StoredTestnet, TestnetPlan, TestnetWorld, ValidTestnet } from './world.ts'
 
 /** Reconciliation interval while the testnet is not provisioned, because causes and timeouts depend on the clock. */
@@ -106,7 +106,7 @@ export function invalidPlan(
     now,
   )
   // The other conditions stay as they were.
-  const conditions = conditionTypes.flatMap(
+  const conditions = testnetConditions.flatMap(
     type =>
       said.find(condition => condition.type === type) ?? before?.conditions?.find(known => known.type === type) ?? [],
   )
@@ -139,7 +139,7 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
   const desired = seen.groups.reduce((total, { replicas }) => total + replicas, 0)
   const { joinedAfterGenesis } = blueprint.expanded
   const remarks = [joinedAfterGenesis.length === 0 ? '' : afterGenesis(joinedAfterGenesis), joinsText(seen.awaited)]
-  return testnetConditions({
+  return assessConditions({
     provision: {
       hold: holdOf(world, blueprint),
       suspended: spec.suspend,

@@ -2,8 +2,8 @@
 
 import type { NodeStatus } from '../../../api/observation.ts'
 import { MAX_LISTED_HEADS, type TestnetStatus } from '../../../api/status.ts'
-import { highest } from '../../testnet/convergence.ts'
-import { followers, headGroups } from '../../testnet/head-groups.ts'
+import { greatestOf } from '../../testnet/convergence.ts'
+import { followers, forkedHeadGroups } from '../../testnet/head-groups.ts'
 import { digest } from '../runtime/drift.ts'
 
 /** Least time between two writes that change only heights. */
@@ -45,12 +45,12 @@ const chainOf = ({ height, finalizedHeight, heads, headCount }: TestnetStatus): 
 
 /** Without answers it has no heights. */
 function chainStatus(answered: readonly NodeStatus[]): ChainStatus {
-  const heads = headGroups(answered)
+  const heads = forkedHeadGroups(answered)
   const heights = followers(answered).map(({ head }) => head.height)
   return {
     ...(heights.length > 0 && {
-      height: { min: -(highest(heights, height => -height) ?? 0), max: highest(heights, height => height) ?? 0 },
-      finalizedHeight: highest(answered, ({ finalized }) => finalized.height) ?? 0,
+      height: { min: -(greatestOf(heights, height => -height) ?? 0), max: greatestOf(heights, height => height) ?? 0 },
+      finalizedHeight: greatestOf(answered, ({ finalized }) => finalized.height) ?? 0,
     }),
     // The largest first, because the list is cut.
     heads: heads

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { NodeStatus } from '../../../api/observation.ts'
 import { answersOf } from './answers.ts'
-import { type ConditionInput, type Provision, provisioned, testnetConditions } from './testnet-conditions.ts'
+import { assessConditions, type ConditionInput, type Provision, provisioned } from './testnet-conditions.ts'
 import type { NodeAnswer } from './world.ts'
 
 const NOW = Date.parse('2026-06-01T12:00:00Z')
@@ -68,7 +68,7 @@ function judge(latest: NodeFacts[], earlier: NodeFacts[], was?: 'True' | 'False'
     generation: 3,
     now: NOW,
   }
-  return testnetConditions(input)
+  return assessConditions(input)
 }
 const short = (conditions: ReturnType<typeof judge>) =>
   Object.fromEntries(conditions.map(({ type, status, reason }) => [type, status === 'True' ? true : reason]))

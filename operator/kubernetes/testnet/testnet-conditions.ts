@@ -92,7 +92,7 @@ export interface ConditionInput {
 }
 
 /** All of them, in the order in which a network comes up. `Ready` repeats the first that does not hold. */
-export function testnetConditions(input: ConditionInput): Condition[] {
+export function assessConditions(input: ConditionInput): Condition[] {
   const { provision, answers, terms, previous, generation, now } = input
   const before = (type: TestnetCondition) => previous.find(condition => condition.type === type)
   const network = networkConditions(answers, terms, type => before(type)?.status === 'True')

@@ -10,10 +10,10 @@ import type { TestnetFile } from '../../documents.ts'
 import { InterruptedError, UsageError } from '../../exit-codes.ts'
 import { conditionRows } from '../../model/cluster-report.ts'
 import type { Cluster } from './connect.ts'
-import { assertInstalled, findTestnet } from './testnet-objects.ts'
+import { assertInstalled, findClusterTestnet } from './testnet-objects.ts'
 
 /** The field manager of everything that this command applies. */
-export const FIELD_MANAGER = 'trellis-cli'
+export const COMMAND_FIELD_MANAGER = 'trellis-cli'
 const LOOK_EVERY_MS = 500
 /** After this long without a status the progress line asks whether an operator runs. */
 const QUIET_MS = 10_000
@@ -32,7 +32,7 @@ export async function applyTestnet(
   readonly applied: ApplyResult
 }> {
   await assertNamespace(cluster, signal)
-  const before = await findTestnet(cluster, metadata.name, signal)
+  const before = await findClusterTestnet(cluster, metadata.name, signal)
   if (before?.metadata.deletionTimestamp)
     throw new UsageError(
       `testnet ${metadata.name} ${cluster.place} is being deleted with its data`,
@@ -42,7 +42,7 @@ export async function applyTestnet(
     method: 'PATCH',
     path: objectPath(testnets, { namespace: cluster.namespace, name: metadata.name }),
     query: {
-      fieldManager: FIELD_MANAGER,
+      fieldManager: COMMAND_FIELD_MANAGER,
       fieldValidation: 'Strict',
       force: String(force),
       dryRun: dryRun ? 'All' : undefined,
@@ -97,7 +97,7 @@ export async function waitReady(
 async function look(cluster: Cluster, name: string, signal: AbortSignal): Promise<StoredTestnet | 'gone' | undefined> {
   if (signal.aborted) return undefined
   try {
-    return (await findTestnet(cluster, name, signal)) ?? 'gone'
+    return (await findClusterTestnet(cluster, name, signal)) ?? 'gone'
   } catch (error) {
     // A restart of the server does not end the wait; the timeout does.
     if (signal.aborted || error instanceof ConnectionError || (error instanceof ApiError && error.status >= 500))

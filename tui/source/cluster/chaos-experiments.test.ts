@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { StoredExperiment } from '../../../operator/kubernetes/chaos/stored-experiment.ts'
 import { ApiError } from '../../../operator/kubernetes/runtime/api-error.ts'
-import { experimentOn } from './chaos-experiments.ts'
+import { runningExperimentOn } from './chaos-experiments.ts'
 import type { Cluster } from './connect.ts'
 
 const plan = { seed: 's', endsBy: '2026-05-01T12:00:00Z', faults: [] }
@@ -11,7 +11,7 @@ const experiment = (testnet: string, status: StoredExperiment['status']): Stored
   ...(status && { status }),
 })
 const on = (page: () => Promise<{ items: StoredExperiment[] }>) =>
-  experimentOn(
+  runningExperimentOn(
     { api: { page } } as unknown as Cluster,
     { metadata: { name: 'net', namespace: 'lab' } },
     new AbortController().signal,

@@ -13,7 +13,7 @@ import type { StoredTestnet } from '../../../operator/kubernetes/testnet/world.t
 import type { ExperimentFile } from '../../documents.ts'
 import { UsageError } from '../../exit-codes.ts'
 import { clusterRow, type ExperimentRow } from '../../model/experiment-rows.ts'
-import { FIELD_MANAGER } from './bring-up.ts'
+import { COMMAND_FIELD_MANAGER } from './bring-up.ts'
 import type { Cluster } from './connect.ts'
 import { assertInstalled, listAll } from './testnet-objects.ts'
 
@@ -38,7 +38,7 @@ export async function listExperiments(
 }
 
 /** Name of the experiment that runs on the testnet; undefined when there is none, or this user may not list them. */
-export async function experimentOn(
+export async function runningExperimentOn(
   cluster: Cluster,
   { metadata: { name, namespace } }: StoredTestnet,
   signal: AbortSignal,
@@ -137,7 +137,7 @@ export async function applyExperiment(
   const experiment = (await cluster.api.send({
     method: 'PATCH',
     path: objectPath(experiments, { namespace: cluster.namespace, name }),
-    query: { fieldManager: FIELD_MANAGER, fieldValidation: 'Strict', force: 'false' },
+    query: { fieldManager: COMMAND_FIELD_MANAGER, fieldValidation: 'Strict', force: 'false' },
     contentType: 'application/apply-patch+yaml',
     body: {
       apiVersion: API_VERSION,
@@ -160,7 +160,7 @@ export async function setAbort(
     await api.send({
       method: 'PATCH',
       path: objectPath(experiments, { name, namespace }),
-      query: { fieldManager: FIELD_MANAGER },
+      query: { fieldManager: COMMAND_FIELD_MANAGER },
       contentType: 'application/merge-patch+json',
       // The server refuses when another experiment has taken the name.
       body: { metadata: { uid }, spec: { abort: true } },

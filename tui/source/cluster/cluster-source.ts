@@ -7,14 +7,14 @@ import { UsageError } from '../../exit-codes.ts'
 import { clusterReport } from '../../model/cluster-report.ts'
 import { podRows } from '../../model/node-rows.ts'
 import type { TestnetSource } from '../source.ts'
-import { experimentOn } from './chaos-experiments.ts'
+import { runningExperimentOn } from './chaos-experiments.ts'
 import type { Cluster } from './connect.ts'
 import { nodesFromPods } from './nodes-from-pods.ts'
 import { podLogs } from './pod-logs.ts'
-import { podsOf } from './pods.ts'
+import { listTestnetPods } from './pods.ts'
 import { OperatorSilent, ReadApiClient } from './read-api.ts'
 import { DOWN_TIMEOUT_MS, takeDownTestnet } from './take-down.ts'
-import { chooseTestnet, findTestnet, listTestnets } from './testnet-objects.ts'
+import { chooseClusterTestnet, findClusterTestnet, listClusterTestnets } from './testnet-objects.ts'
 
 export function clusterSource(
   cluster: Cluster,
@@ -27,8 +27,8 @@ export function clusterSource(
     reports: async name => {
       const found =
         name === undefined
-          ? await listTestnets(cluster, allNamespaces ? undefined : cluster.namespace, signal)
-          : [await chooseTestnet(cluster, name, signal)]
+          ? await listClusterTestnets(cluster, allNamespaces ? undefined : cluster.namespace, signal)
+          : [await chooseClusterTestnet(cluster, name, signal)]
       const [only, ...others] = found
       const place = allNamespaces ? `in the cluster of context ${cluster.context}` : cluster.place
       if (!only) return { value: [], notes: [`no testnet runs ${place}; start one with ${cluster.command('up FILE')}`] }
@@ -47,7 +47,7 @@ export function clusterSource(
       }
     },
     nodes: async name => {
-      const testnet = await chooseTestnet(cluster, name, signal)
+      const testnet = await chooseClusterTestnet(cluster, name, signal)
       try {
         return { value: podRows(await operator.nodes(testnet.metadata, signal)), notes: [] }
       } catch (error) {
@@ -66,7 +66,7 @@ export function clusterSource(
           '--keep-data is for testnets on this machine',
           'in a cluster set `suspend: true` in the Testnet: its pods are deleted and its data is kept',
         )
-      const testnet = await chooseTestnet(cluster, name, stop)
+      const testnet = await chooseClusterTestnet(cluster, name, stop)
       await takeDownTestnet(cluster, testnet, timeoutMs, onProgress, stop)
       return `${testnet.metadata.name} is down`
     },
@@ -78,7 +78,7 @@ export function clusterSource(
         )
       const { testnet, node } = await chooseNode(cluster, first, second, stop)
       const { name } = testnet.metadata
-      const pods = await podsOf(cluster, testnet, stop)
+      const pods = await listTestnetPods(cluster, testnet, stop)
       const found = pods.find(each => each.node === node)
       if (!found) {
         const nearest = nearestOf(
@@ -90,7 +90,7 @@ export function clusterSource(
           nearest ? `did you mean ${nearest}?` : `${cluster.command(`nodes ${name}`)} lists them`,
         )
       }
-      const experiment = force ? undefined : await experimentOn(cluster, testnet, stop)
+      const experiment = force ? undefined : await runningExperimentOn(cluster, testnet, stop)
       if (experiment !== undefined)
         throw new UsageError(
           `experiment ${experiment} runs on testnet ${name}, and a restart would invalidate its result`,
@@ -140,12 +140,12 @@ async function chooseNode(
   second: string | undefined,
   signal: AbortSignal,
 ): Promise<{ testnet: StoredTestnet; node: string | undefined }> {
-  if (first !== undefined && second === undefined && !(await findTestnet(cluster, first, signal))) {
-    const [only, ...others] = await listTestnets(cluster, cluster.namespace, signal)
+  if (first !== undefined && second === undefined && !(await findClusterTestnet(cluster, first, signal))) {
+    const [only, ...others] = await listClusterTestnets(cluster, cluster.namespace, signal)
     if (only && others.length === 0) {
-      const pods = await podsOf(cluster, only, signal)
+      const pods = await listTestnetPods(cluster, only, signal)
       if (pods.some(({ node }) => node === first)) return { testnet: only, node: first }
     }
   }
-  return { testnet: await chooseTestnet(cluster, first, signal), node: second }
+  return { testnet: await chooseClusterTestnet(cluster, first, signal), node: second }
 }

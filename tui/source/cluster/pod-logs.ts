@@ -7,7 +7,7 @@ import type { StoredTestnet } from '../../../operator/kubernetes/testnet/world.t
 import { UsageError } from '../../exit-codes.ts'
 import type { OnLine } from '../source.ts'
 import type { Cluster } from './connect.ts'
-import { podsOf, type TestnetPod } from './pods.ts'
+import { listTestnetPods, type TestnetPod } from './pods.ts'
 import { fetchText, followLines, parsed } from './text.ts'
 
 /** Pods followed at a time: each keeps a connection. */
@@ -49,7 +49,7 @@ async function chosenPods(
   node: string | undefined,
   signal: AbortSignal,
 ): Promise<TestnetPod[]> {
-  const pods = await podsOf(cluster, testnet, signal)
+  const pods = await listTestnetPods(cluster, testnet, signal)
   if (node === undefined) return pods
   const chosen = pods.filter(each => each.node === node)
   if (chosen.length > 0) return chosen
@@ -109,7 +109,7 @@ async function followAll(
   const stop = AbortSignal.any([signal, failure.signal])
   let tailLines: number | undefined = tail
   while (!stop.aborted) {
-    const pods = await podsOf(cluster, testnet, stop).catch(ignoreDisconnect(stop))
+    const pods = await listTestnetPods(cluster, testnet, stop).catch(ignoreDisconnect(stop))
     for (const each of pods ?? []) {
       const { uid = '' } = each.pod.metadata
       if ((node !== undefined && each.node !== node) || followed.has(uid) || followed.size >= MAX_FOLLOWED_PODS)

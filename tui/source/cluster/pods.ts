@@ -11,7 +11,7 @@ export interface TestnetPod {
   readonly pod: Pod
 }
 
-export async function podsOf(
+export async function listTestnetPods(
   cluster: Cluster,
   { metadata, spec }: StoredTestnet,
   signal: AbortSignal,

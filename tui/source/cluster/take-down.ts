@@ -7,8 +7,8 @@ import type { StoredTestnet } from '../../../operator/kubernetes/testnet/world.t
 import { listed } from '../../../operator/testnet/convergence.ts'
 import { InterruptedError, UsageError } from '../../exit-codes.ts'
 import type { Cluster } from './connect.ts'
-import { podsOf } from './pods.ts'
-import { findTestnet } from './testnet-objects.ts'
+import { listTestnetPods } from './pods.ts'
+import { findClusterTestnet } from './testnet-objects.ts'
 
 export const DOWN_TIMEOUT_MS = 120_000
 const LOOK_EVERY_MS = 500
@@ -72,8 +72,8 @@ async function look(
   try {
     // After Ctrl-C one more look, with its own deadline, finds what remains.
     const last = signal.aborted ? AbortSignal.timeout(2_000) : signal
-    const found = await findTestnet(cluster, testnet.metadata.name, last)
-    const pods = await podsOf(cluster, testnet, last)
+    const found = await findClusterTestnet(cluster, testnet.metadata.name, last)
+    const pods = await listTestnetPods(cluster, testnet, last)
     const ours = pods.filter(({ pod }) => !found || found.metadata.uid === testnet.metadata.uid || isTerminating(pod))
     return { object: found?.metadata.uid === testnet.metadata.uid, pods: ours.map(({ node }) => node) }
   } catch (error) {

@@ -35,7 +35,7 @@ export async function listAll<T extends KubeObject>(
 }
 
 /** @throws UsageError when the cluster does not know Testnets */
-export async function listTestnets(
+export async function listClusterTestnets(
   cluster: Cluster,
   namespace: string | undefined,
   signal: AbortSignal,
@@ -49,16 +49,16 @@ export async function listTestnets(
 }
 
 /** The named Testnet, or the only one of the namespace. @throws UsageError */
-export async function chooseTestnet(
+export async function chooseClusterTestnet(
   cluster: Cluster,
   name: string | undefined,
   signal: AbortSignal,
 ): Promise<StoredTestnet> {
   if (name !== undefined) {
-    const found = await findTestnet(cluster, name, signal)
+    const found = await findClusterTestnet(cluster, name, signal)
     if (found) return found
   }
-  const all = await listTestnets(cluster, cluster.namespace, signal)
+  const all = await listClusterTestnets(cluster, cluster.namespace, signal)
   const names = all.map(({ metadata }) => metadata.name)
   if (name !== undefined) {
     const nearest = nearestOf(name, names)
@@ -80,7 +80,7 @@ export async function chooseTestnet(
 }
 
 /** Undefined when there is none of that name. @throws UsageError when the cluster does not know Testnets */
-export async function findTestnet(
+export async function findClusterTestnet(
   cluster: Cluster,
   name: string,
   signal: AbortSignal,

@@ -6,10 +6,10 @@ import { clusterRow, inOrder } from '../../model/experiment-rows.ts'
 import type { Cluster } from '../../source/cluster/connect.ts'
 import { podLogs } from '../../source/cluster/pod-logs.ts'
 import { ReadApiClient } from '../../source/cluster/read-api.ts'
-import { chooseTestnet } from '../../source/cluster/testnet-objects.ts'
+import { chooseClusterTestnet } from '../../source/cluster/testnet-objects.ts'
 import { WatchedObjects } from '../../source/cluster/watched-objects.ts'
 import type { Focus } from '../model/picture.ts'
-import { nameOf } from '../model/state.ts'
+import { testnetNameOf } from '../model/state.ts'
 import { ClusterTestnet } from './cluster-testnet.ts'
 import { type Feed, type OnFeed, repeat } from './feed.ts'
 
@@ -60,7 +60,7 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
 
   /** `reason`: why the API server does not answer. */
   function emitSession({ key, testnet }: Session, reason: string | undefined, at: number): void {
-    const name = { namespace: cluster.namespace, name: nameOf(key) }
+    const name = { namespace: cluster.namespace, name: testnetNameOf(key) }
     const object = stored.get(name)
     const isGone = stored.known && reason === undefined && object === undefined
     const lost = isGone ? `there is no testnet ${name.name} ${cluster.place}` : testnet.lost
@@ -86,7 +86,7 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
           const ended = new AbortController()
           const signal = AbortSignal.any([closed.signal, ended.signal])
           const { namespace } = cluster
-          const name = nameOf(next.testnet)
+          const name = testnetNameOf(next.testnet)
           const testnet = new ClusterTestnet({ cluster, operator, namespace, name, signal, emit, onChange: change })
           session = { key: next.testnet, testnet, ended }
         }
@@ -97,7 +97,7 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
         followNode(
           cluster,
           operator,
-          nameOf(next.testnet),
+          testnetNameOf(next.testnet),
           next.node,
           emit,
           AbortSignal.any([closed.signal, detail.signal]),
@@ -132,7 +132,7 @@ function followNode(
   let log: readonly string[] = []
   const readLog = async (): Promise<void> => {
     const lines: string[] = []
-    const stored = await chooseTestnet(cluster, testnet, signal)
+    const stored = await chooseClusterTestnet(cluster, testnet, signal)
     const notes = await podLogs(
       cluster,
       stored,

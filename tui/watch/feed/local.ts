@@ -4,7 +4,7 @@ import { joinsText } from '../../../api/join-time.ts'
 import { pause } from '../../../foundation/pause.ts'
 import { followEvents } from '../../../operator/kubernetes/read-api/node-http.ts'
 import { tailLog } from '../../../operator/local/log-file.ts'
-import { awaitedGroups, type NodeAddress, type NodeRecord, type TestnetRecord } from '../../../operator/local/record.ts'
+import { type NodeAddress, type NodeRecord, pendingJoins, type TestnetRecord } from '../../../operator/local/record.ts'
 import { nodeLogFile, recordFile, testnetFolder } from '../../../operator/local/state-folder.ts'
 import { findTestnet, type LocalTestnet, listTestnets } from '../../../operator/local/testnets.ts'
 import { conditions, type Observation } from '../../../operator/testnet/convergence.ts'
@@ -171,7 +171,7 @@ async function round(
     // A single silent round may be this process's fault: it was stopped, or got no processor time.
     if (!wasSilent) return
   }
-  const remark = joinsText(awaitedGroups(record.nodes))
+  const remark = joinsText(pendingJoins(record.nodes))
   const report = { ...summarize(testnet, now, now.at), conditions: conditions(now, record.chain, remark) }
   const experiments = localExperiments(watched.folder, watched.name)
   watched.picture = { at: now.at, report, nodes: watchedNodes(record.nodes, now), experiments }

@@ -4,7 +4,7 @@ import { blockColumns } from './block-columns.ts'
 import { type ListColumn, sortValue } from './columns.ts'
 import { experimentColumns, libraryColumns } from './experiment-columns.ts'
 import { type NodeLine, nodeColumns, nodeLines } from './node-columns.ts'
-import { keyOf, type LibraryEntry, type WatchedBlock, type WatchedExperiment } from './picture.ts'
+import { type LibraryEntry, testnetKeyOf, type WatchedBlock, type WatchedExperiment } from './picture.ts'
 import { filtered, sorted } from './rows.ts'
 import { type DashboardState, topOf } from './state.ts'
 import { testnetColumns } from './testnet-columns.ts'
@@ -48,7 +48,7 @@ export function listingOf(state: DashboardState): AnyListing | undefined {
 }
 
 export const testnetListing = (state: DashboardState): ViewListing<TestnetReport> =>
-  listing(state, state.testnets, testnetColumns(state.testnets), keyOf)
+  listing(state, state.testnets, testnetColumns(state.testnets), testnetKeyOf)
 
 /** Cached until its input changes, as a thousand nodes take too long for a frame. */
 export function nodeListing(state: DashboardState): ViewListing<NodeLine> {

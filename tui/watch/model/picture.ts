@@ -125,7 +125,7 @@ export interface Focus {
 }
 
 /** Identifies a testnet: NAMESPACE/NAME, or NAME on this machine. */
-export const keyOf = ({ namespace, name }: Pick<TestnetReport, 'namespace' | 'name'>): string =>
+export const testnetKeyOf = ({ namespace, name }: Pick<TestnetReport, 'namespace' | 'name'>): string =>
   namespace === '' ? name : `${namespace}/${name}`
 
 export type { HeadSummary }

@@ -2,14 +2,14 @@
 import { nearestOf } from '../../../api/explain.ts'
 import { type Command, commandOf } from '../keys.ts'
 import { idsOf, listingOf } from './lists.ts'
-import { keyOf } from './picture.ts'
+import { testnetKeyOf } from './picture.ts'
 import { cursorIndex, type ListState, moved } from './rows.ts'
 import {
   type Action,
   type DashboardState,
-  nameOf,
   type OpenView,
   type Prompt,
+  testnetNameOf,
   topOf,
   type ViewKind,
   view,
@@ -144,7 +144,7 @@ function confirmStart(state: DashboardState, file: string): DashboardState {
   if (file === '') return state
   const { testnet } = topOf(state)
   const name = state.library?.find(entry => entry.file === file)?.name ?? file.slice(file.lastIndexOf('/') + 1)
-  const question = `run ${name} on ${nameOf(testnet)}?`
+  const question = `run ${name} on ${testnetNameOf(testnet)}?`
   return { ...state, prompt: { kind: 'confirm', question, action: { kind: 'start', testnet, file } } }
 }
 
@@ -218,13 +218,13 @@ function typedCommand(state: DashboardState, text: string): KeyEffect {
   const top = topOf(state)
   const [word, ...rest] = text.split(/\s+/)
   if (word === 'run') return { state: runFile(state, rest.join(' ')) }
-  const named = state.testnets.find(report => keyOf(report) === text || report.name === text)
+  const named = state.testnets.find(report => testnetKeyOf(report) === text || report.name === text)
   const command = Object.hasOwn(commands, text) ? commands[text] : undefined
   if (command === 'quit') return { state, action: { kind: 'quit' } }
   if (command === 'help') return { state: opened(state, view('help', top.testnet, top.node)) }
   const root = state.views[0]!
   if (command === 'testnets') return { state: withViews(state, [root]) }
-  if (command === undefined && named) return { state: withViews(state, [root, view('testnet', keyOf(named))]) }
+  if (command === undefined && named) return { state: withViews(state, [root, view('testnet', testnetKeyOf(named))]) }
   if (command === undefined && state.picture?.nodes.some(({ name }) => name === text))
     return { state: opened(state, view('node', top.testnet, text)) }
   if (command !== undefined && top.testnet !== '') {
@@ -232,7 +232,7 @@ function typedCommand(state: DashboardState, text: string): KeyEffect {
     const views = command === 'testnet' ? [root, testnet] : [root, testnet, view(command, top.testnet)]
     return { state: withViews(state, views) }
   }
-  const known = [...Object.keys(commands), 'run', ...state.testnets.map(({ name }) => nameOf(name))]
+  const known = [...Object.keys(commands), 'run', ...state.testnets.map(({ name }) => testnetNameOf(name))]
   const nearest = nearestOf(text, known)
   if (command) return { state: { ...state, notice: 'open a testnet first' } }
   const fix = nearest ? `did you mean :${nearest}?` : '? lists the commands'

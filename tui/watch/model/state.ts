@@ -4,10 +4,10 @@ import { type EventLine, eventLine, experimentLines } from './event-text.ts'
 import {
   type FeedEvent,
   type Focus,
-  keyOf,
   type LibraryEntry,
   type NodeDetail,
   type TestnetPicture,
+  testnetKeyOf,
   type WatchedBlock,
 } from './picture.ts'
 import { freshList, type ListState } from './rows.ts'
@@ -158,7 +158,7 @@ export function update(state: DashboardState, event: FeedEvent): DashboardState 
 }
 
 function shown(state: DashboardState, picture: TestnetPicture): DashboardState {
-  if (keyOf(picture.report) !== topOf(state).testnet) return state
+  if (testnetKeyOf(picture.report) !== topOf(state).testnet) return state
   const { height, heads } = picture.report
   return {
     ...state,
@@ -198,4 +198,4 @@ function bounded<V>(map: ReadonlyMap<string, V>): Map<string, V> {
 }
 
 /** A key is NAMESPACE/NAME, or NAME alone on this machine. */
-export const nameOf = (key: string): string => key.slice(key.lastIndexOf('/') + 1)
+export const testnetNameOf = (key: string): string => key.slice(key.lastIndexOf('/') + 1)

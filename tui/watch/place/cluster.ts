@@ -6,12 +6,12 @@ import { ports, testnetObject } from '../../../operator/kubernetes/build/names.t
 import { objectPath, resources } from '../../../operator/kubernetes/runtime/resource.ts'
 import type { Cluster } from '../../source/cluster/connect.ts'
 import { ReadApiClient } from '../../source/cluster/read-api.ts'
-import { chooseTestnet, listTestnets } from '../../source/cluster/testnet-objects.ts'
+import { chooseClusterTestnet, listClusterTestnets } from '../../source/cluster/testnet-objects.ts'
 import { fetchText, parsed } from '../../source/cluster/text.ts'
 import { clusterFeed } from '../feed/cluster.ts'
 import { library } from '../library.ts'
-import { nameOf } from '../model/state.ts'
-import { abortInCluster, startInCluster } from '../start-experiment.ts'
+import { testnetNameOf } from '../model/state.ts'
+import { requestAbort, startInCluster } from '../start-experiment.ts'
 import type { WatchedPlace } from './place.ts'
 
 /** How long the server may take to answer before the dashboard opens. */
@@ -26,19 +26,21 @@ export async function clusterPlace(
   const { context, namespace, api } = cluster
   const limit = AbortSignal.timeout(FIRST_ANSWER_MS)
   const found =
-    name === undefined ? await listTestnets(cluster, namespace, limit) : [await chooseTestnet(cluster, name, limit)]
+    name === undefined
+      ? await listClusterTestnets(cluster, namespace, limit)
+      : [await chooseClusterTestnet(cluster, name, limit)]
   const [only, ...others] = found.map(({ metadata }) => `${namespace}/${metadata.name}`)
   const operator = new ReadApiClient(cluster, env)
   return {
     place: `${context}/${namespace}`,
     testnet: others.length === 0 ? only : undefined,
     control: {
-      abort: (_testnet, experiment) => abortInCluster(cluster, experiment),
-      start: (testnet, file) => startInCluster(cluster, nameOf(testnet), file),
+      abort: (_testnet, experiment) => requestAbort(cluster, experiment),
+      start: (testnet, file) => startInCluster(cluster, testnetNameOf(testnet), file),
       library,
     },
     feed: emit => clusterFeed(cluster, env, emit),
-    peers: (testnet, node, signal) => operator.peers({ namespace, name: nameOf(testnet) }, node.name, signal),
+    peers: (testnet, node, signal) => operator.peers({ namespace, name: testnetNameOf(testnet) }, node.name, signal),
     read: async (node, path, signal) => {
       const pod = objectPath(resources.pods, { namespace, name: node.pod })
       const response = await fetchText(cluster, { path: `${pod}:${ports.http}/proxy${path}`, signal })
@@ -47,7 +49,11 @@ export async function clusterPlace(
       return response
     },
     genesis: async (testnet, signal) => {
-      const { data } = await api.get(resources.configMaps, { namespace, name: testnetObject(nameOf(testnet)) }, signal)
+      const { data } = await api.get(
+        resources.configMaps,
+        { namespace, name: testnetObject(testnetNameOf(testnet)) },
+        signal,
+      )
       return z.object({ genesis: genesisSchema }).safeParse(parsed(data?.[TESTNET_FILE] ?? '')).data?.genesis
     },
   }

@@ -3,7 +3,7 @@
 import { glyphs } from '../../theme.ts'
 import { age } from '../../views/status.ts'
 import { widthOf } from '../../views/width.ts'
-import { type DashboardState, nameOf, topOf } from '../model/state.ts'
+import { type DashboardState, testnetNameOf, topOf } from '../model/state.ts'
 import { flag, line, type ScreenLine, type TextSpan } from './line.ts'
 
 /** Older data is shown with its age; a round of a thousand nodes takes this long. */
@@ -13,7 +13,7 @@ const STALE_MS = 20_000
 
 export function headerLines(state: DashboardState, columns: number, now: number): ScreenLine[] {
   const { testnet, node, kind } = topOf(state)
-  const crumbs = [testnet && nameOf(testnet), node, words[kind] ?? ''].filter(Boolean)
+  const crumbs = [testnet && testnetNameOf(testnet), node, words[kind] ?? ''].filter(Boolean)
   const left: TextSpan[] = [
     ['strong', ' trellis'],
     ['dim', ` ${state.place}`],
