@@ -95,7 +95,7 @@ async function start(binaries: string, state: string, options: ApiTierOptions): 
   const ready = () =>
     until(
       `kube-apiserver at ${url} is ready`,
-      { withinMs: READY_MS, everyMs: 25, describe: () => apiServer.log() },
+      { withinMs: READY_MS, everyMs: 200, describe: () => apiServer.log() },
       () => {
         for (const component of [etcd, apiServer])
           if (!component.running()) throw new Error(`${component.name} ended:\n${component.log()}`)

@@ -32,12 +32,16 @@ describe.skipIf(notInstallable)('experiments', () => {
   }
   const status = async (name: string): Promise<ExperimentStatus> => (await get(experiments, named(name)))?.status ?? {}
   const becomes = (name: string, phase: ExperimentStatus['phase'], withinMs: number): Promise<ExperimentStatus> =>
-    until(`${name} is ${phase}`, { withinMs, describe: async () => JSON.stringify(await status(name)) }, async () => {
-      const now = await status(name)
-      if (now.phase !== phase && endPhases.some(end => end === now.phase))
-        throw new Error(`it ended otherwise: ${JSON.stringify(now)}`)
-      return now.phase === phase && now
-    })
+    until(
+      `${name} is ${phase}`,
+      { withinMs, everyMs: 200, describe: async () => JSON.stringify(await status(name)) },
+      async () => {
+        const now = await status(name)
+        if (now.phase !== phase && endPhases.some(end => end === now.phase))
+          throw new Error(`it ended otherwise: ${JSON.stringify(now)}`)
+        return now.phase === phase && now
+      },
+    )
 
   test('of a missing testnet end after their time, run after run', async () => {
     const spec = { testnet: 'nowhere', steadyState: { within: '1s' }, faults: [halves], repeat: 3, keep: 1 }
@@ -71,7 +75,7 @@ describe.skipIf(notInstallable)('experiments', () => {
     await becomes('long', 'Injecting', 150_000)
     await change(experiments, named('long'), { spec: { abort: true } })
     await becomes('long', 'Aborted', 60_000)
-    await until('its runner is gone', { withinMs: 60_000 }, async () => {
+    await testnet.until('its runner is gone', 60_000, async () => {
       const pods = await list(resources.pods, space.name, `${EXPERIMENT_LABEL}=long`)
       return pods.length === 0 && (await get(resources.jobs, named(runnerObject('long')))) === undefined
     })
