@@ -259,6 +259,24 @@ export type ProcessAction = Extract<FaultAction, { readonly kind: ProcessActionK
 export const isProcessAction = (action: FaultAction): action is ProcessAction =>
   actionTypes[action.kind].actsOn === 'processes'
 
+/** `lasts`: the node is stopped for the duration of the fault, not only for a moment. `endsProcess`: a new process follows. */
+const interruptions = {
+  kill: { lasts: true, endsProcess: true },
+  pause: { lasts: true, endsProcess: false },
+  restart: { lasts: false, endsProcess: true },
+  replace: { lasts: false, endsProcess: true },
+} satisfies Record<ProcessActionKind, { readonly lasts: boolean; readonly endsProcess: boolean }>
+
+export const endsProcesses = (action: FaultAction): boolean =>
+  isProcessAction(action) && interruptions[action.kind].endsProcess
+
+/** True when the fault is meant to stop its targets for all of its duration. */
+export const stopsNodes = (action: FaultAction): boolean => isProcessAction(action) && interruptions[action.kind].lasts
+
+/** The same, and nothing else starts them: Kubernetes replaces a deleted pod at once. */
+export const keepsNodesDown = (action: FaultAction): boolean =>
+  stopsNodes(action) && !(action.kind === 'kill' && action.how === 'pod')
+
 /** One optional field for each kind, for the schema of a fault. */
 export const actionFields = Object.fromEntries(
   actionKinds.map(kind => [kind, actionTypes[kind].schema.optional()]),

@@ -2,7 +2,7 @@
 // and what would make the run inconclusive. Pure.
 
 import type { Experiment } from '../api/experiment-values.ts'
-import { isProcessAction } from '../api/fault-actions.ts'
+import { isProcessAction, keepsNodesDown, stopsNodes } from '../api/fault-actions.ts'
 import { isFinalByVotes } from '../api/protocols.ts'
 import type { TestnetFacts } from '../api/run.ts'
 import { MIN_COMPACT_BLOCK_BYTES } from '../api/stacks.ts'
@@ -140,7 +140,7 @@ const FEWEST_ROUNDS = 4
 function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts): Warning[] {
   const { durationMs, name, action } = fault.fault
   if (durationMs === null || action.kind === 'restart') return []
-  const blocks = action.kind === 'pause' || action.kind === 'kill' ? 0 : 3 * blockIntervalMs
+  const blocks = stopsNodes(action) ? 0 : 3 * blockIntervalMs
   const least = Math.max(FEWEST_ROUNDS * SAMPLE_MS, blocks)
   if (durationMs >= least) return []
   const why =
@@ -183,8 +183,7 @@ function idleWarnings(fault: CompiledFault, all: readonly CompiledFault[]): Warn
 /** The lag of a fault is that of its targets, which have to answer for it. */
 function lagWarnings(compiled: CompiledFault): Warning[] {
   const { action, name, during } = compiled.fault
-  const stops = action.kind === 'pause' || (action.kind === 'kill' && action.how !== 'pod')
-  if (!during?.lag || !stops || staggerOf(compiled) > 0) return []
+  if (!during?.lag || !keepsNodesDown(action) || staggerOf(compiled) > 0) return []
   const text = 'during.lag: stopped nodes report no height; limit the lag of the others with spec.during.lag'
   return [{ fatal: false, fault: name, text }]
 }

@@ -1,4 +1,5 @@
 // The planned faults as times, and which nodes will be able to hear each other at each of them.
+import { stopsNodes } from '../api/fault-actions.ts'
 import { type ConnectedNode, Connectivity, type Outage, type TimeSpan } from './connectivity.ts'
 import { actsOnLinks, type CompiledFault, lengthOf, staggerOf } from './matrix.ts'
 
@@ -12,7 +13,7 @@ export const plannedSpan = (compiled: CompiledFault): TimeSpan => ({
 export function plannedOutages(faults: readonly CompiledFault[]): Outage[] {
   return faults.flatMap(compiled => {
     const { atMs, durationMs, action } = compiled.fault
-    if (action.kind !== 'kill' && action.kind !== 'pause') return []
+    if (!stopsNodes(action)) return []
     return compiled.targets.map((node, turn) => {
       const from = atMs + turn * staggerOf(compiled)
       return { node, from, to: from + (durationMs ?? Number.POSITIVE_INFINITY), isPause: action.kind === 'pause' }

@@ -1,5 +1,5 @@
 // The record in the form that findings need, built once. Contains no judgement.
-import type { FaultAction } from '../../api/fault-actions.ts'
+import { endsProcesses, keepsNodesDown } from '../../api/fault-actions.ts'
 import { type NodeEvent, type NodeEventKind, UNSEEN } from '../../api/observation.ts'
 import type { FaultWindow, RunNode, RunRecord, StatusDigest } from '../../api/run.ts'
 import { Connectivity, type TimeSpan } from '../connectivity.ts'
@@ -184,7 +184,7 @@ function interruptionsOf(
     const of = compiled.get(window.fault)
     if (!of || !actsOnProcesses(of)) return []
     const { action } = of.fault
-    const isDown = action.kind === 'pause' || (action.kind === 'kill' && action.how !== 'pod')
+    const isDown = keepsNodesDown(action)
     const end = isLasting(of) ? Number.POSITIVE_INFINITY : ended
     const isPause = action.kind === 'pause'
     return hitsOf(window).flatMap(({ node, at, until }) => {
@@ -304,9 +304,6 @@ export const wasEndedSince = ({ record, compiled }: Observations, node: string, 
       action.kind === 'replace' ? (until ?? at) : at
     return hitsOf(window).some(hit => hit.node === node && lastOf(hit) >= time)
   })
-
-/** Whether another process follows. */
-const endsProcesses = ({ kind }: FaultAction): boolean => kind === 'kill' || kind === 'restart' || kind === 'replace'
 
 /** Older records have no times of single targets. */
 function hitsOf({ hits, targets, injectedAt, liftedAt, endedAt }: FaultWindow): NonNullable<FaultWindow['hits']> {
