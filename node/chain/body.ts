@@ -9,7 +9,7 @@ import type { Block, Hash, Invalid, SignatureJob, SignedHeader, SignedTransactio
  * True when this signature of this transaction was verified before. The id alone is not enough: a block may carry a known
  * transaction with a broken signature, and a node that skipped it would accept a block that the others refuse.
  */
-export type AlreadyVerified = (id: Hash, signature: Uint8Array) => boolean
+export type SignatureLookup = (id: Hash, signature: Uint8Array) => boolean
 
 const OFFSET_BYTES = 4
 
@@ -59,7 +59,7 @@ const invalid = (code: Invalid['code'], message: string): Invalid => ({ kind: 'i
 export function bodyJobs(
   transactions: readonly SignedTransaction[],
   genesis: Uint8Array,
-  alreadyVerified: AlreadyVerified = () => false,
+  alreadyVerified: SignatureLookup = () => false,
 ): { ids: Hash[]; jobs: SignatureJob[] } {
   const ids: Hash[] = []
   const jobs: SignatureJob[] = []

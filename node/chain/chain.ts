@@ -2,7 +2,7 @@
 // and returns what they changed. The head is a function of the set of blocks and votes it was given, not of their order.
 import type { Genesis } from '../../api/node-config.ts'
 import { type Account, emptyState, getAccount, type State, stateRoot } from './accounts.ts'
-import { type AlreadyVerified, type BodyVerdict, bodyJobs, CheckedBlock } from './body.ts'
+import { type BodyVerdict, bodyJobs, CheckedBlock, type SignatureLookup } from './body.ts'
 import { type ChainBounds, defaultChainBounds, MAX_HEADERS } from './bounds.ts'
 import { type BuildRequest, buildBlock, type UnsignedBlock } from './build.ts'
 import { Dag } from './dag.ts'
@@ -208,7 +208,7 @@ export class Chain {
   }
 
   /** The ids of a block's transactions, and the signatures to verify: all but those that `alreadyVerified` knows. */
-  bodySignatureJobs(block: CheckedBlock, alreadyVerified?: AlreadyVerified): ReturnType<typeof bodyJobs> {
+  bodySignatureJobs(block: CheckedBlock, alreadyVerified?: SignatureLookup): ReturnType<typeof bodyJobs> {
     return bodyJobs(block.transactions, this.domain, alreadyVerified)
   }
 

@@ -3,7 +3,7 @@
 export { type AccountProof, MAX_PROOF_SIBLINGS, proveAccount, verifyAccountProof } from './account-proof.ts'
 export type { Account, State } from './accounts.ts'
 export { getAccount } from './accounts.ts'
-export type { AlreadyVerified, BodyVerdict, CheckedBlock } from './body.ts'
+export type { BodyVerdict, CheckedBlock } from './body.ts'
 export { transactionBytes, transactionJob } from './body.ts'
 export {
   BODY_PROOF_SIBLINGS,

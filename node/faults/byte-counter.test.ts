@@ -34,7 +34,7 @@ test.each([
   [{ drop: false, loss: 0.99 }, 'delayedBytes'],
   [{ drop: false, rate: 1_000 }, 'delayedBytes'],
   [{ drop: false }, 'nothing'],
-] as const)('%j: %s', (link, deed) => expect(actionOf(link)).toBe(deed))
+] as const)('%j: %s', (link, action) => expect(actionOf(link)).toBe(action))
 
 test('a row counts each byte that it acts on once, however links change', () => {
   const names = ['slow', 'thin', 'cut', 'lost'] as const

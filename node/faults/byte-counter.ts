@@ -37,14 +37,14 @@ export class ByteCounter {
   count(influences: readonly Influence[], arrived: number, waiting: number): void {
     this.#last += arrived
     // Held bytes are not delayed as well: their delay begins when no row holds them any more.
-    const deed = influences.some(({ does }) => does === 'heldBytes') ? 'heldBytes' : 'delayedBytes'
-    const acting = influences.filter(({ does }) => does === deed)
+    const counter = influences.some(({ does }) => does === 'heldBytes') ? 'heldBytes' : 'delayedBytes'
+    const acting = influences.filter(({ does }) => does === counter)
     if (acting.length === 0) return
     for (const counts of [this.#totals, ...acting.map(influence => influence.counts)]) {
       const counted = this.#counted.get(counts) ?? { heldBytes: 0, delayedBytes: 0 }
       this.#counted.set(counts, counted)
-      counts[deed] += this.#last - Math.max(this.#last - waiting, counted[deed])
-      counted[deed] = this.#last
+      counts[counter] += this.#last - Math.max(this.#last - waiting, counted[counter])
+      counted[counter] = this.#last
     }
   }
 }

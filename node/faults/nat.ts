@@ -18,7 +18,7 @@ const MAX_HELD = 256
 /** More hosts than a node can dial in HOLE_MS. */
 const MAX_HOLES = 4_096
 
-interface Held {
+interface WaitingDial {
   readonly host: string
   readonly settle: (isAdmitted: boolean) => void
 }
@@ -27,7 +27,7 @@ export class Nat {
   readonly #now: () => number
   /** When each IP address was last dialled, the oldest first. */
   readonly #dialledAt = new Map<string, number>()
-  readonly #held = new Set<Held>()
+  readonly #held = new Set<WaitingDial>()
   readonly #counters = { admitted: 0, refused: 0 }
 
   /** `now`: milliseconds of a monotonic clock. */

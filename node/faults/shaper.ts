@@ -25,7 +25,7 @@ export interface SharedLine {
 }
 export const freeLine = (): SharedLine => ({ busyUntil: Number.NEGATIVE_INFINITY })
 
-interface Queued<T> {
+interface QueueEntry<T> {
   readonly item: T
   arrivedAt: number
   /** When the line has sent it. */
@@ -44,7 +44,7 @@ export class Shaper<T extends { readonly byteLength: number }> {
   #isOpen = true
   #blocks = false
   #line = freeLine()
-  #queue: Queued<T>[] = []
+  #queue: QueueEntry<T>[] = []
   #first = 0
   /** The first piece that is not given to the line yet. It gets one at a time, so that connections take turns. */
   #next = 0
@@ -181,7 +181,7 @@ export class Shaper<T extends { readonly byteLength: number }> {
   }
 
   /** From the line to the other end. */
-  #travel(held: Queued<T>): void {
+  #travel(held: QueueEntry<T>): void {
     const { delayMs = 0, jitterMs = 0, loss = 0 } = this.#link
     const travel = held.overtakes ? 0 : Math.max(0, delayMs + jitterMs * held.deviation)
     held.dueAt = held.sentAt + travel + retransmissionMs(held.item.byteLength, loss, held.lossDraws)

@@ -9,7 +9,7 @@ const MAX_TARGETS = 2_048
 /** Reports and failures that are kept for one node. */
 const MAX_RELAYS = 16
 
-interface Known {
+interface RelayEntry {
   /** Peers that reported the node's address. Most stacks pass on only the addresses of their own peers. */
   readonly reporters: Map<PeerId, true>
   readonly failedAt: Map<PeerId, number>
@@ -18,7 +18,7 @@ interface Known {
 type ConnectedPeer = Pick<PeerInfo, 'id' | 'connectedAt'>
 
 export class RelayTable {
-  readonly #known = new Map<PeerId, Known>()
+  readonly #known = new Map<PeerId, RelayEntry>()
   readonly #isReachable: (peer: PeerId) => boolean
 
   constructor(isReachable: (peer: PeerId) => boolean) {
@@ -50,7 +50,7 @@ export class RelayTable {
       .map(({ id }) => id)
   }
 
-  #of(target: PeerId): Known {
+  #of(target: PeerId): RelayEntry {
     const known = this.#known.get(target) ?? { reporters: new Map(), failedAt: new Map() }
     renew(this.#known, target, known, MAX_TARGETS)
     return known

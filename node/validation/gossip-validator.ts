@@ -122,7 +122,9 @@ export class GossipValidator {
         observer.rejected(checked, from)
         // A block on a branch that finality has ruled out is late, not forged.
         return checked.code === 'below-finalized' ? 'ignore' : 'reject'
-      default:
+      case 'known':
+      case 'imported':
+      case 'early':
         return 'ignore'
     }
   }

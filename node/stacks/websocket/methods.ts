@@ -25,7 +25,11 @@ export function questionOf(request: number, method: Method, bytes: Uint8Array): 
       return bytes.length === 0
         ? { type: 'PEER_DISCOVERY', request }
         : { type: 'SYNC_REQUEST', request, method, data: textOf(bytes) }
-    default:
+    case 'status':
+    case 'headers':
+    case 'finality':
+    case 'proofs':
+    case 'snapshot':
       return { type: 'SYNC_REQUEST', request, method, data: textOf(bytes) }
   }
 }
