@@ -1,5 +1,5 @@
 // Bundles the programs into dist/: a bundled node process starts in half the time of an unbundled one.
-import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { build } from 'esbuild'
 
@@ -26,6 +26,19 @@ const onlyUnicode = {
   name: 'only-unicode',
   setup: ({ onLoad }) =>
     onLoad({ filter: /iconv-lite\/encodings\/[sd]bcs-data/ }, () => ({ contents: 'module.exports = {}' })),
+}
+/** express indexes 2,500 media types when it is loaded. Our servers send no files with it, and need only these. */
+const MEDIA_TYPES = ['application/json', 'application/octet-stream', 'text/html', 'text/plain']
+const fewMediaTypes = {
+  name: 'few-media-types',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /mime-db\/db\.json$/ }, ({ path }) => {
+      const all = JSON.parse(readFileSync(path, 'utf8'))
+      return {
+        loader: 'json',
+        contents: JSON.stringify(Object.fromEntries(MEDIA_TYPES.map(type => [type, all[type]]))),
+      }
+    }),
 }
 /** The DHT has a table of 65,536 numbers. As an array literal it takes 2 MiB for its source, its lines and two copies. */
 const packedPrefixes = {
@@ -67,12 +80,15 @@ const options = {
   platform: 'node',
   target: 'node24',
   format: 'esm',
-  minify: false,
+  // V8 keeps the source in memory. Names stay, and lines stay short, so that a stack trace can be read.
+  minifyWhitespace: true,
+  minifySyntax: true,
+  lineLimit: 200,
   sourcemap: false,
   logLevel: 'warning',
   // Ink loads React's developer tools only with DEV=true.
   external: ['classic-level', 'sodium-native', 'node-datachannel', 'react-devtools-core'],
-  plugins: [httpWithoutClient, zodInEnglish, onlyUnicode, packedPrefixes, withoutWebrtc],
+  plugins: [httpWithoutClient, zodInEnglish, onlyUnicode, fewMediaTypes, packedPrefixes, withoutWebrtc],
   // CommonJS dependencies (express) call require at run time.
   banner: {
     js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url);",
@@ -152,7 +168,7 @@ await bundle({
   entryPoints: { sim: 'sim/main.ts' },
   plugins: [httpWithoutClient, zodInEnglish, withoutWebrtc, simulated],
 })
-const inBrowser = { platform: 'browser', target: 'es2024', minify: true, external: [], banner: {} }
+const inBrowser = { platform: 'browser', target: 'es2024', minify: true, lineLimit: 0, external: [], banner: {} }
 await bundle({
   ...inBrowser,
   entryPoints: [
