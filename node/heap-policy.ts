@@ -11,13 +11,29 @@ const BURST_MS = 2_000
 /** From then on, waiting for the processor counts as work. Before, all nodes of a testnet wait for each other's start. */
 const STARTED_AFTER_MS = 15_000
 
-const flags = {
-  calm: '--semi-space-growth-factor=1 --heap-growing-percent=60',
-  busy: '--semi-space-growth-factor=2 --heap-growing-percent=100',
+/** Node cuts small buffers out of slabs, and one buffer that lives long, such as a hash, keeps its whole slab in memory. */
+const settings = {
+  calm: { flags: '--semi-space-growth-factor=1 --heap-growing-percent=60', slabBytes: 8_192 },
+  busy: { flags: '--semi-space-growth-factor=2 --heap-growing-percent=100', slabBytes: Buffer.poolSize },
 }
 
+/** Node has compiled code for its own modules, but V8 refuses it once a flag has changed. So these are loaded before that. */
+const builtInModules = [
+  'assert',
+  'cluster',
+  'crypto',
+  'dns/promises',
+  'fs/promises',
+  'http',
+  'https',
+  'os',
+  'tty',
+  'worker_threads',
+  'zlib',
+]
+
 export interface NodeWorkload {
-  readonly state: keyof typeof flags
+  readonly state: keyof typeof settings
   /** From 0 to BURST_MS. The state changes only at these ends. */
   readonly excessMs: number
 }
@@ -34,14 +50,20 @@ export function adaptHeapToWorkload(): void {
   let workload: NodeWorkload = { state: 'calm', excessMs: 0 }
   let usage = process.cpuUsage()
   let loop = performance.eventLoopUtilization()
-  setFlagsFromString(flags.calm)
+  for (const name of builtInModules) process.getBuiltinModule(name)
+  apply('calm')
   setInterval(() => {
     const { user, system } = process.cpuUsage(usage)
     const activeMs = performance.now() < STARTED_AFTER_MS ? 0 : performance.eventLoopUtilization(loop).active
     const next = nextWorkload(workload, Math.max((user + system) / 1_000, activeMs))
-    if (next.state !== workload.state) setFlagsFromString(flags[next.state])
+    if (next.state !== workload.state) apply(next.state)
     workload = next
     usage = process.cpuUsage()
     loop = performance.eventLoopUtilization()
   }, TICK_MS).unref()
+}
+
+function apply(state: NodeWorkload['state']): void {
+  setFlagsFromString(settings[state].flags)
+  Buffer.poolSize = settings[state].slabBytes
 }

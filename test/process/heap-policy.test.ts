@@ -16,16 +16,33 @@ test.each([
   expect(ticks.reduce(nextWorkload, { state: 'calm', excessMs: 0 }).state).toBe(state)
 })
 
-test('V8 obeys: the young generation grows only after the process has become busy', () => {
-  const program = `
-    require(${JSON.stringify(join(import.meta.dirname, '../../node/heap-policy.ts'))}).adaptHeapToWorkload()
+/** The lines that a program prints in a process with the policy and the flags of a node. */
+function outputOf(program: string, ...flags: string[]): string[] {
+  const policy = JSON.stringify(join(import.meta.dirname, '../../node/heap-policy.ts'))
+  const args = [...nodeFlags, ...flags, '-e', `require(${policy}).adaptHeapToWorkload()\n${program}`]
+  return execFileSync(process.execPath, args, { encoding: 'utf8' }).trim().split('\n')
+}
+
+test('the young generation and the slabs of buffers grow only after the process has become busy', () => {
+  const [calm, busy] = outputOf(`
     const youngBytes = () => v8.getHeapSpaceStatistics().find(space => space.space_name === 'new_space').space_size
+    const slabBytes = () => Array.from({ length: 100 }, () => Buffer.allocUnsafe(1_000)).at(-1).buffer.byteLength
     const allocate = () => Array.from({ length: 500_000 }, () => ({}))
-    allocate()
-    console.log(String(youngBytes()))
+    const report = () => allocate() && console.log(JSON.stringify({ young: youngBytes(), slab: slabBytes() }))
+    report()
     while (process.cpuUsage().user < 3e6);
-    setTimeout(() => allocate() && console.log(String(youngBytes())))`
-  const output = execFileSync(process.execPath, [...nodeFlags, '-e', program], { encoding: 'utf8' })
-  const [calm, busy] = output.split('\n').map(Number)
-  expect(busy).toBeGreaterThan(2 * calm!)
+    setTimeout(report)`).map(line => JSON.parse(line) as { young: number; slab: number })
+  expect(busy!.young).toBeGreaterThan(2 * calm!.young)
+  expect(busy!.slab).toBeGreaterThan(2 * calm!.slab)
 }, 120_000)
+
+test('the modules of Node that a node needs are not compiled again, as others are', () => {
+  const compiled = outputOf(
+    `for (const name of ['crypto', 'http', 'net', 'stream', 'zlib', 'http2']) require(name)
+    const { compiledWithoutCache } = require('internal/test/binding').internalBinding('builtins').getCacheUsage()
+    for (const name of compiledWithoutCache) console.log(name)`,
+    '--expose-internals',
+    '--no-warnings',
+  )
+  expect(compiled.filter(name => !name.startsWith('internal/'))).toEqual(['http2'])
+})
