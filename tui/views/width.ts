@@ -1,7 +1,13 @@
 // How many columns text takes on a terminal: wide characters take two, combining marks none (Unicode TR11, TR29).
 import { stripVTControlCharacters } from 'node:util'
 
-const segmenter = new Intl.Segmenter(undefined, { granularity: 'grapheme' })
+let segmenter: Intl.Segmenter | undefined
+
+/** Creates the segmenter at its first use: that takes 10 ms, and most commands never need it. */
+function graphemesOf(text: string): Intl.Segments {
+  segmenter ??= new Intl.Segmenter(undefined, { granularity: 'grapheme' })
+  return segmenter.segment(text)
+}
 
 /** A fast path for most text: printable ASCII, and Latin letters, arrows, boxes and shapes of one column each. */
 const narrow = /^[\x20-\x7e\u00a1-\u00ac\u00ae-\u02ff\u2026\u203a\u2190-\u21ff\u2500-\u25fc\u276f]*$/
@@ -11,7 +17,7 @@ export function widthOf(text: string): number {
   if (narrow.test(text)) return text.length
   const visible = stripVTControlCharacters(text)
   let width = 0
-  for (const { segment } of segmenter.segment(visible)) width += graphemeWidth(segment)
+  for (const { segment } of graphemesOf(visible)) width += graphemeWidth(segment)
   return width
 }
 
@@ -20,7 +26,7 @@ export function cut(text: string, columns: number): string {
   if (widthOf(text) <= columns) return text
   let kept = ''
   let width = 0
-  for (const { segment } of segmenter.segment(text)) {
+  for (const { segment } of graphemesOf(text)) {
     const next = graphemeWidth(segment)
     if (width + next > columns - 1) break
     kept += segment
@@ -34,7 +40,7 @@ export function cutStart(text: string, columns: number): string {
   if (widthOf(text) <= columns) return text
   let kept = ''
   let width = 1
-  for (const { segment } of [...segmenter.segment(text)].reverse()) {
+  for (const { segment } of [...graphemesOf(text)].reverse()) {
     width += graphemeWidth(segment)
     if (width > columns) break
     kept = segment + kept
