@@ -5,9 +5,15 @@ import { boundedText } from '../../foundation/bounded-text.ts'
 const REQUEST_MS = 1_000
 const MAX_ANSWER_BYTES = 1_048_576
 const MAX_REASON_CHARS = 300
+const MIN_POLL_MS = 50
+const MAX_POLL_MS = 500
 
 /** `unable`: it runs but cannot work until it is restarted. */
 export type Readiness = { readonly state: 'ready' | 'starting' } | { readonly state: 'unable'; readonly reason: string }
+
+/** The pause before a starting node is asked again. A slow start means a busy machine, which frequent requests would slow further. */
+export const readyPollMs = (startingForMs: number): number =>
+  Math.min(Math.max(MIN_POLL_MS, startingForMs / 10), MAX_POLL_MS)
 
 /** Undefined when it does not answer. */
 export async function readinessOf(host: string, port: number): Promise<Readiness | undefined> {

@@ -16,7 +16,7 @@ import { boundLog, tailLog } from './log-file.ts'
 import { otherBuild } from './other-build.ts'
 import { identityOf, killGroupOf, signalGroup } from './process-identity.ts'
 import { companionEnvironment, nodeEnvironment } from './program.ts'
-import { type Readiness, readinessOf } from './readiness.ts'
+import { type Readiness, readinessOf, readyPollMs } from './readiness.ts'
 import type { NodeRecord } from './record.ts'
 import { CRASH_WINDOW_MS, decideRestart, EXIT_UNUSABLE } from './restart-policy.ts'
 import { nodeConfigFile, nodeDataFolder, nodeFolder, nodeLogFile } from './state-folder.ts'
@@ -24,7 +24,6 @@ import { wakeAt } from './wake.ts'
 
 /** A node that has not ended so long after SIGTERM is killed. */
 export const STOP_GRACE_MS = 5_000
-export const READY_POLL_MS = 50
 /** Last lines of the log in which the reason of a crash is searched. */
 const LAST_LINES = 50
 const MAX_REASON_CHARS = 300
@@ -301,10 +300,11 @@ export class SupervisedNode {
 
   async #watchReady(child: ChildProcess): Promise<void> {
     const { host, http } = this.#record.address
+    const began = performance.now()
     while (this.#child === child && this.#record.state === 'starting') {
       const found = await readinessOf(host, http)
       if (this.#child === child && this.#record.state === 'starting') this.#setReadiness(found)
-      await pause(READY_POLL_MS)
+      await pause(readyPollMs(performance.now() - began))
     }
   }
 
