@@ -170,6 +170,7 @@ export class Contacts {
 
   /** Sends our status to light peers when it has changed: they receive no gossip. */
   lead(): void {
+    if (!this.#contacts.values().some(({ status }) => isLight(status))) return
     const news = newsOf(this.#parts.ownStatus())
     this.#tell((status, reported) => isLight(status) && reported !== news)
   }
