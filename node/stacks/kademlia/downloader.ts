@@ -12,7 +12,10 @@ import type { PeerLinks } from './peer-links.ts'
 import { CallFailed } from './rpc/call-failed.ts'
 
 const TICK_MS = 100
-/** Blocks at most this far above our head are fetched without their deploys. */
+/**
+ * Blocks at most this far from our head are fetched without their deploys. Lower ones are on another branch, as after a
+ * partition: our pool lacks their deploys, and each would need a second call.
+ */
 const NEAR_HEAD = 4
 const MAX_EARLY = 16
 
@@ -123,7 +126,7 @@ export class Downloader {
     try {
       const link = this.#init.links.get(from)
       if (link === undefined) throw new CallFailed('closed', 'the peer is not connected')
-      const near = this.#downloads.get(hash)!.height <= this.#init.holdings.height + NEAR_HEAD
+      const near = Math.abs(this.#downloads.get(hash)!.height - this.#init.holdings.height) <= NEAR_HEAD
       const block = await this.#init.fetch.block(link, hash, near, controller.signal)
       if (controller.signal.aborted) return
       this.#blocks.set(hash, block)

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from 'vitest'
+import { afterEach, describe, expect, test, vi } from 'vitest'
 import { blockHash, encodeBlock, type Hash } from '../../chain/index.ts'
 import type { Holdings } from '../../port/stack.ts'
 import { GENESIS_HASH, type NodeOptions, startNode, type TestNode, until } from '../testing.ts'
@@ -122,6 +122,17 @@ describe('blocks', () => {
     await a.stack.connect(b.address, dial)
     await reaches(right, one.at(-1)!, a, b)
     await reaches(left, other.at(-1)!, a, b)
+  })
+
+  test('blocks of another branch far below the head are fetched whole, without a search in the pool', async () => {
+    const [left, right] = [new TestChain(), new TestChain()]
+    left.grow(30, () => [], 1)
+    const branch = right.grow(10, height => [transaction(height, 100)], 2)
+    const searches = vi.spyOn(left.holdings, 'transaction')
+    const [a, b] = [await startWith(left), await startWith(right)]
+    await a.stack.connect(b.address, dial)
+    await reaches(left, branch.at(-1)!, a, b)
+    expect(searches).not.toHaveBeenCalled()
   })
 
   test('a peer that announces what it cannot serve is reported, and another serves it', async () => {
