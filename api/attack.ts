@@ -35,15 +35,13 @@ export const defencesSchema = z.strictObject({
   scores: defence('Peers that misbehave are disconnected and banned.'),
   meshScores: defence('Gossipsub prefers the peers that deliver messages first for its mesh.'),
   lazyGossip: defence('Gossipsub announces recent messages to peers outside its mesh.'),
-  eagerGossip: z
-    .boolean()
-    .meta({ description: 'Gossipsub announces each block at once to all peers outside its mesh. Off unless `true`.' })
-    .optional(),
+  eagerGossip: defence(
+    'Shortly after it has relayed a block, a node announces it to all peers that its gossip left out.',
+  ),
   floodPublish: z
     .boolean()
     .meta({
-      description:
-        "Gossipsub sends a node's own messages to all its peers, and casper offers its own blocks to all. Default: only gossipsub, and only blocks below 14 KiB.",
+      description: "Gossipsub sends a node's own messages to all its peers. Default: only blocks below 14 KiB.",
     })
     .optional(),
   freeRelayLimit: defence('Transactions of empty accounts are relayed at a low rate only.'),

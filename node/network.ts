@@ -109,7 +109,12 @@ export class Network implements StackEvents, ChainListener {
       stack,
       chain,
       readers,
-      importBlock: (block, hash, from) => this.#validator.importSyncedBlock(block, hash, from),
+      importBlock: async (block, hash, from) => {
+        const outcome = await this.#validator.importSyncedBlock(block, hash, from)
+        // A light node has no events of blocks, from which a full node learns the same.
+        if (outcome.kind === 'imported') this.peering.keeper.delivered(from, steadyNow())
+        return outcome
+      },
       verify: jobs => verifier.verify(jobs),
       addCertificate: bytes => ledger.addCertificate(bytes),
       name: config.name,
@@ -305,6 +310,7 @@ export class Network implements StackEvents, ChainListener {
         this.names.learn(peer, status.name)
         // A light peer has no pool to fetch, and production does not wait for it.
         if (isLight(status)) return
+        this.stack.checkClaim?.(peer, status.head.height)
         this.#snapshotSyncer?.onStatus(peer, status)
         if (this.#ready.has(peer)) return
         this.#ready.set(peer, status.capabilities)

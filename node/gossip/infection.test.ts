@@ -249,10 +249,13 @@ function spread(nodes: number, rounds: number): { reached: number; offers: numbe
   return { reached: reached / rounds / nodes, offers: offers / rounds / nodes }
 }
 
-test('an item for all is sent to every peer that lacks it, however many took it before', () => {
+test('a sweep offers an item to the remaining peers, although enough peers called it new', () => {
   const table = tableOf(20)
-  expect(offered(table.step({ kind: 'held', item: 'x', toAll: true }, 0))).toHaveLength(20)
-  const effects = names(20).flatMap(from => table.step({ kind: 'answered', item: 'x', from, known: false }, 0))
-  expect(effects.filter(({ kind }) => kind === 'send')).toHaveLength(20)
-  expect(reason(effects)).toBe('infected')
+  const first = offered(table.step({ kind: 'held', item: 'a', awaitsSweep: true }, 0))
+  const answer = (from: string, known: boolean) => table.step({ kind: 'answered', item: 'a', from, known }, 1)
+  expect(reason(first.flatMap(from => answer(from, false)))).toBeUndefined()
+  const rest = offered(table.step({ kind: 'sweep', item: 'a' }, 1))
+  expect([...first, ...rest].sort()).toEqual(names(20).sort())
+  expect(reason(rest.flatMap(from => answer(from, true)))).toBe('infected')
+  expect(table.usage.active).toBe(0)
 })

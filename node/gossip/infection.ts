@@ -45,8 +45,13 @@ export type InfectionEvent =
   | { readonly kind: 'arrived'; readonly item: ItemId }
   /** The peer sent something else under the item's id, or answered that it does not have it. */
   | { readonly kind: 'unserved'; readonly item: ItemId; readonly from: PeerId }
-  /** This node has the item and all it depends on, and found it valid: it may be offered to others, or `toAll` at once. */
-  | { readonly kind: 'held'; readonly item: ItemId; readonly toAll?: boolean }
+  /**
+   * This node has the item and all it depends on, and found it valid: it may be offered to others. With `awaitsSweep` it does
+   * not finish before `sweep`.
+   */
+  | { readonly kind: 'held'; readonly item: ItemId; readonly awaitsSweep?: boolean }
+  /** Offers a held item to all peers that were not asked yet: those that took it may have lied, and relay nothing. */
+  | { readonly kind: 'sweep'; readonly item: ItemId }
   /** The item is invalid or useless: it is not offered to others. */
   | { readonly kind: 'refused'; readonly item: ItemId }
   /** A peer's answer to our offer. */
@@ -88,6 +93,7 @@ interface Entry {
   until: Millis
   /** While spreading: the peers that have not answered yet, with their deadlines. */
   readonly waiting: Map<PeerId, Millis>
+  awaitsSweep: boolean
   infected: number
   attempts: number
 }
@@ -136,7 +142,10 @@ export class InfectionTable {
         this.#unserved(event.item, event.from)
         break
       case 'held':
-        this.#held(event.item, event.toAll ?? false)
+        this.#held(event.item, event.awaitsSweep ?? false)
+        break
+      case 'sweep':
+        this.#sweep(event.item)
         break
       case 'refused':
         if (this.#active.has(event.item)) this.#finish(event.item, 'refused')
@@ -204,7 +213,7 @@ export class InfectionTable {
     this.#fetchFromNext(item, entry)
   }
 
-  #held(item: ItemId, toAll: boolean): void {
+  #held(item: ItemId, awaitsSweep: boolean): void {
     if (this.#finished.has(item)) return
     let entry = this.#active.get(item)
     if (entry?.phase === 'spreading') return
@@ -215,7 +224,15 @@ export class InfectionTable {
     }
     this.#release(entry)
     entry.phase = 'spreading'
-    this.#spread(item, entry, toAll)
+    entry.awaitsSweep = awaitsSweep
+    this.#spread(item, entry)
+  }
+
+  #sweep(item: ItemId): void {
+    const entry = this.#active.get(item)
+    if (!entry?.awaitsSweep) return
+    entry.awaitsSweep = false
+    this.#spread(item, entry, true)
   }
 
   #answered(item: ItemId, from: PeerId, known: boolean): void {
@@ -259,7 +276,7 @@ export class InfectionTable {
         this.#effects.push({ kind: 'offer', item, to: peer })
       }
     }
-    if (entry.waiting.size > 0) return
+    if (entry.waiting.size > 0 || entry.awaitsSweep) return
     this.#finish(item, entry.infected >= infectionTarget ? 'infected' : left <= 0 ? 'saturated' : 'no-peers-left')
   }
 
@@ -319,6 +336,7 @@ function createEntry(phase: Entry['phase'], until: Millis): Entry {
     alternates: [],
     until,
     waiting: new Map(),
+    awaitsSweep: false,
     infected: 0,
     attempts: 0,
   }

@@ -163,6 +163,8 @@ export interface Stack {
   progress?(): SyncProgress
   /** For the same stacks: `isSyncHeld` has become false. */
   resumeSync?(): void
+  /** For the same stacks: a full peer's status claims a head of this height. The stack reports a false claim as misbehaviour. */
+  checkClaim?(peer: PeerId, height: number): void
   /** Peers that receive the messages of a topic in full; every peer in a stack that floods. */
   mesh(topic: Topic): readonly PeerId[]
   /** Signed address records of connected peers, which the node sends in answer to `peers` (node/peers/exchange.ts). */

@@ -21,10 +21,13 @@ import { MAX_PAUSED_BLOCKS, peerRates, silenceReportRate } from './limits.ts'
 import type { Message, MessageOf } from './messages.ts'
 import { Transactions, type TransactionsInit } from './transactions.ts'
 
+/** An offer, its answer and the item. */
+export const HOP_ROUND_TRIPS = 1.5
+
 export interface GossipInit {
   readonly infection: InfectionOptions
-  /** The node offers the blocks that it publishes to all peers. */
-  readonly floodsBlocks: boolean
+  /** The wait until a block is offered to all remaining peers. Without it, it never is. */
+  readonly sweepDelayMs: (() => number) | undefined
   /** Hash of the genesis: ids of transactions depend on it. */
   readonly genesis: Uint8Array
   /** Largest object of each topic. */
@@ -88,7 +91,7 @@ export class Gossip {
     if (kind !== 'block') return this.#spread(`${kind}/${hashOf(bytes)}`, bytes)
     const block = decodeBlock(bytes)
     const id = `block/${blockHash(block.header.message)}`
-    return this.#spread(id, encodeBlockItem(block, this.#init.genesis), bytes, this.#init.floodsBlocks)
+    return this.#spread(id, encodeBlockItem(block, this.#init.genesis), bytes)
   }
 
   onMessage(from: PeerId, message: GossipMessage): void {
@@ -191,9 +194,12 @@ export class Gossip {
     }
   }
 
-  #spread(item: ItemId, content: Uint8Array, block?: Uint8Array, toAll = false): number {
-    this.#contents.add(item, content, this.#init.now(), block)
-    return this.#feed({ kind: 'held', item, toAll }).filter(({ kind }) => kind === 'offer').length
+  #spread(item: ItemId, content: Uint8Array, block?: Uint8Array): number {
+    const { now, sweepDelayMs } = this.#init
+    this.#contents.add(item, content, now(), block)
+    const awaitsSweep = block !== undefined && sweepDelayMs !== undefined
+    if (awaitsSweep) setTimeout(() => this.#feed({ kind: 'sweep', item }), sweepDelayMs()).unref()
+    return this.#feed({ kind: 'held', item, awaitsSweep }).filter(({ kind }) => kind === 'offer').length
   }
 
   #feed(event: InfectionEvent): InfectionEffect[] {

@@ -115,3 +115,21 @@ test('a client without a gossip stream is disconnected after 15 seconds', async 
   expect(node.disconnected[0]!.reason).toBe('no gossip stream')
   expect(node.offences).toEqual([])
 })
+
+test('a client outside the mesh hears of a block once, and of a vote at several heartbeats', async () => {
+  const { node, client, connection } = await met()
+  const blocks = `${prefix}/gossip/block/1`
+  await client.send(connection, { subscriptions: [blocks, votes].map(topic => ({ subscribe: true, topic })) })
+  await expect.poll(() => node.stack.mesh('block')).toContain(client.id)
+  const prune = [blocks, votes].map(topicID => ({ topicID, peers: [], backoff: 60 }))
+  await client.send(connection, { control: { prune } })
+  await expect.poll(() => node.stack.mesh('block')).toEqual([])
+  const source = await ForeignClient.create()
+  stop.push(() => source.stop())
+  const messages = [blocks, votes].map(topic => ({ topic, data: bytes('relayed') }))
+  await source.send(await source.dial(node.address), { messages })
+  const heard = (topic: string) =>
+    client.received.flatMap(({ control }) => control?.ihave ?? []).filter(({ topicID }) => topicID === topic).length
+  await expect.poll(() => heard(votes), { timeout: 10_000 }).toBe(3)
+  expect(heard(blocks)).toBe(1)
+})

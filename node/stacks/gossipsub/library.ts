@@ -17,6 +17,9 @@ export interface GossipSubRouter extends GossipSub {
   decodeRpc(bytes: Uint8Array): RPC
   handleReceivedRpc(peer: Libp2pPeerId, rpc: RPC): Promise<void>
   handleReceivedMessage(peer: Libp2pPeerId, message: RPC.Message): Promise<void>
+  handleIHave(peer: PeerId, entries: RPC.ControlIHave[]): RPC.ControlIWant[]
+  /** Queues an IHAVE of the heartbeat. */
+  pushGossip(peer: PeerId, entry: RPC.ControlIHave): void
   onPeerConnected(peer: Libp2pPeerId, connection: Connection): void
   onPeerDisconnected(peer: Libp2pPeerId): void
   createOutboundStream(peer: Libp2pPeerId, connection: Connection): Promise<void>
@@ -30,7 +33,7 @@ export interface GossipSubRouter extends GossipSub {
   /** The subscribers of each topic. */
   readonly topics: ReadonlyMap<string, ReadonlySet<PeerId>>
   readonly seenCache: { has(id: string): boolean }
-  readonly mcache: { observeDuplicate(id: string, from: PeerId): void }
+  readonly mcache: { get(id: Uint8Array): RPC.Message | undefined; observeDuplicate(id: string, from: PeerId): void }
   readonly backoff: ReadonlyMap<string, ReadonlyMap<PeerId, number>>
   readonly streamsOutbound: Map<PeerId, GossipStream>
   readonly streamsInbound: ReadonlyMap<PeerId, GossipStream>

@@ -8,6 +8,7 @@ import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { type PeerId, type StackEvents, type Topic, topics, type ValidationResult } from '../../port/stack.ts'
 import { topicLimits } from '../limits.ts'
 import { PendingVerdicts } from '../pending.ts'
+import { BlockAnnouncer } from './announcer.ts'
 import type { ConnectionTable } from './connections.ts'
 import type { GossipSubRouter } from './library.ts'
 import { gossipBacklog, rpcEntryLimits, rpcLimit } from './limits.ts'
@@ -92,7 +93,7 @@ const acceptance: Readonly<Record<ValidationResult, TopicValidatorResult>> = {
 export interface GossipRouterInit extends Pick<ReaderInit, 'router' | 'rates' | 'onBroken'> {
   readonly names: ProtocolNames
   readonly config: GossipsubStackOptions['config']
-  readonly connections: Pick<ConnectionTable, 'get'>
+  readonly connections: Pick<ConnectionTable, 'get' | 'infos'>
 }
 
 export class GossipRouter {
@@ -105,7 +106,7 @@ export class GossipRouter {
   readonly #meshes = new Map<Topic, string>()
   readonly #maxMesh: number
   readonly #floodsBelowBytes: number
-  readonly #isEager: boolean
+  readonly #announcer: BlockAnnouncer | undefined
   /** Topics that this node subscribes to. */
   readonly #subscribed: readonly Topic[]
   /** For each disconnected peer: the topics in whose mesh it was. */
@@ -123,7 +124,8 @@ export class GossipRouter {
     })
     this.#maxMesh = config.network.gossipsub.dHigh
     this.#floodsBelowBytes = config.defences?.floodPublish === false ? 0 : MIN_COMPACT_BLOCK_BYTES
-    this.#isEager = config.defences?.eagerGossip ?? false
+    if (config.defences?.eagerGossip !== false)
+      this.#announcer = new BlockAnnouncer(router, names.topic('block'), () => connections.infos())
     this.#subscribed = config.role === 'light' ? [] : topics
     this.#topicOf = new Map(topics.map(topic => [names.topic(topic), topic]))
     this.#nameOf = names.topic
@@ -159,6 +161,7 @@ export class GossipRouter {
     const onDuplicate = score.duplicateMessage.bind(score)
     score.duplicateMessage = (from, id, name) => {
       onDuplicate(from, id, name)
+      this.#announcer?.holds(from, id)
       const topic = this.#topicOf.get(name)
       if (topic !== undefined) events.onDuplicate?.(topic)
     }
@@ -166,22 +169,24 @@ export class GossipRouter {
   }
 
   async publish(topic: Topic, bytes: Uint8Array): Promise<number> {
-    const { recipients } = await this.#router.publish(this.#nameOf(topic), bytes)
-    const isFlooded = topic === 'block' && bytes.length < this.#floodsBelowBytes && recipients.length > 0
-    if (this.#isEager && !isFlooded) this.#announce(this.#nameOf(topic), bytes, recipients.map(String))
-    return recipients.length + (isFlooded ? this.#flood(bytes, recipients.map(String)) : 0)
+    const name = this.#nameOf(topic)
+    const served = (await this.#router.publish(name, bytes)).recipients.map(String)
+    if (topic !== 'block' || served.length === 0) return served.length
+    if (bytes.length < this.#floodsBelowBytes) served.push(...this.#flood(bytes, served))
+    this.#announcer?.relayed(messageId(name, bytes).toHex(), bytes.length, served)
+    return served.length
   }
 
   /**
-   * Sends an own block to the peers outside the mesh too, which saves them a hop, and returns their number. Source: "flood
+   * Sends an own block to the peers outside the mesh too, which saves them a hop, and returns them. Source: "flood
    * publishing" of gossipsub v1.1. The library offers it only for all messages, whatever their size.
    */
-  #flood(data: Uint8Array, served: readonly PeerId[]): number {
+  #flood(data: Uint8Array, served: readonly PeerId[]): PeerId[] {
     const topic = this.#nameOf('block')
     const others = [...(this.#router.topics.get(topic) ?? [])].filter(
       peer => !served.includes(peer) && this.score(peer) >= scoreThresholds.publishThreshold,
     )
-    return others.filter(peer => this.#router.sendRpc(peer, { subscriptions: [], messages: [{ topic, data }] })).length
+    return others.filter(peer => this.#router.sendRpc(peer, { subscriptions: [], messages: [{ topic, data }] }))
   }
 
   mesh(topic: Topic): PeerId[] {
@@ -238,19 +243,8 @@ export class GossipRouter {
   async #validate(events: StackEvents, message: Message, id: string, from: PeerId): Promise<void> {
     const verdict = await this.#verdictOn(events, message, from)
     this.#router.reportMessageValidationResult(id, from, acceptance[verdict])
-    if (this.#isEager && verdict === 'accept')
-      this.#announce(message.topic, message.data, [from, ...this.mesh('block')])
-  }
-
-  /** Sends IHAVE for a block to all other peers. The heartbeat tells only a sample of them, and later. */
-  #announce(topic: string, data: Uint8Array, holders: readonly PeerId[]): void {
-    if (this.#topicOf.get(topic) !== 'block') return
-    const messageIDs = [messageId(topic, data)]
-    for (const peer of this.#router.topics.get(topic) ?? []) {
-      if (holders.includes(peer)) continue
-      const control = { ihave: [{ topicID: topic, messageIDs }], iwant: [], graft: [], prune: [], idontwant: [] }
-      this.#router.sendRpc(peer, { subscriptions: [], messages: [], control })
-    }
+    if (verdict === 'accept' && this.#topicOf.get(message.topic) === 'block')
+      this.#announcer?.relayed(id, message.data.length, [from, ...this.mesh('block')])
   }
 
   async #verdictOn(events: StackEvents, message: Message, from: PeerId): Promise<ValidationResult> {

@@ -3,6 +3,7 @@
 
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { blockHash, headerOfBlock } from '../../chain/index.ts'
+import { announceDelayMs } from '../../gossip/announce-delay.ts'
 import {
   type Holdings,
   type Method,
@@ -35,7 +36,7 @@ import { NodeIdentity } from './identity.ts'
 import { peerRates } from './limits.ts'
 import { type PeerLink, PeerLinks } from './peer-links.ts'
 import { gossipService } from './protocol/services.ts'
-import { newsOptions, Relays } from './relays.ts'
+import { HOP_ROUND_TRIPS, newsOptions, Relays } from './relays.ts'
 import { Requests } from './requests.ts'
 import { RpcServer } from './rpc/server.ts'
 import { serve } from './services.ts'
@@ -188,6 +189,11 @@ class KademliaStack implements Stack {
     return this.#parts?.synchronizer.progress ?? { state: 'idle' as const, target: 0, checked: 0 }
   }
 
+  checkClaim(peer: PeerId, height: number): void {
+    const link = this.#links.get(peer)
+    if (link !== undefined) void this.#parts?.synchronizer.checkClaim(link, height)
+  }
+
   resumeSync(): void {
     this.#parts?.synchronizer.resume()
   }
@@ -222,6 +228,8 @@ class KademliaStack implements Stack {
       this.id,
     )
     const relays = new Relays({
+      sweepDelayMs:
+        config.defences?.eagerGossip === false ? undefined : () => announceDelayMs(this.peers(), HOP_ROUND_TRIPS),
       relay: { factor: network.kademlia.relayFactor, saturation: network.kademlia.relaySaturation },
       neighbours: () => discovery.neighbours,
       rng,

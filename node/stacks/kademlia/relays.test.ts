@@ -18,3 +18,18 @@ test.each([
     expect(await relays.spread(block, [], async () => ({ isNew: true }))).toBe(1)
   expect(lies).toEqual(expected)
 })
+
+test('a block is announced once to every neighbour, although the first five call it new', async () => {
+  const peers = [...'abcdefghijkl']
+  const told: string[] = []
+  const relays = new Relays({
+    relay: { factor: 5, saturation: 0.8 },
+    neighbours: () => peers.map(peer => ({ contact: { peer } }) as PeerLink),
+    sweepDelayMs: () => 1,
+    rng: () => 0,
+    onLie: () => undefined,
+  })
+  await relays.spread('hash', ['a'], async ({ contact }) => ({ isNew: told.push(contact.peer) > 0 }))
+  expect(told).toHaveLength(5)
+  await expect.poll(() => told.toSorted()).toEqual(peers.slice(1))
+})

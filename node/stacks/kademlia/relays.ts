@@ -12,10 +12,15 @@ const MAX_RUNNING = 1_024
 /** Call options for announcements. */
 export const newsOptions = { timeoutMs: 3_000, maxBytes: 64 }
 
+/** An announcement, the request and the block. */
+export const HOP_ROUND_TRIPS = 1.5
+
 export interface RelaysInit {
   readonly relay: Relay
   /** The nearest first. */
   readonly neighbours: () => readonly PeerLink[]
+  /** The wait until a block is announced to all remaining neighbours. Without it, it never is. */
+  readonly sweepDelayMs?: (() => number) | undefined
   readonly rng: Rng
   readonly onLie: (peer: PeerId, lie: Lie) => void
 }
@@ -39,7 +44,7 @@ export class Relays {
     announce: (link: PeerLink) => Promise<NewsResponse>,
   ): Promise<number> {
     if (this.#running >= MAX_RUNNING) return 0
-    const { neighbours, relay, rng } = this.#init
+    const { neighbours, relay, rng, sweepDelayMs } = this.#init
     const links = new Map(neighbours().map(link => [link.contact.peer, link]))
     for (const holder of holders) links.delete(holder)
     const state = blockGossip([...links.keys()], relay)
@@ -53,6 +58,12 @@ export class Relays {
           )
       }
     }
+    // Those that called the block new may have lied, and relay nothing.
+    const sweep = (): void => {
+      for (const peer of state.groups.flatMap(({ untold }) => untold.splice(0)))
+        void this.#announce(block, links.get(peer)!, announce)
+    }
+    if (block !== null && sweepDelayMs) setTimeout(sweep, sweepDelayMs()).unref()
     this.#running++
     run(step(state, { kind: 'start' }, rng))
     return await promise.finally(() => this.#running--)

@@ -56,6 +56,20 @@ describe('links', () => {
 })
 
 describe('blocks', () => {
+  test('a peer whose tips are far below the head that it claims is reported', async () => {
+    const chain = new TestChain()
+    chain.grow(30)
+    const [honest, liar, node] = [await startWith(chain), await startWith(chain), await start()]
+    node.events.isSyncHeld = () => true
+    for (const peer of [honest, liar]) {
+      await node.stack.connect(peer.address, dial)
+      await met(node, peer)
+    }
+    node.stack.checkClaim!(honest.stack.id, 30)
+    node.stack.checkClaim!(liar.stack.id, 130)
+    await expect.poll(() => node.offences).toEqual([{ peer: liar.stack.id, offence: 'sync-false-status' }])
+  })
+
   test('an announced block is relayed without the deploys that the receiver has', async () => {
     const transactions = Array.from({ length: 20 }, (_, nonce) => transaction(nonce, 1_000))
     const chains = [new TestChain(), new TestChain(), new TestChain()]

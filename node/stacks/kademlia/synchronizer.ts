@@ -18,6 +18,8 @@ import type { HeaderSummary } from './summaries.ts'
 const PULL_INTERVAL_MS = 5_000
 /** Tips of one peer; there are more only in a network that was partitioned into very many parts. */
 const MAX_TIPS = 64
+/** Blocks by which a claimed head may be above ours without a check, and above the peer's tips: a reorg can lower a head. */
+export const CLAIM_TOLERANCE = 8
 
 export interface SynchronizerInit {
   readonly links: PeerLinks
@@ -40,6 +42,8 @@ export class Synchronizer {
   readonly #rangeSync: RangeSync
   readonly #announcements: Announcements
   readonly #stopped = new AbortController()
+  /** Peers whose claim is being checked. */
+  readonly #checking = new Set<PeerId>()
   /** A peer has sent its tips, so we know whether we are behind. */
   #hasTips = false
   #timer: NodeJS.Timeout | undefined
@@ -107,6 +111,25 @@ export class Synchronizer {
       this.#hasTips = true
     } catch (error) {
       reportFailure(events, peer, error)
+    }
+  }
+
+  /** Reports a peer whose own tips are far below the head that its status claims. */
+  async checkClaim(link: PeerLink, height: number): Promise<void> {
+    const { holdings, events } = this.#init
+    const { peer } = link.contact
+    if (height <= holdings.height + CLAIM_TOLERANCE || this.#checking.has(peer)) return
+    this.#checking.add(peer)
+    try {
+      const tips = await this.#tips(link)
+      const backing = tips.find(tip => tip.height >= height - CLAIM_TOLERANCE)
+      // A peer that has just installed a snapshot may have no tips.
+      const isFalse = backing ? !(await holdings.isSigned(backing.header)) : tips.length > 0
+      if (isFalse) events.onMisbehaviour(peer, 'sync-false-status')
+    } catch (error) {
+      reportFailure(events, peer, error)
+    } finally {
+      this.#checking.delete(peer)
     }
   }
 

@@ -504,10 +504,10 @@ spec:
                           description: Gossipsub announces recent messages to peers outside its mesh. On unless `false`.
                         eagerGossip:
                           type: boolean
-                          description: Gossipsub announces each block at once to all peers outside its mesh. Off unless `true`.
+                          description: Shortly after it has relayed a block, a node announces it to all peers that its gossip left out. On unless `false`.
                         floodPublish:
                           type: boolean
-                          description: "Gossipsub sends a node's own messages to all its peers, and casper offers its own blocks to all. Default: only gossipsub, and only blocks below 14 KiB."
+                          description: "Gossipsub sends a node's own messages to all its peers. Default: only blocks below 14 KiB."
                         freeRelayLimit:
                           type: boolean
                           description: Transactions of empty accounts are relayed at a low rate only. On unless `false`.

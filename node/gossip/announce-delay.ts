@@ -1,0 +1,16 @@
+// How long a node waits before it announces a block to the peers that its usual gossip left out. The wait lets that gossip
+// arrive first, so that an announcement causes a download only where peers hold blocks back (ADR 32).
+import type { PeerInfo } from '../port/stack.ts'
+
+/** On fast links a hop takes the time of validation, not that of the link. */
+export const MIN_ANNOUNCE_DELAY_MS = 30
+/** Peers can inflate their round trips. */
+export const MAX_ANNOUNCE_DELAY_MS = 500
+
+/** `hopRoundTrips`: the round trips that a block takes from one node to the next. The wait is a fifth longer than a hop. */
+export function announceDelayMs(peers: readonly Pick<PeerInfo, 'latencyMs'>[], hopRoundTrips: number): number {
+  const measured = peers.flatMap(({ latencyMs }) => latencyMs ?? []).sort((a, b) => a - b)
+  // The lower quartile: a majority of attackers cannot raise it.
+  const roundTripMs = measured[Math.floor(measured.length / 4)] ?? 0
+  return Math.min(MAX_ANNOUNCE_DELAY_MS, Math.max(MIN_ANNOUNCE_DELAY_MS, 1.2 * hopRoundTrips * roundTripMs))
+}
