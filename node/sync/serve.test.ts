@@ -2,9 +2,10 @@ import { expect, test } from 'vitest'
 import { Chain, decodeHeaders, encodeBody } from '../chain/index.ts'
 import { hashNetwork, nextBlock, signTransaction } from '../chain/testing.ts'
 import { poolFilterOf } from '../gossip/pool-filter.ts'
+import { HALF_LIFE_MS } from '../peers/score.ts'
 import { RequestRefused } from '../port/stack.ts'
 import { HEADERS_PER_FRAME, MAX_BODIES_ANSWER_BYTES } from './bounds.ts'
-import { defaultQuotas, RequestLimits, type ServedMethod } from './limits.ts'
+import { defaultQuotas, MAX_REFUSALS, RequestLimits, type ServedMethod } from './limits.ts'
 import {
   decodeBodyFrame,
   decodeStatus,
@@ -136,7 +137,6 @@ test.each([
   'once others have spent the shared budget, a peer $peer gets $served bodies',
   async ({ score, height, served, isPunished }) => {
     const reputation = new ReputationBudget({ scoreOf: peer => (peer === 'peer' ? score : -15), height: () => height })
-    reputation.connected('peer')
     reputation.sent('other', 'headers', 2 * sharedRate.burst, 0)
     const { ask, punished } = server(defaultQuotas, reputation)
     const request = encodeBodiesRequest([...bodies.keys()].slice(0, 4))
@@ -146,3 +146,27 @@ test.each([
     expect(await ask('status', encodeStatus(status))).toHaveLength(1)
   },
 )
+
+test('the bodies that a peer has fetched count less as time passes', () => {
+  const reputation = new ReputationBudget({ scoreOf: () => 0, height: () => 3 })
+  for (let body = 0; body < 10; body++) reputation.sent('peer', 'bodies', 1, 0)
+  expect([1_000, HALF_LIFE_MS].map(now => reputation.isGreedy('peer', now))).toEqual([true, false])
+})
+
+test('a greedy peer is punished although the shared budget begins each of its answers', async () => {
+  let now = 0
+  const reputation = new ReputationBudget({ scoreOf: () => 0, height: () => 0 })
+  const punished: string[] = []
+  const context = {
+    readers: { body: () => new Uint8Array(sharedRate.burst) },
+    limits: new RequestLimits(),
+    reputation,
+    now: () => now,
+    punish: (_: string, offence: string) => punished.push(offence),
+  } as unknown as ServeContext
+  for (let request = 0; request <= MAX_REFUSALS + 1; request++, now += 1_100)
+    expect(
+      await Array.fromAsync(serve(context, 'bodies', encodeBodiesRequest([chain.head.hash]), 'peer')),
+    ).toHaveLength(1)
+  expect(punished).toContain('sync-rate-limited')
+})

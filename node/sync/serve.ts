@@ -70,8 +70,11 @@ export async function* serve(
     context.limits.chargeBytes(from, frame.length, context.now())
     context.reputation?.sent(from, method, frame.length, context.now())
     yield frame
-    // The client requests the remaining bodies again.
-    if (method === 'bodies' && context.reputation?.waitMs(from, method, context.now())) return
+    const verdict = method === 'bodies' ? byReputation(context, from, method) : undefined
+    if (verdict?.kind !== 'limited') continue
+    // The client requests the remaining bodies again. It counts as a refusal, or a flood at the budget's pace would never end.
+    if (verdict.punish) context.punish(from, 'sync-rate-limited')
+    return
   }
 }
 
@@ -204,6 +207,6 @@ function byReputation(
   return {
     kind: 'limited',
     retryAfterMs: Math.ceil(waitMs),
-    punish: reputation.isGreedy(from) && limits.refused(from, now()),
+    punish: reputation.isGreedy(from, now()) && limits.refused(from, now()),
   }
 }

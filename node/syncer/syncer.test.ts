@@ -8,11 +8,22 @@ import { type Block, blockHash, Chain, type CheckedBlock } from '../chain/index.
 import { Pool } from '../chain/pool.ts'
 import { ed25519Network, nextBlock, signTransaction, type TestNetwork } from '../chain/testing.ts'
 import { steadyNow } from '../clock.ts'
+import { LightLedger } from '../light/light-ledger.ts'
+import { Network } from '../network.ts'
+import type { NodeContext } from '../node-context.ts'
+import { createMetrics } from '../observe/metrics.ts'
 import type { Stack, StackEvents } from '../port/stack.ts'
 import { createStack } from '../stacks/create.ts'
 import { collect, noHoldings, testConfig, until } from '../stacks/testing.ts'
 import { Store } from '../store/store.ts'
-import { encodeBodyFrame, encodeHeadersRequest, encodeStatus, type Status } from '../sync/messages.ts'
+import {
+  encodeBodiesRequest,
+  encodeBodyFrame,
+  encodeHeadersRequest,
+  encodeStatus,
+  type Status,
+} from '../sync/messages.ts'
+import { ReputationBudget } from '../sync/reputation-budget.ts'
 import { Importer } from '../validation/importer.ts'
 import { Verifier } from '../validation/verifier.ts'
 import { serveReaders } from './readers.ts'
@@ -41,6 +52,7 @@ let skippedMs = 0
 async function start(
   genesis: Genesis,
   serve?: (honest: StackEvents['onRequest']) => StackEvents['onRequest'],
+  reputation?: ReputationBudget,
 ): Promise<TestNode> {
   const dir = await mkdtemp(join(tmpdir(), 'trellis-sync-'))
   const chain = new Chain(genesis)
@@ -77,6 +89,7 @@ async function start(
     verify: jobs => verifier.verify(jobs),
     addCertificate: async () => true,
     name: `node-${index}`,
+    reputation,
     capabilities: [],
     now: () => steadyNow() + skippedMs,
     clock: Date.now,
@@ -274,4 +287,63 @@ test('a peer that does not read its answers does not block others', async () => 
   expect(await collect(node.syncer.onRequest('headers', request, 'other'))).toHaveLength(1)
   for (const answer of answers) await answer.return(undefined)
   expect(await collect(node.syncer.onRequest('headers', request, 'slow'))).toHaveLength(1)
+})
+
+test('a peer that fetches the chain once on each of three connections is greedy', async () => {
+  network = await ed25519Network(3, 2)
+  const reputation = new ReputationBudget({ scoreOf: () => 0, height: () => server.chain.head.height })
+  const [server, client] = [await start(network.genesis, undefined, reputation), await start(network.genesis)]
+  const blocks = mine(new Chain(network.genesis), 4)
+  await Promise.all([give(server, blocks), give(client, blocks)])
+  const request = encodeBodiesRequest(blocks.map(({ header }) => blockHash(header.message)))
+  const verdicts: boolean[] = []
+  for (let round = 0; round < 3; round++) {
+    await connect(client, server)
+    await collect(client.stack.request(server.stack.id, 'bodies', request, { timeoutMs: 5_000 }))
+    verdicts.push(reputation.isGreedy(client.stack.id, steadyNow() + skippedMs))
+    await client.stack.disconnect(server.stack.id, 'test')
+    await until(() => server.stack.peers().length === 0, describe(server))
+  }
+  expect(verdicts).toEqual([false, false, true])
+})
+
+test('a light node ranks the peer that delivers its headers above older ones', async () => {
+  network = await ed25519Network(3, 2)
+  const { genesis } = network
+  const peers = [await start(genesis), await start(genesis), await start(genesis)]
+  await give(peers[2]!, mine(new Chain(genesis), 3))
+  const dir = await mkdtemp(join(tmpdir(), 'trellis-sync-'))
+  const chain = new Chain(genesis)
+  const store = await Store.open(dir, chain.genesisHash)
+  const config = { ...testConfig({ index: index++, role: 'light' }), name: 'light', roster: [] }
+  const metrics = createMetrics({ testnet: 't', node: 'n', group: 'g' })
+  const ignore = () => undefined
+  const observer = { head: ignore, peer: ignore, sync: ignore, mesh: ignore }
+  const context = { config, metrics, observer, clock: Date.now } as unknown as NodeContext
+  const stack = await createStack({ config, genesisHash: '5a'.repeat(32) })
+  const light = new Network(context, new LightLedger(context, chain, store), stack, undefined)
+  await light.start()
+  closers.push(async () => {
+    await light.stop()
+    metrics.stop()
+    await store.close()
+    await rm(dir, { recursive: true, force: true })
+  })
+  for (const peer of peers)
+    await stack.connect({ id: peer.stack.id, addresses: peer.stack.addresses() }, { timeoutMs: 5_000 })
+  await expect.poll(() => chain.head.height, { timeout: 10_000 }).toBe(3)
+  await expect.poll(() => light.peering.keeper.book.anchors[0], { timeout: 5_000 }).toBe(peers[2]!.stack.id)
+})
+
+test('125 peers that never finish reading leave room for the request of another', async () => {
+  network = await ed25519Network(3, 2)
+  const { syncer, chain } = await start(network.genesis)
+  const request = encodeBodiesRequest([chain.head.hash, chain.head.hash])
+  for (let peer = 0; peer < 125; peer++)
+    for (let open = 0; open < 4; open++)
+      await syncer
+        .onRequest('bodies', request, `slow-${peer}`)
+        .next()
+        .catch(() => undefined)
+  expect(await collect(syncer.onRequest('bodies', request, 'honest'))).toHaveLength(2)
 })

@@ -29,6 +29,8 @@ const LATENCY_MS = 1_000
 /** Answers in progress, to all peers together and to one: a slow reader must not occupy all places. */
 const MAX_SERVING = 256
 const MAX_SERVING_PER_PEER = 8
+/** Above this only a peer without an answer in progress gets a place, so the usual 125 inbound peers cannot fill them all. */
+const SHARED_SERVING = 112
 /** Longest wait until a block ahead of our clock is imported again. */
 const MAX_EARLY_MS = 2_000
 
@@ -171,12 +173,10 @@ export class Syncer {
   }
 
   onConnected(peer: PeerInfo): void {
-    this.#parts.reputation?.connected(peer.id)
     this.#contacts.connected(peer)
   }
 
   onDisconnected(peer: PeerId): void {
-    this.#parts.reputation?.disconnected(peer)
     if (this.#contacts.disconnected(peer)) this.#feed({ kind: 'gone', peer })
   }
 
@@ -215,6 +215,8 @@ export class Syncer {
     if (this.#contacts.isWrong(from)) throw new RequestRefused('unknown', 'not of this network')
     const own = this.#servingTo.get(from) ?? 0
     if (own >= MAX_SERVING_PER_PEER) throw new RequestRefused('busy', 'too many requests of yours in progress')
+    if (own > 0 && this.#serving >= SHARED_SERVING && !this.#parts.servesWithoutLimits)
+      throw new RequestRefused('busy', 'the remaining places are for other peers')
     this.#serving++
     this.#servingTo.set(from, own + 1)
     try {
