@@ -56,6 +56,44 @@ const joining: Change = run => {
   for (const sample of run.samples)
     if (sample.node === 'd' || (sample.node === 'b' && sample.at < 33_000)) sample.status = null
 }
+/** It began to join before the attack, and never gets a block. */
+const stuck: Change = run => {
+  Object.assign(run.testnet.nodes.find(({ name }) => name === 'd')!, { joins: { at: 18_000 } })
+  for (const sample of run.samples)
+    if (sample.node === 'd') sample.status = sample.at < 18_000 ? null : healthySample(0, 1_000, 'd').status
+}
+const joinedEarly: Change = run => {
+  Object.assign(run.testnet.nodes.find(({ name }) => name === 'b')!, { joins: { at: 5_000 } })
+  for (const sample of run.samples) if (sample.node === 'b' && sample.at < 5_000) sample.status = null
+}
+/** Twenty more nodes that see what a sees. */
+const crowd: Change = run => {
+  const [samples, events] = [
+    run.samples.filter(({ node }) => node === 'a'),
+    run.events.filter(({ node }) => node === 'a'),
+  ]
+  for (let index = 0; index < 20; index++) {
+    const node = `a${index}`
+    run.testnet.nodes.push({ ...run.testnet.nodes[0]!, name: node, role: 'full', weight: 0, peerId: `id-${node}` })
+    run.samples.push(...samples.map(sample => ({ ...sample, node })))
+    for (const { event } of events)
+      if (event.kind === 'block') run.events.push({ node, event: { ...event, from: 'id-c' } })
+  }
+}
+const lateAtB =
+  (hash: string, delayMs: number): Change =>
+  run => {
+    for (const { node, event } of run.events)
+      if (node === 'b' && event.kind === 'block' && event.hash === hash)
+        Object.assign(event, { delayMs, at: event.at + delayMs })
+  }
+const meet =
+  (at: number): Change =>
+  run =>
+    run.events.push({
+      node: 'b',
+      event: { at, kind: 'peer', change: 'connected', peer: 'id-x', name: 'x', direction: 'inbound', reason: '' },
+    })
 const soon = { dropWithinMs: 5_000 }
 
 test.each<[FindingId, string, boolean | null, Change[], Partial<AttackAction>?]>([
@@ -72,15 +110,27 @@ test.each<[FindingId, string, boolean | null, Change[], Partial<AttackAction>?]>
   ['honest-delivery', 'blocks as fast as before', true, [timely]],
   ['honest-delivery', 'late blocks', false, []],
   ['honest-delivery', 'a block that never arrived', false, [timely, lost]],
+  [
+    'honest-delivery',
+    'a late block, after one stall before the attack',
+    false,
+    [timely, lateAtB('m3', 4_000), lateAtB('l22', 3_000)],
+  ],
+  ['honest-delivery', 'a large testnet', true, [timely, crowd]],
+  ['honest-delivery', 'a large testnet in which only the victim misses a block', false, [timely, crowd, lost]],
+  ['honest-delivery', 'a victim that joined long before, and misses a block', false, [timely, joinedEarly, lost]],
   ['honest-delivery', 'missing events', null, [timely, gap]],
   ['attacked-join', 'a newcomer that follows', true, [following, joining]],
   ['attacked-join', 'a newcomer that is kept out', false, [joining]],
+  ['attacked-join', 'a newcomer that started just before the attack', false, [following, stuck]],
   ['attacked-join', 'an attack that ended first', null, [joining], { recoverWithinMs: 60_000 }],
   ['double-signing', 'a victim with proof', true, [proof('b')], twice],
   ['double-signing', 'proof on another node only', false, [proof('a')], twice],
   ['double-signing', 'missing events', null, [gap], twice],
   ['recognised', 'a ban in time', true, [drop('b', 22_000)], soon],
   ['recognised', 'a late ban', false, [drop('b', 30_000)], soon],
+  ['recognised', 'a ban soon after a late first connection', true, [meet(28_000), drop('b', 30_000)], soon],
+  ['recognised', 'a first connection just before the end', null, [meet(38_000)], soon],
   ['recognised', 'a ban by another node', false, [drop('a', 22_000)], soon],
   ['recognised', 'a connection that only closed', false, [drop('b', 22_000, 'closed')], soon],
   ['recognised', 'missing events', null, [gap], soon],

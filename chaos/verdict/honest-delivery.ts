@@ -10,28 +10,43 @@ const { measured, unmeasured } = finding('honest-delivery', 'Honest delivery')
 const NEEDED_PERCENT = 99
 /** Fewer deliveries say nothing about a share. */
 const FEWEST_DELIVERIES = 20
+/** A delay of more than so many medians is a stall. One stall before the attack must not excuse late blocks during it. */
+const STALL_MEDIANS = 10
+
+interface Delivery {
+  readonly maker: string
+  readonly node: string
+  /** Infinite if the block never arrived. */
+  readonly ms: number
+}
 
 export const honestDelivery = underAttack((observations, attack) => {
   const { began, injecting, hasGap } = observations
   const nodes = judgedNodes(observations, attack)
-  const usualMs = quantile(
-    delaysOf(observations, nodes, began, injecting).filter(Number.isFinite),
-    NEEDED_PERCENT / 100,
-  )
+  const usualMs = usualDelay(deliveriesOf(observations, nodes, began, injecting))
   if (usualMs === undefined) return unmeasured('no deliveries from before the attack to compare with')
   const withinMs = Math.max(2 * usualMs, CLOCK_MS)
   const limit = `${NEEDED_PERCENT} % of the blocks within ${span(withinMs)}`
   const unheard = nodes.filter(node => hasGap(node, attack.from, attack.to + withinMs))
   if (unheard.length > 0) return unmeasured(`events of ${listed(unheard)} may be missing`, { limit })
-  const delays = delaysOf(observations, nodes, attack.from, attack.to)
+  const deliveries = deliveriesOf(observations, nodes, attack.from, attack.to)
+  const delays = deliveries.map(({ ms }) => ms)
   if (delays.length < FEWEST_DELIVERIES)
     return unmeasured('too few blocks during the attack: make it longer', { limit })
   const timely = delays.filter(ms => ms <= withinMs).length
   const timelyPercent = (100 * timely) / delays.length
   const arrived = delays.filter(Number.isFinite)
   const duringMs = quantile(arrived, NEEDED_PERCENT / 100)
-  return measured(timelyPercent >= NEEDED_PERCENT, {
-    value: `${timely} of ${delays.length} deliveries in time`,
+  // In a large testnet the bystanders would hide a victim that gets or sends nothing in time.
+  const { targets } = attack.compiled
+  const exposed = deliveries.filter(({ maker, node }) => targets.includes(maker) || targets.includes(node))
+  const exposedTimely = exposed.filter(({ ms }) => ms <= withinMs).length
+  const passesOverall = timelyPercent >= NEEDED_PERCENT
+  const failsVictims = passesOverall && 100 * exposedTimely < NEEDED_PERCENT * exposed.length
+  return measured(passesOverall && !failsVictims, {
+    value: failsVictims
+      ? `${exposedTimely} of ${exposed.length} deliveries from or to victims in time`
+      : `${timely} of ${delays.length} deliveries in time`,
     limit,
     figures: {
       deliveries: delays.length,
@@ -46,22 +61,40 @@ export const honestDelivery = underAttack((observations, attack) => {
 })
 
 /** Without nodes that are late for another reason. Victims of an eclipse have time to recover, unless all nodes are victims. */
-function judgedNodes({ full, windows, newcomers }: Observations, { action, compiled }: AttackWindow): string[] {
+function judgedNodes({ full, windows, newcomers }: Observations, { action, compiled, from }: AttackWindow): string[] {
   const disturbed = windows
     .filter(window => actsOnProcesses(window.compiled) || window.compiled.fault.action.kind === 'clock')
     .flatMap(window => window.compiled.targets)
-  const running = full.filter(node => !disturbed.includes(node) && !newcomers.has(node))
+  const running = full.filter(node => !disturbed.includes(node) && followsFrom(newcomers, node) <= from)
   const bystanders = running.filter(node => !compiled.selected.has(node))
   return action.strategy === 'eclipse' && bystanders.length > 0 ? bystanders : running
 }
 
-/** Milliseconds from each block that the nodes made in the time to each other one of them; infinite if it never arrived. */
-function delaysOf({ blocks }: Observations, nodes: readonly string[], from: number, to: number): number[] {
+/** When a node that joined later had caught up. */
+const followsFrom = (newcomers: Observations['newcomers'], node: string): number =>
+  newcomers.has(node) ? (newcomers.get(node)!.followsAt ?? Number.POSITIVE_INFINITY) : Number.NEGATIVE_INFINITY
+
+function usualDelay(deliveries: readonly Delivery[]): number | undefined {
+  const delays = deliveries.map(({ ms }) => ms).filter(Number.isFinite)
+  const stallMs = Math.max(STALL_MEDIANS * (quantile(delays, 0.5) ?? 0), CLOCK_MS)
+  return quantile(
+    delays.filter(ms => ms <= stallMs),
+    NEEDED_PERCENT / 100,
+  )
+}
+
+/** Of each block that the nodes made in the time, to each other one of them that followed the chain by then. */
+function deliveriesOf(
+  { blocks, newcomers }: Observations,
+  nodes: readonly string[],
+  from: number,
+  to: number,
+): Delivery[] {
   return [...blocks.known.values()]
     .filter(({ maker = '', madeAt }) => nodes.includes(maker) && madeAt >= from && madeAt < to)
-    .flatMap(({ maker, madeAt, arrivals }) =>
+    .flatMap(({ maker = '', madeAt, arrivals }) =>
       nodes
-        .filter(node => node !== maker)
-        .map(node => (arrivals.get(node)?.receivedAt ?? Number.POSITIVE_INFINITY) - madeAt),
+        .filter(node => node !== maker && followsFrom(newcomers, node) <= madeAt)
+        .map(node => ({ maker, node, ms: (arrivals.get(node)?.receivedAt ?? Number.POSITIVE_INFINITY) - madeAt })),
     )
 }

@@ -1,4 +1,4 @@
-// Finding: nodes that joined during an attack caught up with the chain in time. An attack on others can keep them out.
+// Finding: nodes that were joining during an attack caught up with the chain in time. An attack on others can keep them out.
 import { actsOnProcesses } from '../matrix.ts'
 import { underAttack } from './attack.ts'
 import { finding, listed, span } from './wording.ts'
@@ -8,8 +8,8 @@ const { measured, unmeasured } = finding('attacked-join', 'Joining under attack'
 export const joinedUnderAttack = underAttack(({ newcomers, windows }, { from, to, action }) => {
   const disturbed = windows.flatMap(({ compiled }) => (actsOnProcesses(compiled) ? compiled.targets : []))
   const joined = [...newcomers].flatMap(([name, { answeredAt, followsAt = Number.POSITIVE_INFINITY }]) =>
-    answeredAt !== undefined && answeredAt >= from && answeredAt < to && !disturbed.includes(name)
-      ? [{ name, waitedMs: Math.min(followsAt, to) - answeredAt, follows: followsAt <= to }]
+    answeredAt !== undefined && followsAt > from && answeredAt < to && !disturbed.includes(name)
+      ? [{ name, waitedMs: Math.min(followsAt, to) - Math.max(answeredAt, from), follows: followsAt <= to }]
       : [],
   )
   if (joined.length === 0) return undefined

@@ -8,18 +8,16 @@ const { measured, unmeasured, unknown } = finding('recognised', 'Attackers recog
 export const FOR_MISBEHAVIOUR = /^(banned|score too low)/
 
 export const attackersRecognised = underAttack(({ events, hasGap }, { from, to, action, tallies, record }) => {
-  const drops = events('peer').filter(
-    ({ event }) => FOR_MISBEHAVIOUR.test(event.reason) && event.at >= record.plannedStart && event.at <= to,
-  )
+  const changes = events('peer').filter(({ event }) => event.at >= record.plannedStart && event.at <= to)
+  const changesOf = Map.groupBy(changes, ({ node, event }) => `${node} ${event.peer}`)
   const pairs = tallies.flatMap(({ peerId, reached }) =>
     reached.map(victim => {
-      const drop = drops.find(({ node, event }) => node === victim && event.peer === peerId)?.event
-      return {
-        victim,
-        peerId,
-        reason: drop?.reason,
-        afterMs: drop ? Math.max(0, drop.at - from) : Number.POSITIVE_INFINITY,
-      }
+      const own = (changesOf.get(`${victim} ${peerId}`) ?? []).map(({ event }) => event)
+      const drop = own.find(({ reason }) => FOR_MISBEHAVIOUR.test(reason))
+      // A victim cannot recognise a peer before they meet.
+      const metAt = own[0]?.change === 'connected' ? Math.max(from, own[0].at) : from
+      const afterMs = drop ? Math.max(0, drop.at - metAt) : Number.POSITIVE_INFINITY
+      return { victim, peerId, reason: drop?.reason, metAt, afterMs }
     }),
   )
   const times = pairs.map(({ afterMs }) => afterMs).filter(Number.isFinite)
@@ -33,10 +31,11 @@ export const attackersRecognised = underAttack(({ events, hasGap }, { from, to, 
   if (dropWithinMs === undefined) return unknown(value, { figures, evidence })
   const fields = { limit: `all within ${span(dropWithinMs)}`, figures, evidence }
   if (pairs.length === 0) return unmeasured('no attacker acted', fields)
-  const late = [...new Set(pairs.filter(({ afterMs }) => afterMs > dropWithinMs).map(({ victim }) => victim))]
-  if (late.length === 0) return measured(true, { value, ...fields })
+  const missed = pairs.filter(({ afterMs }) => afterMs > dropWithinMs)
+  if (missed.length === 0) return measured(true, { value, ...fields })
+  const late = [...new Set(missed.filter(({ metAt }) => to - metAt >= dropWithinMs).map(({ victim }) => victim))]
+  if (late.length === 0) return unmeasured('the attack ended before `dropWithin` had passed: make it longer', fields)
   if (late.every(victim => hasGap(victim, from, to)))
     return unmeasured(`events of ${listed(late)} may be missing`, fields)
-  if (to - from < dropWithinMs) return unmeasured('the attack was shorter than `dropWithin`', fields)
   return measured(false, { value, ...fields })
 })

@@ -134,7 +134,7 @@ export class Interceptor {
 
   #outgoing(peer: PeerId, method: Method, frame: Uint8Array): Uint8Array {
     if (method === 'status') this.#status = frame
-    return this.#attack?.isVictim(peer) ? (this.#strategy.falsify?.(method, frame) ?? frame) : frame
+    return this.#attack?.falsify(peer, method, frame) ?? frame
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AttackTally } from '../../api/attack.ts'
-import { type PeerId, RequestFailed, type Stack, type Topic } from '../port/stack.ts'
+import { type Method, type PeerId, RequestFailed, type Stack, type Topic } from '../port/stack.ts'
 import { SERVE_TIMEOUT_MS } from '../stacks/limits.ts'
 import { strategyByName, strategyByTactic } from './strategies.ts'
 import {
@@ -44,6 +44,14 @@ export class RunningAttack {
     })
     let tick = 0
     this.#timer = setInterval(() => this.#tick(tick++), ATTACK_TICK_MS)
+  }
+
+  /** What the peer gets instead of the frame. A victim may drop a liar before the liar has sent a request. */
+  falsify(peer: PeerId, method: Method, frame: Uint8Array): Uint8Array {
+    const victim = this.#victims.get(peer)
+    const sent = (victim && this.strategy.falsify?.(method, frame)) ?? frame
+    if (victim && sent !== frame) this.#acted([victim])
+    return sent
   }
 
   isVictim(peer: PeerId): boolean {
