@@ -1,5 +1,7 @@
 # Attackers relay everything except the blocks of one miner.
+# In a healthy network 99 % of that miner's blocks arrive in time.
 #   trellis chaos run examples/attacks/censor.yaml --on examples/attacks/outnumbered.yaml --simulated
+# With 40 honest nodes and 80 identities: --on examples/attacks/large-testnet.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:

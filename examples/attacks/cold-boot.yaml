@@ -1,5 +1,7 @@
 # A node starts without chain and address book, while attackers fill its slots and those of the bootstrap nodes.
+# In a healthy network the node is on the honest chain within 20 s.
 #   trellis chaos run examples/attacks/cold-boot.yaml --on examples/attacks/scarce-slots.yaml --simulated
+# With 40 honest nodes and 80 identities: --on examples/attacks/scarce-slots-large.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:

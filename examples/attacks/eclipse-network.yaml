@@ -1,5 +1,7 @@
 # Attackers take the free slots of all nodes, so that nodes that restart find no honest peer with room.
+# In a healthy network all are back on the honest chain within 20 s.
 #   trellis chaos run examples/attacks/eclipse-network.yaml --on examples/attacks/scarce-slots.yaml --simulated
+# With 40 honest nodes and 80 identities: --on examples/attacks/scarce-slots-large.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:

@@ -1,5 +1,7 @@
 # Attackers with an old chain get into the address book of a node, and take its slots when it restarts.
+# In a healthy network the node is back on the honest chain within 20 s.
 #   trellis chaos run examples/attacks/eclipse.yaml --on examples/attacks/scarce-slots.yaml --simulated
+# With 40 honest nodes and 80 identities: --on examples/attacks/scarce-slots-large.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:

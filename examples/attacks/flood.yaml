@@ -10,5 +10,5 @@ spec:
     - name: flood
       duration: 8s
       select: { names: [miner-0] }
-      attack: { strategy: flood, requestsPerSecond: 5 }
+      attack: { strategy: flood, requestsPerSecond: 5, dropWithin: 8s }
   heal: { observe: 2s }

@@ -9,7 +9,7 @@ spec:
   faults:
     - name: lie-to-newcomer
       when: { height: 32 }
-      duration: 25s
+      duration: 20s
       select: { names: [late-0] }
       attack: { strategy: lie, recoverWithin: 15s }
   heal: { observe: 2s }

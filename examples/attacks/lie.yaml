@@ -10,6 +10,6 @@ spec:
     - name: lie
       duration: 20s
       select: { names: [phone-0] }
-      attack: { strategy: lie, recoverWithin: 10s }
+      attack: { strategy: lie, recoverWithin: 10s, dropWithin: 10s }
     - { name: down, at: 1s, duration: 19s, select: { names: [boot-0] }, kill: {} }
   heal: { observe: 2s }

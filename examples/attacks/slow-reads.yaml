@@ -9,7 +9,7 @@ spec:
   faults:
     - name: slow-reads
       when: { height: 20 }
-      duration: 20s
+      duration: 16s
       select: { names: [boot-0] }
       attack: { strategy: flood, tactic: slow-reads, requestsPerSecond: 2, recoverWithin: 5s }
   heal: { observe: 2s }

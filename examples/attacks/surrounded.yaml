@@ -1,4 +1,4 @@
-# A light node with two connections, among 4 honest full nodes and 16 attacking identities.
+# A light node with one connection, among 4 honest full nodes and 16 attackers.
 apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata:
@@ -14,5 +14,5 @@ spec:
   groups:
     - { name: boot, role: bootstrap }
     - { name: miner, role: miner, count: 3 }
-    - { name: phone, role: light, network: { limits: { outbound: 2 } } }
-    - { name: attacker, role: attacker, count: 8, identities: 2, network: { limits: { outbound: 2 } } }
+    - { name: phone, role: light, network: { limits: { outbound: 1 } } }
+    - { name: attacker, role: attacker, count: 16, network: { limits: { outbound: 2 } } }

@@ -1,62 +1,81 @@
-// The experiments of examples/attacks, simulated, with the default defences and with none; then what defences cost real nodes.
-// `--only` selects examples by name, or `speed`.
+// The table of docs/attacks.md: each experiment of examples/attacks, simulated without defences and with the default ones.
+// `--only` selects examples by name. `--only large` runs those of gossipsub-hardening with 40 honest nodes and 80 identities,
+// `--only speed` measures what defences cost real nodes, and `--long` runs the examples on all stacks.
 import { readdirSync } from 'node:fs'
 import { parse } from 'yaml'
 import { stacks } from '../../api/stacks.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import type { FindingId, Verdict } from '../../api/verdict.ts'
 import { figureOf } from '../../chaos/report/comparison.ts'
 import { commandLine } from '../local/command-line.ts'
 import { attackExample, noDefences, simulateAttack } from '../support/simulated-attack.ts'
 import { defenceSpeed } from './defence-speed.ts'
 import type { Bench, BenchOptions, Row } from './row.ts'
 
-/** The defences that are off by default are meant for these. */
-const againstRelay = ['covert-flash', 'degrade', 'censor', 'always-new']
-const figures = [
-  ['victims', 'offChainMs', 'victim off the chain', 'ms'],
-  ['honest-delivery', 'timelyPercent', 'deliveries in time', '%'],
-  ['honest-delivery', 'duringMs', 'delay, 99th percentile', 'ms'],
-  ['attacked-join', 'waitedMs', 'newcomer waited', 'ms'],
-  ['recognised', 'dropped', 'dropped', 'peers'],
-  ['attack-cost', 'servedBytes', 'served to attackers', 'bytes'],
-] as const
+const largeTestnets = {
+  'covert-flash': 'large-testnet',
+  censor: 'large-testnet',
+  degrade: 'large-testnet',
+  eclipse: 'scarce-slots-large',
+  'eclipse-publishers': 'scarce-slots-large',
+  'eclipse-network': 'scarce-slots-large',
+  'cold-boot': 'scarce-slots-large',
+}
+
+interface Run {
+  readonly title: string
+  readonly example: string
+  readonly testnet: Parameters<typeof simulateAttack>[2]
+}
 
 export const attacks: Bench = async options => {
-  const experiments = readdirSync(new URL('../../examples/attacks', import.meta.url))
-    .map(file => file.replace(/\.yaml$/, ''))
-    .filter(name => options.only.test(name) && parse(attackExample(name)).kind === 'ChaosExperiment')
+  if (options.only.source === 'speed') return await defenceSpeed()
   const rows: Row[] = []
-  for (const name of experiments)
-    for (const stack of options.long ? stacks : [undefined]) rows.push(...(await compare(name, stack, options)))
-  return options.only.test('speed') ? [...rows, ...(await defenceSpeed())] : rows
-}
-
-/** Without `stack` on that of the example. */
-async function compare(name: string, stack: string | undefined, { say }: BenchOptions): Promise<Row[]> {
-  const columns = {
-    'with defences': {},
-    without: noDefences,
-    ...(againstRelay.includes(name) && { 'with the optional ones': { floodPublish: true, eagerGossip: true } }),
-  }
-  const title = stack ? `${name} on ${stack}` : name
-  const cli = commandLine()
-  const rows: Row[] = []
-  try {
-    for (const [column, defences] of Object.entries(columns)) {
-      const verdict = await simulateAttack(cli, name, { defences, ...(stack && { stack }) })
-      say(`${title}, ${column}: ${verdict.result}: ${verdict.reason}`)
-      rows.push(...rowsOf(verdict, title, column))
+  for (const { title, example, testnet } of runsOf(options)) {
+    const cli = commandLine()
+    try {
+      const verdict = await simulateAttack(cli, example, testnet)
+      options.say(`${title}: ${verdict.result}: ${verdict.reason}`)
+      rows.push(...cellsOf(verdict).map(cell => ({ name: title, unit: '', ...cell })))
+    } finally {
+      await cli.remove()
     }
-    return rows
-  } finally {
-    await cli.remove()
   }
+  return rows
 }
 
-const rowsOf = (verdict: Verdict, title: string, column: string): Row[] => [
-  { name: `${title}: passed`, column, value: Number(verdict.result === 'passed'), unit: 'runs' },
-  ...figures.flatMap(([id, figure, what, unit]) => {
+function runsOf({ only, long }: BenchOptions): Run[] {
+  if (only.source === 'large')
+    return Object.entries(largeTestnets).map(([example, on]) => ({ title: example, example, testnet: { on } }))
+  return readdirSync(new URL('../../examples/attacks', import.meta.url))
+    .map(file => file.replace(/\.yaml$/, ''))
+    .filter(example => only.test(example) && parse(attackExample(example)).kind === 'ChaosExperiment')
+    .sort()
+    .flatMap(example =>
+      (long ? stacks : [undefined]).flatMap(stack =>
+        Object.entries({ 'no defences': noDefences, defended: {} }).map(([label, defences]) => ({
+          title: `${example}${stack ? ` on ${stack}` : ''}, ${label}`,
+          example,
+          testnet: { defences, ...(stack && { stack }) },
+        })),
+      ),
+    )
+}
+
+function cellsOf(verdict: Verdict): Pick<Row, 'column' | 'value' | 'text'>[] {
+  const cell = (column: string, id: FindingId, figure: string, show: (value: number) => string) => {
     const value = figureOf(verdict, id, figure)
-    return value === undefined ? [] : { name: `${title}: ${what}`, column, value, unit }
-  }),
-]
+    if (value === undefined) return { column, value: Number.NaN, text: '–' }
+    const hasFailed = verdict.findings.some(finding => finding.id === id && finding.passed === false)
+    return { column, value, text: hasFailed ? `**${show(value)}**` : show(value) }
+  }
+  const seconds = (ms: number) => `${(ms / 1_000).toFixed(1)} s`
+  const outOf = (id: FindingId, whole: string) => (part: number) => `${part} of ${figureOf(verdict, id, whole)}`
+  return [
+    { column: 'verdict', value: Number(verdict.result === 'passed'), text: verdict.result },
+    cell('victim off the chain', 'victims', 'offChainMs', seconds),
+    cell('deliveries in time', 'honest-delivery', 'timely', outOf('honest-delivery', 'deliveries')),
+    cell('newcomer waited', 'attacked-join', 'waitedMs', seconds),
+    cell('attackers dropped', 'recognised', 'dropped', outOf('recognised', 'attacking')),
+    cell('served to attackers', 'attack-cost', 'servedBytes', bytes => `${Math.round(bytes / 1e6)} MB`),
+  ]
+}

@@ -1,5 +1,5 @@
 // `npm run bench -- [--long] [names...]`: runs benchmarks, prints their tables and keeps them under docs/.
-// `clients` also takes `--only REGEX` and `--trials N`, and `versus` takes `--only REGEX`. A selection of rows is not kept.
+// `clients` also takes `--only REGEX` and `--trials N`, and `versus` and `attacks` take `--only REGEX`. A selection of rows is not kept.
 
 import { loadavg } from 'node:os'
 import { parseArgs } from 'node:util'

@@ -1,4 +1,4 @@
-// Keeps the figures: docs/benchmarks.json holds the last run of each benchmark, docs/benchmarks.md shows it between markers.
+// Keeps the figures: docs/benchmarks.json holds the last run of each benchmark, and pages show it between markers.
 import { readFile, writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import type { Machine } from './machine.ts'
@@ -18,15 +18,14 @@ export type Runs = Readonly<Record<string, BenchRun>>
 
 const docs = resolve(import.meta.dirname, '../../docs')
 const jsonFile = resolve(docs, 'benchmarks.json')
-const pageFile = resolve(docs, 'benchmarks.md')
+const pageFiles = ['benchmarks.md', 'attacks.md'].map(name => resolve(docs, name))
 
-/** Merges runs into the two files; benchmarks that were not run keep what they had. */
+/** Merges runs into those files; benchmarks that were not run keep what they had. */
 export async function record(runs: Runs): Promise<void> {
   const known = JSON.parse(await readFile(jsonFile, 'utf8').catch(() => '{}')) as Runs
   const merged = { ...known, ...runs }
   await writeFile(jsonFile, `${JSON.stringify(merged, undefined, 2)}\n`)
-  const page = await readFile(pageFile, 'utf8').catch(() => undefined)
-  if (page !== undefined) await writeFile(pageFile, withTables(page, merged))
+  for (const file of pageFiles) await writeFile(file, withTables(await readFile(file, 'utf8'), merged))
 }
 
 /** The page with every `<!-- bench NAME -->` ... `<!-- end -->` filled from the runs. */
@@ -72,7 +71,7 @@ function sideBySide(rows: readonly Row[]): string[] {
     name,
     ...columns.map(column => {
       const row = same.find(each => each.column === column)
-      return row === undefined ? '' : `${figure(row.value)} ${row.unit}`.trim()
+      return row === undefined ? '' : (row.text ?? `${figure(row.value)} ${row.unit}`.trim())
     }),
   ])
   return [['what', ...columns], ['---', ...columns.map(() => '---:')], ...lines].map(

@@ -15,6 +15,8 @@ export interface Row {
   readonly note?: string
   /** What is compared: rows of one name stand in one line of the table, each in the column of its own. */
   readonly column?: string
+  /** Shown in that column instead of value and unit. */
+  readonly text?: string
 }
 
 export interface BenchOptions {

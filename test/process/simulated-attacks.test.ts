@@ -5,7 +5,7 @@ import { simulateAttack } from '../support/simulated-attack.ts'
 
 const options = { timeout: 600_000 }
 
-async function simulate(example: string, network: object) {
+async function simulate(example: string, network: Parameters<typeof simulateAttack>[2]) {
   const cli = commandLine()
   onTestFinished(() => cli.remove())
   const { findings } = await simulateAttack(cli, example, network, '--report', 'report.html')
@@ -21,4 +21,9 @@ test.each([true, false])('free transactions leave blocks in time, with freeRelay
 test.each([true, false])('half-open connections let a node join, with handshakeShares: %s', options, async isOn => {
   const { passed } = await simulate('half-open', { defences: { handshakeShares: isOn } })
   expect(passed).toMatchObject({ bit: true, 'attacked-join': isOn })
+})
+
+test.each([true, false])('false answers to offers leave blocks in time, with eagerGossip: %s', options, async isOn => {
+  const { passed } = await simulate('always-new', { defences: { eagerGossip: isOn } })
+  expect(passed).toMatchObject({ bit: true, 'honest-delivery': isOn })
 })

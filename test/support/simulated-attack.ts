@@ -10,16 +10,18 @@ export const noDefences: Defences = Object.fromEntries(Object.keys(defencesSchem
 export const attackExample = (name: string): string =>
   readFileSync(new URL(`../../examples/attacks/${name}.yaml`, import.meta.url), 'utf8')
 
-/** `network`: replaces fields of the testnet's `spec.network`. @throws Error when there is no verdict */
+/**
+ * `on`: the example of a testnet, if not the one that the experiment names. `network`: replaces fields of its `spec.network`.
+ * @throws Error when there is no verdict
+ */
 export async function simulateAttack(
   cli: CommandLine,
   name: string,
-  network: object,
+  { on, ...network }: { readonly on?: string | undefined; readonly defences?: Defences; readonly stack?: string },
   ...options: string[]
 ): Promise<Verdict> {
   const experiment = attackExample(name)
-  const on = String(parseDocument(experiment).getIn(['spec', 'testnet']))
-  const testnet = parseDocument(attackExample(on))
+  const testnet = parseDocument(attackExample(on ?? String(parseDocument(experiment).getIn(['spec', 'testnet']))))
   for (const [field, value] of Object.entries(network)) testnet.setIn(['spec', 'network', field], value)
   const files = [cli.file('attack.yaml', experiment), '--on', cli.file('testnet.yaml', String(testnet))]
   const { stdout, stderr } = await cli.run('chaos', 'run', ...files, '--simulated', '-o', 'json', ...options)
