@@ -114,7 +114,7 @@ test.each<[FindingId, string, boolean | null, Change[], Partial<AttackAction>?]>
     'honest-delivery',
     'a late block, after one stall before the attack',
     false,
-    [timely, lateAtB('m3', 4_000), lateAtB('l22', 3_000)],
+    [timely, lateAtB('m15', 4_000), lateAtB('m16', 3_000), lateAtB('l22', 3_000)],
   ],
   ['honest-delivery', 'a large testnet', true, [timely, crowd]],
   ['honest-delivery', 'a large testnet in which only the victim misses a block', false, [timely, crowd, lost]],
