@@ -143,7 +143,15 @@ function dials(
   const urgent = (entry: BookEntry) =>
     entry.source === 'static' || (few && entry.lastSuccess !== null) || (alone && entry.source === 'bootstrap')
 
-  const unblocked = sample(state.entries, state.entries.length, rng).filter(entry => {
+  const outbound = dialled.filter(peer => !pinned(peer.id)).length
+  const underway = [...state.dialling].filter(id => !pinned(id)).length
+  let need = limits.outbound - outbound - underway
+  // Most plans find all slots filled, and need not look at the whole book.
+  const candidates =
+    need > 0 || now - state.lastFeelerAt >= FEELER_INTERVAL_MS
+      ? state.entries
+      : state.entries.filter(({ source, lostAt }) => source === 'static' || source === 'bootstrap' || lostAt !== null)
+  const unblocked = sample(candidates, candidates.length, rng).filter(entry => {
     const host = hostOf(entry.addresses[0]!)
     const room = isShared(host) || (perHost.get(host) ?? 0) < limits.perHost
     return room && !busy.has(entry.id) && state.blocked(entry.id) === null
@@ -164,10 +172,7 @@ function dials(
   }
   for (const entry of due) if (entry.source === 'static' && free() > 0) dial(entry, 'static')
 
-  const outbound = dialled.filter(peer => !pinned(peer.id)).length
-  const underway = [...state.dialling].filter(id => !pinned(id)).length
   const failedBefore = new Set(state.entries.filter(entry => entry.failures > 0).map(entry => entry.id))
-  let need = limits.outbound - outbound - underway
   // A peer that does not answer occupies a slot for a whole time-out: while there are others, such peers get half of the
   // slots.
   const othersLeft = due.some(entry => entry.failures === 0)

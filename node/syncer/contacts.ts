@@ -49,6 +49,8 @@ export interface ContactParts {
 export class Contacts {
   readonly #parts: ContactParts
   readonly #contacts = new Map<PeerId, Contact>()
+  /** Those that keep headers only. */
+  readonly #light = new Set<PeerId>()
   #gossipAt = Number.NEGATIVE_INFINITY
   #renewedAt = Number.NEGATIVE_INFINITY
 
@@ -88,6 +90,7 @@ export class Contacts {
 
   /** False when the peer was unknown. */
   disconnected(peer: PeerId): boolean {
+    this.#light.delete(peer)
     return this.#contacts.delete(peer)
   }
 
@@ -132,6 +135,7 @@ export class Contacts {
     }
     const first = contact.status === null
     contact.status = status
+    if (isLight(status)) this.#light.add(peer)
     contact.heardAt = this.#parts.now()
     this.#parts.onStatus(peer, status, first)
     return true
@@ -170,6 +174,7 @@ export class Contacts {
 
   /** Sends our status to light peers when it has changed: they receive no gossip. */
   lead(): void {
+    if (this.#light.size === 0) return
     const news = newsOf(this.#parts.ownStatus())
     this.#tell((status, reported) => isLight(status) && reported !== news)
   }

@@ -8,6 +8,7 @@ const CLOSE_TIMEOUT_MS = 500
 
 interface Entry {
   readonly connection: Connection
+  readonly address: string
   readonly host: string
   readonly connectedAt: number
   latencyMs: number | null
@@ -45,7 +46,8 @@ export class ConnectionTable {
     const existing = this.#entries.get(id)
     if (existing !== undefined && existing.connection !== connection) this.abort(id, 'replaced by a newer connection')
     if (connection.status !== 'open') return
-    const entry: Entry = { connection, host: hostOf(connection.remoteAddr), connectedAt: this.#now(), latencyMs: null }
+    const address = connection.remoteAddr.toString().replace(/\/p2p\/[^/]+$/, '')
+    const entry: Entry = { connection, address, host: hostOf(address), connectedAt: this.#now(), latencyMs: null }
     this.#entries.set(id, entry)
     connection.addEventListener('close', event => this.#closed(id, entry, event.error))
     this.#events?.onConnected(info(id, entry))
@@ -118,7 +120,7 @@ export class ConnectionTable {
 function info(id: PeerId, entry: Entry): PeerInfo {
   return {
     id,
-    address: entry.connection.remoteAddr.toString().replace(/\/p2p\/[^/]+$/, ''),
+    address: entry.address,
     host: entry.host,
     direction: entry.connection.direction,
     connectedAt: entry.connectedAt,
