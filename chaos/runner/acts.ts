@@ -67,12 +67,9 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
       const peers = target.testnet.nodes.map(({ name, host, peerId }) => ({ name, host, peerId }))
       const rows = rowsOf(compiled, peers, id, 0)
       const item = (node: string, endsAt: number) => ({ ...rows.get(node)!, endsAt })
-      return leasedActuator([...rows.keys()], target.links, item, context, (node, status) => {
-        const links = status.links.filter(
-          ({ heldBytes, delayedBytes, leakedBytes }) => heldBytes + delayedBytes + leakedBytes > 0,
-        )
-        window.counters.push({ node, links: links.slice(0, MAX_LISTED_LINKS).map(link => ({ ...link })) })
-      })
+      return leasedActuator([...rows.keys()], target.links, item, context, (node, status) =>
+        addCounters(window, node, status),
+      )
     }
     case 'attack': {
       const { strategy, tactic, requestsPerSecond } = action
@@ -92,6 +89,17 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
       return leasedActuator(targets, clocks, (_node, endsAt) => ({ id, offsetMs, endsAt }), context)
     }
   }
+}
+
+/** Adds to the counters of the node's earlier processes. */
+export function addCounters({ counters }: FaultWindow, node: string, status: FaultStatus): void {
+  const used = status.links.filter(
+    ({ heldBytes, delayedBytes, leakedBytes }) => heldBytes + delayedBytes + leakedBytes > 0,
+  )
+  const known = counters.find(entry => entry.node === node)
+  const links = [...(known?.links ?? []), ...used.map(link => ({ ...link }))].slice(0, MAX_LISTED_LINKS)
+  if (known) known.links = links
+  else counters.push({ node, links })
 }
 
 const noClocks = async (): Promise<never> => {

@@ -7,6 +7,7 @@ import { actsOnProcesses, type CompiledFault, compile, stopsForGood } from '../m
 import { SAMPLE_MS, sampleIntervalMs } from '../run-length.ts'
 import type { RunRound } from '../verdict/observations.ts'
 import { checkpointOf, type RunCheckpoint } from './checkpoint.ts'
+import { withLostRowsCovered } from './lost-rows.ts'
 import { NodeClient } from './node-client.ts'
 import { Processes } from './processes.ts'
 import type { FaultProgress, RunProgress } from './progress.ts'
@@ -77,7 +78,10 @@ export class Session {
       testnet.nodes.flatMap(({ name }) => (endpoints.has(name) ? [[name, new NodeClient(endpoints.get(name)!)]] : [])),
     )
     this.compiled = compile(experiment, testnet.nodes)
-    this.processes = new Processes(target.lifecycle)
+    const { lifecycle, fidelity } = target
+    this.processes = new Processes(
+      lifecycle && fidelity === 'userspace' ? withLostRowsCovered(lifecycle, this) : lifecycle,
+    )
     const canaryAccounts = target.canaries?.addresses.length ?? 0
     this.recorder = new Recorder({ experiment, testnet, injector: target.fidelity, canaryAccounts }, now, checkpoint)
     this.sampler = new Sampler([...this.clients.values()], this.recorder, {

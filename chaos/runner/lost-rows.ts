@@ -1,0 +1,67 @@
+// A node that applies its link rows itself loses them and their counters with its process, and gets the rows again once it answers.
+// A cut is in the rows of both ends, so it stays closed as long as nodes on its two sides do not start at the same time.
+import { pause } from '../../foundation/pause.ts'
+import { type CompiledFault, linkUnder, rowId } from '../matrix.ts'
+import { addCounters } from './acts.ts'
+import type { Session } from './session.ts'
+import type { Lifecycle } from './target.ts'
+
+/** The longest that others wait for one node. It is below ALLOWANCE_MS, after which the driver starts a killed node by itself. */
+const ROWS_WITHIN_MS = 3_000
+const LOOK_EVERY_MS = 100
+/** The longest that a kill waits for the counters of a node. */
+const COUNTERS_WITHIN_MS = 500
+
+/**
+ * The same lifecycle, but it records the counters of a process before it ends it, and does not start a node while another one
+ * across a cut has started and lacks its rows.
+ */
+export function withLostRowsCovered(lifecycle: Lifecycle, session: Session): Lifecycle {
+  /** By node; resolves when others need not wait for it any more. */
+  const starting = new Map<string, Promise<void>>()
+
+  const inForce = (): CompiledFault[] => session.compiled.filter(({ fault }) => session.renewals.has(fault.name))
+  const idOf = (fault: string): string => rowId(session.experiment.name, fault)
+  const isCut = (a: string, b: string): boolean =>
+    inForce().some(fault => linkUnder(fault, a, b).drop || linkUnder(fault, b, a).drop)
+  const startingAcross = (node: string) => [...starting].find(([other]) => isCut(node, other))?.[1]
+
+  async function recordCounters(node: string): Promise<void> {
+    const signal = AbortSignal.timeout(COUNTERS_WITHIN_MS)
+    const client = session.clients.get(node)
+    for (const window of session.record.windows.filter(({ fault }) => session.renewals.has(fault))) {
+      const status = await client?.row(idOf(window.fault), { signal }).catch(() => undefined)
+      if (status) addCounters(window, node, status)
+    }
+  }
+
+  async function untilRows(node: string): Promise<void> {
+    for (const signal = AbortSignal.timeout(ROWS_WITHIN_MS); !signal.aborted; await pause(LOOK_EVERY_MS, signal)) {
+      const cuts = inForce().filter(({ link, targets }) => link.drop && targets.includes(node))
+      if (cuts.length === 0) return
+      const ids = await session.target.links.inForce(node, { signal }).catch(() => undefined)
+      if (cuts.every(({ fault }) => ids?.includes(idOf(fault.name)))) return
+    }
+  }
+
+  async function inTurn<T>(node: string, start: () => Promise<T>): Promise<T> {
+    for (let other = startingAcross(node); other; other = startingAcross(node)) await other
+    const started = start()
+    const covered: Promise<void> = started
+      .then(() => untilRows(node))
+      .catch(() => {})
+      .then(() => {
+        if (starting.get(node) === covered) starting.delete(node)
+      })
+    starting.set(node, covered)
+    return await started
+  }
+
+  return {
+    kill: (node, options) => recordCounters(node).then(() => lifecycle.kill(node, options)),
+    revive: (node, signal) => inTurn(node, () => lifecycle.revive(node, signal)),
+    pause: (...args) => lifecycle.pause(...args),
+    resume: (...args) => lifecycle.resume(...args),
+    restart: (node, ...args) => inTurn(node, () => recordCounters(node).then(() => lifecycle.restart(node, ...args))),
+  }
+}

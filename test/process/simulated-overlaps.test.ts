@@ -1,0 +1,43 @@
+// Overlapping faults that the campaign of simulated runs found a defect with.
+import { afterAll, expect, test } from 'vitest'
+import type { Verdict } from '../../api/verdict.ts'
+import { commandLine } from '../local/command-line.ts'
+
+const cli = commandLine()
+afterAll(() => cli.remove())
+
+const testnet = `apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata: { name: small }
+spec:
+  chain: { blockInterval: 500ms, finality: { checkpointInterval: 4 } }
+  network: { stack: websocket, topology: { shape: full } }
+  groups: [{ name: miner, role: miner, count: 4 }]
+`
+const experiment = (faults: readonly string[]) => `apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata: { name: overlap }
+spec:
+  testnet: small
+  faults: [${faults.map((fault, index) => `{ name: f${index}, ${fault} }`).join(', ')}]
+`
+
+test.each<[string, string[]]>([
+  [
+    'no block crosses a cut when all nodes are killed and restarted during it',
+    [
+      'duration: 12s, partition: { shape: halves }',
+      'at: 3s, duration: 2s, kill: {}',
+      'at: 9s, duration: 1s, restart: {}',
+    ],
+  ],
+  [
+    'a cut took effect even if all nodes that counted its bytes are killed',
+    ['duration: 4s, partition: { shape: halves }', 'at: 3s, duration: 3s, kill: {}'],
+  ],
+])('%s', async (_, faults) => {
+  const files = [cli.file('overlap.yaml', experiment(faults)), '--on', cli.file('small.yaml', testnet)]
+  const { stdout, stderr } = await cli.run('chaos', 'run', ...files, '--simulated', '-o', 'json')
+  const verdict = JSON.parse(stdout || '{}') as Verdict
+  expect(verdict.result, verdict.reason ?? stderr).toBe('passed')
+})
