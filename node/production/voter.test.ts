@@ -2,8 +2,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { Chain, type SignedVote } from '../chain/index.ts'
-import { hashNetwork, nextBlock } from '../chain/testing.ts'
+import { blockHash, Chain, type SignedVote } from '../chain/index.ts'
+import { certify, hashNetwork, nextBlock } from '../chain/testing.ts'
 import { Store } from '../store/store.ts'
 import { Voter } from './voter.ts'
 
@@ -50,4 +50,26 @@ test('without its data it does not vote where it may have voted before', async (
   voter.join(9)
   await grow(voter, 12)
   expect(targets()).toEqual([12])
+})
+
+test('waits one block longer for each vote that was orphaned, up to half an interval, until finality advances', async () => {
+  const votedAt: number[] = []
+  const voter = await Voter.open(chain, validators[0]!, store, async () => void votedAt.push(chain.head.height))
+  voter.join(0)
+  const orphan = async (checkpoint: number): Promise<void> => {
+    await grow(voter, checkpoint + 2)
+    const { hash, parent } = chain.mainAt(checkpoint)!
+    for (let tip = parent, blocks = 0; chain.isMain(hash); blocks++) {
+      expect(blocks).toBeLessThan(4)
+      const block = nextBlock(chain, validators, { parent: tip, lateMs: 1 })
+      chain.insert(block)
+      tip = blockHash(block.header.message)
+    }
+  }
+  for (const checkpoint of [4, 8, 12]) await orphan(checkpoint)
+  await grow(voter, 22)
+  const checkpointAt = (height: number) => ({ height, hash: chain.mainAt(height)!.hash })
+  chain.addCertificate(certify(validators, chain.domain, { source: checkpointAt(16), target: checkpointAt(20) }))
+  await grow(voter, 24)
+  expect(votedAt).toEqual([4, 9, 14, 18, 22, 24])
 })

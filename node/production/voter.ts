@@ -20,6 +20,8 @@ export class Voter {
   #last: Vote | undefined
   /** Height of the chain when the node had caught up with its peers; undefined before. */
   #joinedAt: number | undefined
+  /** Own votes for checkpoints that were orphaned later, since the checkpoint at this height was finalized. */
+  #lost = { votes: 0, finalized: 0 }
   #busy = false
 
   private constructor(chain: Chain, key: SigningKey, store: Store, deliver: (vote: SignedVote) => Promise<void>) {
@@ -61,6 +63,9 @@ export class Voter {
           (this.#last === undefined && vote.target.height <= (this.#joinedAt ?? Number.POSITIVE_INFINITY))
         )
           return
+        const lost = this.#lostVotes()
+        if (!this.#isBuried(vote, lost)) return
+        this.#lost = { votes: lost, finalized: this.#chain.finalized.height }
         const signature = this.#key.sign(voteSigningRoot(vote, this.#chain.domain))
         const signed: SignedVote = { message: vote, validator: this.#key.publicKey, signature }
         this.#last = vote
@@ -70,5 +75,18 @@ export class Voter {
     } finally {
       this.#busy = false
     }
+  }
+
+  #lostVotes(): number {
+    const { height } = this.#chain.finalized
+    const target = this.#last?.target
+    const isLost = target !== undefined && target.height > height && !this.#chain.isMain(target.hash)
+    return (height === this.#lost.finalized ? this.#lost.votes : 0) + (isLost ? 1 : 0)
+  }
+
+  /** Where forks are common, votes for the newest block split, so each lost vote makes the validator wait one more block (ADR 2). */
+  #isBuried({ target }: Vote, lostVotes: number): boolean {
+    const { head, genesis } = this.#chain
+    return head.height - target.height >= Math.min(lostVotes, Math.floor(genesis.checkpointInterval / 2))
   }
 }
