@@ -162,6 +162,7 @@ export class Network implements StackEvents, ChainListener {
 
   blockImported(hash: Hash): void {
     this.syncer.blockImported(hash)
+    this.stack.blockImported?.()
   }
 
   orphanArrived(orphan: Checkpoint, from: PeerId): void {

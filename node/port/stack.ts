@@ -163,6 +163,8 @@ export interface Stack {
   progress?(): SyncProgress
   /** For the same stacks: `isSyncHeld` has become false. */
   resumeSync?(): void
+  /** The chain has one more block, from any source. For stacks that hold back a block until its parents are there. */
+  blockImported?(): void
   /** Peers that receive the messages of a topic in full; every peer in a stack that floods. */
   mesh(topic: Topic): readonly PeerId[]
   /** Signed address records of connected peers, which the node sends in answer to `peers` (node/peers/exchange.ts). */

@@ -80,7 +80,6 @@ export class Gossip {
   tick(): void {
     this.#feed({ kind: 'tick' })
     this.#contents.expire(this.#init.now())
-    this.#resume()
   }
 
   /** Gossips an object of this node; returns how many peers were offered it at once. */
@@ -133,7 +132,7 @@ export class Gossip {
     this.#admit(from, content, async () => {
       this.#feed({ kind: 'arrived', item })
       await this.#take(from, item, content)
-      if (kind === 'block') this.#resume()
+      if (kind === 'block') this.resume()
     })
   }
 
@@ -179,7 +178,7 @@ export class Gossip {
   }
 
   /** Offers paused blocks to others once the chain has them. */
-  #resume(): void {
+  resume(): void {
     const { holdings } = this.#init
     for (const [item, hash] of this.#paused) {
       if (!holdings.hasBlock(hash)) continue

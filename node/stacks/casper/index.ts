@@ -185,6 +185,10 @@ class CasperStack implements Stack {
     return this.#traffic.totals()
   }
 
+  blockImported(): void {
+    this.#gossip?.resume()
+  }
+
   /** The node drops peers with a low score; gossip treats all others alike. */
   scored(): void {}
 

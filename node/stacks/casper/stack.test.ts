@@ -96,6 +96,7 @@ describe('gossip', () => {
     )
     expect(c.received).toEqual([])
     held.set(blockHash(block.header.message), encodeBlock(block))
+    b.stack.blockImported!()
     await until(
       () => c.received.length === 1,
       () => c.received,
