@@ -3,10 +3,11 @@
 
 import type { Experiment } from '../api/experiment-values.ts'
 import { isProcessAction } from '../api/fault-actions.ts'
+import { isOpen } from '../api/link.ts'
 import { isFinalByVotes } from '../api/protocols.ts'
 import type { TestnetFacts } from '../api/run.ts'
 import { MIN_COMPACT_BLOCK_BYTES } from '../api/stacks.ts'
-import { type CompiledFault, compile, endOf, isLasting, staggerOf } from './matrix.ts'
+import { actsOnLinks, type CompiledFault, compile, endOf, isLasting, linkUnder, staggerOf } from './matrix.ts'
 import { votingPower } from './quorum.ts'
 import { runLength, SAMPLE_MS } from './run-length.ts'
 import { plannedConnectivity, plannedOutages, plannedSpan } from './timeline.ts'
@@ -81,7 +82,7 @@ export function planExperiment(
       ...compiled.flatMap(fault => [
         ...meetingWarnings(fault, testnet),
         ...briefWarnings(fault, testnet),
-        ...idleWarnings(fault, onSameClock(fault, compiled)),
+        ...idleWarnings(fault, onSameClock(fault, compiled), testnet),
         ...lagWarnings(fault),
         ...rateWarnings(fault, testnet, around),
       ]),
@@ -156,8 +157,27 @@ function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts):
   ]
 }
 
+/** For a fault that will have nothing to act on. `all`: the faults whose times can be compared with its own. */
+export const idleWarnings = (fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] =>
+  actsOnLinks(fault) ? unlinkedWarnings(fault, all, testnet) : downWarnings(fault, all)
+
+/** Faults on links that a fixed topology does not have, or whose ends are killed for all that time. */
+function unlinkedWarnings(fault: CompiledFault, all: readonly CompiledFault[], { nodes }: TestnetFacts): Warning[] {
+  const { from, to } = plannedSpan(fault)
+  const killed = plannedOutages(all).filter(outage => !outage.isPause && outage.from <= from && to <= outage.to)
+  const running = new Set(nodes.map(({ name }) => name)).difference(new Set(killed.map(({ node }) => node)))
+  const isAimedAt = (a: string, b: string): boolean =>
+    !isOpen(linkUnder(fault, a, b)) || !isOpen(linkUnder(fault, b, a))
+  const hasLink = nodes.some(
+    ({ name, peers = [...running] }) =>
+      running.has(name) && peers.some(peer => running.has(peer) && isAimedAt(name, peer)),
+  )
+  const text = 'it acts on no link that running nodes have in this topology: choose other nodes or another time'
+  return hasLink ? [] : [{ fatal: false, fault: fault.fault.name, text }]
+}
+
 /** Kills and pauses of nodes that another fault keeps down at the time. */
-function idleWarnings(fault: CompiledFault, all: readonly CompiledFault[]): Warning[] {
+function downWarnings(fault: CompiledFault, all: readonly CompiledFault[]): Warning[] {
   const { action, name } = fault.fault
   if (!isProcessAction(action)) return []
   const others = all.filter(
@@ -165,8 +185,11 @@ function idleWarnings(fault: CompiledFault, all: readonly CompiledFault[]): Warn
   )
   return plannedOutages([{ ...fault, fault: { ...fault.fault, action: { ...action, kind: 'kill' } } }]).flatMap(
     ({ node, from }) => {
+      // Of two faults at the same time, the first in the list acts first. A fault ends a moment later than planned.
       const other = others.find(each =>
-        plannedOutages([each]).some(hit => hit.node === node && hit.from < from && from < hit.to),
+        plannedOutages([each]).some(
+          hit => hit.node === node && (hit.from - from || all.indexOf(each) - all.indexOf(fault)) < 0 && from <= hit.to,
+        ),
       )
       if (!other) return []
       return [

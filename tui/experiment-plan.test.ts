@@ -91,6 +91,13 @@ test('a star without its hub has one side for each node', () => {
   expect(planText([hub], '', 'network: { topology: { shape: star } }').match(/side \d/g)).toHaveLength(5)
 })
 
+test('warns of a cut between nodes that the topology does not connect', () => {
+  const star = 'network: { topology: { shape: star } }'
+  const between = (nodes: string) => planText([`duration: 20s, select: { names: [${nodes}] }, ${halves}`], '', star)
+  expect(between('miner-0, miner-1')).toContain('f0: it acts on no link')
+  expect(between('miner-0, boot-0')).not.toContain('no link')
+})
+
 test.each<[RegExp, string[], string?]>([
   [/f0: 100 ms is too short .* choose at least/, [`duration: 100ms, ${halves}`]],
   [/f0: .* will have no effect: .* needs about \d/, ['duration: 20s, bandwidth: { rate: 1Gbit/s }']],
@@ -102,6 +109,7 @@ test.each<[RegExp, string[], string?]>([
     /f1: fault f0 already keeps miner-0 down/,
     [`duration: 20s, ${kill('miner-0')}`, `at: 5s, duration: 5s, ${kill('miner-0')}`],
   ],
+  [/f1: fault f0 already keeps miner-1 down/, [`duration: 9s, ${kill('miner-1')}`, `duration: 5s, ${kill('miner-1')}`]],
   [
     /f1: .* nothing can be finalized/,
     [`duration: 20s, ${kill('miner-0')}`, `at: 30s, duration: 20s, ${halves}`],
@@ -111,6 +119,10 @@ test.each<[RegExp, string[], string?]>([
     /f0: .* nothing can be finalized/,
     [`at: 40s, duration: 20s, ${kill('miner-0')}`, `duration: 60s, ${kill('miner-1')}`],
     advances,
+  ],
+  [
+    /f0: it acts on no link/,
+    ['duration: 9s, loss: { percent: 9% }', 'duration: 9s, select: { groups: [miner] }, kill: {}'],
   ],
   [/they will not stay apart/, [`duration: 20s, ${halves}`], 'expect: apart'],
   [/f0: .* a side keeps the quorum/, [`duration: 20s, ${kill('miner-0')}`], 'during: { finality: stalls }'],

@@ -1,8 +1,17 @@
 // Draws a testnet and an experiment on it, as a user could write them. A healthy network passes every one of them.
+
+import { experimentKind } from '../../api/check/experiment.ts'
+import { testnetKind } from '../../api/check/testnet.ts'
 import type { ChaosExperiment, FaultSpec } from '../../api/experiment.ts'
+import { resolveExperiment } from '../../api/experiment-values.ts'
 import { API_VERSION } from '../../api/metadata.ts'
+import { type Kind, parseDocuments } from '../../api/parse.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { Chance } from '../../chaos/adversary/chance.ts'
+import { idleWarnings } from '../../chaos/foresight.ts'
+import { compile } from '../../chaos/matrix.ts'
+import { expand } from '../../operator/testnet/expand.ts'
+import { testnetFacts } from '../../operator/testnet/facts.ts'
 
 /** A document with the fields that it needs; the schema adds the others. */
 type Draft<T> = T extends readonly (infer E)[]
@@ -17,7 +26,7 @@ export interface DrawnCase {
 }
 
 /** Longer than any drawn network needs. */
-const HEAL_WITHIN = '60s'
+const HEAL = { within: '60s' }
 /** One case in so many is a flood. Odd, so that it meets every stack. */
 const ATTACK_EVERY = 9
 
@@ -30,17 +39,34 @@ export function drawCase(seed: number): DrawnCase {
     metadata,
     spec: drawNat(drawTestnet(seed, chance), new Chance(`campaign-${seed}/nat`)),
   }
+  for (;;) {
+    const spec = { testnet: metadata.name, seed: `${seed}`, faults: drawFaults(testnet, chance), heal: HEAL }
+    const experiment = { apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata, spec } as const
+    if (seed % ATTACK_EVERY === 0) return underFlood({ testnet, experiment }, chance)
+    if (!hasIdleFault({ testnet, experiment })) return { testnet, experiment }
+  }
+}
+
+function drawFaults(testnet: DrawnCase['testnet'], chance: Chance): Draft<FaultSpec>[] {
   const miners = testnet.spec!.groups!.find(({ name }) => name === 'miner')!.count!
-  const faults = Array.from({ length: chance.is(0.5) ? 1 : chance.whole(2, 3) }, (_, index) => ({
+  return Array.from({ length: chance.is(0.5) ? 1 : chance.whole(2, 3) }, (_, index) => ({
     name: `fault-${index}`,
     at: `${index === 0 ? 0 : chance.whole(0, 8)}s`,
     duration: `${chance.whole(4, 20)}s`,
     ...drawAction(chance, miners),
   }))
-  const spec = { testnet: metadata.name, seed: `${seed}`, faults, heal: { within: HEAL_WITHIN } }
-  const drawn: DrawnCase = { testnet, experiment: { apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata, spec } }
-  return seed % ATTACK_EVERY === 0 ? underFlood(drawn, chance) : drawn
 }
+
+/** Such a run is inconclusive however healthy the network is, and `trellis plan` warns of it. */
+function hasIdleFault({ testnet, experiment }: DrawnCase): boolean {
+  const facts = testnetFacts(expand(documentOf(testnet, testnetKind)), () => '', 0)
+  const faults = compile(resolveExperiment(documentOf(experiment, experimentKind)), facts.nodes)
+  return faults.some(fault => idleWarnings(fault, faults, facts).length > 0)
+}
+
+/** As the command would read it from a file. @throws InputError */
+export const documentOf = <T>(draft: object, kind: Kind<T>): T =>
+  parseDocuments(JSON.stringify(draft), 'the drawn case', [kind])[0]!.value
 
 /** The same nodes with an attacker, which needs discovery and rules out NAT and faults on links. */
 function underFlood({ testnet, experiment }: DrawnCase, chance: Chance): DrawnCase {

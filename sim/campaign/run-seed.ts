@@ -5,12 +5,11 @@ import { stringify } from 'yaml'
 import { experimentKind } from '../../api/check/experiment.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { readLogLine } from '../../api/log-line.ts'
-import { type Kind, parseDocuments } from '../../api/parse.ts'
 import type { Result } from '../../api/verdict.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import type { Simulator } from '../../operator/local/simulator.ts'
 import { chainLostIn, sometimes, splitAtEndOf, violationIn } from './checks.ts'
-import { drawCase } from './draw.ts'
+import { documentOf, drawCase } from './draw.ts'
 
 export interface SeedOutcome {
   readonly seed: number
@@ -31,12 +30,14 @@ export const commandOfSeed = (out: string, seed: number): string =>
 
 /** Unless the run passes, its documents and its log stay in a folder of `out`; if it fails, so does its record. */
 export async function runSeed(simulator: Simulator, out: string, seed: number): Promise<SeedOutcome> {
-  const drawn = drawCase(seed)
   const logFile = fileOf(out, seed, 'nodes.log')
   mkdirSync(fileOf(out, seed), { recursive: true })
   try {
-    const testnet = written(fileOf(out, seed, 'testnet.yaml'), drawn.testnet, testnetKind)
-    const experiment = written(fileOf(out, seed, 'experiment.yaml'), drawn.experiment, experimentKind)
+    const drawn = drawCase(seed)
+    for (const [name, draft] of Object.entries(drawn))
+      writeFileSync(fileOf(out, seed, `${name}.yaml`), stringify(draft))
+    const testnet = documentOf(drawn.testnet, testnetKind)
+    const experiment = documentOf(drawn.experiment, experimentKind)
     const record = await simulator.run({ testnet, experiment, seed: `${seed}`, processes: 1, logFile })
     const log = readFileSync(logFile, 'utf8')
       .split('\n')
@@ -53,11 +54,4 @@ export async function runSeed(simulator: Simulator, out: string, seed: number): 
   } catch (error) {
     return { seed, result: 'error', reason: (error as Error).message, seen: [] }
   }
-}
-
-/** The document as the command would read it from the file. @throws InputError */
-function written<T>(file: string, draft: object, kind: Kind<T>): T {
-  const text = stringify(draft)
-  writeFileSync(file, text)
-  return parseDocuments(text, file, [kind])[0]!.value
 }
