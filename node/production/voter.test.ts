@@ -52,7 +52,7 @@ test('without its data it does not vote where it may have voted before', async (
   expect(targets()).toEqual([12])
 })
 
-test('waits one block longer for each vote that was orphaned, up to half an interval, until finality advances', async () => {
+test('waits for more blocks after an orphaned vote, up to half an interval, and for fewer as finality advances', async () => {
   const votedAt: number[] = []
   const voter = await Voter.open(chain, validators[0]!, store, async () => void votedAt.push(chain.head.height))
   voter.join(0)
@@ -66,10 +66,13 @@ test('waits one block longer for each vote that was orphaned, up to half an inte
       tip = blockHash(block.header.message)
     }
   }
-  for (const checkpoint of [4, 8, 12]) await orphan(checkpoint)
-  await grow(voter, 22)
+  for (const checkpoint of [4, 8]) await orphan(checkpoint)
+  await grow(voter, 18)
   const checkpointAt = (height: number) => ({ height, hash: chain.mainAt(height)!.hash })
-  chain.addCertificate(certify(validators, chain.domain, { source: checkpointAt(16), target: checkpointAt(20) }))
-  await grow(voter, 24)
-  expect(votedAt).toEqual([4, 9, 14, 18, 22, 24])
+  for (const height of [16, 20]) {
+    const link = { source: checkpointAt(height - 4), target: checkpointAt(height) }
+    chain.addCertificate(certify(validators, chain.domain, link))
+    await grow(voter, height + 6)
+  }
+  expect(votedAt).toEqual([4, 10, 14, 18, 21, 24])
 })

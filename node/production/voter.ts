@@ -12,6 +12,8 @@ import {
 } from '../chain/index.ts'
 import type { Store } from '../store/store.ts'
 
+const DEPTH_PER_LOST_VOTE = 2
+
 export class Voter {
   readonly #chain: Chain
   readonly #key: SigningKey
@@ -20,8 +22,8 @@ export class Voter {
   #last: Vote | undefined
   /** Height of the chain when the node had caught up with its peers; undefined before. */
   #joinedAt: number | undefined
-  /** Own votes for checkpoints that were orphaned later, since the checkpoint at this height was finalized. */
-  #lost = { votes: 0, finalized: 0 }
+  /** As of the last vote. */
+  #waited = { depth: 0, finalizedHeight: 0 }
   #busy = false
 
   private constructor(chain: Chain, key: SigningKey, store: Store, deliver: (vote: SignedVote) => Promise<void>) {
@@ -63,9 +65,9 @@ export class Voter {
           (this.#last === undefined && vote.target.height <= (this.#joinedAt ?? Number.POSITIVE_INFINITY))
         )
           return
-        const lost = this.#lostVotes()
-        if (!this.#isBuried(vote, lost)) return
-        this.#lost = { votes: lost, finalized: this.#chain.finalized.height }
+        const depth = this.#depthNow()
+        if (this.#chain.head.height < vote.target.height + depth) return
+        this.#waited = { depth, finalizedHeight: this.#chain.finalized.height }
         const signature = this.#key.sign(voteSigningRoot(vote, this.#chain.domain))
         const signed: SignedVote = { message: vote, validator: this.#key.publicKey, signature }
         this.#last = vote
@@ -77,16 +79,13 @@ export class Voter {
     }
   }
 
-  #lostVotes(): number {
-    const { height } = this.#chain.finalized
+  /** Blocks that must lie on a checkpoint before the next vote. Where forks are common, votes for the newest block split (ADR 2). */
+  #depthNow(): number {
+    const { finalized, genesis } = this.#chain
+    const { depth, finalizedHeight } = this.#waited
+    if (finalized.height > finalizedHeight) return Math.max(0, depth - 1)
     const target = this.#last?.target
-    const isLost = target !== undefined && target.height > height && !this.#chain.isMain(target.hash)
-    return (height === this.#lost.finalized ? this.#lost.votes : 0) + (isLost ? 1 : 0)
-  }
-
-  /** Where forks are common, votes for the newest block split, so each lost vote makes the validator wait one more block (ADR 2). */
-  #isBuried({ target }: Vote, lostVotes: number): boolean {
-    const { head, genesis } = this.#chain
-    return head.height - target.height >= Math.min(lostVotes, Math.floor(genesis.checkpointInterval / 2))
+    const isLost = target !== undefined && !this.#chain.isMain(target.hash)
+    return isLost ? Math.min(depth + DEPTH_PER_LOST_VOTE, Math.floor(genesis.checkpointInterval / 2)) : depth
   }
 }
