@@ -19,6 +19,8 @@ export const MAX_PIECE_BYTES = 16 * 1024
  * and would close the connection at libp2p's default of 4 MiB.
  */
 export const MAX_UNREAD_BYTES = 16 * 1024 * 1024
+/** IP and TCP headers of a SYN, with the options of Linux. */
+const SYN_BYTES = 60
 
 type Bytes = Uint8Array | Uint8ArrayList
 type Ending = { readonly byteLength: 0; readonly error?: Error }
@@ -78,6 +80,14 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
   /** True when a row holds all bytes of a direction, so that a new connection could not be established. */
   get dropped(): boolean {
     return this.#shapers.in.blocks || this.#shapers.out.blocks
+  }
+
+  /** For an attempt that waits: the rows that drop count its SYN, as the kernel's do. They may see no other traffic. */
+  countAttempt(): void {
+    for (const direction of ['in', 'out'] as const) {
+      const { blocks, heldBytes } = this.#shapers[direction]
+      if (blocks) this.#accounts[direction].count(this.#effects[direction].entries, SYN_BYTES, heldBytes + SYN_BYTES)
+    }
   }
 
   /** One-way delay of what this end sends, milliseconds. */

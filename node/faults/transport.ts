@@ -132,8 +132,10 @@ function until(connection: ShapedConnection, links: LinkRows, signal: AbortSigna
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const onAbort = (): void => reject(signal?.reason ?? resetError('the attempt was aborted'))
   const look = (): void => {
-    if (!connection.dropped) resolve()
+    if (connection.dropped) connection.countAttempt()
+    else resolve()
   }
+  look()
   const unsubscribe = links.subscribe(look)
   connection.onTransportClose(() => reject(resetError('the other end gave up before the connection was established')))
   if (signal?.aborted || connection.transportClosed) onAbort()

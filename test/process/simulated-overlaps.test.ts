@@ -35,6 +35,10 @@ test.each<[string, string[]]>([
     'a cut took effect even if all nodes that counted its bytes are killed',
     ['duration: 4s, partition: { shape: halves }', 'at: 3s, duration: 3s, kill: {}'],
   ],
+  [
+    'a cut took effect when an earlier one had left it only dials to block',
+    ['duration: 9s, partition: { shape: halves }', 'at: 8s, duration: 4s, partition: { shape: halves }'],
+  ],
 ])('%s', async (_, faults) => {
   const files = [cli.file('overlap.yaml', experiment(faults)), '--on', cli.file('small.yaml', testnet)]
   const { stdout, stderr } = await cli.run('chaos', 'run', ...files, '--simulated', '-o', 'json')
