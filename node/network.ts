@@ -92,6 +92,7 @@ export class Network implements StackEvents, ChainListener {
       limits: config.network.limits,
       bootstrap: config.network.bootstrap.map(({ peerId, addresses }) => ({ id: peerId, addresses })),
       static: config.network.static.map(({ peerId, addresses }) => ({ id: peerId, addresses })),
+      isBootstrap: config.role === 'bootstrap',
       savedBook,
       secret: config.keys.network,
       defences: config.defences,

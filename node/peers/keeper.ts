@@ -27,6 +27,8 @@ export interface KeeperInit extends BookOptions {
   readonly rng: Rng
   /** The saved book (AddressBook.toJSON) of an earlier run. */
   readonly savedBook?: unknown
+  /** Other nodes join through this one. */
+  readonly isBootstrap?: boolean
   /** Without it, peers behind NAT are never dialled. */
   readonly canPunch?: boolean
   /** Of the peers whose region is known. */
@@ -37,6 +39,7 @@ export class PeerKeeper {
   readonly book: AddressBook
   readonly scores = new PeerScores()
   readonly relays = new RelayTable(peer => this.isReachable(peer) === true)
+  readonly #isBootstrap: boolean
   readonly #canPunch: boolean
   readonly #limits: Limits
   readonly #rng: Rng
@@ -58,6 +61,7 @@ export class PeerKeeper {
     this.book = new AddressBook(init.self, init)
     this.#limits = init.limits
     this.#rng = init.rng
+    this.#isBootstrap = init.isBootstrap ?? false
     this.#canPunch = init.canPunch ?? false
     this.#defences = init.defences ?? {}
     this.#secret = init.secret ?? ''
@@ -172,6 +176,7 @@ export class PeerKeeper {
   #state(connected: readonly PeerInfo[], now: number): PolicyState {
     this.#lastFeelerAt ??= now
     return {
+      isBootstrap: this.#isBootstrap,
       connected,
       dialling: this.#dialling,
       entries: this.book.entries(),

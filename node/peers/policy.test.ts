@@ -5,7 +5,15 @@ import type { PeerInfo } from '../port/stack.ts'
 import { backoffMs, isDue, URGENT_CAP_MS } from './backoff.ts'
 import { chooseEviction, leastUseful } from './eviction.ts'
 import { PeerKeeper } from './keeper.ts'
-import { type Limits, MAX_DIALS, OUTBOUND_SLACK, type PeerPlan, SEEK_INTERVAL_MS, TRIM_AFTER_MS } from './policy.ts'
+import {
+  type Limits,
+  MAX_DIALS,
+  OUTBOUND_SLACK,
+  type PeerPlan,
+  SEEK_INTERVAL_MS,
+  TRIM_AFTER_MS,
+  VISIT_MS,
+} from './policy.ts'
 
 const limits: Limits = { outbound: 8, inbound: 12, perHost: 4 }
 const seeded = (seed: number): Rng => {
@@ -228,3 +236,18 @@ describe('policy', () => {
     )
   })
 })
+
+test.each([
+  [true, [0, 1]],
+  [false, [1, 1]],
+])(
+  'a full node keeps a new peer until it has had time to ask for addresses, if bootstrap is %s',
+  (isBootstrap, dropped) => {
+    const world = new World(1)
+    const keeper = new PeerKeeper({ self: 'self', bootstrap: [], static: [], limits, rng: seeded(1), isBootstrap })
+    const peers = range(limits.inbound).map(n => world.info(`p${n}`, 'inbound'))
+    world.now += 60_000
+    peers.push(world.info('p30', 'inbound'))
+    expect([VISIT_MS - 1, VISIT_MS].map(ms => keeper.plan(peers, world.now + ms).disconnect.length)).toEqual(dropped)
+  },
+)

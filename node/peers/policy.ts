@@ -30,8 +30,11 @@ export const SEEK_INTERVAL_MS = 1_000
 export const LOST_MEMORY_MS = 86_400_000
 /** With enough peers, a challenged or untried address is tested this often (Bitcoin's feeler). */
 export const FEELER_INTERVAL_MS = 120_000
+/** A full bootstrap node keeps a new peer this long, so that it can ask for addresses. The stack bounds their number. */
+export const VISIT_MS = 3_000
 
 export interface PolicyState {
+  readonly isBootstrap?: boolean
   readonly connected: readonly PeerInfo[]
   readonly dialling: ReadonlySet<PeerId>
   readonly entries: readonly BookEntry[]
@@ -103,7 +106,8 @@ function drops(state: PolicyState, pinned: Pinned, limits: Limits, now: number):
       drop(youngest(rest), 'too many connections from one host')
     }
   }
-  for (let peers = inbound(); peers.length > limits.inbound; peers = inbound()) {
+  const inSlots = () => inbound().filter(peer => !state.isBootstrap || now - peer.connectedAt >= VISIT_MS)
+  for (let peers = inSlots(); peers.length > limits.inbound; peers = inSlots()) {
     const evicted =
       state.defences.inboundEviction === false ? youngest(peers) : chooseEviction(peers, state.deliveries)!
     drop(evicted, 'too many inbound connections')
