@@ -92,6 +92,7 @@ export class Network implements StackEvents, ChainListener {
       limits: config.network.limits,
       bootstrap: config.network.bootstrap.map(({ peerId, addresses }) => ({ id: peerId, addresses })),
       static: config.network.static.map(({ peerId, addresses }) => ({ id: peerId, addresses })),
+      isBootstrap: config.role === 'bootstrap',
       savedBook,
       secret: config.keys.network,
       defences: config.defences,
@@ -167,6 +168,7 @@ export class Network implements StackEvents, ChainListener {
 
   blockImported(hash: Hash): void {
     this.syncer.blockImported(hash)
+    this.stack.blockImported?.()
   }
 
   orphanArrived(orphan: Checkpoint, from: PeerId): void {

@@ -30,8 +30,11 @@ export const SEEK_INTERVAL_MS = 1_000
 export const LOST_MEMORY_MS = 86_400_000
 /** With enough peers, a challenged or untried address is tested this often (Bitcoin's feeler). */
 export const FEELER_INTERVAL_MS = 120_000
+/** A full bootstrap node keeps a new peer this long, so that it can ask for addresses. The stack bounds their number. */
+export const VISIT_MS = 3_000
 
 export interface PolicyState {
+  readonly isBootstrap?: boolean
   readonly connected: readonly PeerInfo[]
   readonly dialling: ReadonlySet<PeerId>
   readonly entries: readonly BookEntry[]
@@ -103,7 +106,8 @@ function drops(state: PolicyState, pinned: Pinned, limits: Limits, now: number):
       drop(youngest(rest), 'too many connections from one host')
     }
   }
-  for (let peers = inbound(); peers.length > limits.inbound; peers = inbound()) {
+  const inSlots = () => inbound().filter(peer => !state.isBootstrap || now - peer.connectedAt >= VISIT_MS)
+  for (let peers = inSlots(); peers.length > limits.inbound; peers = inSlots()) {
     const evicted =
       state.defences.inboundEviction === false ? youngest(peers) : chooseEviction(peers, state.deliveries)!
     drop(evicted, 'too many inbound connections')
@@ -143,7 +147,15 @@ function dials(
   const urgent = (entry: BookEntry) =>
     entry.source === 'static' || (few && entry.lastSuccess !== null) || (alone && entry.source === 'bootstrap')
 
-  const unblocked = sample(state.entries, state.entries.length, rng).filter(entry => {
+  const outbound = dialled.filter(peer => !pinned(peer.id)).length
+  const underway = [...state.dialling].filter(id => !pinned(id)).length
+  let need = limits.outbound - outbound - underway
+  // Most plans find all slots filled, and need not look at the whole book.
+  const candidates =
+    need > 0 || now - state.lastFeelerAt >= FEELER_INTERVAL_MS
+      ? state.entries
+      : state.entries.filter(({ source, lostAt }) => source === 'static' || source === 'bootstrap' || lostAt !== null)
+  const unblocked = sample(candidates, candidates.length, rng).filter(entry => {
     const host = hostOf(entry.addresses[0]!)
     const room = isShared(host) || (perHost.get(host) ?? 0) < limits.perHost
     return room && !busy.has(entry.id) && state.blocked(entry.id) === null
@@ -164,10 +176,7 @@ function dials(
   }
   for (const entry of due) if (entry.source === 'static' && free() > 0) dial(entry, 'static')
 
-  const outbound = dialled.filter(peer => !pinned(peer.id)).length
-  const underway = [...state.dialling].filter(id => !pinned(id)).length
   const failedBefore = new Set(state.entries.filter(entry => entry.failures > 0).map(entry => entry.id))
-  let need = limits.outbound - outbound - underway
   // A peer that does not answer occupies a slot for a whole time-out: while there are others, such peers get half of the
   // slots.
   const othersLeft = due.some(entry => entry.failures === 0)

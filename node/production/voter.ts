@@ -12,6 +12,8 @@ import {
 } from '../chain/index.ts'
 import type { Store } from '../store/store.ts'
 
+const DEPTH_PER_LOST_VOTE = 2
+
 export class Voter {
   readonly #chain: Chain
   readonly #key: SigningKey
@@ -20,6 +22,8 @@ export class Voter {
   #last: Vote | undefined
   /** Height of the chain when the node had caught up with its peers; undefined before. */
   #joinedAt: number | undefined
+  /** As of the last vote. */
+  #waited = { depth: 0, finalizedHeight: 0 }
   #busy = false
 
   private constructor(chain: Chain, key: SigningKey, store: Store, deliver: (vote: SignedVote) => Promise<void>) {
@@ -61,6 +65,9 @@ export class Voter {
           (this.#last === undefined && vote.target.height <= (this.#joinedAt ?? Number.POSITIVE_INFINITY))
         )
           return
+        const depth = this.#depthNow()
+        if (this.#chain.head.height < vote.target.height + depth) return
+        this.#waited = { depth, finalizedHeight: this.#chain.finalized.height }
         const signature = this.#key.sign(voteSigningRoot(vote, this.#chain.domain))
         const signed: SignedVote = { message: vote, validator: this.#key.publicKey, signature }
         this.#last = vote
@@ -70,5 +77,15 @@ export class Voter {
     } finally {
       this.#busy = false
     }
+  }
+
+  /** Blocks that must lie on a checkpoint before the next vote. Where forks are common, votes for the newest block split (ADR 2). */
+  #depthNow(): number {
+    const { finalized, genesis } = this.#chain
+    const { depth, finalizedHeight } = this.#waited
+    if (finalized.height > finalizedHeight) return Math.max(0, depth - 1)
+    const target = this.#last?.target
+    const isLost = target !== undefined && !this.#chain.isMain(target.hash)
+    return isLost ? Math.min(depth + DEPTH_PER_LOST_VOTE, Math.floor(genesis.checkpointInterval / 2)) : depth
   }
 }

@@ -165,17 +165,17 @@ export class Contacts {
   /** Sends our status to a few peers whose last status had less work. */
   push(): void {
     const { work } = this.#parts.ownStatus().head
-    this.#tell(status => status.head.work < work, PUSHED_TO)
+    this.#push(status => status.head.work < work, PUSHED_TO)
   }
 
   /** Sends our status to light peers when it has changed: they receive no gossip. */
   lead(): void {
     if (!this.#contacts.values().some(({ status }) => isLight(status))) return
     const news = newsOf(this.#parts.ownStatus())
-    this.#tell((status, reported) => isLight(status) && reported !== news)
+    this.#push((status, reported) => isLight(status) && reported !== news)
   }
 
-  #tell(wanted: (status: Status, reported: string) => boolean, most = this.#contacts.size): void {
+  #push(wanted: (status: Status, reported: string) => boolean, most = this.#contacts.size): void {
     const now = this.#parts.now()
     const due = [...this.#contacts].flatMap(([peer, { status, reported, askedAt }]) =>
       status && now - askedAt >= PUSH_INTERVAL_MS && wanted(status, reported) ? [peer] : [],
