@@ -87,6 +87,16 @@ const lateAtB =
       if (node === 'b' && event.kind === 'block' && event.hash === hash)
         Object.assign(event, { delayMs, at: event.at + delayMs })
   }
+/** Blocks always take 600 ms to and from d. */
+const distant: Change = run => {
+  const blocks = run.events.flatMap(({ node, event }) => (event.kind === 'block' ? [{ node, event }] : []))
+  const own = new Set(
+    blocks.filter(({ node, event }) => node === 'd' && event.from === 'self').map(({ event }) => event.hash),
+  )
+  for (const { node, event } of blocks)
+    if ((node === 'd') !== own.has(event.hash))
+      Object.assign(event, { delayMs: 600, at: event.at + 600 - event.delayMs })
+}
 const meet =
   (at: number): Change =>
   run =>
@@ -116,6 +126,7 @@ test.each<[FindingId, string, boolean | null, Change[], Partial<AttackAction>?]>
     false,
     [timely, lateAtB('m15', 4_000), lateAtB('m16', 3_000), lateAtB('l22', 3_000)],
   ],
+  ['honest-delivery', 'a node that was always far from the others', true, [timely, crowd, distant]],
   ['honest-delivery', 'a large testnet', true, [timely, crowd]],
   ['honest-delivery', 'a large testnet in which only the victim misses a block', false, [timely, crowd, lost]],
   ['honest-delivery', 'a victim that joined long before, and misses a block', false, [timely, joinedEarly, lost]],

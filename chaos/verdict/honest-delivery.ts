@@ -74,13 +74,15 @@ function judgedNodes({ full, windows, newcomers }: Observations, { action, compi
 const followsFrom = (newcomers: Observations['newcomers'], node: string): number =>
   newcomers.has(node) ? (newcomers.get(node)!.followsAt ?? Number.POSITIVE_INFINITY) : Number.NEGATIVE_INFINITY
 
+/** Without stalls. Each node has its own median, so that the delays to and from a distant region are no stalls. */
 function usualDelay(deliveries: readonly Delivery[]): number | undefined {
-  const delays = deliveries.map(({ ms }) => ms).filter(Number.isFinite)
-  const stallMs = Math.max(STALL_MEDIANS * (quantile(delays, 0.5) ?? 0), CLOCK_MS)
-  return quantile(
-    delays.filter(ms => ms <= stallMs),
-    NEEDED_PERCENT / 100,
-  )
+  const arrived = deliveries.filter(({ ms }) => Number.isFinite(ms))
+  const delaysOf = (some: readonly Delivery[]): number[] => some.map(({ ms }) => ms)
+  const medians = new Map<string, number | undefined>()
+  for (const [node, own] of Map.groupBy(arrived, ({ node }) => node)) medians.set(node, quantile(delaysOf(own), 0.5))
+  const isUsual = ({ maker, node, ms }: Delivery): boolean =>
+    ms <= CLOCK_MS || [maker, node].some(end => ms <= STALL_MEDIANS * (medians.get(end) ?? 0))
+  return quantile(delaysOf(arrived.filter(isUsual)), NEEDED_PERCENT / 100)
 }
 
 /** Of each block that the nodes made in the time, to each other one of them that followed the chain by then. */
