@@ -8,6 +8,7 @@ import { PeerKeeper } from './keeper.ts'
 import {
   type Limits,
   MAX_DIALS,
+  MAX_VISITORS,
   OUTBOUND_SLACK,
   type PeerPlan,
   SEEK_INTERVAL_MS,
@@ -251,3 +252,12 @@ test.each([
     expect([VISIT_MS - 1, VISIT_MS].map(ms => keeper.plan(peers, world.now + ms).disconnect.length)).toEqual(dropped)
   },
 )
+
+test('a full bootstrap node evicts at once when it has more than a few visitors', () => {
+  const world = new World(1)
+  const keeper = new PeerKeeper({ self: 'self', bootstrap: [], static: [], limits, rng: seeded(1), isBootstrap: true })
+  const peers = range(limits.inbound).map(n => world.info(`p${n}`, 'inbound'))
+  world.now += 60_000
+  peers.push(...range(MAX_VISITORS + 2).map(n => world.info(`p${30 + n}`, 'inbound')))
+  expect(keeper.plan(peers, world.now).disconnect).toHaveLength(2)
+})

@@ -30,8 +30,10 @@ export const SEEK_INTERVAL_MS = 1_000
 export const LOST_MEMORY_MS = 86_400_000
 /** With enough peers, a challenged or untried address is tested this often (Bitcoin's feeler). */
 export const FEELER_INTERVAL_MS = 120_000
-/** A full bootstrap node keeps a new peer this long, so that it can ask for addresses. The stack bounds their number. */
+/** A full bootstrap node keeps a new peer this long, so that it can ask for addresses. */
 export const VISIT_MS = 3_000
+/** Half of what a stack admits above the limit, so that visitors cannot keep it from admitting a peer that eviction would keep. */
+export const MAX_VISITORS = 4
 
 export interface PolicyState {
   readonly isBootstrap?: boolean
@@ -106,7 +108,11 @@ function drops(state: PolicyState, pinned: Pinned, limits: Limits, now: number):
       drop(youngest(rest), 'too many connections from one host')
     }
   }
-  const inSlots = () => inbound().filter(peer => !state.isBootstrap || now - peer.connectedAt >= VISIT_MS)
+  const visitors = inbound()
+    .filter(peer => state.isBootstrap && now - peer.connectedAt < VISIT_MS)
+    .sort((a, b) => a.connectedAt - b.connectedAt)
+    .slice(0, MAX_VISITORS)
+  const inSlots = () => inbound().filter(peer => !visitors.includes(peer))
   for (let peers = inSlots(); peers.length > limits.inbound; peers = inSlots()) {
     const evicted =
       state.defences.inboundEviction === false ? youngest(peers) : chooseEviction(peers, state.deliveries)!
