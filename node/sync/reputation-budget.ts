@@ -17,11 +17,17 @@ export interface ReputationSources {
   readonly height: () => number
 }
 
+interface SentBodies {
+  /** Over all connections of the peer, as of `at`. */
+  readonly count: number
+  readonly at: Millis
+  onThisConnection: number
+}
+
 export class ReputationBudget {
   readonly #sources: ReputationSources
   readonly #shared = new RateLimiter<'all'>(sharedRate, 1)
-  /** Bodies sent to each peer, over all its connections. */
-  readonly #bodies = new Map<PeerId, { readonly count: number; readonly at: Millis }>()
+  readonly #bodies = new Map<PeerId, SentBodies>()
 
   constructor(sources: ReputationSources) {
     this.#sources = sources
@@ -30,6 +36,16 @@ export class ReputationBudget {
   /** Whether the peer has recently fetched twice as many bodies as the chain has, which synchronisation does not need. */
   isGreedy(peer: PeerId, now: Millis): boolean {
     return this.#fetched(peer, now) > 2 * this.#sources.height()
+  }
+
+  /** The same on one connection. Only that is an offence: an honest peer that loses its data connects again. */
+  isFlooding(peer: PeerId, now: Millis): boolean {
+    return this.isGreedy(peer, now) && this.#bodies.get(peer)!.onThisConnection > 2 * this.#sources.height()
+  }
+
+  connected(peer: PeerId): void {
+    const bodies = this.#bodies.get(peer)
+    if (bodies) bodies.onThisConnection = 0
   }
 
   /** Milliseconds until the peer is served again. A status never waits: the connection depends on it. */
@@ -42,8 +58,9 @@ export class ReputationBudget {
     if (this.#shares(peer, now)) this.#shared.book('all', now, bytes)
     if (method !== 'bodies') return
     const count = this.#fetched(peer, now) + 1
+    const onThisConnection = (this.#bodies.get(peer)?.onThisConnection ?? 0) + 1
     this.#bodies.delete(peer)
-    this.#bodies.set(peer, { count, at: now })
+    this.#bodies.set(peer, { count, at: now, onThisConnection })
     dropOldest(this.#bodies, MAX_SCORED_PEERS)
   }
 

@@ -196,7 +196,7 @@ function pay(context: ServeContext, from: PeerId, method: ServedMethod, cost: nu
   throw new RequestRefused('rate-limited', `${method}: try again in ${verdict.retryAfterMs} ms`)
 }
 
-/** Others may have spent the shared budget, so only a greedy peer is punished for asking on. */
+/** Others may have spent the shared budget, so only a flooding peer is punished for asking on. */
 function byReputation(
   { reputation, limits, now }: ServeContext,
   from: PeerId,
@@ -207,6 +207,6 @@ function byReputation(
   return {
     kind: 'limited',
     retryAfterMs: Math.ceil(waitMs),
-    punish: reputation.isGreedy(from, now()) && limits.refused(from, now()),
+    punish: reputation.isFlooding(from, now()) && limits.refused(from, now()),
   }
 }

@@ -289,7 +289,7 @@ test('a peer that does not read its answers does not block others', async () => 
   expect(await collect(node.syncer.onRequest('headers', request, 'slow'))).toHaveLength(1)
 })
 
-test('a peer that fetches the chain once on each of three connections is greedy', async () => {
+test('a peer that fetches the chain once on each of three connections is served more slowly, but not blamed', async () => {
   network = await ed25519Network(3, 2)
   const reputation = new ReputationBudget({ scoreOf: () => 0, height: () => server.chain.head.height })
   const [server, client] = [await start(network.genesis, undefined, reputation), await start(network.genesis)]
@@ -305,6 +305,7 @@ test('a peer that fetches the chain once on each of three connections is greedy'
     await until(() => server.stack.peers().length === 0, describe(server))
   }
   expect(verdicts).toEqual([false, false, true])
+  expect(reputation.isFlooding(client.stack.id, steadyNow() + skippedMs)).toBe(false)
 })
 
 test('a light node ranks the peer that delivers its headers above older ones', async () => {

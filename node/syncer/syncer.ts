@@ -173,6 +173,7 @@ export class Syncer {
   }
 
   onConnected(peer: PeerInfo): void {
+    this.#parts.reputation?.connected(peer.id)
     this.#contacts.connected(peer)
   }
 
