@@ -1,22 +1,34 @@
 // A node that applies its link rows itself loses them and their counters with its process, and gets the rows again once it answers.
 // A cut is in the rows of both ends, so it stays closed as long as nodes on its two sides do not start at the same time.
+import type { RunRecord } from '../../api/run.ts'
 import { pause } from '../../foundation/pause.ts'
 import { type CompiledFault, linkUnder, rowId } from '../matrix.ts'
 import { addCounters } from './acts.ts'
-import type { Session } from './session.ts'
-import type { Lifecycle } from './target.ts'
+import type { NodeClient } from './node-client.ts'
+import type { ChaosTarget, Lifecycle } from './target.ts'
 
-/** The longest that others wait for one node. It is below ALLOWANCE_MS, after which the driver starts a killed node by itself. */
+/** The longest that a node waits for others. It is below ALLOWANCE_MS, after which the driver starts a killed node by itself. */
 const ROWS_WITHIN_MS = 3_000
 const LOOK_EVERY_MS = 100
 /** The longest that a kill waits for the counters of a node. */
 const COUNTERS_WITHIN_MS = 500
 
+/** The part of a session that is needed here. */
+interface LiveRun {
+  readonly experiment: { readonly name: string }
+  readonly target: Pick<ChaosTarget, 'links'>
+  readonly clients: ReadonlyMap<string, NodeClient>
+  readonly compiled: readonly CompiledFault[]
+  readonly record: Pick<RunRecord, 'windows'>
+  /** By fault, while it is in force. */
+  readonly renewals: ReadonlyMap<string, unknown>
+}
+
 /**
  * The same lifecycle, but it records the counters of a process before it ends it, and does not start a node while another one
  * across a cut has started and lacks its rows.
  */
-export function withLostRowsCovered(lifecycle: Lifecycle, session: Session): Lifecycle {
+export function withLostRowsCovered(lifecycle: Lifecycle, session: LiveRun): Lifecycle {
   /** By node; resolves when others need not wait for it any more. */
   const starting = new Map<string, Promise<void>>()
 
@@ -24,7 +36,7 @@ export function withLostRowsCovered(lifecycle: Lifecycle, session: Session): Lif
   const idOf = (fault: string): string => rowId(session.experiment.name, fault)
   const isCut = (a: string, b: string): boolean =>
     inForce().some(fault => linkUnder(fault, a, b).drop || linkUnder(fault, b, a).drop)
-  const startingAcross = (node: string) => [...starting].find(([other]) => isCut(node, other))?.[1]
+  const isAnyStartingAcross = (node: string): boolean => starting.keys().some(other => isCut(node, other))
 
   async function recordCounters(node: string): Promise<void> {
     const signal = AbortSignal.timeout(COUNTERS_WITHIN_MS)
@@ -45,7 +57,8 @@ export function withLostRowsCovered(lifecycle: Lifecycle, session: Session): Lif
   }
 
   async function inTurn<T>(node: string, start: () => Promise<T>): Promise<T> {
-    for (let other = startingAcross(node); other; other = startingAcross(node)) await other
+    const signal = AbortSignal.timeout(ROWS_WITHIN_MS)
+    while (isAnyStartingAcross(node) && !signal.aborted) await pause(LOOK_EVERY_MS, signal)
     const started = start()
     const covered: Promise<void> = started
       .then(() => untilRows(node))
