@@ -8,7 +8,7 @@ spec:
   testnet: loaded
   faults:
     - name: flood
-      duration: 8s
+      duration: 10s
       select: { names: [miner-0] }
       attack: { strategy: flood, requestsPerSecond: 5, dropWithin: 8s }
   heal: { observe: 2s }

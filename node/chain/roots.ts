@@ -54,29 +54,33 @@ const rootBytes = new Uint8Array(KIND_BYTES + ROOT_BYTES + MAX_TRANSACTION_BYTES
 rootBytes.set(kinds.transaction)
 const rootOutput = { uint8Array: rootBytes, dataView: new DataView(rootBytes.buffer) }
 
-interface TransactionName {
+interface TransactionDigest {
   readonly genesis: Uint8Array
   readonly root: Uint8Array
   readonly id: Hash
 }
 /** A hidden property, which a changed copy does not inherit. A WeakMap of all transactions made an import a tenth slower. */
-const NAME = Symbol('name')
+const DIGEST = Symbol('digest')
 
-function nameOf(message: Transaction & { readonly [NAME]?: TransactionName }, genesis: Uint8Array): TransactionName {
-  const known = message[NAME]
+function digestOf(
+  message: Transaction & { readonly [DIGEST]?: TransactionDigest },
+  genesis: Uint8Array,
+): TransactionDigest {
+  const known = message[DIGEST]
   if (known?.genesis === genesis) return known
   rootBytes.set(genesis, KIND_BYTES)
   const end = transactionType.value_serializeToBytes(rootOutput, KIND_BYTES + ROOT_BYTES, message)
   const root = digest(rootBytes.subarray(0, end))
   const value = { genesis, root, id: toHex(root) }
-  Object.defineProperty(message, NAME, { value, configurable: true })
+  Object.defineProperty(message, DIGEST, { value, configurable: true })
   return value
 }
 
 /** What the sender signs, 32 bytes; also the transaction's id, so the id does not depend on the signature. */
-export const transactionRoot = (message: Transaction, genesis: Uint8Array): Uint8Array => nameOf(message, genesis).root
+export const transactionRoot = (message: Transaction, genesis: Uint8Array): Uint8Array =>
+  digestOf(message, genesis).root
 export const transactionId = (signed: SignedTransaction, genesis: Uint8Array): Hash =>
-  nameOf(signed.message, genesis).id
+  digestOf(signed.message, genesis).id
 
 const SIGNATURE_BYTES = 64
 // Filled and hashed at once, so one buffer serves all.

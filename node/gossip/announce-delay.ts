@@ -1,5 +1,6 @@
 // How long a node waits before it announces a block to the peers that its usual gossip left out. The wait lets that gossip
 // arrive first, so that an announcement causes a download only where peers hold blocks back (ADR 32).
+import type { Defences } from '../../api/attack.ts'
 import type { PeerInfo } from '../port/stack.ts'
 
 /** On fast links a hop takes the time of validation, not that of the link. */
@@ -14,3 +15,13 @@ export function announceDelayMs(peers: readonly Pick<PeerInfo, 'latencyMs'>[], h
   const roundTripMs = measured[Math.floor(measured.length / 4)] ?? 0
   return Math.min(MAX_ANNOUNCE_DELAY_MS, Math.max(MIN_ANNOUNCE_DELAY_MS, 1.2 * hopRoundTrips * roundTripMs))
 }
+
+/** An offer, its answer and the block. */
+const OFFER_ROUND_TRIPS = 1.5
+
+/** For stacks that offer a block before they send it. Undefined without `eagerGossip`. */
+export const sweepDelayOf = (
+  defences: Defences | undefined,
+  peers: () => readonly PeerInfo[],
+): (() => number) | undefined =>
+  defences?.eagerGossip === false ? undefined : () => announceDelayMs(peers(), OFFER_ROUND_TRIPS)

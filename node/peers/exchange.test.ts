@@ -28,14 +28,14 @@ test('refuses a peer that asks too often, and no others', () => {
 })
 
 test('received addresses are bounded', () => {
-  const told = [
+  const reported = [
     { id: 'self', addresses: ['/ip4/10.0.0.1/tcp/1'] },
     { id: 'none', addresses: [] },
     { id: 'long', addresses: [`/dns/${'x'.repeat(MAX_ADDRESS_LENGTH)}/tcp/1`] },
     { id: 'many', addresses: Array.from({ length: 50 }, (_, i) => `/ip4/10.0.0.1/tcp/${i}`) },
     { id: 'many', addresses: ['/ip4/10.0.0.9/tcp/1'] },
   ]
-  const kept = acceptable(told, 'self')
+  const kept = acceptable(reported, 'self')
   expect(kept.map(peer => [peer.id, peer.addresses.length])).toEqual([['many', MAX_ADDRESSES]])
 })
 

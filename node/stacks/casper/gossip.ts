@@ -21,9 +21,6 @@ import { MAX_PAUSED_BLOCKS, peerRates, silenceReportRate } from './limits.ts'
 import type { Message, MessageOf } from './messages.ts'
 import { Transactions, type TransactionsInit } from './transactions.ts'
 
-/** An offer, its answer and the item. */
-export const HOP_ROUND_TRIPS = 1.5
-
 export interface GossipInit {
   readonly infection: InfectionOptions
   /** The wait until a block is offered to all remaining peers. Without it, it never is. */

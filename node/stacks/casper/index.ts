@@ -4,7 +4,7 @@
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { fromHex } from '../../chain/index.ts'
-import { announceDelayMs } from '../../gossip/announce-delay.ts'
+import { sweepDelayOf } from '../../gossip/announce-delay.ts'
 import type { InfectionOptions } from '../../gossip/infection.ts'
 import {
   type Holdings,
@@ -29,7 +29,7 @@ import { AddressGossip } from './address-gossip.ts'
 import type { ChannelOptions } from './channel.ts'
 import { Conversation } from './conversation.ts'
 import { Endpoint } from './endpoint.ts'
-import { Gossip, HOP_ROUND_TRIPS } from './gossip.ts'
+import { Gossip } from './gossip.ts'
 import { Heartbeat } from './heartbeat.ts'
 import { itemKinds } from './items.ts'
 import { laneLimits, roomOf } from './limits.ts'
@@ -123,8 +123,7 @@ class CasperStack implements Stack {
         ...infection,
         ...config.network.casper,
       },
-      sweepDelayMs:
-        config.defences?.eagerGossip === false ? undefined : () => announceDelayMs(this.peers(), HOP_ROUND_TRIPS),
+      sweepDelayMs: sweepDelayOf(config.defences, () => this.peers()),
       genesis: fromHex(genesisHash),
       maxBytes: topicLimits(config.genesis.maxBlockBytes),
       events,

@@ -32,7 +32,8 @@ export class BlockAnnouncer {
     }
     const pushGossip = router.pushGossip.bind(router)
     router.pushGossip = (to, entry) => {
-      const messageIDs = entry.topicID === topic ? entry.messageIDs.filter(id => this.#tell(to, id)) : entry.messageIDs
+      const messageIDs =
+        entry.topicID === topic ? entry.messageIDs.filter(id => this.#inform(to, id)) : entry.messageIDs
       if (messageIDs.length > 0) pushGossip(to, { ...entry, messageIDs })
     }
   }
@@ -56,14 +57,14 @@ export class BlockAnnouncer {
     if (router.mcache.get(id) === undefined) return
     const ihave = [{ topicID: this.#topic, messageIDs: [id] }]
     for (const peer of router.topics.get(this.#topic) ?? []) {
-      if (!this.#tell(peer, id) || router.getScore(peer) < scoreThresholds.gossipThreshold) continue
+      if (!this.#inform(peer, id) || router.getScore(peer) < scoreThresholds.gossipThreshold) continue
       const control = { ihave, iwant: [], graft: [], prune: [], idontwant: [] }
       router.sendRpc(peer, { subscriptions: [], messages: [], control })
     }
   }
 
   /** Notes that the peer hears of the block now; false when it need not. */
-  #tell(peer: PeerId, id: Uint8Array): boolean {
+  #inform(peer: PeerId, id: Uint8Array): boolean {
     const informed = this.#informed.get(id.toHex())
     if (informed?.has(peer)) return false
     informed?.add(peer)

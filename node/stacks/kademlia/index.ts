@@ -3,7 +3,7 @@
 
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { blockHash, headerOfBlock } from '../../chain/index.ts'
-import { announceDelayMs } from '../../gossip/announce-delay.ts'
+import { sweepDelayOf } from '../../gossip/announce-delay.ts'
 import {
   type Holdings,
   type Method,
@@ -36,7 +36,7 @@ import { NodeIdentity } from './identity.ts'
 import { peerRates } from './limits.ts'
 import { type PeerLink, PeerLinks } from './peer-links.ts'
 import { gossipService } from './protocol/services.ts'
-import { HOP_ROUND_TRIPS, newsOptions, Relays } from './relays.ts'
+import { newsOptions, Relays } from './relays.ts'
 import { Requests } from './requests.ts'
 import { RpcServer } from './rpc/server.ts'
 import { serve } from './services.ts'
@@ -228,8 +228,7 @@ class KademliaStack implements Stack {
       this.id,
     )
     const relays = new Relays({
-      sweepDelayMs:
-        config.defences?.eagerGossip === false ? undefined : () => announceDelayMs(this.peers(), HOP_ROUND_TRIPS),
+      sweepDelayMs: sweepDelayOf(config.defences, () => this.peers()),
       relay: { factor: network.kademlia.relayFactor, saturation: network.kademlia.relaySaturation },
       neighbours: () => discovery.neighbours,
       rng,

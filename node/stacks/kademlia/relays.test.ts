@@ -21,7 +21,7 @@ test.each([
 
 test('a block is announced once to every neighbour, although the first five call it new', async () => {
   const peers = [...'abcdefghijkl']
-  const told: string[] = []
+  const announced: string[] = []
   const relays = new Relays({
     relay: { factor: 5, saturation: 0.8 },
     neighbours: () => peers.map(peer => ({ contact: { peer } }) as PeerLink),
@@ -29,7 +29,7 @@ test('a block is announced once to every neighbour, although the first five call
     rng: () => 0,
     onLie: () => undefined,
   })
-  await relays.spread('hash', ['a'], async ({ contact }) => ({ isNew: told.push(contact.peer) > 0 }))
-  expect(told).toHaveLength(5)
-  await expect.poll(() => told.toSorted()).toEqual(peers.slice(1))
+  await relays.spread('hash', ['a'], async ({ contact }) => ({ isNew: announced.push(contact.peer) > 0 }))
+  expect(announced).toHaveLength(5)
+  await expect.poll(() => announced.toSorted()).toEqual(peers.slice(1))
 })

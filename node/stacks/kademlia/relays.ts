@@ -12,9 +12,6 @@ const MAX_RUNNING = 1_024
 /** Call options for announcements. */
 export const newsOptions = { timeoutMs: 3_000, maxBytes: 64 }
 
-/** An announcement, the request and the block. */
-export const HOP_ROUND_TRIPS = 1.5
-
 export interface RelaysInit {
   readonly relay: Relay
   /** The nearest first. */

@@ -19,7 +19,7 @@ const PULL_INTERVAL_MS = 5_000
 /** Tips of one peer; there are more only in a network that was partitioned into very many parts. */
 const MAX_TIPS = 64
 /** Blocks by which a claimed head may be above ours without a check, and above the peer's tips: a reorg can lower a head. */
-export const CLAIM_TOLERANCE = 8
+const CLAIM_TOLERANCE = 8
 
 export interface SynchronizerInit {
   readonly links: PeerLinks

@@ -165,7 +165,7 @@ describe('a plan', () => {
     expect([apply, remove]).toEqual([[], []])
     expect(status?.conditions?.[0]).toMatchObject({
       reason: 'TooLarge',
-      message: expect.stringMatching(/^ConfigMap t--testnet would have \d+ bytes .*: fewer genesis accounts/),
+      message: expect.stringMatching(/^ConfigMap t--testnet would have \d+ bytes, .*: fewer genesis accounts/),
     })
   })
 
