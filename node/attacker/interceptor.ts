@@ -41,7 +41,7 @@ export class Interceptor {
     this.stack = overriding(inner, {
       start: (events, holdings) => {
         this.#holdings = holdings
-        return inner.start(this.#intercept(events), holdings)
+        return inner.start(this.#intercept(events), this.#withoutDropped(holdings))
       },
       publish: (topic, bytes) => this.#publish(topic, bytes),
       request: (...request) => this.#request(...request),
@@ -100,6 +100,16 @@ export class Interceptor {
     const twin = this.#strategy.twinOf?.(topic, bytes)
     if (twin) await this.#inner.publish(topic, twin)
     return takers
+  }
+
+  /** Some stacks pass on blocks that they read from the chain. */
+  #withoutDropped(holdings: Holdings): Holdings {
+    return overriding(holdings, {
+      block: async hash => {
+        const bytes = await holdings.block(hash)
+        return bytes && this.#relays('block', bytes) ? bytes : undefined
+      },
+    })
   }
 
   #intercept(events: StackEvents): StackEvents {
