@@ -188,11 +188,11 @@ await bundle({
   entryPoints: { 'trellis-page-light': 'web/light/worker.ts' },
   inject: ['web/light/stand-ins/globals.ts'],
   plugins: [
-    sodiumOnlyIfUsed,
     standIns('web/light/stand-ins', {
       'classic-level': 'storage',
       'node:fs/promises': 'storage',
       'node:path': 'storage',
+      'sodium-native': 'sodium',
       'node/validation/signature.ts': 'signature',
       'node/validation/signature-thread.ts': 'signature',
     }),
