@@ -12,7 +12,7 @@ test.each<[string, Defences, string, number, number]>([
 ])('an eclipse %s', async (_, defences, result, leastMs, mostMs) => {
   const cli = commandLine()
   onTestFinished(() => cli.remove())
-  const verdict = await simulateAttack(cli, 'eclipse', { defences }, '--seed', '1')
+  const verdict = await simulateAttack(cli, 'eclipse', { defences }, '--seed', 'scarce-slots-1')
   expect(verdict.result, verdict.reason).toBe(result)
   const offChainMs = figureOf(verdict, 'victims', 'offChainMs')
   expect(offChainMs).toBeGreaterThanOrEqual(leastMs)
