@@ -210,8 +210,10 @@ await import(${JSON.stringify(own)})
     name => samples.findLast(({ node, status }) => node === name && status)?.status?.pid,
   )
   expect(last.toSorted()).toEqual(pids.toSorted())
-  const turns = windows[0]!.hits!.map(({ at }) => at)
-  for (const [index, at] of turns.slice(1).entries()) expect(at - turns[index]!).toBeGreaterThan(1_500)
+  // Each turn has its time in the plan, so one that is late shortens the gap to the next.
+  const { hits, plannedStart } = windows[0]!
+  expect(hits).toHaveLength(4)
+  for (const [turn, { at }] of hits!.entries()) expect(at - plannedStart).toBeGreaterThan(turn * 2_000 - 50)
   // Afterwards all run their own build again.
   const present = () => nodeRecords().map(({ state, process }) => [state, pids.includes(process?.pid ?? 0)])
   await expect.poll(present, { timeout: 20_000 }).toEqual(nodeRecords().map(() => ['ready', false]))
