@@ -76,10 +76,18 @@ export async function operatorPod(): Promise<Pod> {
  * the kubelet's back-off. Resolves when the old one is gone.
  */
 export async function crashOperator(): Promise<void> {
+  // Cases run side by side, so another one may just have killed the pod that still counts as ready.
+  const metadata = await until('a running operator is killed', { withinMs: 90_000, everyMs: 200 }, () =>
+    killOperator().catch(() => undefined),
+  )
+  await remove(resources.pods, metadata, { gracePeriodSeconds: 0 })
+}
+
+async function killOperator(): Promise<Pod['metadata']> {
   await operatorReady()
   const { metadata } = await operatorPod()
   await crash(given.machines!, { name: metadata.name, uid: metadata.uid! })
-  await remove(resources.pods, metadata, { gracePeriodSeconds: 0 })
+  return metadata
 }
 
 export async function operatorReady(): Promise<void> {
