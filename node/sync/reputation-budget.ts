@@ -21,7 +21,8 @@ interface SentBodies {
   /** Over all connections of the peer, as of `at`. */
   readonly count: number
   readonly at: Millis
-  onThisConnection: number
+  readonly onThisConnection: number
+  readonly isFlooding: boolean
 }
 
 export class ReputationBudget {
@@ -38,14 +39,17 @@ export class ReputationBudget {
     return this.#fetched(peer, now) > 2 * this.#sources.height()
   }
 
-  /** The same on one connection. Only that is an offence: an honest peer that loses its data connects again. */
-  isFlooding(peer: PeerId, now: Millis): boolean {
-    return this.isGreedy(peer, now) && this.#bodies.get(peer)!.onThisConnection > 2 * this.#sources.height()
+  /**
+   * Whether it has done that on its present connection. Only this is an offence: an honest peer that loses its data connects
+   * again. It stays true, or the chain would outgrow what a slowed peer can fetch.
+   */
+  isFlooding(peer: PeerId): boolean {
+    return this.#bodies.get(peer)?.isFlooding ?? false
   }
 
   connected(peer: PeerId): void {
     const bodies = this.#bodies.get(peer)
-    if (bodies) bodies.onThisConnection = 0
+    if (bodies) this.#bodies.set(peer, { ...bodies, onThisConnection: 0, isFlooding: false })
   }
 
   /** Milliseconds until the peer is served again. A status never waits: the connection depends on it. */
@@ -59,8 +63,9 @@ export class ReputationBudget {
     if (method !== 'bodies') return
     const count = this.#fetched(peer, now) + 1
     const onThisConnection = (this.#bodies.get(peer)?.onThisConnection ?? 0) + 1
+    const isFlooding = this.isFlooding(peer) || Math.min(count, onThisConnection) > 2 * this.#sources.height()
     this.#bodies.delete(peer)
-    this.#bodies.set(peer, { count, at: now, onThisConnection })
+    this.#bodies.set(peer, { count, at: now, onThisConnection, isFlooding })
     dropOldest(this.#bodies, MAX_SCORED_PEERS)
   }
 

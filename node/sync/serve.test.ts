@@ -153,6 +153,17 @@ test('the bodies that a peer has fetched count less as time passes', () => {
   expect([1_000, HALF_LIFE_MS].map(now => reputation.isGreedy('peer', now))).toEqual([true, false])
 })
 
+test('a flood stays an offence while the chain grows, until the peer connects again', () => {
+  let height = 3
+  const reputation = new ReputationBudget({ scoreOf: () => 0, height: () => height })
+  for (let body = 0; body < 10; body++) reputation.sent('peer', 'bodies', 1, 0)
+  height = 30
+  reputation.sent('peer', 'bodies', 1, 0)
+  expect(reputation.isFlooding('peer')).toBe(true)
+  reputation.connected('peer')
+  expect(reputation.isFlooding('peer')).toBe(false)
+})
+
 test('a greedy peer is punished although the shared budget begins each of its answers', async () => {
   let now = 0
   const reputation = new ReputationBudget({ scoreOf: () => 0, height: () => 0 })

@@ -207,6 +207,6 @@ function byReputation(
   return {
     kind: 'limited',
     retryAfterMs: Math.ceil(waitMs),
-    punish: reputation.isFlooding(from, now()) && limits.refused(from, now()),
+    punish: reputation.isFlooding(from) && limits.refused(from, now()),
   }
 }

@@ -305,7 +305,7 @@ test('a peer that fetches the chain once on each of three connections is served 
     await until(() => server.stack.peers().length === 0, describe(server))
   }
   expect(verdicts).toEqual([false, false, true])
-  expect(reputation.isFlooding(client.stack.id, steadyNow() + skippedMs)).toBe(false)
+  expect(reputation.isFlooding(client.stack.id)).toBe(false)
 })
 
 test('a light node ranks the peer that delivers its headers above older ones', async () => {
