@@ -3,10 +3,10 @@ import { createHash } from 'node:crypto'
 import { ED25519_TORSION_SUBGROUP, ed25519 } from '@noble/curves/ed25519.js'
 import { bytesToNumberLE, concatBytes, numberToBytesLE } from '@noble/curves/utils.js'
 import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
+import { beforeAll, describe, expect, test } from 'vitest'
 import { signingKey } from '../../foundation/ed25519.ts'
 import type { SignatureJob } from '../chain/types.ts'
-import { areSigned } from './signature.ts'
+import { areSigned, JOBS_BEFORE_BATCHES } from './signature.ts'
 import { isValidBatch } from './zebra/index.ts'
 
 const { BASE, ZERO, Fn, Fp } = ed25519.Point
@@ -53,6 +53,8 @@ const good = Array.from({ length: 130 }, (_, index): SignatureJob => {
   const [key, own] = [keys[index % keys.length]!, new Uint8Array(index).fill(index)]
   return { publicKey: key.publicKey, message: own, signature: key.sign(own) }
 })
+
+beforeAll(() => void areSigned(Array.from({ length: JOBS_BEFORE_BATCHES }, () => ordinary)))
 
 describe.each<[string, (job: SignatureJob) => boolean]>([
   ['alone', job => areSigned([job])],

@@ -5,10 +5,17 @@ import { isValidBatch, isWellFormed } from './zebra/index.ts'
 
 /** From so many signatures on, a batch is as fast as libsodium even when all keys differ. With few keys it is up to three times faster. */
 const MIN_BATCH_JOBS = 128
+/** Compiling zebra costs as much as it would save on about so many signatures. One reorg after a partition has fewer. */
+export const JOBS_BEFORE_BATCHES = 2_000
+
+let jobsOfLargeCalls = 0
 
 /** True when every signature is valid. */
 export function areSigned(jobs: readonly SignatureJob[]): boolean {
-  if (jobs.length >= MIN_BATCH_JOBS) return isValidBatch(jobs)
+  if (jobs.length >= MIN_BATCH_JOBS) {
+    jobsOfLargeCalls += jobs.length
+    if (jobsOfLargeCalls > JOBS_BEFORE_BATCHES) return isValidBatch(jobs)
+  }
   // libsodium accepts nothing that the rule refuses, but it refuses some valid signatures that have a part of small order.
   return jobs.every(job => isWellFormed(job) && (passesLibsodium(job) || isValidBatch([job])))
 }
