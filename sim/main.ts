@@ -1,6 +1,8 @@
 // Runs experiments on testnets in virtual time, one for each message of its parent (operator/local/simulator.ts). tools/build.mjs
 // puts the modules of stand-ins/ in the place of others. A defect ends the process with code 1 and the reason on standard error.
 import './globals.ts'
+// The runner checks thousands of statuses. Only schemas that are made after this import are compiled.
+import 'zod/compile'
 import { on } from 'node:events'
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'

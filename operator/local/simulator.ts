@@ -33,7 +33,7 @@ const flagsForFewNodes = [
 /** The end of what the simulator says about a failure. */
 const MAX_SAID_CHARS = 4_096
 /** Of one process. It bounds what libraries keep of the nodes of earlier runs, which are never stopped. */
-const MAX_RUNS = 50
+const MAX_RUNS = 200
 
 /** Runs one job at a time. Later jobs use the same process, whose code is compiled by then; their records do not depend on that. */
 export class Simulator {

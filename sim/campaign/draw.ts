@@ -27,32 +27,63 @@ export interface DrawnCase {
 
 /** Longer than any drawn network needs. */
 const HEAL = { within: '60s' }
-/** One case in so many is a flood. Odd, so that it meets every stack. */
-const ATTACK_EVERY = 9
+/** One case in so many is large, and one in so many a flood. Odd, so that both meet every stack. */
+const LARGE_EVERY = 7
+const ATTACK_EVERY = 5 * LARGE_EVERY
+
+/** Ranges include both ends. */
+interface CaseSize {
+  readonly miners: readonly [number, number]
+  readonly blockIntervalsMs: readonly number[]
+  readonly checkpointInterval: readonly [number, number]
+  readonly faultSeconds: readonly [number, number]
+  /** Multiplies the chance of each group besides the bootstrap node and the miners. */
+  readonly otherGroups: number
+  readonly load: { readonly rate?: number; readonly accounts?: number }
+}
+
+const large: CaseSize = {
+  miners: [3, 7],
+  blockIntervalsMs: [500, 1_000, 2_000],
+  checkpointInterval: [2, 8],
+  faultSeconds: [4, 20],
+  otherGroups: 1,
+  load: {},
+}
+/** Takes a third of the time, so a campaign tries more orders of events. Most defects need only a few nodes. */
+const small: CaseSize = {
+  miners: [3, 4],
+  blockIntervalsMs: [500, 1_000],
+  checkpointInterval: [2, 4],
+  faultSeconds: [3, 12],
+  otherGroups: 0.5,
+  load: { rate: 2, accounts: 4 },
+}
 
 export function drawCase(seed: number): DrawnCase {
   const chance = new Chance(`campaign-${seed}`)
+  const size = seed % LARGE_EVERY === 0 ? large : small
   const metadata = { name: `case-${seed}` }
   const testnet: DrawnCase['testnet'] = {
     apiVersion: API_VERSION,
     kind: 'Testnet',
     metadata,
-    spec: drawNat(drawTestnet(seed, chance), new Chance(`campaign-${seed}/nat`)),
+    spec: drawNat(drawTestnet(seed, size, chance), new Chance(`campaign-${seed}/nat`)),
   }
   for (;;) {
-    const spec = { testnet: metadata.name, seed: `${seed}`, faults: drawFaults(testnet, chance), heal: HEAL }
+    const spec = { testnet: metadata.name, seed: `${seed}`, faults: drawFaults(testnet, size, chance), heal: HEAL }
     const experiment = { apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata, spec } as const
     if (seed % ATTACK_EVERY === 0) return underFlood({ testnet, experiment }, chance)
     if (!hasIdleFault({ testnet, experiment })) return { testnet, experiment }
   }
 }
 
-function drawFaults(testnet: DrawnCase['testnet'], chance: Chance): Draft<FaultSpec>[] {
+function drawFaults(testnet: DrawnCase['testnet'], size: CaseSize, chance: Chance): Draft<FaultSpec>[] {
   const miners = testnet.spec!.groups!.find(({ name }) => name === 'miner')!.count!
   return Array.from({ length: chance.is(0.5) ? 1 : chance.whole(2, 3) }, (_, index) => ({
     name: `fault-${index}`,
     at: `${index === 0 ? 0 : chance.whole(0, 8)}s`,
-    duration: `${chance.whole(4, 20)}s`,
+    duration: `${chance.whole(...size.faultSeconds)}s`,
     ...drawAction(chance, miners),
   }))
 }
@@ -84,15 +115,17 @@ function underFlood({ testnet, experiment }: DrawnCase, chance: Chance): DrawnCa
   }
 }
 
-function drawTestnet(seed: number, chance: Chance): Draft<Testnet['spec']> {
+function drawTestnet(seed: number, size: CaseSize, chance: Chance): Draft<Testnet['spec']> {
   const other = chance.pick(['gossipsub', 'websocket', 'casper'] as const)
   const stack = seed % 4 === 3 ? 'kademlia' : other
   const shape = chance.is(0.5) ? 'discovered' : chance.pick(['full', 'ring', 'star', 'random'] as const)
   const isFar = chance.is(0.3)
+  const hasGroup = (share: number): boolean => chance.is(share * size.otherGroups)
+  const hasLoad = hasGroup(0.3)
   return {
     chain: {
-      blockInterval: `${chance.pick([500, 1_000, 2_000])}ms`,
-      finality: { checkpointInterval: chance.whole(2, 8) },
+      blockInterval: `${chance.pick(size.blockIntervalsMs)}ms`,
+      finality: { checkpointInterval: chance.whole(...size.checkpointInterval) },
     },
     network: {
       stack,
@@ -102,15 +135,16 @@ function drawTestnet(seed: number, chance: Chance): Draft<Testnet['spec']> {
         links: [{ from: 'east', to: 'west', delay: `${chance.whole(10, 150)}ms` }],
       }),
     },
+    ...(hasLoad && { load: size.load }),
     groups: [
       { name: 'boot', role: 'bootstrap' },
-      { name: 'miner', role: 'miner', count: chance.whole(3, 7) },
-      ...(chance.is(0.4) ? [{ name: 'full', role: 'full', count: chance.whole(1, 2) } as const] : []),
-      ...(chance.is(0.3) ? [{ name: 'load', role: 'load' } as const] : []),
-      ...((stack === 'gossipsub' || stack === 'websocket') && chance.is(0.3)
+      { name: 'miner', role: 'miner', count: chance.whole(...size.miners) },
+      ...(hasGroup(0.4) ? [{ name: 'full', role: 'full', count: chance.whole(1, 2) } as const] : []),
+      ...(hasLoad ? [{ name: 'load', role: 'load' } as const] : []),
+      ...((stack === 'gossipsub' || stack === 'websocket') && hasGroup(0.3)
         ? [{ name: 'light', role: 'light' } as const]
         : []),
-      ...(chance.is(0.15)
+      ...(hasGroup(0.15)
         ? [{ name: 'late', role: 'full', joins: { after: `${chance.whole(5, 40)}s` } } as const]
         : []),
     ],

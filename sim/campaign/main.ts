@@ -1,5 +1,6 @@
 // `npm run campaign`: simulates random experiments on random testnets. A healthy network passes each of them, so every failure
 // is a defect of the nodes or of the judge.
+import 'zod/compile'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
