@@ -3,14 +3,8 @@ import { spawn } from 'node:child_process'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
 import type { TestReport } from './test-report.ts'
-
-/**
- * All checks together take at most 90 minutes. The cases in a cluster need up to 40 of them on a busy machine; when they begin
- * later than this, only those run that everything else relies on.
- */
-const LATEST_CLUSTER_START_MS = 42 * 60_000
-const mainCases = ['cases/cluster', 'cases/quickstart']
 
 const reporters = [
   'default',
@@ -19,27 +13,31 @@ const reporters = [
 
 const path = `${process.cwd()}/node_modules/.bin:${process.env.PATH}`
 
-function run(command: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<number> {
+/** Resolves to the exit code. Commands run side by side, so each line of output begins with the name. */
+function run(name: string, command: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<number> {
   return new Promise(resolve => {
     const all = { ...process.env, PATH: path, ...env }
-    const child = spawn(command, args, { stdio: ['ignore', 'inherit', 'inherit'], env: all })
+    const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'], env: all })
+    for (const input of [child.stdout, child.stderr])
+      createInterface({ input }).on('line', line => console.log(`${name} | ${line}`))
     child.on('error', () => resolve(127))
-    child.on('close', code => resolve(code ?? 1))
+    // Not 'close': a process that a test left behind would keep the pipes open.
+    child.on('exit', code => resolve(code ?? 1))
   })
 }
 
 async function check(name: string, command: string, args: readonly string[]): Promise<TestReport> {
   const started = Date.now()
-  const code = await run(command, args)
+  const code = await run(name, command, args)
   console.log(`${code === 0 ? 'ok' : 'FAILED'}: ${name} (${((Date.now() - started) / 1000).toFixed(1)} s)`)
   return code === 0 ? { passed: 1, failed: 0, skipped: 0, failures: [] } : failed(name)
 }
 
-async function tests(directory: string, script: string, files: readonly string[] = []): Promise<TestReport> {
+async function tests(directory: string, script: string): Promise<TestReport> {
   const target = join(directory, `${script.replace(':', '-')}.json`)
   const started = Date.now()
-  const args = ['run', '--silent', script, '--', ...files, ...reporters.map(reporter => `--reporter=${reporter}`)]
-  const code = await run('npm', args, { TRELLIS_TEST_REPORT: target })
+  const args = ['run', '--silent', script, '--', ...reporters.map(reporter => `--reporter=${reporter}`)]
+  const code = await run(script, 'npm', args, { TRELLIS_TEST_REPORT: target })
   console.log(`${code === 0 ? 'ok' : 'FAILED'}: npm run ${script} (${((Date.now() - started) / 1000).toFixed(0)} s)`)
   const report = await readFile(target, 'utf8').then(
     text => JSON.parse(text) as TestReport,
@@ -48,31 +46,28 @@ async function tests(directory: string, script: string, files: readonly string[]
   return code === 0 || report.failed > 0 ? report : { ...report, ...failed(`npm run ${script}: code ${code}`) }
 }
 
-/** Not a check: if it fails, `npm run test:cluster` tries again and reports why. */
-async function cacheImages(): Promise<void> {
-  if (process.env.KUBECONFIG) return
-  if ((await run('npm', ['run', '--silent', 'build'])) === 0) await run('node', ['test/cluster/main.ts', 'images'])
+/** Not a check: what fails here is tried again by the tests, which report why. */
+async function buildWhatTestsRun(): Promise<void> {
+  await run('build', 'npm', ['run', '--silent', 'build'])
+  await run('build', 'node', ['test/build-programs.ts'])
+  if (!process.env.KUBECONFIG) await run('build', 'node', ['test/cluster/main.ts', 'images'])
 }
 
 const failed = (what: string): TestReport => ({ passed: 0, failed: 1, skipped: 0, failures: [`failed: ${what}`] })
 
-const began = Date.now()
 const directory = await mkdtemp(join(tmpdir(), 'trellis-ci-'))
 const reports: TestReport[] = []
 try {
   // None of these depends on timing, and most use one core.
   const [, ...checks] = await Promise.all([
-    cacheImages(),
+    buildWhatTestsRun(),
     check('type check', 'npm', ['run', '--silent', 'typecheck']),
     check('lint', 'npm', ['run', '--silent', 'lint']),
     check('generated files are current', 'node', ['tools/generate.ts', '--check']),
   ])
   reports.push(...checks)
-  reports.push(await tests(directory, 'test:all'))
-  const isLate = Date.now() - began > LATEST_CLUSTER_START_MS
-  if (isLate)
-    console.log(`skipped for lack of time, as this machine is slow: all cases in a cluster but ${mainCases.join(', ')}`)
-  reports.push(await tests(directory, 'test:cluster', isLate ? mainCases : []))
+  // The cases in a cluster wait for half of their time.
+  reports.push(...(await Promise.all([tests(directory, 'test:all'), tests(directory, 'test:cluster')])))
 } finally {
   await rm(directory, { recursive: true, force: true })
 }

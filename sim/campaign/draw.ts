@@ -144,9 +144,7 @@ function drawTestnet(seed: number, size: CaseSize, chance: Chance): Draft<Testne
       ...((stack === 'gossipsub' || stack === 'websocket') && hasGroup(0.3)
         ? [{ name: 'light', role: 'light' } as const]
         : []),
-      ...(hasGroup(0.15)
-        ? [{ name: 'late', role: 'full', joins: { after: `${chance.whole(5, 40)}s` } } as const]
-        : []),
+      ...(hasGroup(0.15) ? [{ name: 'late', role: 'full', joins: { after: `${chance.whole(5, 40)}s` } } as const] : []),
     ],
   }
 }
