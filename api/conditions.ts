@@ -22,7 +22,7 @@ export const conditionSchema = z.strictObject({
 })
 export type Condition = z.infer<typeof conditionSchema>
 
-export const conditions = z.array(conditionSchema).max(MAX_CONDITIONS).optional()
+export const conditionsSchema = z.array(conditionSchema).max(MAX_CONDITIONS).optional()
 
 /** In the order in which a network starts; `Ready` summarises them. */
 export const testnetConditions = ['Provisioned', 'Connected', 'Converged', 'Finalizing', 'Ready'] as const

@@ -2,7 +2,7 @@
 // The schema keeps units as text; `resolveExperiment` (experiment-values.ts) turns a checked document into values.
 import { z } from 'zod'
 import { matrixSchema } from './experiment-matrix.ts'
-import { actionFields, names } from './fault-actions.ts'
+import { actionFields, namesSchema } from './fault-actions.ts'
 import { API_VERSION, namespaceName } from './metadata.ts'
 import { phaseLimitFields } from './phase-limits.ts'
 import { duration, percent } from './units.ts'
@@ -23,10 +23,10 @@ const name = z
   .meta({ examples: ['halves'] })
 
 const select = z.strictObject({
-  groups: names.optional(),
-  roles: names.optional(),
-  regions: names.optional(),
-  names: names.optional(),
+  groups: namesSchema.optional(),
+  roles: namesSchema.optional(),
+  regions: namesSchema.optional(),
+  names: namesSchema.optional(),
   /** Of the nodes that match, a seeded sample: a share, or a number. */
   percent: percent({ min: '0.1%' }).meta({ description: 'Share of the matching nodes, rounded up' }).optional(),
   count: z.int().min(1).max(10_000).optional(),

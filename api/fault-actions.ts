@@ -10,7 +10,7 @@ const MAX_NAMES = 1_024
 const MAX_GROUP_LISTS = 16
 
 /** Names of nodes, groups, roles or regions. */
-export const names = z.array(z.string().min(1).max(253)).min(1).max(MAX_NAMES)
+export const namesSchema = z.array(z.string().min(1).max(253)).min(1).max(MAX_NAMES)
 
 export const shapes = [
   'halves',
@@ -114,7 +114,7 @@ const actionTypes = {
       /** Seen from the first side: `in` drops what it would receive, `out` what it sends. */
       direction: z.enum(directions).default('both'),
       groups: z
-        .array(names)
+        .array(namesSchema)
         .min(2)
         .max(MAX_GROUP_LISTS)
         .meta({

@@ -110,7 +110,7 @@ export const linkKey = (link: Link): string => linkProperties.map(name => linkVa
 export const sameLink = (a: Link, b: Link): boolean => linkKey(a) === linkKey(b)
 
 /** True when nothing passes the link at all. */
-export const blocks = (link: Link): boolean => link.drop || linkValue(link, 'loss') >= 1
+export const dropsEverything = (link: Link): boolean => link.drop || linkValue(link, 'loss') >= 1
 
 /** The property that nodes cannot apply to their own streams, and why; undefined when they can apply all. */
 export function whyKernelOnly(link: Link): string | undefined {

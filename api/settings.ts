@@ -14,7 +14,7 @@ export const discovery = z.strictObject({
   exchange: z.boolean().optional(),
 })
 
-export const limits = z.strictObject({
+export const limitsSchema = z.strictObject({
   /** Connections the node opens and keeps; static peers come on top. */
   outbound: z.int().min(0).max(125).optional(),
   inbound: z.int().min(0).max(1_000).optional(),
@@ -42,7 +42,7 @@ export const gossipsub = z.strictObject({
 /** Network parameters of the testnet (`spec.network`), a group or an override. */
 export const nodeNetwork = z.strictObject({
   discovery: discovery.optional(),
-  limits: limits.optional(),
+  limits: limitsSchema.optional(),
   gossipsub: gossipsub.optional(),
 })
 

@@ -1,7 +1,7 @@
 // The status of Testnets and ChaosExperiments. Aggregates only: a Testnet's status is below 32 KiB at 5,000 nodes.
 import { z } from 'zod'
 import { attackFiguresSchema } from './attack.ts'
-import { conditions, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
+import { conditionsSchema, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
 import { MAX_FAULTS } from './experiment.ts'
 import { actionKinds } from './fault-actions.ts'
 import { MAX_GROUPS, MAX_NODES } from './testnet.ts'
@@ -14,7 +14,7 @@ const hash = z.string().max(128)
 
 export const testnetStatusSchema = z.strictObject({
   observedGeneration: z.int().min(0).optional(),
-  conditions,
+  conditions: conditionsSchema,
   nodes: z
     .strictObject({
       desired: count,
@@ -71,7 +71,7 @@ const runCount = z.int().min(0)
  */
 export const experimentStatusSchema = z.strictObject({
   observedGeneration: z.int().min(0).optional(),
-  conditions,
+  conditions: conditionsSchema,
   phase: z.enum(experimentPhases).optional(),
   /** Why it is in that phase: `reason` for programs, `message` for people. */
   reason: z

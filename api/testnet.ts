@@ -7,7 +7,7 @@ import { API_VERSION, leadingName, metadata, objectName } from './metadata.ts'
 import { places } from './places.ts'
 import { image, podSettings } from './pod-settings.ts'
 import { client, executionClients, type Protocol, protocols } from './protocols.ts'
-import { discovery, gossipsub, limits, nodeNetwork, nodeSettings } from './settings.ts'
+import { discovery, gossipsub, limitsSchema, nodeNetwork, nodeSettings } from './settings.ts'
 import { casper, kademlia, type StackName, stacks } from './stacks.ts'
 import { bytes, duration, fraction, percent, rate } from './units.ts'
 
@@ -16,10 +16,6 @@ export const MAX_NODES = 5_000
 export const MAX_REGIONS = 64
 /** Both ends of a static peering list each other, and a node's configuration lists at most this many. */
 export const MAX_STATIC_PEERS = 64
-/** Accounts in genesis, the testnet's own included. */
-export const MAX_GENESIS_ACCOUNTS = 65_536
-/** Validators in genesis. */
-export const MAX_VALIDATORS = 4_096
 /** Highest height at which a group may join: years of the fastest chain. */
 const MAX_JOIN_HEIGHT = 1_000_000_000
 /** Funded accounts from which chaos experiments send canary transactions. */
@@ -162,7 +158,7 @@ const network = z.strictObject({
     .meta({ description: 'Former name of `links`, with fewer fields' })
     .default([]),
   discovery: discovery.optional(),
-  limits: limits.optional(),
+  limits: limitsSchema.optional(),
   defences: defencesSchema.optional(),
   gossipsub: gossipsub.optional(),
   casper: casper.optional(),

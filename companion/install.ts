@@ -8,7 +8,7 @@ import { basename, join } from 'node:path'
 const isLoader = (library: string): boolean => basename(library).startsWith('ld-')
 
 /** `files`: beside this bundle. Replaces what an earlier run left. @throws the system's error when the folder cannot be written */
-export function install(folder: string, files: readonly string[]): void {
+export function installBundle(folder: string, files: readonly string[]): void {
   const [lib, loader] = [join(folder, 'lib'), join(folder, 'loader')]
   rmSync(loader, { force: true })
   mkdirSync(lib, { recursive: true })
@@ -24,8 +24,8 @@ export function install(folder: string, files: readonly string[]): void {
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n')
 }
 
-/** As `install`, with the parts that this bundle loads on demand. */
+/** As `installBundle`, with the parts that this bundle loads on demand. */
 export function installCompanion(folder: string): void {
   const parts = readdirSync(import.meta.dirname).filter(file => /^companion-part-.*\.js$/.test(file))
-  install(folder, ['companion.js', ...parts])
+  installBundle(folder, ['companion.js', ...parts])
 }

@@ -1,7 +1,6 @@
 // Everything that happens with peers: the stack's upcalls, handshakes, sync, dialling and penalties.
 import type { Checkpoint, Hash, Reorg } from './chain/index.ts'
 import { steadyNow } from './clock.ts'
-import { type ChainReader, holdingsOf } from './holdings.ts'
 import type { ChainListener } from './ledger.ts'
 import type { NodeContext } from './node-context.ts'
 import { PeerNames } from './peering/peer-names.ts'
@@ -19,6 +18,7 @@ import {
   type Traversal,
   type ValidationResult,
 } from './port/stack.ts'
+import { type ChainReader, stackViewOf } from './stack-view.ts'
 import { ReputationBudget } from './sync/reputation-budget.ts'
 import type { ServeReaders } from './sync/serve.ts'
 import type { AssembledSnapshot } from './sync/snapshot/assembly.ts'
@@ -134,7 +134,7 @@ export class Network implements StackEvents, ChainListener {
   }
 
   async start(): Promise<void> {
-    await this.stack.start(this, holdingsOf(this.#ledger))
+    await this.stack.start(this, stackViewOf(this.#ledger))
     this.#running = true
     this.syncer.start()
     this.#snapshotSyncer?.start()

@@ -35,7 +35,7 @@ import type { StoreError } from './store/store-error.ts'
 import { wipeIfAsked } from './store/wipe.ts'
 import type { TraversingStack } from './traversal/index.ts'
 
-export const version = '0.1.0'
+export const SOFTWARE_VERSION = '0.1.0'
 
 /** How often snapshots and the address book are saved and the store is measured. */
 const MAINTENANCE_MS = 5_000
@@ -214,7 +214,9 @@ export class Node {
     metrics.onScrape(() => measure(metrics, { ledger, network, links, partition, clockOffset, now }))
     if (config.network.stack === 'gossipsub')
       metrics.get('trellis_node_mesh_low').set(light ? 0 : config.network.gossipsub.dLow)
-    metrics.get('trellis_node_info').set({ version, stack: stack.name, role: config.role, region: config.region }, 1)
+    metrics
+      .get('trellis_node_info')
+      .set({ version: SOFTWARE_VERSION, stack: stack.name, role: config.role, region: config.region }, 1)
     metrics.get('trellis_node_block_interval_seconds').set(config.genesis.blockIntervalMs / 1_000)
     metrics.get('trellis_node_checkpoint_interval').set(config.genesis.checkpointInterval)
     return { ledger, network, links, partition, nat }
@@ -274,7 +276,7 @@ export class Node {
     )
     const shown = {
       config,
-      version,
+      version: SOFTWARE_VERSION,
       network,
       nat,
       startedAt: this.#startedAt,

@@ -4,7 +4,7 @@ import { testnetConditions as names } from '../api/conditions.ts'
 import type { NodeStatus } from '../api/observation.ts'
 import { answersOf } from './kubernetes/testnet/answers.ts'
 import { assessConditions } from './kubernetes/testnet/testnet-conditions.ts'
-import { conditions } from './testnet/convergence.ts'
+import { localConditions } from './testnet/convergence.ts'
 
 const NOW = Date.parse('2026-06-01T12:00:00Z')
 const chainTerms = { blockIntervalMs: 1_000, checkpointInterval: 2 }
@@ -41,7 +41,7 @@ const nodes = (cases: readonly NodeCase[]) =>
 
 function onOneMachine(cases: readonly NodeCase[]): string[] {
   const observation = { at: NOW, nodes: new Map(nodes(cases).map(({ name, status }) => [name, status ?? null])) }
-  return conditions(observation, chainTerms).map(({ name, holds }) => `${name} ${holds}`)
+  return localConditions(observation, chainTerms).map(({ name, holds }) => `${name} ${holds}`)
 }
 
 /** With pods as their readiness probe makes them: ready when the node answers and can store data. */

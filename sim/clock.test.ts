@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import {
   createProcess,
-  pause,
+  pauseProcess,
   play,
-  resume,
-  runner,
+  resumeProcess,
+  runnerProcess,
   type SimulatedProcess,
   schedule,
   spend,
@@ -32,7 +32,7 @@ test('events of a busy process wait in the order in which they were due, and oth
 
 test('events that wait for a busy process also wait for the end of its pause', async () => {
   const process = createProcess(0, 1)
-  schedule(runner, 5, () => pause(process))
-  schedule(runner, 50, () => resume(process))
+  schedule(runnerProcess, 5, () => pauseProcess(process))
+  schedule(runnerProcess, 50, () => resumeProcess(process))
   expect((await run([process, 0, 10], [process, 1, 1], [process, 20, 0])).join(' ')).toBe('0,0 1,50 2,51')
 })

@@ -92,15 +92,15 @@ export function kernelOf(host: number): SimulatedProcess {
 }
 
 /** Runs the experiment, and everything before the first event. */
-export const runner = kernelOf(0)
-let current = runner
+export const runnerProcess = kernelOf(0)
+let current = runnerProcess
 
 /** Back to virtual time 0, without events. Kernels stay: they are never paused or busy. */
 export function resetClock(): void {
   while (timers.first) timers.pop()
   now = 0
   lastOrder = 0
-  current = runner
+  current = runnerProcess
 }
 
 /** The process whose event runs. */
@@ -146,18 +146,18 @@ export function nextEventAt(): number {
 }
 
 /** As SIGKILL: none of its events runs any more. */
-export function end(process: SimulatedProcess): void {
+export function endProcess(process: SimulatedProcess): void {
   process.state = 'ended'
   process.waiting.length = 0
 }
 
 /** As SIGSTOP: its events wait. */
-export function pause(process: SimulatedProcess): void {
+export function pauseProcess(process: SimulatedProcess): void {
   if (process.state === 'running') process.state = 'paused'
 }
 
 /** As SIGCONT. */
-export function resume(process: SimulatedProcess): void {
+export function resumeProcess(process: SimulatedProcess): void {
   if (process.state !== 'paused') return
   process.state = 'running'
   wakeWhenFree(process)

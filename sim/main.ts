@@ -12,7 +12,7 @@ import type { RunProgress } from '../chaos/runner/progress.ts'
 import { Log } from '../node/observe/log.ts'
 import { type SimulatorMessage, shiftedProgress } from '../operator/local/simulator.ts'
 import { setSeed } from './chance.ts'
-import { resetClock, runner, schedule } from './clock.ts'
+import { resetClock, runnerProcess, schedule } from './clock.ts'
 import { runInWorld } from './experiment.ts'
 import { guardAgainstRealWorld } from './guard.ts'
 import { clearRunMaps } from './run-map.ts'
@@ -45,7 +45,7 @@ function createWorld({ testnet, seed, logFile }: SimulationJob): World {
   const write = (line: string): void => {
     if (logged.push(line) > MAX_LOGGED) logged.shift()
     // Over the wire, so that the file is the same with any number of shards.
-    if (logFile !== undefined) sendPacket(runner.host, { kind: 'log', line })
+    if (logFile !== undefined) sendPacket(runnerProcess.host, { kind: 'log', line })
   }
   // The seed decides identities too, and with them who makes which block.
   return new World({ ...testnet, spec: { ...testnet.spec, seed } }, new Log({ write }), line =>
@@ -68,7 +68,7 @@ function prepare(shard: Shard, job: SimulationJob): World {
 async function lead(shard: Shard, world: World, job: SimulationJob): Promise<void> {
   let result: SimulatorMessage | undefined
   if (job.logFile !== undefined) writeFileSync(job.logFile, '')
-  schedule(runner, 0, async () => {
+  schedule(runnerProcess, 0, async () => {
     try {
       result = { kind: 'record', json: JSON.stringify(await runInWorld(world, job, tell)) }
     } catch (error) {

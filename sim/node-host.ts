@@ -7,10 +7,10 @@ import { Node } from '../node/node.ts'
 import type { Log } from '../node/observe/log.ts'
 import {
   createProcess,
-  end,
+  endProcess,
   kernelOf,
-  pause,
-  resume,
+  pauseProcess,
+  resumeProcess,
   type SimulatedProcess,
   type SimulatedTimer,
   schedule,
@@ -58,13 +58,13 @@ export class NodeHost {
         return ended
       }
       case 'pause':
-        this.#undoAt(command.until, () => process && resume(process))
+        this.#undoAt(command.until, () => process && resumeProcess(process))
         if (process?.state !== 'running') return null
-        pause(process)
+        pauseProcess(process)
         return process.id
       case 'resume':
         this.#undo?.close()
-        if (process) resume(process)
+        if (process) resumeProcess(process)
         return null
       case 'restart': {
         if (process) await this.#stop(process)
@@ -95,7 +95,7 @@ export class NodeHost {
   #stop(process: SimulatedProcess): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>()
     const onStopped = (): void => void schedule(this.#kernel, 0, resolve)
-    resume(process)
+    resumeProcess(process)
     schedule(process, 0, () => void this.#node?.stop().then(onStopped, onStopped))
     schedule(this.#kernel, STOP_WITHIN_MS, resolve)
     return promise
@@ -107,7 +107,7 @@ export class NodeHost {
     this.#witness('ended')
     this.#process = undefined
     this.#node = undefined
-    end(process)
+    endProcess(process)
     resetSockets()
     return process.id
   }

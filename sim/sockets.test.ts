@@ -1,12 +1,12 @@
 import { beforeEach, expect, test } from 'vitest'
 import {
   createProcess,
-  end,
+  endProcess,
   kernelOf,
-  pause,
+  pauseProcess,
   play,
-  resume,
-  runner,
+  resumeProcess,
+  runnerProcess,
   type SimulatedProcess,
   schedule,
   virtualNow,
@@ -44,7 +44,7 @@ async function download(address = 'server', port = 80): Promise<string[]> {
     socket.close('closed')
   }
   schedule(server, 0, () => openPort(80, answer))
-  schedule(runner, 200, () => {
+  schedule(runnerProcess, 200, () => {
     connectSocket(address, port).onSegment = segment =>
       received.push(`${segment.kind === 'data' ? segment.bytes.length : segment.kind} at ${virtualNow() - start}`)
   })
@@ -62,15 +62,15 @@ test('a closed port and an unknown address refuse', async () => {
 })
 
 test('a paused process accepts when it continues', async () => {
-  schedule(kernelOf(1), 100, () => pause(server))
-  schedule(kernelOf(1), 500, () => resume(server))
+  schedule(kernelOf(1), 100, () => pauseProcess(server))
+  schedule(kernelOf(1), 500, () => resumeProcess(server))
   expect((await download())[0]).toBe('14480 at 501')
 })
 
 test('a kill resets connections that were not accepted yet', async () => {
-  schedule(kernelOf(1), 100, () => pause(server))
+  schedule(kernelOf(1), 100, () => pauseProcess(server))
   schedule(kernelOf(1), 500, () => {
-    end(server)
+    endProcess(server)
     resetSockets()
   })
   expect(await download()).toEqual(['reset at 501'])

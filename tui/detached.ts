@@ -1,7 +1,7 @@
 // `trellis supervise NAME READY-TIMEOUT-MS`: the process that `up --detach` starts. People do not call it.
 import { reportToStarter } from '../operator/local/detach.ts'
 import { LocalError } from '../operator/local/errors.ts'
-import { stateRoot } from '../operator/local/state-folder.ts'
+import { rootOfStateFolders } from '../operator/local/state-folder.ts'
 import { supervise } from '../operator/local/supervise.ts'
 import { exitCode } from './exit-codes.ts'
 import { listenForInterrupts } from './interrupts.ts'
@@ -12,7 +12,7 @@ export async function runSupervisor([, name = '', timeoutMs]: readonly string[],
   const { stop, force } = listenForInterrupts()
   try {
     await supervise({
-      root: stateRoot(terminal.env),
+      root: rootOfStateFolders(terminal.env),
       name,
       readyTimeoutMs: Number(timeoutMs),
       stop,

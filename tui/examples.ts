@@ -119,12 +119,12 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
 }
 
 /** The words after the program's name, such as `chaos run`. */
-export const pathOf = (command: Command): string =>
-  command.parent?.parent ? `${pathOf(command.parent)} ${command.name()}` : command.parent ? command.name() : ''
+export const commandPathOf = (command: Command): string =>
+  command.parent?.parent ? `${commandPathOf(command.parent)} ${command.name()}` : command.parent ? command.name() : ''
 
 /** Adds examples to the help of a command. `program`: the name it was called by. */
 export function addExamples(command: Command, program: string): void {
-  const lines = (examples[pathOf(command)] ?? []).map(({ line, what }) => ({
+  const lines = (examples[commandPathOf(command)] ?? []).map(({ line, what }) => ({
     line: line.replaceAll(/\btrellis (?=[a-z])/g, `${program} `),
     what,
   }))

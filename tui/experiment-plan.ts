@@ -7,7 +7,7 @@ import { builtInLoad, type Testnet } from '../api/testnet.ts'
 import { byteCount, milliseconds } from '../api/units.ts'
 import { checkAgainst } from '../chaos/check.ts'
 import { type ExperimentPlan, planExperiment, type TestnetOutlook } from '../chaos/foresight.ts'
-import { stateRoot } from '../operator/local/state-folder.ts'
+import { rootOfStateFolders } from '../operator/local/state-folder.ts'
 import { chooseTestnet, type LocalTestnet } from '../operator/local/testnets.ts'
 import { expand, placements } from '../operator/testnet/expand.ts'
 import { testnetFacts } from '../operator/testnet/facts.ts'
@@ -37,7 +37,7 @@ export function experimentSiteOf(
   env: NodeJS.ProcessEnv,
 ): ExperimentSite {
   if (on !== undefined && isFile(on)) return { testnet: readTestnet(on, undefined), file: on }
-  const local = chooseTestnet(stateRoot(env), on ?? spec.testnet)
+  const local = chooseTestnet(rootOfStateFolders(env), on ?? spec.testnet)
   // Written by `up` from a checked document.
   if (local.record) return { testnet: local.record.testnet as Testnet, local }
   throw new UsageError(`testnet ${local.name} does not run`, 'start it with `trellis up FILE`')

@@ -10,13 +10,13 @@ import { provision } from '../operator/local/provision.ts'
 import { cannotRun, type TestnetRecord } from '../operator/local/record.ts'
 import { supervise } from '../operator/local/supervise.ts'
 import { findTestnet, type LocalTestnet } from '../operator/local/testnets.ts'
-import { conditions } from '../operator/testnet/convergence.ts'
+import { localConditions } from '../operator/testnet/convergence.ts'
 import type { Interrupts } from './interrupts.ts'
 import { startLine } from './model/start-line.ts'
 import { programsOf } from './programs.ts'
 import type { ProgressDisplay } from './progress.ts'
 import { readyTimeoutMs } from './ready-timeout.ts'
-import { observe } from './source/node-status.ts'
+import { observeNodes } from './source/node-status.ts'
 import type { Terminal } from './terminal.ts'
 import { conditionLines } from './views/status.ts'
 
@@ -119,8 +119,8 @@ async function converge(
   const nodes = record.nodes.filter(({ joins }) => !joins).map(node => ({ ...node, state: 'ready' as const }))
   const deadline = Date.now() + CONVERGE_TIMEOUT_MS
   while (!interrupts.stop.aborted && Date.now() < deadline) {
-    const now = await observe({ name: record.name, nodes })
-    const list = conditions(now, record.chain).filter(
+    const now = await observeNodes({ name: record.name, nodes })
+    const list = localConditions(now, record.chain).filter(
       ({ name }) => name !== 'Ready' && (finalizing || name !== 'Finalizing'),
     )
     if (list.every(({ holds }) => holds)) {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Command } from 'commander'
 import { expect, test } from 'vitest'
-import { examples, pathOf } from './examples.ts'
+import { commandPathOf, examples } from './examples.ts'
 import { build, main } from './program.ts'
 import type { Terminal } from './terminal.ts'
 import { plain } from './theme.ts'
@@ -48,17 +48,19 @@ test('the help fits a screen of 80x24 and leaves a line for the prompt', async (
 })
 
 test('every command has examples, and every example has a command', () => {
-  expect(Object.keys(examples).sort()).toEqual(commands.map(pathOf).sort())
+  expect(Object.keys(examples).sort()).toEqual(commands.map(commandPathOf).sort())
 })
 
 test.each(Object.entries(examples).flatMap(([path, list]) => list.map(({ line }) => [line, path] as const)))(
   '%s can be typed',
   (line, path) => {
     const words = /\btrellis ([^|)]+)/.exec(line)![1]!.trim().split(/ +/)
-    const of = commands.find(command => pathOf(command) === words.slice(0, pathOf(command).split(' ').length).join(' '))
+    const of = commands.find(
+      command => commandPathOf(command) === words.slice(0, commandPathOf(command).split(' ').length).join(' '),
+    )
     const command = commands.find(each => each.parent === of && each.name() === words[1]) ?? of
-    expect(command && pathOf(command).startsWith(path)).toBe(true)
-    const depth = pathOf(command!).split(' ').length
+    expect(command && commandPathOf(command).startsWith(path)).toBe(true)
+    const depth = commandPathOf(command!).split(' ').length
     expect(command!.parseOptions(words.slice(depth)).unknown).toEqual([])
   },
 )

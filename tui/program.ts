@@ -19,7 +19,7 @@ import { addUp } from './commands/up.ts'
 import { addVersion, version } from './commands/version.ts'
 import { addWatch } from './commands/watch.ts'
 import { explainError } from './errors.ts'
-import { addExamples, pathOf } from './examples.ts'
+import { addExamples, commandPathOf } from './examples.ts'
 import { type ExitCode, exitCode, type SetExit, UsageError } from './exit-codes.ts'
 import { PLUGIN, PROGRAM, type Terminal } from './terminal.ts'
 
@@ -97,7 +97,7 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
       if (localCommands.has(command.name()))
         throw new UsageError(
           `${PLUGIN} works on a cluster, and ${command.name()} only on this machine`,
-          `use \`${PROGRAM} ${pathOf(command)}\``,
+          `use \`${PROGRAM} ${commandPathOf(command)}\``,
         )
     })
   for (const command of all(program)) {

@@ -1,6 +1,7 @@
 // Rules of a Testnet's chain and load: the size of genesis, and that a group sends the load.
 import type { RuleViolation } from '../errors.ts'
-import { builtInLoad, CANARY_ACCOUNTS, DAG_STACK, MAX_GENESIS_ACCOUNTS, protocolOf, type Testnet } from '../testnet.ts'
+import { MAX_GENESIS_ACCOUNTS } from '../genesis-limits.ts'
+import { builtInLoad, CANARY_ACCOUNTS, DAG_STACK, protocolOf, type Testnet } from '../testnet.ts'
 import { byteCount } from '../units.ts'
 
 /** Size of a block body with one transaction without payload; node/chain/bounds.ts lists its parts. */

@@ -1,10 +1,11 @@
 // Rules of a Testnet's groups and of the settings of their nodes.
 import type { Path, RuleViolation } from '../errors.ts'
 import { didYouMean } from '../explain.ts'
+import { MAX_VALIDATORS } from '../genesis-limits.ts'
 import { mergeResources, type PodSettingsLayer } from '../pod-settings.ts'
 import { memoryBytes, milliCores } from '../quantity.ts'
 import { builtInSettings, mergeSettings, type Settings, type SettingsLayer } from '../settings.ts'
-import { MAX_NODES, MAX_VALIDATORS, type Testnet, type TestnetGroup } from '../testnet.ts'
+import { MAX_NODES, type Testnet, type TestnetGroup } from '../testnet.ts'
 
 export function checkGroups({ spec }: Testnet): RuleViolation[] {
   const { groups, defaults, network } = spec

@@ -2,17 +2,9 @@
 // overrides, delays between regions without coordinates, duplicate link entries, whether the load's transactions fit into a
 // block, whether the miners that do not join later have the quorum, and static peerings between nodes behind NAT.
 
+import { MAX_GENESIS_ACCOUNTS, MAX_VALIDATORS } from '../genesis-limits.ts'
 import { builtInSettings } from '../settings.ts'
-import {
-  builtInLoad,
-  CANARY_ACCOUNTS,
-  DAG_STACK,
-  linkEntrySchema,
-  MAX_GENESIS_ACCOUNTS,
-  MAX_NODES,
-  MAX_STATIC_PEERS,
-  MAX_VALIDATORS,
-} from '../testnet.ts'
+import { builtInLoad, CANARY_ACCOUNTS, DAG_STACK, linkEntrySchema, MAX_NODES, MAX_STATIC_PEERS } from '../testnet.ts'
 import { attackerRules } from './attackers.ts'
 import { joinRules } from './joins.ts'
 import { lightRules } from './light.ts'

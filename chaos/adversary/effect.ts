@@ -2,7 +2,7 @@
 import type { FaultWindow } from '../../api/run.ts'
 import { type CompiledFault, linkUnder } from '../matrix.ts'
 import type { SimulatedNetwork } from './network.ts'
-import { isLight, type SimulatedNode } from './node.ts'
+import { hasLightRole, type SimulatedNode } from './node.ts'
 import type { Simulation, TrueFinding } from './simulation.ts'
 
 /** Largest packet, bytes. */
@@ -76,7 +76,7 @@ function sidesMeet(compiled: CompiledFault, network: SimulatedNetwork): boolean 
   return network.nodes.some(from => {
     const reached = new Set([from])
     for (const node of reached) {
-      if (isLight(node)) continue
+      if (hasLightRole(node)) continue
       for (const to of network.neighboursOf(node)) if (!isCut(node, to)) reached.add(to)
     }
     return [...reached].some(to => isCut(from, to))

@@ -1,5 +1,5 @@
 // Whether the simulated network is healthy in the sense of docs/verdict.md, from its state rather than from a record.
-import { commonAncestor, isAncestor } from './ledger.ts'
+import { commonAncestor, isSimulatedAncestor } from './ledger.ts'
 import type { SimulatedNetwork } from './network.ts'
 import type { SimulatedNode } from './node.ts'
 import { enoughForFinality } from './testnet.ts'
@@ -39,5 +39,5 @@ export function healthOf({ nodes }: SimulatedNetwork, healedAt: number): Health 
 /** True when two finalized blocks are not on one chain. */
 export function conflictOf({ finalizations }: Pick<SimulatedNetwork, 'finalizations'>): boolean {
   const blocks = [...new Set(finalizations.map(({ block }) => block))].sort((a, b) => a.height - b.height)
-  return blocks.some((block, index) => index > 0 && !isAncestor(blocks[index - 1]!, block))
+  return blocks.some((block, index) => index > 0 && !isSimulatedAncestor(blocks[index - 1]!, block))
 }

@@ -40,7 +40,7 @@ export function ancestorAt(block: SimulatedBlock, height: number): SimulatedBloc
   return at
 }
 
-export const isAncestor = (old: SimulatedBlock, block: SimulatedBlock): boolean =>
+export const isSimulatedAncestor = (old: SimulatedBlock, block: SimulatedBlock): boolean =>
   old.height <= block.height && ancestorAt(block, old.height) === old
 
 export function commonAncestor(a: SimulatedBlock, b: SimulatedBlock): SimulatedBlock {
@@ -83,7 +83,7 @@ export class SimulatedLedger {
   /** The parent must be known. */
   insert(block: SimulatedBlock): void {
     this.blocks.add(block)
-    if (better(block, this.head) && isAncestor(this.justified, block)) this.head = block
+    if (better(block, this.head) && isSimulatedAncestor(this.justified, block)) this.head = block
     for (const [source, weight] of this.#weights.get(block) ?? []) this.#reached(source, block, weight)
   }
 
@@ -107,19 +107,20 @@ export class SimulatedLedger {
     const target = ancestorAt(this.head, height)
     let source: SimulatedBlock | undefined
     for (const block of this.#proven)
-      if (block.height < height && block.height > (source?.height ?? -1) && isAncestor(block, target)) source = block
+      if (block.height < height && block.height > (source?.height ?? -1) && isSimulatedAncestor(block, target))
+        source = block
     return source && source.height >= (last?.source.height ?? 0) ? { source, target } : undefined
   }
 
   #reached(source: SimulatedBlock, target: SimulatedBlock, weight: number): void {
-    if (weight < this.rules.quorum || !isAncestor(this.finalized, source)) return
+    if (weight < this.rules.quorum || !isSimulatedAncestor(this.finalized, source)) return
     this.#proven.add(source).add(target)
     if (target.height === source.height + this.rules.interval) this.finalized = source
     for (const block of this.#proven)
-      if (better(block, this.justified) && isAncestor(this.finalized, block)) this.justified = block
-    if (isAncestor(this.justified, this.head)) return
+      if (better(block, this.justified) && isSimulatedAncestor(this.finalized, block)) this.justified = block
+    if (isSimulatedAncestor(this.justified, this.head)) return
     this.head = this.justified
     for (const block of this.blocks)
-      if (better(block, this.head) && isAncestor(this.justified, block)) this.head = block
+      if (better(block, this.head) && isSimulatedAncestor(this.justified, block)) this.head = block
   }
 }

@@ -6,7 +6,7 @@ const SETTLE_MS = 1_500
 /** A block made so soon after the beginning of a cut may have been made before it. */
 const CLOSE_MS = 300
 
-export function limits(simulation: Simulation): void {
+export function drawLimits(simulation: Simulation): void {
   const { chance } = simulation
   chance.pick([reorgDepth, finality, transactions])(simulation)
 }

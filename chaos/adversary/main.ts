@@ -5,7 +5,7 @@ import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { isMainThread, parentPort, Worker } from 'node:worker_threads'
 import { TrialCounts } from './tally.ts'
-import { caseOf, kindOf, kinds, type Trial, type TrialKind, trial } from './trial.ts'
+import { caseOf, kindOf, type Trial, type TrialKind, trial, trialKinds } from './trial.ts'
 
 /** Seeds in one job of a worker. */
 const SLICE = 200
@@ -17,7 +17,7 @@ interface Slice {
 }
 
 const USAGE = `usage: npm run adversary -- [--seeds COUNT] [--from SEED] [--only KIND] [--record FILE]
-kinds: ${kinds.join(', ')}`
+kinds: ${trialKinds.join(', ')}`
 
 async function main(): Promise<number> {
   const { values } = parseArgs({
@@ -29,7 +29,7 @@ async function main(): Promise<number> {
     },
   })
   const [count, from] = [Number(values.seeds), Number(values.from)]
-  const only = kinds.find(kind => kind === values.only)
+  const only = trialKinds.find(kind => kind === values.only)
   if (!Number.isInteger(count) || count < 1 || !Number.isInteger(from) || from < 0 || (values.only && !only)) {
     console.error(USAGE)
     return 2

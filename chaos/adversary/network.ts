@@ -4,7 +4,7 @@ import type { NodeEvent } from '../../api/observation.ts'
 import type { Agenda } from './agenda.ts'
 import type { Chance } from './chance.ts'
 import { ancestorAt, commonAncestor, type SimulatedBlock, SimulatedLedger, type SimulatedVote } from './ledger.ts'
-import { isLight, type SimulatedNode } from './node.ts'
+import { hasLightRole, type SimulatedNode } from './node.ts'
 import { Reach } from './reach.ts'
 
 export interface NetworkParts {
@@ -172,7 +172,7 @@ export class SimulatedNetwork {
   #exchange(link: Link): void {
     for (const from of link.ends) {
       const to = other(link, from)
-      if (isLight(from)) continue
+      if (hasLightRole(from)) continue
       this.#send(link, from, to, () => {
         if (from.ledger.head.height >= to.ledger.head.height) this.#receive(link, to, from.ledger.head)
         for (const vote of from.ledger.votes) if (vote.target.height > to.ledger.finalized.height) this.#count(to, vote)
@@ -231,7 +231,7 @@ export class SimulatedNetwork {
 
   #insert(node: SimulatedNode, block: SimulatedBlock, from: string, receivedAt: number): void {
     const { hash, height, parent, producer, timestamp } = block
-    if (!isLight(node))
+    if (!hasLightRole(node))
       this.#parts.report(node, {
         at: this.#clockOf(node),
         kind: 'block',
@@ -267,7 +267,7 @@ export class SimulatedNetwork {
     lacks: (to: SimulatedNode) => boolean,
     arrive: (link: Link, to: SimulatedNode) => void,
   ): void {
-    if (isLight(node)) return
+    if (hasLightRole(node)) return
     for (const link of this.#links[node.index]!) {
       const to = other(link, node)
       if (lacks(to)) this.#send(link, node, to, () => arrive(link, to))

@@ -28,4 +28,4 @@ export interface SimulatedNode extends RunNode {
   pin: SimulatedBlock | undefined
 }
 
-export const isLight = ({ role }: Pick<RunNode, 'role'>): boolean => role === 'light'
+export const hasLightRole = ({ role }: Pick<RunNode, 'role'>): boolean => role === 'light'

@@ -34,7 +34,7 @@ export function noise(simulation: Simulation): void {
 export const OLD_RECORD = 'a record of an earlier version'
 
 /** Removes the fields that earlier versions did not have. */
-export function age({ samples, events, windows }: RunRecord): void {
+export function removeNewerFields({ samples, events, windows }: RunRecord): void {
   for (const { status } of samples) {
     delete status?.clock
     delete status?.lagMs

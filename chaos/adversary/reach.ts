@@ -1,5 +1,5 @@
 // Which nodes could hear each other at each time, from the simulator's links and processes.
-import { isLight, type SimulatedNode } from './node.ts'
+import { hasLightRole, type SimulatedNode } from './node.ts'
 
 interface Moment {
   readonly at: number
@@ -32,7 +32,7 @@ export class Reach {
   note(at: number): void {
     const open = new Uint8Array(this.#cuts.length)
     for (const from of this.#nodes)
-      if (!isLight(from)) for (const to of this.#nodes) if (this.isOpen(from, to)) open[this.#place(from, to)] = 1
+      if (!hasLightRole(from)) for (const to of this.#nodes) if (this.isOpen(from, to)) open[this.#place(from, to)] = 1
     if (this.#history.at(-1)?.at === at) this.#history.pop()
     this.#history.push({ at, open })
   }

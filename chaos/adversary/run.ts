@@ -9,7 +9,7 @@ import type { Chance } from './chance.ts'
 import { healthOf } from './health.ts'
 import { Injector } from './injector.ts'
 import { SimulatedNetwork } from './network.ts'
-import { age, noise, OLD_RECORD } from './noise.ts'
+import { noise, OLD_RECORD, removeNewerFields } from './noise.ts'
 import { SimulatedProcesses } from './processes.ts'
 import type { RoundHealth, Simulation, Story, TrueFinding } from './simulation.ts'
 import { nodesOf } from './testnet.ts'
@@ -105,7 +105,7 @@ export class SimulatedRun implements Simulation {
     if (!this.isOver) this.#end()
     story.after?.(this)
     if (chance.is(0.05) && !story.isRecent) {
-      age(record)
+      removeNewerFields(record)
       this.findings.push({ says: 'obstacle', certainty: 'maybe', why: OLD_RECORD })
     }
     return this

@@ -7,10 +7,10 @@ import { recordedRuns } from './records.fixture.ts'
 import { SimulatedRun } from './run.ts'
 import { stories } from './stories.ts'
 import { quorumWeight } from './testnet.ts'
-import { caseOf, kinds, type TrialKind } from './trial.ts'
+import { caseOf, type TrialKind, trialKinds } from './trial.ts'
 
 test('a seed always gives the same valid record', () => {
-  for (const kind of kinds) {
+  for (const kind of trialKinds) {
     const text = JSON.stringify(caseOf(7, kind).record)
     expect(JSON.stringify(caseOf(7, kind).record)).toBe(text)
     expect(parseRunRecord(text).testnet.name).toBe('simulated')

@@ -4,7 +4,7 @@ import { isProcessAction } from '../../api/fault-actions.ts'
 import { shuffled } from '../../foundation/random.ts'
 import type { Chance } from './chance.ts'
 import { drawExperiment, type FaultKind } from './experiment.ts'
-import { limits } from './limits.ts'
+import { drawLimits } from './limits.ts'
 import type { SimulatedNode } from './node.ts'
 import type { Intervention, Simulation, Story } from './simulation.ts'
 import { drawTestnet } from './testnet.ts'
@@ -260,7 +260,7 @@ export const stories = {
         simulation.abort()
       }),
     }),
-  'breaks-a-limit': chance => story(chance, { after: limits }, { fewest: 3, faults: ['partition'] }),
+  'breaks-a-limit': chance => story(chance, { after: drawLimits }, { fewest: 3, faults: ['partition'] }),
 } satisfies Record<string, (chance: Chance) => Story>
 
 export type StoryKind = keyof typeof stories

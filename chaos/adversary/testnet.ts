@@ -2,7 +2,7 @@
 import type { RunNode, TestnetFacts } from '../../api/run.ts'
 import type { Chance } from './chance.ts'
 import { type SimulatedBlock, SimulatedLedger } from './ledger.ts'
-import { isLight, type SimulatedNode } from './node.ts'
+import { hasLightRole, type SimulatedNode } from './node.ts'
 
 export interface SimulatedTestnet {
   readonly facts: TestnetFacts
@@ -58,7 +58,7 @@ function drawPairs(
   nodes: readonly RunNode[],
   chance: Chance,
 ): { readonly pairs: [string, string][]; readonly isFixed: boolean } {
-  const full = nodes.filter(node => !isLight(node)).map(({ name }) => name)
+  const full = nodes.filter(node => !hasLightRole(node)).map(({ name }) => name)
   const all = full.flatMap((a, index) => full.slice(index + 1).map((b): [string, string] => [a, b]))
   const isNeighbour = ([a, b]: [string, string]): boolean => {
     const apart = Math.abs(full.indexOf(a) - full.indexOf(b))
@@ -73,7 +73,7 @@ function drawPairs(
       (shape !== 'star' && isNeighbour(pair)) ||
       (shape === 'random' && chance.is(0.3)),
   )
-  for (const { name } of nodes.filter(isLight)) for (const peer of full.slice(0, 2)) pairs.push([peer, name])
+  for (const { name } of nodes.filter(hasLightRole)) for (const peer of full.slice(0, 2)) pairs.push([peer, name])
   return { pairs, isFixed: shape !== 'discovered' }
 }
 

@@ -17,13 +17,13 @@ export interface Trial extends Truth {
 }
 
 /** `damaged`: a passed run whose record is changed afterwards. */
-export const kinds = [...storyKinds, 'damaged'] as const
-export type TrialKind = (typeof kinds)[number]
+export const trialKinds = [...storyKinds, 'damaged'] as const
+export type TrialKind = (typeof trialKinds)[number]
 
 export const disagrees = ({ allowed, result }: Pick<Trial, 'allowed' | 'result'>): boolean => !allowed.includes(result)
 
 /** The default kind of a seed. */
-export const kindOf = (seed: number): TrialKind => kinds[seed % kinds.length]!
+export const kindOf = (seed: number): TrialKind => trialKinds[seed % trialKinds.length]!
 
 /** The record of a seed, the same on every machine, and the truth about it. */
 export function caseOf(

@@ -3,7 +3,7 @@
 /** Experiments with rows at one time. A runner may use a separate name for each fault: 4 experiments of 64 faults. */
 export const MAX_EXPERIMENTS = 256
 /** Rows of one experiment: one for each of its faults. */
-export const MAX_ROWS = 64
+export const MAX_AGENT_ROWS = 64
 /** Peers named by all rows together. */
 export const MAX_MEMBERS = 65_536
 /**
@@ -14,7 +14,7 @@ export const MAX_CLASSES = 4_096
 /** Ended rows and ended experiments that are kept; the oldest are removed first. */
 export const MAX_ENDED = 1_024
 /** A row of 10,000 peers takes about 1.5 MiB. */
-export const MAX_BODY_BYTES = 8 * 1024 * 1024
+export const MAX_AGENT_REQUEST_BYTES = 8 * 1024 * 1024
 /** Longest lease, unless configured otherwise. */
 export const DEFAULT_MAX_LEASE_MS = 60_000
 /** Largest output of the kernel's tools: the counters of 65,536 members that lose packets take about 18 MiB. */

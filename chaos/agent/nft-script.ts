@@ -6,7 +6,7 @@
 //
 // The kernel also handles the start: many agents install their rules before the agreed second, and no process has to run at
 // that second. Measured: the first packet is dropped 0.1 ms after it.
-import { blocks } from '../../api/link.ts'
+import { dropsEverything } from '../../api/link.ts'
 import { MIN_TIMEOUT_MS } from './limits.ts'
 import type { Part } from './parts.ts'
 import type { KernelPlan } from './plan.ts'
@@ -159,7 +159,10 @@ function rules(plan: KernelPlan, direction: 'in' | 'out'): string[] {
   const lossOf = (part: NumberedPart): string[] => counting(part, 'lost', chance(part), lose[direction])
   const dropOf = (part: NumberedPart): string[] =>
     tally(part, 'met').map(({ family, name }) => `${address(family)} @${name} ${since(part)}drop`)
-  const [blocking, passing] = [own.filter(({ link }) => blocks(link)), own.filter(({ link }) => !blocks(link))]
+  const [blocking, passing] = [
+    own.filter(({ link }) => dropsEverything(link)),
+    own.filter(({ link }) => !dropsEverything(link)),
+  ]
   return [
     NEIGHBOUR_DISCOVERY,
     ...blocking.flatMap(count),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { number } from './numbers.ts'
+import { assignNumbers } from './numbers.ts'
 
 test.each([
   ['the first', [], ['a', 'b'], { a: 1, b: 2 }],
@@ -23,5 +23,5 @@ test.each([
   ],
   ['a number whose bearer went before', [['b', 2]], ['b', 'c'], { b: 2, c: 1 }],
 ] as const)('%s', (_name, before, keys, expected) => {
-  expect(Object.fromEntries(number(keys, new Map(before)))).toEqual(expected)
+  expect(Object.fromEntries(assignNumbers(keys, new Map(before)))).toEqual(expected)
 })

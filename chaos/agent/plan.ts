@@ -1,5 +1,5 @@
 // The desired state of the kernel, with numbers for all parts. nft-script.ts and tc-commands.ts turn it into commands.
-import { type Numbers, number } from './numbers.ts'
+import { assignNumbers, type Numbers } from './numbers.ts'
 import { type ActiveRow, type Part, partsOf } from './parts.ts'
 import { type Steering, steer } from './steering.ts'
 
@@ -21,11 +21,11 @@ export function planKernel(rows: readonly ActiveRow[], before: Numbering): Kerne
   const parts = partsOf(rows)
   const steering = steer(parts)
   const numbering = {
-    parts: number(
+    parts: assignNumbers(
       parts.map(({ key }) => key),
       before.parts,
     ),
-    shapes: number(
+    shapes: assignNumbers(
       steering.map(({ key }) => key),
       before.shapes,
     ),

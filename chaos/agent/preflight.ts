@@ -2,7 +2,7 @@
 // pair of devices that are never up. A list of modules would show neither permissions nor built-in features.
 import { givenProperties, type Link } from '../../api/link.ts'
 import { KernelRefused, type RunTool, toolsIn } from './kernel.ts'
-import { shapes } from './steering.ts'
+import { needsShaping } from './steering.ts'
 
 export const primitiveNames = [
   'timed-sets',
@@ -101,7 +101,7 @@ export function primitivesFor(link: Link, direction: 'in' | 'out'): PrimitiveNam
   // A drop makes a loss irrelevant.
   const given = givenProperties(link).filter(property => !(drop && property === 'loss'))
   for (const name of given.flatMap(property => own[property])) needed.add(name)
-  if (direction === 'out' && shapes(link)) needed.add('priority').add('htb')
+  if (direction === 'out' && needsShaping(link)) needed.add('priority').add('htb')
   if (direction === 'out' && loss > 0 && !drop) needed.add('priority').add('htb').add('blackhole')
   return primitiveNames.filter(name => needed.has(name))
 }

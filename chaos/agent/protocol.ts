@@ -12,9 +12,9 @@ import type { Link } from '../../api/link.ts'
 import { linkRowSchema } from '../../api/node-config.ts'
 import { parseAddress } from './address.ts'
 import type { LinkCount } from './kernel-rules.ts'
-import { MAX_ROWS } from './limits.ts'
+import { MAX_AGENT_ROWS } from './limits.ts'
 import type { Primitive } from './preflight.ts'
-import { shapes } from './steering.ts'
+import { needsShaping } from './steering.ts'
 import type { Count } from './table-content.ts'
 
 /** Milliseconds since the epoch. */
@@ -30,7 +30,7 @@ const row = linkRowSchema.superRefine((value, context) => {
   }
   for (const [index, { direction, link, peers }] of value.classes.entries()) {
     const path = ['classes', index]
-    if (direction === 'in' && shapes(link)) {
+    if (direction === 'in' && needsShaping(link)) {
       const message =
         'the receiver can only drop and lose: put the rest into the row of the sender, with direction `out`'
       context.addIssue({ code: 'custom', path: [...path, 'link'], message })
@@ -57,7 +57,7 @@ export const rowsSchema = z.strictObject({
   startsAt: moment.multipleOf(1_000).optional(),
   rows: z
     .array(row)
-    .max(MAX_ROWS)
+    .max(MAX_AGENT_ROWS)
     .refine(rows => new Set(rows.map(({ id }) => id)).size === rows.length, 'two rows have the same id'),
 })
 export const leaseSchema = z.strictObject({ until: moment })

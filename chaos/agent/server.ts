@@ -5,7 +5,7 @@ import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { type Agent, Busy, Unsupported } from './agent.ts'
 import { KernelRefused } from './kernel.ts'
 import { LeaseRefused } from './leases.ts'
-import { MAX_BODY_BYTES } from './limits.ts'
+import { MAX_AGENT_REQUEST_BYTES } from './limits.ts'
 import { leaseSchema, rowsSchema } from './protocol.ts'
 import { ForeignScheduler } from './schedulers.ts'
 import { readToken, type TokenClaim } from './token.ts'
@@ -103,14 +103,14 @@ function allow(method: string, ...methods: string[]): void {
 }
 
 async function body<T extends z.ZodType>(request: IncomingMessage, schema: T): Promise<z.output<T>> {
-  const tooLarge = new HttpError(413, 'too-large', `the body is larger than ${MAX_BODY_BYTES} bytes`, 'body')
-  if (Number(request.headers['content-length'] ?? 0) > MAX_BODY_BYTES) throw tooLarge
+  const tooLarge = new HttpError(413, 'too-large', `the body is larger than ${MAX_AGENT_REQUEST_BYTES} bytes`, 'body')
+  if (Number(request.headers['content-length'] ?? 0) > MAX_AGENT_REQUEST_BYTES) throw tooLarge
   const chunks: Buffer[] = []
   let bytes = 0
   // Reads and discards the rest of a body that is too large: a client that is still sending would not read the answer.
   for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     bytes += chunk.length
-    if (bytes > MAX_BODY_BYTES) throw tooLarge
+    if (bytes > MAX_AGENT_REQUEST_BYTES) throw tooLarge
     chunks.push(chunk)
   }
   const parsed = schema.safeParse(json(Buffer.concat(chunks).toString()))

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { composeLinks, type Link, openLink } from '../../api/link.ts'
 import { partsOf } from './parts.ts'
 import { active, rowOf } from './rows.fixture.ts'
-import { shapes, steer } from './steering.ts'
+import { needsShaping, steer } from './steering.ts'
 
 test('at any time an address is in the class for exactly the parts that have not ended', () => {
   const hosts = ['10.0.0.1', '10.0.0.2', 'fd00::1']
@@ -35,7 +35,7 @@ test('at any time an address is in the class for exactly the parts that have not
           const alive = rows.filter(entry => entry.end > at && entry.hosts.includes(host))
           const whole = alive.reduce<Link>((sum, { link }) => composeLinks(sum, { drop: false, ...link }), openLink)
           // Parts that only drop or lose need no class.
-          if (!shapes(whole)) {
+          if (!needsShaping(whole)) {
             expect(first).toBeUndefined()
             continue
           }

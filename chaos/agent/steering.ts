@@ -41,14 +41,14 @@ export interface Member {
 }
 
 /** True when the link needs a class of the scheduler. */
-export const shapes = (link: Link): boolean => givenProperties(link).some(name => mechanisms[name] === 'class')
+export const needsShaping = (link: Link): boolean => givenProperties(link).some(name => mechanisms[name] === 'class')
 
 /** True when the link needs rules; unlike classes, they can have a start time. */
 export const hasRules = (link: Link): boolean => givenProperties(link).some(name => mechanisms[name] === 'rule')
 
 /** The classes that outgoing traffic is steered into. */
 export function steer(parts: readonly Part[]): Steering[] {
-  const shaping = parts.filter(({ direction, link }) => direction === 'out' && shapes(link))
+  const shaping = parts.filter(({ direction, link }) => direction === 'out' && needsShaping(link))
   const byAddress = new Map<string, { address: PeerIpAddress; parts: Part[] }>()
   for (const part of shaping) {
     for (const address of part.addresses) {

@@ -1,6 +1,7 @@
 // The figures before, during and after the faults and the targets of each fault, as texts for all reports.
 import type { FaultTargets, PhaseFigures, Verdict } from '../../api/verdict.ts'
-import { listed, percentText, plural, span } from '../verdict/wording.ts'
+import { listed } from '../../foundation/listed.ts'
+import { percentText, plural, span } from '../verdict/wording.ts'
 
 /** Nodes that are named of one fault, or of one side. */
 const MAX_NAMED = 12

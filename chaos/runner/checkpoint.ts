@@ -20,7 +20,7 @@ const MAX_KEPT_NOTES = 32
 /** About a hundred bytes each. The newest windows keep theirs; without counters a finding is not measured. */
 const MAX_KEPT_LINKS = 2_000
 
-export function checkpointOf(record: RunRecord): RunCheckpoint {
+export function runCheckpointOf(record: RunRecord): RunCheckpoint {
   const { version, phases, steady, windows, canaries, notes } = record
   return structuredClone({
     version,

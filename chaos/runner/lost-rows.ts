@@ -29,14 +29,14 @@ interface LiveRun {
  * across a cut has started and lacks its rows.
  */
 export function withLostRowsCovered(lifecycle: Lifecycle, session: LiveRun): Lifecycle {
-  /** By node; resolves when others need not wait for it any more. */
-  const starting = new Map<string, Promise<void>>()
+  /** The starts that others must wait for. A node may be started again before it has its rows. */
+  const starting = new Set<{ readonly node: string }>()
 
   const inForce = (): CompiledFault[] => session.compiled.filter(({ fault }) => session.renewals.has(fault.name))
   const idOf = (fault: string): string => rowId(session.experiment.name, fault)
   const isCut = (a: string, b: string): boolean =>
     inForce().some(fault => linkUnder(fault, a, b).drop || linkUnder(fault, b, a).drop)
-  const isAnyStartingAcross = (node: string): boolean => starting.keys().some(other => isCut(node, other))
+  const isAnyStartingAcross = (node: string): boolean => starting.values().some(other => isCut(node, other.node))
 
   async function recordCounters(node: string): Promise<void> {
     const signal = AbortSignal.timeout(COUNTERS_WITHIN_MS)
@@ -60,13 +60,12 @@ export function withLostRowsCovered(lifecycle: Lifecycle, session: LiveRun): Lif
     const signal = AbortSignal.timeout(ROWS_WITHIN_MS)
     while (isAnyStartingAcross(node) && !signal.aborted) await pause(LOOK_EVERY_MS, signal)
     const started = start()
-    const covered: Promise<void> = started
+    const entry = { node }
+    starting.add(entry)
+    void started
       .then(() => untilRows(node))
       .catch(() => {})
-      .then(() => {
-        if (starting.get(node) === covered) starting.delete(node)
-      })
-    starting.set(node, covered)
+      .then(() => starting.delete(entry))
     return await started
   }
 

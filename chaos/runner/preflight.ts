@@ -1,8 +1,8 @@
 // Checks, before any fault, that every node that has joined answers on both ports and is the expected node.
 import type { JoinTime } from '../../api/join-time.ts'
+import { listed } from '../../foundation/listed.ts'
 import { actsOnProcesses, rowId, whyOnlyKernel } from '../matrix.ts'
 import { isOverdue } from '../newcomers.ts'
-import { listed } from '../verdict/wording.ts'
 import { reasonOf } from './node-client.ts'
 import type { Session } from './session.ts'
 

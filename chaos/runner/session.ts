@@ -6,7 +6,7 @@ import { headGroups } from '../convergence.ts'
 import { actsOnProcesses, type CompiledFault, compile, stopsForGood } from '../matrix.ts'
 import { SAMPLE_MS, sampleIntervalMs } from '../run-length.ts'
 import type { RunRound } from '../verdict/observations.ts'
-import { checkpointOf, type RunCheckpoint } from './checkpoint.ts'
+import { type RunCheckpoint, runCheckpointOf } from './checkpoint.ts'
 import { withLostRowsCovered } from './lost-rows.ts'
 import { NodeClient } from './node-client.ts'
 import { Processes } from './processes.ts'
@@ -126,7 +126,7 @@ export class Session {
   }
 
   save(): Promise<void> {
-    return this.#save(checkpointOf(this.record))
+    return this.#save(runCheckpointOf(this.record))
   }
 
   fault(name: string): FaultProgress {
@@ -176,7 +176,7 @@ export class Session {
     const lasting = this.record.windows.some(({ injectedAt, liftedAt }) => injectedAt !== null && liftedAt === null)
     if (!lasting || this.now() - this.#notedAt < NOTE_MS) return
     this.#notedAt = this.now()
-    this.#note(checkpointOf(this.record))
+    this.#note(runCheckpointOf(this.record))
   }
 
   /** Records changes of the testnet that the experiment did not make. */

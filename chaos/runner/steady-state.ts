@@ -1,7 +1,8 @@
 // Waits for one growing, finalizing chain on all nodes, without which the run would be inconclusive.
+
+import { listed } from '../../foundation/listed.ts'
 import { firstStable, headGroups, isOneHead } from '../convergence.ts'
 import type { RunRound } from '../verdict/observations.ts'
-import { listed } from '../verdict/wording.ts'
 import type { Session } from './session.ts'
 
 /** Block intervals of steady state that the baseline of delays and peers needs. */

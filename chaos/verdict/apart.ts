@@ -1,13 +1,14 @@
 // Finding of experiments with `expect: apart`: the sides finalized different blocks and stayed apart to the end.
 import type { StatusDigest } from '../../api/run.ts'
 import type { Finding } from '../../api/verdict.ts'
+import { listed } from '../../foundation/listed.ts'
 import { headGroups } from '../convergence.ts'
 import { type Observations, partitions, type RunRound } from './observations.ts'
-import { finding, listed, span } from './wording.ts'
+import { finding, span } from './wording.ts'
 
 const { measured, unmeasured } = finding('apart', 'Two chains that stay apart')
 
-export function apart(observations: Observations): Finding {
+export function checkApart(observations: Observations): Finding {
   const { faults, after, record } = observations
   const { withinMs } = record.experiment.heal
   const limit = `the sides finalized different blocks, and no node changed sides for ${span(withinMs)}`

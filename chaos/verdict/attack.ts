@@ -2,9 +2,10 @@
 import type { AttackTally } from '../../api/attack.ts'
 import type { AttackAction } from '../../api/fault-actions.ts'
 import type { Finding } from '../../api/verdict.ts'
+import { listed } from '../../foundation/listed.ts'
 import type { FaultEffect } from './effect-seen.ts'
 import type { Observations, Window } from './observations.ts'
-import { byteText, finding, listed, plural } from './wording.ts'
+import { byteText, finding, plural } from './wording.ts'
 
 /** Allowed difference between the times of an attacker and those of the runner. */
 const REPORT_TOLERANCE_MS = 1_000
@@ -50,7 +51,7 @@ export function attackEffect({ record }: Observations, window: Window): FaultEff
 }
 
 /** Has no limit, so it never decides a verdict. */
-export const attackCost = underAttack((_, { tallies }) => {
+export const checkAttackCost = underAttack((_, { tallies }) => {
   const { unknown } = finding('attack-cost', 'Cost of the attack')
   if (tallies.length === 0) return unknown('no attacker reported')
   const [sentBytes, servedBytes] = [total(tallies, 'sentBytes'), total(tallies, 'servedBytes')]

@@ -1,5 +1,6 @@
 // Finding 9: block delay and block rate are as before, and no node restarted without a fault.
 import type { Finding } from '../../api/verdict.ts'
+import { listed } from '../../foundation/listed.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import { actsOnProcesses } from '../matrix.ts'
 import { intervalWith } from '../quorum.ts'
@@ -9,7 +10,7 @@ import type { Observations, RunRound } from './observations.ts'
 import { poissonFloor } from './poisson.ts'
 import { type IdleProducers, idleProducers } from './producers.ts'
 import { unexpectedRestarts } from './restarts.ts'
-import { finding, IMPOSSIBLE, listed, median, plural, quantile, span } from './wording.ts'
+import { finding, IMPOSSIBLE, median, plural, quantile, span } from './wording.ts'
 
 const { measured, unmeasured } = finding('baseline', 'Back to the baseline')
 
@@ -31,7 +32,7 @@ const IDLE_SINCE = [0, 1 / 4, 1 / 2]
 /** Blocks take time to be spread and executed, on top of the interval: a rate down to this share of the nominal one is normal. */
 const USUAL_SHARE = 0.8
 
-export function baseline(observations: Observations): Finding {
+export function checkBaseline(observations: Observations): Finding {
   const { faults, before } = observations
   const limit = `block delay at most ${DELAY_FACTOR} times that before or ${DELAY_SLACK_MS} ms more; block rate as before, within chance; no unexpected restart`
   const restarts = unexpectedRestarts(observations)

@@ -1,8 +1,9 @@
 // Finding 8: blocks that never reached a node, blocks that a node imported twice, and nodes that stopped reporting.
 import type { Finding } from '../../api/verdict.ts'
+import { listed } from '../../foundation/listed.ts'
 import { sameChain } from '../convergence.ts'
 import { type Observations, replacementsOf } from './observations.ts'
-import { finding, listed, plural, shortHash, span } from './wording.ts'
+import { finding, plural, shortHash, span } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('blocks', 'Blocks delivered')
 
@@ -20,7 +21,7 @@ interface Answer {
   readonly isOnMain: boolean
 }
 
-export function blocks(observations: Observations): Finding {
+export function checkBlocks(observations: Observations): Finding {
   const { record, full, expected, faults, ended, blocks, newcomers } = observations
   const { lostBlocks } = record.experiment.heal
   const limit = `at most ${lostBlocks} lost, none twice`

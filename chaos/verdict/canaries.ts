@@ -5,7 +5,7 @@ import { finding, plural, shortHash } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('canaries', 'Transactions kept')
 
-export function canaries(observations: Observations): Finding {
+export function checkCanaries(observations: Observations): Finding {
   const { record, stopped, faults, connectivity } = observations
   const { lostTransactions } = record.experiment.heal
   const allowed = lostTransactions ?? 0

@@ -1,9 +1,10 @@
 // Finding: the run can be judged, because the machine was not overloaded and the testnet was not changed.
 import type { TestnetChange } from '../../api/run.ts'
 import type { Finding } from '../../api/verdict.ts'
+import { listed } from '../../foundation/listed.ts'
 import { SAMPLE_MS, sampleIntervalMs } from '../run-length.ts'
 import type { Observations } from './observations.ts'
-import { finding, listed, median, quantile, span } from './wording.ts'
+import { finding, median, quantile, span } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('conditions', 'Valid test conditions')
 
@@ -18,7 +19,7 @@ const LATE_ROUND_FACTOR = 2
 const SLOW_BLOCKS = 0.5
 const MIN_SLOW_MS = 500
 
-export function conditions(observations: Observations): Finding {
+export function checkConditions(observations: Observations): Finding {
   const { record, newcomers } = observations
   // A node that joins as configured is not a change.
   const changes = record.changes.filter(({ node, change }) => change !== 'joined' || !newcomers.has(node))

@@ -1,10 +1,12 @@
 // Finding: every victim has proof that a validator of the attackers signed twice.
+
+import { listed } from '../../foundation/listed.ts'
 import { underAttack } from './attack.ts'
-import { finding, listed, plural } from './wording.ts'
+import { finding, plural } from './wording.ts'
 
 const { measured, unmeasured } = finding('double-signing', 'Double signing proved')
 
-export const doubleSigningProved = underAttack(({ events, hasGap, full, record }, attack) => {
+export const checkDoubleSigning = underAttack(({ events, hasGap, full, record }, attack) => {
   const { from, to, action, compiled, tallies } = attack
   if (action.tactic !== 'double-sign') return undefined
   const honest = new Set(record.testnet.nodes.map(({ validator }) => validator))

@@ -2,6 +2,7 @@
 import type { PhaseLimits } from '../../api/phase-limits.ts'
 import { isFinalByVotes } from '../../api/protocols.ts'
 import type { Finding, PhaseFigures } from '../../api/verdict.ts'
+import { listed } from '../../foundation/listed.ts'
 import type { Reachability, TimeSpan } from '../connectivity.ts'
 import type { CompiledFault } from '../matrix.ts'
 import { votingPower } from '../quorum.ts'
@@ -11,7 +12,7 @@ import type { Observations } from './observations.ts'
 import { heldByAll, highest, inFlightMs, inForce, isOneEarlierCheckpoint, phaseOf } from './phases.ts'
 import { poissonCeiling, poissonFloor } from './poisson.ts'
 import { type Silence, silencesIn } from './silences.ts'
-import { finding, IMPOSSIBLE, listed, percentText, plural } from './wording.ts'
+import { finding, IMPOSSIBLE, percentText, plural } from './wording.ts'
 
 const { measured, unmeasured } = finding('during', 'Phase limits')
 
@@ -31,7 +32,7 @@ interface Answer {
 }
 
 /** undefined when the experiment sets no limit. */
-export function during(observations: Observations): Finding | undefined {
+export function checkDuringFaults(observations: Observations): Finding | undefined {
   const { record, windows, faults } = observations
   const { experiment } = record
   const answers: Answer[] = []

@@ -1,7 +1,9 @@
 // A clock fault took effect when the node's clock, as its status reports it, differed from the runner's by the fault's offset.
+
+import { listed } from '../../foundation/listed.ts'
 import { both, type FaultEffect } from './effect-seen.ts'
 import type { Observations, RunRound, Window } from './observations.ts'
-import { listed, median, span } from './wording.ts'
+import { median, span } from './wording.ts'
 
 /** Allowed difference from the fault's offset: answers take time, and the clocks of machines drift. */
 const TOLERANCE_MS = 50

@@ -1,10 +1,11 @@
 // Kill, pause and restart took effect when the driver ended or stopped a process of each target. Older records do not name
 // the process; for them the samples decide: no answers while it was down, another process afterwards.
 import type { ProcessAction } from '../../api/fault-actions.ts'
+import { listed } from '../../foundation/listed.ts'
 import { staggerOf } from '../matrix.ts'
 import { both, type FaultEffect } from './effect-seen.ts'
 import { type Observations, startedAgain, type Window } from './observations.ts'
-import { listed, plural, span } from './wording.ts'
+import { plural, span } from './wording.ts'
 
 type Hit = NonNullable<Window['record']['hits']>[number]
 

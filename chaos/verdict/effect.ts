@@ -26,7 +26,7 @@ const effects: Readonly<Record<ActionKind, (observations: Observations, window: 
   attack: attackEffect,
 }
 
-export function effect(observations: Observations): Finding {
+export function checkEffect(observations: Observations): Finding {
   const { record, windows } = observations
   const limit = 'the record shows that every fault acted on its targets'
   const failures = record.windows.flatMap(window =>

@@ -1,6 +1,7 @@
 // Finding: the network was healthy at the end of the run, and not only for a moment after the heal.
 import { joinText } from '../../api/join-time.ts'
 import type { Finding } from '../../api/verdict.ts'
+import { listed } from '../../foundation/listed.ts'
 import { blocksToFinalize, headGroups, isOneHead, MAX_LAG_BLOCKS, nodesBehind, withoutNodes } from '../convergence.ts'
 import { JOIN_MS } from '../newcomers.ts'
 import { intervalWith } from '../quorum.ts'
@@ -16,7 +17,7 @@ import { usualPeers } from './reconnected.ts'
 import { unexpectedRestarts } from './restarts.ts'
 import { GONE_MS, GONE_ROUNDS } from './silences.ts'
 import { type Answer, splits } from './splits.ts'
-import { finding, IMPOSSIBLE, listed, plural, span } from './wording.ts'
+import { finding, IMPOSSIBLE, plural, span } from './wording.ts'
 
 const { measured, unmeasured } = finding('end', 'Healthy at the end')
 
@@ -37,7 +38,7 @@ const UNREPORTED_BLOCKS = 5
 /** Events of this last part of the run may still be in flight. */
 const IN_FLIGHT_MS = 1_000
 
-export function end(observations: Observations): Finding {
+export function checkEnd(observations: Observations): Finding {
   const { after, expected, record, ended, faults } = observations
   const finalizing = record.experiment.steadyState.finalizing && record.experiment.heal.phase?.finality !== 'stalls'
   const limit = `at the end every node answers, follows one growing chain${finalizing ? ', and has finalized blocks produced since the heal' : ''}`

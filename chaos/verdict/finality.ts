@@ -19,7 +19,7 @@ export interface FinalityReport {
   readonly height: number
 }
 
-export function finality(observations: Observations): Finding {
+export function checkFinality(observations: Observations): Finding {
   const { record } = observations
   const apart = record.experiment.expect === 'apart'
   // Otherwise only the client knows when a block may become final.

@@ -1,9 +1,11 @@
 // Finding: during an attack, honest nodes received nearly all blocks about as fast as before.
+
+import { listed } from '../../foundation/listed.ts'
 import { actsOnProcesses } from '../matrix.ts'
 import { type AttackWindow, underAttack } from './attack.ts'
 import { CLOCK_MS } from './block-history.ts'
 import type { Observations } from './observations.ts'
-import { finding, listed, quantile, span } from './wording.ts'
+import { finding, quantile, span } from './wording.ts'
 
 const { measured, unmeasured } = finding('honest-delivery', 'Honest delivery')
 
@@ -20,7 +22,7 @@ interface Delivery {
   readonly ms: number
 }
 
-export const honestDelivery = underAttack((observations, attack) => {
+export const checkHonestDelivery = underAttack((observations, attack) => {
   const { began, injecting, hasGap } = observations
   const nodes = judgedNodes(observations, attack)
   const usualMs = usualDelay(deliveriesOf(observations, nodes, began, injecting))

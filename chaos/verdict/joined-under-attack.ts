@@ -1,11 +1,13 @@
 // Finding: nodes that were joining during an attack caught up with the chain in time. An attack on others can keep them out.
+
+import { listed } from '../../foundation/listed.ts'
 import { actsOnProcesses } from '../matrix.ts'
 import { underAttack } from './attack.ts'
-import { finding, listed, span } from './wording.ts'
+import { finding, span } from './wording.ts'
 
 const { measured, unmeasured } = finding('attacked-join', 'Joining under attack')
 
-export const joinedUnderAttack = underAttack(({ newcomers, windows }, { from, to, action }) => {
+export const checkJoinedUnderAttack = underAttack(({ newcomers, windows }, { from, to, action }) => {
   const disturbed = windows.flatMap(({ compiled }) => (actsOnProcesses(compiled) ? compiled.targets : []))
   const joined = [...newcomers].flatMap(([name, { answeredAt, followsAt = Number.POSITIVE_INFINITY }]) =>
     answeredAt !== undefined && followsAt > from && answeredAt < to && !disturbed.includes(name)

@@ -1,54 +1,62 @@
 // The verdict: a pure function of the recorded run. docs/verdict.md defines what it means.
 import type { RunRecord } from '../../api/run.ts'
 import type { Finding, FindingId, Result, Verdict } from '../../api/verdict.ts'
-import { apart } from './apart.ts'
-import { attackCost } from './attack.ts'
-import { baseline } from './baseline.ts'
-import { blocks } from './blocks.ts'
-import { canaries } from './canaries.ts'
-import { conditions } from './conditions.ts'
-import { doubleSigningProved } from './double-signing.ts'
-import { during } from './during.ts'
-import { effect } from './effect.ts'
-import { end } from './end.ts'
-import { finality } from './finality.ts'
-import { honestDelivery } from './honest-delivery.ts'
-import { joinedUnderAttack } from './joined-under-attack.ts'
-import { mesh } from './mesh.ts'
+import { checkApart } from './apart.ts'
+import { checkAttackCost } from './attack.ts'
+import { checkBaseline } from './baseline.ts'
+import { checkBlocks } from './blocks.ts'
+import { checkCanaries } from './canaries.ts'
+import { checkConditions } from './conditions.ts'
+import { checkDoubleSigning } from './double-signing.ts'
+import { checkDuringFaults } from './during.ts'
+import { checkEffect } from './effect.ts'
+import { checkEnd } from './end.ts'
+import { checkFinality } from './finality.ts'
+import { checkHonestDelivery } from './honest-delivery.ts'
+import { checkJoinedUnderAttack } from './joined-under-attack.ts'
+import { checkMesh } from './mesh.ts'
 import { type Observations, observe } from './observations.ts'
-import { oneHead } from './one-head.ts'
+import { checkOneHead } from './one-head.ts'
 import { phasesOf } from './phases.ts'
-import { attackersRecognised } from './recognised.ts'
-import { reconnected } from './reconnected.ts'
-import { reorgDepth } from './reorg-depth.ts'
-import { victimsView } from './victims.ts'
+import { checkAttackersRecognised } from './recognised.ts'
+import { checkReconnected } from './reconnected.ts'
+import { checkReorgDepth } from './reorg-depth.ts'
+import { checkVictimsView } from './victims.ts'
 
 /** Returns undefined when the finding does not apply to the experiment. */
 type Check = (observations: Observations) => Finding | undefined
 
 /** For a network that is expected to heal. */
 const healingChecks: readonly Check[] = [
-  effect,
-  conditions,
-  reconnected,
-  mesh,
-  oneHead,
-  end,
-  reorgDepth,
-  finality,
-  during,
-  canaries,
-  blocks,
-  baseline,
-  victimsView,
-  honestDelivery,
-  attackersRecognised,
-  joinedUnderAttack,
-  doubleSigningProved,
-  attackCost,
+  checkEffect,
+  checkConditions,
+  checkReconnected,
+  checkMesh,
+  checkOneHead,
+  checkEnd,
+  checkReorgDepth,
+  checkFinality,
+  checkDuringFaults,
+  checkCanaries,
+  checkBlocks,
+  checkBaseline,
+  checkVictimsView,
+  checkHonestDelivery,
+  checkAttackersRecognised,
+  checkJoinedUnderAttack,
+  checkDoubleSigning,
+  checkAttackCost,
 ]
 /** For a network whose sides are expected to stay apart: without the checks that need one chain. */
-const apartChecks: readonly Check[] = [effect, conditions, apart, end, reorgDepth, finality, during]
+const apartChecks: readonly Check[] = [
+  checkEffect,
+  checkConditions,
+  checkApart,
+  checkEnd,
+  checkReorgDepth,
+  checkFinality,
+  checkDuringFaults,
+]
 
 export function judge(record: RunRecord): Verdict {
   const observations = observe(record)

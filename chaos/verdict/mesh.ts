@@ -3,14 +3,14 @@ import type { Finding } from '../../api/verdict.ts'
 import { cutUnder, Reachability } from '../connectivity.ts'
 import { healedRound } from './healing.ts'
 import { type Observations, partitions } from './observations.ts'
-import { oneHead } from './one-head.ts'
+import { checkOneHead } from './one-head.ts'
 import { finding, span } from './wording.ts'
 
 const { measured, unknown } = finding('mesh', 'Gossip mesh across the cut')
 
 const isBlockTopic = (topic: string): boolean => /(^|\W)blocks?(\W|$)/.test(topic)
 
-export function mesh(observations: Observations): Finding {
+export function checkMesh(observations: Observations): Finding {
   const { faults, record } = observations
   const { withinMs } = record.experiment.heal
   const limit = `a mesh link for blocks over every cut within ${span(withinMs)}`
@@ -20,7 +20,7 @@ export function mesh(observations: Observations): Finding {
   if (!grafted) return unknown('neither mesh events nor mesh sizes show it', { limit })
   const { at, evidence } = grafted
   // Blocks also spread outside the mesh: it explains why a network did not heal, and is no fault by itself.
-  const isExplanation = oneHead(observations).passed === false
+  const isExplanation = checkOneHead(observations).passed === false
   if (at === null) {
     if (isExplanation) return measured(false, { value: 'no mesh link across the cut', limit, evidence })
     const how = healedRound(observations) ? '; blocks arrived without the mesh' : ''

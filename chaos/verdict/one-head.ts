@@ -12,7 +12,7 @@ const { measured, unmeasured, unknown } = finding('one-head', 'One head on all n
 /** A single split of less than this many times the shortest relapse may be a fork by chance. */
 const CERTAIN_RELAPSES = 1.5
 
-export function oneHead(observations: Observations): Finding {
+export function checkOneHead(observations: Observations): Finding {
   const { faults, after, record, rounds, blocks } = observations
   const { withinMs, samples } = record.experiment.heal
   const limit = `within ${span(withinMs)}, for ${samples} samples, at an advancing height`

@@ -1,13 +1,15 @@
 // Finding: victims dropped the identities that attacked them. It decides a verdict only when the attack has `dropWithin`.
+
+import { listed } from '../../foundation/listed.ts'
 import { underAttack } from './attack.ts'
-import { finding, listed, plural, span } from './wording.ts'
+import { finding, plural, span } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('recognised', 'Attackers recognised')
 
 /** Reasons of disconnections that node/peers/score.ts gives. */
 export const FOR_MISBEHAVIOUR = /^(banned|score too low)/
 
-export const attackersRecognised = underAttack(({ events, hasGap }, { from, to, action, tallies, record }) => {
+export const checkAttackersRecognised = underAttack(({ events, hasGap }, { from, to, action, tallies, record }) => {
   const changes = events('peer').filter(({ event }) => event.at >= record.plannedStart && event.at <= to)
   const changesOf = Map.groupBy(changes, ({ node, event }) => `${node} ${event.peer}`)
   const pairs = tallies.flatMap(({ peerId, reached }) =>

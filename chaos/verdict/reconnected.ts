@@ -11,7 +11,7 @@ const BACK_SHARE = 0.9
 /** With less than this share at the end, a node is cut off from most of its network. */
 const LEFT_SHARE = 0.5
 
-export function reconnected(observations: Observations): Finding {
+export function checkReconnected(observations: Observations): Finding {
   const { faults, record, before, after } = observations
   const { withinMs } = record.experiment.heal
   const limit = `first connection or block across the cut within ${span(withinMs)}, and at least half of the peers at the end`

@@ -6,7 +6,7 @@ import { finding, plural } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('reorg-depth', 'Reorg depth')
 
-export function reorgDepth(observations: Observations): Finding {
+export function checkReorgDepth(observations: Observations): Finding {
   const { faults, record, names, events, ended } = observations
   const max = record.experiment.heal.maxReorgDepth
   const limit = max === undefined ? 'none set' : `at most ${plural(max, 'block')}`

@@ -1,15 +1,17 @@
 // Finding: no victim of an attack was off the honest chain for too long.
+
+import { listed } from '../../foundation/listed.ts'
 import { MAX_LAG_BLOCKS } from '../convergence.ts'
 import { underAttack } from './attack.ts'
 import type { RunRound } from './observations.ts'
-import { finding, listed, span } from './wording.ts'
+import { finding, span } from './wording.ts'
 
 const { measured, unmeasured } = finding('victims', "The victims' view")
 
 /** Blocks arrive in bursts: a node that is off the chain for a shorter time may only be late. */
 const LATE_MS = 1_000
 
-export const victimsView = underAttack(({ rounds, full }, { from, to, compiled, action }) => {
+export const checkVictimsView = underAttack(({ rounds, full }, { from, to, compiled, action }) => {
   const limit = `no victim off the honest chain for more than ${span(action.recoverWithinMs)}`
   const during = rounds.filter(({ at }) => at >= from && at <= to)
   const bystanders = full.filter(name => !compiled.targets.includes(name))

@@ -28,12 +28,6 @@ export const plural = (count: number, noun: string): string => `${count} ${noun}
 /** `1 node is`, `2 nodes are` */
 export const pluralIs = (count: number, noun: string): string => `${plural(count, noun)} ${count === 1 ? 'is' : 'are'}`
 
-/** `miner-0, miner-1 and 4 more` */
-export function listed(names: readonly string[], most = 6): string {
-  if (names.length <= most + 1) return names.join(', ')
-  return `${names.slice(0, most).join(', ')} and ${names.length - most} more`
-}
-
 /** `12 kB`, `3.4 MB` */
 export function byteText(bytes: number): string {
   const [size, unit] = bytes < 1e3 ? [bytes, 'bytes'] : bytes < 1e6 ? [bytes / 1e3, 'kB'] : [bytes / 1e6, 'MB']

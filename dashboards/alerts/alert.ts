@@ -33,7 +33,7 @@ export function series<N extends keyof Catalogue>(name: N, matchers: Partial<Rec
 }
 
 /** The count series of a histogram, or its bucket with this upper bound. */
-export function histogram<N extends keyof Catalogue>(name: N, part: 'count' | { readonly bound: number }): string {
+export function histogramPart<N extends keyof Catalogue>(name: N, part: 'count' | { readonly bound: number }): string {
   if (part === 'count') return `${name}_count`
   // Prometheus 3 writes integer bounds with a decimal place, Prometheus 2 without.
   return `${name}_bucket{le=~"${part.bound}(\\\\.0)?"}`

@@ -2,7 +2,7 @@
 import {
   type AlertGroup,
   byTestnet,
-  histogram,
+  histogramPart,
   OF_TESTNET,
   series,
   THE_NODE,
@@ -67,7 +67,7 @@ export const testnetAlerts: AlertGroup = {
       name: 'DeepReorg',
       severity: 'warning',
       // 0.5 instead of 0, as the difference of the two extrapolated increases is not exact.
-      expression: `${byTestnet('sum', `increase(${histogram(REORG_DEPTH, 'count')}[10m]) - ignoring (le) increase(${histogram(REORG_DEPTH, { bound: DEEP_REORG_BLOCKS })}[10m])`)} > 0.5\n${unlessExperimentWithin('10m')}`,
+      expression: `${byTestnet('sum', `increase(${histogramPart(REORG_DEPTH, 'count')}[10m]) - ignoring (le) increase(${histogramPart(REORG_DEPTH, { bound: DEEP_REORG_BLOCKS })}[10m])`)} > 0.5\n${unlessExperimentWithin('10m')}`,
       summary: `${THE_TESTNET} reverted more than ${DEEP_REORG_BLOCKS} blocks at once`,
       description: `Reorgs deeper than ${DEEP_REORG_BLOCKS} blocks in testnet {{ $labels.namespace }}/{{ $labels.testnet }} within 10 minutes, without an experiment: {{ $value | printf "%.0f" }}.`,
     },

@@ -1,6 +1,6 @@
 import { exactly } from './meaning.ts'
 import { type DashboardSource, heat, lines, states } from './panel.ts'
-import { increase, max, node, orNone, quantile, rate, sum } from './series.ts'
+import { histogramQuantile, increase, max, node, orNone, perSecond, sum } from './series.ts'
 
 const alive = node.gauge('trellis_node_info')
 const importing = node.buckets('trellis_node_block_import_seconds')
@@ -65,8 +65,8 @@ export const chain: DashboardSource = {
             'Transactions per second that reorgs returned to the pool, and conflicting blocks or votes by one producer.',
           unit: 'cps',
           of: {
-            'transactions returned': sum('', rate(node.counter('trellis_node_transactions_returned_total'))),
-            equivocations: sum('', rate(node.counter('trellis_node_equivocations_total'))),
+            'transactions returned': sum('', perSecond(node.counter('trellis_node_transactions_returned_total'))),
+            equivocations: sum('', perSecond(node.counter('trellis_node_equivocations_total'))),
           },
         }),
         lines({
@@ -81,7 +81,7 @@ export const chain: DashboardSource = {
           description:
             'Blocks per second that each node’s main chain merged from other branches. Only with DAG consensus.',
           unit: 'cps',
-          of: { '{{node}}': sum('node', rate(node.counter('trellis_node_blocks_merged_total'))) },
+          of: { '{{node}}': sum('node', perSecond(node.counter('trellis_node_blocks_merged_total'))) },
         }),
       ],
     },
@@ -93,16 +93,16 @@ export const chain: DashboardSource = {
           description: 'Blocks per second on all selected nodes, by source.',
           unit: 'cps',
           stacked: true,
-          of: { '{{source}}': sum('source', rate(node.counter('trellis_node_blocks_imported_total'))) },
+          of: { '{{source}}': sum('source', perSecond(node.counter('trellis_node_blocks_imported_total'))) },
         }),
         lines({
           title: 'Time to import a block',
           description: 'Time to verify, execute and store a block.',
           unit: 's',
           of: {
-            median: quantile(0.5, '', importing),
-            '95th percentile': quantile(0.95, '', importing),
-            '99th percentile': quantile(0.99, '', importing),
+            median: histogramQuantile(0.5, '', importing),
+            '95th percentile': histogramQuantile(0.95, '', importing),
+            '99th percentile': histogramQuantile(0.99, '', importing),
           },
         }),
         lines({
@@ -112,12 +112,12 @@ export const chain: DashboardSource = {
           of: {
             'vote: {{reason}}': orNone(
               'reason',
-              sum('reason', rate(node.counter('trellis_node_votes_rejected_total'))),
+              sum('reason', perSecond(node.counter('trellis_node_votes_rejected_total'))),
               alive,
             ),
             'block: {{reason}}': orNone(
               'reason',
-              sum('reason', rate(node.counter('trellis_node_blocks_rejected_total'))),
+              sum('reason', perSecond(node.counter('trellis_node_blocks_rejected_total'))),
               alive,
             ),
           },
@@ -126,7 +126,7 @@ export const chain: DashboardSource = {
           title: 'Transactions imported',
           description: 'Transactions per second in imported blocks.',
           unit: 'cps',
-          of: { '{{node}}': sum('node', rate(node.counter('trellis_node_transactions_imported_total'))) },
+          of: { '{{node}}': sum('node', perSecond(node.counter('trellis_node_transactions_imported_total'))) },
         }),
         lines({
           title: 'Orphans',
@@ -143,7 +143,9 @@ export const chain: DashboardSource = {
           title: 'Speed',
           description: 'Blocks per second that each node imports through sync.',
           unit: 'cps',
-          of: { '{{node}}': sum('node', rate(node.counter('trellis_node_blocks_imported_total', { source: 'sync' }))) },
+          of: {
+            '{{node}}': sum('node', perSecond(node.counter('trellis_node_blocks_imported_total', { source: 'sync' }))),
+          },
         }),
         lines({
           title: 'Remaining blocks',
@@ -174,7 +176,7 @@ export const chain: DashboardSource = {
           of: {
             '{{method}} {{outcome}}': orNone(
               'method',
-              sum('method, outcome', rate(node.counter('trellis_node_sync_requests_total'))),
+              sum('method, outcome', perSecond(node.counter('trellis_node_sync_requests_total'))),
               alive,
             ),
           },
@@ -186,7 +188,7 @@ export const chain: DashboardSource = {
           of: {
             '{{method}} {{outcome}}': orNone(
               'method',
-              sum('method, outcome', rate(node.counter('trellis_node_served_requests_total'))),
+              sum('method, outcome', perSecond(node.counter('trellis_node_served_requests_total'))),
               alive,
             ),
           },
@@ -196,7 +198,11 @@ export const chain: DashboardSource = {
           description: 'Requests per second from peers that exceeded the rate limit, by method.',
           unit: 'reqps',
           of: {
-            '{{method}}': orNone('method', sum('method', rate(node.counter('trellis_node_rate_limited_total'))), alive),
+            '{{method}}': orNone(
+              'method',
+              sum('method', perSecond(node.counter('trellis_node_rate_limited_total'))),
+              alive,
+            ),
           },
         }),
       ],
@@ -223,7 +229,7 @@ export const chain: DashboardSource = {
           of: {
             '{{source}} {{outcome}}': orNone(
               'source',
-              sum('source, outcome', rate(node.counter('trellis_node_transactions_received_total'))),
+              sum('source, outcome', perSecond(node.counter('trellis_node_transactions_received_total'))),
               alive,
             ),
           },

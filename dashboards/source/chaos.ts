@@ -1,6 +1,19 @@
-import { atLeast, exactly, headGroup, headGroups } from './meaning.ts'
+import { atLeast, exactly, headGroup, headGroupMeanings } from './meaning.ts'
 import { type DashboardSource, heat, lines, number, states } from './panel.ts'
-import { agent, everyNode, increase, max, min, orNone, quantile, rate, runner, seen, seenNode, sum } from './series.ts'
+import {
+  agent,
+  everyNode,
+  histogramQuantile,
+  increase,
+  max,
+  min,
+  orNone,
+  perSecond,
+  runner,
+  seen,
+  seenNode,
+  sum,
+} from './series.ts'
 
 const alive = seen.gauge('trellis_testnet_nodes', { state: 'desired' })
 const healed = { faults: 'exists once an experiment has healed' }
@@ -87,7 +100,7 @@ export const chaos: DashboardSource = {
           description: 'Whether all nodes follow one chain.',
           unit: 'short',
           of: { 'the testnet': max('', seen.gauge('trellis_testnet_head_groups')) },
-          meanings: headGroups,
+          meanings: headGroupMeanings,
         }),
         states({
           title: 'Head group of each node',
@@ -108,7 +121,7 @@ export const chaos: DashboardSource = {
           of: {
             '{{direction}}': orNone(
               'direction',
-              sum('direction', rate(everyNode.counter('trellis_node_link_held_bytes_total'))),
+              sum('direction', perSecond(everyNode.counter('trellis_node_link_held_bytes_total'))),
               alive,
             ),
           },
@@ -147,13 +160,15 @@ export const chaos: DashboardSource = {
           title: 'Block delivery',
           description: 'Time until a block arrives by gossip, by group (95th percentile).',
           unit: 's',
-          of: { '{{group}}': quantile(0.95, 'group', everyNode.buckets('trellis_node_block_delivery_seconds')) },
+          of: {
+            '{{group}}': histogramQuantile(0.95, 'group', everyNode.buckets('trellis_node_block_delivery_seconds')),
+          },
         }),
         lines({
           title: 'Transactions returned',
           description: 'Transactions per second that reorgs returned to pools.',
           unit: 'cps',
-          of: { '{{group}}': sum('group', rate(everyNode.counter('trellis_node_transactions_returned_total'))) },
+          of: { '{{group}}': sum('group', perSecond(everyNode.counter('trellis_node_transactions_returned_total'))) },
         }),
       ],
     },
@@ -190,7 +205,7 @@ export const chaos: DashboardSource = {
           unit: 'cps',
           width: 6,
           shows: byRunner,
-          of: { '{{outcome}}': sum('outcome', rate(runner.counter('trellis_runner_lease_renewals_total'))) },
+          of: { '{{outcome}}': sum('outcome', perSecond(runner.counter('trellis_runner_lease_renewals_total'))) },
         }),
       ],
     },
@@ -221,8 +236,8 @@ export const chaos: DashboardSource = {
           width: 6,
           shows: byAgent,
           of: {
-            'dropped {{direction}}': sum('direction', rate(agent.counter('trellis_agent_packets_dropped_total'))),
-            shaped: sum('', rate(agent.counter('trellis_agent_packets_shaped_total'))),
+            'dropped {{direction}}': sum('direction', perSecond(agent.counter('trellis_agent_packets_dropped_total'))),
+            shaped: sum('', perSecond(agent.counter('trellis_agent_packets_shaped_total'))),
           },
         }),
         lines({
@@ -232,8 +247,8 @@ export const chaos: DashboardSource = {
           width: 6,
           shows: byAgent,
           of: {
-            renewed: sum('', rate(agent.counter('trellis_agent_lease_renewals_total'))),
-            lapsed: sum('', rate(agent.counter('trellis_agent_leases_lapsed_total'))),
+            renewed: sum('', perSecond(agent.counter('trellis_agent_lease_renewals_total'))),
+            lapsed: sum('', perSecond(agent.counter('trellis_agent_leases_lapsed_total'))),
           },
         }),
         lines({
@@ -243,8 +258,8 @@ export const chaos: DashboardSource = {
           width: 12,
           shows: byAgent,
           of: {
-            median: quantile(0.5, '', agent.buckets('trellis_agent_apply_seconds')),
-            '95th percentile': quantile(0.95, '', agent.buckets('trellis_agent_apply_seconds')),
+            median: histogramQuantile(0.5, '', agent.buckets('trellis_agent_apply_seconds')),
+            '95th percentile': histogramQuantile(0.95, '', agent.buckets('trellis_agent_apply_seconds')),
           },
         }),
         lines({
@@ -253,7 +268,7 @@ export const chaos: DashboardSource = {
           unit: 'reqps',
           width: 12,
           shows: byAgent,
-          of: { '{{code}}': sum('code', rate(agent.counter('trellis_agent_requests_refused_total'))) },
+          of: { '{{code}}': sum('code', perSecond(agent.counter('trellis_agent_requests_refused_total'))) },
         }),
       ],
     },

@@ -1,5 +1,5 @@
 import { type DashboardSource, heat, lines } from './panel.ts'
-import { avg, max, min, node, orNone, quantile, rate, sum } from './series.ts'
+import { avg, histogramQuantile, max, min, node, orNone, perSecond, sum } from './series.ts'
 
 const alive = node.gauge('trellis_node_info')
 const delivery = node.buckets('trellis_node_block_delivery_seconds')
@@ -22,14 +22,14 @@ export const gossip: DashboardSource = {
             'Blocks per second by the time from their timestamp to their arrival. After a partition heals, late blocks fill the upper rows.',
           unit: 's',
           width: 12,
-          of: { '{{le}}': sum('le', rate(delivery)) },
+          of: { '{{le}}': sum('le', perSecond(delivery)) },
         }),
         lines({
           title: 'Block delivery by group',
           description: 'Time until a block reaches the nodes of a group (95th percentile).',
           unit: 's',
           width: 12,
-          of: { '{{group}}': quantile(0.95, 'group', delivery) },
+          of: { '{{group}}': histogramQuantile(0.95, 'group', delivery) },
         }),
         lines({
           title: 'Block relay',
@@ -38,7 +38,7 @@ export const gossip: DashboardSource = {
           unit: 'Bps',
           width: 24,
           stacked: true,
-          of: { '{{form}}': sum('form', rate(node.counter('trellis_node_block_sent_bytes_total'))) },
+          of: { '{{form}}': sum('form', perSecond(node.counter('trellis_node_block_sent_bytes_total'))) },
         }),
       ],
     },
@@ -50,14 +50,14 @@ export const gossip: DashboardSource = {
           description: 'New gossip messages per second on all selected nodes, by topic and validation result.',
           unit: 'cps',
           stacked: true,
-          of: { '{{topic}} {{verdict}}': sum('topic, verdict', rate(messages)) },
+          of: { '{{topic}} {{verdict}}': sum('topic, verdict', perSecond(messages)) },
         }),
         lines({
           title: 'Duplicates per message',
           description: 'How often a message arrives again. In a mesh that floods, about the mesh size minus one.',
           unit: 'short',
           of: {
-            '{{topic}}': `${sum('topic', rate(duplicates))} / (${sum('topic', rate(messages))} > 0)`,
+            '{{topic}}': `${sum('topic', perSecond(duplicates))} / (${sum('topic', perSecond(messages))} > 0)`,
           },
         }),
         lines({
@@ -69,7 +69,7 @@ export const gossip: DashboardSource = {
               'topic',
               sum(
                 'topic, verdict',
-                rate(node.counter('trellis_node_gossip_messages_total', { verdict: '~ignore|reject' })),
+                perSecond(node.counter('trellis_node_gossip_messages_total', { verdict: '~ignore|reject' })),
               ),
               alive,
             ),
@@ -99,12 +99,12 @@ export const gossip: DashboardSource = {
           of: {
             'graft {{direction}}': orNone(
               'direction',
-              sum('direction', rate(node.counter('trellis_node_mesh_grafts_total'))),
+              sum('direction', perSecond(node.counter('trellis_node_mesh_grafts_total'))),
               alive,
             ),
             'prune {{direction}}': orNone(
               'direction',
-              sum('direction', rate(node.counter('trellis_node_mesh_prunes_total'))),
+              sum('direction', perSecond(node.counter('trellis_node_mesh_prunes_total'))),
               alive,
             ),
           },
@@ -125,7 +125,7 @@ export const gossip: DashboardSource = {
           of: {
             '{{protocol}} {{direction}}': sum(
               'protocol, direction',
-              rate(node.counter('trellis_node_protocol_bytes_total')),
+              perSecond(node.counter('trellis_node_protocol_bytes_total')),
             ),
           },
         }),
@@ -134,14 +134,20 @@ export const gossip: DashboardSource = {
           description: 'Offences of peers per second, by kind.',
           unit: 'cps',
           of: {
-            '{{offence}}': orNone('offence', sum('offence', rate(node.counter('trellis_node_offences_total'))), alive),
+            '{{offence}}': orNone(
+              'offence',
+              sum('offence', perSecond(node.counter('trellis_node_offences_total'))),
+              alive,
+            ),
           },
         }),
         lines({
           title: 'Bans',
           description: 'Banned peers per second, by reason.',
           unit: 'cps',
-          of: { '{{reason}}': orNone('reason', sum('reason', rate(node.counter('trellis_node_bans_total'))), alive) },
+          of: {
+            '{{reason}}': orNone('reason', sum('reason', perSecond(node.counter('trellis_node_bans_total'))), alive),
+          },
         }),
       ],
     },

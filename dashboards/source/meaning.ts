@@ -19,7 +19,7 @@ export const headGroup: readonly Meaning[] = [
 ]
 
 /** For `trellis_testnet_head_groups`. */
-export const headGroups: readonly Meaning[] = [
+export const headGroupMeanings: readonly Meaning[] = [
   exactly(0, 'no node answers', 'gray'),
   exactly(1, 'one chain', 'green'),
   atLeast(2, 'split', 'red'),

@@ -1,6 +1,6 @@
 import { exactly } from './meaning.ts'
 import { type DashboardSource, heat, lines, states, table } from './panel.ts'
-import { max, node, nodeProcess, orNone, rate, sum } from './series.ts'
+import { max, node, nodeProcess, orNone, perSecond, sum } from './series.ts'
 
 const alive = node.gauge('trellis_node_info')
 
@@ -35,21 +35,29 @@ export const nodes: DashboardSource = {
           description: 'Connection attempts per second of the selected nodes, by outcome.',
           unit: 'cps',
           of: {
-            '{{outcome}}': orNone('outcome', sum('outcome', rate(node.counter('trellis_node_dials_total'))), alive),
+            '{{outcome}}': orNone(
+              'outcome',
+              sum('outcome', perSecond(node.counter('trellis_node_dials_total'))),
+              alive,
+            ),
           },
         }),
         heat({
           title: 'Dial backoff',
           description: 'Failed dials per second, by the time until the next attempt.',
           unit: 's',
-          of: { '{{le}}': sum('le', rate(node.buckets('trellis_node_redial_backoff_seconds'))) },
+          of: { '{{le}}': sum('le', perSecond(node.buckets('trellis_node_redial_backoff_seconds'))) },
         }),
         lines({
           title: 'Closed connections',
           description: 'Per second, by reason.',
           unit: 'cps',
           of: {
-            '{{reason}}': orNone('reason', sum('reason', rate(node.counter('trellis_node_disconnects_total'))), alive),
+            '{{reason}}': orNone(
+              'reason',
+              sum('reason', perSecond(node.counter('trellis_node_disconnects_total'))),
+              alive,
+            ),
           },
         }),
       ],
@@ -93,7 +101,7 @@ export const nodes: DashboardSource = {
           title: 'CPU',
           description: 'Share of one core that each node uses.',
           unit: 'percentunit',
-          of: { '{{node}}': sum('node', rate(nodeProcess.counter('process_cpu_seconds_total'))) },
+          of: { '{{node}}': sum('node', perSecond(nodeProcess.counter('process_cpu_seconds_total'))) },
         }),
         lines({
           title: 'Memory',
@@ -143,12 +151,12 @@ export const nodes: DashboardSource = {
           of: {
             'held {{direction}}': orNone(
               'direction',
-              sum('direction', rate(node.counter('trellis_node_link_held_bytes_total'))),
+              sum('direction', perSecond(node.counter('trellis_node_link_held_bytes_total'))),
               alive,
             ),
             'delayed {{direction}}': orNone(
               'direction',
-              sum('direction', rate(node.counter('trellis_node_link_delayed_bytes_total'))),
+              sum('direction', perSecond(node.counter('trellis_node_link_delayed_bytes_total'))),
               alive,
             ),
           },
@@ -160,7 +168,7 @@ export const nodes: DashboardSource = {
           of: {
             '{{direction}}': orNone(
               'direction',
-              sum('direction', rate(node.counter('trellis_node_link_leaked_bytes_total'))),
+              sum('direction', perSecond(node.counter('trellis_node_link_leaked_bytes_total'))),
               alive,
             ),
           },

@@ -1,6 +1,6 @@
 import { exactly } from './meaning.ts'
 import { type DashboardSource, lines, states } from './panel.ts'
-import { max, operator, operatorProcess, orNone, quantile, rate, sum } from './series.ts'
+import { histogramQuantile, max, operator, operatorProcess, orNone, perSecond, sum } from './series.ts'
 
 /** Applies to every panel, as there is no operator outside a cluster. */
 const byOperator = { cluster: 'served by the operator, which exists only in a cluster' }
@@ -31,7 +31,7 @@ export const operators: DashboardSource = {
           of: {
             '{{controller}} {{result}}': sum(
               'controller, result',
-              rate(operator.counter('controller_runtime_reconcile_total')),
+              perSecond(operator.counter('controller_runtime_reconcile_total')),
             ),
           },
         }),
@@ -44,12 +44,12 @@ export const operators: DashboardSource = {
           of: {
             '{{controller}} failed': orNone(
               'controller',
-              sum('controller', rate(operator.counter('controller_runtime_reconcile_errors_total'))),
+              sum('controller', perSecond(operator.counter('controller_runtime_reconcile_errors_total'))),
               alive,
             ),
             '{{controller}} permanent': orNone(
               'controller',
-              sum('controller', rate(operator.counter('controller_runtime_terminal_reconcile_errors_total'))),
+              sum('controller', perSecond(operator.counter('controller_runtime_terminal_reconcile_errors_total'))),
               alive,
             ),
           },
@@ -60,7 +60,7 @@ export const operators: DashboardSource = {
           unit: 's',
           shows: byOperator,
           of: {
-            '{{controller}}': quantile(
+            '{{controller}}': histogramQuantile(
               0.95,
               'controller',
               operator.buckets('controller_runtime_reconcile_time_seconds'),
@@ -95,8 +95,12 @@ export const operators: DashboardSource = {
           unit: 'ops',
           shows: byOperator,
           of: {
-            '{{name}} added': sum('name', rate(operator.counter('workqueue_adds_total'))),
-            '{{name}} retried': orNone('name', sum('name', rate(operator.counter('workqueue_retries_total'))), alive),
+            '{{name}} added': sum('name', perSecond(operator.counter('workqueue_adds_total'))),
+            '{{name}} retried': orNone(
+              'name',
+              sum('name', perSecond(operator.counter('workqueue_retries_total'))),
+              alive,
+            ),
           },
         }),
         lines({
@@ -105,8 +109,8 @@ export const operators: DashboardSource = {
           unit: 's',
           shows: byOperator,
           of: {
-            '{{name}} queue': quantile(0.95, 'name', operator.buckets('workqueue_queue_duration_seconds')),
-            '{{name}} work': quantile(0.95, 'name', operator.buckets('workqueue_work_duration_seconds')),
+            '{{name}} queue': histogramQuantile(0.95, 'name', operator.buckets('workqueue_queue_duration_seconds')),
+            '{{name}} work': histogramQuantile(0.95, 'name', operator.buckets('workqueue_work_duration_seconds')),
           },
         }),
         lines({
@@ -130,14 +134,16 @@ export const operators: DashboardSource = {
           description: 'Per second, by method and status code; `<error>` without an answer.',
           unit: 'reqps',
           shows: byOperator,
-          of: { '{{method}} {{code}}': sum('method, code', rate(operator.counter('rest_client_requests_total'))) },
+          of: { '{{method}} {{code}}': sum('method, code', perSecond(operator.counter('rest_client_requests_total'))) },
         }),
         lines({
           title: 'Request time',
           description: 'Duration of requests, by method (95th percentile). Excludes watches.',
           unit: 's',
           shows: byOperator,
-          of: { '{{method}}': quantile(0.95, 'method', operator.buckets('rest_client_request_duration_seconds')) },
+          of: {
+            '{{method}}': histogramQuantile(0.95, 'method', operator.buckets('rest_client_request_duration_seconds')),
+          },
         }),
         lines({
           title: 'Watch silence',
@@ -154,10 +160,10 @@ export const operators: DashboardSource = {
           of: {
             '{{resource}} {{reason}}, then {{next}}': orNone(
               'resource',
-              sum('resource, reason, next', rate(operator.counter('trellis_operator_watch_breaks_total'))),
+              sum('resource, reason, next', perSecond(operator.counter('trellis_operator_watch_breaks_total'))),
               alive,
             ),
-            '{{resource}} listed': sum('resource', rate(operator.counter('trellis_operator_lists_total'))),
+            '{{resource}} listed': sum('resource', perSecond(operator.counter('trellis_operator_lists_total'))),
           },
         }),
         lines({
@@ -175,7 +181,7 @@ export const operators: DashboardSource = {
           of: {
             '{{reason}}': orNone(
               'reason',
-              sum('reason', rate(operator.counter('trellis_operator_events_dropped_total'))),
+              sum('reason', perSecond(operator.counter('trellis_operator_events_dropped_total'))),
               alive,
             ),
           },
@@ -192,7 +198,7 @@ export const operators: DashboardSource = {
           width: 12,
           shows: byOperator,
           of: {
-            '{{instance}}': `${sum('instance', rate(operatorProcess.counter('process_cpu_seconds_total')))} and on(instance) ${alive}`,
+            '{{instance}}': `${sum('instance', perSecond(operatorProcess.counter('process_cpu_seconds_total')))} and on(instance) ${alive}`,
           },
         }),
         lines({

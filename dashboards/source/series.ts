@@ -74,7 +74,7 @@ export const operator = selectors<OperatorMetrics>(ofOperator)
 export const operatorProcess = selectors<typeof processMetrics>(ofOperator)
 
 /** Per second, over Grafana's window for the scrape interval. */
-export const rate = (series: Series<'counter'>): string => `rate(${series}[$__rate_interval])`
+export const perSecond = (series: Series<'counter'>): string => `rate(${series}[$__rate_interval])`
 export const increase = (series: Series<'counter'>): string => `increase(${series}[$__rate_interval])`
 
 /** `operation by (labels) (expression)`; over everything without labels. */
@@ -89,8 +89,8 @@ export const min = (by: string, expression: string): string => aggregate('min', 
 export const avg = (by: string, expression: string): string => aggregate('avg', by, expression)
 
 /** The quantile of a histogram's observations of late. */
-export const quantile = (share: number, by: string, buckets: Series<'counter'>): string =>
-  `histogram_quantile(${share}, ${sum(by === '' ? 'le' : `le, ${by}`, rate(buckets))})`
+export const histogramQuantile = (share: number, by: string, buckets: Series<'counter'>): string =>
+  `histogram_quantile(${share}, ${sum(by === '' ? 'le' : `le, ${by}`, perSecond(buckets))})`
 
 /**
  * A 0 called `none` as long as nothing of the kind has happened, so that a healthy testnet shows that it looked. Nothing

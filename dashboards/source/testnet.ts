@@ -1,6 +1,6 @@
-import { atLeast, exactly, headGroup, headGroups, within } from './meaning.ts'
+import { atLeast, exactly, headGroup, headGroupMeanings, within } from './meaning.ts'
 import { type DashboardSource, lines, number, states } from './panel.ts'
-import { avg, everyNode, max, min, node, orNone, quantile, rate, seen, seenNode, sum } from './series.ts'
+import { avg, everyNode, histogramQuantile, max, min, node, orNone, perSecond, seen, seenNode, sum } from './series.ts'
 
 const highest = max('', seen.gauge('trellis_testnet_head_height', { bound: 'max' }))
 const lowest = min('', seen.gauge('trellis_testnet_head_height', { bound: 'min' }))
@@ -24,7 +24,7 @@ export const testnet: DashboardSource = {
           description: 'Groups of nodes that follow different chains. More than one means a partition or a short fork.',
           unit: 'short',
           of: { groups: headGroupCount },
-          meanings: headGroups,
+          meanings: headGroupMeanings,
         }),
         number({
           title: 'Nodes',
@@ -131,7 +131,10 @@ export const testnet: DashboardSource = {
           description: 'Blocks per second that nodes produced, by group.',
           unit: 'cps',
           of: {
-            '{{group}}': sum('group', rate(node.counter('trellis_node_blocks_imported_total', { source: 'self' }))),
+            '{{group}}': sum(
+              'group',
+              perSecond(node.counter('trellis_node_blocks_imported_total', { source: 'self' })),
+            ),
           },
         }),
         lines({
@@ -139,8 +142,8 @@ export const testnet: DashboardSource = {
           description: 'Time from a block’s timestamp to its arrival by gossip.',
           unit: 's',
           of: {
-            median: quantile(0.5, '', everyNode.buckets('trellis_node_block_delivery_seconds')),
-            '95th percentile': quantile(0.95, '', everyNode.buckets('trellis_node_block_delivery_seconds')),
+            median: histogramQuantile(0.5, '', everyNode.buckets('trellis_node_block_delivery_seconds')),
+            '95th percentile': histogramQuantile(0.95, '', everyNode.buckets('trellis_node_block_delivery_seconds')),
           },
         }),
         lines({

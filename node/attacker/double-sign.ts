@@ -13,7 +13,7 @@ import {
 } from '../chain/index.ts'
 import type { Strategy, StrategyContext } from './strategy.ts'
 
-export function doubleSign({ options, holdings, acted, connected }: StrategyContext): Strategy {
+export function doubleSign({ options, stackView, acted, connected }: StrategyContext): Strategy {
   const { validator } = options.config.keys
   // Only the first identity of a process is a validator.
   if (validator === undefined) return {}
@@ -23,7 +23,7 @@ export function doubleSign({ options, holdings, acted, connected }: StrategyCont
     twinOf: (topic, bytes) => {
       if (topic === 'transaction') return undefined
       const twin =
-        topic === 'block' ? secondBlock(bytes, key, domain) : secondVote(bytes, key, domain, holdings.finalized())
+        topic === 'block' ? secondBlock(bytes, key, domain) : secondVote(bytes, key, domain, stackView.finalized())
       if (twin) acted(connected(), twin.length)
       return twin
     },

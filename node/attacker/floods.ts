@@ -27,7 +27,7 @@ function dueIn(tick: number, { order }: StrategyContext): number {
 
 /** The most expensive request: as many bodies as are allowed. */
 function bodyRequests(context: StrategyContext, reading: Pick<HostileRequest, 'pauseMs'>): Strategy {
-  const hashes = context.holdings.locator()
+  const hashes = context.stackView.locator()
   const bytes = encodeBodiesRequest(
     Array.from({ length: MAX_BODIES_PER_REQUEST }, (_, at) => hashes[at % hashes.length]!),
   )

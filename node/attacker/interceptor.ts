@@ -2,13 +2,13 @@
 import type { AttackOrder, AttackTally } from '../../api/attack.ts'
 import { seededRng } from '../../foundation/random.ts'
 import {
-  type Holdings,
   type Method,
   type PeerId,
   RequestFailed,
   RequestRefused,
   type Stack,
   type StackEvents,
+  type StackView,
   type Topic,
 } from '../port/stack.ts'
 import type { AnyStackOptions } from '../stacks/create.ts'
@@ -21,7 +21,7 @@ export class Interceptor {
   readonly #inner: Stack
   readonly #options: AnyStackOptions
   readonly #isListed: (peer: PeerId) => boolean
-  #holdings: Holdings | undefined
+  #stackView: StackView | undefined
   #status: Uint8Array | undefined
   #attack: RunningAttack | undefined
 
@@ -39,9 +39,9 @@ export class Interceptor {
     this.#options = options
     this.#isListed = isListed
     this.stack = overriding(inner, {
-      start: (events, holdings) => {
-        this.#holdings = holdings
-        return inner.start(this.#intercept(events), this.#withoutDropped(holdings))
+      start: (events, stackView) => {
+        this.#stackView = stackView
+        return inner.start(this.#intercept(events), this.#withoutDropped(stackView))
       },
       publish: (topic, bytes) => this.#publish(topic, bytes),
       request: (...request) => this.#request(...request),
@@ -67,7 +67,7 @@ export class Interceptor {
       order,
       victims,
       rng,
-      holdings: this.#holdings!,
+      stackView: this.#stackView!,
       status: () => this.#status,
     })
     this.#attack = attack
@@ -103,10 +103,10 @@ export class Interceptor {
   }
 
   /** Some stacks pass on blocks that they read from the chain. */
-  #withoutDropped(holdings: Holdings): Holdings {
-    return overriding(holdings, {
+  #withoutDropped(stackView: StackView): StackView {
+    return overriding(stackView, {
       block: async hash => {
-        const bytes = await holdings.block(hash)
+        const bytes = await stackView.block(hash)
         return bytes && this.#relays('block', bytes) ? bytes : undefined
       },
     })

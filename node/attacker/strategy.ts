@@ -2,7 +2,7 @@
 import type { AttackOrder } from '../../api/attack.ts'
 import type { NodeConfig } from '../../api/node-config.ts'
 import type { Rng } from '../../foundation/random.ts'
-import type { Holdings, Method, Stack, Topic } from '../port/stack.ts'
+import type { Method, Stack, StackView, Topic } from '../port/stack.ts'
 import type { AnyStackOptions } from '../stacks/create.ts'
 
 export type RosterPeer = NonNullable<NodeConfig['attacker']>['roster'][number]
@@ -18,7 +18,7 @@ export interface StrategyContext {
   readonly order: AttackOrder
   readonly victims: readonly RosterPeer[]
   readonly rng: Rng
-  readonly holdings: Holdings
+  readonly stackView: StackView
   /** The encoded status that the node sent last; undefined before its first peer. */
   readonly status: () => Uint8Array | undefined
   /** The victims that this identity is connected to. */

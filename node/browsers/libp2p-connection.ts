@@ -5,7 +5,7 @@ import { createLibp2p, type Libp2pOptions } from 'libp2p'
 import { CLOSE_GRACE_MS, MAX_STREAM_WINDOW_BYTES } from '../stacks/gossipsub/limits.ts'
 import { muxer } from '../stacks/gossipsub/muxer.ts'
 import { protocolNames } from '../stacks/gossipsub/options.ts'
-import { ask, serve } from '../stacks/gossipsub/requests.ts'
+import { ask, serveStream } from '../stacks/gossipsub/requests.ts'
 import { methodLimits } from '../stacks/limits.ts'
 import type { BrowserConnection, ConnectionEnd } from './connection.ts'
 
@@ -32,7 +32,7 @@ export async function startRequestHost(end: ConnectionEnd, options: Libp2pOption
     // The monitor closes a connection after one late ping.
     connectionMonitor: { enabled: false },
   })
-  await serve(host, protocolNames(end.genesisHash).method, methodLimits(end.maxBlockBytes), {
+  await serveStream(host, protocolNames(end.genesisHash).method, methodLimits(end.maxBlockBytes), {
     onRequest: end.onRequest,
     onMisbehaviour: peer => {
       for (const connection of host.getConnections()) if (connection.remotePeer.toString() === peer) hangUp(connection)

@@ -1,4 +1,5 @@
 // The limits of the chain: the sizes of messages, and what the node keeps in memory.
+import { MAX_VALIDATORS } from '../../api/genesis-limits.ts'
 
 /** Largest integer a uint64 field may carry: beyond it a JavaScript number is no longer exact. */
 export const MAX_UINT = Number.MAX_SAFE_INTEGER
@@ -10,8 +11,6 @@ export const MAX_PAYLOAD_BYTES = 65_536
 /** An empty transaction takes 164 bytes of a body, so 4 MiB (the largest Genesis.maxBlockBytes) hold 25,575. */
 export const MAX_TRANSACTIONS_PER_BLOCK = 32_768
 export const MAX_BODY_BYTES = 4_194_304
-export const MAX_VALIDATORS = 4_096
-export const MAX_GENESIS_ACCOUNTS = 65_536
 export const MAX_CHAIN_ID_BYTES = 252
 /** Headers in one answer of the `headers` method. */
 export const MAX_HEADERS = 2_048
@@ -56,5 +55,5 @@ export const defaultChainBounds: ChainBounds = {
 
 /** Votes remembered of one validator, highest targets first. */
 export const MAX_VOTES_PER_VALIDATOR = 64
-/** Hashes in a locator, made or read. */
+/** Hashes in a locator: dense near the tip, then exponentially sparse, so 64 reach beyond any chain's length. */
 export const MAX_LOCATOR = 64

@@ -10,12 +10,12 @@ import {
   UintNumberType,
   type ValueOf,
 } from '@chainsafe/ssz'
+import { MAX_GENESIS_ACCOUNTS, MAX_VALIDATORS } from '../../api/genesis-limits.ts'
 import {
   MAX_BLOCK_BYTES,
   MAX_BODY_BYTES,
   MAX_CERTIFICATE_BYTES,
   MAX_CHAIN_ID_BYTES,
-  MAX_GENESIS_ACCOUNTS,
   MAX_HEADER_BYTES,
   MAX_HEADERS,
   MAX_HEADERS_BYTES,
@@ -23,7 +23,6 @@ import {
   MAX_PAYLOAD_BYTES,
   MAX_TRANSACTION_BYTES,
   MAX_TRANSACTIONS_PER_BLOCK,
-  MAX_VALIDATORS,
   VOTE_BYTES,
 } from './bounds.ts'
 import { fromHex, toHex } from './hex.ts'

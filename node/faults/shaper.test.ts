@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { blocks, type Link } from '../../api/link.ts'
+import { dropsEverything, type Link } from '../../api/link.ts'
 import type { Rng } from '../../foundation/random.ts'
 import { freeLine, MAX_HELD_BYTES, RESUME_HELD_BYTES, RETRANSMISSION_TIMEOUT_MS, Shaper, wireBytes } from './shaper.ts'
 
@@ -60,7 +60,7 @@ describe('shaper', () => {
         const left: number[] = []
         const drain = () => {
           for (let p = shaper.take(now); p; p = shaper.take(now)) {
-            expect(blocks(shaper.link)).toBe(false)
+            expect(dropsEverything(shaper.link)).toBe(false)
             left.push(p.index)
             held -= p.byteLength
           }

@@ -2,7 +2,7 @@
 // link lets them. It reads no clock and draws no randomness: `now` (milliseconds of any monotonic clock) and `rng` are
 // arguments. A byte stream cannot lose bytes, so a lost packet is what TCP makes of it: a wait for its retransmission.
 // Likewise a packet that overtakes others waits at the receiver until they have arrived.
-import { blocks, isOpen, type Link, openLink, type StreamProperty, sameLink } from '../../api/link.ts'
+import { dropsEverything, isOpen, type Link, openLink, type StreamProperty, sameLink } from '../../api/link.ts'
 import type { Rng } from '../../foundation/random.ts'
 
 /** Queued bytes of one direction from which on the caller must stop reading or accepting. Nothing is ever discarded. */
@@ -123,7 +123,7 @@ export class Shaper<T extends { readonly byteLength: number }> {
     const dropped = this.#blocks
     this.#link = link
     this.#isOpen = isOpen(link)
-    this.#blocks = blocks(link)
+    this.#blocks = dropsEverything(link)
     let next = this.#first
     for (; next < this.#next && !dropped && this.#queue[next]!.sentAt <= now; next++) this.#travel(this.#queue[next]!)
     this.#next = next

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Rng } from '../../foundation/random.ts'
 import { compareDistance, KademliaTable } from '../peers/kademlia-table.ts'
-import { type BlockGossip, blockGossip, type GossipEffect, maxTries, type Relay, step } from './block-gossip.ts'
+import { type BlockGossip, blockGossip, type GossipEffect, maxTries, type Relay, stepGossip } from './block-gossip.ts'
 
 const range = (count: number) => Array.from({ length: count }, (_, index) => `p${index}`)
 const seeded = (seed: number): Rng => {
@@ -17,7 +17,7 @@ const seeded = (seed: number): Rng => {
 function run(peers: readonly string[], relay: Relay, answer: (peer: string) => boolean, rng = seeded(1)) {
   const state: BlockGossip = blockGossip(peers, relay)
   const asked: string[] = []
-  const queue: GossipEffect[] = step(state, { kind: 'start' }, rng)
+  const queue: GossipEffect[] = stepGossip(state, { kind: 'start' }, rng)
   let end: Extract<GossipEffect, { kind: 'finished' }> | undefined
   while (queue.length > 0) {
     const [effect] = queue.splice(Math.floor(rng() * queue.length), 1)
@@ -27,7 +27,7 @@ function run(peers: readonly string[], relay: Relay, answer: (peer: string) => b
     }
     const { peer } = effect as { peer: string }
     asked.push(peer)
-    queue.push(...step(state, { kind: 'answered', peer, isNew: answer(peer) }, rng))
+    queue.push(...stepGossip(state, { kind: 'answered', peer, isNew: answer(peer) }, rng))
   }
   return { asked, end: end! }
 }
@@ -74,10 +74,10 @@ describe('BlockGossip', () => {
 
   test('answers of strangers, second answers and answers after the end change nothing', () => {
     const state = blockGossip(['p0'], relay)
-    step(state, { kind: 'start' }, seeded(1))
-    expect(step(state, { kind: 'answered', peer: 'stranger', isNew: true }, seeded(1))).toEqual([])
-    expect(step(state, { kind: 'answered', peer: 'p0', isNew: true }, seeded(1))).toHaveLength(1)
-    expect(step(state, { kind: 'answered', peer: 'p0', isNew: true }, seeded(1))).toEqual([])
+    stepGossip(state, { kind: 'start' }, seeded(1))
+    expect(stepGossip(state, { kind: 'answered', peer: 'stranger', isNew: true }, seeded(1))).toEqual([])
+    expect(stepGossip(state, { kind: 'answered', peer: 'p0', isNew: true }, seeded(1))).toHaveLength(1)
+    expect(stepGossip(state, { kind: 'answered', peer: 'p0', isNew: true }, seeded(1))).toEqual([])
     expect(state.relayed).toBe(1)
   })
 

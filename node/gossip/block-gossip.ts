@@ -56,7 +56,7 @@ export function blockGossip(peers: readonly PeerId[], relay: Relay): BlockGossip
 }
 
 /** Answers of peers that were not asked change nothing. */
-export function step(state: BlockGossip, event: GossipEvent, rng: Rng): GossipEffect[] {
+export function stepGossip(state: BlockGossip, event: GossipEvent, rng: Rng): GossipEffect[] {
   if (state.finished) return []
   if (event.kind !== 'start') {
     const group = state.groups.find(({ asking }) => asking === event.peer)

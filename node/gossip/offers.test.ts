@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { MAX_COMING, MAX_HOLDERS, MAX_SETTLED, Offers } from './offers.ts'
+import { MAX_COMING, MAX_OFFERING_PEERS, MAX_SETTLED, Offers } from './offers.ts'
 
 test('an item is fetched from one peer, then from the next, and never again', () => {
   const offers = new Offers()
@@ -59,7 +59,7 @@ test('its memory is bounded', () => {
   expect(offers.offered('a', many).fetch).toHaveLength(MAX_COMING)
   expect(offers.offered('b', many.slice(-1))).toEqual({ isNew: false, fetch: [] })
   for (let index = 0; index < 20; index++) offers.offered(`p${index}`, ['i0'])
-  expect(offers.settle(['i0'], 0)).toHaveLength(MAX_HOLDERS)
+  expect(offers.settle(['i0'], 0)).toHaveLength(MAX_OFFERING_PEERS)
   offers.settle(
     Array.from({ length: MAX_SETTLED }, (_, index) => `s${index}`),
     0,

@@ -7,7 +7,7 @@ export const MAX_SETTLED = 65_536
 /** Items in progress. Further offers are answered as known; those items arrive in another way. */
 export const MAX_COMING = 32_768
 /** Peers remembered to have an item. */
-export const MAX_HOLDERS = 8
+export const MAX_OFFERING_PEERS = 8
 
 interface PendingItem {
   /** The peers that offered it. */
@@ -37,7 +37,7 @@ export class Offers {
       if (coming === undefined) {
         this.#coming.set(item, { holders: [peer], asked: 1 })
         fetch.push(item)
-      } else if (coming.holders.length < MAX_HOLDERS && !coming.holders.includes(peer)) coming.holders.push(peer)
+      } else if (coming.holders.length < MAX_OFFERING_PEERS && !coming.holders.includes(peer)) coming.holders.push(peer)
     }
     return { isNew, fetch }
   }

@@ -4,7 +4,7 @@ import type { RunningServer } from '../../foundation/http-listener.ts'
 import { ChainClock } from '../clock.ts'
 import { LinkRows } from '../faults/link-rows.ts'
 import { ownProcess } from '../lifecycle/own-process.ts'
-import { isLoopback, startAdminServer } from './admin.ts'
+import { isLoopbackAddress, startAdminServer } from './admin.ts'
 import { AdminRefused } from './errors.ts'
 
 const token = 'correct horse battery staple'
@@ -205,6 +205,6 @@ describe('the administration server', () => {
     ['localhost', false],
     ['127.0.0.1.example', false],
   ])('loopback %s: %s', (host, expected) => {
-    expect(isLoopback(host)).toBe(expected)
+    expect(isLoopbackAddress(host)).toBe(expected)
   })
 })

@@ -32,7 +32,7 @@ export interface AdminOptions {
 
 /** Starts listening. @throws AdminRefused for a host off loopback without a token; else the system's error */
 export async function startAdminServer(options: AdminOptions): Promise<RunningServer> {
-  if (options.token === undefined && !isLoopback(options.host)) {
+  if (options.token === undefined && !isLoopbackAddress(options.host)) {
     throw new AdminRefused(
       `listen.host: the administration port would be open on ${options.host} to everybody; set adminToken or listen on 127.0.0.1`,
     )
@@ -45,7 +45,7 @@ loopback.addSubnet('127.0.0.0', 8, 'ipv4')
 loopback.addAddress('::1', 'ipv6')
 
 /** Only addresses count: what a name resolves to may change. */
-export function isLoopback(host: string): boolean {
+export function isLoopbackAddress(host: string): boolean {
   const version = isIP(host)
   return version !== 0 && loopback.check(host, version === 6 ? 'ipv6' : 'ipv4')
 }

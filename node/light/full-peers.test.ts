@@ -9,7 +9,7 @@ import { hashNetwork, nextBlock, signTransaction } from '../chain/testing.ts'
 import { type Method, RequestFailed } from '../port/stack.ts'
 import { Store } from '../store/store.ts'
 import { RequestLimits, type ServedMethod } from '../sync/limits.ts'
-import { encodeBodyFrame, LIGHT, PROTOCOL_VERSION, type Status } from '../sync/messages.ts'
+import { encodeBodyFrame, LIGHT, type Status, SYNC_PROTOCOL_VERSION } from '../sync/messages.ts'
 import {
   decodeAccountProof,
   decodeInclusion,
@@ -62,7 +62,7 @@ beforeEach(() => {
 })
 
 const status = (capabilities: string[]): Status => ({
-  protocolVersion: PROTOCOL_VERSION,
+  protocolVersion: SYNC_PROTOCOL_VERSION,
   genesisHash: chain.genesisHash,
   chainId: 'test',
   head: chain.head,

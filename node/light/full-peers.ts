@@ -21,7 +21,7 @@ import { decodeAccountProof, decodeInclusion, encodeProofRequest } from '../sync
 import { isLight } from '../syncer/contacts.ts'
 
 /** Peers asked for one item before the request fails. */
-export const MAX_ASKED = 8
+export const MAX_ASKED_FULL_PEERS = 8
 /** A proof is one small frame; a body may take some of them. */
 const TIMEOUT_MS = 3_000
 
@@ -176,6 +176,6 @@ export class FullPeers {
       ]
     })
     known.sort((a, b) => a.behind - b.behind || a.base - b.base || a.latencyMs - b.latencyMs)
-    return known.slice(0, MAX_ASKED).map(({ id }) => id)
+    return known.slice(0, MAX_ASKED_FULL_PEERS).map(({ id }) => id)
   }
 }

@@ -2,7 +2,7 @@
 import type { NodeEvent, NodeEventKind } from '../../api/observation.ts'
 
 /** Events kept for readers that come back. At ten a second this is about seven minutes. */
-export const MAX_EVENTS = 4_096
+export const MAX_KEPT_EVENTS = 4_096
 
 export interface NumberedEvent {
   /** Counts from 1 since the process started. */
@@ -22,7 +22,7 @@ export class Events {
 
   /** `now` gives milliseconds since the epoch. */
   constructor(options: { readonly max?: number; readonly now?: () => number } = {}) {
-    this.#max = options.max ?? MAX_EVENTS
+    this.#max = options.max ?? MAX_KEPT_EVENTS
     this.#now = options.now ?? Date.now
   }
 

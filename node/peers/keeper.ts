@@ -8,7 +8,7 @@ import { AddressBook, type AddressSource, type BookOptions } from './address-boo
 import { type PeerRecord, stableSample } from './exchange.ts'
 import { networkGroup } from './host.ts'
 import { PartitionSearch } from './partition-search.ts'
-import { type Limits, type PeerPlan, type PolicyState, plan } from './policy.ts'
+import { type Limits, type PeerPlan, type PolicyState, planPeers } from './policy.ts'
 import { RelayTable } from './relay-table.ts'
 import { PeerScores, type PeerStanding } from './score.ts'
 import { chooseAnchors } from './usefulness.ts'
@@ -156,7 +156,7 @@ export class PeerKeeper {
   plan(connected: readonly PeerInfo[], now: number, isCutOff = false): PeerPlan {
     this.#updateBook(connected, now)
     const state = this.#state(connected, now)
-    const usual = this.#record(plan(state, this.#limits, now, this.#rng), now)
+    const usual = this.#record(planPeers(state, this.#limits, now, this.#rng), now)
     this.#savedAnchors = []
     // Without outbound slots a node keeps to its static topology.
     if (this.#defences.partitionSearch === false || this.#limits.outbound === 0) return usual

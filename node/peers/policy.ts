@@ -75,13 +75,13 @@ export interface PeerPlan {
 }
 
 /** Takes no slot: a static peer or a scout. */
-type Pinned = (peer: PeerId) => boolean
+type TakesNoSlot = (peer: PeerId) => boolean
 
 /**
  * What to do now (`now` in milliseconds since the epoch). Never dials a blocked, connected or dialled peer, or one in its
  * back-off.
  */
-export function plan(state: PolicyState, limits: Limits, now: number, rng: Rng): PeerPlan {
+export function planPeers(state: PolicyState, limits: Limits, now: number, rng: Rng): PeerPlan {
   const ids = new Set(state.entries.filter(entry => entry.source === 'static').map(entry => entry.id))
   const pinned = (id: PeerId) => ids.has(id) || state.scouts.has(id)
   const disconnect = drops(state, pinned, limits, now)
@@ -90,7 +90,7 @@ export function plan(state: PolicyState, limits: Limits, now: number, rng: Rng):
   return { connect: dials(state, staying, pinned, limits, now, rng), disconnect }
 }
 
-function drops(state: PolicyState, pinned: Pinned, limits: Limits, now: number): Drop[] {
+function drops(state: PolicyState, pinned: TakesNoSlot, limits: Limits, now: number): Drop[] {
   const out: Drop[] = []
   let left = state.connected.filter(peer => {
     const reason = state.blocked(peer.id)
@@ -136,7 +136,7 @@ function toTrim({ defences, deliveries }: PolicyState, settled: readonly PeerInf
 function dials(
   state: PolicyState,
   connected: readonly PeerInfo[],
-  pinned: Pinned,
+  pinned: TakesNoSlot,
   limits: Limits,
   now: number,
   rng: Rng,

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { type ConnectionDirection, gone, isOverdue, opened, type Symmetry } from './symmetry.ts'
+import { type ConnectionDirection, gone, isSymmetryOverdue, opened, type Symmetry } from './symmetry.ts'
 
 const deadlineMs = 5_000
 type Opening = readonly [ConnectionDirection, at: number]
@@ -47,8 +47,8 @@ test('one direction alone is overdue at the deadline, two never are', () => {
       const state = after(openings)
       const asymmetric = new Set(openings.map(([direction]) => direction)).size === 1
       const begun = openings[0]?.[1] ?? 0
-      expect(isOverdue(state, begun + deadlineMs - 1, deadlineMs)).toBe(false)
-      expect(isOverdue(state, begun + deadlineMs, deadlineMs)).toBe(asymmetric)
+      expect(isSymmetryOverdue(state, begun + deadlineMs - 1, deadlineMs)).toBe(false)
+      expect(isSymmetryOverdue(state, begun + deadlineMs, deadlineMs)).toBe(asymmetric)
     }),
   )
 })

@@ -20,6 +20,6 @@ export function opened(before: Symmetry, direction: ConnectionDirection, now: nu
 }
 
 /** True when the second direction has been missing for `deadlineMs`: the peer's connections are to be closed. */
-export function isOverdue({ kind, since }: Symmetry, now: number, deadlineMs: number): boolean {
+export function isSymmetryOverdue({ kind, since }: Symmetry, now: number, deadlineMs: number): boolean {
   return (kind === 'IncomingOnly' || kind === 'OutgoingOnly') && now - since >= deadlineMs
 }

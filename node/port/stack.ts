@@ -85,7 +85,7 @@ export interface StackEvents {
 }
 
 /** Read access to the node's chain and pool, for stacks that announce objects by hash and serve them on request. */
-export interface Holdings {
+export interface StackView {
   hasBlock(hash: Hash): boolean
   /** Undefined for blocks that were finalized long ago: they are on disk only. */
   header(hash: Hash): SignedHeader | undefined
@@ -142,7 +142,7 @@ export interface Stack {
   readonly traversal?: Traversal | undefined
   /** Addresses that other nodes can dial, known after `start`. */
   addresses(): readonly string[]
-  start(events: StackEvents, holdings: Holdings): Promise<void>
+  start(events: StackEvents, stackView: StackView): Promise<void>
   stop(): Promise<void>
   /** Dials the peer. Resolves when the connection is secure and the peer has proved its identity; rejects with RequestFailed. */
   connect(peer: PeerAddress, options: RequestOptions): Promise<void>

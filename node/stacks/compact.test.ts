@@ -12,7 +12,7 @@ const block = encodeBlock(blockOn([GENESIS_HASH], 1, all))
 
 let nextIndex = 30_001
 async function nodeWith(kind: 'gossipsub' | 'websocket', pool: readonly SignedTransaction[]): Promise<TestNode> {
-  const node = await startNode({ index: nextIndex++, kind, holdings: { pooled: () => pool } })
+  const node = await startNode({ index: nextIndex++, kind, stackView: { pooled: () => pool } })
   onTestFinished(() => node.stack.stop())
   return node
 }

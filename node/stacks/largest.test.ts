@@ -1,7 +1,9 @@
 // Every stack carries the largest objects that a Testnet allows.
+
 import { createHash, randomBytes } from 'node:crypto'
 import { afterEach, describe, expect, test } from 'vitest'
 import { TRANSACTION_OVERHEAD_BYTES } from '../../api/check/chain.ts'
+import { MAX_VALIDATORS } from '../../api/genesis-limits.ts'
 import { genesisSchema } from '../../api/node-config.ts'
 import { stacks } from '../../api/stacks.ts'
 import {
@@ -12,7 +14,6 @@ import {
   encodeTransaction,
   MAX_PARENTS,
   MAX_PAYLOAD_BYTES,
-  MAX_VALIDATORS,
   type SignedTransaction,
   VOTE_BYTES,
 } from '../chain/index.ts'
@@ -61,8 +62,8 @@ describe.each(stacks)('the stack %s carries', kind => {
   /** Two connected nodes, the first of them with a chain and a pool. */
   async function pair(chain = new TestChain()): Promise<[TestNode, TestNode]> {
     const all = await Promise.all(
-      [chain.holdings, new TestChain().holdings].map(holdings =>
-        startNode({ index: nextIndex++, kind, maxBlockBytes, holdings }),
+      [chain.stackView, new TestChain().stackView].map(stackView =>
+        startNode({ index: nextIndex++, kind, maxBlockBytes, stackView }),
       ),
     )
     nodes.push(...all)

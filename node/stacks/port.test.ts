@@ -261,7 +261,7 @@ describe.each(stacks)('the stack %s', kind => {
     'a %s spreads from node to node, reaches each once, and only if it is accepted',
     async topic => {
       const chains = Array.from({ length: 4 }, () => new TestChain())
-      const line = await Promise.all(chains.map(({ holdings }) => start({ holdings })))
+      const line = await Promise.all(chains.map(({ stackView }) => start({ stackView })))
       const [first, second, , last] = line as [TestNode, TestNode, TestNode, TestNode]
       for (const [index, node] of line.slice(1).entries()) {
         await node.stack.connect(line[index]!.address, dial)

@@ -1,4 +1,4 @@
-// A chain of unchecked blocks, as the holdings of a node in tests.
+// A chain of unchecked blocks, as a stack sees it in tests.
 import { hash as digest } from 'node:crypto'
 import {
   type Block,
@@ -15,7 +15,7 @@ import {
   toHex,
   transactionId,
 } from '../chain/index.ts'
-import type { Holdings, ValidationResult } from '../port/stack.ts'
+import type { StackView, ValidationResult } from '../port/stack.ts'
 import { GENESIS_HASH } from './testing.ts'
 
 const domain = fromHex(GENESIS_HASH)
@@ -68,7 +68,7 @@ export class TestChain {
   /** The highest block; of several the first that arrived. */
   #tip: Hash = GENESIS_HASH
 
-  readonly holdings: Holdings = {
+  readonly stackView: StackView = {
     hasBlock: hash => this.hasBlock(hash),
     header: hash => this.#blocks.get(hash)?.header,
     isSigned: async ({ signature }) => signature[0] === SIGNED,

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import type { StackName } from '../../api/stacks.ts'
 import { pause } from '../../foundation/pause.ts'
-import type { Holdings, PeerAddress, PeerInfo, Stack, StackEvents, Topic, ValidationResult } from '../port/stack.ts'
+import type { PeerAddress, PeerInfo, Stack, StackEvents, StackView, Topic, ValidationResult } from '../port/stack.ts'
 import { type AnyStackOptions, createStack } from './create.ts'
 
 export const GENESIS_HASH = createHash('sha256').update('stack tests').digest('hex')
@@ -20,7 +20,7 @@ export interface NodeOptions {
   readonly limits?: Partial<Config['network']['limits']>
   readonly maxBlockBytes?: number
   readonly stack?: Partial<Omit<AnyStackOptions, 'config'>>
-  readonly holdings?: Partial<Holdings>
+  readonly stackView?: Partial<StackView>
 }
 
 const parameters = {
@@ -33,8 +33,8 @@ const parameters = {
   kademlia: { stack: 'kademlia', kademlia: { bucketSize: 20, relayFactor: 5, relaySaturation: 0.8 } },
 } as const
 
-/** The holdings of a node with an empty chain and pool. */
-export const noHoldings: Holdings = {
+/** The view of a node with an empty chain and pool. */
+export const emptyView: StackView = {
   hasBlock: () => false,
   header: () => undefined,
   isSigned: async () => true,
@@ -157,7 +157,7 @@ export async function startNode(options: NodeOptions): Promise<TestNode> {
     async *onRequest() {},
     onDiscovered: () => undefined,
   }
-  await stack.start(node.events, { ...noHoldings, ...options.holdings })
+  await stack.start(node.events, { ...emptyView, ...options.stackView })
   return node
 }
 

@@ -36,7 +36,7 @@ export type Slot =
   | 'address-book'
 
 /** Equivocations kept; a hostile producer can make any number. */
-export const MAX_EVIDENCE = 1_024
+export const MAX_STORED_EVIDENCE = 1_024
 
 /** Written and removed to see whether the directory takes files. */
 const PROBE_FILE = 'writable'
@@ -228,14 +228,15 @@ export class Store {
     }
   }
 
-  /** Keeps proof of an equivocation under a name of its own; beyond MAX_EVIDENCE nothing is added. */
+  /** Keeps proof of an equivocation under a name of its own; beyond MAX_STORED_EVIDENCE nothing is added. */
   async putEvidence(name: string, value: Uint8Array): Promise<void> {
-    if ((await this.evidence()).length < MAX_EVIDENCE) await this.#write([{ type: 'put', key: `e:${name}`, value }])
+    if ((await this.evidence()).length < MAX_STORED_EVIDENCE)
+      await this.#write([{ type: 'put', key: `e:${name}`, value }])
   }
 
   /** Everything kept by putEvidence, in the order of the names. */
   async evidence(): Promise<Uint8Array[]> {
-    const values = await this.#guard(() => this.#db.values({ gte: 'e:', lt: 'e:~', limit: MAX_EVIDENCE }).all())
+    const values = await this.#guard(() => this.#db.values({ gte: 'e:', lt: 'e:~', limit: MAX_STORED_EVIDENCE }).all())
     return values.map(value => view(value)!)
   }
 

@@ -1,7 +1,5 @@
 // The limits and times of synchronisation. Wire limits are part of the protocol; the others are this node's choice.
 
-/** Hashes in a locator: dense near the tip, then exponentially sparse, so 64 reach beyond any chain's length. */
-export const MAX_LOCATOR = 64
 export const MAX_HEADERS_PER_ANSWER = 512
 /** Headers travel in frames of this many, so no frame comes near a stack's frame limit. */
 export const HEADERS_PER_FRAME = 64

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { blockHash, Chain } from '../chain/index.ts'
 import { hashNetwork, makeBlock } from '../chain/testing.ts'
 import type { SyncEffect, SyncEvent } from './events.ts'
-import { createState, step } from './scheduler.ts'
+import { createState, stepSync } from './scheduler.ts'
 
 const network = hashNetwork(1, 0)
 const chain = new Chain(network.genesis)
@@ -22,7 +22,7 @@ test('an invalid block is punished at peers that served or claimed it, not at th
   const work = chain.head.work + BigInt(difficulty)
   let effects: SyncEffect[] = []
   const feed = (event: SyncEvent, now: number) => {
-    effects = step(state, event, now)
+    effects = stepSync(state, event, now)
     return effects
   }
   const only = <K extends SyncEffect['kind']>(kind: K) =>

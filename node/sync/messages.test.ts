@@ -1,7 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { MAX_LOCATOR } from '../chain/bounds.ts'
 import { DecodeError } from '../chain/ssz.ts'
-import { MAX_BODIES_PER_REQUEST, MAX_HEADERS_PER_ANSWER, MAX_LOCATOR, MAX_POOL_REQUEST } from './bounds.ts'
+import { MAX_BODIES_PER_REQUEST, MAX_HEADERS_PER_ANSWER, MAX_POOL_REQUEST } from './bounds.ts'
 import * as messages from './messages.ts'
 import { judgeStatus } from './status.ts'
 

@@ -8,13 +8,14 @@ import {
   type Type,
   UintNumberType,
 } from '@chainsafe/ssz'
+import { MAX_LOCATOR } from '../chain/bounds.ts'
 import { fromHex, toHex } from '../chain/hex.ts'
 import { DecodeError } from '../chain/ssz.ts'
 import type { Checkpoint, Hash } from '../chain/types.ts'
-import { MAX_BODIES_PER_REQUEST, MAX_HEADERS_PER_ANSWER, MAX_LOCATOR, MAX_POOL_REQUEST } from './bounds.ts'
+import { MAX_BODIES_PER_REQUEST, MAX_HEADERS_PER_ANSWER, MAX_POOL_REQUEST } from './bounds.ts'
 
 /** Raised by every change of a message or rule that older nodes would misread. */
-export const PROTOCOL_VERSION = 1
+export const SYNC_PROTOCOL_VERSION = 1
 export const MAX_NAME_BYTES = 63
 export const MAX_CAPABILITIES = 16
 export const MAX_CAPABILITY_BYTES = 32

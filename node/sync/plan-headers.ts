@@ -1,13 +1,8 @@
 // Decides which peers to ask for headers now.
+
+import { MAX_LOCATOR } from '../chain/bounds.ts'
 import type { Millis } from '../chain/types.ts'
-import {
-  HEDGE_MS,
-  MAX_HEADER_REQUESTS,
-  MAX_HEADERS_PER_ANSWER,
-  MAX_LOCATOR,
-  MAX_PENDING_HEADERS,
-  MIN_HEDGE_MS,
-} from './bounds.ts'
+import { HEDGE_MS, MAX_HEADER_REQUESTS, MAX_HEADERS_PER_ANSWER, MAX_PENDING_HEADERS, MIN_HEDGE_MS } from './bounds.ts'
 import type { SyncEffect } from './events.ts'
 import { type HeaderEntry, tips, treeLocator } from './header-tree.ts'
 import { preferPeer, type SyncPeer } from './peer-table.ts'

@@ -36,7 +36,7 @@ export class ReputationBudget {
 
   /** Whether the peer has recently fetched twice as many bodies as the chain has, which synchronisation does not need. */
   isGreedy(peer: PeerId, now: Millis): boolean {
-    return this.#fetched(peer, now) > 2 * this.#sources.height()
+    return this.#isTooMany(this.#fetched(peer, now))
   }
 
   /**
@@ -63,7 +63,7 @@ export class ReputationBudget {
     if (method !== 'bodies') return
     const count = this.#fetched(peer, now) + 1
     const onThisConnection = (this.#bodies.get(peer)?.onThisConnection ?? 0) + 1
-    const isFlooding = this.isFlooding(peer) || Math.min(count, onThisConnection) > 2 * this.#sources.height()
+    const isFlooding = this.isFlooding(peer) || this.#isTooMany(Math.min(count, onThisConnection))
     this.#bodies.delete(peer)
     this.#bodies.set(peer, { count, at: now, onThisConnection, isFlooding })
     dropOldest(this.#bodies, MAX_SCORED_PEERS)
@@ -73,6 +73,10 @@ export class ReputationBudget {
   #fetched(peer: PeerId, now: Millis): number {
     const bodies = this.#bodies.get(peer)
     return bodies === undefined ? 0 : bodies.count * 0.5 ** ((now - bodies.at) / HALF_LIFE_MS)
+  }
+
+  #isTooMany(bodies: number): boolean {
+    return bodies > 2 * this.#sources.height()
   }
 
   #shares(peer: PeerId, now: Millis): boolean {

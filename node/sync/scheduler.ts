@@ -26,7 +26,7 @@ import { closeRequest, isBetter, type OpenRequest, punish, type SyncState } from
 export { createState, type SyncState } from './state.ts'
 
 /** Takes one event and returns what to do now, in order. Changes `state`. `now` must not run backwards. */
-export function step(state: SyncState, event: SyncEvent, now: Millis): SyncEffect[] {
+export function stepSync(state: SyncState, event: SyncEvent, now: Millis): SyncEffect[] {
   const effects = take(state, event, now)
   if (state.isHeld) return effects
   effects.push(...drainQueue(state))

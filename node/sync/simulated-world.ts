@@ -11,7 +11,7 @@ import {
 } from './bounds.ts'
 import type { ChainView, SyncEffect, SyncEvent } from './events.ts'
 import type { HeaderLink } from './header-tree.ts'
-import { createState, type SyncState, step, usage } from './scheduler.ts'
+import { createState, type SyncState, stepSync, usage } from './scheduler.ts'
 
 export interface ScriptedBlock extends HeaderLink {
   readonly work: bigint
@@ -308,7 +308,7 @@ export class SimulatedWorld {
   }
 
   #feed(event: SyncEvent): void {
-    const effects = step(this.state, event, this.now)
+    const effects = stepSync(this.state, event, this.now)
     this.#assertBounds()
     for (const effect of effects) this.#run(effect)
   }

@@ -1,12 +1,12 @@
 // The status handshake: which side begins, its time limit, and the end of peers without one.
 import { expect, test } from 'vitest'
 import type { PeerInfo } from '../port/stack.ts'
-import { PROTOCOL_VERSION, type Status } from '../sync/messages.ts'
+import { type Status, SYNC_PROTOCOL_VERSION } from '../sync/messages.ts'
 import { Contacts } from './contacts.ts'
 
 const hash = 'ab'.repeat(32)
 const status: Status = {
-  protocolVersion: PROTOCOL_VERSION,
+  protocolVersion: SYNC_PROTOCOL_VERSION,
   genesisHash: hash,
   chainId: 'test',
   head: { hash, height: 1, work: 1n },

@@ -34,7 +34,7 @@ export async function runRequest(parts: RequestParts, effect: RequestEffect, sig
     if (effect.kind === 'request-bodies') return await askBodies(parts, effect, signal)
     return await askFinality(parts, effect, signal)
   } catch (error) {
-    return { kind: 'failed', request: effect.request, reason: reasonOf(error) }
+    return { kind: 'failed', request: effect.request, reason: requestFailureOf(error) }
   }
 }
 
@@ -47,7 +47,7 @@ export async function exchangeStatus(stack: RequestParts['stack'], peer: PeerId,
   return status
 }
 
-export function reasonOf(error: unknown): 'silence' | 'refused' | 'malformed' {
+export function requestFailureOf(error: unknown): 'silence' | 'refused' | 'malformed' {
   if (error instanceof DecodeError) return 'malformed'
   if (!(error instanceof RequestFailed)) return 'silence'
   if (error.code === 'refused') return 'refused'

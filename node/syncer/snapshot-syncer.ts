@@ -6,7 +6,7 @@ import type { Status } from '../sync/messages.ts'
 import { type AssembledSnapshot, SnapshotAssembly, type SnapshotPart } from '../sync/snapshot/assembly.ts'
 import { encodeSnapshotRequest } from '../sync/snapshot/messages.ts'
 import { type SnapshotEffect, type SnapshotEvent, SnapshotScheduler } from '../sync/snapshot/scheduler.ts'
-import { reasonOf } from './requests.ts'
+import { requestFailureOf } from './requests.ts'
 import type { SyncerEvents, SyncerParts } from './syncer.ts'
 
 const TICK_MS = 250
@@ -97,7 +97,7 @@ export class SnapshotSyncer {
   /** Rejects only when the store fails. */
   async #fetch(peer: PeerId, part: SnapshotPart, assembly: SnapshotAssembly): Promise<SnapshotEvent> {
     const { events, store } = this.#parts
-    const answer = await this.#ask(peer, part).catch(reasonOf)
+    const answer = await this.#ask(peer, part).catch(requestFailureOf)
     if (typeof answer === 'string') {
       events.onRequest('snapshot', answer)
       return { kind: answer === 'malformed' ? 'refuted' : 'unserved', peer }

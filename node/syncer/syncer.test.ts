@@ -14,7 +14,7 @@ import type { NodeContext } from '../node-context.ts'
 import { createMetrics } from '../observe/metrics.ts'
 import type { Stack, StackEvents } from '../port/stack.ts'
 import { createStack } from '../stacks/create.ts'
-import { collect, noHoldings, testConfig, until } from '../stacks/testing.ts'
+import { collect, emptyView, testConfig, until } from '../stacks/testing.ts'
 import { Store } from '../store/store.ts'
 import {
   encodeBodiesRequest,
@@ -117,7 +117,7 @@ async function start(
       onMesh: () => undefined,
       onMisbehaviour: (_, offence) => offences!.push(offence),
     },
-    noHoldings,
+    emptyView,
   )
   syncer.start()
   closers.push(async () => {

@@ -11,16 +11,16 @@ import {
 } from '../port/stack.ts'
 import type { ChainView, SyncEffect, SyncEvent } from '../sync/events.ts'
 import { RequestLimits } from '../sync/limits.ts'
-import { baseCapability, baseHeightOf, LIGHT, PROTOCOL_VERSION, type Status } from '../sync/messages.ts'
+import { baseCapability, baseHeightOf, LIGHT, type Status, SYNC_PROTOCOL_VERSION } from '../sync/messages.ts'
 import type { SyncOffence } from '../sync/offences.ts'
 import type { ReputationBudget } from '../sync/reputation-budget.ts'
-import { checkedHeight, createState, step, targetHeight, usage } from '../sync/scheduler.ts'
+import { checkedHeight, createState, stepSync, targetHeight, usage } from '../sync/scheduler.ts'
 import { type ServeReaders, serve } from '../sync/serve.ts'
 import type { StatusVerdict } from '../sync/status.ts'
 import type { ImportOutcome } from '../validation/importer.ts'
 import { Contacts, isLight } from './contacts.ts'
 import { checkHeaders } from './headers.ts'
-import { exchangeStatus, reasonOf, runRequest } from './requests.ts'
+import { exchangeStatus, requestFailureOf, runRequest } from './requests.ts'
 
 /** For time-outs only; everything urgent has an event of its own. */
 const TICK_MS = 100
@@ -114,7 +114,7 @@ export class Syncer {
       },
       onWrong: parts.events.onWrongPeer,
       onFailed: (peer, error) => {
-        const reason = reasonOf(error)
+        const reason = requestFailureOf(error)
         parts.events.onRequest('status', reason)
         if (reason === 'malformed') parts.events.onMisbehaviour(peer, 'sync-malformed-answer')
       },
@@ -245,7 +245,7 @@ export class Syncer {
     const { hash, height, work } = chain.head
     const base = this.#parts.base?.()
     return {
-      protocolVersion: PROTOCOL_VERSION,
+      protocolVersion: SYNC_PROTOCOL_VERSION,
       genesisHash: chain.genesisHash,
       chainId: chain.genesis.chainId,
       head: { hash, height, work },
@@ -284,7 +284,7 @@ export class Syncer {
     this.#stepping = true
     try {
       for (let next = this.#events.shift(); next; next = this.#events.shift())
-        for (const effect of step(this.#state, next, this.#parts.now())) this.#run(effect)
+        for (const effect of stepSync(this.#state, next, this.#parts.now())) this.#run(effect)
     } finally {
       this.#stepping = false
     }

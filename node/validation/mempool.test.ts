@@ -3,7 +3,7 @@ import { Chain, decodeBody, encodeBody, encodeTransaction, type SignedTransactio
 import { Pool } from '../chain/pool.ts'
 import { ed25519Key, ed25519Network, signTransaction } from '../chain/testing.ts'
 import { MAX_TRANSACTION_MESSAGE_BYTES } from '../port/stack.ts'
-import { Mempool, messagesOf } from './mempool.ts'
+import { Mempool, splitIntoMessages } from './mempool.ts'
 import { Verifier } from './verifier.ts'
 
 const network = await ed25519Network(1, 2)
@@ -56,7 +56,7 @@ test('no message exceeds the limit of peers, whatever the size of the transactio
   const { pay } = setUp()
   for (const bytes of [0, 200, 1_024, 20_000, 65_536]) {
     const all = Array.from({ length: 300 }, (_, nonce) => pay(nonce, bytes))
-    const messages = [...messagesOf(all)]
+    const messages = [...splitIntoMessages(all)]
     expect(messages.flat()).toEqual(all)
     for (const message of messages) {
       expect(encodeBody(message).length).toBeLessThanOrEqual(MAX_TRANSACTION_MESSAGE_BYTES)

@@ -205,7 +205,7 @@ export class Mempool {
   }
 
   #publishAll(transactions: readonly SignedTransaction[]): void {
-    for (const batch of messagesOf(transactions))
+    for (const batch of splitIntoMessages(transactions))
       void this.#publish('transaction', encodeBody(batch)).catch(() => undefined)
   }
 }
@@ -214,7 +214,9 @@ const outcomeOf = (result: AddResult): TransactionOutcome =>
   result.kind === 'refused' ? result.code : result.kind === 'added' ? 'accepted' : 'known'
 
 /** The transactions in messages within the limits; peers would punish a longer or larger one. */
-export function* messagesOf(transactions: readonly SignedTransaction[]): Generator<readonly SignedTransaction[]> {
+export function* splitIntoMessages(
+  transactions: readonly SignedTransaction[],
+): Generator<readonly SignedTransaction[]> {
   let batch: SignedTransaction[] = []
   let bytes = 0
   for (const transaction of transactions) {

@@ -15,12 +15,12 @@ export interface PackedJobs {
   readonly lengths: readonly number[]
 }
 
-function pack(jobs: readonly SignatureJob[]): PackedJobs {
+function packJobs(jobs: readonly SignatureJob[]): PackedJobs {
   const parts = jobs.flatMap(({ publicKey, message, signature }) => [publicKey, message, signature])
   return { bytes: new Uint8Array(Buffer.concat(parts)), lengths: parts.map(part => part.length) }
 }
 
-export function unpack({ bytes, lengths }: PackedJobs): SignatureJob[] {
+export function unpackJobs({ bytes, lengths }: PackedJobs): SignatureJob[] {
   let [index, end] = [0, 0]
   const next = (): Uint8Array => {
     const start = end
@@ -49,7 +49,7 @@ export class SignatureThread {
     clearTimeout(this.#idle)
     this.#worker ??= this.#start()
     this.#worker.ref()
-    this.#worker.postMessage(pack(jobs))
+    this.#worker.postMessage(packJobs(jobs))
     return new Promise(resolve => this.#answers.push(resolve))
   }
 

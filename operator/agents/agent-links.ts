@@ -1,7 +1,7 @@
 // Applies link rows by kernel rules, through the net agents. For an agent each row is a separate experiment, so that rows
 // of different faults are independent, and a row that was ended is refused from then on.
 import { createHash } from 'node:crypto'
-import { blocks, type LinkRow } from '../../api/link.ts'
+import { dropsEverything, type LinkRow } from '../../api/link.ts'
 import type { FaultStatus, LinkCounters } from '../../api/observation.ts'
 import type { Report } from '../../chaos/agent/protocol.ts'
 import type { FaultStore } from '../../chaos/runner/target.ts'
@@ -53,8 +53,8 @@ export function faultStatus(id: string, { rows }: Pick<Report, 'rows'>): FaultSt
       ({ peer, met, lost }): LinkCounters => ({
         peer,
         direction,
-        heldBytes: blocks(link) ? met.bytes : 0,
-        delayedBytes: blocks(link) ? 0 : met.bytes,
+        heldBytes: dropsEverything(link) ? met.bytes : 0,
+        delayedBytes: dropsEverything(link) ? 0 : met.bytes,
         leakedBytes: 0,
         ...(link.drop || !link.loss ? {} : { lostPackets: lost.packets }),
       }),

@@ -78,10 +78,10 @@ describe('chooses the injector', () => {
     {
       name: 'the nodes, with a reason that many share given once',
       injector: 'auto',
-      needed: needs(cut, ...'abcdefg'),
+      needed: needs(cut, ...'abcdefgh'),
       found: [],
       fidelity: 'userspace',
-      says: ['a, b, c, d, e and 2 more: no net agent'],
+      says: ['a, b, c, d, e, f and 2 more: no net agent'],
     },
   ] as const)('$name', ({ injector, needed, found, fidelity, says }) => {
     expect(chooseInjector(injector, needed, found)).toEqual({ fidelity, reasons: says })

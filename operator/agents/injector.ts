@@ -4,7 +4,7 @@ import type { LinkRow } from '../../api/link.ts'
 import type { TestnetFacts } from '../../api/run.ts'
 import { missingFor, type Primitive } from '../../chaos/agent/preflight.ts'
 import { actsOnLinks, compile, rowsOf, whyOnlyKernel } from '../../chaos/matrix.ts'
-import { listed } from '../testnet/convergence.ts'
+import { listed } from '../../foundation/listed.ts'
 
 export interface AgentStatus {
   readonly node: string

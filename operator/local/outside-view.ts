@@ -1,7 +1,7 @@
 // Collects the values of the metrics in api/metrics/testnet.ts for a testnet of this machine. Pure.
 import type { RunOutcome } from '../outside-metrics.ts'
 import { experimentPhaseOf } from '../run-phase.ts'
-import { conditions, type Observation } from '../testnet/convergence.ts'
+import { localConditions, type Observation } from '../testnet/convergence.ts'
 import { followers, forkedHeadGroups } from '../testnet/head-groups.ts'
 import type { SeenExperiment, SeenTestnet } from '../testnet/outside-view.ts'
 import type { ExperimentClaim } from './experiment-claim.ts'
@@ -23,7 +23,7 @@ export function seenTestnet(
     nodes: joined,
     desired: joined.length,
     ready: joined.filter(({ state }) => state === 'ready').length,
-    conditions: conditions(now, chain).map(({ name, holds }) => ({ type: name, holds })),
+    conditions: localConditions(now, chain).map(({ name, holds }) => ({ type: name, holds })),
     heads: forkedHeadGroups(answered),
     heights: followers(answered).map(({ head, finalized }) => ({ head: head.height, finalized: finalized.height })),
   }

@@ -4,7 +4,7 @@ import { type JoinTime, joinTimeSchema } from '../../api/join-time.ts'
 import { LocalError } from './errors.ts'
 import { readJson, recordFile, writeFileWhole } from './state-folder.ts'
 
-export const MAX_NODES = 10_000
+export const MAX_RECORDED_NODES = 10_000
 
 const process = z.object({
   pid: z.int().positive(),
@@ -90,7 +90,7 @@ const record = z.object({
   /** Why clients of other projects have no network namespaces. */
   whyNoNamespaces: z.string().optional(),
   supervisor: process.nullable(),
-  nodes: z.array(node).max(MAX_NODES),
+  nodes: z.array(node).max(MAX_RECORDED_NODES),
 })
 export type TestnetRecord = z.infer<typeof record>
 

@@ -21,7 +21,7 @@ export const removalOptions = { recursive: true, force: true, maxRetries: 3, ret
 export const MAX_STATE_FILE_BYTES = 64 * 1024 * 1024
 
 /** The state root: TRELLIS_HOME, else XDG_STATE_HOME/trellis, else ~/.local/state/trellis. */
-export function stateRoot(env: NodeJS.ProcessEnv): string {
+export function rootOfStateFolders(env: NodeJS.ProcessEnv): string {
   if (env.TRELLIS_HOME) return resolve(env.TRELLIS_HOME)
   if (env.XDG_STATE_HOME) return join(resolve(env.XDG_STATE_HOME), 'trellis')
   return join(homedir(), '.local', 'state', 'trellis')

@@ -2,7 +2,7 @@
 
 import type { ProcessAct } from '../../chaos/runner/target.ts'
 import { pluralIs } from '../../chaos/verdict/wording.ts'
-import { listed } from '../testnet/convergence.ts'
+import { listed } from '../../foundation/listed.ts'
 import { downAdvice, needsWipe } from './advice.ts'
 import { LocalError } from './errors.ts'
 import { tailLog } from './log-file.ts'

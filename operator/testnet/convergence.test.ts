@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { TestnetCondition } from '../../api/conditions.ts'
 import type { NodeStatus } from '../../api/observation.ts'
-import { conditions, type Observation } from './convergence.ts'
+import { localConditions, type Observation } from './convergence.ts'
 import { forkedHeadGroups } from './head-groups.ts'
 
 /** A chain as a text, one letter a block from genesis on: `abc` has its head `abc` at height 2. */
@@ -114,7 +114,7 @@ test.each<{ name: string; now: Observation; missing: TestnetCondition[]; says?: 
     says: /no answer from y/,
   },
 ])('$name: missing $missing', ({ now, missing, says = /./ }) => {
-  const list = conditions(now, { blockIntervalMs: 1_000, checkpointInterval: 2 })
+  const list = localConditions(now, { blockIntervalMs: 1_000, checkpointInterval: 2 })
   expect(list.filter(({ holds }) => !holds).map(({ name }) => name)).toEqual(
     missing.length > 0 ? [...missing, 'Ready'] : [],
   )
@@ -143,6 +143,6 @@ test.each([
   [[], ['Provisioned', 'Connected', 'Converged', 'Ready']],
 ])('with the attackers %j, a silent node z turns %j false', (attackers, missing) => {
   const nodes = new Map([...two('abcd', 'abcd').nodes, ['z', null]])
-  const all = conditions({ at: 0, nodes, attackers }, { blockIntervalMs: 1_000, checkpointInterval: null })
+  const all = localConditions({ at: 0, nodes, attackers }, { blockIntervalMs: 1_000, checkpointInterval: null })
   expect(all.filter(({ holds }) => !holds).map(({ name }) => name)).toEqual(missing)
 })

@@ -1,9 +1,11 @@
 // The conditions of a testnet (docs/conditions.md), the same for processes of one machine and for pods. Pure.
+
 import { isHonest } from '../../api/attack.ts'
 import type { TestnetCondition } from '../../api/conditions.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { MAX_LAG_BLOCKS } from '../../chaos/convergence.ts'
 import { plural, pluralIs } from '../../chaos/verdict/wording.ts'
+import { listed } from '../../foundation/listed.ts'
 import { followers, forkedHeadGroups, type HeadStatus } from './head-groups.ts'
 
 /** The part of a node's status that conditions depend on. */
@@ -78,7 +80,7 @@ const max = (a: number, b: number): number => Math.max(a, b)
 const min = (a: number, b: number): number => Math.min(a, b)
 
 /** All conditions of a testnet on this machine, from one round of requests. `remark` is added when all nodes are ready. */
-export function conditions(now: Observation, chain: ChainTerms, remark = ''): NamedConditionState[] {
+export function localConditions(now: Observation, chain: ChainTerms, remark = ''): NamedConditionState[] {
   const latest = [...now.nodes.values()].flatMap(status => status ?? [])
   const silent = [...now.nodes].filter(([, status]) => status === null).map(([name]) => name)
   const answers = {
@@ -251,9 +253,3 @@ export function greatestOf<T>(list: readonly T[], of: (item: T) => number): numb
 }
 
 const MAX_SHOWN = 5
-
-/** At most five names and how many more. */
-export function listed(names: readonly string[]): string {
-  const rest = names.length - MAX_SHOWN
-  return rest > 0 ? `${names.slice(0, MAX_SHOWN).join(', ')} and ${rest} more` : names.join(', ')
-}

@@ -90,13 +90,13 @@ function drawFaults(testnet: DrawnCase['testnet'], size: CaseSize, chance: Chanc
 
 /** Such a run is inconclusive however healthy the network is, and `trellis plan` warns of it. */
 function hasIdleFault({ testnet, experiment }: DrawnCase): boolean {
-  const facts = testnetFacts(expand(documentOf(testnet, testnetKind)), () => '', 0)
-  const faults = compile(resolveExperiment(documentOf(experiment, experimentKind)), facts.nodes)
+  const facts = testnetFacts(expand(parseDraft(testnet, testnetKind)), () => '', 0)
+  const faults = compile(resolveExperiment(parseDraft(experiment, experimentKind)), facts.nodes)
   return faults.some(fault => idleWarnings(fault, faults, facts).length > 0)
 }
 
 /** As the command would read it from a file. @throws InputError */
-export const documentOf = <T>(draft: object, kind: Kind<T>): T =>
+export const parseDraft = <T>(draft: object, kind: Kind<T>): T =>
   parseDocuments(JSON.stringify(draft), 'the drawn case', [kind])[0]!.value
 
 /** The same nodes with an attacker, which needs discovery and rules out NAT and faults on links. */

@@ -9,7 +9,7 @@ import type { Result } from '../../api/verdict.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import type { Simulator } from '../../operator/local/simulator.ts'
 import { chainLostIn, sometimes, splitAtEndOf, violationIn } from './checks.ts'
-import { documentOf, drawCase } from './draw.ts'
+import { drawCase, parseDraft } from './draw.ts'
 
 export interface SeedOutcome {
   readonly seed: number
@@ -36,8 +36,8 @@ export async function runSeed(simulator: Simulator, out: string, seed: number): 
     const drawn = drawCase(seed)
     for (const [name, draft] of Object.entries(drawn))
       writeFileSync(fileOf(out, seed, `${name}.yaml`), stringify(draft))
-    const testnet = documentOf(drawn.testnet, testnetKind)
-    const experiment = documentOf(drawn.experiment, experimentKind)
+    const testnet = parseDraft(drawn.testnet, testnetKind)
+    const experiment = parseDraft(drawn.experiment, experimentKind)
     const record = await simulator.run({ testnet, experiment, seed: `${seed}`, processes: 1, logFile })
     const log = readFileSync(logFile, 'utf8')
       .split('\n')

@@ -1,5 +1,5 @@
 // The network of the gossip model: who is connected to whom, and how long a message takes. Nodes are numbered from 0.
-import { blocks, type Link, openLink } from '../../api/link.ts'
+import { dropsEverything, type Link, openLink } from '../../api/link.ts'
 import { type Testnet, topologyOf } from '../../api/testnet.ts'
 import { type Rng, shuffled } from '../../foundation/random.ts'
 import { MAX_RETRANSMISSIONS, normalDeviate, retransmissionMs, wireBytes } from '../../node/faults/shaper.ts'
@@ -68,7 +68,7 @@ function discovered(nodes: readonly NodeSpec[], rng: Rng): number[][] {
 
 /** As in a simulated run, on a connection that was idle. */
 function travelOn(link: Link, back: Link, bytes: number, rng: Rng): () => number {
-  if (blocks(link) || blocks(back)) return () => Number.POSITIVE_INFINITY
+  if (dropsEverything(link) || dropsEverything(back)) return () => Number.POSITIVE_INFINITY
   const { delayMs = 0, jitterMs = 0, loss = 0, rate = Number.POSITIVE_INFINITY } = link
   const slowStart = new SlowStart(2 * WIRE_MS + delayMs + (back.delayMs ?? 0))
   slowStart.send(bytes, 0)

@@ -4,7 +4,7 @@ import { testnetSelector } from '../../operator/kubernetes/build/names.ts'
 import { type ApiResource, type KubeObject, resources } from '../../operator/kubernetes/runtime/resource.ts'
 import { nodeOf } from '../../operator/kubernetes/testnet/controller.ts'
 import { ANSWER_WITHIN_MS, pollTimes } from '../../operator/kubernetes/testnet/poller.ts'
-import { conditions } from '../../operator/testnet/convergence.ts'
+import { localConditions } from '../../operator/testnet/convergence.ts'
 import { create, get, list, remove } from '../cluster/cluster-api.ts'
 import { objectsOf } from '../cluster/leftovers.ts'
 import { boot, miners, type RunningTestnet, TestNamespace, testnetKind } from '../cluster/testnets.ts'
@@ -91,7 +91,7 @@ async function untilConverged(testnet: RunningTestnet): Promise<void> {
     [node, await testnet.nodeStatus(node, ANSWER_WITHIN_MS).catch(() => null)] as const
   await until('the bare pods converge', { withinMs: WITHIN_MS, everyMs: pollTimes.firstMs }, async () => {
     const nodes = new Map(await Promise.all(names.map(ask)))
-    return conditions({ at: Date.now(), nodes }, chain).some(({ name, holds }) => name === 'Converged' && holds)
+    return localConditions({ at: Date.now(), nodes }, chain).some(({ name, holds }) => name === 'Converged' && holds)
   })
 }
 

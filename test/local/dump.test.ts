@@ -20,7 +20,7 @@ import { nodeProgram } from '../../operator/local/program.ts'
 import { provision } from '../../operator/local/provision.ts'
 import { writeRecord } from '../../operator/local/record.ts'
 import { controlFile, nodeConfigFile, nodeLogFile } from '../../operator/local/state-folder.ts'
-import { observe } from '../../tui/source/node-status.ts'
+import { observeNodes } from '../../tui/source/node-status.ts'
 import { until } from '../cluster/until.ts'
 import { type CommandLine, commandLine } from './command-line.ts'
 
@@ -68,7 +68,7 @@ beforeAll(async () => {
     closeSync(log)
   }
   const started = { ...record, nodes: record.nodes.map(node => ({ ...node, state: 'ready' as const })) }
-  const answers = async (): Promise<number> => [...(await observe(started)).nodes.values()].filter(Boolean).length
+  const answers = async (): Promise<number> => [...(await observeNodes(started)).nodes.values()].filter(Boolean).length
   const describe = () => tailLog(nodeLogFile(folder, 'miner-0'), 3).join('\n')
   await until('two nodes answer', { withinMs: 40_000, everyMs: 200, describe }, async () => (await answers()) >= 2)
 })

@@ -1,6 +1,6 @@
 // Two runners of one experiment at the same time: the newer one continues, and the older one notices before it acts.
 import { afterEach, beforeEach, describe, expect, inject, test } from 'vitest'
-import { checkpointOf, type RunCheckpoint } from '../../chaos/runner/checkpoint.ts'
+import { type RunCheckpoint, runCheckpointOf } from '../../chaos/runner/checkpoint.ts'
 import { healthyRun } from '../../chaos/verdict/fixture.ts'
 import { checkpointObject } from '../../operator/kubernetes/chaos/names.ts'
 import type { StoredExperiment } from '../../operator/kubernetes/chaos/stored-experiment.ts'
@@ -24,7 +24,7 @@ function runner(holder: string, { uid = 'u-cut', proxied = false } = {}): RunSto
   const owner: StoredExperiment = { metadata: { name: 'cut', namespace: space.namespace, uid }, spec: {} }
   return new RunStorage(api, new Writer(api, alwaysLeader, RUNNER_FIELD_MANAGER), owner, holder)
 }
-const noted = (note: string): RunCheckpoint => ({ ...checkpointOf(healthyRun()), notes: [note] })
+const noted = (note: string): RunCheckpoint => ({ ...runCheckpointOf(healthyRun()), notes: [note] })
 const name = () => ({ namespace: space.namespace, name: checkpointObject('cut') })
 
 describe.skipIf(tier.missing !== undefined)('a runner', () => {

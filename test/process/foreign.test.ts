@@ -2,7 +2,7 @@
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { decodeBlock } from '../../node/chain/index.ts'
 import { ForeignClient } from '../../node/stacks/gossipsub/testing.ts'
-import { decodeStatus, encodeStatus, PROTOCOL_VERSION, type Status } from '../../node/sync/messages.ts'
+import { decodeStatus, encodeStatus, type Status, SYNC_PROTOCOL_VERSION } from '../../node/sync/messages.ts'
 import { Network, until } from '../support/network.ts'
 
 const testnet = `
@@ -30,7 +30,7 @@ async function join() {
   const { genesis, head, justified, finalized } = await network.status('miner-0')
   const address = `/ip4/${config.listen.host}/tcp/${config.listen.p2p}/p2p/${peer.peerId}`
   const status: Status = {
-    protocolVersion: PROTOCOL_VERSION,
+    protocolVersion: SYNC_PROTOCOL_VERSION,
     genesisHash: genesis,
     chainId: 'foreign',
     head: { hash: head.hash, height: head.height, work: BigInt(head.work) },

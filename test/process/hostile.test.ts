@@ -16,7 +16,7 @@ import {
 import { hashKey, signTransaction } from '../../node/chain/testing.ts'
 import type { Topic } from '../../node/port/stack.ts'
 import { topicLimits } from '../../node/stacks/limits.ts'
-import { decodeStatus, encodeFinalityRequest, PROTOCOL_VERSION } from '../../node/sync/messages.ts'
+import { decodeStatus, encodeFinalityRequest, SYNC_PROTOCOL_VERSION } from '../../node/sync/messages.ts'
 import { scrape } from '../support/metrics.ts'
 import { agree, describeStatuses, Network, until } from '../support/network.ts'
 import { Stranger, type StrangerOptions } from '../support/stranger.ts'
@@ -245,7 +245,7 @@ describe('handshake', () => {
     ],
     [
       'of another protocol version',
-      honest => ({ ...honest, protocolVersion: PROTOCOL_VERSION + 1 }),
+      honest => ({ ...honest, protocolVersion: SYNC_PROTOCOL_VERSION + 1 }),
       /protocol version 2, ours is 1/,
     ],
   ]
@@ -257,7 +257,7 @@ describe('handshake', () => {
     expect({ genesisHash, chainId, protocolVersion }).toEqual({
       genesisHash: (await network.status(victim)).genesis,
       chainId: 'hostile',
-      protocolVersion: PROTOCOL_VERSION,
+      protocolVersion: SYNC_PROTOCOL_VERSION,
     })
     await until('the end of the connection', 5_000, () => !peer.connected, 20)
     expect(await network.log(victim)).toMatch(reason)

@@ -2,7 +2,7 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { NodeConfig } from '../../api/node-config.ts'
-import { encodeBodiesRequest, encodeStatus, PROTOCOL_VERSION } from '../../node/sync/messages.ts'
+import { encodeBodiesRequest, encodeStatus, SYNC_PROTOCOL_VERSION } from '../../node/sync/messages.ts'
 import { decodeAccountProof, decodeProofRequest, encodeAccountProof } from '../../node/sync/proofs.ts'
 import { canarySigner } from '../../operator/testnet/canary.ts'
 import { scrape } from '../support/metrics.ts'
@@ -134,7 +134,7 @@ it('serves no bodies, drops a full peer that sends false proofs, and still answe
         // It keeps up with the head, so that it is asked like the others.
         const { genesis, head, justified, finalized } = await network.status('phone-2')
         const claim = {
-          protocolVersion: PROTOCOL_VERSION,
+          protocolVersion: SYNC_PROTOCOL_VERSION,
           genesisHash: genesis,
           chainId: config.genesis.chainId,
           head: { hash: head.hash, height: head.height, work: BigInt(head.work) },

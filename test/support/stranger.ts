@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto'
 import { setImmediate } from 'node:timers/promises'
 import type { Method, Stack, Topic } from '../../node/port/stack.ts'
 import { createStack } from '../../node/stacks/create.ts'
-import { noHoldings } from '../../node/stacks/testing.ts'
-import { encodeStatus, PROTOCOL_VERSION, type Status } from '../../node/sync/messages.ts'
+import { emptyView } from '../../node/stacks/testing.ts'
+import { encodeStatus, type Status, SYNC_PROTOCOL_VERSION } from '../../node/sync/messages.ts'
 import { type Network, until } from './network.ts'
 
 export interface StrangerOptions {
@@ -55,7 +55,7 @@ export class Stranger {
       genesisHash: options.genesisHash ?? genesis,
     })
     const honest: Status = {
-      protocolVersion: PROTOCOL_VERSION,
+      protocolVersion: SYNC_PROTOCOL_VERSION,
       genesisHash: genesis,
       chainId: config.genesis.chainId,
       head: { hash: head.hash, height: head.height, work: BigInt(head.work) },
@@ -82,7 +82,7 @@ export class Stranger {
         onMesh: () => undefined,
         onMisbehaviour: () => undefined,
       },
-      noHoldings,
+      emptyView,
     )
     return stranger
   }

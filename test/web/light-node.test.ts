@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { dialFromBrowser } from '../../node/browsers/dial.ts'
 import { genesisBlock } from '../../node/chain/index.ts'
-import { decodeStatus, encodeStatus, LIGHT, PROTOCOL_VERSION } from '../../node/sync/messages.ts'
+import { decodeStatus, encodeStatus, LIGHT, SYNC_PROTOCOL_VERSION } from '../../node/sync/messages.ts'
 import type { NodeRow } from '../../tui/model/node-rows.ts'
 import { servePage } from '../../tui/open/server.ts'
 import type { PageTransport } from '../../tui/open/transport.ts'
@@ -58,7 +58,7 @@ describe.each([
     const genesisHash = genesisBlock(await genesis()).record.hash
     const start = { hash: genesisHash, height: 0 }
     const claim = encodeStatus({
-      protocolVersion: PROTOCOL_VERSION,
+      protocolVersion: SYNC_PROTOCOL_VERSION,
       genesisHash,
       chainId,
       head: { hash: 'f'.repeat(64), height: 1e6, work: 10n ** 18n },

@@ -1,5 +1,5 @@
 import type { Command, Option } from 'commander'
-import { examples, pathOf } from '../../tui/examples.ts'
+import { commandPathOf, examples } from '../../tui/examples.ts'
 import { exitCodeTexts } from '../../tui/exit-codes.ts'
 import { build } from '../../tui/program.ts'
 import { PROGRAM, type Terminal } from '../../tui/terminal.ts'
@@ -24,7 +24,7 @@ export function commandPage(): string {
   const program = build(noTerminal, () => {})
   const commands = [...visible(program)]
   const rows = commands.map(command => {
-    const path = pathOf(command)
+    const path = commandPathOf(command)
     return `| [\`${path}\`](#trellis-${path.replaceAll(' ', '-')}) | ${cell(command.summary() || command.description())} |`
   })
   return `# The command
@@ -61,7 +61,7 @@ function* visible(command: Command): Generator<Command> {
 }
 
 function section(command: Command): string {
-  const path = pathOf(command)
+  const path = commandPathOf(command)
   const options = command.createHelp().visibleOptions(command)
   const lines = examples[path] ?? []
   return `

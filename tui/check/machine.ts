@@ -5,7 +5,7 @@ import { dirname } from 'node:path'
 import { planAddresses } from '../../operator/local/addresses.ts'
 import { nodeProgram } from '../../operator/local/program.ts'
 import { usedHosts } from '../../operator/local/provision.ts'
-import { stateRoot } from '../../operator/local/state-folder.ts'
+import { rootOfStateFolders } from '../../operator/local/state-folder.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
 
 const GIB = 1024 ** 3
@@ -36,7 +36,7 @@ export interface MachineFacts {
 }
 
 export async function machineFacts(env: NodeJS.ProcessEnv): Promise<MachineFacts> {
-  const folder = stateRoot(env)
+  const folder = rootOfStateFolders(env)
   const existing = nearest(folder)
   const names = Array.from({ length: ADDRESSES }, (_, index) => `node-${index}`)
   return {

@@ -6,7 +6,7 @@ import { UsageError } from '../exit-codes.ts'
 import { momentOf, type RunEntry, type RunMoment, runEntryKinds, timelineOf } from '../model/run-timeline.ts'
 import { ChoiceOption, encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
-import { type Column, table } from '../views/table.ts'
+import { type Column, formatTable } from '../views/table.ts'
 import { readOutput, readRun } from './chaos-reports.ts'
 
 interface ReplayOptions {
@@ -55,10 +55,10 @@ function replay(file: string, { from, to, node, event, log, output }: ReplayOpti
   }
   const layout = { wide: false, columns: terminal.columns }
   if (events.length > 0) {
-    terminal.out(table(events, eventColumns, layout))
+    terminal.out(formatTable(events, eventColumns, layout))
     terminal.out('')
   }
-  terminal.out(table(nodes, nodeColumns, layout))
+  terminal.out(formatTable(nodes, nodeColumns, layout))
 }
 
 /** @throws UsageError when the file has no log lines */

@@ -15,7 +15,7 @@ import type { RunResult } from '../../chaos/runner/run.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { resultWords } from '../../chaos/verdict/wording.ts'
 import type { Simulator } from '../../operator/local/simulator.ts'
-import { stateRoot } from '../../operator/local/state-folder.ts'
+import { rootOfStateFolders } from '../../operator/local/state-folder.ts'
 import { findTestnet } from '../../operator/local/testnets.ts'
 import { assertNoNamespace, readExperiment, readTestnet, refuse } from '../documents.ts'
 import { exitCode, type SetExit, UsageError } from '../exit-codes.ts'
@@ -171,7 +171,7 @@ function replays(runs: readonly ComparedRun[], command: string): string[] {
 function testnetOf(on: string | undefined, { spec }: ChaosExperiment, file: string, env: NodeJS.ProcessEnv): Testnet {
   if (on !== undefined && isFile(on)) return readTestnet(on, undefined)
   const name = on ?? spec.testnet
-  const local = findTestnet(stateRoot(env), name)?.record?.testnet as Testnet | undefined
+  const local = findTestnet(rootOfStateFolders(env), name)?.record?.testnet as Testnet | undefined
   if (local) return local
   for (const folder of [dirname(file), join(dirname(file), '..')]) {
     const found = globSync('*.{yaml,yml}', { cwd: folder })

@@ -6,7 +6,7 @@ import { LEASE_MS } from '../../chaos/runner/fault.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { abortExperiment, claimed, type ExperimentClaim } from '../../operator/local/experiment-claim.ts'
 import { readProgress } from '../../operator/local/experiment-progress.ts'
-import { stateRoot } from '../../operator/local/state-folder.ts'
+import { rootOfStateFolders } from '../../operator/local/state-folder.ts'
 import { chooseTestnet, type LocalTestnet, listTestnets } from '../../operator/local/testnets.ts'
 import { type SetExit, UsageError } from '../exit-codes.ts'
 import { type ExperimentRow, inOrder, localRow } from '../model/experiment-rows.ts'
@@ -146,7 +146,7 @@ async function rowsOf(
   signal: AbortSignal,
 ): Promise<ExperimentRow[]> {
   if (!cluster)
-    return running(stateRoot(terminal.env)).map(({ name, folder, claim }) =>
+    return running(rootOfStateFolders(terminal.env)).map(({ name, folder, claim }) =>
       localRow(name, claim, readProgress(folder), Date.now()),
     )
   const { experimentRows } = await import('../source/cluster/chaos-experiments.ts')
@@ -161,7 +161,7 @@ const running = (root: string): (LocalTestnet & { readonly claim: ExperimentClai
   })
 
 async function abortHere(name: string | undefined, terminal: Terminal): Promise<void> {
-  const root = stateRoot(terminal.env)
+  const root = rootOfStateFolders(terminal.env)
   const [byExperiment] = running(root).filter(({ claim }) => claim.experiment === name)
   const isTestnet = listTestnets(root).some(testnet => testnet.name === name)
   const { name: testnet, folder } = (!isTestnet && byExperiment) || chooseTestnet(root, name)

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
-import { stateRoot } from '../../operator/local/state-folder.ts'
+import { rootOfStateFolders } from '../../operator/local/state-folder.ts'
 import { chooseTestnet } from '../../operator/local/testnets.ts'
 import { Archive } from '../dump/archive.ts'
 import { dumpLocal } from '../dump/local.ts'
@@ -84,7 +84,7 @@ async function find(
   signal: AbortSignal,
 ): Promise<DumpSource> {
   if (!cluster) {
-    const testnet = chooseTestnet(stateRoot(terminal.env), name)
+    const testnet = chooseTestnet(rootOfStateFolders(terminal.env), name)
     return {
       name: testnet.name,
       place: 'this machine',

@@ -9,7 +9,7 @@ import { readTestnet } from '../documents.ts'
 import { UsageError } from '../exit-codes.ts'
 import { ChoiceOption, encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
-import { type Column, table } from '../views/table.ts'
+import { type Column, formatTable } from '../views/table.ts'
 import { numberFrom } from './numbers.ts'
 
 /** With 100,000 nodes their delays take 160 MB. */
@@ -74,7 +74,7 @@ function estimate(file: string, options: ModelOptions, width: number): string {
     modelGossip({ ...testnet, spec: { ...spec, network: { ...spec.network, stack } } }, given),
   )
   if (output === 'json' || output === 'yaml') return encode(rows, output).trimEnd()
-  return `${table(rows, columns, { wide: false, columns: width })}\n\nCopies and offers are those that a node receives for each block.`
+  return `${formatTable(rows, columns, { wide: false, columns: width })}\n\nCopies and offers are those that a node receives for each block.`
 }
 
 /** @throws UsageError when the testnet cannot have the wanted size */

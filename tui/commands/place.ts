@@ -1,6 +1,6 @@
 // Where a command works: on this machine, or in the cluster that its options (or the name `kubectl trellis`) choose.
 import type { Command } from 'commander'
-import { stateRoot } from '../../operator/local/state-folder.ts'
+import { rootOfStateFolders } from '../../operator/local/state-folder.ts'
 import { UsageError } from '../exit-codes.ts'
 import type { Cluster } from '../source/cluster/connect.ts'
 import { localSource } from '../source/local.ts'
@@ -50,7 +50,7 @@ export async function withSource<T>(
   } else {
     if (options.allNamespaces)
       throw new UsageError('--all-namespaces works only in a cluster', 'add --context, or leave it out')
-    source = localSource(stateRoot(terminal.env))
+    source = localSource(rootOfStateFolders(terminal.env))
   }
   try {
     return await use(source)

@@ -6,12 +6,12 @@ import type { Resource } from '../../api/kinds.ts'
 import type { ParsedDocument } from '../../api/parse.ts'
 import { planAddresses } from '../../operator/local/addresses.ts'
 import { usedHosts } from '../../operator/local/provision.ts'
-import { stateRoot, testnetFolder } from '../../operator/local/state-folder.ts'
+import { rootOfStateFolders, testnetFolder } from '../../operator/local/state-folder.ts'
 import { expand } from '../../operator/testnet/expand.ts'
 import { assertNoNamespace, readDocuments, readExperiment, readTestnetFile } from '../documents.ts'
 import { exitCode, type SetExit, UsageError } from '../exit-codes.ts'
 import { experimentSiteOf, planRuns } from '../experiment-plan.ts'
-import { plan, type TestnetPreview } from '../model/plan.ts'
+import { previewTestnet, type TestnetPreview } from '../model/plan.ts'
 import { encode, type Format, outputOption } from '../output.ts'
 import type { Cluster } from '../source/cluster/connect.ts'
 import type { Terminal } from '../terminal.ts'
@@ -94,11 +94,11 @@ async function planHere(
   const { testnet } = readTestnetFile(file, otherName, documents)
   assertNoNamespace(testnet)
   const expanded = expand(testnet)
-  const root = stateRoot(terminal.env)
+  const root = rootOfStateFolders(terminal.env)
   const { name } = testnet.metadata
   const names = expanded.nodes.map(node => node.name)
   const addresses = await planAddresses(names, testnetFolder(root, name), usedHosts(root, name))
-  return { plan: plan(expanded, addresses), notes: [] }
+  return { plan: previewTestnet(expanded, addresses), notes: [] }
 }
 
 async function planInCluster(
@@ -115,7 +115,7 @@ async function planInCluster(
     const cluster = chosen.withNamespaceOf(written)
     const { objects, notes } = await planAhead(cluster, written, terminal.env, new AbortController().signal)
     const expanded = expand(testnet)
-    return { plan: { ...plan(expanded, podAddresses(expanded, cluster.namespace)), objects }, notes }
+    return { plan: { ...previewTestnet(expanded, podAddresses(expanded, cluster.namespace)), objects }, notes }
   } finally {
     chosen.close()
   }

@@ -6,7 +6,7 @@ import { downAdvice, upAdvice } from '../../operator/local/advice.ts'
 import { superviseDetached } from '../../operator/local/detach.ts'
 import { type ProvisionedTestnet, provision } from '../../operator/local/provision.ts'
 import { cannotRun, type TestnetRecord } from '../../operator/local/record.ts'
-import { discardUnused, stateRoot, targetsFile } from '../../operator/local/state-folder.ts'
+import { discardUnused, rootOfStateFolders, targetsFile } from '../../operator/local/state-folder.ts'
 import { stopTestnet } from '../../operator/local/stop-testnet.ts'
 import { supervise } from '../../operator/local/supervise.ts'
 import { findTestnet } from '../../operator/local/testnets.ts'
@@ -21,7 +21,7 @@ import { startLine } from '../model/start-line.ts'
 import { programsOf } from '../programs.ts'
 import { stderrProgress } from '../progress.ts'
 import { readyTimeoutMs } from '../ready-timeout.ts'
-import { observe } from '../source/node-status.ts'
+import { observeNodes } from '../source/node-status.ts'
 import type { Terminal } from '../terminal.ts'
 import { nodeTable } from '../views/nodes.ts'
 import { parseSeconds } from './numbers.ts'
@@ -60,7 +60,7 @@ async function up(file: string, options: UpOptions, terminal: Terminal, setExit:
   const testnet = readTestnet(file, options.name)
   assertNoNamespace(testnet)
   const { name } = testnet.metadata
-  const root = stateRoot(terminal.env)
+  const root = rootOfStateFolders(terminal.env)
   const programs = programsOf(testnet, file, terminal.env)
   const progress = stderrProgress(terminal.live)
   const interrupts = listenForInterrupts(() => progress.line('stopping; press Ctrl-C again to kill the nodes at once'))
@@ -154,7 +154,7 @@ async function runDetached(
 }
 
 async function showReady(record: TestnetRecord, terminal: Terminal, before: () => void): Promise<void> {
-  const observation = await observe(record)
+  const observation = await observeNodes(record)
   before()
   const rows = nodeRows(record.nodes, observation.nodes)
   terminal.out(nodeTable(rows, { wide: false, columns: terminal.columns, paint: terminal.paint }))

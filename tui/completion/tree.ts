@@ -1,6 +1,6 @@
 // The commands with their options and arguments, from which shell completion and the reference page are generated.
 import type { Command, Option } from 'commander'
-import { pathOf } from '../examples.ts'
+import { commandPathOf } from '../examples.ts'
 import { ChoiceOption } from '../output.ts'
 
 /** What an argument or the value of an option is. `node`: a node of the testnet in the previous argument. */
@@ -35,7 +35,7 @@ export interface CommandTree {
 export function treeOf(command: Command): CommandTree {
   const help = command.createHelp()
   return {
-    path: pathOf(command),
+    path: commandPathOf(command),
     name: command.name(),
     summary: command.summary() || command.description(),
     commands: help.visibleCommands(command).map(treeOf),

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { stringify } from 'yaml'
 import { fromSystemError } from '../../operator/local/errors.ts'
-import { MAX_FILE_BYTES, MAX_LOG_BYTES, MAX_NODES, MAX_NOTES, MAX_TOTAL_BYTES } from './limits.ts'
+import { MAX_DUMPED_LOG_BYTES, MAX_DUMPED_NODES, MAX_FILE_BYTES, MAX_NOTES, MAX_TOTAL_BYTES } from './limits.ts'
 import { Redactor } from './redaction.ts'
 
 /** Something that the archive lacks, or holds only in part. */
@@ -53,9 +53,9 @@ export class Archive {
   /** Keeps the end of a log; `whole` is its size in bytes when `text` is already only a part. */
   log(path: string, text: string, whole = Buffer.byteLength(text)): void {
     const bytes = Buffer.from(text)
-    const kept = bytes.length <= MAX_LOG_BYTES ? bytes : bytes.subarray(bytes.length - MAX_LOG_BYTES)
+    const kept = bytes.length <= MAX_DUMPED_LOG_BYTES ? bytes : bytes.subarray(bytes.length - MAX_DUMPED_LOG_BYTES)
     if (kept.length < whole) this.#note(this.cut, path, `the last ${kept.length} of ${whole} bytes are kept`)
-    this.#write(path, this.redactor.text(kept.toString('utf8')), MAX_LOG_BYTES * 2)
+    this.#write(path, this.redactor.text(kept.toString('utf8')), MAX_DUMPED_LOG_BYTES * 2)
   }
 
   lacks(what: string, error: unknown): void {
@@ -69,7 +69,12 @@ export class Archive {
 
   /** Writes `file`, readable by this user alone. @throws LocalError */
   async finish(file: string, facts: Readonly<Record<string, unknown>>): Promise<PackedArchive> {
-    const limits = { fileBytes: MAX_FILE_BYTES, logBytes: MAX_LOG_BYTES, totalBytes: MAX_TOTAL_BYTES, nodes: MAX_NODES }
+    const limits = {
+      fileBytes: MAX_FILE_BYTES,
+      logBytes: MAX_DUMPED_LOG_BYTES,
+      totalBytes: MAX_TOTAL_BYTES,
+      nodes: MAX_DUMPED_NODES,
+    }
     const { missing, cut } = this
     const contents = { ...facts, files: this.#files, missing, cut, limits }
     this.#put('manifest.json', `${JSON.stringify(contents, null, 2)}\n`)

@@ -15,7 +15,7 @@ import type { Archive } from './archive.ts'
 import { chooseNodes } from './choose-nodes.ts'
 import { eventsAbout } from './events.ts'
 import { inParallel } from './in-parallel.ts'
-import { MAX_AT_ONCE, MAX_LOG_BYTES, MAX_NODES, MAX_OBJECTS } from './limits.ts'
+import { MAX_AT_ONCE, MAX_DUMPED_LOG_BYTES, MAX_DUMPED_NODES, MAX_OBJECTS } from './limits.ts'
 import { type Ask, addAnswers } from './node-answers.ts'
 import { secretsIn } from './redaction.ts'
 
@@ -93,7 +93,7 @@ export async function dumpCluster(
 
   const pods = await attempt('nodes', () => listTestnetPods(cluster, testnet, signal))
   const all = (pods ?? []).map(each => ({ ...each, name: each.node, group: each.node.replace(/-\d+$/, '') }))
-  const chosen = chooseNodes(all, MAX_NODES)
+  const chosen = chooseNodes(all, MAX_DUMPED_NODES)
   if (chosen.length < all.length)
     archive.leftOut('nodes', `the logs of ${chosen.length} of ${all.length} are kept; nodes.json lists all`)
   let done = 0
@@ -161,7 +161,7 @@ const logOf = (
   signal: AbortSignal,
 ): Promise<string> => {
   // `limitBytes` would cut off the end of the log, so the number of lines is limited instead.
-  const tailLines = String(Math.floor(MAX_LOG_BYTES / BYTES_A_LINE))
+  const tailLines = String(Math.floor(MAX_DUMPED_LOG_BYTES / BYTES_A_LINE))
   return textFrom(cluster, `${pod}/log`, { container, previous: previous ? 'true' : undefined, tailLines }, signal)
 }
 /** The average length of a line. */

@@ -14,11 +14,11 @@ import {
 import type { LocalTestnet } from '../../operator/local/testnets.ts'
 import { nodeRows } from '../model/node-rows.ts'
 import { summarize } from '../model/testnet-summary.ts'
-import { observe } from '../source/node-status.ts'
+import { observeNodes } from '../source/node-status.ts'
 import type { Archive } from './archive.ts'
 import { chooseNodes } from './choose-nodes.ts'
 import { inParallel } from './in-parallel.ts'
-import { ANSWER_WITHIN_MS, MAX_AT_ONCE, MAX_FILE_BYTES, MAX_LOG_BYTES, MAX_NODES } from './limits.ts'
+import { DUMP_ANSWER_WITHIN_MS, MAX_AT_ONCE, MAX_DUMPED_LOG_BYTES, MAX_DUMPED_NODES, MAX_FILE_BYTES } from './limits.ts'
 import { type Ask, addAnswers, readUntilQuiet } from './node-answers.ts'
 import { secretsIn } from './redaction.ts'
 
@@ -53,7 +53,7 @@ export async function dumpLocal(
   addLog(archive, 'supervisor.log', supervisorLog(folder))
   await addPicture(testnet, record, archive)
 
-  const chosen = chooseNodes(nodes, MAX_NODES)
+  const chosen = chooseNodes(nodes, MAX_DUMPED_NODES)
   if (chosen.length < nodes.length)
     archive.leftOut('nodes', `the files of ${chosen.length} of ${nodes.length} are kept; nodes.json lists all`)
   let done = 0
@@ -69,7 +69,7 @@ export async function dumpLocal(
 }
 
 async function addPicture(testnet: LocalTestnet, record: TestnetRecord | undefined, archive: Archive): Promise<void> {
-  const observation = await observe(record ?? { name: testnet.name, nodes: [] })
+  const observation = await observeNodes(record ?? { name: testnet.name, nodes: [] })
   archive.value('status.json', summarize(testnet, observation, Date.now()))
   archive.value('nodes.json', nodeRows(record?.nodes ?? [], observation.nodes))
 }
@@ -78,7 +78,10 @@ const readerOf =
   ({ address: { host, http } }: NodeRecord): Ask =>
   async path => {
     const limit = new AbortController()
-    const timer = setTimeout(() => limit.abort(new Error(`no answer within ${ANSWER_WITHIN_MS} ms`)), ANSWER_WITHIN_MS)
+    const timer = setTimeout(
+      () => limit.abort(new Error(`no answer within ${DUMP_ANSWER_WITHIN_MS} ms`)),
+      DUMP_ANSWER_WITHIN_MS,
+    )
     try {
       const answer = await fetch(`http://${host}:${http}${path}`, { signal: limit.signal })
       const text = answer.body ? await readUntilQuiet(answer.body, MAX_FILE_BYTES) : ''
@@ -121,7 +124,7 @@ function addLog(archive: Archive, name: string, path: string): void {
   }
   try {
     const { size } = fstatSync(fd)
-    const buffer = Buffer.alloc(Math.min(size, MAX_LOG_BYTES))
+    const buffer = Buffer.alloc(Math.min(size, MAX_DUMPED_LOG_BYTES))
     const read = readSync(fd, buffer, 0, buffer.length, size - buffer.length)
     archive.log(name, buffer.subarray(0, read).toString('utf8'), size)
   } catch (error) {

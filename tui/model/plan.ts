@@ -35,7 +35,7 @@ export interface TestnetPreview {
   readonly objects?: readonly ObjectChange[]
 }
 
-export function plan(
+export function previewTestnet(
   { name, protocol, genesis, nodes, links }: ExpandedTestnet,
   addresses: ReadonlyMap<string, NodeAddress>,
 ): TestnetPreview {

@@ -1,6 +1,7 @@
 // The progress line while a testnet starts. Pure.
+
+import { listed } from '../../foundation/listed.ts'
 import { cannotRun, type NodeState, type TestnetRecord } from '../../operator/local/record.ts'
-import { listed } from '../../operator/testnet/convergence.ts'
 
 const stateTexts: Partial<Record<NodeState, string>> = {
   stopped: 'not started yet',

@@ -10,12 +10,12 @@ import { restartNode } from '../../operator/local/restart-node.ts'
 import { nodeLogFile, supervisorLog } from '../../operator/local/state-folder.ts'
 import { takeDown } from '../../operator/local/take-down.ts'
 import { chooseTestnet, type LocalTestnet, listTestnets } from '../../operator/local/testnets.ts'
-import { conditions } from '../../operator/testnet/convergence.ts'
+import { localConditions } from '../../operator/testnet/convergence.ts'
 import { UsageError } from '../exit-codes.ts'
 import { nodeRows } from '../model/node-rows.ts'
 import { nodeTroubles } from '../model/node-troubles.ts'
 import { summarize, type TestnetReport } from '../model/testnet-summary.ts'
-import { observe } from './node-status.ts'
+import { observeNodes } from './node-status.ts'
 import type { TestnetSource, WithNotes } from './source.ts'
 
 const SUPERVISOR = 'supervisor'
@@ -32,7 +32,7 @@ export function localSource(root: string): TestnetSource {
     nodes: async name => {
       const testnet = chooseTestnet(root, name)
       const nodes = testnet.record?.nodes ?? []
-      const observation = await observe({ name: testnet.name, nodes: testnet.standing === 'running' ? nodes : [] })
+      const observation = await observeNodes({ name: testnet.name, nodes: testnet.standing === 'running' ? nodes : [] })
       const value = nodeRows(nodes, observation.nodes)
       const troubles = testnet.standing === 'running' ? nodeTroubles(testnet.name, value) : []
       return { value, notes: [...deadNote(testnet), ...troubles] }
@@ -89,10 +89,10 @@ async function report(testnet: LocalTestnet): Promise<WithNotes<TestnetReport>> 
   if (record === undefined || testnet.standing !== 'running') {
     return { value: { ...summarize(testnet, undefined, Date.now()), conditions: [] }, notes: deadNote(testnet) }
   }
-  const now = await observe(record)
+  const now = await observeNodes(record)
   const value = {
     ...summarize(testnet, now, Date.now()),
-    conditions: conditions(now, record.chain, joinsText(pendingJoins(record.nodes))),
+    conditions: localConditions(now, record.chain, joinsText(pendingJoins(record.nodes))),
   }
   return { value, notes: nodeTroubles(name, nodeRows(record.nodes, now.nodes)) }
 }

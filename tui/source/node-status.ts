@@ -4,5 +4,5 @@ import type { TestnetRecord } from '../../operator/local/record.ts'
 import type { Observation } from '../../operator/testnet/convergence.ts'
 
 /** A node that cannot keep its data still reports why. */
-export const observe = (testnet: Pick<TestnetRecord, 'name' | 'nodes'>): Promise<Observation> =>
+export const observeNodes = (testnet: Pick<TestnetRecord, 'name' | 'nodes'>): Promise<Observation> =>
   askNodes(testnet, { states: ['ready', 'unable'] })

@@ -2,7 +2,7 @@
 // until it has healed, each side has a line, always in the same order, so that both chains can be watched.
 import { forkDepth, type NodeChain } from '../../chaos/convergence.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
-import { listed } from '../../operator/testnet/convergence.ts'
+import { listed } from '../../foundation/listed.ts'
 import { glyphs, type Paint, type Style } from '../theme.ts'
 
 /** Sides of a partition that are shown. */

@@ -1,7 +1,7 @@
 // The text of `trellis check`: one line per check.
 import type { CheckRow, CheckState } from '../check/row.ts'
 import { glyphs, type Paint, type Style } from '../theme.ts'
-import { table } from './table.ts'
+import { formatTable } from './table.ts'
 
 /** Glyph, style and word of each state. */
 const marks: Readonly<Record<CheckState, readonly [string, Style, string]>> = {
@@ -13,7 +13,7 @@ const marks: Readonly<Record<CheckState, readonly [string, Style, string]>> = {
 /** Checks that failed are repeated in full below the table, as a column would cut their text. */
 export function checkText(rows: readonly CheckRow[], options: { columns: number; paint: Paint }): string {
   const { columns, paint } = options
-  const text = table<CheckRow>(
+  const text = formatTable<CheckRow>(
     rows,
     [
       { title: 'CHECK', cell: row => row.name },

@@ -2,10 +2,11 @@
 import { valuesOf } from '../../api/experiment-matrix.ts'
 import type { ExperimentPlan, PlannedFault, PlannedSide, Warning } from '../../chaos/foresight.ts'
 import { shortNames } from '../../chaos/report/comparison.ts'
-import { listed, percentText, plural, span } from '../../chaos/verdict/wording.ts'
+import { percentText, plural, span } from '../../chaos/verdict/wording.ts'
+import { listed } from '../../foundation/listed.ts'
 import type { PlannedRun } from '../experiment-plan.ts'
 import { type RunWarning, runWarnings } from '../model/run-warnings.ts'
-import { table } from './table.ts'
+import { formatTable } from './table.ts'
 
 /** Nodes of one side that are named. */
 const MAX_NAMED = 12
@@ -27,7 +28,7 @@ export function runsPlanText(
   return [
     `${experiment} on ${first?.plan.testnet}: ${plural(runs.length, 'run')}, at most ${span(longestMs)} in all`,
     '',
-    table(
+    formatTable(
       rows,
       [
         { title: 'RUN', cell: ({ number }) => String(number), right: true },

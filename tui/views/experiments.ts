@@ -1,7 +1,7 @@
 // The table of `trellis chaos list`: one line per experiment.
 import type { ExperimentRow } from '../model/experiment-rows.ts'
 import { age } from './status.ts'
-import { type Column, table } from './table.ts'
+import { type Column, formatTable } from './table.ts'
 
 export function experimentTable(
   rows: readonly ExperimentRow[],
@@ -20,5 +20,5 @@ export function experimentTable(
     { title: 'PID', cell: row => String(row.pid ?? '-'), right: true, wide: true },
     { title: 'MESSAGE', cell: row => row.message || '-', wide: true },
   ]
-  return table(rows, columns, options)
+  return formatTable(rows, columns, options)
 }

@@ -1,7 +1,7 @@
 // The configured links of a testnet: delays as a table of regions, everything else in words.
 import { type Link, linkValue, type StreamProperty } from '../../api/link.ts'
 import type { RegionLink } from '../../operator/testnet/spec.ts'
-import { table } from './table.ts'
+import { formatTable } from './table.ts'
 
 /** Pairs of regions named in one line; the others are counted. */
 const MAX_PAIRS = 4
@@ -49,7 +49,7 @@ function latencyTable(links: readonly RegionLink[], regions: readonly string[], 
     const delay = Math.round(delayMs * 10) / 10
     return jitterMs > 0 ? `${delay}±${jitterMs}` : String(delay)
   }
-  return table(
+  return formatTable(
     regions,
     [
       { title: 'FROM \\ TO', cell: (from: string) => from },

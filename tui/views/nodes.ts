@@ -1,7 +1,7 @@
 // The table of `trellis nodes`: one line per node.
 import type { NodeRow } from '../model/node-rows.ts'
 import { glyphs, type Paint, type Style } from '../theme.ts'
-import { type Column, table } from './table.ts'
+import { type Column, formatTable } from './table.ts'
 
 const marks: Readonly<Record<NodeRow['state'], readonly [string, Style]>> = {
   ready: [glyphs.good, 'good'],
@@ -63,7 +63,7 @@ export function nodeTable(rows: readonly NodeRow[], options: { wide: boolean; co
     { title: 'REASON', cell: row => stateLabel(row).reason },
   ]
   const anyReason = rows.some(row => stateLabel(row).reason !== '')
-  return table(rows, anyReason ? columns : columns.filter(column => column.title !== 'REASON'), options)
+  return formatTable(rows, anyReason ? columns : columns.filter(column => column.title !== 'REASON'), options)
 }
 
 /** The pid on this machine, the pod and its machine in a cluster. */

@@ -3,7 +3,7 @@ import { plural } from '../../chaos/verdict/wording.ts'
 import type { ObjectChange } from '../model/object-changes.ts'
 import type { PlannedNode, TestnetPreview } from '../model/plan.ts'
 import { linksText } from './links.ts'
-import { table } from './table.ts'
+import { formatTable } from './table.ts'
 
 export function planText(plan: TestnetPreview, options: { wide: boolean; columns: number }): string {
   const { chain } = plan
@@ -14,7 +14,7 @@ export function planText(plan: TestnetPreview, options: { wide: boolean; columns
       : []),
     `a block every ${chain.blockIntervalMs / 1_000} s, ${finalityText(chain)}, genesis ${chain.genesisTime}`,
   ]
-  const nodes = table<PlannedNode>(
+  const nodes = formatTable<PlannedNode>(
     plan.nodes,
     [
       { title: 'NAME', cell: node => node.name },
@@ -51,7 +51,7 @@ const twoSidesCanFinalize = (quorum: string): boolean => {
 }
 
 function objectTable(objects: readonly ObjectChange[], options: { wide: boolean; columns: number }): string {
-  return table<ObjectChange>(
+  return formatTable<ObjectChange>(
     objects,
     [
       { title: 'OBJECT', cell: ({ kind, name }) => `${kind}/${name}` },

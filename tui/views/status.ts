@@ -1,9 +1,9 @@
 // The text of `trellis status`.
 import { plural } from '../../chaos/verdict/wording.ts'
-import { listed } from '../../operator/testnet/convergence.ts'
+import { listed } from '../../foundation/listed.ts'
 import type { ConditionRow, HeadSummary, TestnetSummary } from '../model/testnet-summary.ts'
 import { glyphs, type Paint } from '../theme.ts'
-import { type Column, table } from './table.ts'
+import { type Column, formatTable } from './table.ts'
 
 /** One line per testnet. */
 export function testnetTable(
@@ -23,7 +23,7 @@ export function testnetTable(
     { title: 'PLACE', cell: row => row.place, wide: true },
     { title: 'FILE', cell: row => row.file, wide: true },
   ]
-  return table(rows, columns, options)
+  return formatTable(rows, columns, options)
 }
 
 /** Conditions, and the heads when there is more than one. */

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ProgressDisplay } from '../progress.ts'
 import { coloured } from '../theme.ts'
-import { table } from './table.ts'
+import { formatTable } from './table.ts'
 import { cut, widthOf } from './width.ts'
 
 test.each([
@@ -33,7 +33,7 @@ test('columns line up with wide characters; the last is cut; control characters 
     { name: '日本', count: 5, text: 'a\u001b[2Jb' },
     { name: 'x', count: 12, text: 'a long reason that does not fit' },
   ]
-  const text = table(
+  const text = formatTable(
     rows,
     [
       { title: 'NAME', cell: row => row.name },

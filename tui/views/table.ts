@@ -16,7 +16,7 @@ const GAP = '  '
 const MIN_LAST = 12
 
 /** Lines of the table with its header; the last column is cut so that no line is wider than `columns`. */
-export function table<T>(
+export function formatTable<T>(
   rows: readonly T[],
   all: readonly Column<T>[],
   options: { wide: boolean; columns: number },

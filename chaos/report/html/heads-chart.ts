@@ -9,7 +9,7 @@ import { ROW, runMark } from './head-run.ts'
 import { element, textElement } from './markup.ts'
 
 /** Nodes with a row; of more nodes, an even selection. */
-export const MAX_ROWS = 60
+export const MAX_CHART_ROWS = 60
 /** Faults with a lane. */
 const MAX_LANES = 16
 const LANE = 22
@@ -46,8 +46,11 @@ export function rowNames({ names, record }: Observations): string[] {
   const sorted = names
     .map((name, index) => ({ name, index }))
     .sort((a, b) => rank(a.name) - rank(b.name) || a.index - b.index)
-  const step = Math.max(1, sorted.length / MAX_ROWS)
-  return Array.from({ length: Math.min(sorted.length, MAX_ROWS) }, (_, index) => sorted[Math.floor(index * step)]!.name)
+  const step = Math.max(1, sorted.length / MAX_CHART_ROWS)
+  return Array.from(
+    { length: Math.min(sorted.length, MAX_CHART_ROWS) },
+    (_, index) => sorted[Math.floor(index * step)]!.name,
+  )
 }
 
 /** One fault as a bar from its injection to its end; a staggered fault has a bar for each turn. */

@@ -7,7 +7,7 @@ import { judge } from '../../verdict/judge.ts'
 import { observe } from '../../verdict/observations.ts'
 import { branchesOf, branchName, MAX_BRANCHES } from './branches.ts'
 import { delaySpreads } from './delays.ts'
-import { MAX_ROWS, rowNames } from './heads-chart.ts'
+import { MAX_CHART_ROWS, rowNames } from './heads-chart.ts'
 import { verdictHtml } from './page.ts'
 import { connectionsAcross } from './peers.ts'
 import { MAX_TIMELINE, momentsOf } from './timeline.ts'
@@ -186,7 +186,7 @@ test('groups rows by side and bounds rows and timeline', () => {
     run.gaps = Array.from({ length: 200 }, (_, index) => ({ node: 'n1', from: 1_000 + index, to: 2_000 + index }))
   })
   const rows = rowNames(observe(crowd))
-  expect(new Set(rows).size).toBe(MAX_ROWS)
+  expect(new Set(rows).size).toBe(MAX_CHART_ROWS)
   const timeline = momentsOf(observe(crowd), judge(crowd))
   expect(timeline).toHaveLength(MAX_TIMELINE)
   expect(timeline.at(-1)!.what).toMatch(/^and \d+ more$/)

@@ -7,7 +7,7 @@ import { delayChart, reorgChart, reorgsByNode } from './bar-charts.ts'
 import { type Branches, branchName } from './branches.ts'
 import { canariesChart, canariesTable, fates } from './canaries-chart.ts'
 import { delaySpreads } from './delays.ts'
-import { headsChart, MAX_ROWS } from './heads-chart.ts'
+import { headsChart, MAX_CHART_ROWS } from './heads-chart.ts'
 import { branchKey, lineKey } from './key.ts'
 import { heightsChart, peersChart } from './line-charts.ts'
 import { element, escaped, textElement } from './markup.ts'
@@ -30,7 +30,7 @@ export function headsSection(observations: Observations, branches: Branches, axi
     headsChart(observations, branches, axis),
     branchKey(indexes, silent),
     note(
-      `Main is the branch that won; a branch of one block counts with it.${branches.count > indexes.length ? ` ${branches.count} branches in all.` : ''}${all > MAX_ROWS ? ` ${MAX_ROWS} of ${all} nodes are shown.` : ''}`,
+      `Main is the branch that won; a branch of one block counts with it.${branches.count > indexes.length ? ` ${branches.count} branches in all.` : ''}${all > MAX_CHART_ROWS ? ` ${MAX_CHART_ROWS} of ${all} nodes are shown.` : ''}`,
     ),
   )
 }

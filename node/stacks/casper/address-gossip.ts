@@ -7,11 +7,11 @@ import { openRecord } from '../address-record.ts'
 /** Between announcements while new peers connect: they lack our address, and other nodes may receive it through them. */
 const EAGER_INTERVAL_MS = 2_000
 /** Between announcements when nothing changes; casper-node's default. */
-export const CALM_INTERVAL_MS = 30_000
+export const CALM_ADDRESS_INTERVAL_MS = 30_000
 /** Intervals vary by this fraction, so that nodes started together do not announce together. */
 const JITTER = 0.25
 /** A node whose address has not arrived for this long is no longer expected. */
-const EXPECTED_MS = 3 * CALM_INTERVAL_MS
+const EXPECTED_MS = 3 * CALM_ADDRESS_INTERVAL_MS
 /** More than the connections a node may have. */
 const MAX_EXPECTED = 4_096
 
@@ -45,7 +45,7 @@ export class AddressGossip {
     const { now, rng, announce } = this.#init
     if (now() < this.#nextAt) return
     this.#announcedAt = now()
-    this.#nextAt = now() + CALM_INTERVAL_MS * (1 + JITTER * (2 * rng() - 1))
+    this.#nextAt = now() + CALM_ADDRESS_INTERVAL_MS * (1 + JITTER * (2 * rng() - 1))
     announce()
   }
 

@@ -3,7 +3,7 @@ import { EventEmitter, once } from 'node:events'
 import type { Duplex } from 'node:stream'
 import { type Lane, type LaneLimits, Outbox } from '../../gossip/outbox.ts'
 import { decodeMessage, encodedLength, encodeMessage, MAX_HANDSHAKE_BYTES, type Message } from './messages.ts'
-import { cut, Joiner, loadOf } from './pieces.ts'
+import { Joiner, loadOf, splitIntoPieces } from './pieces.ts'
 
 export interface ChannelOptions {
   readonly maxBytes: Readonly<Record<Lane, number>>
@@ -88,7 +88,7 @@ export class Channel {
     const waiting = this.#outbox.waiting(lane)
     const room = this.#options.room[lane]
     if (waiting.items + items > room.items || waiting.bytes + bytes > room.bytes) return false
-    for (const piece of cut(lane, encodeMessage(message))) this.#outbox.offer(lane, piece, piece.length)
+    for (const piece of splitIntoPieces(lane, encodeMessage(message))) this.#outbox.offer(lane, piece, piece.length)
     this.#options.onTraffic(message, 'out', bytes)
     this.#flushSoon()
     return true

@@ -11,12 +11,12 @@ import {
 } from '../../gossip/infection.ts'
 import type { Lane } from '../../gossip/outbox.ts'
 import { RateLimiter } from '../../peers/rate.ts'
-import type { Holdings, PeerId, StackEvents, Topic, ValidationResult } from '../../port/stack.ts'
+import type { PeerId, StackEvents, StackView, Topic, ValidationResult } from '../../port/stack.ts'
 import { MAX_RATED_PEERS } from '../limits.ts'
 import { PendingVerdicts } from '../pending.ts'
 import { MessageRates } from '../rates.ts'
 import { encodeBlockItem } from './block-item.ts'
-import { Contents, hashOf, type ItemKind, idOf, itemKinds, nameOf, partsOf } from './items.ts'
+import { Contents, hashOf, type ItemKind, idOf, itemKinds, itemNameOf, kindAndHashOf } from './items.ts'
 import { MAX_PAUSED_BLOCKS, peerRates, silenceReportRate } from './limits.ts'
 import type { Message, MessageOf } from './messages.ts'
 import { Transactions, type TransactionsInit } from './transactions.ts'
@@ -30,7 +30,7 @@ export interface GossipInit {
   /** Largest object of each topic. */
   readonly maxBytes: Readonly<Record<Topic, number>>
   readonly events: StackEvents
-  readonly holdings: Holdings
+  readonly stackView: StackView
   /** False when the peer is disconnected or its queue is full. */
   readonly send: (peer: PeerId, lane: Lane, message: Message) => boolean
   readonly askTransactions: TransactionsInit['ask']
@@ -60,13 +60,13 @@ export class Gossip {
   readonly #silenceReports = new RateLimiter<PeerId>(silenceReportRate, MAX_RATED_PEERS)
 
   constructor(init: GossipInit) {
-    const { infection, rng, genesis, holdings, events, askTransactions, now } = init
+    const { infection, rng, genesis, stackView, events, askTransactions, now } = init
     this.#init = init
     this.#table = new InfectionTable(infection, rng)
     this.#contents = new Contents(infection.finishedEntryMs)
     this.rates = new MessageRates(peerRates, now, peer => events.onMisbehaviour(peer, 'message-flood'))
     const recent = (block: Hash) => this.#contents.get(`block/${block}`)?.block
-    this.transactions = new Transactions({ genesis, holdings, events, ask: askTransactions, recent, now })
+    this.transactions = new Transactions({ genesis, stackView, events, ask: askTransactions, recent, now })
   }
 
   joined(peer: PeerId): void {
@@ -118,12 +118,12 @@ export class Gossip {
 
   #onOffer(from: PeerId, item: ItemId): void {
     if (!this.rates.take('offer', from)) return
-    const [kind, hash] = partsOf(item)
-    this.#feed({ kind: 'offered', item, from, held: kind === 'block' && this.#init.holdings.hasBlock(hash) })
+    const [kind, hash] = kindAndHashOf(item)
+    this.#feed({ kind: 'offered', item, from, held: kind === 'block' && this.#init.stackView.hasBlock(hash) })
   }
 
   #onItem(from: PeerId, item: ItemId, content: Uint8Array): void {
-    const [kind] = partsOf(item)
+    const [kind] = kindAndHashOf(item)
     if (!this.#table.awaits(item, from)) {
       if (kind !== 'address') this.#init.events.onDuplicate?.(kind)
       return
@@ -138,7 +138,7 @@ export class Gossip {
 
   /** Has the node validate an item, and offers it to others if it is valid. */
   async #take(from: PeerId, item: ItemId, content: Uint8Array): Promise<void> {
-    const [kind, hash] = partsOf(item)
+    const [kind, hash] = kindAndHashOf(item)
     const block =
       kind === 'block' ? await this.transactions.complete(hash, content, from, this.#table.holders(item)) : undefined
     const object = kind === 'block' ? block : this.#checked(from, hash, content)
@@ -179,11 +179,11 @@ export class Gossip {
 
   /** Offers paused blocks to others once the chain has them. */
   resume(): void {
-    const { holdings } = this.#init
+    const { stackView } = this.#init
     for (const [item, hash] of this.#paused) {
-      if (!holdings.hasBlock(hash)) continue
+      if (!stackView.hasBlock(hash)) continue
       this.#paused.delete(item)
-      void holdings.block(hash).then(
+      void stackView.block(hash).then(
         bytes => bytes && this.publish('block', bytes),
         () => undefined,
       )
@@ -206,7 +206,7 @@ export class Gossip {
 
   #run(effect: InfectionEffect): void {
     const { send, events, now } = this.#init
-    const name = nameOf(effect.item)
+    const name = itemNameOf(effect.item)
     switch (effect.kind) {
       case 'offer':
         send(effect.to, 'consensus', { kind: 'Gossip', ...name })
@@ -234,6 +234,6 @@ export class Gossip {
   #send(to: PeerId, item: ItemId): void {
     const content = this.#contents.get(item)?.content
     if (content === undefined) return
-    this.#init.send(to, laneOf[partsOf(item)[0]], { kind: 'Item', ...nameOf(item), content })
+    this.#init.send(to, laneOf[kindAndHashOf(item)[0]], { kind: 'Item', ...itemNameOf(item), content })
   }
 }

@@ -8,7 +8,7 @@ import type { Channel } from './channel.ts'
 import { Endpoint } from './endpoint.ts'
 import type { CasperStackOptions } from './index.ts'
 import { itemKinds } from './items.ts'
-import { laneLimits, MAX_SERVED, roomOf } from './limits.ts'
+import { laneLimits, laneLimitsOf, MAX_SERVED } from './limits.ts'
 import { anyMessage } from './messages.fixture.ts'
 import type { Message } from './messages.ts'
 import { SYMMETRY_DEADLINE_MS } from './peers.ts'
@@ -39,7 +39,7 @@ async function stranger(node: TestNode, { unreachable = false } = {}): Promise<S
   await stack.stop()
   const config = testConfig({ index: nextIndex++, kind: 'casper' }) as CasperStackOptions['config']
   // Higher limits than the rules allow, so that it can send messages that break them.
-  const channel = { maxBytes: laneLimits(4_194_304), room: roomOf(4_194_304), onTraffic: () => undefined }
+  const channel = { maxBytes: laneLimits(4_194_304), room: laneLimitsOf(4_194_304), onTraffic: () => undefined }
   const options = { config, genesisHash: GENESIS_HASH }
   const endpoint = await Endpoint.create({ stack: options, self: stack.id, channel })
   closers.push(() => endpoint.close())

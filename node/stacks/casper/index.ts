@@ -7,7 +7,6 @@ import { fromHex } from '../../chain/index.ts'
 import { sweepDelayOf } from '../../gossip/announce-delay.ts'
 import type { InfectionOptions } from '../../gossip/infection.ts'
 import {
-  type Holdings,
   type Method,
   type PeerAddress,
   type PeerId,
@@ -16,6 +15,7 @@ import {
   type RequestOptions,
   type Stack,
   type StackEvents,
+  type StackView,
   type Topic,
   topics,
 } from '../../port/stack.ts'
@@ -32,9 +32,9 @@ import { Endpoint } from './endpoint.ts'
 import { Gossip } from './gossip.ts'
 import { Heartbeat } from './heartbeat.ts'
 import { itemKinds } from './items.ts'
-import { laneLimits, roomOf } from './limits.ts'
+import { laneLimits, laneLimitsOf } from './limits.ts'
 import { infoOf, Peers, type SymmetricPeer } from './peers.ts'
-import { protocolOf } from './traffic.ts'
+import { trafficLabelOf } from './traffic.ts'
 
 export type CasperStackOptions = StackOptions<'casper'>
 
@@ -55,8 +55,8 @@ export async function createCasperStack(options: CasperStackOptions): Promise<St
   const { maxBlockBytes } = config.genesis
   const channel: ChannelOptions = {
     maxBytes: laneLimits(maxBlockBytes),
-    room: roomOf(maxBlockBytes),
-    onTraffic: (message, direction, bytes) => traffic.count(protocolOf(message), direction, bytes),
+    room: laneLimitsOf(maxBlockBytes),
+    onTraffic: (message, direction, bytes) => traffic.count(trafficLabelOf(message), direction, bytes),
   }
   return new CasperStack(self, options, key, await Endpoint.create({ stack: options, self, channel }), traffic)
 }
@@ -101,7 +101,7 @@ class CasperStack implements Stack {
     return this.#endpoint.address === undefined ? [] : [this.#endpoint.address]
   }
 
-  async start(events: StackEvents, holdings: Holdings): Promise<void> {
+  async start(events: StackEvents, stackView: StackView): Promise<void> {
     const { config, genesisHash, rng = Math.random } = this.#options
     this.#events = events
     this.#addressGossip = new AddressGossip({
@@ -127,7 +127,7 @@ class CasperStack implements Stack {
       genesis: fromHex(genesisHash),
       maxBytes: topicLimits(config.genesis.maxBlockBytes),
       events,
-      holdings,
+      stackView,
       send: (peer, lane, message) => this.#peers.get(peer)?.outgoing.send(lane, message) ?? false,
       askTransactions: (peer, block, places) => this.#conversation(peer).askTransactions(block, places),
       onAddress: (record, from) => this.#addressGossip!.onAddress(record, from),

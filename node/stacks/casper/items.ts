@@ -19,12 +19,12 @@ export interface ItemName {
 
 export const idOf = ({ item, hash }: ItemName): ItemId => `${itemKinds[item]}/${toHex(hash)}`
 
-export function nameOf(id: ItemId): ItemName {
-  const [kind, hash] = partsOf(id)
+export function itemNameOf(id: ItemId): ItemName {
+  const [kind, hash] = kindAndHashOf(id)
   return { item: itemKinds.indexOf(kind), hash: Buffer.from(hash, 'hex') }
 }
 
-export const partsOf = (id: ItemId): [ItemKind, hash: string] => id.split('/') as [ItemKind, string]
+export const kindAndHashOf = (id: ItemId): [ItemKind, hash: string] => id.split('/') as [ItemKind, string]
 
 /** The hash in an item's name; that of a block is the hash of its header instead. */
 export const hashOf = (content: Uint8Array): string => createHash('sha256').update(content).digest('hex')

@@ -19,7 +19,7 @@ export function laneLimits(maxBlockBytes: number): Readonly<Record<Lane, number>
 }
 
 /** Queue limits for a peer that reads slowly. Beyond them the peer loses gossip, and answers wait. */
-export function roomOf(maxBlockBytes: number): LaneLimits {
+export function laneLimitsOf(maxBlockBytes: number): LaneLimits {
   const limits = laneLimits(maxBlockBytes)
   return {
     consensus: { items: 16_384, bytes: MIB },

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { PeerAddress } from '../../port/stack.ts'
 import { Channel } from './channel.ts'
-import { laneLimits, roomOf } from './limits.ts'
+import { laneLimits, laneLimitsOf } from './limits.ts'
 import { Peers, SYMMETRY_DEADLINE_MS } from './peers.ts'
 
 /** The addresses dialled until the deadline for a peer that connects from 10.0.0.2 and claims to listen on 10.9.9.9. */
@@ -26,7 +26,7 @@ async function dialledBack(known: readonly PeerAddress[]): Promise<string[]> {
   })
   for (const peer of known) peers.learn(peer)
   const socket = new Duplex({ read: () => undefined })
-  const channel = new Channel(socket, { maxBytes: laneLimits(1), room: roomOf(1), onTraffic: () => undefined })
+  const channel = new Channel(socket, { maxBytes: laneLimits(1), room: laneLimitsOf(1), onTraffic: () => undefined })
   peers.accept({ peer: 'stranger', certificateId: '01', address: '/ip4/10.9.9.9/tcp/4001', host: '10.0.0.2', channel })
   for (const end = now + SYMMETRY_DEADLINE_MS; now <= end; now += 1_000) {
     await setImmediate()

@@ -2,7 +2,7 @@
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { backoffMs } from '../../peers/backoff.ts'
 import { isShared } from '../../peers/host.ts'
-import { gone, isOverdue, opened, type Symmetry } from '../../peers/symmetry.ts'
+import { gone, isSymmetryOverdue, opened, type Symmetry } from '../../peers/symmetry.ts'
 import { type PeerAddress, type PeerId, type PeerInfo, RequestFailed, type RequestOptions } from '../../port/stack.ts'
 import { hostComponent } from '../addresses.ts'
 import { INBOUND_SLACK, MAX_ADDRESSES_PER_PEER } from '../limits.ts'
@@ -131,7 +131,7 @@ export class Peers {
   tick(): void {
     const now = this.#init.now()
     for (const peer of [...this.#entries.values()]) {
-      if (isOverdue(peer.symmetry, now, SYMMETRY_DEADLINE_MS)) this.drop(peer.id, 'connected one way only')
+      if (isSymmetryOverdue(peer.symmetry, now, SYMMETRY_DEADLINE_MS)) this.drop(peer.id, 'connected one way only')
       else if (peer.symmetry.kind === 'IncomingOnly') this.#dialBack(peer)
     }
   }

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type Lane, lanes } from '../../gossip/outbox.ts'
-import { cut, Joiner, PIECE_BYTES, PieceError } from './pieces.ts'
+import { Joiner, PIECE_BYTES, PieceError, splitIntoPieces } from './pieces.ts'
 
 const limits = { consensus: 100, block: 4 * PIECE_BYTES, answer: 4 * PIECE_BYTES, transaction: 100 }
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex')
@@ -27,7 +27,7 @@ test('interleaved messages arrive complete and in the order of their lane', () =
       fc.nat(),
       (messages, sizes, seed) => {
         const queues = lanes.map(lane =>
-          messages.filter(message => message.lane === lane).flatMap(({ bytes }) => cut(lane, bytes)),
+          messages.filter(message => message.lane === lane).flatMap(({ bytes }) => splitIntoPieces(lane, bytes)),
         )
         const stream: Uint8Array[] = []
         for (let turn = seed; queues.some(queue => queue.length > 0); turn++) {
@@ -67,10 +67,10 @@ test('an endless message is refused at its limit', () => {
 })
 
 test('the first message has a lower limit than later ones', () => {
-  const long = Buffer.concat(cut('block', new Uint8Array(2 * PIECE_BYTES)))
+  const long = Buffer.concat(splitIntoPieces('block', new Uint8Array(2 * PIECE_BYTES)))
   expect(() => new Joiner(limits, 50).push(long.subarray(0, 3))).toThrow('at most 50')
   const joiner = new Joiner(limits, 50)
-  expect(joiner.push(Buffer.concat([...cut('consensus', new Uint8Array(50)), long])).length).toBe(2)
+  expect(joiner.push(Buffer.concat([...splitIntoPieces('consensus', new Uint8Array(50)), long])).length).toBe(2)
 })
 
 test('random bytes result in PieceError or messages within the limits', () => {

@@ -24,7 +24,7 @@ export function loadOf(length: number): Load {
 }
 
 /** The pieces of a message, each ready to be written. */
-export function cut(lane: Lane, message: Uint8Array): Uint8Array[] {
+export function splitIntoPieces(lane: Lane, message: Uint8Array): Uint8Array[] {
   const pieces: Uint8Array[] = []
   for (let from = 0; from === 0 || from < message.length; from += PIECE_BYTES) {
     const payload = message.subarray(from, from + PIECE_BYTES)

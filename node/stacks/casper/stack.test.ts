@@ -31,7 +31,7 @@ const blockAt = (height: number) => blockOn(['04'.repeat(32)], height, transacti
 function startWithPool(pooled: typeof transactions): Promise<TestNode> {
   const chain = new TestChain()
   chain.pool(...pooled)
-  return start({ holdings: { transaction: chain.holdings.transaction } })
+  return start({ stackView: { transaction: chain.stackView.transaction } })
 }
 
 describe('connections', () => {
@@ -84,7 +84,7 @@ describe('gossip', () => {
   test('a block with a missing parent is offered to others once the node has imported it', async () => {
     const held = new Map<string, Uint8Array>()
     const [a, c] = [await start(), await start()]
-    const b = await start({ holdings: { hasBlock: hash => held.has(hash), block: async hash => held.get(hash) } })
+    const b = await start({ stackView: { hasBlock: hash => held.has(hash), block: async hash => held.get(hash) } })
     await a.stack.connect(b.address, dial)
     await b.stack.connect(c.address, dial)
     b.verdict = () => 'ignore'

@@ -5,7 +5,7 @@ import type { Message } from './messages.ts'
 /** The value of `method` in answers to GetTransactions. */
 export const TRANSACTIONS_OF_BLOCK = methods.length
 
-export function protocolOf(message: Message): string {
+export function trafficLabelOf(message: Message): string {
   switch (message.kind) {
     case 'Handshake':
       return 'identify'

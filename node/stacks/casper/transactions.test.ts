@@ -9,7 +9,7 @@ import {
   transactionId,
 } from '../../chain/index.ts'
 import { RequestFailed } from '../../port/stack.ts'
-import { noHoldings } from '../testing.ts'
+import { emptyView } from '../testing.ts'
 import { encodeBlockItem } from './block-item.ts'
 import { Transactions } from './transactions.ts'
 
@@ -38,7 +38,7 @@ const withFalse = (wrong: SignedTransaction): Block => ({ ...block, transactions
 async function complete(item: Block, peers: Readonly<Record<string, Block | null>>) {
   const offences: string[] = []
   const events = { onMisbehaviour: (peer: string, offence: string) => offences.push(`${peer} ${offence}`) }
-  const parts = { genesis, holdings: noHoldings, events, now: () => 0 }
+  const parts = { genesis, stackView: emptyView, events, now: () => 0 }
   const node = new Transactions({
     ...parts,
     recent: () => undefined,

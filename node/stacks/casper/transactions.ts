@@ -1,7 +1,7 @@
 // Fetches the transactions of gossiped blocks that the pool lacks, and serves them to peers.
 import { blockHash, decodeBlock, encodeTransaction, type Hash, toHex } from '../../chain/index.ts'
 import { RateLimiter } from '../../peers/rate.ts'
-import { type Holdings, type PeerId, RequestFailed, RequestRefused, type StackEvents } from '../../port/stack.ts'
+import { type PeerId, RequestFailed, RequestRefused, type StackEvents, type StackView } from '../../port/stack.ts'
 import { MAX_RATED_PEERS } from '../limits.ts'
 import { BlockAssembly, decodeBlockItem } from './block-item.ts'
 import { MAX_SOURCES, transactionsRate } from './limits.ts'
@@ -10,7 +10,7 @@ import type { MessageOf } from './messages.ts'
 export interface TransactionsInit {
   /** Hash of the genesis: ids of transactions depend on it. */
   readonly genesis: Uint8Array
-  readonly holdings: Holdings
+  readonly stackView: StackView
   readonly events: Pick<StackEvents, 'onMisbehaviour'>
   /** Requests transactions of a block by their indices. Throws RequestFailed. */
   readonly ask: (peer: PeerId, block: Hash, places: readonly number[]) => AsyncIterable<Uint8Array>
@@ -37,11 +37,11 @@ export class Transactions {
     from: PeerId,
     others: readonly PeerId[],
   ): Promise<Uint8Array | undefined> {
-    const { genesis, holdings, events } = this.#init
+    const { genesis, stackView, events } = this.#init
     try {
       const item = decodeBlockItem(content)
       if (blockHash(item.header.message) !== hash) throw new Error('not the block that was offered')
-      const assembly = new BlockAssembly(item, genesis, holdings.transaction)
+      const assembly = new BlockAssembly(item, genesis, stackView.transaction)
       if (!(await this.#fill(assembly, hash, from, others.slice(0, MAX_SOURCES - 1)))) return undefined
       const block = assembly.finish()
       if (block !== undefined) return block
@@ -60,10 +60,10 @@ export class Transactions {
 
   /** Serves transactions of a block. Throws RequestRefused. */
   async *serve(from: PeerId, { block: root, places }: MessageOf<'GetTransactions'>): AsyncGenerator<Uint8Array> {
-    const { holdings, recent, now } = this.#init
+    const { stackView, recent, now } = this.#init
     if (!this.#rates.take(from, now())) throw new RequestRefused('rate-limited', 'transactions of too many blocks')
     const hash = toHex(root)
-    const block = recent(hash) ?? (await holdings.block(hash))
+    const block = recent(hash) ?? (await stackView.block(hash))
     if (block === undefined) throw new RequestRefused('unknown', `there is no block ${hash}`)
     const { transactions } = decodeBlock(block)
     for (const place of places) {

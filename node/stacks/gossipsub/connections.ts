@@ -1,5 +1,7 @@
 // The connected peers: one connection per peer. Reports changes to the node.
+
 import type { Connection } from '@libp2p/interface'
+import { hostOf } from '../../peers/host.ts'
 import type { PeerId, PeerInfo, StackEvents } from '../../port/stack.ts'
 import { smoothedLatency } from '../keep-alive.ts'
 import { replacesFirst } from '../second-connection.ts'
@@ -131,9 +133,4 @@ function info(id: PeerId, entry: Entry): PeerInfo {
 /** Why a connection ended that this node did not close. */
 function foreignReason(error: Error | undefined): string {
   return error === undefined || error.name === 'StreamResetError' ? 'closed by the peer' : error.message
-}
-
-/** The host a multiaddr begins with. */
-export function hostOf(address: { toString(): string }): string {
-  return address.toString().split('/')[2] ?? ''
 }

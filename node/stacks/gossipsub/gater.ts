@@ -2,11 +2,11 @@
 // request (kad-dht and gossipsub would otherwise dial every peer they find).
 import type { ConnectionGater, PeerId as Libp2pPeerId, MultiaddrConnection } from '@libp2p/interface'
 import type { Defences } from '../../../api/attack.ts'
-import { isShared } from '../../peers/host.ts'
+import { hostOf, isShared } from '../../peers/host.ts'
 import type { PeerId } from '../../port/stack.ts'
 import { PendingHandshakes } from '../handshakes.ts'
 import { INBOUND_SLACK } from '../limits.ts'
-import { type ConnectionTable, hostOf } from './connections.ts'
+import type { ConnectionTable } from './connections.ts'
 
 export interface GaterInit {
   readonly connections: ConnectionTable
@@ -36,7 +36,7 @@ export function connectionGater({
     denyDialPeer: peer => !dialling.has(peer.toString()) || deny(peer.toString()),
     denyDialMultiaddr: () => false,
     denyInboundConnection: (connection: MultiaddrConnection) => {
-      const host = hostOf(connection.remoteAddr)
+      const host = hostOf(connection.remoteAddr.toString())
       const crowded = !isShared(host) && connections.inbound(host) >= limits.perHost
       if (crowded || connections.inbound() >= limits.inbound + INBOUND_SLACK) return true
       return !isRelayed(connection) && !handshakes.admit(connection, host, performance.now())

@@ -7,7 +7,6 @@ import { dropOldest } from '../../../foundation/bounded-map.ts'
 import type { CompactRelay } from '../../gossip/compact/relay.ts'
 import { acceptable } from '../../peers/exchange.ts'
 import {
-  type Holdings,
   type Method,
   type PeerAddress,
   type PeerId,
@@ -16,6 +15,7 @@ import {
   type RequestOptions,
   type Stack,
   type StackEvents,
+  type StackView,
   type Topic,
 } from '../../port/stack.ts'
 import { checkSize, MAX_ADDRESSES_PER_PEER, methodLimits } from '../limits.ts'
@@ -31,7 +31,7 @@ import { Liveness } from './liveness.ts'
 import { meterLookups, meterStreams } from './meter.ts'
 import { type GossipsubStackOptions, protocolNames } from './options.ts'
 import { RecordTable } from './records.ts'
-import { ask, serve } from './requests.ts'
+import { ask, serveStream } from './requests.ts'
 import { GossipRouter, messageId } from './router.ts'
 import { scoreThresholds } from './scoring.ts'
 
@@ -124,10 +124,10 @@ class GossipsubStack implements Stack {
     return this.#host.libp2p.getMultiaddrs().map(address => address.toString())
   }
 
-  async start(events: StackEvents, holdings: Holdings): Promise<void> {
+  async start(events: StackEvents, stackView: StackView): Promise<void> {
     const { libp2p, dht } = this.#host
     this.#events = events
-    const relay = this.#options.config.role === 'light' ? null : this.#createRelay(events, holdings)
+    const relay = this.#options.config.role === 'light' ? null : this.#createRelay(events, stackView)
     this.#connections.listen({
       onConnected: peer => events.onConnected(peer),
       onDisconnected: (peer, reason) => {
@@ -156,7 +156,7 @@ class GossipsubStack implements Stack {
       this.#liveness?.opened(event.detail)
       this.#discovery?.connected()
     })
-    await serve(libp2p, this.#names.method, this.#limits, events)
+    await serveStream(libp2p, this.#names.method, this.#limits, events)
     await this.#liveness.start()
     await libp2p.start()
     this.#router.start(events)
@@ -241,12 +241,12 @@ class GossipsubStack implements Stack {
     dropOldest(this.#scores, MAX_SCORES)
   }
 
-  #createRelay(events: StackEvents, holdings: Holdings): CompactRelay {
+  #createRelay(events: StackEvents, stackView: StackView): CompactRelay {
     return relayCompactly(this.#host.router, this.#names, {
       maxBlockBytes: this.#options.config.genesis.maxBlockBytes,
       idOf: block => messageId(this.#names.topic('block'), block).toHex(),
       onSent: (form, bytes) => events.onBlockSent?.(form, bytes),
-      pooled: () => holdings.pooled(),
+      pooled: () => stackView.pooled(),
       onMisbehaviour: (peer, offence) => events.onMisbehaviour(peer, offence),
       now: this.#now,
     })

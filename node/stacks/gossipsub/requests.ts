@@ -74,7 +74,7 @@ function asFailure(error: Error, deadline: AbortSignal): RequestFailed {
 }
 
 /** Registers a handler for every method, which answers requests through `events`. */
-export async function serve(
+export async function serveStream(
   libp2p: Libp2p,
   protocolOf: (method: Method) => string,
   limits: Readonly<Record<Method, MethodLimits>>,

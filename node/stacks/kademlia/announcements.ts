@@ -6,10 +6,10 @@ import type { BlockFetch } from './block-fetch.ts'
 import type { Connector } from './connect.ts'
 import { reportFailure } from './dag-client.ts'
 import type { Downloader } from './downloader.ts'
-import type { FreshHoldings } from './fresh-blocks.ts'
+import type { FreshView } from './fresh-blocks.ts'
 import type { PeerLink, PeerLinks } from './peer-links.ts'
 import type { RangeSync } from './range-sync.ts'
-import { type HeaderSummary, summaryOf } from './summaries.ts'
+import { type HeaderSummary, headerSummaryOf } from './summaries.ts'
 
 /** Announced blocks that are fetched at once. */
 const MAX_PASSES = 16
@@ -20,7 +20,7 @@ export interface AnnouncementsInit {
   readonly connector: Connector
   readonly rangeSync: Pick<RangeSync, 'isRunning'>
   readonly downloader: Downloader
-  readonly holdings: FreshHoldings
+  readonly stackView: FreshView
   readonly events: Pick<StackEvents, 'onGossip' | 'onMisbehaviour' | 'isSyncHeld'>
   /** The node has accepted an announced block; `holders` have it. */
   readonly relay: (hash: Hash, holders: readonly PeerId[]) => void
@@ -96,10 +96,10 @@ export class Announcements {
    * relayed while it is executed. False when the peer did not deliver it.
    */
   async #fetch(link: PeerLink, hash: Hash): Promise<boolean> {
-    const { fetch, holdings, events, relay, downloader, signal } = this.#init
+    const { fetch, stackView, events, relay, downloader, signal } = this.#init
     const block = await fetch.block(link, hash, true, signal)
-    const summary = summaryOf(headerOfBlock(block))
-    if (!summary.parents.every(parent => holdings.hasBlock(parent))) {
+    const summary = headerSummaryOf(headerOfBlock(block))
+    if (!summary.parents.every(parent => stackView.hasBlock(parent))) {
       downloader.addEarly(hash, block)
       return await this.#fetchAncestors(link, summary)
     }
@@ -108,7 +108,7 @@ export class Announcements {
     if (verdict === 'reject' && !fetch.hasOwnBody(block)) return false
     const holders = this.#offers.release([hash])
     if (verdict === 'accept') {
-      holdings.add(hash, block)
+      stackView.add(hash, block)
       relay(hash, holders)
     }
     return true
@@ -116,7 +116,7 @@ export class Announcements {
 
   /** Schedules the block and its missing ancestors. False when the peer did not lead us to a known block. */
   async #fetchAncestors(link: PeerLink, summary: HeaderSummary): Promise<boolean> {
-    const { downloader, holdings, connector, rangeSync, events } = this.#init
+    const { downloader, stackView, connector, rangeSync, events } = this.#init
     const { hash } = summary
     // During range sync every new block would need the summaries of the whole gap.
     if (rangeSync.isRunning || events.isSyncHeld?.()) {
@@ -127,7 +127,7 @@ export class Announcements {
     // Another pass may have scheduled it in the meantime.
     const scheduled = downloader.get(hash)
     const found = scheduled === undefined ? summaries : [scheduled]
-    if (found.length === 0 && !holdings.hasBlock(hash)) return false
+    if (found.length === 0 && !stackView.hasBlock(hash)) return false
     // A peer that has a block has its ancestors too.
     downloader.schedule(found, this.#offers.release([hash]), this.#toRelay)
     return true

@@ -15,7 +15,7 @@ import {
   type SignedTransaction,
   transactionId,
 } from '../../chain/index.ts'
-import type { Holdings } from '../../port/stack.ts'
+import type { StackView } from '../../port/stack.ts'
 import { BLOCK_OVERHEAD_BYTES } from '../limits.ts'
 import { itemsOf, MAX_CHUNK_BYTES, MAX_CHUNK_MESSAGE_BYTES, ungrouped, ZSTD } from './chunks.ts'
 import type { PeerLink } from './peer-links.ts'
@@ -34,7 +34,7 @@ export interface BlockFetchInit {
   readonly sender: NodeMessage
   readonly genesisHash: string
   readonly maxBlockBytes: number
-  readonly holdings: Pick<Holdings, 'transaction'>
+  readonly stackView: Pick<StackView, 'transaction'>
 }
 
 export class BlockFetch {
@@ -108,7 +108,7 @@ export class BlockFetch {
   ): Promise<SignedTransaction[] | undefined> {
     const deploys = hashes.map(bytes => {
       const hash = bytes.toString('hex')
-      const pooled = this.#init.holdings.transaction(hash)
+      const pooled = this.#init.stackView.transaction(hash)
       return pooled === undefined ? young.get(hash) : decodeTransaction(pooled)
     })
     const missing = hashes.filter((_, index) => deploys[index] === undefined)

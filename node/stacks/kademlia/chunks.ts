@@ -34,7 +34,7 @@ async function packed(item: Uint8Array, accepted: readonly string[]) {
 }
 
 /** Groups the chunks of many small items into messages of about MAX_CHUNK_BYTES. */
-export async function* grouped(chunks: AsyncIterable<Chunk>): AsyncGenerator<Chunks> {
+export async function* groupChunks(chunks: AsyncIterable<Chunk>): AsyncGenerator<Chunks> {
   let gathered: Chunk[] = []
   let bytes = 0
   for await (const chunk of chunks) {

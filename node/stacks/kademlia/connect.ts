@@ -6,7 +6,7 @@ import { MAX_TARGETS, SyncDag, type SyncDagEffect, type SyncDagFault } from '../
 import type { SyncOffence } from '../../sync/offences.ts'
 import type { DagClient } from './dag-client.ts'
 import type { Downloader } from './downloader.ts'
-import type { FreshHoldings } from './fresh-blocks.ts'
+import type { FreshView } from './fresh-blocks.ts'
 import type { PeerLink } from './peer-links.ts'
 import type { HeaderSummary } from './summaries.ts'
 
@@ -25,7 +25,7 @@ const offences: Partial<Record<SyncDagFault, SyncOffence>> = {
 export interface ConnectorInit {
   readonly client: DagClient
   readonly downloader: Downloader
-  readonly holdings: FreshHoldings
+  readonly stackView: FreshView
   /** Number of validators that may produce blocks. */
   readonly producerCount: number
   readonly events: Pick<StackEvents, 'onMisbehaviour'>
@@ -47,7 +47,7 @@ export class Connector {
     target: Hash,
     firstAnswer?: Iterable<HeaderSummary>,
   ): Promise<readonly HeaderSummary[]> {
-    const { client, holdings, events } = this.#init
+    const { client, stackView, events } = this.#init
     const pass = this.#passTo(target)
     let answer = firstAnswer
     let effect: SyncDagEffect<HeaderSummary> | undefined = pass.start()
@@ -64,7 +64,7 @@ export class Connector {
     if (effect?.kind === 'connected') {
       // The target's producer signed the hashes of its parents, and through them the whole branch.
       const top = effect.summaries.at(-1)
-      if (top === undefined || (await holdings.isSigned(top.header))) return effect.summaries
+      if (top === undefined || (await stackView.isSigned(top.header))) return effect.summaries
       events.onMisbehaviour(link.contact.peer, 'sync-invalid-headers')
       return []
     }
@@ -74,15 +74,15 @@ export class Connector {
   }
 
   #passTo(target: Hash): SyncDag<HeaderSummary> {
-    const { holdings, downloader, producerCount } = this.#init
-    const finalized = holdings.finalized()
+    const { stackView, downloader, producerCount } = this.#init
+    const finalized = stackView.finalized()
     // The peer stops at the first that it meets. When its chain parts from ours below the head, that is one of the locator.
-    const known = [...holdings.locator(), finalized.hash, ...downloader.highest(MAX_KNOWN), ...holdings.tips()]
+    const known = [...stackView.locator(), finalized.hash, ...downloader.highest(MAX_KNOWN), ...stackView.tips()]
     return new SyncDag<HeaderSummary>({
       targets: [target],
       known: known.slice(0, MAX_TARGETS),
-      has: hash => holdings.hasBlock(hash) || downloader.get(hash) !== undefined,
-      heightOf: hash => downloader.get(hash)?.height ?? holdings.header(hash)?.message.height,
+      has: hash => stackView.hasBlock(hash) || downloader.get(hash) !== undefined,
+      heightOf: hash => downloader.get(hash)?.height ?? stackView.header(hash)?.message.height,
       width: producerCount,
       finalized: finalized.height,
     })

@@ -2,7 +2,7 @@ import { status } from '@grpc/grpc-js'
 import { expect, test } from 'vitest'
 import { Chain } from '../../chain/index.ts'
 import { hashNetwork, nextBlock } from '../../chain/testing.ts'
-import { noHoldings } from '../testing.ts'
+import { emptyView } from '../testing.ts'
 import { DagServer } from './dag-server.ts'
 import type { ChunkOptions } from './protocol/services.ts'
 
@@ -11,7 +11,7 @@ test('a node that started from a snapshot offers no block up to its base, and re
   const chain = new Chain(genesis)
   while (chain.head.height < 6) chain.insert(nextBlock(chain, validators))
   const server = new DagServer(
-    { ...noHoldings, header: hash => chain.get(hash)?.header, base: () => 4 },
+    { ...emptyView, header: hash => chain.get(hash)?.header, base: () => 4 },
     chain.genesisHash,
     () => false,
   )

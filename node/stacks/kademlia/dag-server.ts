@@ -12,13 +12,13 @@ import {
   toHex,
   transactionId,
 } from '../../chain/index.ts'
-import type { Holdings } from '../../port/stack.ts'
+import type { StackView } from '../../port/stack.ts'
 import { streamAncestorBlockSummaries } from '../../sync/dag/ancestors.ts'
 import { MAX_TARGETS, REQUEST_DEPTH } from '../../sync/dag/sync-dag.ts'
 import { chunksOf } from './chunks.ts'
 import { type BlockSummaryMessage, blockWithoutDeploys, type Chunk, type ChunkOptions } from './protocol/services.ts'
 import { CallRefused } from './rpc/call-refused.ts'
-import { type HeaderSummary, summaryOf } from './summaries.ts'
+import { type HeaderSummary, headerSummaryOf } from './summaries.ts'
 
 /** Heights of one range. */
 export const MAX_SLICE = 1_024
@@ -28,15 +28,15 @@ const MAX_DEPLOYS = 32_768
 const MAX_REMEMBERED = 8
 
 export class DagServer {
-  readonly #holdings: Holdings
+  readonly #stackView: StackView
   readonly #domain: Uint8Array
   readonly #isYoung: (deploy: Hash) => boolean
   /** Blocks without their deploys, as they are sent. */
   readonly #stripped = new Map<Hash, Promise<Buffer | undefined>>()
 
   /** `isYoung`: whether a deploy arrived so recently that other nodes may lack it. */
-  constructor(holdings: Holdings, genesisHash: string, isYoung: (deploy: Hash) => boolean) {
-    this.#holdings = holdings
+  constructor(stackView: StackView, genesisHash: string, isYoung: (deploy: Hash) => boolean) {
+    this.#stackView = stackView
     this.#isYoung = isYoung
     this.#domain = fromHex(genesisHash)
   }
@@ -49,7 +49,7 @@ export class DagServer {
     const [targets, known] = [request.targetBlockHashes.map(toHex), request.knownBlockHashes.map(toHex)]
     if (targets.length > MAX_TARGETS || known.length > MAX_TARGETS)
       throw new CallRefused(status.INVALID_ARGUMENT, `more than ${MAX_TARGETS} hashes`)
-    if (this.#holdings.base() > 0)
+    if (this.#stackView.base() > 0)
       for (const target of targets) if (!(await this.#summary(target))) throw this.#belowBase()
     const maxDepth = Math.min(request.maxDepth, REQUEST_DEPTH)
     const found = streamAncestorBlockSummaries({ targets, known, maxDepth }, hash => this.#summary(hash))
@@ -57,8 +57,8 @@ export class DagServer {
   }
 
   *tips(): Generator<BlockSummaryMessage> {
-    for (const hash of this.#holdings.tips()) {
-      const header = this.#holdings.header(hash)
+    for (const hash of this.#stackView.tips()) {
+      const header = this.#stackView.header(hash)
       if (header !== undefined) yield messageOf(header)
     }
   }
@@ -66,14 +66,14 @@ export class DagServer {
   async *range({ startRank, endRank }: { readonly startRank: number; readonly endRank: number }) {
     const count = Math.min(endRank - startRank + 1, MAX_SLICE)
     if (count < 1) throw new CallRefused(status.INVALID_ARGUMENT, 'the range ends before it starts')
-    if (Math.max(1, startRank) <= this.#holdings.base()) throw this.#belowBase()
-    for (const header of await this.#holdings.mainHeaders(startRank, count)) yield messageOf(header)
+    if (Math.max(1, startRank) <= this.#stackView.base()) throw this.#belowBase()
+    for (const header of await this.#stackView.mainHeaders(startRank, count)) yield messageOf(header)
   }
 
   async *block(hash: Hash, withoutDeploys: boolean, options: ChunkOptions): AsyncGenerator<Chunk> {
-    const block = withoutDeploys ? await this.#withoutDeploys(hash) : await this.#holdings.block(hash)
+    const block = withoutDeploys ? await this.#withoutDeploys(hash) : await this.#stackView.block(hash)
     if (block === undefined)
-      throw this.#holdings.base() > 0 ? this.#belowBase() : new CallRefused(status.NOT_FOUND, `no block ${hash}`)
+      throw this.#stackView.base() > 0 ? this.#belowBase() : new CallRefused(status.NOT_FOUND, `no block ${hash}`)
     yield* chunksOf(block, options)
   }
 
@@ -82,21 +82,21 @@ export class DagServer {
     if (hashes.length > MAX_DEPLOYS) throw new CallRefused(status.INVALID_ARGUMENT, `more than ${MAX_DEPLOYS} deploys`)
     const included = block === undefined ? new Map<Hash, Uint8Array>() : await this.#deploysOf(block)
     for (const hash of hashes.map(toHex))
-      yield* chunksOf(included.get(hash) ?? this.#holdings.transaction(hash) ?? new Uint8Array(0), options)
+      yield* chunksOf(included.get(hash) ?? this.#stackView.transaction(hash) ?? new Uint8Array(0), options)
   }
 
   /** Peers take NOT_FOUND or a missing ancestor for a lie, because a node with a block usually has all below it. */
   #belowBase(): CallRefused {
-    return new CallRefused(status.OUT_OF_RANGE, `this node has only blocks above height ${this.#holdings.base()}`)
+    return new CallRefused(status.OUT_OF_RANGE, `this node has only blocks above height ${this.#stackView.base()}`)
   }
 
   async #summary(hash: Hash): Promise<HeaderSummary | undefined> {
-    const header = this.#holdings.header(hash)
-    const base = this.#holdings.base()
-    if (header !== undefined) return base > 0 && header.message.height <= base ? undefined : summaryOf(header)
+    const header = this.#stackView.header(hash)
+    const base = this.#stackView.base()
+    if (header !== undefined) return base > 0 && header.message.height <= base ? undefined : headerSummaryOf(header)
     // Blocks that were finalized long ago are on disk only.
-    const block = await this.#holdings.block(hash)
-    return block && summaryOf(headerOfBlock(block))
+    const block = await this.#stackView.block(hash)
+    return block && headerSummaryOf(headerOfBlock(block))
   }
 
   #withoutDeploys(hash: Hash): Promise<Buffer | undefined> {
@@ -109,7 +109,7 @@ export class DagServer {
   }
 
   async #strip(hash: Hash): Promise<Buffer | undefined> {
-    const bytes = await this.#holdings.block(hash)
+    const bytes = await this.#stackView.block(hash)
     if (bytes === undefined) {
       // The block may still arrive.
       this.#stripped.delete(hash)
@@ -126,7 +126,7 @@ export class DagServer {
   }
 
   async #deploysOf(hash: Hash): Promise<Map<Hash, Uint8Array>> {
-    const bytes = await this.#holdings.block(hash)
+    const bytes = await this.#stackView.block(hash)
     const transactions = bytes === undefined ? [] : decodeBlock(bytes).transactions
     return new Map(transactions.map(signed => [transactionId(signed, this.#domain), encodeTransaction(signed)]))
   }

@@ -12,7 +12,7 @@ import {
   transactionId,
 } from '../../chain/index.ts'
 import { Offers } from '../../gossip/offers.ts'
-import type { Holdings, PeerId, StackEvents } from '../../port/stack.ts'
+import type { PeerId, StackEvents, StackView } from '../../port/stack.ts'
 import { fetchDeploys } from './block-fetch.ts'
 import type { PeerLinks } from './peer-links.ts'
 import { gossipService, type NodeMessage } from './protocol/services.ts'
@@ -27,7 +27,7 @@ const YOUNG_MS = 500
 export interface DeploysInit {
   readonly links: PeerLinks
   readonly relays: Relays
-  readonly holdings: Pick<Holdings, 'transaction'>
+  readonly stackView: Pick<StackView, 'transaction'>
   readonly events: Pick<StackEvents, 'onGossip' | 'onDuplicate' | 'onMisbehaviour'>
   readonly sender: NodeMessage
   readonly genesisHash: string
@@ -54,8 +54,8 @@ export class Deploys {
 
   /** A peer announced these. True when some are new: they are fetched, and relayed if the node accepts them. */
   announced(peer: PeerId, hashes: readonly Hash[]): boolean {
-    const { holdings, events } = this.#init
-    const lacking = hashes.filter(hash => holdings.transaction(hash) === undefined)
+    const { stackView, events } = this.#init
+    const lacking = hashes.filter(hash => stackView.transaction(hash) === undefined)
     const { isNew, fetch } = this.#offers.offered(peer, lacking)
     if (fetch.length > 0) void this.#fetch(peer, fetch)
     if (!isNew) events.onDuplicate?.('transaction')

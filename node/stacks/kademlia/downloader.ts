@@ -7,7 +7,7 @@ import type { PeerId, StackEvents, ValidationResult } from '../../port/stack.ts'
 import { type DownloadEffect, type DownloadEvent, Downloads, type Judgement } from '../../sync/dag/downloads.ts'
 import type { BlockSummary } from '../../sync/dag/summary.ts'
 import type { BlockFetch } from './block-fetch.ts'
-import type { FreshHoldings } from './fresh-blocks.ts'
+import type { FreshView } from './fresh-blocks.ts'
 import type { PeerLinks } from './peer-links.ts'
 import { CallFailed } from './rpc/call-failed.ts'
 
@@ -22,7 +22,7 @@ const MAX_EARLY = 16
 export interface DownloaderInit {
   readonly links: PeerLinks
   readonly fetch: BlockFetch
-  readonly holdings: FreshHoldings
+  readonly stackView: FreshView
   readonly events: StackEvents
   readonly now: () => number
   readonly rng: Rng
@@ -42,7 +42,7 @@ export class Downloader {
 
   constructor(init: DownloaderInit) {
     this.#init = init
-    this.#downloads = new Downloads(hash => init.holdings.hasBlock(hash))
+    this.#downloads = new Downloads(hash => init.stackView.hasBlock(hash))
   }
 
   start(): void {
@@ -126,7 +126,7 @@ export class Downloader {
     try {
       const link = this.#init.links.get(from)
       if (link === undefined) throw new CallFailed('closed', 'the peer is not connected')
-      const near = Math.abs(this.#downloads.get(hash)!.height - this.#init.holdings.height) <= NEAR_HEAD
+      const near = Math.abs(this.#downloads.get(hash)!.height - this.#init.stackView.height) <= NEAR_HEAD
       const block = await this.#init.fetch.block(link, hash, near, controller.signal)
       if (controller.signal.aborted) return
       this.#blocks.set(hash, block)

@@ -74,7 +74,7 @@ describe.skipIf('missing' in python)('a node in Python', () => {
   const programs: ForeignNode[] = []
 
   beforeAll(async () => {
-    node = await startNode({ index: 5_900, kind: 'kademlia', holdings: chain.holdings })
+    node = await startNode({ index: 5_900, kind: 'kademlia', stackView: chain.stackView })
     // The node's certificate is new at every start, so the client has to fetch it before it can trust it.
     const [, , host, , listening] = node.stack.addresses()[0]!.split('/')
     const socket = connect({ host: host!, port: Number(listening), rejectUnauthorized: false, ALPNProtocols: ['h2'] })
@@ -125,7 +125,7 @@ describe.skipIf('missing' in python)('a node in Python', () => {
       messages: [{}],
     })
     const tips = await program.call('GossipService/StreamDagTipBlockSummaries', { sender })
-    const headers = hashes.map(hash => ({ header: base64(encodeHeader(chain.holdings.header(hash)!)) }))
+    const headers = hashes.map(hash => ({ header: base64(encodeHeader(chain.stackView.header(hash)!)) }))
     expect(tips.messages).toEqual(headers.slice(-1))
     const request = { sender, targetBlockHashes: [hex(hashes[4]!)], knownBlockHashes: [hex(hashes[1]!)], maxDepth: 9 }
     const ancestors = await program.call('GossipService/StreamAncestorBlockSummaries', request)

@@ -1,8 +1,8 @@
-// Adds blocks that are still being executed to the node's holdings. Once they have passed the checks of gossip they are relayed,
+// Adds blocks that are still being executed to the view of the node's chain. Once they have passed the checks of gossip they are relayed,
 // and peers fetch them at once and build on them.
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { type Checkpoint, type Hash, headerOfBlock, type SignedHeader } from '../../chain/index.ts'
-import type { Holdings } from '../../port/stack.ts'
+import type { StackView } from '../../port/stack.ts'
 
 /** Far more than are executed at once. Older ones are in the chain, or were refused. */
 const MAX_FRESH = 16
@@ -12,13 +12,13 @@ interface FreshBlock {
   readonly header: SignedHeader
 }
 
-/** The node's holdings and its fresh blocks. */
-export class FreshHoldings implements Holdings {
-  readonly #holdings: Holdings
+/** The view of the node's chain, and its fresh blocks. */
+export class FreshView implements StackView {
+  readonly #stackView: StackView
   readonly #fresh = new Map<Hash, FreshBlock>()
 
-  constructor(holdings: Holdings) {
-    this.#holdings = holdings
+  constructor(stackView: StackView) {
+    this.#stackView = stackView
   }
 
   /** Adds an encoded block that the node has accepted. */
@@ -28,55 +28,55 @@ export class FreshHoldings implements Holdings {
   }
 
   hasBlock(hash: Hash): boolean {
-    return this.#holdings.hasBlock(hash) || this.#fresh.has(hash)
+    return this.#stackView.hasBlock(hash) || this.#fresh.has(hash)
   }
 
   header(hash: Hash): SignedHeader | undefined {
-    return this.#holdings.header(hash) ?? this.#fresh.get(hash)?.header
+    return this.#stackView.header(hash) ?? this.#fresh.get(hash)?.header
   }
 
   async block(hash: Hash): Promise<Uint8Array | undefined> {
-    return this.#fresh.get(hash)?.bytes ?? (await this.#holdings.block(hash))
+    return this.#fresh.get(hash)?.bytes ?? (await this.#stackView.block(hash))
   }
 
   isSigned(header: SignedHeader): Promise<boolean> {
-    return this.#holdings.isSigned(header)
+    return this.#stackView.isSigned(header)
   }
 
   mainHeaders(from: number, count: number): Promise<readonly SignedHeader[]> {
-    return this.#holdings.mainHeaders(from, count)
+    return this.#stackView.mainHeaders(from, count)
   }
 
   transaction(id: Hash): Uint8Array | undefined {
-    return this.#holdings.transaction(id)
+    return this.#stackView.transaction(id)
   }
 
   pooled() {
-    return this.#holdings.pooled()
+    return this.#stackView.pooled()
   }
 
   head(): Checkpoint {
-    return this.#holdings.head()
+    return this.#stackView.head()
   }
 
   locator(): readonly Hash[] {
-    return this.#holdings.locator()
+    return this.#stackView.locator()
   }
 
   tips(): readonly Hash[] {
-    return this.#holdings.tips()
+    return this.#stackView.tips()
   }
 
   finalized() {
-    return this.#holdings.finalized()
+    return this.#stackView.finalized()
   }
 
   base(): number {
-    return this.#holdings.base()
+    return this.#stackView.base()
   }
 
   /** Height of the chain's head. */
   get height(): number {
-    return this.#holdings.head().height
+    return this.#stackView.head().height
   }
 }

@@ -5,7 +5,6 @@ import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { blockHash, headerOfBlock } from '../../chain/index.ts'
 import { sweepDelayOf } from '../../gossip/announce-delay.ts'
 import {
-  type Holdings,
   type Method,
   type PeerAddress,
   type PeerId,
@@ -14,6 +13,7 @@ import {
   type RequestOptions,
   type Stack,
   type StackEvents,
+  type StackView,
   type Topic,
 } from '../../port/stack.ts'
 import { newCredentials } from '../../tls/certificate.ts'
@@ -31,7 +31,7 @@ import { DagServer } from './dag-server.ts'
 import { Deploys } from './deploys.ts'
 import { Discovery } from './discovery.ts'
 import { Downloader } from './downloader.ts'
-import { FreshHoldings } from './fresh-blocks.ts'
+import { FreshView } from './fresh-blocks.ts'
 import { NodeIdentity } from './identity.ts'
 import { peerRates } from './limits.ts'
 import { type PeerLink, PeerLinks } from './peer-links.ts'
@@ -39,7 +39,7 @@ import { gossipService } from './protocol/services.ts'
 import { newsOptions, Relays } from './relays.ts'
 import { Requests } from './requests.ts'
 import { RpcServer } from './rpc/server.ts'
-import { serve } from './services.ts'
+import { addServices } from './services.ts'
 import { Synchronizer } from './synchronizer.ts'
 import { meterOf } from './traffic.ts'
 import { Votes } from './votes.ts'
@@ -111,8 +111,8 @@ class KademliaStack implements Stack {
     return [announcedAddress(this.#options.config, this.#links.port)]
   }
 
-  async start(events: StackEvents, holdings: Holdings): Promise<void> {
-    const parts = this.#assemble(events, holdings)
+  async start(events: StackEvents, stackView: StackView): Promise<void> {
+    const parts = this.#assemble(events, stackView)
     const { discovery, downloader, synchronizer, relays } = parts
     this.#parts = parts
     await this.#links.start({
@@ -207,8 +207,8 @@ class KademliaStack implements Stack {
     return relays.spread(hash, holders, ({ channel }) => channel.call(gossipService.NewBlocks, request, newsOptions))
   }
 
-  #assemble(events: StackEvents, nodeHoldings: Holdings): Parts {
-    const holdings = new FreshHoldings(nodeHoldings)
+  #assemble(events: StackEvents, nodeView: StackView): Parts {
+    const stackView = new FreshView(nodeView)
     const { config, genesisHash, now = Date.now, rng = Math.random } = this.#options
     const { network, genesis } = config
     const { sender } = this.#identity
@@ -235,33 +235,33 @@ class KademliaStack implements Stack {
       onLie: (peer, lie) => events.onMisbehaviour(peer, lie),
     })
     const relay = (hash: string, holders: readonly PeerId[]) => void this.#announce(relays, hash, holders)
-    const deploys = new Deploys({ links, relays, holdings, events, sender, genesisHash, now })
+    const deploys = new Deploys({ links, relays, stackView, events, sender, genesisHash, now })
     const votes = new Votes({ relays, events, sender })
-    const fetch = new BlockFetch({ sender, genesisHash, maxBlockBytes: genesis.maxBlockBytes, holdings })
-    const downloader = new Downloader({ links, fetch, holdings, events, now, rng, relay })
+    const fetch = new BlockFetch({ sender, genesisHash, maxBlockBytes: genesis.maxBlockBytes, stackView })
+    const downloader = new Downloader({ links, fetch, stackView, events, now, rng, relay })
     const producers = new Set(genesis.validators.map(({ publicKey }) => publicKey))
     const synchronizer = new Synchronizer({
       links,
       fetch,
       downloader,
-      holdings,
+      stackView,
       sender,
       producers,
       events,
       rng,
       relay,
     })
-    serve(this.#server, {
+    addServices(this.#server, {
       links,
       discovery,
       identity: this.#identity,
-      dagServer: new DagServer(holdings, genesisHash, hash => deploys.isYoung(hash)),
+      dagServer: new DagServer(stackView, genesisHash, hash => deploys.isYoung(hash)),
       synchronizer,
       deploys,
       votes,
       relays,
       requests: this.#requests,
-      hasBlock: hash => holdings.hasBlock(hash),
+      hasBlock: hash => stackView.hasBlock(hash),
       events,
       rates: this.#rates,
     })

@@ -7,7 +7,7 @@ import type { PeerId, StackEvents } from '../../port/stack.ts'
 import type { Connector } from './connect.ts'
 import { type DagClient, reportFailure } from './dag-client.ts'
 import type { Downloader } from './downloader.ts'
-import type { FreshHoldings } from './fresh-blocks.ts'
+import type { FreshView } from './fresh-blocks.ts'
 import type { PeerLink, PeerLinks } from './peer-links.ts'
 import { CallFailed } from './rpc/call-failed.ts'
 import type { HeaderSummary } from './summaries.ts'
@@ -27,7 +27,7 @@ export interface RangeSyncInit {
   readonly client: DagClient
   readonly connector: Connector
   readonly downloader: Downloader
-  readonly holdings: FreshHoldings
+  readonly stackView: FreshView
   readonly events: Pick<StackEvents, 'onMisbehaviour'>
   readonly rng: Rng
   readonly signal: AbortSignal
@@ -63,8 +63,8 @@ export class RangeSync {
   }
 
   async #sync(link: PeerLink, tip: number): Promise<void> {
-    const { downloader, holdings, connector } = this.#init
-    for (let from = holdings.finalized().height + 1; from + MIN_RANGE_SYNC_GAP / 2 < tip; ) {
+    const { downloader, stackView, connector } = this.#init
+    for (let from = stackView.finalized().height + 1; from + MIN_RANGE_SYNC_GAP / 2 < tip; ) {
       while (downloader.size > MAX_AHEAD) await this.#pause()
       const range = await this.#range(link, from)
       const last = range[0]
@@ -74,7 +74,7 @@ export class RangeSync {
       if (holders === undefined) break
       const summaries = await connector.connect(link, last.hash, range)
       downloader.schedule(summaries, holders, new Set())
-      if (summaries.length === 0 && last.height > holdings.height && downloader.get(last.hash) === undefined) break
+      if (summaries.length === 0 && last.height > stackView.height && downloader.get(last.hash) === undefined) break
       from = last.height + 1
     }
     while (downloader.size > 0) await this.#pause()

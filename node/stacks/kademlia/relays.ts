@@ -1,7 +1,7 @@
 // Runs BlockGossip over the links, and detects peers that do not fetch and relay what they called new.
 import type { Rng } from '../../../foundation/random.ts'
 import type { Hash } from '../../chain/index.ts'
-import { blockGossip, type GossipEffect, type Relay, step } from '../../gossip/block-gossip.ts'
+import { blockGossip, type GossipEffect, type Relay, stepGossip } from '../../gossip/block-gossip.ts'
 import { type Lie, Promises } from '../../gossip/promises.ts'
 import type { PeerId } from '../../port/stack.ts'
 import type { PeerLink } from './peer-links.ts'
@@ -51,7 +51,7 @@ export class Relays {
         if (effect.kind === 'finished') resolve(effect.relayed)
         else
           void this.#announce(block, links.get(effect.peer)!, announce).then(isNew =>
-            run(step(state, { kind: 'answered', peer: effect.peer, isNew }, rng)),
+            run(stepGossip(state, { kind: 'answered', peer: effect.peer, isNew }, rng)),
           )
       }
     }
@@ -62,7 +62,7 @@ export class Relays {
     }
     if (block !== null && sweepDelayMs) setTimeout(sweep, sweepDelayMs()).unref()
     this.#running++
-    run(step(state, { kind: 'start' }, rng))
+    run(stepGossip(state, { kind: 'start' }, rng))
     return await promise.finally(() => this.#running--)
   }
 

@@ -4,7 +4,7 @@ import { toHex } from '../../chain/index.ts'
 import type { PeerId, StackEvents, Topic } from '../../port/stack.ts'
 import type { MessageRates } from '../rates.ts'
 import type { Caller } from './callers.ts'
-import { grouped } from './chunks.ts'
+import { groupChunks } from './chunks.ts'
 import type { DagServer } from './dag-server.ts'
 import type { Deploys } from './deploys.ts'
 import type { Discovery } from './discovery.ts'
@@ -51,7 +51,7 @@ type RequestOf<Method> = Method extends MethodDefinition<infer Request, infer _>
 type ResponseOf<Method> = Method extends MethodDefinition<infer _, infer Response> ? Response : never
 type AnyMethod = KademliaService[keyof KademliaService] | GossipService[keyof GossipService]
 
-export function serve(server: RpcServer<Caller>, init: ServicesInit): void {
+export function addServices(server: RpcServer<Caller>, init: ServicesInit): void {
   const { links, discovery, identity, dagServer, synchronizer, deploys, votes, relays, requests, events, rates } = init
   const streams = new Map<PeerId, number>()
 
@@ -155,7 +155,7 @@ export function serve(server: RpcServer<Caller>, init: ServicesInit): void {
     StreamDeploysChunked: streaming(gossipService.StreamDeploysChunked, 'fetch', CHUNKS_AHEAD, (request, peer) => {
       take('fetch', peer, Math.floor(request.deployHashes.length / DEPLOYS_PER_FETCH))
       const block = request.blockHash.length === 0 ? undefined : hashes([request.blockHash])[0]
-      return grouped(dagServer.deploys(request.deployHashes, block, request))
+      return groupChunks(dagServer.deploys(request.deployHashes, block, request))
     }),
     Ask: streaming(gossipService.Ask, 'fetch', CHUNKS_AHEAD, (request, peer) => requests.answer(request, peer, events)),
   })

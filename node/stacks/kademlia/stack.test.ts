@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { blockHash, encodeBlock, type Hash } from '../../chain/index.ts'
-import type { Holdings } from '../../port/stack.ts'
+import type { StackView } from '../../port/stack.ts'
 import { GENESIS_HASH, type NodeOptions, startNode, type TestNode, until } from '../testing.ts'
 import { blockOn, TestChain, transaction } from '../testing-chain.ts'
 
@@ -14,8 +14,8 @@ async function start(options: Omit<NodeOptions, 'index'> = {}): Promise<TestNode
   return node
 }
 /** A node with a chain, which imports the blocks that the stack fetches. */
-async function startWith(chain: TestChain, options: Omit<NodeOptions, 'index' | 'holdings'> = {}): Promise<TestNode> {
-  const node = await start({ ...options, holdings: chain.holdings })
+async function startWith(chain: TestChain, options: Omit<NodeOptions, 'index' | 'stackView'> = {}): Promise<TestNode> {
+  const node = await start({ ...options, stackView: chain.stackView })
   node.onBlock = block => chain.take(block)
   node.verdict = (topic, _, message) => (topic === 'block' ? chain.take(message) : 'accept')
   return node
@@ -142,7 +142,7 @@ describe('blocks', () => {
     const [left, right] = [new TestChain(), new TestChain()]
     left.grow(30, () => [], 1)
     const branch = right.grow(10, height => [transaction(height, 100)], 2)
-    const searches = vi.spyOn(left.holdings, 'transaction')
+    const searches = vi.spyOn(left.stackView, 'transaction')
     const [a, b] = [await startWith(left), await startWith(right)]
     await a.stack.connect(b.address, dial)
     await reaches(left, branch.at(-1)!, a, b)
@@ -168,14 +168,14 @@ describe('blocks', () => {
   })
 
   /** A node that claims a tip far above its chain, and answers requests for ranges with `mainHeaders`. */
-  async function startLiar(chain: TestChain, mainHeaders: Holdings['mainHeaders']): Promise<TestNode> {
+  async function startLiar(chain: TestChain, mainHeaders: StackView['mainHeaders']): Promise<TestNode> {
     const { header } = blockOn(['cd'.repeat(32)], 5_000)
     const far = blockHash(header.message)
     return await start({
-      holdings: {
-        ...chain.holdings,
+      stackView: {
+        ...chain.stackView,
         tips: () => [far],
-        header: hash => (hash === far ? header : chain.holdings.header(hash)),
+        header: hash => (hash === far ? header : chain.stackView.header(hash)),
         mainHeaders,
       },
     })
@@ -185,7 +185,7 @@ describe('blocks', () => {
     const [chain, young] = [new TestChain(), new TestChain()]
     const [hash] = chain.grow(1)
     young.take((await chain.block(hash!))!)
-    const liar = await startLiar(chain, async () => [chain.holdings.header(hash!)!])
+    const liar = await startLiar(chain, async () => [chain.stackView.header(hash!)!])
     const node = await startWith(young)
     await node.stack.connect(liar.address, dial)
     await until(
@@ -222,10 +222,10 @@ describe('blocks', () => {
     const [chain, young] = [new TestChain(), new TestChain()]
     chain.grow(9)
     const forged = (hash: Hash) => {
-      const header = chain.holdings.header(hash)
+      const header = chain.stackView.header(hash)
       return header && { ...header, signature: new Uint8Array(64) }
     }
-    const liar = await start({ holdings: { ...chain.holdings, header: forged } })
+    const liar = await start({ stackView: { ...chain.stackView, header: forged } })
     const node = await startWith(young)
     await node.stack.connect(liar.address, dial)
     await until(

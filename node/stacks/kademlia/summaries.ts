@@ -11,7 +11,7 @@ export interface HeaderSummary extends BlockSummary {
 /** A signed header takes about 300 bytes with one parent, and 800 with the maximum number of parents. */
 export const MAX_SUMMARY_BYTES = 1_024
 
-export const summaryOf = (header: SignedHeader): HeaderSummary => ({
+export const headerSummaryOf = (header: SignedHeader): HeaderSummary => ({
   hash: blockHash(header.message),
   parents: header.message.parents.map(toHex),
   height: header.message.height,
@@ -23,7 +23,7 @@ export function readSummary({ header }: BlockSummaryMessage, producers: Readonly
   try {
     const signed = decodeHeader(header)
     // The genesis has no producer, and is the only tip of a new chain.
-    if (signed.message.height === 0 || producers.has(toHex(signed.message.producer))) return summaryOf(signed)
+    if (signed.message.height === 0 || producers.has(toHex(signed.message.producer))) return headerSummaryOf(signed)
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error
   }

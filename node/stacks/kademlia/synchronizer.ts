@@ -8,7 +8,7 @@ import type { BlockFetch } from './block-fetch.ts'
 import { Connector } from './connect.ts'
 import { DagClient, reportFailure } from './dag-client.ts'
 import type { Downloader } from './downloader.ts'
-import type { FreshHoldings } from './fresh-blocks.ts'
+import type { FreshView } from './fresh-blocks.ts'
 import type { PeerLink, PeerLinks } from './peer-links.ts'
 import type { NodeMessage } from './protocol/services.ts'
 import { MIN_RANGE_SYNC_GAP, RangeSync } from './range-sync.ts'
@@ -25,7 +25,7 @@ export interface SynchronizerInit {
   readonly links: PeerLinks
   readonly fetch: BlockFetch
   readonly downloader: Downloader
-  readonly holdings: FreshHoldings
+  readonly stackView: FreshView
   readonly sender: NodeMessage
   /** Hex public keys of the validators that may produce blocks. */
   readonly producers: ReadonlySet<string>
@@ -71,11 +71,11 @@ export class Synchronizer {
   }
 
   get progress(): SyncProgress {
-    const { downloader, holdings, links } = this.#init
-    const checked = Math.max(holdings.height, downloader.height)
+    const { downloader, stackView, links } = this.#init
+    const checked = Math.max(stackView.height, downloader.height)
     const target = Math.max(checked, this.#rangeSync.target ?? 0)
     // Every new block puts us one behind for a moment.
-    const behind = target > holdings.height + 1 || (!this.#hasTips && links.all().length > 0)
+    const behind = target > stackView.height + 1 || (!this.#hasTips && links.all().length > 0)
     return { state: behind ? 'syncing' : 'idle', target, checked }
   }
 
@@ -92,19 +92,19 @@ export class Synchronizer {
 
   /** Requests the peer's tips and fetches what we lack below them. */
   async pull(link: PeerLink): Promise<void> {
-    const { holdings, downloader, events } = this.#init
+    const { stackView, downloader, events } = this.#init
     const { peer } = link.contact
     if (events.isSyncHeld?.()) return
     try {
       const tips = await this.#tips(link)
       const top = tips.reduce<HeaderSummary | undefined>((a, b) => (a && a.height >= b.height ? a : b), undefined)
-      if (top !== undefined && top.height > holdings.height + MIN_RANGE_SYNC_GAP) {
-        if (!(await holdings.isSigned(top.header))) throw new CallFailed('malformed', 'the tip has no valid signature')
+      if (top !== undefined && top.height > stackView.height + MIN_RANGE_SYNC_GAP) {
+        if (!(await stackView.isSigned(top.header))) throw new CallFailed('malformed', 'the tip has no valid signature')
         if (!this.#rangeSync.isRunning) void this.#syncRanges(link, top.height)
       }
       for (const tip of tips) {
         if (this.#rangeSync.isRunning) break
-        if (holdings.hasBlock(tip.hash) || tip.height <= holdings.finalized().height) continue
+        if (stackView.hasBlock(tip.hash) || tip.height <= stackView.finalized().height) continue
         // A tip nearly always builds on our blocks, and then its own summary is enough.
         downloader.schedule(await this.#connector.connect(link, tip.hash, [tip]), [peer], new Set())
       }
@@ -116,15 +116,15 @@ export class Synchronizer {
 
   /** Reports a peer whose own tips are far below the head that its status claims. */
   async checkClaim(link: PeerLink, height: number): Promise<void> {
-    const { holdings, events } = this.#init
+    const { stackView, events } = this.#init
     const { peer } = link.contact
-    if (height <= holdings.height + CLAIM_TOLERANCE || this.#checking.has(peer)) return
+    if (height <= stackView.height + CLAIM_TOLERANCE || this.#checking.has(peer)) return
     this.#checking.add(peer)
     try {
       const tips = await this.#tips(link)
       const backing = tips.find(tip => tip.height >= height - CLAIM_TOLERANCE)
       // A peer that has just installed a snapshot may have no tips.
-      const isFalse = backing ? !(await holdings.isSigned(backing.header)) : tips.length > 0
+      const isFalse = backing ? !(await stackView.isSigned(backing.header)) : tips.length > 0
       if (isFalse) events.onMisbehaviour(peer, 'sync-false-status')
     } catch (error) {
       reportFailure(events, peer, error)
@@ -146,6 +146,6 @@ export class Synchronizer {
     await this.#rangeSync.run(link, tip)
     this.#announcements.resume()
     // The rest of the gap is short, unless the peer's history led nowhere.
-    if (tip <= this.#init.holdings.height + MIN_RANGE_SYNC_GAP) await this.pull(link)
+    if (tip <= this.#init.stackView.height + MIN_RANGE_SYNC_GAP) await this.pull(link)
   }
 }

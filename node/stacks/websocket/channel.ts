@@ -4,7 +4,7 @@ import { type Lane, type LaneLimits, Outbox } from '../../gossip/outbox.ts'
 import type { Traffic } from '../traffic.ts'
 import { MAX_IN_FLIGHT_BYTES, STALLED_AFTER_MS } from './limits.ts'
 import { encodeMessage, type Message } from './messages.ts'
-import { protocolOf } from './methods.ts'
+import { trafficLabelOf } from './methods.ts'
 
 /** An encoded message, which can be sent to several peers. */
 export interface Parcel {
@@ -12,7 +12,10 @@ export interface Parcel {
   readonly protocol: string
 }
 
-export const parcelOf = (message: Message): Parcel => ({ text: encodeMessage(message), protocol: protocolOf(message) })
+export const parcelOf = (message: Message): Parcel => ({
+  text: encodeMessage(message),
+  protocol: trafficLabelOf(message),
+})
 
 export class Channel {
   readonly #socket: WebSocket

@@ -87,7 +87,7 @@ export function answerIn(message: Message): AnswerPart | null {
 }
 
 /** The protocol label of a message in the traffic metrics (api/metrics/node.ts). */
-export function protocolOf(message: Message): string {
+export function trafficLabelOf(message: Message): string {
   switch (message.type) {
     case 'VERSION':
       return 'identify'

@@ -6,7 +6,6 @@ import { sample } from '../../../foundation/random.ts'
 import { SearchPace } from '../../peers/search-pace.ts'
 import {
   type BlockForm,
-  type Holdings,
   type Method,
   type PeerAddress,
   type PeerId,
@@ -16,6 +15,7 @@ import {
   type RequestOptions,
   type Stack,
   type StackEvents,
+  type StackView,
   type Topic,
   topics,
 } from '../../port/stack.ts'
@@ -32,7 +32,7 @@ import { Connections } from './connections.ts'
 import { Flooding } from './flooding.ts'
 import { peerRates } from './limits.ts'
 import { bytesOf, decodeMessage, type Message, MessageError, textOf } from './messages.ts'
-import { answerIn, protocolOf } from './methods.ts'
+import { answerIn, trafficLabelOf } from './methods.ts'
 import type { Peer } from './peer.ts'
 import { type Version, versionOf } from './version.ts'
 
@@ -150,7 +150,7 @@ export class WebsocketNode implements Stack {
     return this.#flooding.publish('block', block)
   }
 
-  async start(events: StackEvents, holdings: Holdings): Promise<void> {
+  async start(events: StackEvents, stackView: StackView): Promise<void> {
     const { config, genesisHash } = this.#options
     this.#events = events
     this.#connections = new Connections({
@@ -174,7 +174,7 @@ export class WebsocketNode implements Stack {
       spread: (message, holders, bytes) => this.broadcastMessage(message, holders, bytes),
       send: (to, bytes) =>
         this.#connections.get(to)?.channel.send('block', this.#counted('missing', relayParcel(bytes))),
-      pooled: () => holdings.pooled(),
+      pooled: () => stackView.pooled(),
       now: this.#now,
       rates: this.#rates,
     })
@@ -321,7 +321,7 @@ export class WebsocketNode implements Stack {
     }
     try {
       const message = decodeMessage(text)
-      this.#connections.traffic.count(protocolOf(message), 'in', text.length)
+      this.#connections.traffic.count(trafficLabelOf(message), 'in', text.length)
       this.handleIncomingMessage(message, peer.id)
     } catch (error) {
       if (!(error instanceof MessageError)) throw error

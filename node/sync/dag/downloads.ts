@@ -10,7 +10,7 @@ import type { PeerId } from '../../port/stack.ts'
 import type { BlockSummary } from './summary.ts'
 
 export const MAX_ITEMS = 8_192
-export const MAX_SOURCES = 8
+export const MAX_DOWNLOAD_SOURCES = 8
 /** Downloads at once, and from one peer: a round trip of 80 ms then brings a hundred blocks a second from each. */
 export const MAX_PARALLEL = 32
 export const MAX_PARALLEL_PER_SOURCE = 8
@@ -150,14 +150,14 @@ export class Downloads {
     const known = this.#items.get(hash)
     if (known !== undefined) {
       for (const peer of from)
-        if (known.sources.size < MAX_SOURCES && !known.sources.has(peer)) known.sources.set(peer, fresh())
+        if (known.sources.size < MAX_DOWNLOAD_SOURCES && !known.sources.has(peer)) known.sources.set(peer, fresh())
       known.relay ||= relay
       return
     }
     if (this.#items.size >= MAX_ITEMS) return
     // A child of a parent that was dropped in the meantime is ignored.
     if (!parents.every(parent => this.#has(parent) || this.#items.has(parent))) return
-    const sources = new Map(from.slice(0, MAX_SOURCES).map(peer => [peer, fresh()]))
+    const sources = new Map(from.slice(0, MAX_DOWNLOAD_SOURCES).map(peer => [peer, fresh()]))
     const rest = { from: null, bytes: 0, deferrals: 0, notBefore: 0 }
     this.#items.set(hash, { summary, sources, relay, phase: 'wanted', ...rest })
   }

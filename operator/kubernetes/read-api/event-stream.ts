@@ -1,16 +1,16 @@
 // GET .../events: the stream of one client. A client that reads too slowly is disconnected, and gets the full state when it
 // connects again.
 import type { Response } from 'express'
-import { frame, heartbeat } from './frames.ts'
+import { eventFrame, heartbeat } from './frames.ts'
 import type { LiveViews } from './live-views.ts'
 import type { NodeEvents } from './node-events.ts'
 import type { TestnetName } from './source.ts'
 
 export const MAX_READERS = 256
 /** Interval of comments, which keep proxies from closing an idle stream and show the client that it is alive. */
-export const HEARTBEAT_MS = 15_000
+export const READER_HEARTBEAT_MS = 15_000
 /** Bytes that may be queued for one client: twice the full state of the largest testnet. */
-export const MAX_WAITING_BYTES = 8 * 1024 * 1024
+export const MAX_READER_BACKLOG_BYTES = 8 * 1024 * 1024
 
 export interface StreamParts {
   readonly views: LiveViews
@@ -28,7 +28,7 @@ export function stream(
   let stalled = false
   const send = (bytes: Buffer): void => {
     if (response.destroyed || response.writableEnded) return
-    if (response.writableLength + bytes.length > MAX_WAITING_BYTES) return void response.destroy()
+    if (response.writableLength + bytes.length > MAX_READER_BACKLOG_BYTES) return void response.destroy()
     response.write(bytes)
   }
   const ends: (() => void)[] = []
@@ -41,7 +41,7 @@ export function stream(
   const stopViews = views.listen(of, {
     frames: bytes => (open ? send(bytes) : void first.push(bytes)),
     gone: () => {
-      send(frame('deleted', JSON.stringify(of)))
+      send(eventFrame('deleted', JSON.stringify(of)))
       response.end()
     },
   })
@@ -49,7 +49,9 @@ export function stream(
   ends.push(stopViews)
   try {
     if (nodes.length > 0)
-      ends.push(nodeEvents.listen(of, nodes, (node, event) => send(frame('node', JSON.stringify({ ...event, node })))))
+      ends.push(
+        nodeEvents.listen(of, nodes, (node, event) => send(eventFrame('node', JSON.stringify({ ...event, node })))),
+      )
   } catch (error) {
     end()
     throw error

@@ -2,7 +2,7 @@
 import type { NodeView, TestnetView } from '../../../api/read-api.ts'
 
 /** One server-sent event. All clients share the bytes. */
-export const frame = (event: string, json: string): Buffer => Buffer.from(`event: ${event}\ndata: ${json}\n\n`)
+export const eventFrame = (event: string, json: string): Buffer => Buffer.from(`event: ${event}\ndata: ${json}\n\n`)
 export const heartbeat: Buffer = Buffer.from(': alive\n\n')
 
 /** The last state that was sent to the clients, as JSON. */
@@ -15,17 +15,17 @@ export function viewsOf(testnet: TestnetView, nodes: readonly NodeView[]): SentV
   return { testnet: JSON.stringify(testnet), nodes: new Map(nodes.map(node => [node.name, JSON.stringify(node)])) }
 }
 
-export const picture = ({ testnet, nodes }: SentViews): Buffer =>
-  Buffer.concat([frame('testnet', testnet), frame('nodes', list(nodes.values()))])
+export const pictureFrame = ({ testnet, nodes }: SentViews): Buffer =>
+  Buffer.concat([eventFrame('testnet', testnet), eventFrame('nodes', list(nodes.values()))])
 
 /** Empty when nothing changed. */
-export function changes(before: SentViews, now: SentViews): Buffer {
+export function changesFrame(before: SentViews, now: SentViews): Buffer {
   const changed = [...now.nodes].filter(([name, json]) => before.nodes.get(name) !== json).map(([, json]) => json)
   const gone = [...before.nodes.keys()].filter(name => !now.nodes.has(name))
   return Buffer.concat([
-    ...(before.testnet === now.testnet ? [] : [frame('testnet', now.testnet)]),
-    ...(changed.length === 0 ? [] : [frame('nodes', list(changed))]),
-    ...(gone.length === 0 ? [] : [frame('gone', JSON.stringify(gone))]),
+    ...(before.testnet === now.testnet ? [] : [eventFrame('testnet', now.testnet)]),
+    ...(changed.length === 0 ? [] : [eventFrame('nodes', list(changed))]),
+    ...(gone.length === 0 ? [] : [eventFrame('gone', JSON.stringify(gone))]),
   ])
 }
 

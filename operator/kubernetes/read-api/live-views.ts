@@ -1,6 +1,6 @@
 // Sends the changing views of testnets to listeners. The views of a testnet are made once for all its listeners, at most
 // every MIN_INTERVAL_MS.
-import { changes, picture, type SentViews, viewsOf } from './frames.ts'
+import { changesFrame, pictureFrame, type SentViews, viewsOf } from './frames.ts'
 import type { ReadSource, TestnetName } from './source.ts'
 
 export const MIN_INTERVAL_MS = 500
@@ -36,7 +36,7 @@ export class LiveViews {
     const key = `${of.namespace}/${of.name}`
     const topic = this.#topics.get(key) ?? this.#open(of, key)
     if (!topic) return undefined
-    topic.picture ??= picture(topic.sent)
+    topic.picture ??= pictureFrame(topic.sent)
     listener.frames(topic.picture)
     topic.listeners.add(listener)
     return () => {
@@ -77,7 +77,7 @@ export class LiveViews {
       for (const listener of [...topic.listeners]) listener.gone()
       return
     }
-    const bytes = changes(topic.sent, now)
+    const bytes = changesFrame(topic.sent, now)
     topic.sent = now
     if (bytes.length === 0) return
     topic.picture = undefined

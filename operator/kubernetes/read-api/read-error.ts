@@ -13,7 +13,7 @@ export class ReadError extends Error {
   }
 }
 
-export const unknownRoute =
+export const unknownReadRoute =
   (routes: readonly string[]): RequestHandler =>
   (request, _response, next) =>
     next(new ReadError(404, `there is no ${request.path.slice(0, 200)}`, `there are ${routes.join(', ')}`))
@@ -25,7 +25,7 @@ export const readOnly: RequestHandler = (request, response, next) => {
 }
 
 /** Turns errors of handlers into answers. `onDefect` is called for those that the client did not cause. */
-export function errorHandler(onDefect: (error: unknown, path: string) => void): ErrorRequestHandler {
+export function readErrorHandler(onDefect: (error: unknown, path: string) => void): ErrorRequestHandler {
   return (error: unknown, request, response, _next) => {
     if (!(error instanceof ReadError) && !isRefusal(error)) onDefect(error, request.path)
     if (response.headersSent) return void response.destroy()

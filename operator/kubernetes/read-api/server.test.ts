@@ -8,7 +8,7 @@ import { createParser, type EventSourceMessage } from 'eventsource-parser'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import type { HeadView, NodeView, TestnetView } from '../../../api/read-api.ts'
 import type { RunningServer } from '../../../foundation/http-listener.ts'
-import { MAX_WAITING_BYTES } from './event-stream.ts'
+import { MAX_READER_BACKLOG_BYTES } from './event-stream.ts'
 import { serveReadApi } from './server.ts'
 import type { ReadSource, TestnetName } from './source.ts'
 
@@ -417,7 +417,7 @@ describe('events', () => {
       const deaf = deafReader(patient.port)
       const stream = await listen(`${SMALL}/events`, patient.port)
       // The buffers of the two sockets hold some more.
-      for (let sent = 0; sent < 4 * MAX_WAITING_BYTES; sent += ROUND_BYTES) await round(sent, stream)
+      for (let sent = 0; sent < 4 * MAX_READER_BACKLOG_BYTES; sent += ROUND_BYTES) await round(sent, stream)
       await cut(deaf, stream)
     })
 
@@ -425,7 +425,8 @@ describe('events', () => {
       const deaf = deafReader(api.port)
       const stream = await listen(`${SMALL}/events`)
       // More than the buffers of two sockets, and less than the limit.
-      for (let sent = 0; sent < MAX_WAITING_BYTES - 2 * ROUND_BYTES; sent += ROUND_BYTES) await round(sent, stream)
+      for (let sent = 0; sent < MAX_READER_BACKLOG_BYTES - 2 * ROUND_BYTES; sent += ROUND_BYTES)
+        await round(sent, stream)
       const heartbeats = stream.comments.length + 4
       await eventually(
         () => stream.comments.length >= heartbeats,

@@ -3,11 +3,11 @@
 import express, { type Express, type Request } from 'express'
 import type { NodeView } from '../../../api/read-api.ts'
 import { listen, type RunningServer } from '../../../foundation/http-listener.ts'
-import { HEARTBEAT_MS, MAX_READERS, stream } from './event-stream.ts'
+import { MAX_READERS, READER_HEARTBEAT_MS, stream } from './event-stream.ts'
 import { LiveViews } from './live-views.ts'
 import { NodeEvents } from './node-events.ts'
 import { fetchPeers } from './node-http.ts'
-import { errorHandler, ReadError, readOnly, unknownRoute } from './read-error.ts'
+import { ReadError, readErrorHandler, readOnly, unknownReadRoute } from './read-error.ts'
 import type { ReadSource, TestnetName } from './source.ts'
 
 /** All streams, and as many other requests. */
@@ -52,7 +52,12 @@ const routes = {
   events: `${TESTNET}/events`,
 } as const
 
-function readApi({ source, onDefect = () => {}, heartbeatMs = HEARTBEAT_MS, minIntervalMs }: ReadApiOptions): Express {
+function readApi({
+  source,
+  onDefect = () => {},
+  heartbeatMs = READER_HEARTBEAT_MS,
+  minIntervalMs,
+}: ReadApiOptions): Express {
   const views = new LiveViews(source, minIntervalMs)
   const nodeEvents = new NodeEvents(source)
   let readers = 0
@@ -109,8 +114,8 @@ function readApi({ source, onDefect = () => {}, heartbeatMs = HEARTBEAT_MS, minI
     })
   })
 
-  app.use(unknownRoute(Object.values(routes)))
-  app.use(errorHandler(onDefect))
+  app.use(unknownReadRoute(Object.values(routes)))
+  app.use(readErrorHandler(onDefect))
   return app
 }
 

@@ -11,7 +11,7 @@ import { type Exchange, type HttpAnswer, Transport } from './transport.ts'
  */
 export const REQUEST_TIMEOUT_MS = 30_000
 /** A page of 500 pods is about 5 MB. */
-export const MAX_ANSWER_BYTES = 64 * 1024 * 1024
+export const MAX_API_ANSWER_BYTES = 64 * 1024 * 1024
 /** etcd refuses objects above 1.5 MiB, and their JSON is longer. */
 export const MAX_EVENT_BYTES = 8 * 1024 * 1024
 
@@ -170,7 +170,8 @@ async function bodyOf({ chunks }: HttpAnswer): Promise<unknown> {
   let bytes = 0
   for await (const chunk of chunks) {
     bytes += chunk.length
-    if (bytes > MAX_ANSWER_BYTES) throw new ConnectionError(`the answer is longer than ${MAX_ANSWER_BYTES} bytes`)
+    if (bytes > MAX_API_ANSWER_BYTES)
+      throw new ConnectionError(`the answer is longer than ${MAX_API_ANSWER_BYTES} bytes`)
     parts.push(chunk)
   }
   try {

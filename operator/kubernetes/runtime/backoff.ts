@@ -14,7 +14,7 @@ export const reconcileBackoff: Backoff = { baseMs: 5, maxMs: 120_000 }
 export const MAX_RETRY_AFTER_MS = 60_000
 
 /** Between half and all of 2^(failures-1) times the base, at most the maximum. 0 without a failure. */
-export function backoffMs({ baseMs, maxMs }: Backoff, failures: number, rng: Rng): number {
+export function retryDelayMs({ baseMs, maxMs }: Backoff, failures: number, rng: Rng): number {
   if (failures <= 0) return 0
   const full = Math.min(maxMs, baseMs * 2 ** Math.min(failures - 1, 40))
   return full / 2 + (full / 2) * rng()

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { seededRng } from '../../../foundation/random.ts'
 import {
+  afterWrite,
   decide,
   type Election,
   electionTimes,
@@ -11,7 +12,6 @@ import {
   observed,
   released,
   type SeenLease,
-  written,
 } from './election.ts'
 
 const wall = new Date('2026-11-20T12:00:00Z')
@@ -27,7 +27,7 @@ const lease = (holderIdentity: string, resourceVersion: string, more: Partial<Le
   },
 })
 const fresh = newElection('me')
-const leading = written(fresh, lease('me', '7'), 1_000, 1_200)
+const leading = afterWrite(fresh, lease('me', '7'), 1_000, 1_200)
 
 describe('an election', () => {
   test.each<[string, Election, number, 'write' | 'wait']>([
@@ -167,7 +167,7 @@ function simulate(rng: () => number, count: number, untilMs: number): { overlaps
             return
           }
           if (!mayWrite(candidate.state, clock)) terms++
-          candidate.state = written(candidate.state, result, clock, clock)
+          candidate.state = afterWrite(candidate.state, result, clock, clock)
           candidate.fresh = true
         },
       }

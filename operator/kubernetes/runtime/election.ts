@@ -55,7 +55,7 @@ export function observed(state: Election, seen: SeenLease | undefined, now: numb
 }
 
 /** The state after a successful write. `sentAt`: when the request was sent, because the lease may be that old. */
-export const written = (state: Election, seen: SeenLease, sentAt: number, now: number): Election => ({
+export const afterWrite = (state: Election, seen: SeenLease, sentAt: number, now: number): Election => ({
   ...state,
   seen,
   seenAt: now,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { initialStanding, MAX_STALE_LISTS, plan, type RetryState, type StreamResult } from './informer-plan.ts'
+import { initialStanding, MAX_STALE_LISTS, planRetry, type RetryState, type StreamResult } from './informer-plan.ts'
 
 const half = () => 0.5
 const failed = (status: number, more: Partial<Extract<StreamResult, { kind: 'failed' }>> = {}): StreamResult => ({
@@ -37,13 +37,13 @@ describe('what an informer does next', () => {
     ['an event from the past: list', initialStanding, { kind: 'disordered' }, true, 'list', 375],
     ['a list from the past: another', initialStanding, { kind: 'stale list' }, false, 'list', 375],
   ])('%s', (_, standing, outcome, watching, action, delayMs) => {
-    expect(plan(standing, outcome, watching, half)).toMatchObject({ action, delayMs, acceptOlder: false })
+    expect(planRetry(standing, outcome, watching, half)).toMatchObject({ action, delayMs, acceptOlder: false })
   })
 
   test('accepts an outdated list after enough of them', () => {
     let standing = initialStanding
     const accepts = Array.from({ length: MAX_STALE_LISTS }, () => {
-      const next = plan(standing, { kind: 'stale list' }, false, half)
+      const next = planRetry(standing, { kind: 'stale list' }, false, half)
       standing = next.standing
       return next.acceptOlder
     })
@@ -58,8 +58,8 @@ describe('what an informer does next', () => {
       { kind: 'disordered' },
       { kind: 'stale list' },
     ] as const) {
-      const first = plan(initialStanding, outcome, true, half)
-      expect(plan(first.standing, outcome, true, half).delayMs).toBeGreaterThan(0)
+      const first = planRetry(initialStanding, outcome, true, half)
+      expect(planRetry(first.standing, outcome, true, half).delayMs).toBeGreaterThan(0)
     }
   })
 })

@@ -1,6 +1,6 @@
 // Decides what an informer does after each list or watch. Pure.
 import type { Rng } from '../../../foundation/random.ts'
-import { backoffMs, informerBackoff } from './backoff.ts'
+import { informerBackoff, retryDelayMs } from './backoff.ts'
 
 export type StreamResult =
   | { readonly kind: 'listed' }
@@ -43,10 +43,10 @@ export const MAX_STALE_LISTS = 6
 /** Status codes after which a watch cannot be resumed, because the version or the resource is gone or refused. */
 const needsList = new Set([400, 403, 404, 410])
 
-export function plan(standing: RetryState, outcome: StreamResult, watching: boolean, rng: Rng): InformerStep {
+export function planRetry(standing: RetryState, outcome: StreamResult, watching: boolean, rng: Rng): InformerStep {
   const failures = standing.failures + 1
   const failed = { failures, staleLists: 0 }
-  const pause = backoffMs(informerBackoff, failures, rng)
+  const pause = retryDelayMs(informerBackoff, failures, rng)
   switch (outcome.kind) {
     case 'listed':
       return { standing: initialStanding, action: 'watch', delayMs: 0, acceptOlder: false }
@@ -66,7 +66,7 @@ export function plan(standing: RetryState, outcome: StreamResult, watching: bool
       const expired = status === 410 || reason === 'Expired'
       // Progress resets the count. Expired versions are normal, so there is no pause the first time.
       const base = progressed ? { failures: 1, staleLists: 0 } : failed
-      const wait = expired && failures === 1 ? 0 : backoffMs(informerBackoff, base.failures, rng)
+      const wait = expired && failures === 1 ? 0 : retryDelayMs(informerBackoff, base.failures, rng)
       const list = !watching || expired || needsList.has(status)
       return {
         standing: base,

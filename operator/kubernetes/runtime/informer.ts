@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Rng } from '../../../foundation/random.ts'
 import type { Api, Selection, WatchEvent } from './api.ts'
 import { ApiError, ConnectionError, isGone } from './api-error.ts'
-import { type InformerStep, initialStanding, plan, SHORT_WATCH_MS, type StreamResult } from './informer-plan.ts'
+import { type InformerStep, initialStanding, planRetry, SHORT_WATCH_MS, type StreamResult } from './informer-plan.ts'
 import { type ApiResource, type KubeObject, keyOf } from './resource.ts'
 import { isOlder } from './resource-version.ts'
 import { type IndexBy, ObjectStore, type ReadStore } from './store.ts'
@@ -142,7 +142,7 @@ export class Informer<T extends KubeObject> {
         outcome = failure(error, progressed || this.#now() - openedAt >= SHORT_WATCH_MS)
         if (error instanceof ApiError) this.#refused(error, watching)
       }
-      next = plan(next.standing, outcome, watching, this.#rng)
+      next = planRetry(next.standing, outcome, watching, this.#rng)
       if (outcome.kind !== 'listed' && !(outcome.kind === 'ended' && next.delayMs === 0)) {
         const reason = outcome.kind === 'failed' ? outcome.reason : outcome.kind
         this.#options.onNote?.({ kind: 'broke', reason, next: next.action, delayMs: Math.round(next.delayMs) })

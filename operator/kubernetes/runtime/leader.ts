@@ -7,6 +7,7 @@ import type { Rng } from '../../../foundation/random.ts'
 import type { Api } from './api.ts'
 import { isConflict, isNotFound, NotLeaderError } from './api-error.ts'
 import {
+  afterWrite,
   decide,
   type Election,
   type ElectionTimes,
@@ -18,7 +19,6 @@ import {
   observed,
   released,
   type SeenLease,
-  written,
 } from './election.ts'
 import { collectionPath, type Lease, type ObjectName, objectPath, resources } from './resource.ts'
 import type { WriteGuard } from './writer.ts'
@@ -142,7 +142,7 @@ export class Leader implements WriteGuard {
     const seen = await this.#write(step.record, this.#state.seen, signal)
     // A leader whose answer came too late has lost, even if it is still the holder.
     if (this.#leading && !mayWrite(this.#state, this.#now())) return this.#lose()
-    this.#state = written(this.#state, seen, sentAt, this.#now())
+    this.#state = afterWrite(this.#state, seen, sentAt, this.#now())
     if (mayWrite(this.#state, this.#now())) this.#lead()
   }
 

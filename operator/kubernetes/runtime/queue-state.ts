@@ -1,7 +1,7 @@
 // The state of a work queue, without timers and workers. Pure, except for its own tables. A key is in the queue at most
 // once and never processed by two workers; a key that is added while it is being processed is processed again afterwards.
 import type { Rng } from '../../../foundation/random.ts'
-import { type Backoff, backoffMs, reconcileBackoff } from './backoff.ts'
+import { type Backoff, reconcileBackoff, retryDelayMs } from './backoff.ts'
 
 export class QueueState {
   readonly #backoff: Backoff
@@ -102,7 +102,7 @@ export class QueueState {
   retry(key: string, now: number, rng: Rng): number {
     const failures = this.failures(key) + 1
     this.#failures.set(key, failures)
-    const pause = backoffMs(this.#backoff, failures, rng)
+    const pause = retryDelayMs(this.#backoff, failures, rng)
     this.addAt(key, now + pause)
     return pause
   }

@@ -1,5 +1,7 @@
 // Whether the chain is healthy enough for the next step of a rollout.
-import { greatestOf, hasGrown, listed, oneChain } from '../../testnet/convergence.ts'
+
+import { listed } from '../../../foundation/listed.ts'
+import { greatestOf, hasGrown, oneChain } from '../../testnet/convergence.ts'
 import type { PollAnswers } from './answers.ts'
 import type { ChainHealth } from './rollout.ts'
 

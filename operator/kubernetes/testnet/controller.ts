@@ -12,12 +12,12 @@ import { type ApiResource, type KubeObject, nameOf, type Pod } from '../runtime/
 import type { Writer } from '../runtime/writer.ts'
 import { applyPlan } from './apply.ts'
 import { HeldSpecs } from './experiment-hold.ts'
-import { drawToken, observe, worldKey } from './observe.ts'
+import { drawToken, observeTestnet, worldKey } from './observe.ts'
 import { earliest, invalidPlan, Planner } from './plan.ts'
 import { isUp } from './pods.ts'
 import { type NodePoller, type PollAssignment, type PollTimes, pollIntervalMs } from './poller.ts'
 import { Refusals } from './refusals.ts'
-import { StoredTestnets, testnets, withReadableStatus } from './stored-testnet.ts'
+import { StoredTestnets, testnets, withReadableTestnetStatus } from './stored-testnet.ts'
 import type { Stores } from './stores.ts'
 import type { ExperimentHold, Notice, StoredTestnet, TestnetPlan, TestnetWorld, ValidTestnet } from './world.ts'
 import { WriteMemory } from './write-memory.ts'
@@ -177,7 +177,7 @@ export class TestnetController {
     const { namespace, name } = testnet.metadata
     const experiment = experimentOn(`${namespace}/${name}`)
     const held = this.#held.hold(testnet, experiment === 'unknown' ? undefined : experiment, Date.now())
-    const world = observe(held, {
+    const world = observeTestnet(held, {
       stores,
       memory: this.memory,
       rounds: poller.rounds(`${namespace}/${name}`),
@@ -239,7 +239,7 @@ export class TestnetController {
       const { namespace, name, uid } = testnet.metadata
       try {
         const intent = { metadata: { namespace, name, uid }, status }
-        this.memory.wrote(testnets, withReadableStatus(await writer.applyStatus(testnets, intent, signal)))
+        this.memory.wrote(testnets, withReadableTestnetStatus(await writer.applyStatus(testnets, intent, signal)))
       } catch (error) {
         // The Testnet was deleted in the meantime.
         if (isNotFound(error)) return

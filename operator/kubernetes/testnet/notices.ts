@@ -1,7 +1,7 @@
 // Kubernetes events for changes of a Testnet's conditions, one for each change. Pure.
 import { type Condition, type TestnetCondition, testnetConditions } from '../../../api/conditions.ts'
 import type { TestnetStatus } from '../../../api/status.ts'
-import { listed } from '../../testnet/convergence.ts'
+import { listed } from '../../../foundation/listed.ts'
 import { EXPERIMENT_RUNNING } from './experiment-hold.ts'
 import type { Notice } from './world.ts'
 

@@ -46,7 +46,10 @@ export interface Sources {
 
 export const drawToken = (): string => randomBytes(TOKEN_BYTES).toString('base64url')
 
-export function observe({ testnet, hold }: Pick<TestnetWorld, 'testnet' | 'hold'>, sources: Sources): TestnetWorld {
+export function observeTestnet(
+  { testnet, hold }: Pick<TestnetWorld, 'testnet' | 'hold'>,
+  sources: Sources,
+): TestnetWorld {
   const { stores, memory, rounds, refusals, statusWrittenAt, token, found, now, monotonic } = sources
   const { namespace = '', name, uid = '' } = testnet.metadata
   const key = `${namespace}/${name}`

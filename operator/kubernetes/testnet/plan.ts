@@ -80,7 +80,7 @@ export class Planner {
 }
 
 /** A single plan, without a cache. */
-export const plan = (world: TestnetWorld, settings: OperatorConfig, now: number): TestnetPlan =>
+export const planTestnet = (world: TestnetWorld, settings: OperatorConfig, now: number): TestnetPlan =>
   new Planner(settings).plan(world, now)
 
 /** For a Testnet whose spec is invalid to this operator: reports that in the status and changes nothing else. */

@@ -4,7 +4,7 @@ import { askNode, type NodeAnswer, type PollTarget } from '../../ask-node.ts'
 import type { Rounds } from './world.ts'
 
 /** Concurrent requests for one testnet, so that nodes that do not answer do not delay other testnets. */
-export const MAX_ASKED = 64
+export const MAX_CONCURRENT_POLLS = 64
 /** Concurrent requests in all. */
 export const MAX_ASKED_IN_ALL = 512
 export const ANSWER_WITHIN_MS = 2_000
@@ -13,7 +13,7 @@ export const RECENT_BLOCKS = { few: 64, many: 16, above: 100 } as const
 /** A testnet is polled for so long after the last `follow`. Reconciliations and readers call it more often. */
 export const FOLLOW_MS = 180_000
 /** Testnets that are polled at most. */
-export const MAX_FOLLOWED = 4_096
+export const MAX_POLLED_TESTNETS = 4_096
 /** Each node adds so much to the time between two rounds, which limits a testnet to 500 requests a second. */
 const MS_A_NODE = 2
 
@@ -110,7 +110,7 @@ export class NodePoller {
       if (sooner || (!known.timer && !known.asking)) this.#arm(key, known)
       return
     }
-    if (this.#courses.size >= MAX_FOLLOWED) return
+    if (this.#courses.size >= MAX_POLLED_TESTNETS) return
     const course: Course = {
       following,
       first: Promise.withResolvers(),
@@ -190,7 +190,7 @@ export class NodePoller {
         }
       }
     }
-    await Promise.all(Array.from({ length: Math.min(MAX_ASKED, targets.length) }, ask))
+    await Promise.all(Array.from({ length: Math.min(MAX_CONCURRENT_POLLS, targets.length) }, ask))
     course.asking = false
     if (this.#courses.get(key) !== course) return
     course.history.push({ at: began, endedAt: Date.now(), answers })

@@ -2,7 +2,7 @@
 // or a policy may change. Objects that a webhook changes are also applied again only with backoff.
 import type { Rng } from '../../../foundation/random.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
-import { type Backoff, backoffMs } from '../runtime/backoff.ts'
+import { type Backoff, retryDelayMs } from '../runtime/backoff.ts'
 import { INTENT_ANNOTATION } from '../runtime/drift.ts'
 import type { ApplyOutcome, LastResult } from './apply.ts'
 import type { ObjectRefusal } from './world.ts'
@@ -53,7 +53,7 @@ export class Refusals {
     for (const each of taken) this.#entries.delete(keyOf(each))
     const keep = (each: WantedObject, refusal: ObjectRefusal | undefined) => {
       const times = (this.#entries.get(keyOf(each))?.times ?? 0) + 1
-      const dueAt = now + backoffMs(refusalBackoff, times, rng)
+      const dueAt = now + retryDelayMs(refusalBackoff, times, rng)
       this.#entries.set(keyOf(each), { refusal, mark: markOf(each), times, dueAt })
     }
     for (const { wanted: each, error } of refused) {

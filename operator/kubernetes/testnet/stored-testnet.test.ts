@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { FakeCluster } from './fake-cluster.ts'
 import { invalidPlan } from './plan.ts'
-import { checkStored, StoredTestnets, withReadableStatus } from './stored-testnet.ts'
+import { checkStored, StoredTestnets, withReadableTestnetStatus } from './stored-testnet.ts'
 import type { StoredTestnet } from './world.ts'
 
 const stored = (spec: unknown, more: object = {}): StoredTestnet => ({
@@ -62,7 +62,7 @@ test.each<[string, unknown, unknown]>([
 ])('with %s in a stored status, the other fields are used', (_, status, read) => {
   const cluster = new FakeCluster(good)
   cluster.settle()
-  const readable = withReadableStatus({ ...cluster.testnet, status: status as never })
+  const readable = withReadableTestnetStatus({ ...cluster.testnet, status: status as never })
   expect(readable.status).toEqual(read)
   cluster.testnet = { ...readable, spec: cluster.testnet.spec }
   expect(cluster.plan().status?.conditions).toHaveLength(5)

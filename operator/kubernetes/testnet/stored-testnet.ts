@@ -14,7 +14,7 @@ export type CheckedTestnet = CheckedObject<ValidTestnet>
 export const checkStored = (stored: StoredTestnet): CheckedTestnet => checkStoredObject(testnetKind, stored)
 
 /** The Testnet with the readable fields of its status. */
-export const withReadableStatus = (stored: StoredTestnet): StoredTestnet => readable(stored, testnetStatusSchema)
+export const withReadableTestnetStatus = (stored: StoredTestnet): StoredTestnet => readable(stored, testnetStatusSchema)
 
 /** Testnets whose result is cached. */
 const MAX_REMEMBERED = 1_024

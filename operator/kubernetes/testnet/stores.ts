@@ -13,7 +13,7 @@ import {
 } from '../runtime/resource.ts'
 import type { ReadStore } from '../runtime/store.ts'
 import { Machines } from './machines.ts'
-import { testnets, withReadableStatus } from './stored-testnet.ts'
+import { testnets, withReadableTestnetStatus } from './stored-testnet.ts'
 import type { StoredTestnet } from './world.ts'
 
 /** Namespace of the kubelets' heartbeat leases. */
@@ -110,7 +110,7 @@ export function openStores(api: Api, options: StoresOptions): Stores {
       testnets,
       open(testnets, required, {
         selection: { namespace },
-        trim: withReadableStatus,
+        trim: withReadableTestnetStatus,
         onChange: change => {
           if (change.kind === 'deleted') onDeleted(testnets, change.object)
           const { namespace: of, name } = change.object.metadata

@@ -5,8 +5,8 @@ import type { CompanionConfig } from '../../../api/companion-config.ts'
 import { ClientProcess } from '../../../companion/client-process.ts'
 import type { TestnetRecord } from '../../../operator/local/record.ts'
 import { nodeConfigFile, readJson } from '../../../operator/local/state-folder.ts'
-import { conditions } from '../../../operator/testnet/convergence.ts'
-import { observe } from '../../../tui/source/node-status.ts'
+import { localConditions } from '../../../operator/testnet/convergence.ts'
+import { observeNodes } from '../../../tui/source/node-status.ts'
 import { hasClient } from '../../clients/testnet.ts'
 import { until } from '../../support/network.ts'
 import { against, type Bench, median } from '../row.ts'
@@ -48,8 +48,8 @@ export const startRows: Bench = async ({ long, trials = long ? 15 : 7, say }) =>
 const launchedAt = ({ dataDir }: CompanionConfig): number => statSync(join(dataDir, 'config/genesis.json')).mtimeMs
 
 async function isConverged({ name, nodes, chain }: TestnetRecord): Promise<boolean> {
-  const now = await observe({ name, nodes: nodes.map(node => ({ ...node, state: 'ready' as const })) })
-  return conditions(now, chain).some(({ name, holds }) => name === 'Converged' && holds)
+  const now = await observeNodes({ name, nodes: nodes.map(node => ({ ...node, state: 'ready' as const })) })
+  return localConditions(now, chain).some(({ name, holds }) => name === 'Converged' && holds)
 }
 
 async function haveBlock(configs: readonly CompanionConfig[]): Promise<boolean> {

@@ -1,11 +1,11 @@
 // Applies, finds, aborts and replaces the ChaosExperiments of a cluster.
+
 import { setTimeout as delay } from 'node:timers/promises'
 import { runNumber } from '../../../api/experiment.ts'
 import { nearestOf } from '../../../api/explain.ts'
 import { API_VERSION } from '../../../api/metadata.ts'
-import { endPhases } from '../../../api/status.ts'
 import { SERIES_LABEL } from '../../../operator/kubernetes/chaos/names.ts'
-import { isRunning } from '../../../operator/kubernetes/chaos/run.ts'
+import { isOver, isRunning } from '../../../operator/kubernetes/chaos/run.ts'
 import { experiments, type StoredExperiment, testnetOf } from '../../../operator/kubernetes/chaos/stored-experiment.ts'
 import { ApiError, isConflict, isNotFound } from '../../../operator/kubernetes/runtime/api-error.ts'
 import { objectPath } from '../../../operator/kubernetes/runtime/resource.ts'
@@ -20,8 +20,6 @@ import { assertInstalled, listAll } from './testnet-objects.ts'
 const LOOK_EVERY_MS = 500
 /** Deleting an experiment takes as long as lifting its faults. */
 const GONE_WITHIN_MS = 60_000
-
-export const isOver = ({ status }: StoredExperiment): boolean => endPhases.some(phase => phase === status?.phase)
 
 /** Those of a namespace, or of all. @throws UsageError when the cluster does not know ChaosExperiments */
 export async function listExperiments(

@@ -6,7 +6,7 @@ import type { HeadView, NodeView, TestnetView } from '../../../api/read-api.ts'
 import type { ObjectName } from '../../../operator/kubernetes/runtime/resource.ts'
 import type { Cluster } from './connect.ts'
 import { type OperatorService, operatorServices } from './operator-service.ts'
-import { fetchText, parsed, textOf } from './text.ts'
+import { answerText, fetchText, parsed } from './text.ts'
 
 /** The operator does not answer. The message says why, to follow "the operator". */
 export class OperatorSilent extends Error {
@@ -126,7 +126,7 @@ export class ReadApiClient {
     }
     try {
       return await this.#cluster.transport.exchange(request, async answer => {
-        if (answer.status !== 200) return refused(service, answer.status, parsed(await textOf(answer)))
+        if (answer.status !== 200) return refused(service, answer.status, parsed(await answerText(answer)))
         const decoder = new StringDecoder('utf8')
         for await (const chunk of answer.chunks) {
           timer.refresh()

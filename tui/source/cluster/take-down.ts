@@ -1,10 +1,10 @@
 // Deletes a testnet from a cluster and waits until its pods are gone. Kubernetes deletes the objects that it owns.
 import { setTimeout as delay } from 'node:timers/promises'
+import { listed } from '../../../foundation/listed.ts'
 import { ConnectionError, isConflict, isNotFound } from '../../../operator/kubernetes/runtime/api-error.ts'
 import { objectPath } from '../../../operator/kubernetes/runtime/resource.ts'
 import { testnets } from '../../../operator/kubernetes/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../../operator/kubernetes/testnet/world.ts'
-import { listed } from '../../../operator/testnet/convergence.ts'
 import { InterruptedError, UsageError } from '../../exit-codes.ts'
 import type { Cluster } from './connect.ts'
 import { listTestnetPods } from './pods.ts'

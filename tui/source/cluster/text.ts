@@ -1,6 +1,6 @@
 // Reads text from the API server: a whole answer, or line by line.
 import { StringDecoder } from 'node:string_decoder'
-import { MAX_ANSWER_BYTES } from '../../../operator/kubernetes/runtime/api.ts'
+import { MAX_API_ANSWER_BYTES } from '../../../operator/kubernetes/runtime/api.ts'
 import { apiError, ConnectionError } from '../../../operator/kubernetes/runtime/api-error.ts'
 import type { HttpAnswer } from '../../../operator/kubernetes/runtime/transport.ts'
 import type { Cluster } from './connect.ts'
@@ -24,7 +24,7 @@ export async function fetchText(
 ): Promise<{ readonly status: number; readonly text: string }> {
   return await transport.exchange({ method: 'GET', deadlineMs: WHOLE_DEADLINE_MS, ...request }, async answer => ({
     status: answer.status,
-    text: await textOf(answer),
+    text: await answerText(answer),
   }))
 }
 
@@ -35,7 +35,7 @@ export async function followLines(
   onLine: (line: string) => void,
 ): Promise<void> {
   await transport.exchange({ method: 'GET', deadlineMs: STREAM_DEADLINE_MS, ...request }, async answer => {
-    if (answer.status !== 200) throw apiError(answer.status, parsed(await textOf(answer)), undefined)
+    if (answer.status !== 200) throw apiError(answer.status, parsed(await answerText(answer)), undefined)
     const decoder = new StringDecoder('utf8')
     let rest = ''
     for await (const chunk of answer.chunks) {
@@ -52,12 +52,13 @@ export async function followLines(
 }
 
 /** The whole body. @throws ConnectionError when it is longer than an answer may be */
-export async function textOf({ chunks }: HttpAnswer): Promise<string> {
+export async function answerText({ chunks }: HttpAnswer): Promise<string> {
   const parts: Buffer[] = []
   let bytes = 0
   for await (const chunk of chunks) {
     bytes += chunk.length
-    if (bytes > MAX_ANSWER_BYTES) throw new ConnectionError(`the answer is longer than ${MAX_ANSWER_BYTES} bytes`)
+    if (bytes > MAX_API_ANSWER_BYTES)
+      throw new ConnectionError(`the answer is longer than ${MAX_API_ANSWER_BYTES} bytes`)
     parts.push(chunk)
   }
   return Buffer.concat(parts).toString('utf8')

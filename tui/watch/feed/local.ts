@@ -7,10 +7,10 @@ import { tailLog } from '../../../operator/local/log-file.ts'
 import { type NodeAddress, type NodeRecord, pendingJoins, type TestnetRecord } from '../../../operator/local/record.ts'
 import { nodeLogFile, recordFile, testnetFolder } from '../../../operator/local/state-folder.ts'
 import { findTestnet, type LocalTestnet, listTestnets } from '../../../operator/local/testnets.ts'
-import { conditions, type Observation } from '../../../operator/testnet/convergence.ts'
+import { localConditions, type Observation } from '../../../operator/testnet/convergence.ts'
 import { nodeRows } from '../../model/node-rows.ts'
 import { summarize, type TestnetReport } from '../../model/testnet-summary.ts'
-import { observe } from '../../source/node-status.ts'
+import { observeNodes } from '../../source/node-status.ts'
 import { type Focus, fewest, type TestnetPicture, type WatchedNode } from '../model/picture.ts'
 import { watchFaults } from './fault-changes.ts'
 import { type Feed, type OnFeed, repeat } from './feed.ts'
@@ -108,7 +108,7 @@ async function list(root: string, emit: OnFeed, watched?: WatchedTestnet): Promi
   const reports = await Promise.all(
     found.map(async (testnet): Promise<TestnetReport> => {
       if (testnet.name === watched?.name && watched.picture) return watched.picture.report
-      const asked = testnet.standing === 'running' && testnet.record ? await observe(testnet.record) : undefined
+      const asked = testnet.standing === 'running' && testnet.record ? await observeNodes(testnet.record) : undefined
       return { ...summarize(testnet, asked, Date.now()), conditions: [] }
     }),
   )
@@ -162,7 +162,7 @@ async function round(
   signal: AbortSignal,
 ): Promise<void> {
   const { testnet, record } = watched.running()
-  const now = await observe(record)
+  const now = await observeNodes(record)
   const wasSilent = watched.silent
   watched.silent = [...now.nodes.values()].every(status => status === null)
   if (watched.silent) {
@@ -172,7 +172,7 @@ async function round(
     if (!wasSilent) return
   }
   const remark = joinsText(pendingJoins(record.nodes))
-  const report = { ...summarize(testnet, now, now.at), conditions: conditions(now, record.chain, remark) }
+  const report = { ...summarize(testnet, now, now.at), conditions: localConditions(now, record.chain, remark) }
   const experiments = localExperiments(watched.folder, watched.name)
   watched.picture = { at: now.at, report, nodes: watchedNodes(record.nodes, now), experiments }
   emit({ kind: 'testnet', picture: watched.picture })

@@ -1,7 +1,7 @@
 // Applies typed and pasted input to the state of the dashboard. Pure.
 import { type KeyEffect, press, withText } from '../model/press.ts'
 import type { DashboardState } from '../model/state.ts'
-import { fits, pageOf, roomOf, type Size } from '../views/screen.ts'
+import { bodyAreaOf, fits, pageOf, type Size } from '../views/screen.ts'
 import { scrolledWithin } from '../views/texts.ts'
 import type { Input } from './parser.ts'
 
@@ -14,7 +14,7 @@ export function take(state: DashboardState, input: Input, size: Size): KeyEffect
     if (action && !input.alone)
       return { state: { ...now, notice: 'several keys arrived at once, as in pasted text; press it again' } }
     if (action) return { state: next, action }
-    now = scrolledWithin(next, roomOf(next, size, 0))
+    now = scrolledWithin(next, bodyAreaOf(next, size, 0))
   }
   return { state: now }
 }

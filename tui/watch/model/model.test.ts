@@ -8,7 +8,7 @@ import { press } from './press.ts'
 import { cursorIndex, filtered, freshList, moved, sorted, windowTop } from './rows.ts'
 import { sidesOf } from './sides.ts'
 import { sparkline } from './sparkline.ts'
-import { type DashboardState, initialState, MAX_EVENTS, MAX_SPREADS, topOf, update } from './state.ts'
+import { type DashboardState, initialState, MAX_LISTED_EVENTS, MAX_SPREADS, topOf, update } from './state.ts'
 
 const keys = (state: DashboardState, ...pressed: readonly string[]): DashboardState =>
   pressed.reduce((now, key) => press(now, key, 10).state, state)
@@ -100,14 +100,14 @@ test.each([
 describe('state', () => {
   test('history is bounded', () => {
     let state = watching(picture([names(2)]))
-    for (let at = 0; at < MAX_EVENTS + MAX_SPREADS; at++) {
+    for (let at = 0; at < MAX_LISTED_EVENTS + MAX_SPREADS; at++) {
       state = update(state, { kind: 'testnet', picture: picture([names(2)]) })
       const event = { at, kind: 'faults', id: `f${at}`, change: 'applied' } as const
       state = update(state, { kind: 'node-event', testnet: 'net', node: 'miner-0', event })
     }
     expect(state.spreads).toHaveLength(MAX_SPREADS)
-    expect(state.events).toHaveLength(MAX_EVENTS)
-    expect(state.events[0]?.text).toContain(`f${MAX_EVENTS + MAX_SPREADS - 1}`)
+    expect(state.events).toHaveLength(MAX_LISTED_EVENTS)
+    expect(state.events[0]?.text).toContain(`f${MAX_LISTED_EVENTS + MAX_SPREADS - 1}`)
   })
   test('events of nodes with different clocks are sorted by time', () => {
     let state = watching(picture([names(2)]))

@@ -14,7 +14,7 @@ import { freshList, type ListState } from './rows.ts'
 import { type Side, sidesOf } from './sides.ts'
 
 /** Recent events that are kept, for all nodes together. */
-export const MAX_EVENTS = 500
+export const MAX_LISTED_EVENTS = 500
 /** Samples of the height spread, one per picture. */
 export const MAX_SPREADS = 240
 /** Entries of `delays` and `producers`. */
@@ -184,7 +184,7 @@ function heard(state: DashboardState, { node, event }: Extract<FeedEvent, { kind
 function newestFirst(line: EventLine, events: readonly EventLine[]): readonly EventLine[] {
   const place = events.findIndex(({ at }) => at <= line.at)
   const at = place < 0 ? events.length : place
-  return [...events.slice(0, at), line, ...events.slice(at)].slice(0, MAX_EVENTS)
+  return [...events.slice(0, at), line, ...events.slice(at)].slice(0, MAX_LISTED_EVENTS)
 }
 
 /** A copy with room for one more entry: the oldest is dropped. */

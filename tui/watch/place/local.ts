@@ -4,7 +4,7 @@ import { type NodeConfig, nodeConfigSchema } from '../../../api/node-config.ts'
 import { boundedText } from '../../../foundation/bounded-text.ts'
 import { fetchPeers } from '../../../operator/kubernetes/read-api/node-http.ts'
 import { abortExperiment, claimed } from '../../../operator/local/experiment-claim.ts'
-import { nodeConfigFile, readJson, stateRoot, testnetFolder } from '../../../operator/local/state-folder.ts'
+import { nodeConfigFile, readJson, rootOfStateFolders, testnetFolder } from '../../../operator/local/state-folder.ts'
 import { chooseTestnet, listTestnets } from '../../../operator/local/testnets.ts'
 import { localFeed } from '../feed/local.ts'
 import { library } from '../library.ts'
@@ -17,7 +17,7 @@ const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
 
 /** @throws LocalError when the named testnet does not exist */
 export function localPlace(name: string | undefined, env: NodeJS.ProcessEnv): WatchedPlace {
-  const root = stateRoot(env)
+  const root = rootOfStateFolders(env)
   const running = listTestnets(root).filter(({ standing }) => standing === 'running')
   return {
     place: 'this machine',

@@ -10,12 +10,12 @@ export function eventLines(events: readonly EventLine[], height: number): Screen
   const shown = events.slice(0, Math.max(0, height))
   const names = Math.min(24, Math.max(0, ...shown.map(({ node }) => node.length)))
   return shown.map(({ at, node, tone, text }) =>
-    line(['dim', ` ${clock(at)} `], [undefined, `${padEnd(node, names)} `], [tone, text]),
+    line(['dim', ` ${timeOfDay(at)} `], [undefined, `${padEnd(node, names)} `], [tone, text]),
   )
 }
 
 /** Local time of day. */
-export const clock = (at: number): string => {
+export const timeOfDay = (at: number): string => {
   const date = new Date(at)
   return [date.getHours(), date.getMinutes(), date.getSeconds()].map(part => String(part).padStart(2, '0')).join(':')
 }

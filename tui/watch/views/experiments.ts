@@ -6,7 +6,7 @@ import type { TimelineEntry, WatchedExperiment } from '../model/picture.ts'
 import { cursorIndex } from '../model/rows.ts'
 import { type DashboardState, topOf } from '../model/state.ts'
 import { type BodyArea, filterText } from './bodies.ts'
-import { clock } from './events.ts'
+import { timeOfDay } from './events.ts'
 import { line, rule, type ScreenLine } from './line.ts'
 import { faultLines, left } from './partition.ts'
 import { countOf, tableLines } from './table.ts'
@@ -47,8 +47,8 @@ const toneOf = (finding: string) => (finding.startsWith(glyphs.bad) || finding.s
 
 function timeLine({ at, text }: TimelineEntry, now: number): ScreenLine {
   const due = Math.ceil((at - now) / 1_000)
-  if (due > 0) return line(['dim', ` ${clock(at)} ${text}, in ${due} s`])
-  return line(['dim', ` ${clock(at)} `], text)
+  if (due > 0) return line(['dim', ` ${timeOfDay(at)} ${text}, in ${due} s`])
+  return line(['dim', ` ${timeOfDay(at)} `], text)
 }
 
 export function libraryBody(state: DashboardState, { columns, height }: BodyArea): ScreenLine[] {

@@ -4,7 +4,7 @@ import { type LogLevel, readLogLine } from '../../../api/log-line.ts'
 import { plural } from '../../../chaos/verdict/wording.ts'
 import type { Style } from '../../theme.ts'
 import type { DashboardState } from '../model/state.ts'
-import { clock } from './events.ts'
+import { timeOfDay } from './events.ts'
 import { line, type ScreenLine, type Text } from './line.ts'
 
 export function logText({ detail }: DashboardState): Text {
@@ -33,7 +33,7 @@ export function logLine(text: string): ScreenLine {
     value === '' ? [] : ` ${name}=${typeof value === 'string' ? shortened(value) : JSON.stringify(value, inner)}`,
   )
   return line(
-    ['dim', ` ${clock(read.at)} `],
+    ['dim', ` ${timeOfDay(read.at)} `],
     [tones[read.level] ?? 'dim', `${read.level.padEnd(5)} `],
     `${read.message} `,
     ['dim', more.join('')],

@@ -7,7 +7,7 @@ import { padEnd, padStart } from '../../views/width.ts'
 import { MARKED_LAG, nodeLines } from '../model/node-columns.ts'
 import { type DashboardState, topOf } from '../model/state.ts'
 import type { BodyArea } from './bodies.ts'
-import { clock, eventLines } from './events.ts'
+import { eventLines, timeOfDay } from './events.ts'
 import { flow, line, rule, type ScreenLine, type TextSpan } from './line.ts'
 import { logLine } from './log.ts'
 
@@ -79,7 +79,7 @@ function lastReorgs(state: DashboardState, columns: number): ScreenLine[] {
   if (seen.length === 0) return []
   const texts = seen
     .slice(0, SHOWN_REORGS)
-    .map(({ at, text }): TextSpan[] => [[undefined, `${clock(at)} ${text.replace(/^reorg of /, '')}`]])
+    .map(({ at, text }): TextSpan[] => [[undefined, `${timeOfDay(at)} ${text.replace(/^reorg of /, '')}`]])
   return flow([[['dim', 'last reorgs']], ...texts], columns).slice(0, 1)
 }
 const SHOWN_REORGS = 3

@@ -37,7 +37,7 @@ export function screen(state: DashboardState, size: Size, now: number): ScreenLi
   if (!fits(size))
     return full([line(`${columns}x${rows} is too small`), line(`needs ${MIN_COLUMNS}x${MIN_ROWS}; q quits`)], rows)
   const [first, ...others] = headerLines(state, columns, now)
-  const room = roomOf(state, size, now)
+  const room = bodyAreaOf(state, size, now)
   const { kind } = topOf(state)
   const old = kind !== 'help' && dataAt(state) !== null && isStale(state, now)
   const content = [...others, ...full(bodies[kind](state, room), room.height)]
@@ -45,7 +45,7 @@ export function screen(state: DashboardState, size: Size, now: number): ScreenLi
 }
 
 /** The area between the header and the last line. */
-export const roomOf = (state: DashboardState, { columns, rows }: Size, now: number): BodyArea => ({
+export const bodyAreaOf = (state: DashboardState, { columns, rows }: Size, now: number): BodyArea => ({
   columns,
   height: rows - headerHeight(state) - 1,
   now,

@@ -1,5 +1,5 @@
 // Describes a testnet in one line, for logs.
-import { listed } from '../../../operator/testnet/convergence.ts'
+import { listed } from '../../../foundation/listed.ts'
 import type { TestnetPicture } from '../model/picture.ts'
 import type { Side } from '../model/sides.ts'
 import { left } from './partition.ts'

@@ -1,14 +1,14 @@
 // What a network stack may read of the chain and the pool.
 import { decodeHeader, encodeTransaction, headerJobs, joinBlock } from './chain/index.ts'
 import type { Ledger } from './ledger.ts'
-import type { Holdings } from './port/stack.ts'
+import type { StackView } from './port/stack.ts'
 
 /** A chain, its blocks on disk and its pool. */
 export type ChainReader = Pick<Ledger, 'chain' | 'store' | 'verifier'> & {
   readonly pool: Pick<Ledger['pool'], 'get' | 'all'>
 }
 
-export function holdingsOf({ chain, pool, store, verifier }: ChainReader): Holdings {
+export function stackViewOf({ chain, pool, store, verifier }: ChainReader): StackView {
   return {
     hasBlock: hash => chain.has(hash),
     header: hash => chain.get(hash)?.header,
