@@ -30,6 +30,8 @@ const judgingTests = [
   'test/web/page.test.ts',
   'test/web/light-node.test.ts',
 ]
+// Their results do not depend on the speed of the machine, so CI runs them in the time that the cases in a cluster leave.
+const untimedTests = ['test/process/{simulated-*,gossip-model}.test.ts', 'test/chart/templates.test.ts']
 // Runs three testnets at a time, and judges them.
 const clientFaults = 'test/clients/faults.test.ts'
 // They start first, so that no project ends with one long file on an idle machine.
@@ -39,12 +41,11 @@ const longestTests = [
   'test/operator/command.api',
   'test/operator/crash.api',
   'test/process/kill',
-  'test/process/simulated-campaign',
+  'test/process/simulated-examples',
   'test/stacks/life',
   'test/process/chaos',
   'test/clients/namespaces',
   'test/readme',
-  'test/process/chaos-library',
   'test/process/joining',
   'test/observability/observability',
   'test/process/matrix',
@@ -95,7 +96,15 @@ export default defineConfig({
           ...networks,
           name: 'process',
           include: ['test/**/*.test.ts'],
-          exclude: ['test/cluster/**', everydayTests, apiTests, kernelTests, clientFaults, ...judgingTests],
+          exclude: [
+            'test/cluster/**',
+            everydayTests,
+            apiTests,
+            kernelTests,
+            clientFaults,
+            ...judgingTests,
+            ...untimedTests,
+          ],
           maxWorkers: 3,
           sequence: { groupOrder: 3 },
         },
@@ -107,6 +116,16 @@ export default defineConfig({
           include: judgingTests,
           maxWorkers: 3,
           sequence: { groupOrder: 5 },
+        },
+      },
+      {
+        test: {
+          ...shared,
+          name: 'untimed',
+          include: untimedTests,
+          testTimeout: 900_000,
+          maxWorkers: 2,
+          sequence: { groupOrder: 7 },
         },
       },
       { test: { ...networks, name: 'clients', include: [clientFaults], sequence: { groupOrder: 6 } } },

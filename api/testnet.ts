@@ -284,6 +284,9 @@ export type TestnetNetwork = Testnet['spec']['network']
 
 export const protocolOf = ({ chain }: Pick<Testnet['spec'], 'chain'>): Protocol => chain.protocol ?? 'trellis'
 
+export const seedOf = ({ metadata, spec }: Pick<Testnet, 'metadata' | 'spec'>): string =>
+  String(spec.seed ?? metadata.name)
+
 /** Whether each node is a client of another project, or has one as its execution client. */
 export const runsClients = ({ chain }: Pick<Testnet['spec'], 'chain'>): boolean =>
   protocolOf({ chain }) !== 'trellis' || chain.execution !== undefined

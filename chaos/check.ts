@@ -6,6 +6,7 @@ import type { ChaosExperiment } from '../api/experiment.ts'
 import { MAX_FAULT_MS } from '../api/experiment.ts'
 import { resolveExperiment } from '../api/experiment-values.ts'
 import { didYouMean } from '../api/explain.ts'
+import { MAX_RUN_NODES } from '../api/run.ts'
 import { milliseconds } from '../api/units.ts'
 import { checkAttacks } from './check-attacks.ts'
 import { type CompiledFault, compile, endOf, staggerOf, whyOnlyKernel } from './matrix.ts'
@@ -23,6 +24,14 @@ export const checkAgainst = (
 
 function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly SelectableNode[]): RuleViolation[] {
   const { spec } = experiment
+  if (nodes.length > MAX_RUN_NODES)
+    return [
+      {
+        path: ['spec', 'testnet'],
+        message: `the testnet has ${nodes.length} nodes, and the record of a run holds ${MAX_RUN_NODES}`,
+        fix: 'use a smaller one',
+      },
+    ]
   const violations: RuleViolation[] = []
   if (spec.testnet !== testnet)
     violations.push({

@@ -1,8 +1,10 @@
 // What the runner's host does: it starts the nodes, and runs the experiment with the world as its target.
 import { createHash } from 'node:crypto'
+import type { Experiment } from '../api/experiment-values.ts'
 import { hasCome, type JoinTime } from '../api/join-time.ts'
 import type { RunRecord } from '../api/run.ts'
 import type { SimulationJob } from '../api/simulation-job.ts'
+import { seedOf } from '../api/testnet.ts'
 import { NodeClient, type NodeEndpoint } from '../chaos/runner/node-client.ts'
 import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
 import type { RunProgress } from '../chaos/runner/progress.ts'
@@ -25,7 +27,7 @@ const JOIN_LOOK_EVERY_MS = 500
 /** @throws PreflightFailed when the experiment cannot begin */
 export async function runInWorld(
   world: World,
-  { testnet, experiment, seed }: SimulationJob,
+  job: SimulationJob,
   onProgress: (progress: RunProgress) => void,
 ): Promise<RunRecord> {
   const target = targetOf(world)
@@ -35,13 +37,19 @@ export async function runInWorld(
   for (const { name } of first) start(name)
   await Promise.all(first.map(ready))
   void join(later, first, start)
-  const { record } = await runExperiment({ target, experiment: experimentOn(experiment, testnet), onProgress })
+  const { record } = await runExperiment({ target, experiment: seededExperiment(job), onProgress })
   const checksums = await Promise.all(target.nodes.map(({ name }) => world.command(name, { kind: 'checksum' })))
   const hash = createHash('sha256')
     .update(JSON.stringify([record, checksums]))
     .digest('hex')
     .slice(0, HASH_DIGITS)
-  return { ...record, injector: 'simulated', simulation: { seed, hash } }
+  return { ...record, injector: 'simulated', simulation: { seed: job.seed, hash } }
+}
+
+/** Another seed than the testnet's own also changes which nodes the faults choose. */
+function seededExperiment({ testnet, experiment, seed }: SimulationJob): Experiment {
+  const values = experimentOn(experiment, testnet)
+  return seed === seedOf(testnet) ? values : { ...values, seed: `${values.seed}/${seed}` }
 }
 
 function targetOf(world: World): ChaosTarget {

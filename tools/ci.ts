@@ -3,8 +3,14 @@ import { spawn } from 'node:child_process'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createInterface } from 'node:readline'
 import type { TestReport } from './test-report.ts'
+
+/**
+ * All checks together take at most 90 minutes. The cases in a cluster need up to 40 of them on a busy machine; when they begin
+ * later than this, only those run that everything else relies on.
+ */
+const LATEST_CLUSTER_START_MS = 42 * 60_000
+const mainCases = ['cases/cluster', 'cases/quickstart']
 
 const reporters = [
   'default',
@@ -13,61 +19,74 @@ const reporters = [
 
 const path = `${process.cwd()}/node_modules/.bin:${process.env.PATH}`
 
-/** Resolves to the exit code. Commands run side by side, so each line of output begins with the name. */
-function run(name: string, command: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<number> {
+function run(command: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<number> {
   return new Promise(resolve => {
     const all = { ...process.env, PATH: path, ...env }
-    const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'], env: all })
-    for (const input of [child.stdout, child.stderr])
-      createInterface({ input }).on('line', line => console.log(`${name} | ${line}`))
+    const child = spawn(command, args, { stdio: ['ignore', 'inherit', 'inherit'], env: all })
     child.on('error', () => resolve(127))
-    // Not 'close': a process that a test left behind would keep the pipes open.
-    child.on('exit', code => resolve(code ?? 1))
+    child.on('close', code => resolve(code ?? 1))
   })
 }
 
 async function check(name: string, command: string, args: readonly string[]): Promise<TestReport> {
   const started = Date.now()
-  const code = await run(name, command, args)
+  const code = await run(command, args)
   console.log(`${code === 0 ? 'ok' : 'FAILED'}: ${name} (${((Date.now() - started) / 1000).toFixed(1)} s)`)
   return code === 0 ? { passed: 1, failed: 0, skipped: 0, failures: [] } : failed(name)
 }
 
-async function tests(directory: string, script: string): Promise<TestReport> {
-  const target = join(directory, `${script.replace(':', '-')}.json`)
+/** `command` ends in Vitest, which takes further arguments. */
+async function tests(name: string, [command, ...args]: readonly string[]): Promise<TestReport> {
+  const target = join(directory, `${name.replaceAll(/\W/g, '-')}.json`)
   const started = Date.now()
-  const args = ['run', '--silent', script, '--', ...reporters.map(reporter => `--reporter=${reporter}`)]
-  const code = await run(script, 'npm', args, { TRELLIS_TEST_REPORT: target })
-  console.log(`${code === 0 ? 'ok' : 'FAILED'}: npm run ${script} (${((Date.now() - started) / 1000).toFixed(0)} s)`)
+  const options = reporters.map(reporter => `--reporter=${reporter}`)
+  const code = await run(command!, [...args, ...options], { TRELLIS_TEST_REPORT: target })
+  console.log(`${code === 0 ? 'ok' : 'FAILED'}: ${name} (${((Date.now() - started) / 1000).toFixed(0)} s)`)
   const report = await readFile(target, 'utf8').then(
     text => JSON.parse(text) as TestReport,
-    () => failed(`npm run ${script}: it ended with code ${code}, without a report`),
+    () => failed(`${name}: it ended with code ${code}, without a report`),
   )
-  return code === 0 || report.failed > 0 ? report : { ...report, ...failed(`npm run ${script}: code ${code}`) }
+  return code === 0 || report.failed > 0 ? report : { ...report, ...failed(`${name}: code ${code}`) }
 }
 
-/** Not a check: what fails here is tried again by the tests, which report why. */
-async function buildWhatTestsRun(): Promise<void> {
-  await run('build', 'npm', ['run', '--silent', 'build'])
-  await run('build', 'node', ['test/build-programs.ts'])
-  if (!process.env.KUBECONFIG) await run('build', 'node', ['test/cluster/main.ts', 'images'])
+const script = (name: string, ...args: string[]): string[] => ['npm', 'run', '--silent', name, '--', ...args]
+
+/** Gets only the time that others leave. Linux first divides it among sessions, so `nice` alone would not do. */
+const whenIdle = (...command: string[]): string[] => [
+  ...['setsid', '--wait', 'sh', '-c', 'echo 19 > /proc/self/autogroup; exec nice -n 19 "$@"', 'sh'],
+  ...command,
+]
+
+/** Not a check: if it fails, `npm run test:cluster` tries again and reports why. */
+async function cacheImages(): Promise<void> {
+  if (process.env.KUBECONFIG) return
+  if ((await run('npm', ['run', '--silent', 'build'])) === 0) await run('node', ['test/cluster/main.ts', 'images'])
 }
 
 const failed = (what: string): TestReport => ({ passed: 0, failed: 1, skipped: 0, failures: [`failed: ${what}`] })
 
+const began = Date.now()
 const directory = await mkdtemp(join(tmpdir(), 'trellis-ci-'))
 const reports: TestReport[] = []
 try {
   // None of these depends on timing, and most use one core.
   const [, ...checks] = await Promise.all([
-    buildWhatTestsRun(),
+    cacheImages(),
     check('type check', 'npm', ['run', '--silent', 'typecheck']),
     check('lint', 'npm', ['run', '--silent', 'lint']),
     check('generated files are current', 'node', ['tools/generate.ts', '--check']),
   ])
   reports.push(...checks)
-  // The cases in a cluster wait for half of their time.
-  reports.push(...(await Promise.all([tests(directory, 'test:all'), tests(directory, 'test:cluster')])))
+  reports.push(await tests('npm run test:all', script('test:all', '--project=!untimed')))
+  const isLate = Date.now() - began > LATEST_CLUSTER_START_MS
+  if (isLate)
+    console.log(`skipped for lack of time, as this machine is slow: all cases in a cluster but ${mainCases.join(', ')}`)
+  // The cluster leaves half of the machine idle.
+  const last = await Promise.all([
+    tests('npm run test:cluster', script('test:cluster', ...(isLate ? mainCases : []))),
+    tests('the untimed tests of test:all', whenIdle('vitest', 'run', '--project=untimed')),
+  ])
+  reports.push(...last)
 } finally {
   await rm(directory, { recursive: true, force: true })
 }

@@ -79,6 +79,7 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
   ],
   'chaos replay': [
     example('trellis chaos replay run.json --from 10s --to 12s', 'two seconds of a run'),
+    example('trellis chaos replay run.json --to reorg:2', 'everything up to the second reorg'),
     example('trellis chaos replay run.json --event reorg finalized', 'all reorgs and finalized blocks'),
   ],
   'chaos judge': [example('trellis chaos judge run.json -v', 'with the evidence of passed checks')],

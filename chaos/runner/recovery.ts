@@ -74,7 +74,7 @@ async function oneMoreRound({ sampler, now, signal }: Session): Promise<boolean>
   const last = sampler.rounds.length
   // The current round may have begun earlier.
   const done = (rounds: readonly RunRound[]): true | undefined => rounds.length >= last + 2 || undefined
-  return (await sampler.until(done, now() + ROUND_MS, signal)) === true
+  return (await sampler.until(done, now() + 2 * sampler.intervalMs + ROUND_MS, signal)) === true
 }
 
 /** The sides must stay apart for as long as a heal could take, and a bit longer while the end is not clear, after a missed answer. */

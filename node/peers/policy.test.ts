@@ -7,6 +7,7 @@ import { chooseEviction, leastUseful } from './eviction.ts'
 import { PeerKeeper } from './keeper.ts'
 import {
   type Limits,
+  MAX_BOOTSTRAP_PEERS,
   MAX_DIALS,
   MAX_VISITORS,
   OUTBOUND_SLACK,
@@ -260,4 +261,15 @@ test('a full bootstrap node evicts at once when it has more than a few visitors'
   world.now += 60_000
   peers.push(...range(MAX_VISITORS + 2).map(n => world.info(`p${30 + n}`, 'inbound')))
   expect(keeper.plan(peers, world.now).disconnect).toHaveLength(2)
+})
+
+test('a new node takes few slots of the bootstrap nodes, and finds those that answer', () => {
+  const world = new World(1, 10, 0)
+  for (const _ of range(8)) world.step(250)
+  expect(world.outbound()).toBe(MAX_BOOTSTRAP_PEERS)
+
+  const unlucky = new World(1, 10, 0)
+  unlucky.reachable = id => id === 'p7'
+  for (const _ of range(120)) unlucky.step(250)
+  expect([...unlucky.up.keys()]).toEqual(['p7'])
 })

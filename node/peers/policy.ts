@@ -34,6 +34,8 @@ export const FEELER_INTERVAL_MS = 120_000
 export const VISIT_MS = 3_000
 /** Half of what a stack admits above the limit, so that visitors cannot keep it from admitting a peer that eviction would keep. */
 export const MAX_VISITORS = 4
+/** Outbound slots for bootstrap nodes. With more, the first nodes of a large testnet fill all of them, and the others cannot join. */
+export const MAX_BOOTSTRAP_PEERS = 2
 
 export interface PolicyState {
   readonly isBootstrap?: boolean
@@ -189,10 +191,13 @@ function dials(
   let retries = othersLeft
     ? Math.floor((limits.outbound - outbound) / 2) - [...state.dialling].filter(id => failedBefore.has(id)).length
     : MAX_DIALS
+  const isOwn = ({ id }: BookEntry) => state.dialling.has(id) || dialled.some(peer => peer.id === id)
+  let bootstrapSlots = MAX_BOOTSTRAP_PEERS - state.entries.filter(entry => isBootstrap(entry) && isOwn(entry)).length
   const fill = (entries: readonly BookEntry[], reason: DialReason, isWanted = (_: BookEntry) => true) => {
     for (const entry of entries) {
       if (need <= 0 || free() <= 0) return
       if (!mayDial(entry) || !isWanted(entry) || (entry.failures > 0 && retries <= 0)) continue
+      if (isBootstrap(entry) && bootstrapSlots-- <= 0) continue
       dial(entry, reason)
       if (entry.failures > 0) retries--
       need--
@@ -231,7 +236,7 @@ function byPriority(entries: readonly BookEntry[], few: boolean): [readonly Book
   if (!few) return [[entries, 'fill']]
   return [
     [entries.filter(({ lastSuccess }) => lastSuccess !== null), 'reconnect'],
-    [entries.filter(({ source }) => source === 'bootstrap'), 'bootstrap'],
+    [entries.filter(isBootstrap).sort((a, b) => a.failures - b.failures), 'bootstrap'],
     [entries, 'fill'],
   ]
 }
@@ -243,7 +248,6 @@ function byPriority(entries: readonly BookEntry[], few: boolean): [readonly Book
 function toSeek(state: PolicyState, allowed: readonly BookEntry[], now: number): BookEntry[] {
   if (now - state.lastSeekAt < SEEK_INTERVAL_MS) return []
   const isLost = ({ lostAt }: BookEntry) => lostAt !== null && now - lostAt < LOST_MEMORY_MS
-  const isBootstrap = ({ source }: BookEntry) => source === 'bootstrap'
   const needsBootstrap =
     state.entries.some(entry => isLost(entry) && isBehindNat(entry)) &&
     !state.entries.some(entry => isBootstrap(entry) && state.connected.some(({ id }) => id === entry.id))
@@ -255,4 +259,5 @@ function toSeek(state: PolicyState, allowed: readonly BookEntry[], now: number):
     .map(entries => entries.reduce(longestUntried))
 }
 
+const isBootstrap = ({ source }: BookEntry): boolean => source === 'bootstrap'
 const longestUntried = (a: BookEntry, b: BookEntry): BookEntry => ((b.lastAttempt ?? 0) < (a.lastAttempt ?? 0) ? b : a)

@@ -35,6 +35,11 @@ const MAX_SAID_CHARS = 4_096
 /** Of one process. It bounds what libraries keep of the nodes of earlier runs, which are never stopped. */
 const MAX_RUNS = 200
 
+/** The simulator's process ended before the run did, as it does when a node throws. */
+export class SimulationCrashed extends Error {
+  override readonly name = 'SimulationCrashed'
+}
+
 /** Runs one job at a time. Later jobs use the same process, whose code is compiled by then; their records do not depend on that. */
 export class Simulator {
   readonly #script: string
@@ -47,7 +52,7 @@ export class Simulator {
     this.#script = script
   }
 
-  /** @throws PreflightFailed when the run cannot begin, AbortError when the signal aborts, Error when the simulator fails */
+  /** @throws PreflightFailed when the run cannot begin, AbortError when the signal aborts, SimulationCrashed */
   async run(
     job: SimulationJob,
     signal?: AbortSignal,
@@ -66,7 +71,9 @@ export class Simulator {
         if (message.kind === 'refused') throw new PreflightFailed(message.problems)
         onProgress?.(shiftedProgress(message.progress, Date.now()))
       }
-      throw new Error(`the simulation ended with ${child.signalCode ?? `code ${child.exitCode}`}: ${this.#said.trim()}`)
+      throw new SimulationCrashed(
+        `the simulation ended with ${child.signalCode ?? `code ${child.exitCode}`}: ${this.#said.trim()}`,
+      )
     } catch (error) {
       this.stop()
       throw error

@@ -10,6 +10,7 @@ import {
   CANARY_ACCOUNTS,
   protocolOf,
   type Role,
+  seedOf,
   type Testnet,
   type TestnetGroup,
   type TestnetNetwork,
@@ -40,7 +41,7 @@ export function expand(
   { genesis: given, derive = deriveIdentity }: ExpandOptions = {},
 ): ExpandedTestnet {
   const { metadata, spec } = testnet
-  const seed = String(spec.seed ?? metadata.name)
+  const seed = seedOf(testnet)
   const regions = regionsOf(testnet)
   const members = spec.groups.flatMap(group => membersOf(group, testnetSettings(testnet), regions))
   const bootstrap = members.filter(({ group }) => group.role === 'bootstrap').map(({ name }) => name)

@@ -123,6 +123,7 @@ function drawTestnet(seed: number, size: CaseSize, chance: Chance): Draft<Testne
   const hasGroup = (share: number): boolean => chance.is(share * size.otherGroups)
   const hasLoad = hasGroup(0.3)
   return {
+    seed,
     chain: {
       blockInterval: `${chance.pick(size.blockIntervalsMs)}ms`,
       finality: { checkpointInterval: chance.whole(...size.checkpointInterval) },

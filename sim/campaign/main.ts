@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util'
 import { withoutNames } from '../../chaos/adversary/tally.ts'
 import { Simulator } from '../../operator/local/simulator.ts'
 import { sometimes } from './checks.ts'
-import { commandOfSeed, runSeed, type SeedOutcome } from './run-seed.ts'
+import { commandOfSeed, isDefect, runSeed, type SeedOutcome } from './run-seed.ts'
 import { addToTally, openTally, tallyFile } from './tally.ts'
 
 const USAGE = `usage: npm run campaign -- [--seeds COUNT] [--from SEED] [--jobs COUNT] [--out FOLDER] [--resume | --report]
@@ -31,9 +31,9 @@ function summarize(outcomes: readonly SeedOutcome[]): boolean {
   }
   const runsWith = (what: string): number => outcomes.filter(({ seen }) => seen.includes(what)).length
   for (const what of Object.keys(sometimes)) print(runsWith(what), `runs with ${what}`)
-  const wrong = outcomes.filter(({ result }) => result === 'failed' || result === 'error')
-  const inconclusive = outcomes.filter(({ result }) => result === 'inconclusive')
-  console.log(`${outcomes.length} runs, ${wrong.length} failed, ${inconclusive.length} inconclusive`)
+  const wrong = outcomes.filter(isDefect)
+  const idle = outcomes.filter(outcome => outcome.result !== 'passed' && !isDefect(outcome))
+  console.log(`${outcomes.length} runs, ${wrong.length} failed, ${idle.length} with a fault that had no proven effect`)
   return (
     wrong.length === 0 && (outcomes.length < ENOUGH_RUNS || Object.keys(sometimes).every(what => runsWith(what) > 0))
   )
@@ -68,7 +68,7 @@ async function main(): Promise<number> {
       addToTally(file, outcome)
       tally.set(seed, outcome)
       const { result, reason } = outcome
-      if (result !== 'passed') console.log(`seed ${seed}: ${result}: ${reason}\n    ${commandOfSeed(values.out, seed)}`)
+      if (isDefect(outcome)) console.log(`seed ${seed}: ${result}: ${reason}\n    ${commandOfSeed(values.out, seed)}`)
     }
     simulator.stop()
   }

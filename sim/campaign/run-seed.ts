@@ -22,11 +22,15 @@ export interface SeedOutcome {
   readonly hash?: string | undefined
 }
 
+/** A drawn fault may meet too little traffic. Every other reason for not passing is a defect. */
+export const isDefect = ({ result, reason }: SeedOutcome): boolean =>
+  result !== 'passed' && !(result === 'inconclusive' && reason.startsWith('no proof that the faults took effect'))
+
 const fileOf = (out: string, seed: number, name = ''): string => join(out, `${seed}`, name)
 
 /** Repeats a run that did not pass. */
 export const commandOfSeed = (out: string, seed: number): string =>
-  `bin/trellis chaos run ${fileOf(out, seed, 'experiment.yaml')} --on ${fileOf(out, seed, 'testnet.yaml')} --simulated --seed ${seed}`
+  `bin/trellis chaos run ${fileOf(out, seed, 'experiment.yaml')} --on ${fileOf(out, seed, 'testnet.yaml')} --simulated`
 
 /** Unless the run passes, its documents and its log stay in a folder of `out`; if it fails, so does its record. */
 export async function runSeed(simulator: Simulator, out: string, seed: number): Promise<SeedOutcome> {

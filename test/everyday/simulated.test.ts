@@ -97,6 +97,13 @@ test('what happened in a run can be looked up, with the log of its nodes', async
   expect(new Set(during.events.flatMap(({ node }) => node ?? []))).toEqual(new Set(['miner-0', 'miner-3']))
   // They are on different sides.
   expect(new Set(during.nodes.map(({ head }) => head)).size).toBe(2)
+  const stepped = await replay('--to', 'fault:4')
+  expect(stepped.events.at(-1)).toEqual(events[3])
+  expect(stepped.nodes).toEqual((await replay('--to', `${events[3]!.at}ms`)).nodes)
+  expect(await cli.run('chaos', 'replay', record, '--to', 'fault:7')).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('have 6 events of that kind'),
+  })
   const logged = await replay('--log', 'nodes.log', '--event', 'log', '--from', `${from}ms`)
   expect(logged.events.filter(({ text }) => text.includes('starting without its chain'))).toMatchObject([
     { node: 'miner-1' },

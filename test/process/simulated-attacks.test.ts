@@ -3,8 +3,6 @@ import { expect, onTestFinished, test } from 'vitest'
 import { commandLine } from '../local/command-line.ts'
 import { simulateAttack } from '../support/simulated-attack.ts'
 
-const options = { timeout: 600_000 }
-
 async function simulate(example: string, network: Parameters<typeof simulateAttack>[2]) {
   const cli = commandLine()
   onTestFinished(() => cli.remove())
@@ -12,18 +10,18 @@ async function simulate(example: string, network: Parameters<typeof simulateAtta
   return { passed: Object.fromEntries(findings.map(({ id, passed }) => [id, passed])), report: cli.read('report.html') }
 }
 
-test.each([true, false])('free transactions leave blocks in time, with freeRelayLimit: %s', options, async isOn => {
+test.each([true, false])('free transactions leave blocks in time, with freeRelayLimit: %s', async isOn => {
   const { passed, report } = await simulate('free-transactions', { defences: { freeRelayLimit: isOn } })
   expect(passed).toMatchObject({ bit: true, 'honest-delivery': isOn })
   expect(report).toMatch(/deliveries in time<\/dt>\s*<dd>\d+ of \d+/)
 })
 
-test.each([true, false])('half-open connections let a node join, with handshakeShares: %s', options, async isOn => {
+test.each([true, false])('half-open connections let a node join, with handshakeShares: %s', async isOn => {
   const { passed } = await simulate('half-open', { defences: { handshakeShares: isOn } })
   expect(passed).toMatchObject({ bit: true, 'attacked-join': isOn })
 })
 
-test.each([true, false])('false answers to offers leave blocks in time, with eagerGossip: %s', options, async isOn => {
+test.each([true, false])('false answers to offers leave blocks in time, with eagerGossip: %s', async isOn => {
   const { passed } = await simulate('always-new', { defences: { eagerGossip: isOn } })
   expect(passed).toMatchObject({ bit: true, 'honest-delivery': isOn })
 })

@@ -2,6 +2,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { type LogLine, readLogLine } from '../../api/log-line.ts'
 import { milliseconds } from '../../api/units.ts'
+import { plural } from '../../chaos/verdict/wording.ts'
 import { UsageError } from '../exit-codes.ts'
 import { momentOf, type RunEntry, type RunMoment, runEntryKinds, timelineOf } from '../model/run-timeline.ts'
 import { ChoiceOption, encode, type Format, outputOption } from '../output.ts'
@@ -9,10 +10,17 @@ import type { Terminal } from '../terminal.ts'
 import { type Column, formatTable } from '../views/table.ts'
 import { readOutput, readRun } from './chaos-reports.ts'
 
+/** Such as the second reorg. */
+interface NthEntry {
+  readonly kind: string
+  /** From 1. */
+  readonly number: number
+}
+
 interface ReplayOptions {
   /** Milliseconds since the start of the run. */
   readonly from: number
-  readonly to: number
+  readonly to: number | NthEntry
   readonly node?: readonly string[]
   readonly event?: readonly string[]
   readonly log?: string
@@ -25,8 +33,11 @@ export function addReplay(chaos: Command, terminal: Terminal): void {
     .description('show the events of a recorded run, and the state of its nodes at a given time')
     .option('--from <time>', 'begin at this offset from the start of the run', time, 0)
     .addOption(
-      new Option('--to <time>', 'end at this offset from the start of the run')
-        .argParser(time)
+      new Option(
+        '--to <time|event>',
+        'end at this offset, or at an event: reorg is the first one shown, reorg:2 the second',
+      )
+        .argParser(timeOrEntry)
         .default(Number.POSITIVE_INFINITY, 'the end of the run'),
     )
     .option('--node <name...>', 'show only these nodes')
@@ -45,10 +56,14 @@ function replay(file: string, { from, to, node, event, log, output }: ReplayOpti
   if (unknown !== undefined)
     throw new UsageError(`${unknown} did not take part in the run`, `choose from ${names.join(', ')}`)
   const isChosen = (name: string | undefined): boolean => name === undefined || !node || node.includes(name)
-  const events = timelineOf(record, log === undefined ? [] : readNodeLogs(log)).filter(
-    entry => entry.at >= from && entry.at <= to && isChosen(entry.node) && (!event || event.includes(entry.kind)),
+  const entries = timelineOf(record, log === undefined ? [] : readNodeLogs(log)).filter(
+    entry => entry.at >= from && isChosen(entry.node),
   )
-  const nodes = momentOf(record, to).filter(moment => isChosen(moment.node))
+  const passed = typeof to === 'number' ? entries.filter(({ at }) => at <= to) : upTo(entries, to)
+  const events = passed.filter(({ kind }) => !event || event.includes(kind))
+  const nodes = momentOf(record, typeof to === 'number' ? to : passed.at(-1)!.at).filter(moment =>
+    isChosen(moment.node),
+  )
   if (output === 'json' || output === 'yaml') {
     terminal.out(encode({ events, nodes }, output).trimEnd())
     return
@@ -59,6 +74,17 @@ function replay(file: string, { from, to, node, event, log, output }: ReplayOpti
     terminal.out('')
   }
   terminal.out(formatTable(nodes, nodeColumns, layout))
+}
+
+/** With that entry as the last. @throws UsageError when there are too few of its kind */
+function upTo(entries: readonly RunEntry[], { kind, number }: NthEntry): RunEntry[] {
+  const alike = entries.filter(entry => entry.kind === kind)
+  const last = alike[number - 1]
+  if (last) return entries.slice(0, entries.indexOf(last) + 1)
+  throw new UsageError(
+    `--to ${kind}:${number}: the chosen time and nodes have ${plural(alike.length, 'event')} of that kind`,
+    `list them with \`--event ${kind}\``,
+  )
 }
 
 /** @throws UsageError when the file has no log lines */
@@ -87,6 +113,13 @@ const nodeColumns: readonly Column<RunMoment>[] = [
   { title: 'FINALIZED', cell: ({ finalized }) => `${finalized ?? '-'}`, right: true },
   { title: 'PEERS', cell: ({ peers }) => `${peers ?? '-'}`, right: true },
 ]
+
+function timeOrEntry(text: string): number | NthEntry {
+  if (/^\d/.test(text)) return time(text)
+  const [, kind, number = '1'] = /^(\w+)(?::([1-9]\d*))?$/.exec(text) ?? []
+  if (runEntryKinds.some(known => known === kind)) return { kind: kind!, number: Number(number) }
+  throw new InvalidArgumentError(`Expected a duration such as 12s, or one of ${runEntryKinds.join(', ')}.`)
+}
 
 function time(text: string): number {
   try {

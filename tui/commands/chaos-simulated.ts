@@ -6,7 +6,7 @@ import { isDocument, parseAllDocuments } from 'yaml'
 import type { ChaosExperiment } from '../../api/experiment.ts'
 import { valuesOf } from '../../api/experiment-matrix.ts'
 import { MAX_INPUT_CHARS } from '../../api/parse.ts'
-import { protocolOf, type Testnet } from '../../api/testnet.ts'
+import { protocolOf, seedOf, type Testnet } from '../../api/testnet.ts'
 import type { ComparedRun, Verdict } from '../../api/verdict.ts'
 import { checkWithoutKernel } from '../../chaos/check.ts'
 import { compare, figureOf } from '../../chaos/report/comparison.ts'
@@ -14,7 +14,7 @@ import { runJson } from '../../chaos/report/json.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { resultWords } from '../../chaos/verdict/wording.ts'
-import type { Simulator } from '../../operator/local/simulator.ts'
+import { SimulationCrashed, type Simulator } from '../../operator/local/simulator.ts'
 import { rootOfStateFolders } from '../../operator/local/state-folder.ts'
 import { findTestnet } from '../../operator/local/testnets.ts'
 import { assertNoNamespace, readExperiment, readTestnet, refuse } from '../documents.ts'
@@ -49,6 +49,11 @@ interface SimulatedRun {
   readonly values: ComparedRun['values']
 }
 
+interface CrashedRun {
+  readonly seed: string
+  readonly error: SimulationCrashed
+}
+
 export async function runSimulated(
   file: string,
   options: SimulatedOptions,
@@ -64,7 +69,7 @@ export async function runSimulated(
   assertNoNamespace(experiment, testnet)
   assertSimulated(testnet)
   const planned = planRuns(document, { testnet, file }, Date.now())
-  const { seed: first = String(testnet.spec.seed ?? testnet.metadata.name), seeds, processes = 1 } = options
+  const { seed: first = seedOf(testnet), seeds, processes = 1 } = options
   const all = planned.flatMap((planned): SimulatedRun[] => {
     const values = valuesOf(planned.assignments)
     if (seeds === undefined) return [{ planned, seed: first, processes, values }]
@@ -91,11 +96,14 @@ export async function runSimulated(
       report(result, options, terminal, setExit)
       return
     }
-    const runs = await runAll(all, options.jobs ?? Math.ceil(availableParallelism() / processes), progress, interrupts)
+    const jobs = options.jobs ?? Math.ceil(availableParallelism() / processes)
+    const { runs, crashes } = await runAll(all, jobs, progress, interrupts)
     const given = { experiment: experiment.metadata.name, testnet: testnet.metadata.name, combinations: all.length }
-    reportComparison(compare(given, runs), options, terminal, setExit)
+    if (runs.length > 0) reportComparison(compare(given, runs), options, terminal, setExit)
     const again = `${terminal.program} chaos run ${file}${options.on ? ` --on ${options.on}` : ''} --simulated`
-    if (seeds !== undefined) for (const line of replays(runs, again)) terminal.err(line)
+    if (seeds !== undefined && runs.length > 0) for (const line of replays(runs, again)) terminal.err(line)
+    for (const { seed, error } of crashes) terminal.err(`${error.message}\nCrashed: \`${again} --seed ${seed}\``)
+    if (crashes.length > 0) setExit(exitCode.failed)
   } catch (error) {
     if (!interrupts.stop.aborted) throw error
     setExit(exitCode.interrupted)
@@ -123,26 +131,30 @@ async function runOne(
   }
 }
 
-/** Up to `jobs` at a time. The results are in the order of the runs. */
+/** Up to `jobs` at a time. `runs` are in their order, without those that crashed. */
 async function runAll(
   all: readonly SimulatedRun[],
   jobs: number,
   progress: ProgressDisplay,
   { stop }: Interrupts,
-): Promise<ComparedRun[]> {
+): Promise<{ runs: ComparedRun[]; crashes: CrashedRun[] }> {
   const done: ComparedRun[] = []
+  const crashes: CrashedRun[] = []
   const waiting = [...all.entries()]
   const failed = new AbortController()
   const signal = AbortSignal.any([stop, failed.signal])
   const work = async (simulator: Simulator): Promise<void> => {
     for (let next = waiting.shift(); next && !signal.aborted; next = waiting.shift()) {
       const [index, { planned, seed, processes, values }] = next
-      const record = await simulator.run(
-        { testnet: planned.testnet, experiment: planned.experiment, seed, processes },
-        signal,
-      )
-      done[index] = { values, seconds: secondsOf(record.phases), verdict: judge(record) }
-      progress.update(`${done.filter(Boolean).length} of ${all.length} runs simulated`)
+      try {
+        const { testnet, experiment } = planned
+        const record = await simulator.run({ testnet, experiment, seed, processes }, signal)
+        done[index] = { values, seconds: secondsOf(record.phases), verdict: judge(record) }
+      } catch (error) {
+        if (!(error instanceof SimulationCrashed)) throw error
+        crashes.push({ seed, error })
+      }
+      progress.update(`${done.filter(Boolean).length + crashes.length} of ${all.length} runs simulated`)
     }
   }
   // All have ended when this does, and so have their simulators.
@@ -153,7 +165,7 @@ async function runAll(
   )
   await Promise.all(workers)
   signal.throwIfAborted()
-  return done
+  return { runs: done.filter(Boolean), crashes }
 }
 
 /** How to repeat the slowest run, and each that did not pass. `command`: without the seed. */

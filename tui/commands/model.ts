@@ -1,7 +1,7 @@
 // trellis model gossip FILE: how fast blocks would spread through a testnet of any size, and at what cost.
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { type StackName, stacks } from '../../api/stacks.ts'
-import { protocolOf, type Testnet, topologyOf } from '../../api/testnet.ts'
+import { protocolOf, seedOf, type Testnet, topologyOf } from '../../api/testnet.ts'
 import { byteCount } from '../../api/units.ts'
 import { placements } from '../../operator/testnet/expand.ts'
 import { type GossipFigures, modelGossip } from '../../sim/model/gossip.ts'
@@ -46,14 +46,8 @@ export function addModel(program: Command, terminal: Terminal): void {
 
 function estimate(file: string, options: ModelOptions, width: number): string {
   const testnet = readTestnet(file, undefined)
-  const { metadata, spec } = testnet
-  const {
-    stack: chosen = [spec.network.stack],
-    blocks,
-    blockSize,
-    seed = String(spec.seed ?? metadata.name),
-    output,
-  } = options
+  const { spec } = testnet
+  const { stack: chosen = [spec.network.stack], blocks, blockSize, seed = seedOf(testnet), output } = options
   if (protocolOf(spec) !== 'trellis')
     throw new UsageError(
       `${file} runs clients of the protocol \`${protocolOf(spec)}\`, whose gossip has no model`,
