@@ -12,14 +12,18 @@ const REDRAW_MS = 500
 export class RunDisplay {
   readonly #progress: ProgressDisplay
   readonly #terminal: Terminal
+  readonly #isSimulated: boolean
   readonly #timer: NodeJS.Timeout
   #last: RunProgress | undefined
+  #updatedAt = 0
   #notes = 0
   #printedAt = 0
   #printedPhase = ''
   #printedLine = ''
 
-  constructor(progress: ProgressDisplay, terminal: Terminal) {
+  /** The countdown of a simulated run moves only with its updates. */
+  constructor(progress: ProgressDisplay, terminal: Terminal, { isSimulated = false } = {}) {
+    this.#isSimulated = isSimulated
     this.#progress = progress
     this.#terminal = terminal
     this.#timer = setInterval(() => this.#show(), REDRAW_MS)
@@ -27,6 +31,7 @@ export class RunDisplay {
 
   update(progress: RunProgress): void {
     this.#last = progress
+    this.#updatedAt = Date.now()
     this.#show()
   }
 
@@ -42,15 +47,16 @@ export class RunDisplay {
     this.#notes = last.notes.length
     if (last.phase === 'done') return
     const now = Date.now()
+    const timeOfRun = this.#isSimulated ? this.#updatedAt : now
     if (this.#terminal.live) {
-      this.#progress.update(progressBlock(last, now, this.#terminal.errorPaint))
+      this.#progress.update(progressBlock(last, timeOfRun, this.#terminal.errorPaint))
       return
     }
     const key = `${last.phase} ${last.faults.map(fault => fault.state).join()}`
     if (key === this.#printedPhase && now - this.#printedAt < PLAIN_EVERY_MS) return
     this.#printedAt = now
     this.#printedPhase = key
-    const line = progressLine(last, now)
+    const line = progressLine(last, timeOfRun)
     if (line !== this.#printedLine) this.#progress.line(line)
     this.#printedLine = line
   }

@@ -3,6 +3,7 @@
 import { pause } from '../../foundation/pause.ts'
 import { firstStable, isOneHead, withoutNodes } from '../convergence.ts'
 import { observeMs, settleMs } from '../run-length.ts'
+import { areCanariesSettled } from '../verdict/canaries.ts'
 import { afterNewBlock, heightAt } from '../verdict/healing.ts'
 import { observe, type RunRound } from '../verdict/observations.ts'
 import { isSettled } from '../verdict/settled.ts'
@@ -60,9 +61,8 @@ async function watch(session: Session, healedAt: number, deadline: number): Prom
   await pause(enough - now(), signal)
   while (!signal.aborted) {
     await findFates(firstHeight(session), canariesOf(session), signal)
-    const settled =
-      isSettled(observe(session.record)) &&
-      session.record.canaries.every(({ fate }) => fate === 'included' || fate === 'refused')
+    const observations = observe(session.record)
+    const settled = areCanariesSettled(observations) && isSettled(observations)
     // It must still be true in one more round, which becomes the last one of the record.
     if ((settled && (await oneMoreRound(session)) && isSettled(observe(session.record))) || now() >= latest) return
     session.waitUntil(latest)

@@ -1,12 +1,25 @@
 // Finding 7: the fate of canary transactions that were submitted to every side during the faults.
+import type { Canary } from '../../api/run.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { type Observations, wasEndedSince } from './observations.ts'
 import { finding, plural, shortHash } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('canaries', 'Transactions kept')
 
+/** Nodes keep waiting transactions in memory. Without a limit, those that ended with their node are no fault of the network. */
+const isLostWithNode = (observations: Observations, { fate, node, submittedAt }: Canary): boolean =>
+  fate === 'lost' && (observations.stopped.has(node) || wasEndedSince(observations, node, submittedAt))
+
+/** Whether the runner need not wait for any canary transaction. */
+export function areCanariesSettled(observations: Observations): boolean {
+  const { canaries, experiment } = observations.record
+  const isExcused = (canary: Canary): boolean =>
+    experiment.heal.lostTransactions === undefined && isLostWithNode(observations, canary)
+  return canaries.every(canary => canary.fate === 'included' || canary.fate === 'refused' || isExcused(canary))
+}
+
 export function checkCanaries(observations: Observations): Finding {
-  const { record, stopped, faults, connectivity } = observations
+  const { record, faults, connectivity } = observations
   const { lostTransactions } = record.experiment.heal
   const allowed = lostTransactions ?? 0
   const limit = `at most ${allowed} lost, none twice`
@@ -34,11 +47,7 @@ export function checkCanaries(observations: Observations): Finding {
   ]
   // Included on a branch that was given up, and back in the pool.
   const moved = sent.filter(({ duringFault, fate }) => duringFault === 'included' && fate === 'pool').length
-  // Nodes keep waiting transactions in memory. Without a limit, those that ended with their node are no fault of the network.
-  const withNode = sent.filter(
-    ({ fate, node, submittedAt }) =>
-      fate === 'lost' && (stopped.has(node) || wasEndedSince(observations, node, submittedAt)),
-  ).length
+  const withNode = sent.filter(canary => isLostWithNode(observations, canary)).length
   const figures = { sent: sent.length, included, inPool: pool, lost, doubled, unclear, refused }
   const evidence = sent
     .filter(({ fate }) => fate !== 'included')

@@ -120,7 +120,7 @@ async function runOne(
   terminal: Terminal,
   { stop }: Interrupts,
 ): Promise<RunResult> {
-  const display = new RunDisplay(progress, terminal)
+  const display = new RunDisplay(progress, terminal, { isSimulated: true })
   try {
     const { testnet, experiment } = planned
     const job = { testnet, experiment, seed, processes, ...(logFile !== undefined && { logFile }) }
