@@ -51,11 +51,14 @@ async function tests(name: string, [command, ...args]: readonly string[]): Promi
 
 const script = (name: string, ...args: string[]): string[] => ['npm', 'run', '--silent', name, '--', ...args]
 
-/** Gets only the time that others leave. Linux first divides it among sessions, so `nice` alone would not do. */
-const whenIdle = (...command: string[]): string[] => [
-  ...['setsid', '--wait', 'sh', '-c', 'echo 19 > /proc/self/autogroup; exec nice -n 19 "$@"', 'sh'],
-  ...command,
-]
+/** Linux divides the time among sessions first, so `nice` alone would not do. The new session ends with this process. */
+const IDLE_SESSION = 'echo 19 > /proc/self/autogroup; exec setpriv --pdeathsig TERM nice -n 19 "$@"'
+
+/** The command, so that it gets only the time that others leave. */
+const whenIdle = (...command: string[]): string[] =>
+  process.platform === 'linux'
+    ? ['setsid', '--wait', 'sh', '-c', IDLE_SESSION, 'sh', ...command]
+    : ['nice', '-n', '19', ...command]
 
 /** Not a check: if it fails, `npm run test:cluster` tries again and reports why. */
 async function cacheImages(): Promise<void> {

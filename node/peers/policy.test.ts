@@ -273,3 +273,20 @@ test('a new node takes few slots of the bootstrap nodes, and finds those that an
   for (const _ of range(120)) unlucky.step(250)
   expect([...unlucky.up.keys()]).toEqual(['p7'])
 })
+
+test('a node that is cut off from its bootstrap nodes tries others, and returns to the lost ones', () => {
+  const world = new World(1, 6, 0)
+  const reached = new Set<string>()
+  for (const _ of range(3)) {
+    for (const __ of range(40)) world.step(250)
+    expect(world.outbound()).toBe(MAX_BOOTSTRAP_PEERS)
+    for (const id of [...world.up.keys()]) {
+      reached.add(id)
+      world.close(id)
+    }
+    world.reachable = id => !reached.has(id)
+  }
+  world.reachable = () => true
+  for (const _ of range(40)) world.step(250)
+  expect(world.outbound()).toBe(Math.min(6, limits.outbound))
+})

@@ -34,7 +34,7 @@ export const FEELER_INTERVAL_MS = 120_000
 export const VISIT_MS = 3_000
 /** Half of what a stack admits above the limit, so that visitors cannot keep it from admitting a peer that eviction would keep. */
 export const MAX_VISITORS = 4
-/** Outbound slots for bootstrap nodes. With more, the first nodes of a large testnet fill all of them, and the others cannot join. */
+/** A node with so many tries no further one. Else the first nodes of a large testnet fill all of them, and the others cannot join. */
 export const MAX_BOOTSTRAP_PEERS = 2
 
 export interface PolicyState {
@@ -191,13 +191,15 @@ function dials(
   let retries = othersLeft
     ? Math.floor((limits.outbound - outbound) / 2) - [...state.dialling].filter(id => failedBefore.has(id)).length
     : MAX_DIALS
-  const isOwn = ({ id }: BookEntry) => state.dialling.has(id) || dialled.some(peer => peer.id === id)
-  let bootstrapSlots = MAX_BOOTSTRAP_PEERS - state.entries.filter(entry => isBootstrap(entry) && isOwn(entry)).length
+  // Redials neither count nor wait: after a partition the lost nodes are needed, and dead ones must not keep a new one out.
+  const isNewBootstrap = (entry: BookEntry) => isBootstrap(entry) && entry.lastSuccess === null
+  const bootstraps = state.entries.filter(entry => isBootstrap(entry) && dialled.some(({ id }) => id === entry.id))
+  let bootstrapSlots = MAX_BOOTSTRAP_PEERS - bootstraps.length - pending.filter(isNewBootstrap).length
   const fill = (entries: readonly BookEntry[], reason: DialReason, isWanted = (_: BookEntry) => true) => {
     for (const entry of entries) {
       if (need <= 0 || free() <= 0) return
       if (!mayDial(entry) || !isWanted(entry) || (entry.failures > 0 && retries <= 0)) continue
-      if (isBootstrap(entry) && bootstrapSlots-- <= 0) continue
+      if (isNewBootstrap(entry) && bootstrapSlots-- <= 0) continue
       dial(entry, reason)
       if (entry.failures > 0) retries--
       need--

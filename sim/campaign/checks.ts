@@ -1,6 +1,7 @@
 // What a campaign checks besides the verdicts. Pure.
 import type { LogLine } from '../../api/log-line.ts'
 import type { RunRecord } from '../../api/run.ts'
+import type { Verdict } from '../../api/verdict.ts'
 import { FOR_MISBEHAVIOUR } from '../../chaos/verdict/recognised.ts'
 import { WITNESSED, type WitnessedChain } from '../witness.ts'
 
@@ -73,4 +74,10 @@ export function splitAtEndOf(log: readonly LogLine[]): string | undefined {
   const last = chains.filter(({ moment, node, at }) => moment === 'last' && at - joinedAt(node) >= JOINING_MS)
   const isShared = (hash: string): boolean => last.every(({ tip }) => tip.includes(hash))
   return last[0]?.tip.some(isShared) ? undefined : 'the run passed, but the nodes have no recent block in common'
+}
+
+/** A finding that failed in an inconclusive run. That a fault had no effect does not excuse it. */
+export function failureBehind({ result, findings }: Verdict): string | undefined {
+  const failed = findings.find(({ id, passed }) => id !== 'bit' && passed === false)
+  return result === 'inconclusive' && failed ? `${failed.title}: ${failed.value}` : undefined
 }

@@ -98,12 +98,12 @@ export async function runSimulated(
     }
     const jobs = options.jobs ?? Math.ceil(availableParallelism() / processes)
     const { runs, crashes } = await runAll(all, jobs, progress, interrupts)
-    const given = { experiment: experiment.metadata.name, testnet: testnet.metadata.name, combinations: all.length }
-    if (runs.length > 0) reportComparison(compare(given, runs), options, terminal, setExit)
     const again = `${terminal.program} chaos run ${file}${options.on ? ` --on ${options.on}` : ''} --simulated`
-    if (seeds !== undefined && runs.length > 0) for (const line of replays(runs, again)) terminal.err(line)
-    for (const { seed, error } of crashes) terminal.err(`${error.message}\nCrashed: \`${again} --seed ${seed}\``)
-    if (crashes.length > 0) setExit(exitCode.failed)
+    for (const { seed, error } of crashes) progress.line(`${error.message}\nCrashed: \`${again} --seed ${seed}\``)
+    if (runs.length === 0) throw new SimulationCrashed('every run crashed')
+    const given = { experiment: experiment.metadata.name, testnet: testnet.metadata.name, combinations: all.length }
+    reportComparison(compare(given, runs), options, terminal, setExit)
+    if (seeds !== undefined) for (const line of replays(runs, again)) terminal.err(line)
   } catch (error) {
     if (!interrupts.stop.aborted) throw error
     setExit(exitCode.interrupted)
