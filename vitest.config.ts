@@ -124,6 +124,7 @@ export default defineConfig({
           name: 'untimed',
           include: untimedTests,
           testTimeout: 900_000,
+          hookTimeout: 900_000,
           maxWorkers: 2,
           sequence: { groupOrder: 7 },
         },

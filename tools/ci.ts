@@ -52,13 +52,13 @@ async function tests(name: string, [command, ...args]: readonly string[]): Promi
 const script = (name: string, ...args: string[]): string[] => ['npm', 'run', '--silent', name, '--', ...args]
 
 /** Linux divides the time among sessions first, so `nice` alone would not do. The new session ends with this process. */
-const IDLE_SESSION = 'echo 19 > /proc/self/autogroup; exec setpriv --pdeathsig TERM nice -n 19 "$@"'
+const IDLE_SESSION = 'echo 10 > /proc/self/autogroup; exec setpriv --pdeathsig TERM "$@"'
 
-/** The command, so that it gets only the time that others leave. */
+/** The command, with a tenth of the usual priority: it gets the time that others leave, but never starves. */
 const whenIdle = (...command: string[]): string[] =>
   process.platform === 'linux'
     ? ['setsid', '--wait', 'sh', '-c', IDLE_SESSION, 'sh', ...command]
-    : ['nice', '-n', '19', ...command]
+    : ['nice', '-n', '10', ...command]
 
 /** Not a check: if it fails, `npm run test:cluster` tries again and reports why. */
 async function cacheImages(): Promise<void> {
