@@ -22,16 +22,17 @@ export const checkAgainst = (
   nodes: readonly SelectableNode[],
 ): RuleViolation[] => violationsInRuns(experiment, run => checkRun(run.experiment, testnet, nodes))
 
+/** Undefined when the record of a run can hold these nodes. */
+export function checkNodeCount({ length }: readonly SelectableNode[]): RuleViolation | undefined {
+  if (length <= MAX_RUN_NODES) return undefined
+  const message = `the testnet has ${length} nodes, and the record of a run holds ${MAX_RUN_NODES}`
+  return { path: ['spec', 'testnet'], message, fix: 'use a smaller one' }
+}
+
 function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly SelectableNode[]): RuleViolation[] {
   const { spec } = experiment
-  if (nodes.length > MAX_RUN_NODES)
-    return [
-      {
-        path: ['spec', 'testnet'],
-        message: `the testnet has ${nodes.length} nodes, and the record of a run holds ${MAX_RUN_NODES}`,
-        fix: 'use a smaller one',
-      },
-    ]
+  const tooLarge = checkNodeCount(nodes)
+  if (tooLarge) return [tooLarge]
   const violations: RuleViolation[] = []
   if (spec.testnet !== testnet)
     violations.push({

@@ -23,6 +23,9 @@ import { checkReconnected } from './reconnected.ts'
 import { checkReorgDepth } from './reorg-depth.ts'
 import { checkVictimsView } from './victims.ts'
 
+/** Begins the reason of a run that is inconclusive because of its faults. */
+export const NO_PROVEN_EFFECT = 'no proof that the faults took effect'
+
 /** Returns undefined when the finding does not apply to the experiment. */
 type Check = (observations: Observations) => Finding | undefined
 
@@ -93,7 +96,7 @@ function conclude(
   const fair = find('conditions')
   if (fair.needed && fair.passed === null) return of('inconclusive', fair.value)
   const fault = find('bit')
-  if (fault.passed !== true) return of('inconclusive', `no proof that the faults took effect: ${fault.value}`)
+  if (fault.passed !== true) return of('inconclusive', `${NO_PROVEN_EFFECT}: ${fault.value}`)
   const failed = findings.filter(({ passed }) => passed === false)
   if (failed.length > 0 && fair.figures.overloaded) return of('inconclusive', `${fair.value}; ${named(failed)}`)
   if (failed.length > 0) {

@@ -50,7 +50,7 @@ const large: CaseSize = {
   otherGroups: 1,
   load: {},
 }
-/** Takes a third of the time, so a campaign tries more orders of events. Most defects need only a few nodes. */
+/** Takes about half the time, so a campaign tries more orders of events. Most defects need only a few nodes. */
 const small: CaseSize = {
   miners: [3, 4],
   blockIntervalsMs: [500, 1_000],

@@ -6,7 +6,7 @@ import { experimentKind } from '../../api/check/experiment.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { readLogLine } from '../../api/log-line.ts'
 import type { Result } from '../../api/verdict.ts'
-import { judge } from '../../chaos/verdict/judge.ts'
+import { judge, NO_PROVEN_EFFECT } from '../../chaos/verdict/judge.ts'
 import type { Simulator } from '../../operator/local/simulator.ts'
 import { chainLostIn, failureBehind, sometimes, splitAtEndOf, violationIn } from './checks.ts'
 import { drawCase, parseDraft } from './draw.ts'
@@ -24,7 +24,7 @@ export interface SeedOutcome {
 
 /** A drawn fault may meet too little traffic. Every other reason for not passing is a defect. */
 export const isDefect = ({ result, reason }: SeedOutcome): boolean =>
-  result !== 'passed' && !(result === 'inconclusive' && reason.startsWith('no proof that the faults took effect'))
+  result !== 'passed' && !(result === 'inconclusive' && reason.startsWith(NO_PROVEN_EFFECT))
 
 const fileOf = (out: string, seed: number, name = ''): string => join(out, `${seed}`, name)
 

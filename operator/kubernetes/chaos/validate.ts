@@ -2,11 +2,10 @@
 import { checkShared } from '../../../api/check/experiment.ts'
 import { healWithinMs } from '../../../api/experiment-values.ts'
 import { actionKinds } from '../../../api/fault-actions.ts'
-import { MAX_RUN_NODES } from '../../../api/run.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../../api/status.ts'
 import type { Testnet } from '../../../api/testnet.ts'
 import { milliseconds } from '../../../api/units.ts'
-import { checkAgainst } from '../../../chaos/check.ts'
+import { checkAgainst, checkNodeCount } from '../../../chaos/check.ts'
 import { compile, isLasting, lengthOf } from '../../../chaos/matrix.ts'
 import { runLength } from '../../../chaos/run-length.ts'
 import { placements } from '../../testnet/expand.ts'
@@ -25,11 +24,8 @@ export function whyNot(
   testnet: ValidTestnet,
 ): { reason: string; message: string } | undefined {
   const nodes = placements(testnetDocument(testnet))
-  if (nodes.length > MAX_RUN_NODES)
-    return {
-      reason: 'TooLarge',
-      message: `the testnet has ${nodes.length} nodes, and the record of a run holds ${MAX_RUN_NODES}: use a smaller one`,
-    }
+  const tooLarge = checkNodeCount(nodes)
+  if (tooLarge) return { reason: 'TooLarge', message: `${tooLarge.message}: ${tooLarge.fix}` }
   if (experiment.spec.injector === 'kernel' && !testnet.spec.chaos?.kernel)
     return {
       reason: 'Unsupported',
