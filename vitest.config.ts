@@ -46,6 +46,7 @@ const longestTests = [
   'test/process/chaos',
   'test/clients/namespaces',
   'test/readme',
+  'test/process/chaos-library',
   'test/process/joining',
   'test/observability/observability',
   'test/process/matrix',

@@ -1,6 +1,6 @@
 // The experiments of examples/chaos/ on real nodes: each ends with Passed. The testnets have the shape of those the files
 // name and faster blocks and less load; durations, delays and clocks are scaled alike, times to heal are not.
-// They run with TRELLIS_CHAOS=all; simulated-examples.test.ts always runs them, in virtual time.
+// The ones below run always; TRELLIS_CHAOS=all runs the whole library.
 import { readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -14,6 +14,8 @@ const examples = join(import.meta.dirname, '../../examples')
 const BLOCK_MS = 800
 /** The nodes share the machine: what a block takes to execute shall be little of its interval. */
 const LOAD = 10
+/** Finality goes on, and processes that stand still: halves, one-way cuts, kills and restarts have tests of their own. */
+const everyday = ['minority-third', 'pause-half']
 const all = process.env.TRELLIS_CHAOS === 'all'
 
 type Plain = Record<string, unknown> & { spec: Record<string, unknown>; metadata: { name: string } }
@@ -26,7 +28,11 @@ const experiments = documents(join(examples, 'chaos')).map(document => ({
   name: document.file as string,
   testnet: document.spec.testnet as string,
 }))
-if (!all) console.log('skipped: examples/chaos/ on real nodes; TRELLIS_CHAOS=all runs them')
+const chosen = experiments.filter(({ name }) => all || everyday.includes(name))
+if (chosen.length < experiments.length)
+  console.log(
+    `skipped: ${experiments.length - chosen.length} of ${experiments.length} experiments of examples/chaos/; TRELLIS_CHAOS=all runs them too`,
+  )
 
 /** Fields that are times of the fault, at any depth. */
 const scaled = ['at', 'duration', 'stagger', 'delay', 'jitter', 'ahead', 'behind']
@@ -37,15 +43,16 @@ function scaledBy(value: unknown, factor: number, field = ''): unknown {
   return scaled.includes(field) ? `${Math.round(milliseconds(value as string) / factor)}ms` : value
 }
 
-test('the library is listed in its README', () => {
+test('the library is listed in its README, and what runs every day is in the library', () => {
   const listed = [...readFileSync(join(examples, 'chaos/README.md'), 'utf8').matchAll(/^\| \[([\w-]+)\]/gm)].map(
     ([, name]) => name,
   )
   expect(listed).toEqual(experiments.map(({ name }) => name))
+  expect(listed).toEqual(expect.arrayContaining(everyday))
 })
 
 const testnets = documents(examples).filter(({ kind }) => kind === 'Testnet')
-describe.each(all ? [...new Set(experiments.map(({ testnet }) => testnet))] : [])('on %s', name => {
+describe.each([...new Set(chosen.map(({ testnet }) => testnet))])('on %s', name => {
   const document = testnets.find(({ metadata }) => metadata.name === name)!
   const chain = document.spec.chain as { blockInterval?: string }
   const factor = milliseconds(chain.blockInterval ?? '1s') / BLOCK_MS
@@ -66,37 +73,33 @@ describe.each(all ? [...new Set(experiments.map(({ testnet }) => testnet))] : []
   })
   afterAll(() => cli.remove())
 
-  test.each(experiments.filter(({ testnet }) => testnet === name))(
-    '$name',
-    { timeout: 720_000 },
-    async ({ document }) => {
-      const { file, ...plain } = document as Record<string, unknown>
-      const { faults, heal, ...rest } = document.spec
-      const quick = {
-        ...plain,
-        spec: {
-          ...rest,
-          faults: scaledBy(faults, factor),
-          heal: { observe: '3s', samples: 2, ...(heal as object) },
-          steadyState: { samples: 2 },
-        },
-      }
-      const began = performance.now()
-      const ran = await cli.run(
-        'chaos',
-        'run',
-        cli.file(`${file}.yaml`, stringify(quick)),
-        '-o',
-        'json',
-        '--record',
-        `${file}.json`,
-      )
-      const verdict = JSON.parse(ran.stdout || '{}') as Verdict
-      const value = (id: FindingId) => verdict.findings?.find(finding => finding.id === id)?.value
-      const seconds = ((performance.now() - began) / 1_000).toFixed(0)
-      console.log(`${file}: ${verdict.result} in ${seconds} s; ${value('one-head')}; ${value('reorg-depth')}`)
-      const explanation = verdict.findings ? verdictText(verdict, { color: false, verbose: true }) : ran.stderr
-      expect([verdict.result, ran.code], `${explanation}\n${ran.stderr}`).toEqual(['passed', 0])
-    },
-  )
+  test.each(chosen.filter(({ testnet }) => testnet === name))('$name', { timeout: 720_000 }, async ({ document }) => {
+    const { file, ...plain } = document as Record<string, unknown>
+    const { faults, heal, ...rest } = document.spec
+    const quick = {
+      ...plain,
+      spec: {
+        ...rest,
+        faults: scaledBy(faults, factor),
+        heal: { observe: '3s', samples: 2, ...(heal as object) },
+        steadyState: { samples: 2 },
+      },
+    }
+    const began = performance.now()
+    const ran = await cli.run(
+      'chaos',
+      'run',
+      cli.file(`${file}.yaml`, stringify(quick)),
+      '-o',
+      'json',
+      '--record',
+      `${file}.json`,
+    )
+    const verdict = JSON.parse(ran.stdout || '{}') as Verdict
+    const value = (id: FindingId) => verdict.findings?.find(finding => finding.id === id)?.value
+    const seconds = ((performance.now() - began) / 1_000).toFixed(0)
+    console.log(`${file}: ${verdict.result} in ${seconds} s; ${value('one-head')}; ${value('reorg-depth')}`)
+    const explanation = verdict.findings ? verdictText(verdict, { color: false, verbose: true }) : ran.stderr
+    expect([verdict.result, ran.code], `${explanation}\n${ran.stderr}`).toEqual(['passed', 0])
+  })
 })

@@ -33,6 +33,8 @@ test('seed 121, a star of casper nodes, passes in a campaign that continues afte
   writeFileSync(tally, '{"seed":120,"result":"failed","reason":"earlier","seen":[]}\n')
   appendFileSync(tally, '{"seed":121,"res')
   const summary = await campaign('--from 120 --seeds 2 --resume')
-  expect(summary).toMatch(/failed: earlier \(seeds: 120\).*2 runs, 1 failed, 0 with .*\nexit 1/s)
+  expect(summary).toMatch(
+    /failed: earlier \(seeds: 120\).*2 runs, 1 failed, 0 with a fault that had no proven effect\nexit 1/s,
+  )
   expect(await campaign('--report')).toBe(summary)
 })
