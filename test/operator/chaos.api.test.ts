@@ -194,11 +194,11 @@ describe.skipIf(tier.missing !== undefined)('an experiment', () => {
     await cut.exit(first, 137, 'killed\n')
     const second = await cut.runner()
     expect(second.metadata.uid).not.toBe(first.metadata.uid)
+    expect(second.metadata.ownerReferences, 'of the same Job').toEqual(first.metadata.ownerReferences)
     await cluster.patch(
       resources.jobs,
       { namespace: cut.namespace, name: 'cut--runner' },
-      // On a machine so slow that the first one counts as died at work, this is another Job.
-      { spec: { backoffLimit: (await cut.job())?.status?.failed ?? 0 } },
+      { spec: { backoffLimit: 1 } },
     )
     await cut.exit(second, 1, '{"level":"error"}\nboiler burst\n')
     const { message } = await cut.becomes('Inconclusive', 'RunnerFailed', 60_000)

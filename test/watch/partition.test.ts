@@ -28,24 +28,41 @@ test.skipIf(missing)('starts a partition of real nodes and shows it and its heal
     await screen.shows(/── experiments 1[\s\S]*halves/)
     await screen.keys('Escape')
 
-    const cut = await screen.shows(
-      /2 chains: a partition[\s\S]* A █+ +2 on[\s\S]* B ▓+ +2 on[\s\S]*▲ split active, \d+ s left, cuts 2 from 2/,
-    )
-    // Every node is on one of the two sides, in the band and in the table.
-    const sides = [...cut.matchAll(/^ ([AB]) [█▓]+ .*at +\d+(?:, forked \d+ blocks? ago)? {2}(.*)$/gm)]
-    expect(sides.flatMap(([, , names]) => names!.trim().split(' ')).sort()).toEqual(
-      ['boot-0', ...[0, 1, 2].map(index => `miner-${index}`)].sort(),
-    )
-    for (const [, letter, names] of sides)
-      for (const name of names!.trim().split(' ')) expect(cut).toMatch(new RegExp(` ${name} .* ${letter} \\w{8} `))
+    const isCut =
+      /2 chains: a partition[\s\S]* A █+ +2 on[\s\S]* B ▓+ +2 on[\s\S]*▲ split active, \d+ s left, cuts 2 from 2/
+    const cut = await screen.until('two sides, the same in the band and in the table', text => {
+      const inTable = ({ name, letter }: Member) => new RegExp(` ${name} .* ${letter} \\w{8} `).test(text)
+      return isCut.test(text) && bandOf(text).every(inTable)
+    })
+    expect(
+      bandOf(cut)
+        .map(({ name }) => name)
+        .sort(),
+    ).toEqual(['boot-0', 'miner-0', 'miner-1', 'miner-2'])
 
     await screen.shows(/── one chain[\s\S]*reorg of \d+ blocks/)
     await screen.keys('x')
-    const over = await screen.shows(/halves +● passed[\s\S]*── findings[\s\S]*✔ [\s\S]*── timeline/)
-    expect(over).toMatch(/split begins[\s\S]*split ends[\s\S]*the faults are over/)
+    await screen.shows(/halves +● passed[\s\S]*── findings[\s\S]*✔ [\s\S]*── timeline/)
+    await screen.shows(/split begins[\s\S]*split ends[\s\S]*the faults are over/)
   } finally {
     await screen?.close()
     await testnet?.down()
     remove()
   }
 })
+
+interface Member {
+  readonly name: string
+  readonly letter: string
+}
+
+/** The nodes that the band of a screen lists, each with its side. */
+function bandOf(text: string): Member[] {
+  const sides = [...text.matchAll(/^ ([AB]) [█▓]+ .*at +\d+(?:, forked \d+ blocks? ago)? {2}(.*)$/gm)]
+  return sides.flatMap(([, letter = '', names = '']) =>
+    names
+      .trim()
+      .split(' ')
+      .map(name => ({ name, letter })),
+  )
+}

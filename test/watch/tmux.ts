@@ -100,7 +100,11 @@ export class TmuxScreen {
     return await this.tmux('capture-pane', '-p', '-e')
   }
 
-  /** The screen once it is as wanted. @throws Error with the screen when the deadline passes */
+  /**
+   * The screen once it is as wanted. tmux may be in the middle of a frame, so lines below those that `wanted` reads may
+   * still be old.
+   * @throws Error with the screen when the deadline passes
+   */
   async until(what: string, wanted: (text: string) => boolean, withinMs = WITHIN_MS): Promise<string> {
     let text = ''
     return await until(what, { withinMs, everyMs: POLL_MS, describe: () => text }, async () => {

@@ -86,8 +86,9 @@ test.skipIf(missing)('shows a partition and its end, and the loss and return of 
   const screen = await watch('watch')
   await screen.shows(/── one chain/)
   await nodes.become('cut')
-  const cut = await screen.shows(/2 chains: a partition[\s\S]* A █+ +6 on[\s\S]* B ▓+ +6 on/)
-  expect(cut).toMatch(/miner-10 .* B \w{8}/)
+  await screen.shows(/2 chains: a partition[\s\S]* A █+ +6 on[\s\S]* B ▓+ +6 on/)
+  // Either half may keep the letter A.
+  await screen.shows(/boot-0 .* ([AB]) \w{8} [\s\S]*miner-10 .* (?!\1)[AB] \w{8} /)
   await nodes.become('heal')
   await screen.shows(/── one chain[\s\S]*reorg of \d+ blocks/)
   await nodes.become('mute')

@@ -270,6 +270,13 @@ describe('an experiment that runs', () => {
     expect(at(T0, settled(running('a')), more)).toMatchObject({ remove: [], create: [], notices: [] })
   })
 
+  test('whose runner died before its first report is left to its Job, however old that is', () => {
+    const a = running('a', { phase: 'Pending', reason: 'RunnerStarting' })
+    const { remove, status } = at(T0, a, { jobs: [job('a', { failed: 1 }, atWork)], pods: [dead] })
+    expect(remove).toEqual([])
+    expect(inShort(status)).toEqual(['Pending', 'RunnerReplaced'])
+  })
+
   test('past its deadline is ended although its Job still runs', () => {
     const a = settled(running('a'))
     const { status, remove } = at(T0 + 600 * SECOND + GONE_WITHIN_MS + 1, a)

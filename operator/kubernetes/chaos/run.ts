@@ -183,7 +183,8 @@ function decideRunning(
         : inconclusive('RunnerSilent', `the runner ended without a verdict${last}`),
     )
   }
-  if (now < endsBy && diedAtWork(job, world.pods, now)) {
+  // A runner that has never reported holds no faults. It may be unable to start, which only its Job's back-off finds out.
+  if (said.phase !== 'Pending' && now < endsBy && diedAtWork(job, world.pods, now)) {
     const words = whyEnded(job, world.pods)
     const note = `its runner died and is replaced at once${words === undefined ? '' : `; its last log line: ${words}`}`
     return {

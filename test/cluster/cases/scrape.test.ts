@@ -65,6 +65,8 @@ describe.skipIf(notOurMachines || 'missing' in found)('Prometheus in a cluster',
   test('reports no absent or failing operator', async () => {
     const leads = 'leader_election_master_status == 1 and on (job, instance) trellis_operator_cached_objects'
     expect(await prometheus.query(leads)).not.toEqual([])
+    // If a node was scraped before the operator, OperatorAbsent is pending until the rules are evaluated again.
+    await prometheus.nextEvaluation()
     const alerts = await prometheus.alerts()
     expect(alerts.filter(({ labels }) => /^(Operator|Reconcile|Watch)/.test(labels.alertname!))).toEqual([])
   })
