@@ -118,6 +118,8 @@ export class Supervisor {
     }
     this.#base = { ...this.#base, phase: 'running' }
     this.#changed()
+    // The next command may read the record as soon as `trellis up --detach` has returned.
+    this.#write()
   }
 
   /** Throws when there is no such node or the action is not possible. */

@@ -246,6 +246,11 @@ describe('an experiment that runs', () => {
     expect(notices).toMatchObject([{ type: 'Warning', reason }])
   })
 
+  const terminated = { exitCode: 1, finishedAt: iso(T0 - PROMPTLY_AFTER_MS + SECOND) }
+  const deadLongAgo = pod('a', {
+    phase: 'Failed',
+    containerStatuses: [{ ...dead.status!.containerStatuses![0]!, state: { terminated } }],
+  })
   const atWork = { creationTimestamp: iso(T0 - PROMPTLY_AFTER_MS) }
   test.each<[string, Partial<ChaosWorld>]>([
     ['died', { pods: [dead] }],
@@ -262,6 +267,7 @@ describe('an experiment that runs', () => {
 
   test.each<[string, Partial<ChaosWorld>]>([
     ['died young', { jobs: [job('a', { active: 1 }, { creationTimestamp: iso(T0 - SECOND) })], pods: [dead] }],
+    ['died young, and its back-off is nearly over', { jobs: [job('a', { failed: 1 }, atWork)], pods: [deadLongAgo] }],
     ['died again', { jobs: [job('a', { failed: 2 }, atWork)] }],
     ['ended in order', { jobs: [job('a', {}, atWork)], pods: [pod('a', { phase: 'Succeeded' })] }],
     ['has a successor', { jobs: [job('a', { failed: 1 }, atWork)], pods: [dead, pod('a', { phase: 'Running' })] }],

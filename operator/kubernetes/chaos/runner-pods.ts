@@ -32,7 +32,8 @@ export const PROMPTLY_AFTER_MS = 10_000
 export function diedAtWork(job: Job, pods: readonly Pod[], now: number): boolean {
   const failed = job.status?.failed ?? 0
   const own = podsOf(job, pods)
-  if (!(now - Date.parse(job.metadata.creationTimestamp ?? '') >= PROMPTLY_AFTER_MS)) return false
+  const diedAt = Date.parse(own[0]?.status?.containerStatuses?.[0]?.state?.terminated?.finishedAt ?? '') || now
+  if (!(diedAt - Date.parse(job.metadata.creationTimestamp ?? '') >= PROMPTLY_AFTER_MS)) return false
   if (failed > 1 || own.length > 1 || failed + own.length === 0) return false
   return own.every(isLeaving)
 }
