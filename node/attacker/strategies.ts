@@ -1,5 +1,7 @@
 // The attacks. docs/attacks.md says what each one tests.
+import { sha256 } from '@noble/hashes/sha2.js'
 import type { StrategyName, Tactic } from '../../api/attack.ts'
+import { seededRng } from '../../foundation/random.ts'
 import { headerOfBlock, toHex } from '../chain/index.ts'
 import type { Method } from '../port/stack.ts'
 import { decodeStatus, encodeStatus } from '../sync/messages.ts'
@@ -31,10 +33,12 @@ const sybil = (context: StrategyContext): Strategy => ({
   serves: method => method === 'status',
 })
 
-/** Delivers enough to keep a good score. */
-const degrade = (context: StrategyContext): Strategy => ({
-  relays: () => context.rng() >= DEGRADED_SHARE || relayNothing(context)(),
-})
+/** Delivers enough to keep a good score. A stack may ask about one message several times, and gets the same answer. */
+function degrade(context: StrategyContext): Strategy {
+  const salt = context.rng()
+  const draw = (bytes: Uint8Array): number => seededRng(`${salt}/${toHex(sha256(bytes))}`)()
+  return { relays: (_topic, bytes) => draw(bytes) >= DEGRADED_SHARE || relayNothing(context)() }
+}
 
 /** A node stops offering a block when enough peers have called it new. */
 const alwaysNew = (): Strategy => ({ feignsNew: true, relays: topic => topic !== 'block' })
