@@ -7,6 +7,7 @@ import { resolveExperiment } from '../../api/experiment-values.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { type Kind, parseDocuments } from '../../api/parse.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import { milliseconds } from '../../api/units.ts'
 import { Chance } from '../../chaos/adversary/chance.ts'
 import { idleWarnings } from '../../chaos/foresight.ts'
 import { compile } from '../../chaos/matrix.ts'
@@ -30,6 +31,8 @@ const HEAL = { within: '60s' }
 /** One case in so many is large, and one in so many a flood. Odd, so that both meet every stack. */
 const LARGE_EVERY = 7
 const ATTACK_EVERY = 5 * LARGE_EVERY
+/** Block intervals that a flood lasts at least, so that the judge has enough deliveries. */
+const FLOOD_BLOCKS = 20
 
 /** Ranges include both ends. */
 interface CaseSize {
@@ -101,11 +104,12 @@ export const parseDraft = <T>(draft: object, kind: Kind<T>): T =>
 
 /** The same nodes with an attacker, which needs discovery and rules out NAT and faults on links. */
 function underFlood({ testnet, experiment }: DrawnCase, chance: Chance): DrawnCase {
-  const { network, groups = [] } = testnet.spec!
+  const { chain, network, groups = [] } = testnet.spec!
   const reachable = groups.map(group => ({ ...group, reachable: true }))
   const attacker = { name: 'attacker', role: 'attacker', identities: chance.whole(1, 2) } as const
   const attack = { strategy: 'flood', requestsPerSecond: chance.whole(60, 100) } as const
-  const faults = [{ name: 'flood', duration: '20s', select: { names: ['miner-0'] }, attack }]
+  const duration = `${Math.max(20_000, FLOOD_BLOCKS * milliseconds(chain!.blockInterval!))}ms`
+  const faults = [{ name: 'flood', duration, select: { names: ['miner-0'] }, attack }]
   return {
     testnet: {
       ...testnet,

@@ -1,7 +1,9 @@
 // Simulated runs: the same seed gives the same run, and other seeds give others.
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { $ } from 'zx'
 import type { Comparison, Verdict } from '../../api/verdict.ts'
 import type { RunEntry, RunMoment } from '../../tui/model/run-timeline.ts'
+import { until } from '../cluster/until.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 
 const testnet = `apiVersion: trellis.dev/v1alpha1
@@ -74,6 +76,19 @@ test('runs of several seeds on the testnet beside the experiment are compared, a
   ).toEqual([{ seed: 'small-1' }, { seed: 'small-2' }])
   expect(new Set(runs.map(({ verdict }) => verdict.simulation?.hash)).size).toBe(2)
   expect(stderr).toMatch(/the slowest to heal: `trellis chaos run .* --simulated --seed small-[12]`/)
+})
+
+test('a simulator that crashes costs only its seed, and the result is inconclusive', async () => {
+  const { child, ended } = cli.start(['chaos', 'run', file, '--simulated', '--seeds', '2', '--jobs', '1', '-o', 'json'])
+  const simulator = await until('a simulator', { withinMs: 30_000 }, async () => {
+    const { stdout } = await $({ quiet: true, nothrow: true })`pgrep -P ${child.pid} -f sim.js`
+    return stdout !== '' && Number(stdout)
+  })
+  process.kill(simulator, 'SIGKILL')
+  const { code, stdout, stderr } = await ended
+  expect(stderr).toMatch(/ended with SIGKILL.*Crashed: `trellis chaos run .* --simulated --seed small-1`/s)
+  expect(JSON.parse(stdout)).toMatchObject({ result: 'inconclusive', runs: [{ values: { seed: 'small-2' } }] })
+  expect(code).toBe(2)
 })
 
 test('what happened in a run can be looked up, with the log of its nodes', async () => {

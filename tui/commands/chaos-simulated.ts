@@ -9,7 +9,7 @@ import { MAX_INPUT_CHARS } from '../../api/parse.ts'
 import { protocolOf, seedOf, type Testnet } from '../../api/testnet.ts'
 import type { ComparedRun, Verdict } from '../../api/verdict.ts'
 import { checkWithoutKernel } from '../../chaos/check.ts'
-import { compare, figureOf } from '../../chaos/report/comparison.ts'
+import { compare, figureOf, valuesText } from '../../chaos/report/comparison.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
@@ -175,7 +175,9 @@ function replays(runs: readonly ComparedRun[], command: string): string[] {
   const shown = runs.filter(run => run === slowest || run.verdict.result !== 'passed')
   return shown.map(({ values, verdict }) => {
     const why = verdict.result === 'passed' ? 'the slowest to heal' : resultWords[verdict.result]
-    return `${why}: \`${command} --seed ${values.seed}\``
+    const { seed, ...combination } = values
+    const which = Object.keys(combination).length > 0 ? ` with ${valuesText(combination)}` : ''
+    return `${why}${which}: \`${command} --seed ${seed}\``
   })
 }
 
