@@ -59,7 +59,7 @@ test.for<{ when: string; signal: NodeJS.Signals; flags: string[]; reached: (up: 
   const file = await kept()
   const up = cli.startAlone(['up', file, ...flags])
   await eventually(() => reached(up) || up.child.exitCode !== null, up.output)
-  process.kill(-up.child.pid!, signal)
+  if (up.child.exitCode === null) process.kill(-up.child.pid!, signal)
   const { stderr } = await up.ended
   expect(existsSync(precious), stderr).toBe(true)
   await goesOn(file)

@@ -119,7 +119,7 @@ test.for([[], ['--detach']])('interrupted while nodes are not ready (%s): exit c
 })
 
 test('interrupted before the detached supervisor listens: exit code 130, nothing left', async () => {
-  const up = cli.start(['up', cli.file('a.yaml', testnetYaml('one', { good: 2 })), '--detach'])
+  const up = cli.start(['up', cli.file('a.yaml', testnetYaml('one', { unready: 2 })), '--detach'])
   await eventually(() => record('one') !== undefined, up.output)
   up.child.kill('SIGTERM')
   const { code, stderr } = await up.ended

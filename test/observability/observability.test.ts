@@ -24,8 +24,8 @@ describe.skipIf('missing' in found)('Prometheus on a testnet of this machine', (
   }
 
   test('finds every node and the view from outside, with the same labels', async () => {
-    const targets = await run.prometheus.targets()
-    expect(targets.filter(({ health }) => health !== 'up')).toEqual([])
+    const down = async () => (await run.prometheus.targets()).filter(({ health }) => health !== 'up')
+    await expect.poll(down, { timeout: 60_000 }).toEqual([])
     const nodes = await run.prometheus.query('trellis_node_head_height', run.healthy[1])
     expect(nodes.map(({ metric }) => metric.node).sort()).toEqual([...run.nodes].sort())
     for (const { metric } of nodes) {

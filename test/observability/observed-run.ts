@@ -84,8 +84,11 @@ export async function observeRun(
       return value(up) === nodes.length && value(finalized) > 0 && (await chains()) === 1
     })
     const quietSince = Date.now()
-    await until('a quiet time', { ...seen, withinMs: HEALTHY_MS + 5_000 }, () => Date.now() - quietSince >= HEALTHY_MS)
-    const beginsAt = Date.now()
+    // One slow scrape leaves a gap, and tests read all targets at this moment. Scrapes that began by then have ended.
+    const beginsAt = await until('a moment with every target up', seen, async () => {
+      const at = Date.now() - SETTLED_MS
+      return at - quietSince >= HEALTHY_MS && value(await prometheus.query('min(up)', at)) === 1 && at
+    })
 
     const announced = await announcedCut(testnet, prometheus)
     const endedAt = Date.now()

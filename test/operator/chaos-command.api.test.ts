@@ -310,9 +310,9 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     const { stdout } = await inCluster('list')
     const [header, top, ...others] = stdout.trimEnd().split('\n')
     expect(header).toMatch(/^NAME +TESTNET +PHASE +REASON +HEAL +REORG +AGE$/)
-    expect(top).toMatch(/^first +net +Injecting +FaultsInForce +- +- +\d+s$/)
+    expect(top).toMatch(/^first +net +Injecting +FaultsInForce +- +- +\d+[sm]$/)
     expect(others).toEqual(
-      expect.arrayContaining([expect.stringMatching(/^torn +net +Passed +Healed +6.7s +3 +\d+s$/)]),
+      expect.arrayContaining([expect.stringMatching(/^torn +net +Passed +Healed +6.7s +3 +\d+[sm]$/)]),
     )
     const rows = JSON.parse((await inCluster('list', '-o', 'json')).stdout) as { name: string }[]
     expect(rows.map(({ name }) => name)).toEqual([top, ...others].map(line => line!.split(' ')[0]))

@@ -1,6 +1,6 @@
 // The life of an experiment under the operator: a real API server and controller-manager, simulated kubelets, and runners
 // that the test plays.
-import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, inject, test, vi } from 'vitest'
 import { OWN_IMAGE_ANNOTATION } from '../../operator/kubernetes/build/names.ts'
 import { type KubeObject, resource, resources } from '../../operator/kubernetes/runtime/resource.ts'
 import { never } from '../support/api-server.ts'
@@ -49,11 +49,14 @@ describe.skipIf(tier.missing !== undefined)('an experiment', () => {
   test('gets a plan and a Job, and ends with the status that its runner reports', async () => {
     const { experiment, namespace, operator, net } = await serve()
     const metric = seen(operator, { namespace, testnet: 'net' })
-    expect(await metric('trellis_testnet_nodes', { state: 'ready' })).toBe(
-      await metric('trellis_testnet_nodes', { state: 'desired' }),
-    )
-    expect(await metric('trellis_testnet_condition', { condition: 'Ready' })).toBe(1)
-    expect(await metric('trellis_testnet_node_head_group', { group: 'miners', node: 'miners-0' })).toBe(1)
+    // The operator's cache may be behind the API server.
+    await vi.waitFor(async () => {
+      expect(await metric('trellis_testnet_nodes', { state: 'ready' })).toBe(
+        await metric('trellis_testnet_nodes', { state: 'desired' }),
+      )
+      expect(await metric('trellis_testnet_condition', { condition: 'Ready' })).toBe(1)
+      expect(await metric('trellis_testnet_node_head_group', { group: 'miners', node: 'miners-0' })).toBe(1)
+    }, 30_000)
     const cut = experiment('cut')
     await cut.apply({ seed: 's1' })
     const { plan } = await cut.becomes('Pending', 'RunnerStarting')
@@ -102,10 +105,10 @@ describe.skipIf(tier.missing !== undefined)('an experiment', () => {
   test('waits for its testnet until steadyState.within has passed', async () => {
     const { experiment, net } = await serve({ testnet: false })
     const late = experiment('late')
-    await late.apply({ steadyState: { within: '3s' } })
+    await late.apply({ steadyState: { within: '8s' } })
     await late.becomes('Pending', 'TestnetNotFound')
     const { message, conditions } = await late.becomes('Inconclusive', 'NoSteadyState')
-    expect(message).toContain('there is no Testnet net in this namespace; gave up after 3s')
+    expect(message).toContain('there is no Testnet net in this namespace; gave up after 8s')
     expect(conditions?.find(({ type }) => type === 'Accepted')).toMatchObject({ status: 'False' })
     const patient = experiment('patient')
     await patient.apply()

@@ -158,7 +158,7 @@ describe.skipIf(tier.missing !== undefined)('an informer', () => {
   test('lists again after events out of order, and does not restore deleted objects', async () => {
     await space.put('gone', { at: '1' })
     space.proxy.inject({ match: watches, fault: { kind: 'reorder' }, times: 1 })
-    const watched = await follow()
+    const watched = await follow({ watchSeconds: 60 })
     await until('a watch is open', { withinMs: 20_000 }, () => watched.notes.some(({ kind }) => kind === 'watching'))
     await space.put('gone', { at: '2' })
     await space.remove('gone')

@@ -101,7 +101,7 @@ describe.skipIf(tier.missing !== undefined)('an operator', () => {
       ],
       ({ path }) => !path.includes('/leases'),
     )
-    const { seen, registry } = copier('one', { concurrency: 3 })
+    const { seen, registry, informers } = copier('one', { concurrency: 3 })
     for (let index = 0; index < 30; index++) await space.put(`m${index % 10}`, { at: String(index) })
     for (let index = 20; index < 30; index++)
       await until(`copy of m${index % 10}`, { withinMs: 30_000, describe: () => registry.metrics() }, async () => {
@@ -111,6 +111,8 @@ describe.skipIf(tier.missing !== undefined)('an operator', () => {
     expect(seen.atOnce).toBeLessThanOrEqual(3)
     expect((await read('copy-m1'))?.metadata.ownerReferences?.[0]).toMatchObject({ kind: 'ConfigMap', name: 'm1' })
     stopFaults()
+    const cached = () => informers[1]!.store.list().filter(({ data }) => Number(data?.at) >= 20)
+    await until('its cache has the copies', { withinMs: 30_000 }, () => cached().length === 10)
 
     // Idle: what is as it should be is not written.
     const text = await registry.metrics()

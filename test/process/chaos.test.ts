@@ -155,7 +155,7 @@ test('faults of a killed runner end with its lease, and the next experiment can 
     .poll(states, { timeout: 8_000, interval: 50 })
     .toEqual(expect.arrayContaining(['miner-1 killed', 'miner-2 paused']))
   const { pid } = JSON.parse(readFileSync(join(cli.home, 'breakable/experiment.json'), 'utf8')) as { pid: number }
-  await expect.poll(() => rowsOf('boot-0')).toBeGreaterThan(0)
+  await expect.poll(() => rowsOf('boot-0'), { timeout: 5_000 }).toBeGreaterThan(0)
   process.kill(pid, 'SIGKILL')
   const killedAt = Date.now()
   await started.ended

@@ -158,7 +158,7 @@ it(`${kills} kills at random moments lose nothing that was acknowledged (seed ${
     250,
     () => `not included: ${open.join(', ')}`,
   )
-  expect(agree(await network.statuses())).toBe(true)
+  await expect.poll(async () => agree(await network.statuses()), { timeout: 60_000 }).toBe(true)
 
   for (const name of names) lost.push(...(await missing(name, acknowledged.all(name))))
   expect(lost).toEqual([])

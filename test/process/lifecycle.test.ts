@@ -165,9 +165,11 @@ describe.each([
     const pod = await start()
     const { startedAt } = await pod.untilAnswers()
     for (let turn = 0; turn < 2; turn++) {
-      const end = Date.now() + 1_500
-      expect((await lifecycle('PUT', '/pause', end)).status).toBe(200)
+      // A short pause could be over before the process that answers for the paused node has started.
+      expect((await lifecycle('PUT', '/pause', Date.now() + 60_000)).status).toBe(200)
       await pod.until('it says that it is paused', async () => (await stateOf()) === 'paused')
+      const end = Date.now() + 2_500
+      expect((await lifecycle('PUT', '/pause', end)).status).toBe(200)
       const after = await pod.untilAnswers()
       expect(Date.now()).toBeGreaterThanOrEqual(end)
       expect(after.startedAt).toBe(startedAt)
@@ -210,9 +212,9 @@ describe.each([
     const pod = await start()
     const before = await pod.until('a few blocks', async () => {
       const status = await pod.untilAnswers()
-      return status.head.height >= 5 && status
+      return status.head.height >= 20 && status
     })
-    const terms = { until: Date.now() + 500, wipe: true }
+    const terms = { until: Date.now() + 2_500, wipe: true }
     expect((await ask('PUT', ports.admin, '/v1/lifecycle/kill', terms)).status).toBe(200)
     await pod.until('it was killed', () => pod.ends.length > 0)
     const after = await pod.untilAnswers()

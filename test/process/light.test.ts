@@ -52,6 +52,10 @@ it('follows head and finality, forwards a transaction, and answers like a full n
     100,
     describeAll,
   )
+  for (const node of ['phone-0', 'miner-1'])
+    await until(`its block is final at ${node}`, 60_000, async () =>
+      (await answerOf(node, `/v1/transactions/${id}`)).includes('"finalized":true'),
+    )
   const { block } = JSON.parse((await answerOf('phone-0', `/v1/transactions/${id}`)).slice(4)) as { block: string }
   const body = (answer: string) => JSON.parse(answer.slice(4)) as { transactions: string[]; stateRoot: string }
   const [ours, theirs] = await Promise.all(['phone-0', 'miner-1'].map(node => answerOf(node, `/v1/blocks/${block}`)))

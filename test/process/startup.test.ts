@@ -210,7 +210,9 @@ describe('a full disk', () => {
         await until('it is not ready', 15_000, async () => (await readiness()).status === 503)
         const reason = expect.stringMatching(/disk of data directory .* is full: free space and restart/)
         expect(await readiness()).toMatchObject({ body: { ready: false, reason } })
-        expect(await network.status(name)).toMatchObject({ storeFailure: reason, peers: { inbound: 0, outbound: 0 } })
+        await expect
+          .poll(() => network.status(name), { timeout: 30_000 })
+          .toMatchObject({ storeFailure: reason, peers: { inbound: 0, outbound: 0 } })
         // Logged once, although more writes fail after it. The node still stops in order.
         expect((await network.log(name)).match(/"level":"error".*no longer ready/g)).toHaveLength(1)
         await network.kill(name, 'SIGTERM')

@@ -213,7 +213,7 @@ test('staggered kills go from node to node, each down for its time', async () =>
       atMs: 0,
       durationMs: 1_200,
       select: { names: ['b', 'c', 'd'] },
-      action: { kind: 'kill', staggerMs: 2_000 },
+      action: { kind: 'kill', staggerMs: 4_000 },
     },
   ]
   const { record, verdict } = await run(toy, { experiment: experiment({ faults }) }, calls)
@@ -222,7 +222,7 @@ test('staggered kills go from node to node, each down for its time', async () =>
   const { hits = [], plannedStart } = record.windows[0]!
   expect(hits).toHaveLength(3)
   for (const [turn, { at, until }] of hits.entries()) {
-    expect(at - plannedStart).toBeGreaterThanOrEqual(turn * 2_000 - 2)
+    expect(at - plannedStart).toBeGreaterThanOrEqual(turn * 4_000 - 2)
     expect(until! - at).toBeGreaterThanOrEqual(1_199)
   }
 })

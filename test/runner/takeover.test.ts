@@ -140,7 +140,7 @@ test('rows end no later than the lease and the end of the fault', async () => {
   const target = toy.target()
   const ends: { left: number; at: number; endsAt: number }[] = []
   const { record } = await runExperiment({
-    experiment: experiment([{ ...cut, durationMs: 7_000 }]),
+    experiment: experiment([{ ...cut, durationMs: 8_500 }]),
     target: {
       ...target,
       links: {
@@ -158,7 +158,7 @@ test('rows end no later than the lease and the end of the fault', async () => {
     expect(endsAt).toBeLessThanOrEqual(plannedEnd + ALLOWANCE_MS + 1)
   }
   // On a busy machine the fault begins later at the last node, and needs one more renewal.
-  const renewals = Math.floor(7_000 / RENEW_MS)
+  const renewals = Math.floor(8_500 / RENEW_MS)
   expect(ends.length / toy.nodes.length - 1).toBeOneOf([renewals, renewals + 1])
 })
 

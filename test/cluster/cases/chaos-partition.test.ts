@@ -121,9 +121,9 @@ describe.skipIf(notInstallable)('a partition by the kernel', () => {
     await testnet.until('it has its rules', 30_000, async () => (await members(name).catch(() => 0)) >= 4)
     const took = Date.now() - addressed.at
     const others = names.filter(other => other !== name)
-    const rules = await Promise.all(others.map(ruleset))
+    const naming = async () => (await Promise.all(others.map(ruleset))).filter(text => text.includes(addressed.ip))
     // On the other side of the cut are four, and each of them names it.
-    expect(rules.filter(text => text.includes(addressed.ip))).toHaveLength(4)
+    await expect.poll(naming, { timeout: 15_000, interval: 500 }).toHaveLength(4)
     // Two seconds, and what asking for it through the API server takes.
     expect(took).toBeLessThan(5_000)
 

@@ -38,8 +38,10 @@ describe.skipIf(notInstallable)('the operator removes', () => {
   })
 
   test.concurrent('a testnet whose time is over', async () => {
-    const testnet = await space.testnet('brief', [miners(1)], { ttl: '60s' })
-    await testnet.untilReady(58_000)
+    const testnet = await space.testnet('brief', [miners(1)])
+    await testnet.untilReady(60_000)
+    // Only now, because a slow start could outlast it.
+    await testnet.change({ ttl: '30s' })
     await testnet.until('it is gone', 90_000, async () => (await get(testnetKind, testnet)) === undefined)
     await untilNothingIsLeft(space.name, 'brief')
   })

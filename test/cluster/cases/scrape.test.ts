@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { ruleFile } from '../../../dashboards/alerts/rules.ts'
 import { GROUP_LABEL, TESTNET_LABEL } from '../../../operator/kubernetes/build/names.ts'
 import { type Pod, resources } from '../../../operator/kubernetes/runtime/resource.ts'
@@ -64,11 +64,13 @@ describe.skipIf(notOurMachines || 'missing' in found)('Prometheus in a cluster',
 
   test('reports no absent or failing operator', async () => {
     const leads = 'leader_election_master_status == 1 and on (job, instance) trellis_operator_cached_objects'
-    expect(await prometheus.query(leads)).not.toEqual([])
-    // If a node was scraped before the operator, OperatorAbsent is pending until the rules are evaluated again.
-    await prometheus.nextEvaluation()
-    const alerts = await prometheus.alerts()
-    expect(alerts.filter(({ labels }) => /^(Operator|Reconcile|Watch)/.test(labels.alertname!))).toEqual([])
+    // OperatorAbsent is pending for a moment if a node was scraped before the operator, or if one scrape was too slow.
+    await vi.waitFor(async () => {
+      expect(await prometheus.query(leads)).not.toEqual([])
+      await prometheus.nextEvaluation()
+      const alerts = await prometheus.alerts()
+      expect(alerts.filter(({ labels }) => /^(Operator|Reconcile|Watch)/.test(labels.alertname!))).toEqual([])
+    }, 60_000)
   })
 })
 
