@@ -60,6 +60,7 @@ test.for<{ when: string; signal: NodeJS.Signals; flags: string[]; reached: (up: 
   const up = cli.startAlone(['up', file, ...flags])
   await eventually(() => reached(up) || up.child.exitCode !== null, up.output)
   if (up.child.exitCode === null) process.kill(-up.child.pid!, signal)
+  else expect([flags, up.child.exitCode], 'only a detached start ends by itself').toEqual([['--detach'], 0])
   const { stderr } = await up.ended
   expect(existsSync(precious), stderr).toBe(true)
   await goesOn(file)

@@ -84,7 +84,7 @@ export async function observeRun(
       return value(up) === nodes.length && value(finalized) > 0 && (await chains()) === 1
     })
     const quietSince = Date.now()
-    // One slow scrape leaves a gap, and tests read all targets at this moment. Scrapes that began by then have ended.
+    // Tests read all targets at `beginsAt`, so choose a moment without a missed scrape.
     const beginsAt = await until('a moment with every target up', seen, async () => {
       const at = Date.now() - SETTLED_MS
       return at - quietSince >= HEALTHY_MS && value(await prometheus.query('min(up)', at)) === 1 && at

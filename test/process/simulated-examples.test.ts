@@ -27,6 +27,14 @@ test.each(examplesOf('Testnet'))('%s recovers from the restart of a miner', asyn
   expect(code, stdout + stderr).toBe(0)
 })
 
+test('the command that repeats a seed of a matrix comes with the combination to look at', async () => {
+  const fault = '{ name: restart, duration: 2s, select: { roles: [miner], count: 1 }, restart: {} }'
+  const matrix = '  matrix: [{ field: faults.restart.duration, values: [2s, 3s] }]\n'
+  const experiment = cli.file('matrix.yaml', experimentYaml('any', fault) + matrix)
+  const { stderr } = await simulate(experiment, '--on', resolve('examples/static-ring.yaml'), '--seeds', '1')
+  expect(stderr).toMatch(/the slowest to heal with duration [23]s: `trellis chaos run .* --seed \S+-1`/)
+})
+
 test('other seeds cut other random halves', async () => {
   const { stdout, stderr } = await simulate(resolve('examples/chaos/random-halves.yaml'), '--seeds', '3', '-o', 'json')
   const { runs } = JSON.parse(stdout || '{"runs":[]}') as { runs: { verdict: Verdict }[] }

@@ -1,2 +1,2 @@
-/** Leader election at less than half its usual times. A leader still keeps its term through a stall of four seconds. */
+/** Leader election at no more than half its usual times. A leader still keeps its term through a stall of four seconds. */
 export const candidateTimes = { leaseMs: 6_000, renewMs: 5_000, retryMs: 400 }

@@ -1,5 +1,5 @@
 // `trellis watch` and the terminal around it: Ctrl-Z and `fg`, pasted files, a terminal that goes away or says no size.
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
@@ -169,10 +169,13 @@ describe.skipIf(missing)('a terminal', () => {
   test('that reports no size leaves no files open', async () => {
     const screen = await watch(`stty rows 0 cols 0; ${trellis} watch`)
     const pid = await screen.program()
-    const open = (): number => readdirSync(`/proc/${pid}/fd`).length
+    // Not sockets: it opens one more for each node whenever two of its requests overlap.
+    const open = (): number =>
+      readdirSync(`/proc/${pid}/fd`).filter(
+        fd => statSync(`/proc/${pid}/fd/${fd}`, { throwIfNoEntry: false })?.isSocket() === false,
+      ).length
     const heightOf = (text: string): number => Number(/height (\d+)/.exec(text)?.[1])
     const height = heightOf(await screen.text())
-    // By then it is connected to all nodes.
     await screen.until('two blocks', text => heightOf(text) > height + 2)
     const before = open()
     await screen.until('twelve more blocks', text => heightOf(text) > height + 12)

@@ -50,7 +50,7 @@ interface SimulatedRun {
 }
 
 interface CrashedRun {
-  readonly seed: string
+  readonly values: ComparedRun['values']
   readonly error: SimulationCrashed
 }
 
@@ -99,7 +99,7 @@ export async function runSimulated(
     const jobs = options.jobs ?? Math.ceil(availableParallelism() / processes)
     const { runs, crashes } = await runAll(all, jobs, progress, interrupts)
     const again = `${terminal.program} chaos run ${file}${options.on ? ` --on ${options.on}` : ''} --simulated`
-    for (const { seed, error } of crashes) progress.line(`${error.message}\nCrashed: \`${again} --seed ${seed}\``)
+    for (const { values, error } of crashes) progress.line(`${error.message}\n${replay('Crashed', values, again)}`)
     if (runs.length === 0) throw new SimulationCrashed('every run crashed')
     const given = { experiment: experiment.metadata.name, testnet: testnet.metadata.name, combinations: all.length }
     reportComparison(compare(given, runs), options, terminal, setExit)
@@ -152,7 +152,7 @@ async function runAll(
         done[index] = { values, seconds: secondsOf(record.phases), verdict: judge(record) }
       } catch (error) {
         if (!(error instanceof SimulationCrashed)) throw error
-        crashes.push({ seed, error })
+        crashes.push({ values: { ...values, seed }, error })
       }
       progress.update(`${done.filter(Boolean).length + crashes.length} of ${all.length} runs simulated`)
     }
@@ -175,10 +175,14 @@ function replays(runs: readonly ComparedRun[], command: string): string[] {
   const shown = runs.filter(run => run === slowest || run.verdict.result !== 'passed')
   return shown.map(({ values, verdict }) => {
     const why = verdict.result === 'passed' ? 'the slowest to heal' : resultWords[verdict.result]
-    const { seed, ...combination } = values
-    const which = Object.keys(combination).length > 0 ? ` with ${valuesText(combination)}` : ''
-    return `${why}${which}: \`${command} --seed ${seed}\``
+    return replay(why, values, command)
   })
+}
+
+/** The command runs every combination of a matrix, so the line names this one. */
+function replay(why: string, { seed, ...combination }: ComparedRun['values'], command: string): string {
+  const which = Object.keys(combination).length > 0 ? ` with ${valuesText(combination)}` : ''
+  return `${why}${which}: \`${command} --seed ${seed}\``
 }
 
 /** A file, a testnet of this machine, or the one of that name in a file beside the experiment or one folder up. */

@@ -183,7 +183,7 @@ function decideRunning(
         : inconclusive('RunnerSilent', `the runner ended without a verdict${last}`),
     )
   }
-  // A runner that has never reported holds no faults. It may be unable to start, which only its Job's back-off finds out.
+  // Until a runner has reported there are no faults to renew. It may be unable to start, which only its Job's retries find out.
   if (said.phase !== 'Pending' && now < endsBy && diedAtWork(job, world.pods, now)) {
     const words = whyEnded(job, world.pods)
     const note = `its runner died and is replaced at once${words === undefined ? '' : `; its last log line: ${words}`}`

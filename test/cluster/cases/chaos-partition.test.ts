@@ -123,7 +123,7 @@ describe.skipIf(notInstallable)('a partition by the kernel', () => {
     const others = names.filter(other => other !== name)
     const naming = async () => (await Promise.all(others.map(ruleset))).filter(text => text.includes(addressed.ip))
     // On the other side of the cut are four, and each of them names it.
-    await expect.poll(naming, { timeout: 15_000, interval: 500 }).toHaveLength(4)
+    await expect.poll(naming, { timeout: 8_000, interval: 500 }).toHaveLength(4)
     // Two seconds, and what asking for it through the API server takes.
     expect(took).toBeLessThan(5_000)
 

@@ -41,8 +41,10 @@ describe.skipIf(notInstallable)('the operator removes', () => {
     const testnet = await space.testnet('brief', [miners(1)])
     await testnet.untilReady(60_000)
     // Only now, because a slow start could outlast it.
-    await testnet.change({ ttl: '30s' })
+    const createdAt = Date.parse((await get(testnetKind, testnet))!.metadata.creationTimestamp!)
+    await testnet.change({ ttl: '45s' })
     await testnet.until('it is gone', 90_000, async () => (await get(testnetKind, testnet)) === undefined)
+    expect(Date.now() - createdAt).toBeGreaterThanOrEqual(45_000)
     await untilNothingIsLeft(space.name, 'brief')
   })
 })
