@@ -22,7 +22,12 @@ const MAX_RECENT = 64
 
 const millis = z.number().min(0)
 const height = z.int().min(0)
-const text = z.string().max(4_096)
+const MAX_TEXT_CHARS = 4_096
+const text = z.string().max(MAX_TEXT_CHARS)
+/** For people. It may quote any error, so one that is too long is cut and does not cost the whole record. */
+const message = z
+  .string()
+  .overwrite(all => (all.length > MAX_TEXT_CHARS ? `${all.slice(0, MAX_TEXT_CHARS - 1)}…` : all))
 const node = z.string().max(253)
 const hash = z.string().max(128)
 const ref = z.object({ hash, height })
@@ -104,7 +109,7 @@ const windowSchema = z.object({
   targets: z.array(node).max(MAX_RUN_NODES),
   /** For partitions: nodes that can still reach each other. For display only; the verdict derives the links itself. */
   sides: z.array(z.array(node).max(MAX_RUN_NODES)).max(MAX_RUN_NODES),
-  failures: z.array(z.object({ node, message: text })).max(MAX_RUN_NODES),
+  failures: z.array(z.object({ node, message })).max(MAX_RUN_NODES),
   /**
    * For faults on processes: when each target was hit and released (null while it is not). `pid` is the process that the fault
    * ended or stopped according to the driver; null when there was none.
@@ -126,7 +131,7 @@ const canarySchema = z.object({
   side: z.int().min(0),
   submittedAt: millis,
   /** Why the node refused it. */
-  refused: text.optional(),
+  refused: message.optional(),
   /** Where it was when the last fault ended, according to the node that received it. */
   duringFault: z.enum(['included', 'pool', 'unknown']),
   /** At the end, over all nodes that answered; `unknown` when none did. */
@@ -159,7 +164,7 @@ export const runRecordSchema = z.object({
   /** False when the steady state was not reached in time: nothing was injected. */
   steady: z.boolean(),
   /** Why the run ended early. */
-  aborted: text.nullable(),
+  aborted: message.nullable(),
   windows: z.array(windowSchema).max(64),
   samples: z.array(sampleSchema).max(MAX_SAMPLES),
   events: z.array(z.object({ node, event: eventSchema })).max(MAX_EVENTS),
@@ -170,7 +175,7 @@ export const runRecordSchema = z.object({
   /** Accounts for canary transactions; without any, none can be sent. */
   canaryAccounts: z.int().min(0),
   canaries: z.array(canarySchema).max(MAX_CANARIES),
-  notes: z.array(text).max(MAX_NOTES),
+  notes: z.array(message).max(MAX_NOTES),
 })
 
 /** The experiment comes from a checked document; this checks the fields that the verdict relies on. */

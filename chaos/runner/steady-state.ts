@@ -1,7 +1,7 @@
 // Waits for one growing, finalizing chain on all nodes, without which the run would be inconclusive.
 
 import { listed } from '../../foundation/listed.ts'
-import { firstStable, headGroups, isOneHead } from '../convergence.ts'
+import { firstStable, headGroups, isOneHead, nodesBehind } from '../convergence.ts'
 import type { RunRound } from '../verdict/observations.ts'
 import type { Session } from './session.ts'
 
@@ -52,11 +52,12 @@ function whyUnsteady({ experiment, testnet, sampler }: Session): string {
   const { withinMs, finalizing } = experiment.steadyState
   const last = sampler.rounds.at(-1)
   if (!last) return 'no node was sampled yet'
-  if (last.silent.length > 0) return `no answer from ${last.silent.join(', ')}`
-  if (!isOneHead(last))
-    return `heads at ${headGroups(last.views)
-      .map(({ height, members }) => `${height} (${members.join(', ')})`)
-      .join(', ')}`
+  if (last.silent.length > 0) return `no answer from ${listed(last.silent)}`
+  if (!isOneHead(last)) {
+    const heads = listed(headGroups(last.views).map(({ height, members }) => `${height} (${listed(members)})`))
+    const behind = nodesBehind(last)
+    return `heads at ${heads}${behind.length > 0 ? `; behind: ${listed(behind)}` : ''}`
+  }
   const baselineMs = BASELINE_BLOCKS * testnet.blockIntervalMs
   if (withinMs <= baselineMs)
     return `spec.steadyState.within is ${withinMs / 1_000} s, but the baseline takes ${baselineMs / 1_000} s: raise it`

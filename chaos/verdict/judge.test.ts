@@ -28,6 +28,12 @@ test.each([
   ['a broken experiment', JSON.stringify({ ...healthyRun(), experiment: {} }), 'experiment'],
 ])('refuses a run file: %s', (_, text, expected) => expect(() => parseRunRecord(text)).toThrow(expected))
 
+test('a message that is too long is cut, and the run can still be judged', () => {
+  const long = 'full-100, '.repeat(1_000)
+  const { notes, aborted } = parseRunRecord(JSON.stringify({ ...healthyRun(), notes: [long], aborted: long }))
+  expect([...notes, aborted]).toEqual(Array(2).fill(`${long.slice(0, 4_095)}…`))
+})
+
 test('refuses a run file that is too large before reading it', () => {
   expect(() => parseRunRecord({ length: MAX_RUN_BYTES + 1 } as string)).toThrow('more than')
 })
