@@ -1,5 +1,6 @@
 // The record of a run: one JSON file with everything that the verdict needs, so that a run can be judged again later.
 import { z } from 'zod'
+import { truncated } from '../foundation/truncated.ts'
 import { attackReportSchema } from './attack.ts'
 import type { Experiment } from './experiment-values.ts'
 import { actionKinds } from './fault-actions.ts'
@@ -25,9 +26,7 @@ const height = z.int().min(0)
 const MAX_TEXT_CHARS = 4_096
 const text = z.string().max(MAX_TEXT_CHARS)
 /** For people. It may quote any error, so one that is too long is cut and does not cost the whole record. */
-const message = z
-  .string()
-  .overwrite(all => (all.length > MAX_TEXT_CHARS ? `${all.slice(0, MAX_TEXT_CHARS - 1)}…` : all))
+const message = z.string().overwrite(all => truncated(all, MAX_TEXT_CHARS))
 const node = z.string().max(253)
 const hash = z.string().max(128)
 const ref = z.object({ hash, height })

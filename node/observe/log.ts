@@ -1,6 +1,7 @@
 // Structured logs: one JSON line an event, of the form in api/log-line.ts. Values of fields that look like
 // secrets are never written.
 import { isHeadField, type LogHead, type LogLevel, logLevels } from '../../api/log-line.ts'
+import { truncated } from '../../foundation/truncated.ts'
 
 export type LogFields = Readonly<Record<string, unknown>>
 
@@ -79,7 +80,7 @@ function plainFields(fields: LogFields, depth: number): Record<string, unknown> 
       plain.more = true
       break
     }
-    const key = depth === 0 && isHeadField(name) ? `${name}_` : cut(name, 64)
+    const key = depth === 0 && isHeadField(name) ? `${name}_` : truncated(name, 64)
     plain[key] = secretName.test(name) ? '[hidden]' : plainValue(fields[name], depth)
   }
   return plain
@@ -101,6 +102,4 @@ function plainValue(value: unknown, depth: number): unknown {
   return plainFields(value as LogFields, depth + 1)
 }
 
-function cut(text: string, max: number = MAX_STRING): string {
-  return text.length > max ? `${text.slice(0, max - 1)}…` : text
-}
+const cut = (text: string): string => truncated(text, MAX_STRING)
