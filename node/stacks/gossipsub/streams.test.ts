@@ -1,52 +1,59 @@
 // Gossip streams while connections open and close at the same time.
-import type { Libp2p } from '@libp2p/interface'
+import { setImmediate } from 'node:timers/promises'
+import type { StreamMiddleware } from '@libp2p/interface'
 import { expect, onTestFinished, test } from 'vitest'
 import type { TransportFactory } from '../options.ts'
-import { startNode, type TestNode, until } from '../testing.ts'
+import { GENESIS_HASH, startNode, type TestNode, until } from '../testing.ts'
+import { protocolNames } from './options.ts'
 import { ForeignClient, MESHSUB } from './testing.ts'
 
-/** A node on which a gossip stream that was negotiated is not handed over before `release`. */
-async function slowToOpen(index: number): Promise<{ node: TestNode; release: () => void }> {
-  const { promise: released, resolve: release } = Promise.withResolvers<void>()
+/** A node whose first gossip stream waits after its negotiation. `held` then resolves with the function that hands it over. */
+async function slowToOpen(index: number): Promise<{ node: TestNode; held: Promise<() => void> }> {
+  const { promise: held, resolve: hold } = Promise.withResolvers<() => void>()
   const wrapTransport =
     (factory: TransportFactory): TransportFactory =>
     components => {
-      const { peerStore, peerId } = components as unknown as Pick<Libp2p, 'peerStore' | 'peerId'>
-      const merge = peerStore.merge.bind(peerStore)
-      // libp2p stores the protocol of every new stream before it hands the stream over.
-      peerStore.merge = async (peer, data, options) => {
-        if (!peer.equals(peerId) && data.protocols?.join() === MESHSUB) await released
-        return await merge(peer, data, options)
-      }
+      const { registrar } = components as unknown as { registrar: Registrar }
+      registrar.use(MESHSUB, [
+        (stream, connection, next) => {
+          registrar.unuse(MESHSUB)
+          hold(() => next(stream, connection))
+        },
+      ])
       return factory(components)
     }
-  return { node: await startNode({ index, stack: { wrapTransport } }), release }
+  return { node: await startNode({ index, stack: { wrapTransport } }), held }
+}
+
+interface Registrar {
+  use(protocol: string, middleware: StreamMiddleware[]): void
+  unuse(protocol: string): void
 }
 
 test('a stream that closed while it was opened does not prevent gossip on the next connection', async () => {
-  const { node, release } = await slowToOpen(301)
+  const { node, held } = await slowToOpen(301)
   const client = await ForeignClient.create()
   onTestFinished(async () => void (await Promise.all([node.stack.stop(), client.stop()])))
   const first = await client.dial(node.address)
-  await until(
-    () => client.opened.length === 1,
-    () => node.stack.peers(),
-  )
+  const release = await held
   first.abort(new Error('lost'))
   await until(
     () => node.disconnected.length === 1,
     () => node.stack.peers(),
   )
-  await client.dial(node.address)
+  const topic = protocolNames(GENESIS_HASH).topic('vote')
+  await client.send(await client.dial(node.address), { subscriptions: [{ subscribe: true, topic }] })
   await until(
-    () => node.connected.length === 2,
-    () => node.connected,
+    () => client.count('subscriptions') === 4 && node.stack.mesh('vote').includes(client.id),
+    () => client.received,
   )
+
   release()
+  await setImmediate()
+  await node.stack.publish('vote', Uint8Array.of(1))
   await until(
-    () => client.count('subscriptions') === 4,
-    () => [client.opened.length, client.received],
-    3_000,
+    () => client.count('messages') === 1,
+    () => client.received,
   )
   expect(node.disconnected).toHaveLength(1)
 })
