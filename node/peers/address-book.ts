@@ -21,6 +21,10 @@ export const MAX_CHALLENGES = 10
 
 /** A connection that is lost sooner was not wanted by the peer. */
 const REBUFF_WITHIN_MS = 1_000
+/** Connections also close at once when both sides dial at the same time, as they do after a partition. */
+export const FREE_REBUFFS = 3
+/** A full bootstrap node keeps a new peer this long, so that it can ask for addresses. */
+export const VISIT_MS = 3_000
 
 export type AddressSource = 'bootstrap' | 'static' | 'dht' | 'exchange'
 
@@ -42,9 +46,13 @@ export interface BookEntry {
   /** When the connection was lost; null while connected, or after either side closed it on purpose. */
   lostAt: number | null
   latencyMs: number | null
-  /** Connections in a row that the peer closed at once, as it does when it has banned us. */
+  /** Connections in a row that the peer closed at once, as it does when it is full or has banned us. */
   rebuffs?: number
 }
+
+/** The peer is reachable, but has no slot for this node. A bootstrap node is believed at once: other nodes wait to visit it. */
+export const hasTurnedAway = ({ source, rebuffs = 0 }: BookEntry): boolean =>
+  rebuffs > (source === 'bootstrap' ? 0 : FREE_REBUFFS)
 
 export interface BookOptions {
   /** Selects the buckets. Peers must not know it. */
@@ -104,13 +112,14 @@ export class AddressBook {
     this.#endChallenge(id, false)
   }
 
-  /** The connection ended. `lost` when neither side closed it on purpose: the peer is dialled again. */
+  /** The connection ended. `lost` when this node did not close it: the peer is dialled again, unless it turned this node away. */
   ended(id: PeerId, now: number, lost: boolean, latencyMs: number | null): void {
     const entry = this.#entries.get(id)
     if (entry === undefined) return
-    entry.lostAt = lost ? now : null
-    const isRebuff = lost && entry.lastSuccess !== null && now - entry.lastSuccess < REBUFF_WITHIN_MS
+    const withinMs = REBUFF_WITHIN_MS + (entry.source === 'bootstrap' ? VISIT_MS : 0)
+    const isRebuff = lost && entry.lastSuccess !== null && now - entry.lastSuccess < withinMs
     entry.rebuffs = isRebuff ? (entry.rebuffs ?? 0) + 1 : 0
+    entry.lostAt = lost && !hasTurnedAway(entry) ? now : null
     // A peer that dialled us was not dialled, but it is known to work.
     entry.lastSuccess ??= now
     entry.latencyMs = latencyMs ?? entry.latencyMs

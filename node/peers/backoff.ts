@@ -1,5 +1,5 @@
 // When a peer may be dialled again, and how long a dial may take.
-import type { BookEntry } from './address-book.ts'
+import { type BookEntry, FREE_REBUFFS } from './address-book.ts'
 
 export const BACKOFF_BASE_MS = 250
 export const BACKOFF_CAP_MS = 60_000
@@ -23,8 +23,6 @@ export function backoffMs(failures: number, jitter: number, urgent: boolean): nu
   return Math.min(cap, BACKOFF_BASE_MS * 2 ** Math.min(failures - 1, 30)) * (0.5 + 0.5 * jitter)
 }
 
-/** Connections also close at once when both sides dial at the same time, as they do after a partition. */
-const FREE_REBUFFS = 3
 const REBUFFED_CAP_MS = 5_000
 
 /** True when the entry may be dialled now. */

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Rng } from '../../foundation/random.ts'
 import type { PeerInfo } from '../port/stack.ts'
+import { FREE_REBUFFS, VISIT_MS } from './address-book.ts'
 import { backoffMs, isDue, URGENT_CAP_MS } from './backoff.ts'
 import { chooseEviction, leastUseful } from './eviction.ts'
 import { PeerKeeper } from './keeper.ts'
@@ -14,7 +15,6 @@ import {
   type PeerPlan,
   SEEK_INTERVAL_MS,
   TRIM_AFTER_MS,
-  VISIT_MS,
 } from './policy.ts'
 
 const limits: Limits = { outbound: 8, inbound: 12, perHost: 4 }
@@ -289,4 +289,49 @@ test('a node that is cut off from its bootstrap nodes tries others, and returns 
   world.reachable = () => true
   for (const _ of range(40)) world.step(250)
   expect(world.outbound()).toBe(Math.min(6, limits.outbound))
+})
+
+/** Steps the world while the peers that are `full` close each connection after `keptMs`. Returns how often they were dialled. */
+function dialsOfFull(world: World, isFull: (id: string) => boolean, keptMs: number, seconds: number): number {
+  let dials = 0
+  for (const _ of range(4 * seconds)) {
+    for (const { id, connectedAt } of world.up.values())
+      if (isFull(id) && world.now - connectedAt >= keptMs) world.close(id)
+    dials += world.step(250).connect.filter(({ peer }) => isFull(peer.id)).length
+  }
+  return dials
+}
+
+describe('peers without a free slot', () => {
+  test.each([0, VISIT_MS])('a node that has joined does not return to bootstrap nodes that kept it %i ms', keptMs => {
+    const world = new World(1, 3, 40)
+    const isFull = (id: string) => world.keeper.kindOf(id) === 'bootstrap'
+    expect(dialsOfFull(world, isFull, keptMs, 100)).toBeLessThanOrEqual(3)
+    expect(world.outbound()).toBe(limits.outbound)
+    expect(world.keeper.lost(world.now)).toBe(0)
+  })
+
+  test('a node with enough peers stops dialling one that evicts it each time', () => {
+    const world = new World(1, 0, 40)
+    for (const _ of range(40)) world.step(250)
+    const [full] = world.up.keys()
+    expect(dialsOfFull(world, id => id === full, 0, 100)).toBe(FREE_REBUFFS + 1)
+    expect(world.outbound()).toBe(limits.outbound)
+  })
+
+  test('a node without addresses visits two bootstrap nodes at a time, until it finds the one with room', () => {
+    const world = new World(1, 10, 0)
+    for (const _ of range(20)) {
+      dialsOfFull(world, id => id !== 'p7', VISIT_MS, 1)
+      expect(world.outbound()).toBeLessThanOrEqual(MAX_BOOTSTRAP_PEERS)
+    }
+    expect(world.up.has('p7')).toBe(true)
+  })
+
+  test('a node with empty slots returns to a bootstrap node that has room again', () => {
+    const world = new World(1, 1, 2)
+    dialsOfFull(world, id => id === 'p0', VISIT_MS, 30)
+    dialsOfFull(world, () => false, 0, 6)
+    expect([...world.up.keys()].sort()).toEqual(['p0', 'p1', 'p2'])
+  })
 })

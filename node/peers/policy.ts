@@ -4,7 +4,7 @@ import { isBehindNat } from '../../api/nat-address.ts'
 import type { NodeConfig } from '../../api/node-config.ts'
 import { type Rng, sample } from '../../foundation/random.ts'
 import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
-import type { BookEntry } from './address-book.ts'
+import { type BookEntry, hasTurnedAway, VISIT_MS } from './address-book.ts'
 import { dialTimeoutMs, isDue } from './backoff.ts'
 import { byRandomGroup, missingRegionsFirst, mostRecentFirst } from './dial-order.ts'
 import { chooseEviction, leastUseful, youngest } from './eviction.ts'
@@ -30,8 +30,6 @@ export const SEEK_INTERVAL_MS = 1_000
 export const LOST_MEMORY_MS = 86_400_000
 /** With enough peers, a challenged or untried address is tested this often (Bitcoin's feeler). */
 export const FEELER_INTERVAL_MS = 120_000
-/** A full bootstrap node keeps a new peer this long, so that it can ask for addresses. */
-export const VISIT_MS = 3_000
 /** Half of what a stack admits above the limit, so that visitors cannot keep it from admitting a peer that eviction would keep. */
 export const MAX_VISITORS = 4
 /** A node with so many tries no further one. Else the first nodes of a large testnet fill all of them, and the others cannot join. */
@@ -192,7 +190,7 @@ function dials(
     ? Math.floor((limits.outbound - outbound) / 2) - [...state.dialling].filter(id => failedBefore.has(id)).length
     : MAX_DIALS
   // Redials neither count nor wait: after a partition the lost nodes are needed, and dead ones must not keep a new one out.
-  const isNewBootstrap = (entry: BookEntry) => isBootstrap(entry) && entry.lastSuccess === null
+  const isNewBootstrap = (entry: BookEntry) => isBootstrap(entry) && !wasPeer(entry)
   const bootstraps = state.entries.filter(entry => isBootstrap(entry) && dialled.some(({ id }) => id === entry.id))
   let bootstrapSlots = MAX_BOOTSTRAP_PEERS - bootstraps.length - pending.filter(isNewBootstrap).length
   const fill = (entries: readonly BookEntry[], reason: DialReason, isWanted = (_: BookEntry) => true) => {
@@ -208,17 +206,20 @@ function dials(
   const isInNewGroup = (entry: BookEntry) => !groups.has(groupOfPeer(entry))
   const spreads = state.defences.outboundSpread !== false
   fill(due, 'anchor', entry => state.anchors.includes(entry.id))
+  // Visits to a full bootstrap node are scarce, and a node that has peers can ask those for addresses.
+  const welcoming = alone ? due : due.filter(entry => !hasTurnedAway(entry))
   // When only peers that failed are left, all get the same chance: a dead group must not hold the last slot for ever.
   if (spreads && need > 0 && othersLeft)
-    for (const [entries, reason] of byPriority(byRandomGroup(due, rng), few)) {
+    for (const [entries, reason] of byPriority(byRandomGroup(welcoming, rng), few)) {
       const taken = [...dialled, ...pending, ...picked.map(({ peer }) => peer)].map(({ id }) => id)
       fill(missingRegionsFirst(entries, taken, state.regions), reason, isInNewGroup)
     }
   // No slot stays empty for lack of groups: all pods of a cluster may be in one.
-  for (const [entries, reason] of byPriority(spreads ? due : mostRecentFirst(due), few)) {
+  for (const [entries, reason] of byPriority(spreads ? welcoming : mostRecentFirst(welcoming), few)) {
     if (spreads && reason === 'fill') fill(entries, reason, isInNewGroup)
     fill(entries, reason)
   }
+  fill(due, 'reconnect', hasTurnedAway)
 
   const spare = limits.outbound + OUTBOUND_SLACK - outbound - underway - picked.length
   if (few || spare <= 0 || free() <= 0) return picked
@@ -237,8 +238,8 @@ function dials(
 function byPriority(entries: readonly BookEntry[], few: boolean): [readonly BookEntry[], DialReason][] {
   if (!few) return [[entries, 'fill']]
   return [
-    [entries.filter(({ lastSuccess }) => lastSuccess !== null), 'reconnect'],
-    [entries.filter(isBootstrap).sort((a, b) => a.failures - b.failures), 'bootstrap'],
+    [entries.filter(wasPeer), 'reconnect'],
+    [entries.filter(isBootstrap).sort((a, b) => refusals(a) - refusals(b)), 'bootstrap'],
     [entries, 'fill'],
   ]
 }
@@ -262,4 +263,6 @@ function toSeek(state: PolicyState, allowed: readonly BookEntry[], now: number):
 }
 
 const isBootstrap = ({ source }: BookEntry): boolean => source === 'bootstrap'
+const wasPeer = (entry: BookEntry): boolean => entry.lastSuccess !== null && !hasTurnedAway(entry)
+const refusals = ({ failures, rebuffs = 0 }: BookEntry): number => failures + rebuffs
 const longestUntried = (a: BookEntry, b: BookEntry): BookEntry => ((b.lastAttempt ?? 0) < (a.lastAttempt ?? 0) ? b : a)
