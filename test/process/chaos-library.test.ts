@@ -14,8 +14,8 @@ const examples = join(import.meta.dirname, '../../examples')
 const BLOCK_MS = 800
 /** The nodes share the machine: what a block takes to execute shall be little of its interval. */
 const LOAD = 10
-/** Finality goes on, and processes that stand still: halves, one-way cuts, kills and restarts have tests of their own. */
-const everyday = ['minority-third', 'pause-half']
+/** It needs processes that stand still. simulated-examples.test.ts runs all, and cuts, kills and restarts have tests of their own. */
+const everyday = ['pause-half']
 const all = process.env.TRELLIS_CHAOS === 'all'
 
 type Plain = Record<string, unknown> & { spec: Record<string, unknown>; metadata: { name: string } }

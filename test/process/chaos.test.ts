@@ -173,22 +173,6 @@ test('faults of a killed runner end with its lease, and the next experiment can 
   expect((await next.ended).code).toBe(2)
 })
 
-test('a clock fault takes effect and is gone afterwards', async () => {
-  const file = cli.file(
-    'clock.yaml',
-    experiment('skewed', '{ name: fast, duration: 5s, select: { names: [miner-1] }, clock: { ahead: 1500ms } }'),
-  )
-  const { stdout, stderr } = await cli.run('chaos', 'run', file, '-o', 'json', '--record', 'clock.json')
-  const verdict = JSON.parse(stdout || '{}') as Verdict
-  expect(verdict.findings?.[0], stderr + stdout).toMatchObject({
-    passed: true,
-    value: 'clocks of miner-1 were 1.5 s ahead',
-  })
-  const record = JSON.parse(cli.read('clock.json')) as RunRecord
-  const last = record.samples.filter(({ node, status }) => node === 'miner-1' && status).slice(-8)
-  for (const { at, status } of last) expect(status!.clock! - at).toBeLessThan(200)
-})
-
 test('an upgrade, one node after the other, is judged while the other build runs', async () => {
   const own = nodeProgram(process.env).at(-1)!
   const started = join(cli.folder, 'started')

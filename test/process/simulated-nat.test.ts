@@ -1,10 +1,10 @@
 // Testnets in which four of five nodes are behind NAT, in virtual time.
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
 import { stacks } from '../../api/stacks.ts'
-import type { Verdict } from '../../api/verdict.ts'
 import { RELAY_REST_MS } from '../../node/peers/relay-table.ts'
 import type { RunEntry } from '../../tui/model/run-timeline.ts'
-import { type CommandLine, commandLine } from '../local/command-line.ts'
+import { commandLine } from '../local/command-line.ts'
+import { passingRun } from '../support/simulated-run.ts'
 
 const testnet = (stack: string) => `apiVersion: trellis.dev/v1alpha1
 kind: Testnet
@@ -27,20 +27,11 @@ spec:
     - { name: link, at: 16s, duration: 12s, select: { names: [home-0, home-1] }, partition: { shape: halves } }
 `
 
-let cli: CommandLine
-beforeAll(() => {
-  cli = commandLine()
-  cli.file('cuts.yaml', experiment)
-})
+const cli = commandLine()
 afterAll(() => cli.remove())
 
 test.each(stacks)('with the stack %s partitions heal, and no relay connects peers across a cut', async stack => {
-  const options = ['--on', cli.file(`${stack}.yaml`, testnet(stack)), '--record', 'run.json', '-o', 'json']
-  const { stdout, stderr } = await cli.run('chaos', 'run', 'cuts.yaml', '--simulated', ...options)
-  expect(stdout, stderr).not.toBe('')
-  const verdict = JSON.parse(stdout) as Verdict
-  expect(verdict.result, verdict.reason).toBe('passed')
-
+  await passingRun(cli, experiment, testnet(stack))
   const replay = await cli.run('chaos', 'replay', 'run.json', '--event', 'fault', 'peer', '-o', 'json')
   const { events } = JSON.parse(replay.stdout) as { events: RunEntry[] }
   const [begin, end] = events.filter(({ text }) => text.startsWith('link ')).map(({ at }) => at)

@@ -1,7 +1,7 @@
 // Overlapping faults that the campaign of simulated runs found a defect with.
 import { afterAll, expect, test } from 'vitest'
-import type { Verdict } from '../../api/verdict.ts'
 import { commandLine } from '../local/command-line.ts'
+import { passingRun } from '../support/simulated-run.ts'
 
 const cli = commandLine()
 afterAll(() => cli.remove())
@@ -40,24 +40,17 @@ test.each<[string, string[]]>([
     ['duration: 9s, partition: { shape: halves }', 'at: 8s, duration: 4s, partition: { shape: halves }'],
   ],
 ])('%s', async (_, faults) => {
-  await passed(faults)
+  await passingRun(cli, experiment(faults), testnet)
 })
 
 test('the runner does not wait for transactions that were lost with their node', async () => {
   const select = 'select: { names: [miner-0] }'
-  const { findings } = await passed([
+  const faults = [
     `duration: 10s, ${select}, partition: { shape: isolate }`,
     `at: 8s, duration: 3s, ${select}, kill: {}`,
-  ])
+  ]
+  const { findings } = (await passingRun(cli, experiment(faults), testnet)).verdict
   expect(findings.find(({ id }) => id === 'canaries')?.value).toContain('with a node that a fault stopped')
   // It would observe for 32 s.
   expect(findings.find(({ id }) => id === 'end')?.figures?.watchedMs).toBeLessThan(25_000)
 })
-
-async function passed(faults: readonly string[]): Promise<Verdict> {
-  const files = [cli.file('overlap.yaml', experiment(faults)), '--on', cli.file('small.yaml', testnet)]
-  const { stdout, stderr } = await cli.run('chaos', 'run', ...files, '--simulated', '-o', 'json')
-  const verdict = JSON.parse(stdout || '{}') as Verdict
-  expect(verdict.result, verdict.reason ?? stderr).toBe('passed')
-  return verdict
-}

@@ -1,8 +1,8 @@
 // Snapshots on every stack, and the verdict on nodes that use them.
 import { afterAll, expect, test } from 'vitest'
 import { stacks } from '../../api/stacks.ts'
-import type { Verdict } from '../../api/verdict.ts'
 import { commandLine } from '../local/command-line.ts'
+import { passingRun } from '../support/simulated-run.ts'
 
 // The runner reads the chain from the first node, which is one that starts from a snapshot.
 const testnet = (stack: string) => `apiVersion: trellis.dev/v1alpha1
@@ -34,10 +34,7 @@ const cli = commandLine()
 afterAll(() => cli.remove())
 
 test.each(stacks)('on %s a wiped miner and a new node start from snapshots, and the run passes', async stack => {
-  const options = ['--on', cli.file('small.yaml', testnet(stack)), '--simulated', '--log', 'nodes.log', '-o', 'json']
-  const { stdout, stderr } = await cli.run('chaos', 'run', cli.file('wipe.yaml', experiment), ...options)
-  const verdict = JSON.parse(stdout || '{}') as Verdict
-  expect(verdict.result, verdict.reason ?? stderr).toBe('passed')
+  await passingRun(cli, experiment, testnet(stack), '--log', 'nodes.log')
   const logged = (pattern: RegExp) =>
     cli
       .read('nodes.log')
