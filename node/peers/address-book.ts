@@ -25,6 +25,8 @@ const REBUFF_WITHIN_MS = 1_000
 export const FREE_REBUFFS = 3
 /** A full bootstrap node keeps a new peer this long, so that it can ask for addresses. */
 export const VISIT_MS = 3_000
+/** A bootstrap node that was killed soon after the dial looks full, so it is dialled once more. */
+export const FREE_VISITS = 1
 
 export type AddressSource = 'bootstrap' | 'static' | 'dht' | 'exchange'
 
@@ -43,16 +45,16 @@ export interface BookEntry {
   failures: number
   /** 0..1, drawn again at each failure: spreads the redials of nodes that lost the same peer. */
   jitter: number
-  /** When the connection was lost; null while connected, or after either side closed it on purpose. */
+  /** When the connection was lost; null while connected, after this node closed it, or after the peer turned this node away. */
   lostAt: number | null
   latencyMs: number | null
   /** Connections in a row that the peer closed at once, as it does when it is full or has banned us. */
   rebuffs?: number
 }
 
-/** The peer is reachable, but has no slot for this node. A bootstrap node is believed at once: other nodes wait to visit it. */
-export const hasTurnedAway = ({ source, rebuffs = 0 }: BookEntry): boolean =>
-  rebuffs > (source === 'bootstrap' ? 0 : FREE_REBUFFS)
+/** The peer answers dials, but has no slot for this node. */
+export const hasTurnedAway = ({ source, failures, rebuffs = 0 }: BookEntry): boolean =>
+  failures === 0 && rebuffs > (source === 'bootstrap' ? FREE_VISITS : FREE_REBUFFS)
 
 export interface BookOptions {
   /** Selects the buckets. Peers must not know it. */

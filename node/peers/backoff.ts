@@ -1,5 +1,5 @@
 // When a peer may be dialled again, and how long a dial may take.
-import { type BookEntry, FREE_REBUFFS } from './address-book.ts'
+import { type BookEntry, FREE_REBUFFS, hasTurnedAway } from './address-book.ts'
 
 export const BACKOFF_BASE_MS = 250
 export const BACKOFF_CAP_MS = 60_000
@@ -31,6 +31,12 @@ export function isDue(entry: BookEntry, now: number, urgent: boolean): boolean {
   const rebuffedMs = Math.min(REBUFFED_CAP_MS, backoffMs(Math.max(0, rebuffs - FREE_REBUFFS), jitter, false))
   if (rebuffedMs > 0 && lastSuccess !== null && now - lastSuccess < rebuffedMs) return false
   return lastAttempt === null || now - lastAttempt >= backoffMs(failures, jitter, urgent)
+}
+
+/** False while a node that has peers leaves the visits at this full bootstrap node to others. The wait doubles with each visit. */
+export function mayVisit(entry: BookEntry, now: number): boolean {
+  if (entry.source !== 'bootstrap' || !hasTurnedAway(entry)) return true
+  return now - entry.lastSuccess! >= backoffMs(entry.rebuffs!, 1, false)
 }
 
 /** Redials that get the whole time-out: every fourth, for a peer or a machine that has become slow. */

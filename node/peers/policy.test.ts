@@ -2,11 +2,12 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Rng } from '../../foundation/random.ts'
 import type { PeerInfo } from '../port/stack.ts'
-import { FREE_REBUFFS, VISIT_MS } from './address-book.ts'
-import { backoffMs, isDue, URGENT_CAP_MS } from './backoff.ts'
+import { FREE_REBUFFS, FREE_VISITS, VISIT_MS } from './address-book.ts'
+import { BACKOFF_CAP_MS, backoffMs, isDue, URGENT_CAP_MS } from './backoff.ts'
 import { chooseEviction, leastUseful } from './eviction.ts'
 import { PeerKeeper } from './keeper.ts'
 import {
+  FEELER_INTERVAL_MS,
   type Limits,
   MAX_BOOTSTRAP_PEERS,
   MAX_DIALS,
@@ -306,7 +307,7 @@ describe('peers without a free slot', () => {
   test.each([0, VISIT_MS])('a node that has joined does not return to bootstrap nodes that kept it %i ms', keptMs => {
     const world = new World(1, 3, 40)
     const isFull = (id: string) => world.keeper.kindOf(id) === 'bootstrap'
-    expect(dialsOfFull(world, isFull, keptMs, 100)).toBeLessThanOrEqual(3)
+    expect(dialsOfFull(world, isFull, keptMs, 100)).toBeLessThanOrEqual(3 * (FREE_VISITS + 1))
     expect(world.outbound()).toBe(limits.outbound)
     expect(world.keeper.lost(world.now)).toBe(0)
   })
@@ -319,19 +320,49 @@ describe('peers without a free slot', () => {
     expect(world.outbound()).toBe(limits.outbound)
   })
 
-  test('a node without addresses visits two bootstrap nodes at a time, until it finds the one with room', () => {
-    const world = new World(1, 10, 0)
-    for (const _ of range(20)) {
-      dialsOfFull(world, id => id !== 'p7', VISIT_MS, 1)
-      expect(world.outbound()).toBeLessThanOrEqual(MAX_BOOTSTRAP_PEERS)
-    }
+  test.each(range(10, 1))('a node without addresses finds the one bootstrap node with room (seed %i)', seed => {
+    const world = new World(seed, 10, 0)
+    dialsOfFull(world, id => id !== 'p7', VISIT_MS, 35)
     expect(world.up.has('p7')).toBe(true)
   })
 
-  test('a node with empty slots returns to a bootstrap node that has room again', () => {
+  test('a node with free slots visits ever more rarely, and stays when there is room', () => {
     const world = new World(1, 1, 2)
-    dialsOfFull(world, id => id === 'p0', VISIT_MS, 30)
-    dialsOfFull(world, () => false, 0, 6)
+    const isFull = (id: string) => id === 'p0'
+    dialsOfFull(world, isFull, VISIT_MS, 120)
+    expect(dialsOfFull(world, isFull, VISIT_MS, 600)).toBe(600_000 / BACKOFF_CAP_MS)
+    dialsOfFull(world, () => false, 0, BACKOFF_CAP_MS / 1_000 + 1)
     expect([...world.up.keys()].sort()).toEqual(['p0', 'p1', 'p2'])
+  })
+
+  test('a node with enough peers tests a full bootstrap node with its feelers', () => {
+    const world = new World(1, 1, limits.outbound)
+    dialsOfFull(world, id => id === 'p0', VISIT_MS, 30)
+    dialsOfFull(world, () => false, 0, FEELER_INTERVAL_MS / 1_000)
+    expect(world.up.has('p0')).toBe(true)
+  })
+
+  test('a bootstrap node that dies right after the dial is not taken for full', () => {
+    const world = new World(1, 1, 40)
+    for (const _ of range(4)) world.step(250)
+    world.reachable = id => id !== 'p0'
+    world.close('p0')
+    for (const _ of range(80)) world.step(250)
+    world.reachable = () => true
+    for (const _ of range(8)) world.step(250)
+    expect(world.up.has('p0')).toBe(true)
+  })
+
+  test('dead peers do not keep a node from a bootstrap node that was full and then cut off', () => {
+    const world = new World(1, 1, 3, { ...limits, outbound: 1 })
+    for (const id of ['p1', 'p2', 'p3']) world.keeper.book.succeeded(id, world.now)
+    world.reachable = id => id === 'p0'
+    dialsOfFull(world, id => id === 'p0', VISIT_MS, 60)
+    world.reachable = () => false
+    world.close('p0')
+    for (const _ of range(240)) world.step(250)
+    world.reachable = id => id === 'p0'
+    for (const _ of range(240)) world.step(250)
+    expect(world.up.has('p0')).toBe(true)
   })
 })

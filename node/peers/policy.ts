@@ -5,7 +5,7 @@ import type { NodeConfig } from '../../api/node-config.ts'
 import { type Rng, sample } from '../../foundation/random.ts'
 import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
 import { type BookEntry, hasTurnedAway, VISIT_MS } from './address-book.ts'
-import { dialTimeoutMs, isDue } from './backoff.ts'
+import { dialTimeoutMs, isDue, mayVisit } from './backoff.ts'
 import { byRandomGroup, missingRegionsFirst, mostRecentFirst } from './dial-order.ts'
 import { chooseEviction, leastUseful, youngest } from './eviction.ts'
 import { groupOfPeer, hostOf, isShared, networkGroup } from './host.ts'
@@ -28,7 +28,7 @@ export const TRIM_AFTER_MS = 30_000
 export const SEEK_INTERVAL_MS = 1_000
 /** How long lost peers are dialled. */
 export const LOST_MEMORY_MS = 86_400_000
-/** With enough peers, a challenged or untried address is tested this often (Bitcoin's feeler). */
+/** With enough peers, an address is tested this often (Bitcoin's feeler): one that is challenged, untried or was full. */
 export const FEELER_INTERVAL_MS = 120_000
 /** Half of what a stack admits above the limit, so that visitors cannot keep it from admitting a peer that eviction would keep. */
 export const MAX_VISITORS = 4
@@ -164,7 +164,7 @@ function dials(
   const unblocked = sample(candidates, candidates.length, rng).filter(entry => {
     const host = hostOf(entry.addresses[0]!)
     const room = isShared(host) || (perHost.get(host) ?? 0) < limits.perHost
-    return room && !busy.has(entry.id) && state.blocked(entry.id) === null
+    return room && !busy.has(entry.id) && state.blocked(entry.id) === null && (alone || mayVisit(entry, now))
   })
   // A static peer behind NAT dials us.
   const allowed = unblocked.filter(
@@ -206,16 +206,16 @@ function dials(
   const isInNewGroup = (entry: BookEntry) => !groups.has(groupOfPeer(entry))
   const spreads = state.defences.outboundSpread !== false
   fill(due, 'anchor', entry => state.anchors.includes(entry.id))
-  // Visits to a full bootstrap node are scarce, and a node that has peers can ask those for addresses.
-  const welcoming = alone ? due : due.filter(entry => !hasTurnedAway(entry))
+  // Peers that turned this node away come last, unless it has no peer to ask for addresses.
+  const preferred = alone ? due : due.filter(entry => !hasTurnedAway(entry))
   // When only peers that failed are left, all get the same chance: a dead group must not hold the last slot for ever.
   if (spreads && need > 0 && othersLeft)
-    for (const [entries, reason] of byPriority(byRandomGroup(welcoming, rng), few)) {
+    for (const [entries, reason] of byPriority(byRandomGroup(preferred, rng), few)) {
       const taken = [...dialled, ...pending, ...picked.map(({ peer }) => peer)].map(({ id }) => id)
       fill(missingRegionsFirst(entries, taken, state.regions), reason, isInNewGroup)
     }
   // No slot stays empty for lack of groups: all pods of a cluster may be in one.
-  for (const [entries, reason] of byPriority(spreads ? welcoming : mostRecentFirst(welcoming), few)) {
+  for (const [entries, reason] of byPriority(spreads ? preferred : mostRecentFirst(preferred), few)) {
     if (spreads && reason === 'fill') fill(entries, reason, isInNewGroup)
     fill(entries, reason)
   }
@@ -227,8 +227,7 @@ function dials(
   if (sought.length > 0) for (const entry of sought) dial(entry, 'seek lost')
   else if (now - state.lastFeelerAt >= FEELER_INTERVAL_MS) {
     const open = due.filter(mayDial)
-    const tested =
-      open.find(({ id }) => state.challenged.includes(id)) ?? open.find(entry => entry.lastSuccess === null)
+    const tested = open.find(({ id }) => state.challenged.includes(id)) ?? open.find(entry => !wasPeer(entry))
     if (tested !== undefined) dial(tested, 'feeler')
   }
   return picked

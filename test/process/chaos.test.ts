@@ -209,16 +209,17 @@ await import(${JSON.stringify(own)})
   })
 })
 
-test('nodes that are killed and paused at the same time come back, and invalid targets are refused', async () => {
+test('nodes that are killed, paused and skewed at the same time come back, and invalid targets are refused', async () => {
   const overlapping = `{ name: asleep, duration: 5s, select: { names: [miner-2, miner-3] }, pause: {} }
-    - { name: dead, at: 1s, duration: 2s, select: { names: [miner-2] }, kill: {} }`
+    - { name: dead, at: 1s, duration: 2s, select: { names: [miner-2] }, kill: {} }
+    - { name: fast, at: 2s, duration: 5s, select: { names: [miner-1] }, clock: { ahead: 1500ms } }`
   const file = cli.file('overlap.yaml', experiment('overlap', overlapping))
   const { stdout, stderr } = await cli.run('chaos', 'run', file, '-o', 'json')
   const verdict = JSON.parse(stdout || '{}') as Verdict
   const of = (id: Finding['id']) => verdict.findings?.find(finding => finding.id === id)
   expect(of('bit'), stderr + stdout).toMatchObject({
     passed: true,
-    value: 'pause of miner-2, miner-3; kill of miner-2',
+    value: 'pause of miner-2, miner-3; kill of miner-2; clocks of miner-1 were 1.5 s ahead',
   })
   expect(of('one-head')?.passed, stderr + stdout).toBe(true)
   expect(nodeRecords().map(({ state }) => state)).toEqual(nodeRecords().map(() => 'ready'))
