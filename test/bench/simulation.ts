@@ -17,8 +17,8 @@ kind: ChaosExperiment
 metadata: { name: halves }
 spec:
   testnet: wide
-  # A thousand nodes need about two minutes to join through ten bootstrap nodes.
-  steadyState: { within: 180s }
+  # A thousand nodes need about a minute to join through ten bootstrap nodes.
+  steadyState: { within: 120s }
   faults: [{ name: cut, duration: 20s, partition: { shape: halves } }]
 `
 
