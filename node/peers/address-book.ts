@@ -110,7 +110,11 @@ export class AddressBook {
 
   failed(id: PeerId, now: number, rng: Rng): void {
     const entry = this.#entries.get(id)
-    if (entry !== undefined) Object.assign(entry, { lastAttempt: now, failures: entry.failures + 1, jitter: rng() })
+    if (entry !== undefined) {
+      // A full peer that stops answering may be behind a partition.
+      const lostAt = hasTurnedAway(entry) ? now : entry.lostAt
+      Object.assign(entry, { lastAttempt: now, failures: entry.failures + 1, jitter: rng(), lostAt })
+    }
     this.#endChallenge(id, false)
   }
 

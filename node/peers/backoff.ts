@@ -33,7 +33,7 @@ export function isDue(entry: BookEntry, now: number, urgent: boolean): boolean {
   return lastAttempt === null || now - lastAttempt >= backoffMs(failures, jitter, urgent)
 }
 
-/** False while a node that has peers leaves the visits at this full bootstrap node to others. The wait doubles with each visit. */
+/** False while the node backs off from a full bootstrap node. The wait doubles with each visit. */
 export function mayVisit(entry: BookEntry, now: number): boolean {
   if (entry.source !== 'bootstrap' || !hasTurnedAway(entry)) return true
   return now - entry.lastSuccess! >= backoffMs(entry.rebuffs!, 1, false)

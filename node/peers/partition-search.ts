@@ -3,7 +3,7 @@
 import { isBehindNat } from '../../api/nat-address.ts'
 import { type Rng, sample } from '../../foundation/random.ts'
 import type { PeerId } from '../port/stack.ts'
-import type { BookEntry } from './address-book.ts'
+import { type BookEntry, hasTurnedAway } from './address-book.ts'
 import { dialTimeoutMs, isDue } from './backoff.ts'
 import { groupOfPeer, networkGroup } from './host.ts'
 import {
@@ -70,6 +70,7 @@ function elsewhere(
       !busy.has(entry.id) &&
       !groups.has(groupOfPeer(entry)) &&
       !isBehindNat(entry) &&
+      !hasTurnedAway(entry) &&
       blocked(entry.id) === null &&
       isDue(entry, now, false),
   )

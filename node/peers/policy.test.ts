@@ -329,7 +329,8 @@ describe('peers without a free slot', () => {
   test('a node with free slots visits ever more rarely, and stays when there is room', () => {
     const world = new World(1, 1, 2)
     const isFull = (id: string) => id === 'p0'
-    dialsOfFull(world, isFull, VISIT_MS, 120)
+    expect(dialsOfFull(world, isFull, VISIT_MS, 30)).toBeGreaterThan(5)
+    dialsOfFull(world, isFull, VISIT_MS, 90)
     expect(dialsOfFull(world, isFull, VISIT_MS, 600)).toBe(600_000 / BACKOFF_CAP_MS)
     dialsOfFull(world, () => false, 0, BACKOFF_CAP_MS / 1_000 + 1)
     expect([...world.up.keys()].sort()).toEqual(['p0', 'p1', 'p2'])
@@ -351,6 +352,37 @@ describe('peers without a free slot', () => {
     world.reachable = () => true
     for (const _ of range(8)) world.step(250)
     expect(world.up.has('p0')).toBe(true)
+  })
+
+  test('a full bootstrap node that stops answering is sought like a lost peer', () => {
+    const world = new World(1, 1, limits.outbound)
+    dialsOfFull(world, id => id === 'p0', VISIT_MS, 30)
+    world.reachable = id => id !== 'p0'
+    dialsOfFull(world, () => false, 0, FEELER_INTERVAL_MS / 1_000)
+    world.reachable = () => true
+    dialsOfFull(world, () => false, 0, 7)
+    expect(world.up.has('p0')).toBe(true)
+  })
+
+  test('a bootstrap node that the node may not dial does not reserve its last slot', () => {
+    const world = new World(1, MAX_BOOTSTRAP_PEERS + 1, 1, { ...limits, outbound: MAX_BOOTSTRAP_PEERS + 1 })
+    for (const _ of range(8)) world.step(250)
+    world.reachable = id => id !== 'p3'
+    world.close('p3')
+    for (const _ of range(40)) world.step(250)
+    world.reachable = () => true
+    for (const _ of range(24)) world.step(250)
+    expect(world.up.has('p3')).toBe(true)
+  })
+
+  test('a node that is cut off sends no scout to a full bootstrap node', () => {
+    const world = new World(1, 1, 30)
+    dialsOfFull(world, id => id === 'p0', VISIT_MS, 30)
+    const scouts = range(20).flatMap(
+      step => world.keeper.plan([...world.up.values()], world.now + 1_000 * step, true).connect,
+    )
+    expect(scouts.map(({ reason }) => reason)).toContain('scout')
+    expect(scouts.map(({ peer }) => peer.id)).not.toContain('p0')
   })
 
   test('dead peers do not keep a node from a bootstrap node that was full and then cut off', () => {

@@ -182,17 +182,17 @@ function dials(
   }
   for (const entry of due) if (entry.source === 'static' && free() > 0) dial(entry, 'static')
 
-  const failedBefore = new Set(state.entries.filter(entry => entry.failures > 0).map(entry => entry.id))
-  // A peer that does not answer occupies a slot for a whole time-out: while there are others, such peers get half of the
-  // slots.
-  const othersLeft = due.some(entry => entry.failures === 0)
-  let retries = othersLeft
-    ? Math.floor((limits.outbound - outbound) / 2) - [...state.dialling].filter(id => failedBefore.has(id)).length
-    : MAX_DIALS
   // Redials neither count nor wait: after a partition the lost nodes are needed, and dead ones must not keep a new one out.
   const isNewBootstrap = (entry: BookEntry) => isBootstrap(entry) && !wasPeer(entry)
   const bootstraps = state.entries.filter(entry => isBootstrap(entry) && dialled.some(({ id }) => id === entry.id))
   let bootstrapSlots = MAX_BOOTSTRAP_PEERS - bootstraps.length - pending.filter(isNewBootstrap).length
+  const failedBefore = new Set(state.entries.filter(entry => entry.failures > 0).map(entry => entry.id))
+  // A peer that does not answer occupies a slot for a whole time-out: while there are others, such peers get half of the
+  // slots.
+  const othersLeft = due.some(entry => entry.failures === 0 && (bootstrapSlots > 0 || !isNewBootstrap(entry)))
+  let retries = othersLeft
+    ? Math.floor((limits.outbound - outbound) / 2) - [...state.dialling].filter(id => failedBefore.has(id)).length
+    : MAX_DIALS
   const fill = (entries: readonly BookEntry[], reason: DialReason, isWanted = (_: BookEntry) => true) => {
     for (const entry of entries) {
       if (need <= 0 || free() <= 0) return

@@ -29,7 +29,8 @@ test.each(stacks)('on %s all nodes join through full bootstrap nodes, and then r
       ? { node, at: event.at }
       : [],
   )
-  expect(new Set(visits.map(({ node }) => node)).size).toBeGreaterThanOrEqual(JOINING)
+  const visitors = new Set(visits.map(({ node }) => node).filter(name => !name.startsWith('boot-')))
+  expect(visitors.size).toBe(JOINING)
   // Nodes that took a visit for a lost connection came back a dozen times each.
   expect(visits.filter(({ at }) => at > record.windows[0]!.endedAt!).length).toBeLessThan(JOINING)
 })
