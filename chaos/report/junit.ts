@@ -57,7 +57,8 @@ function testSuite({ verdict, seconds, values }: JudgedRun, attributes: string):
       : isUnexplained(verdict)
         ? `<failure type="verdict" message=${quoted(verdict.reason)}/>`
         : ''
-  const properties = Object.entries({ fidelity: verdict.fidelity, result: verdict.result, ...values })
+  const { fidelity, result, simulation } = verdict
+  const properties = Object.entries({ fidelity, result, ...values, ...simulation })
   return [
     `  <testsuite name=${quoted(suite)} ${attributes}>`,
     `    <properties>${properties.map(([name, value]) => `<property name=${quoted(name)} value=${quoted(String(value))}/>`).join('')}</properties>`,

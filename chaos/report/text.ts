@@ -1,5 +1,6 @@
 // The verdict as lines for a terminal: the findings as a table, then the result.
 import type { Finding, Verdict } from '../../api/verdict.ts'
+import { simulationText } from '../verdict/wording.ts'
 import { aligned, type LineOptions, page, type ResultTone, resultLines, wrap } from './lines.ts'
 import { phaseTable, targetText } from './phase-table.ts'
 
@@ -55,6 +56,3 @@ function figures(verdict: Verdict, room: number, verbose: boolean): string[] {
   if (lines.every(line => line.length <= room)) return lines
   return rows.slice(1).flatMap(([title, ...cells]) => wrap(`${title}: ${cells.join(', ')}`, room))
 }
-
-const simulationText = ({ simulation }: Verdict): string =>
-  simulation ? `; seed ${simulation.seed}, hash ${simulation.hash}` : ''

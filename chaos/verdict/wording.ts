@@ -1,5 +1,5 @@
 // Texts for figures in findings and reports, and the statistics that findings share.
-import { type Finding, type FindingId, MAX_EVIDENCE, type Result } from '../../api/verdict.ts'
+import { type Finding, type FindingId, MAX_EVIDENCE, type Result, type Verdict } from '../../api/verdict.ts'
 
 export const resultWords: Readonly<Record<Result, string>> = {
   passed: '✔ Passed',
@@ -93,3 +93,7 @@ export function finding(id: FindingId, title: string) {
       make(null, false, { value: why, ...fields }),
   }
 }
+
+/** What follows the fidelity of a simulated run; empty for other runs. */
+export const simulationText = ({ simulation }: Pick<Verdict, 'simulation'>): string =>
+  simulation ? `; seed ${simulation.seed}, hash ${simulation.hash}` : ''

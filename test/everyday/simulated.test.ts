@@ -1,10 +1,11 @@
 // Simulated runs: the same seed gives the same run, and other seeds give others.
+import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { $ } from 'zx'
 import type { Comparison, Verdict } from '../../api/verdict.ts'
 import type { RunEntry, RunMoment } from '../../tui/model/run-timeline.ts'
 import { until } from '../cluster/until.ts'
-import { type CommandLine, commandLine } from '../local/command-line.ts'
+import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 
 const testnet = `apiVersion: trellis.dev/v1alpha1
 kind: Testnet
@@ -56,7 +57,7 @@ test.each(['gossipsub', 'websocket', 'casper', 'kademlia'])(
   },
 )
 
-test('runs of several seeds on the testnet beside the experiment are compared, and the slowest can be repeated', async () => {
+test('runs of several seeds on the testnet beside the experiment are compared, and the slowest is named', async () => {
   const { stdout, stderr } = await cli.run(
     'chaos',
     'run',
@@ -76,6 +77,64 @@ test('runs of several seeds on the testnet beside the experiment are compared, a
   ).toEqual([{ seed: 'small-1' }, { seed: 'small-2' }])
   expect(new Set(runs.map(({ verdict }) => verdict.simulation?.hash)).size).toBe(2)
   expect(stderr).toMatch(/the slowest to heal: `trellis chaos run .* --simulated --seed small-[12]`/)
+})
+
+test('a seed that fails sets the exit code, and the printed command repeats it', async () => {
+  const strict = cli.file('strict.yaml', `${experiment}  heal: { maxReorgDepth: 0 }\n`)
+  const { code, stdout, stderr } = await cli.run(
+    'chaos',
+    'run',
+    strict,
+    '--simulated',
+    '--seeds',
+    '2',
+    '--junit',
+    'all.xml',
+  )
+  expect(code, stdout + stderr).toBe(1)
+  expect(stdout).toMatch(/^Time to heal: median .*, worst .*\n.*█/m)
+  expect(stdout).toMatch(/^Reorg depth: median .*, worst .*\n.*█/m)
+
+  const [, command, seed] = /Failed: `(trellis .* --seed (\S+))`/.exec(stderr)!
+  const [, hash] = new RegExp(`"seed" value="${seed}"/><property name="hash" value="(\\w+)"`).exec(cli.read('all.xml'))!
+  const again = await cli.shell(`${command} --report run.html`).ended
+  expect(again.code).toBe(1)
+  for (const report of [again.stdout, cli.read('run.html')]) expect(report).toContain(`seed ${seed}, hash ${hash}`)
+})
+
+test.each([
+  [
+    'latency: { delay: 5ms }',
+    'examples/clients/btcd.yaml',
+    'clients of the protocol `bitcoin`, which cannot be simulated',
+  ],
+  ['latency: { delay: 5ms }', 'examples/clients/geth.yaml', 'runs geth, which cannot be simulated'],
+  [
+    'replace: { command: ./other }',
+    'examples/quickstart.yaml',
+    'another build of the nodes, which cannot be simulated',
+  ],
+  ['corruption: { percent: 5% }', 'examples/quickstart.yaml', 'apply the experiment to a cluster'],
+])('`%s` on %s is refused with the reason', async (action, on, reason) => {
+  const refused = cli.file('refused.yaml', experimentYaml('any', `{ name: a, duration: 5s, ${action} }`))
+  expect(await cli.run('chaos', 'run', refused, '--simulated', '--on', resolve(on))).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining(reason),
+  })
+})
+
+test('a run that uses a real timer stops and names the caller', async () => {
+  const culprit = cli.file(
+    'culprit.cjs',
+    `const { setTimeout } = require('node:timers')
+    const send = process.send?.bind(process)
+    if (send) process.send = function culprit(...args) { setTimeout(() => {}, 1); return send(...args) }`,
+  )
+  const { code, stderr } = await cli.start(['chaos', 'run', file, '--simulated'], {
+    NODE_OPTIONS: `--require ${join(cli.folder, culprit)}`,
+  }).ended
+  expect(stderr).toMatch(/used a real timer .*culprit/s)
+  expect(code).not.toBe(0)
 })
 
 test('a simulator that crashes costs only its seed, and the result is inconclusive', async () => {

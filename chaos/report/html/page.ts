@@ -2,7 +2,7 @@
 import type { RunRecord } from '../../../api/run.ts'
 import type { Finding, Verdict } from '../../../api/verdict.ts'
 import { type Observations, observe } from '../../verdict/observations.ts'
-import { byteText, plural, resultWords, span } from '../../verdict/wording.ts'
+import { byteText, plural, resultWords, simulationText, span } from '../../verdict/wording.ts'
 import { attackFiguresOf } from '../attack-figures.ts'
 import { timeAxis } from './axes.ts'
 import { branchesOf } from './branches.ts'
@@ -77,7 +77,7 @@ function header(record: RunRecord, verdict: Verdict, { ended, faults }: Observat
     textElement(
       'p',
       { class: 'note' },
-      `${new Date(began).toISOString().replace('T', ' ').slice(0, 19)} UTC, ${span(ended - began)} in all. Fidelity ${fidelities[verdict.fidelity]}. Times below count from the start of the faults.`,
+      `${new Date(began).toISOString().replace('T', ' ').slice(0, 19)} UTC, ${span(ended - began)} in all. Fidelity ${fidelities[verdict.fidelity]}${simulationText(verdict)}. Times below count from the start of the faults.`,
     ),
     element(
       'dl',
