@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest'
 import type { LogLine } from '../../api/log-line.ts'
+import type { NodeEvent } from '../../api/observation.ts'
+import { healthyRun } from '../../chaos/verdict/fixture.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
 import { WITNESSED, type WitnessedChain } from '../witness.ts'
-import { chainLostIn, splitAtEndOf, violationIn } from './checks.ts'
+import { chainLostIn, failureBehind, sometimes, splitAtEndOf, violationIn } from './checks.ts'
 
 const finalized = (node: string, height: number, hash: string): LogLine => ({
   at: 0,
@@ -10,8 +13,16 @@ const finalized = (node: string, height: number, hash: string): LogLine => ({
   fields: { node, height, hash },
 })
 const error: LogLine = { at: 0, level: 'error', message: 'gossip', fields: { node: 'a', error: 'TypeError' } }
+const banned = (name: string): LogLine => ({
+  at: 0,
+  level: 'warn',
+  message: 'peer banned',
+  fields: { node: 'a', name, offence: 'message-flood' },
+})
 
 test.each([
+  ['a banned b for message-flood', [banned('b')]],
+  [undefined, [banned('attacker-0')]],
   [undefined, [finalized('a', 4, 'x'), finalized('a', 8, 'y'), finalized('b', 4, 'x')]],
   ['b finalized a second block at height 4', [finalized('a', 4, 'x'), finalized('b', 4, 'y')]],
   ['a logged an error: gossip: TypeError', [error]],
@@ -44,4 +55,32 @@ test.each([
   const started = [seen('started'), seen('started', { node: 'b' }, joinedAt)]
   const last = [seen('last', {}, 60_000), seen('last', { node: 'b', tip }, 60_000)]
   expect(splitAtEndOf([...started, ...last]) !== undefined).toBe(isSplit)
+})
+
+const { injectedAt, liftedAt } = healthyRun().windows[0]!
+const block = { kind: 'block', at: liftedAt!, height: 9, from: 'b' }
+
+test.each<[string, object[], object[]]>([
+  ['a reorganisation', [{ kind: 'reorg' }], [block]],
+  ['a node that synchronised many blocks', Array(21).fill({ ...block, from: 'sync:b' }), Array(21).fill(block)],
+  ['a sync from scratch', [{ ...block, height: 1 }], [{ ...block, height: 1, at: injectedAt! - 1 }]],
+  [
+    'a peer that was shut out for misbehaviour',
+    [{ kind: 'peer', reason: 'banned' }],
+    [{ kind: 'peer', reason: 'silent' }],
+  ],
+  ['finality that stalled', [], [{ kind: 'finalized', at: liftedAt! - 1 }]],
+])('%s is seen only in a run that has it', (what, having, lacking) => {
+  const isSeen = (events: object[]) =>
+    sometimes[what]!({ ...healthyRun(), events: events.map(event => ({ node: 'a', event: event as NodeEvent })) })
+  expect([isSeen(having), isSeen(lacking)]).toEqual([true, false])
+})
+
+test.each([
+  ['bit', undefined],
+  ['one-head', expect.stringMatching(/^One head/)],
+])('an inconclusive run in which `%s` failed hides the failure %s', (failed, hidden) => {
+  const verdict = judge(healthyRun())
+  const findings = verdict.findings.map(finding => ({ ...finding, passed: finding.id !== failed }))
+  expect(failureBehind({ ...verdict, result: 'inconclusive', findings })).toEqual(hidden)
 })

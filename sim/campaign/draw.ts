@@ -67,15 +67,16 @@ export function drawCase(seed: number): DrawnCase {
   const chance = new Chance(`campaign-${seed}`)
   const size = seed % LARGE_EVERY === 0 ? large : small
   const metadata = { name: `case-${seed}` }
+  const spec = drawNat(drawTestnet(seed, size, chance), new Chance(`campaign-${seed}/nat`))
   const testnet: DrawnCase['testnet'] = {
     apiVersion: API_VERSION,
     kind: 'Testnet',
     metadata,
-    spec: drawNat(drawTestnet(seed, size, chance), new Chance(`campaign-${seed}/nat`)),
+    spec: drawCrowding(spec, new Chance(`campaign-${seed}/crowding`)),
   }
   for (;;) {
-    const spec = { testnet: metadata.name, seed: `${seed}`, faults: drawFaults(testnet, size, chance), heal: HEAL }
-    const experiment = { apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata, spec } as const
+    const plan = { testnet: metadata.name, seed: `${seed}`, faults: drawFaults(testnet, size, chance), heal: HEAL }
+    const experiment = { apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata, spec: plan } as const
     if (seed % ATTACK_EVERY === 0) return underFlood({ testnet, experiment }, chance)
     if (!hasIdleFault({ testnet, experiment })) return { testnet, experiment }
   }
@@ -164,6 +165,18 @@ function drawNat(spec: Draft<Testnet['spec']>, chance: Chance): Draft<Testnet['s
     return isReachable ? group : { ...group, reachable: false }
   })
   return { ...spec, groups }
+}
+
+/** Gives half of the reachable testnets with discovery the full slots of a large one: at their bootstrap nodes, and outbound. */
+function drawCrowding(spec: Draft<Testnet['spec']>, chance: Chance): Draft<Testnet['spec']> {
+  const hasNat = spec.groups!.some(({ reachable }) => reachable === false)
+  if (spec.network!.topology!.shape !== 'discovered' || hasNat || !chance.is(0.5)) return spec
+  const full = { count: chance.whole(1, 3), network: { limits: { inbound: chance.whole(1, 2) } } }
+  return {
+    ...spec,
+    network: { ...spec.network, limits: { outbound: 3 } },
+    groups: spec.groups!.map(group => (group.role === 'bootstrap' ? { ...group, ...full } : group)),
+  }
 }
 
 /** Fewer than a third of the miners, for faults after which these nodes are behind or have a wrong clock. */

@@ -14,7 +14,7 @@ const examples = join(import.meta.dirname, '../../examples')
 const BLOCK_MS = 800
 /** The nodes share the machine: what a block takes to execute shall be little of its interval. */
 const LOAD = 10
-/** A pause needs real processes. simulated-examples.test.ts runs all, and cuts, kills and restarts have tests of their own. */
+/** Only real processes test SIGSTOP. simulated-examples.test.ts runs all, and cuts, kills and restarts have tests of their own. */
 const everyday = ['pause-half']
 const all = process.env.TRELLIS_CHAOS === 'all'
 

@@ -38,3 +38,9 @@ test('seed 121, a star of casper nodes, passes in a campaign that continues afte
   )
   expect(await campaign('--report')).toBe(summary)
 })
+
+test('a long campaign in which something never happened fails', async () => {
+  const outcome = (seed: number) => `${JSON.stringify({ seed, result: 'passed', reason: '', seen: [] })}\n`
+  writeFileSync(tally, Array.from({ length: 100 }, (_, seed) => outcome(seed)).join(''))
+  expect(await campaign('--report')).toMatch(/ 0 runs with a reorganisation.*100 runs, 0 failed.*exit 1/s)
+})

@@ -1,4 +1,5 @@
-// The experiments of examples/ and of its library, unchanged and in virtual time: each passes. Attacks have tests of their own.
+// The experiments of examples/ and of its library, unchanged and in virtual time: each passes. `npm run bench -- attacks` runs
+// all of examples/attacks, and simulated-attacks.test.ts the cheapest.
 import { globSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { afterAll, expect, test } from 'vitest'

@@ -7,9 +7,9 @@ import { GENESIS_HASH, startNode, type TestNode, until } from '../testing.ts'
 import { protocolNames } from './options.ts'
 import { ForeignClient, MESHSUB } from './testing.ts'
 
-/** A node whose first gossip stream waits after its negotiation. `held` then resolves with the function that hands it over. */
-async function slowToOpen(index: number): Promise<{ node: TestNode; held: Promise<() => void> }> {
-  const { promise: held, resolve: hold } = Promise.withResolvers<() => void>()
+/** A node whose first gossip stream waits after its negotiation. `held` then has the function that hands it over. */
+async function slowToOpen(index: number): Promise<{ node: TestNode; held: (() => void)[] }> {
+  const held: (() => void)[] = []
   const wrapTransport =
     (factory: TransportFactory): TransportFactory =>
     components => {
@@ -17,7 +17,7 @@ async function slowToOpen(index: number): Promise<{ node: TestNode; held: Promis
       registrar.use(MESHSUB, [
         (stream, connection, next) => {
           registrar.unuse(MESHSUB)
-          hold(() => next(stream, connection))
+          held.push(() => next(stream, connection))
         },
       ])
       return factory(components)
@@ -35,7 +35,10 @@ test('a stream that closed while it was opened does not prevent gossip on the ne
   const client = await ForeignClient.create()
   onTestFinished(async () => void (await Promise.all([node.stack.stop(), client.stop()])))
   const first = await client.dial(node.address)
-  const release = await held
+  await until(
+    () => held.length === 1,
+    () => client.received,
+  )
   first.abort(new Error('lost'))
   await until(
     () => node.disconnected.length === 1,
@@ -48,7 +51,7 @@ test('a stream that closed while it was opened does not prevent gossip on the ne
     () => client.received,
   )
 
-  release()
+  held[0]!()
   await setImmediate()
   await node.stack.publish('vote', Uint8Array.of(1))
   await until(
