@@ -1,6 +1,6 @@
 // The runs of a matrix as one table for a terminal, with the reason below each run that did not pass.
 import type { Comparison } from '../../api/verdict.ts'
-import { comparisonTable, FIGURES, tallyText } from './comparison.ts'
+import { comparisonTable, FIGURES, fidelityNote, tallyText } from './comparison.ts'
 import { distributionLines } from './distribution.ts'
 import { aligned, type LineOptions, page, resultLines, wrap } from './lines.ts'
 
@@ -31,5 +31,6 @@ export function comparisonText(comparison: Comparison, options: LineOptions): st
     '',
     ...(onlySeedsDiffer ? distributionLines(comparison.runs) : []),
     ...resultLines(comparison, tallyText(comparison), options),
+    ...fidelityNote(comparison).flatMap(note => wrap(note, columns)),
   ].join('\n')}\n`
 }

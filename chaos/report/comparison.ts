@@ -83,3 +83,7 @@ export function valuesText(values: ComparedRun['values']): string {
     .map((value, index) => `${names[index]} ${value}`)
     .join(', ')
 }
+
+/** A line for simulated runs, so that nobody takes their times for measurements; none for other runs. */
+export const fidelityNote = ({ runs }: Comparison): string[] =>
+  runs.some(({ verdict }) => verdict.simulation) ? ['fidelity: simulated (the code of the nodes in virtual time)'] : []

@@ -50,7 +50,7 @@ function countsOf(verdict: Verdict): Counts {
 }
 
 function testSuite({ verdict, seconds, values }: JudgedRun, attributes: string): string[] {
-  const suite = `${verdict.testnet}/${verdict.experiment}`
+  const suite = [verdict.testnet, verdict.experiment, ...(values?.seed === undefined ? [] : [values.seed])].join('/')
   const outcome =
     verdict.result === 'inconclusive'
       ? `<error message=${quoted(verdict.reason)}/>`

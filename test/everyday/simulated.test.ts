@@ -80,7 +80,7 @@ test('runs of several seeds on the testnet beside the experiment are compared, a
 })
 
 test('a seed that fails sets the exit code, and the printed command repeats it', async () => {
-  const strict = cli.file('strict.yaml', `${experiment}  heal: { maxReorgDepth: 0 }\n`)
+  const strict = cli.file('too strict.yaml', `${experiment}  heal: { maxReorgDepth: 0 }\n`)
   const { code, stdout, stderr } = await cli.run(
     'chaos',
     'run',
@@ -90,6 +90,8 @@ test('a seed that fails sets the exit code, and the printed command repeats it',
     '2',
     '--junit',
     'all.xml',
+    '--report',
+    'all.html',
   )
   expect(code, stdout + stderr).toBe(1)
   expect(stdout).toMatch(/^Time to heal: median .*, worst .*\n.*█/m)
@@ -97,9 +99,12 @@ test('a seed that fails sets the exit code, and the printed command repeats it',
 
   const [, command, seed] = /Failed: `(trellis .* --seed (\S+))`/.exec(stderr)!
   const [, hash] = new RegExp(`"seed" value="${seed}"/><property name="hash" value="(\\w+)"`).exec(cli.read('all.xml'))!
+  expect(cli.read('all.xml')).toContain(`<testsuite name="small/cut-and-kill/${seed}"`)
+  for (const report of [stdout, cli.read('all.html')]) expect(report).toContain('fidelity: simulated')
   const again = await cli.shell(`${command} --report run.html`).ended
   expect(again.code).toBe(1)
-  for (const report of [again.stdout, cli.read('run.html')]) expect(report).toContain(`seed ${seed}, hash ${hash}`)
+  for (const report of [again.stdout, cli.read('run.html'), cli.read('all.html')])
+    expect(report).toContain(`seed ${seed}, hash ${hash}`)
 })
 
 test.each([
@@ -178,6 +183,9 @@ test('what happened in a run can be looked up, with the log of its nodes', async
     code: 3,
     stderr: expect.stringContaining('have 6 events of that kind'),
   })
+  for (const { sampledAt } of stepped.nodes) expect(sampledAt).toBeLessThanOrEqual(events[3]!.at)
+  for (const options of ['--from 2s --to 1s', '--event log'])
+    expect((await cli.run('chaos', 'replay', record, ...options.split(' '))).code, options).toBe(3)
   const logged = await replay('--log', 'nodes.log', '--event', 'log', '--from', `${from}ms`)
   expect(logged.events.filter(({ text }) => text.includes('starting without its chain'))).toMatchObject([
     { node: 'miner-1' },

@@ -50,6 +50,9 @@ export function addReplay(chaos: Command, terminal: Terminal): void {
 }
 
 function replay(file: string, { from, to, node, event, log, output }: ReplayOptions, terminal: Terminal): void {
+  if (typeof to === 'number' && to < from) throw new UsageError('--to is before --from', 'swap them')
+  if (event?.includes('log') && log === undefined)
+    throw new UsageError('a record has no log lines', 'name the file of `chaos run --simulated --log` with --log')
   const record = readRun(file)
   const names = record.testnet.nodes.map(({ name }) => name)
   const unknown = node?.find(name => !names.includes(name))
@@ -107,6 +110,7 @@ const eventColumns: readonly Column<RunEntry>[] = [
 ]
 
 const nodeColumns: readonly Column<RunMoment>[] = [
+  { title: 'SAMPLED', cell: ({ sampledAt }) => (sampledAt === null ? '-' : seconds(sampledAt)), right: true },
   { title: 'NODE', cell: ({ node }) => node },
   { title: 'HEIGHT', cell: ({ height }) => `${height ?? '-'}`, right: true },
   { title: 'HEAD', cell: ({ head }) => head ?? 'no answer' },

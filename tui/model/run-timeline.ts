@@ -31,6 +31,8 @@ export interface RunEntry {
 /** What a node answered last; null when it gave no answer. */
 export interface RunMoment {
   readonly node: string
+  /** Milliseconds since the start, of the last sample of the node; null before the first. Events may be newer. */
+  readonly sampledAt: number | null
   readonly height: number | null
   /** First digits of the hash. */
   readonly head: string | null
@@ -73,10 +75,18 @@ export function timelineOf(record: RunRecord, log: readonly LogLine[] = []): Run
 export function momentOf(record: RunRecord, at: number): RunMoment[] {
   const until = startOf(record) + at
   return record.testnet.nodes.map(({ name }) => {
-    const status = record.samples.findLast(sample => sample.node === name && sample.at <= until)?.status
-    if (!status) return { node: name, height: null, head: null, finalized: null, peers: null }
-    const { head, finalized, peers } = status
-    return { node: name, height: head.height, head: shortHash(head.hash), finalized: finalized.height, peers }
+    const sample = record.samples.findLast(({ node, at }) => node === name && at <= until)
+    const sampledAt = sample ? sample.at - startOf(record) : null
+    if (!sample?.status) return { node: name, sampledAt, height: null, head: null, finalized: null, peers: null }
+    const { head, finalized, peers } = sample.status
+    return {
+      node: name,
+      sampledAt,
+      height: head.height,
+      head: shortHash(head.hash),
+      finalized: finalized.height,
+      peers,
+    }
   })
 }
 

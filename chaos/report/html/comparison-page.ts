@@ -1,7 +1,7 @@
 // The runs of a matrix as one HTML file: the table, then the findings of each run.
 import type { ComparedRun, Comparison } from '../../../api/verdict.ts'
-import { resultWords } from '../../verdict/wording.ts'
-import { comparisonTable, FIGURES, tallyText, valuesText } from '../comparison.ts'
+import { resultWords, simulationText } from '../../verdict/wording.ts'
+import { comparisonTable, FIGURES, fidelityNote, tallyText, valuesText } from '../comparison.ts'
 import { htmlDocument } from './document.ts'
 import { findingsSection } from './findings.ts'
 import { element, textElement } from './markup.ts'
@@ -18,6 +18,7 @@ export function comparisonHtml(comparison: Comparison): string {
       textElement('p', { class: `result ${result}` }, resultWords[result]),
       textElement('h1', {}, `${experiment} on ${testnet}`),
       textElement('p', { class: 'reason' }, tallyText(comparison)),
+      ...fidelityNote(comparison).map(note => textElement('p', { class: 'note' }, note)),
     ),
     section('Runs', table(comparison), textElement('p', { class: 'note' }, FIGURES)),
     ...runs.map(runDetails),
@@ -50,7 +51,11 @@ function runDetails({ values, verdict }: ComparedRun, index: number): string {
   return element(
     'details',
     verdict.result === 'passed' ? {} : { open: '' },
-    textElement('summary', {}, `Run ${index + 1}: ${valuesText(values)}: ${resultWords[verdict.result]}`),
+    textElement(
+      'summary',
+      {},
+      `Run ${index + 1}: ${valuesText(values)}: ${resultWords[verdict.result]}${simulationText(verdict)}`,
+    ),
     textElement('p', { class: 'reason' }, verdict.reason),
     findingsSection(verdict, `run-${index + 1}-`),
     phasesSection(verdict),
