@@ -51,12 +51,8 @@ function runDetails({ values, verdict }: ComparedRun, index: number): string {
   return element(
     'details',
     verdict.result === 'passed' ? {} : { open: '' },
-    textElement(
-      'summary',
-      {},
-      `Run ${index + 1}: ${valuesText(values)}: ${resultWords[verdict.result]}${simulationText(verdict)}`,
-    ),
-    textElement('p', { class: 'reason' }, verdict.reason),
+    textElement('summary', {}, `Run ${index + 1}: ${valuesText(values)}: ${resultWords[verdict.result]}`),
+    textElement('p', { class: 'reason' }, `${verdict.reason}${simulationText(verdict)}`),
     findingsSection(verdict, `run-${index + 1}-`),
     phasesSection(verdict),
   )
