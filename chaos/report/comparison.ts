@@ -8,7 +8,7 @@ import {
   type Verdict,
   worst,
 } from '../../api/verdict.ts'
-import { percentText, plural, resultWords, span } from '../verdict/wording.ts'
+import { fidelityLines, percentText, plural, resultWords, span } from '../verdict/wording.ts'
 
 /** `combinations`: how many there are, also of those that were not run. */
 export function compare(
@@ -86,4 +86,4 @@ export function valuesText(values: ComparedRun['values']): string {
 
 /** A line for simulated runs, so that nobody takes their times for measurements; none for other runs. */
 export const fidelityNote = ({ runs }: Comparison): string[] =>
-  runs.some(({ verdict }) => verdict.simulation) ? ['fidelity: simulated (the code of the nodes in virtual time)'] : []
+  runs.some(({ verdict }) => verdict.simulation) ? [fidelityLines.simulated] : []

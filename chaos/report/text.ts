@@ -1,6 +1,6 @@
 // The verdict as lines for a terminal: the findings as a table, then the result.
 import type { Finding, Verdict } from '../../api/verdict.ts'
-import { simulationText } from '../verdict/wording.ts'
+import { fidelityLines, simulationText } from '../verdict/wording.ts'
 import { aligned, type LineOptions, page, type ResultTone, resultLines, wrap } from './lines.ts'
 import { phaseTable, targetText } from './phase-table.ts'
 
@@ -13,11 +13,6 @@ const marks: Readonly<Record<ResultTone, string>> = { good: '✔', bad: '✘', o
 /** Prefix of the value of a needed finding that did not pass. */
 const wordOf = ({ passed, needed }: Finding): string =>
   passed === false ? 'FAILED: ' : passed === null && needed ? 'not measured: ' : ''
-const fidelities: Readonly<Record<Verdict['fidelity'], string>> = {
-  kernel: 'fidelity: kernel (its rules dropped and delayed packets)',
-  userspace: 'fidelity: userspace (the nodes themselves held and delayed bytes, below encryption)',
-  simulated: 'fidelity: simulated (the code of the nodes in virtual time)',
-}
 
 const toneOf = ({ passed }: Finding): ResultTone => (passed === null ? 'open' : passed ? 'good' : 'bad')
 
@@ -44,7 +39,7 @@ export function verdictText(verdict: Verdict, { verbose = false, ...options }: T
   lines.push(
     '',
     ...resultLines(verdict, verdict.reason, options),
-    ...wrap(`${fidelities[verdict.fidelity]}${simulationText(verdict)}`, columns),
+    ...wrap(`${fidelityLines[verdict.fidelity]}${simulationText(verdict)}`, columns),
   )
   return `${lines.map(line => line.trimEnd()).join('\n')}\n`
 }

@@ -94,6 +94,12 @@ export function finding(id: FindingId, title: string) {
   }
 }
 
+export const fidelityLines: Readonly<Record<Verdict['fidelity'], string>> = {
+  kernel: 'fidelity: kernel (its rules dropped and delayed packets)',
+  userspace: 'fidelity: userspace (the nodes themselves held and delayed bytes, below encryption)',
+  simulated: 'fidelity: simulated (the code of the nodes in virtual time)',
+}
+
 /** What follows the fidelity of a simulated run; empty for other runs. */
 export const simulationText = ({ simulation }: Pick<Verdict, 'simulation'>): string =>
   simulation ? `; seed ${simulation.seed}, hash ${simulation.hash}` : ''

@@ -95,6 +95,10 @@ class World {
     return plan
   }
 
+  run(ms: number): void {
+    for (const _ of range(ms / 250)) this.step(250)
+  }
+
   outbound(): number {
     return [...this.up.values()].filter(peer => peer.direction === 'outbound').length
   }
@@ -314,7 +318,7 @@ describe('peers without a free slot', () => {
 
   test('a node with enough peers stops dialling one that evicts it each time', () => {
     const world = new World(1, 0, 40)
-    for (const _ of range(40)) world.step(250)
+    world.run(10_000)
     const [full] = world.up.keys()
     expect(dialsOfFull(world, id => id === full, 0, 100)).toBe(FREE_REBUFFS + 1)
     expect(world.outbound()).toBe(limits.outbound)
@@ -332,25 +336,25 @@ describe('peers without a free slot', () => {
     expect(dialsOfFull(world, isFull, VISIT_MS, 30)).toBeGreaterThan(5)
     dialsOfFull(world, isFull, VISIT_MS, 90)
     expect(dialsOfFull(world, isFull, VISIT_MS, 600)).toBe(600_000 / BACKOFF_CAP_MS)
-    dialsOfFull(world, () => false, 0, BACKOFF_CAP_MS / 1_000 + 1)
+    world.run(BACKOFF_CAP_MS + 1_000)
     expect([...world.up.keys()].sort()).toEqual(['p0', 'p1', 'p2'])
   })
 
   test('a node with enough peers tests a full bootstrap node with its feelers', () => {
     const world = new World(1, 1, limits.outbound)
     dialsOfFull(world, id => id === 'p0', VISIT_MS, 30)
-    dialsOfFull(world, () => false, 0, FEELER_INTERVAL_MS / 1_000)
+    world.run(FEELER_INTERVAL_MS)
     expect(world.up.has('p0')).toBe(true)
   })
 
   test('a bootstrap node that dies right after the dial is not taken for full', () => {
     const world = new World(1, 1, 40)
-    for (const _ of range(4)) world.step(250)
+    world.run(1_000)
     world.reachable = id => id !== 'p0'
     world.close('p0')
-    for (const _ of range(80)) world.step(250)
+    world.run(20_000)
     world.reachable = () => true
-    for (const _ of range(8)) world.step(250)
+    world.run(2_000)
     expect(world.up.has('p0')).toBe(true)
   })
 
@@ -358,20 +362,20 @@ describe('peers without a free slot', () => {
     const world = new World(1, 1, limits.outbound)
     dialsOfFull(world, id => id === 'p0', VISIT_MS, 30)
     world.reachable = id => id !== 'p0'
-    dialsOfFull(world, () => false, 0, FEELER_INTERVAL_MS / 1_000)
+    world.run(FEELER_INTERVAL_MS)
     world.reachable = () => true
-    dialsOfFull(world, () => false, 0, 7)
+    world.run(7_000)
     expect(world.up.has('p0')).toBe(true)
   })
 
   test('a bootstrap node that the node may not dial does not reserve its last slot', () => {
     const world = new World(1, MAX_BOOTSTRAP_PEERS + 1, 1, { ...limits, outbound: MAX_BOOTSTRAP_PEERS + 1 })
-    for (const _ of range(8)) world.step(250)
+    world.run(2_000)
     world.reachable = id => id !== 'p3'
     world.close('p3')
-    for (const _ of range(40)) world.step(250)
+    world.run(10_000)
     world.reachable = () => true
-    for (const _ of range(24)) world.step(250)
+    world.run(6_000)
     expect(world.up.has('p3')).toBe(true)
   })
 
@@ -392,9 +396,9 @@ describe('peers without a free slot', () => {
     dialsOfFull(world, id => id === 'p0', VISIT_MS, 60)
     world.reachable = () => false
     world.close('p0')
-    for (const _ of range(240)) world.step(250)
+    world.run(60_000)
     world.reachable = id => id === 'p0'
-    for (const _ of range(240)) world.step(250)
+    world.run(60_000)
     expect(world.up.has('p0')).toBe(true)
   })
 })

@@ -17,10 +17,10 @@ import { resultWords } from '../../chaos/verdict/wording.ts'
 import { SimulationCrashed, type Simulator } from '../../operator/local/simulator.ts'
 import { rootOfStateFolders } from '../../operator/local/state-folder.ts'
 import { findTestnet } from '../../operator/local/testnets.ts'
-import { quoted } from '../completion/cases.ts'
 import { assertNoNamespace, readExperiment, readTestnet, refuse } from '../documents.ts'
 import { exitCode, type SetExit, UsageError } from '../exit-codes.ts'
 import { isFile, type PlannedRun, planRuns } from '../experiment-plan.ts'
+import { shellLine } from '../install/shell-line.ts'
 import { type Interrupts, listenForInterrupts } from '../interrupts.ts'
 import { type ProgressDisplay, stderrProgress } from '../progress.ts'
 import { RunDisplay } from '../run-display.ts'
@@ -99,7 +99,7 @@ export async function runSimulated(
     }
     const jobs = options.jobs ?? Math.ceil(availableParallelism() / processes)
     const { runs, crashes } = await runAll(all, jobs, progress, interrupts)
-    const again = `${terminal.program} chaos run ${shellWord(file)}${options.on ? ` --on ${shellWord(options.on)}` : ''} --simulated`
+    const again = `${terminal.program} chaos run ${shellLine(file, ...(options.on ? ['--on', options.on] : []))} --simulated`
     for (const { values, error } of crashes) progress.line(`${error.message}\n${replay('Crashed', values, again)}`)
     if (runs.length === 0) throw new SimulationCrashed('every run crashed')
     const given = { experiment: experiment.metadata.name, testnet: testnet.metadata.name, combinations: all.length }
@@ -183,10 +183,8 @@ function replays(runs: readonly ComparedRun[], command: string): string[] {
 /** The command runs every combination of a matrix, so the line names this one. */
 function replay(why: string, { seed, ...combination }: ComparedRun['values'], command: string): string {
   const which = Object.keys(combination).length > 0 ? ` with ${valuesText(combination)}` : ''
-  return `${why}${which}: \`${command} --seed ${shellWord(String(seed))}\``
+  return `${why}${which}: \`${command} --seed ${shellLine(String(seed))}\``
 }
-
-const shellWord = (text: string): string => (/^[\w./-]+$/.test(text) ? text : quoted(text))
 
 /** A file, a testnet of this machine, or the one of that name in a file beside the experiment or one folder up. */
 function testnetOf(on: string | undefined, { spec }: ChaosExperiment, file: string, env: NodeJS.ProcessEnv): Testnet {

@@ -1,6 +1,6 @@
 // Gossip streams while connections open and close at the same time.
 import { setImmediate } from 'node:timers/promises'
-import type { StreamMiddleware } from '@libp2p/interface'
+import type { Libp2p } from '@libp2p/interface'
 import { expect, onTestFinished, test } from 'vitest'
 import type { TransportFactory } from '../options.ts'
 import { GENESIS_HASH, startNode, type TestNode, until } from '../testing.ts'
@@ -13,7 +13,7 @@ async function slowToOpen(index: number): Promise<{ node: TestNode; held: (() =>
   const wrapTransport =
     (factory: TransportFactory): TransportFactory =>
     components => {
-      const { registrar } = components as unknown as { registrar: Registrar }
+      const { registrar } = components as unknown as { registrar: Pick<Libp2p, 'use' | 'unuse'> }
       registrar.use(MESHSUB, [
         (stream, connection, next) => {
           registrar.unuse(MESHSUB)
@@ -23,11 +23,6 @@ async function slowToOpen(index: number): Promise<{ node: TestNode; held: (() =>
       return factory(components)
     }
   return { node: await startNode({ index, stack: { wrapTransport } }), held }
-}
-
-interface Registrar {
-  use(protocol: string, middleware: StreamMiddleware[]): void
-  unuse(protocol: string): void
 }
 
 test('a stream that closed while it was opened does not prevent gossip on the next connection', async () => {
