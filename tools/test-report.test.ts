@@ -9,6 +9,7 @@ const files = {
   'mixed.test.ts': `import { expect, test } from 'vitest'
     test('good', () => {})
     test('bad', () => expect(1, 'one is not two').toBe(2))
+    test('long', () => expect('late', 'line\\n'.repeat(99)).toBe('early'))
     test.skip('skipped', () => {})`,
   'setup.test.ts': `import { beforeAll, describe, test } from 'vitest'
     describe('a network', () => {
@@ -31,10 +32,11 @@ test('names what failed and what could not be set up', async () => {
       execFile(process.execPath, [vitest, 'run', `--reporter=${reporter}`], { cwd: directory, env }, done),
     )
     const { failures, ...count } = JSON.parse(await readFile(target, 'utf8')) as TestReport
-    expect(count).toEqual({ passed: 1, failed: 3, skipped: 2 })
+    expect(count).toEqual({ passed: 1, failed: 4, skipped: 2 })
     expect(failures.toSorted()).toEqual([
       expect.stringMatching(/^failed: broken\.test\.ts\n.*no such thing/),
       expect.stringMatching(/^failed: mixed\.test\.ts: bad\n.*one is not two/),
+      expect.stringMatching(/^failed: mixed\.test\.ts: long\n([^\n]*line\n){10} +…\n.*'late' to be 'early'/s),
       expect.stringMatching(/^failed: setup\.test\.ts: a network\n.*no port/),
     ])
   } finally {

@@ -13,7 +13,8 @@ export interface TestReport {
   readonly failures: readonly string[]
 }
 
-const SHOWN_LINES = 12
+/** Of the start of an error and of its end: after a long message, the end says what was expected, and where. */
+const SHOWN_LINES = 10
 
 export default class TestReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[]): void {
@@ -43,6 +44,7 @@ export default class TestReporter implements Reporter {
 }
 
 function paragraph(title: string, [error]: readonly SerializedError[]): string {
-  const lines = stripVTControlCharacters(error?.stack ?? error?.message ?? '').split('\n')
-  return [title, ...lines.slice(0, SHOWN_LINES).map(line => `    ${line.slice(0, 300)}`)].join('\n')
+  const lines = stripVTControlCharacters(error?.stack ?? error?.message ?? '').split('\n').filter(line => !/^\s+at .*(node_modules|<anonymous>\)|node:internal)/.test(line))
+  if (lines.length > 2 * SHOWN_LINES) lines.splice(SHOWN_LINES, lines.length - 2 * SHOWN_LINES, '…')
+  return [title, ...lines.map(line => `    ${line.slice(0, 300)}`)].join('\n')
 }

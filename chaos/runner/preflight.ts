@@ -1,6 +1,7 @@
 // Checks, before any fault, that every node that has joined answers on both ports and is the expected node.
 import type { JoinTime } from '../../api/join-time.ts'
 import { listed } from '../../foundation/listed.ts'
+import { pause } from '../../foundation/pause.ts'
 import { actsOnProcesses, rowId, whyOnlyKernel } from '../matrix.ts'
 import { isOverdue } from '../newcomers.ts'
 import { reasonOf } from './node-client.ts'
@@ -16,8 +17,30 @@ export class PreflightFailed extends Error {
   }
 }
 
+/** Nodes that the experiment before this one stopped or replaced may still be starting. */
+const STARTING_MS = 20_000
+const RETRY_MS = 250
+
 /** Also ends rows and skews that an earlier run of the experiment may have left. Throws PreflightFailed with all problems. */
 export async function preflight(session: Session): Promise<void> {
+  const { signal, now } = session
+  const deadline = now() + STARTING_MS
+  let found = await inspect(session)
+  while (found.problems.length === 0 && found.missing.length > 0 && now() < deadline) {
+    session.waitUntil(deadline, `${listed(found.missing.map(({ name }) => name))} to answer`)
+    await pause(RETRY_MS, signal)
+    const again = await inspect(session)
+    // An abort cancels the requests, so all nodes would seem silent.
+    if (signal.aborted) break
+    found = again
+  }
+  const { problems, missing } = found
+  if (missing.length > 0) problems.push(silenceText(missing))
+  if (problems.length > 0) throw new PreflightFailed(problems.sort())
+}
+
+/** `missing`: nodes that should answer and do not. `problems`: everything else, which waiting does not change. */
+async function inspect(session: Session): Promise<{ problems: string[]; missing: SilentNode[] }> {
   const { testnet, clients, compiled, experiment, target, signal, now } = session
   const problems: string[] = []
   for (const { fault, targets } of compiled)
@@ -62,8 +85,7 @@ export async function preflight(session: Session): Promise<void> {
     }),
   )
   const missing = silent.filter(({ joins }) => !joins || isOverdue(joins, highest, now(), testnet.blockIntervalMs))
-  if (missing.length > 0) problems.push(silenceText(missing))
-  if (problems.length > 0) throw new PreflightFailed(problems.sort())
+  return { problems, missing }
 }
 
 interface SilentNode {

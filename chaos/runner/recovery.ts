@@ -4,7 +4,7 @@ import { pause } from '../../foundation/pause.ts'
 import { firstStable, isOneHead, withoutNodes } from '../convergence.ts'
 import { observeMs, settleMs } from '../run-length.ts'
 import { areCanariesSettled } from '../verdict/canaries.ts'
-import { afterNewBlock, heightAt } from '../verdict/healing.ts'
+import { afterNewBlock, healedRound, heightAt } from '../verdict/healing.ts'
 import { observe, type RunRound } from '../verdict/observations.ts'
 import { isSettled } from '../verdict/settled.ts'
 import { findFates, noteDuringFault } from './canaries.ts'
@@ -22,8 +22,8 @@ export async function recover(session: Session): Promise<void> {
   const { experiment, recorder, sampler, signal, now } = session
   const { withinMs, samples } = experiment.heal
   sampler.intervalMs = session.interval(HEAL_SAMPLE_MS)
-  const { windows } = recorder.record
-  const ended = Math.max(session.enteredAt('inject') ?? now(), ...windows.map(({ endedAt }) => endedAt ?? 0))
+  // The judge counts from this time too: from an earlier one, the record would end before the limits have passed.
+  const ended = observe(recorder.record).faults?.to ?? session.enteredAt('inject') ?? now()
   const deadline = ended + withinMs
   if (experiment.expect === 'apart') return await watchApart(session, ended)
   session.enter('heal', 'one head on all nodes', deadline)
@@ -44,7 +44,9 @@ export async function recover(session: Session): Promise<void> {
   const isAgreed = after(sampler.rounds).slice(-1).some(isOneHead)
   if (!healed && isAgreed)
     healed = await sampler.until(stable, latest + NEXT_BLOCK_INTERVALS * session.testnet.blockIntervalMs, signal)
-  const failed = windows.some(({ failures }) => failures.length > 0)
+  // The judge overlooks short forks and missed answers, so it may see a heal that needs its observation.
+  healed ??= healedRound(observe(recorder.record))
+  const failed = recorder.record.windows.some(({ failures }) => failures.length > 0)
   if (healed && !failed) await watch(session, healed.at, deadline)
   else await findFates(firstHeight(session), canariesOf(session), signal)
 }

@@ -4,7 +4,7 @@ import type { NodeEvent } from '../../api/observation.ts'
 import { healthyRun } from '../../chaos/verdict/fixture.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { WITNESSED, type WitnessedChain } from '../witness.ts'
-import { chainLostIn, failureBehind, sometimes, splitAtEndOf, violationIn } from './checks.ts'
+import { chainLostIn, failureBehind, observationCutShort, sometimes, splitAtEndOf, violationIn } from './checks.ts'
 
 const finalized = (node: string, height: number, hash: string): LogLine => ({
   at: 0,
@@ -83,4 +83,13 @@ test.each([
   const verdict = judge(healthyRun())
   const findings = verdict.findings.map(finding => ({ ...finding, passed: finding.id !== failed }))
   expect(failureBehind({ ...verdict, result: 'inconclusive', findings })).toEqual(hidden)
+})
+
+test.each([
+  [1_000, undefined],
+  [3_600_000, expect.stringMatching(/of observation instead of 3600000 ms$/)],
+])('a run that should observe for %i ms is cut short: %s', (observeMs, violation) => {
+  const record = healthyRun()
+  const experiment = { ...record.experiment, heal: { ...record.experiment.heal, observeMs } }
+  expect(observationCutShort({ ...record, experiment })).toEqual(violation)
 })

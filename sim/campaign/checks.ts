@@ -2,6 +2,9 @@
 import type { LogLine } from '../../api/log-line.ts'
 import type { RunRecord } from '../../api/run.ts'
 import type { Verdict } from '../../api/verdict.ts'
+import { observeMs } from '../../chaos/run-length.ts'
+import { healedRound } from '../../chaos/verdict/healing.ts'
+import { observe } from '../../chaos/verdict/observations.ts'
 import { FOR_MISBEHAVIOUR } from '../../chaos/verdict/recognised.ts'
 import { WITNESSED, type WitnessedChain } from '../witness.ts'
 
@@ -19,9 +22,11 @@ export const sometimes: Readonly<Record<string, (record: RunRecord) => boolean>>
     ),
   'a peer that was shut out for misbehaviour': ({ events }) =>
     events.some(({ event }) => event.kind === 'peer' && FOR_MISBEHAVIOUR.test(event.reason)),
+  'a node that stayed down': record => observe(record).stopped.size > 0,
   'finality that stalled': ({ events, windows }) =>
     windows.some(
       ({ injectedAt, liftedAt }) =>
+        liftedAt !== null &&
         !events.some(({ event: { kind, at } }) => kind === 'finalized' && at > injectedAt! + 2_000 && at < liftedAt!),
     ),
 }
@@ -67,13 +72,23 @@ export function chainLostIn(log: readonly LogLine[]): string | undefined {
   return undefined
 }
 
-/** For a run that passed: why the simulator disagrees. */
-export function splitAtEndOf(log: readonly LogLine[]): string | undefined {
-  const chains = witnessedIn(log)
+/** For a run that passed: why the simulator disagrees. `stopped`: nodes that a fault keeps down until the end. */
+export function splitAtEndOf(log: readonly LogLine[], stopped: ReadonlySet<string> = new Set()): string | undefined {
+  const chains = witnessedIn(log).filter(({ node }) => !stopped.has(node))
   const joinedAt = (name: string): number => chains.find(({ node }) => node === name)!.at
   const last = chains.filter(({ moment, node, at }) => moment === 'last' && at - joinedAt(node) >= JOINING_MS)
   const isShared = (hash: string): boolean => last.every(({ tip }) => tip.includes(hash))
   return last[0]?.tip.some(isShared) ? undefined : 'the run passed, but the nodes have no recent block in common'
+}
+
+/** For a run that passed: says so if the runner stopped before it had observed the healed network for the time asked. */
+export function observationCutShort(record: RunRecord): string | undefined {
+  const observations = observe(record)
+  const observedMs = observations.ended - healedRound(observations)!.at
+  const askedMs = observeMs(record.experiment, record.testnet)
+  return observedMs < askedMs
+    ? `the run passed after ${observedMs} ms of observation instead of ${askedMs} ms`
+    : undefined
 }
 
 /** A finding that failed in an inconclusive run. That a fault had no effect does not excuse it. */

@@ -78,8 +78,27 @@ export function drawCase(seed: number): DrawnCase {
     const plan = { testnet: metadata.name, seed: `${seed}`, faults: drawFaults(testnet, size, chance), heal: HEAL }
     const experiment = { apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata, spec: plan } as const
     if (seed % ATTACK_EVERY === 0) return underFlood({ testnet, experiment }, chance)
-    if (!hasIdleFault({ testnet, experiment })) return { testnet, experiment }
+    const drawn = { testnet, experiment }
+    if (!hasIdleFault(drawn)) return drawLastingFault(drawn, new Chance(`campaign-${seed}/lasting`))
   }
+}
+
+/** In a quarter of the networks that can spare a miner, stops one until the end: during the other faults, or long after them. */
+function drawLastingFault(drawn: DrawnCase, chance: Chance): DrawnCase {
+  const { testnet, experiment } = drawn
+  const { groups, network } = testnet.spec!
+  const miners = groups!.find(({ name }) => name === 'miner')!.count!
+  const { shape } = network!.topology!
+  if (miners < 4 || shape === 'ring' || shape === 'random' || !chance.is(0.25)) return drawn
+  const lasting = {
+    name: 'lasting',
+    at: `${chance.whole(0, 45)}s`,
+    select: { groups: ['miner'], count: 1 },
+    ...chance.pick([{ kill: {} }, { pause: {} }]),
+  }
+  const spec = { ...experiment.spec, faults: [...experiment.spec!.faults!, lasting] }
+  const extended = { testnet, experiment: { ...experiment, spec } }
+  return hasIdleFault(extended) ? drawn : extended
 }
 
 function drawFaults(testnet: DrawnCase['testnet'], size: CaseSize, chance: Chance): Draft<FaultSpec>[] {

@@ -7,8 +7,9 @@ import { testnetKind } from '../../api/check/testnet.ts'
 import { readLogLine } from '../../api/log-line.ts'
 import type { Result } from '../../api/verdict.ts'
 import { judge, NO_PROVEN_EFFECT } from '../../chaos/verdict/judge.ts'
+import { observe } from '../../chaos/verdict/observations.ts'
 import type { Simulator } from '../../operator/local/simulator.ts'
-import { chainLostIn, failureBehind, sometimes, splitAtEndOf, violationIn } from './checks.ts'
+import { chainLostIn, failureBehind, observationCutShort, sometimes, splitAtEndOf, violationIn } from './checks.ts'
 import { drawCase, parseDraft } from './draw.ts'
 
 export interface SeedOutcome {
@@ -48,7 +49,9 @@ export async function runSeed(simulator: Simulator, out: string, seed: number): 
       .flatMap(line => readLogLine(line) ?? [])
     const verdict = judge(record)
     const violation =
-      violationIn(log) ?? chainLostIn(log) ?? (verdict.result === 'passed' ? splitAtEndOf(log) : failureBehind(verdict))
+      violationIn(log) ??
+      chainLostIn(log) ??
+      (verdict.result === 'passed' ? (splitAtEndOf(log, observe(record).stopped) ?? observationCutShort(record)) : failureBehind(verdict))
     const result = violation ? 'failed' : verdict.result
     if (result === 'passed') rmSync(fileOf(out, seed), { recursive: true })
     if (result === 'failed') writeFileSync(fileOf(out, seed, 'run.json'), JSON.stringify(record))

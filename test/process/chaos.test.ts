@@ -186,7 +186,13 @@ await import(${JSON.stringify(own)})
   const fault = '{ name: upgrade, select: { groups: [miner] }, replace: { command: ./other-build.mjs, stagger: 2s } }'
   const file = cli.file('upgrade.yaml', experiment('upgrade', fault))
   const { stdout, stderr } = await cli.run('chaos', 'run', file, '-o', 'json', '--record', 'upgrade.json')
-  expect(JSON.parse(stdout || '{}'), stderr + stdout).toMatchObject({ result: 'passed' })
+  const { result, reason } = JSON.parse(stdout || '{}') as Verdict
+  expect(result, reason ?? stderr).toBe('passed')
+  // The next experiment waits for the nodes, which are starting their own build.
+  const next = cli.start(['chaos', 'run', cli.file('after.yaml', experiment('after', halves))])
+  await expect.poll(() => next.output().stderr, { timeout: 60_000, interval: 50 }).toMatch(/steady state|✗/)
+  next.child.kill('SIGTERM')
+  expect((await next.ended).code, next.output().stderr).toBe(2)
   const pids = cli.read('started').trim().split(' ').map(Number)
   expect(pids).toHaveLength(4)
   const { samples, windows } = JSON.parse(cli.read('upgrade.json')) as RunRecord
@@ -217,11 +223,11 @@ test('nodes that are killed, paused and skewed at the same time come back, and i
   const { stdout, stderr } = await cli.run('chaos', 'run', file, '-o', 'json')
   const verdict = JSON.parse(stdout || '{}') as Verdict
   const of = (id: Finding['id']) => verdict.findings?.find(finding => finding.id === id)
-  expect(of('bit'), stderr + stdout).toMatchObject({
+  expect(of('bit'), verdict.reason ?? stderr).toMatchObject({
     passed: true,
     value: 'pause of miner-2, miner-3; kill of miner-2; clocks of miner-1 were 1.5 s ahead',
   })
-  expect(of('one-head')?.passed, stderr + stdout).toBe(true)
+  expect(of('one-head')?.passed, verdict.reason).toBe(true)
   expect(nodeRecords().map(({ state }) => state)).toEqual(nodeRecords().map(() => 'ready'))
 
   for (const [fault, says] of [

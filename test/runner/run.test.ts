@@ -322,6 +322,22 @@ test('a node that restarts under a cut gets its rows again, and loses them at th
   expect(rowsLeft(toy)).toBe(0)
 })
 
+test.each([
+  ['its time is up', () => ({ now: () => 5 * Date.now() })],
+  ['the run is aborted', () => ({ signal: AbortSignal.timeout(3_000) })],
+])('preflight waits for a node that does not answer until %s', async (_, options) => {
+  const toy = await network()
+  const [a, b, c, d] = toy.endpoints
+  const messages: string[] = []
+  const refused = run(toy, {
+    ...options(),
+    nodes: [a!, b!, c!, { ...d!, statusUrl: 'http://127.0.0.1:9' }],
+    onProgress: ({ message }) => messages.push(message),
+  })
+  await expect(refused).rejects.toMatchObject({ problems: [expect.stringMatching(/^d: .* does not answer/)] })
+  expect(messages).toContain('d to answer')
+})
+
 test('preflight names every node that is missing or has another name, and injects nothing', async () => {
   const toy = await network()
   const [a, b, c, d] = toy.endpoints
