@@ -99,7 +99,7 @@ const windowSchema = z.object({
   fault: text,
   plannedStart: millis,
   plannedEnd: millis,
-  /** When the last target was injected, or the first one of a staggered fault; null when an injection failed. */
+  /** When the last target was injected, or the first one of a staggered fault with a duration; null when an injection failed. */
   injectedAt: millis.nullable(),
   /** When lifting began; until then the fault was in force at all targets. null when it was never injected. */
   liftedAt: millis.nullable(),

@@ -1,7 +1,7 @@
 // Turns faults into the link matrix, and the matrix into one row for each node.
 import { isHonest } from '../api/attack.ts'
 import type { Experiment, ExperimentFault } from '../api/experiment-values.ts'
-import { type FaultAction, isProcessAction } from '../api/fault-actions.ts'
+import { type FaultAction, isProcessAction, keepsNodesDown } from '../api/fault-actions.ts'
 import {
   composeLinks,
   isOpen,
@@ -95,7 +95,7 @@ export const isLasting = ({ fault }: Pick<CompiledFault, 'fault'>): boolean => f
 
 /** True for faults that keep nodes down until the end of the run. */
 export const stopsForGood = (compiled: Pick<CompiledFault, 'fault'>): boolean =>
-  isLasting(compiled) && compiled.fault.action.kind !== 'replace'
+  isLasting(compiled) && keepsNodesDown(compiled.fault.action)
 
 /** Milliseconds from the first target's hit to the last one's release; Infinity for a fault that lasts until the end of the run. */
 export const lengthOf = (compiled: Pick<CompiledFault, 'fault' | 'targets'>): number =>

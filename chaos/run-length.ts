@@ -18,6 +18,9 @@ export const PROVING_BLOCKS = 36
 /** ... and after which a healthy network has made up for bad luck. */
 const DOUBTFUL_BLOCKS = 64
 
+/** A fault may outlive its planned end by this much: time to inject the last target and to lift the fault in order. */
+export const ALLOWANCE_MS = 4_000
+
 /** Milliseconds between rounds of samples; longer when the record could not hold so many. */
 export const SAMPLE_MS = 500
 

@@ -1,7 +1,7 @@
 // Canary transactions: submitted to every side during the faults, and looked up afterwards.
 import { type Canary, MAX_CANARIES } from '../../api/run.ts'
 import { pause } from '../../foundation/pause.ts'
-import type { Connectivity } from '../connectivity.ts'
+import type { TimeSpan } from '../connectivity.ts'
 import { type NodeClient, NodeRefused, reasonOf } from './node-client.ts'
 import type { Recorder } from './recorder.ts'
 import type { CanarySource } from './target.ts'
@@ -23,29 +23,32 @@ export interface CanaryOptions {
   readonly now: () => number
 }
 
-/** When the faults began, their planned length, and which nodes can reach each other during them. */
-export interface FaultTime {
-  readonly startedAt: number
-  readonly lastsMs: number
-  readonly network: Connectivity
+/** The canaries of one fault. */
+export interface CanaryPlan {
+  /** The position of the fault in the experiment, and the number of faults: they share the canaries of the run. */
+  readonly position: number
+  readonly faults: number
+  /** The time of the fault, milliseconds since the epoch. */
+  readonly span: TimeSpan
+  /** Groups of nodes that can reach each other at a time. */
+  readonly sidesAt: (at: number) => readonly (readonly string[])[]
 }
 
-/** Sends the remaining canaries, spread over the time of the faults, to the sides in turn. Resolves early when the signal aborts. */
+/** Sends the remaining canaries of a fault, spread over its time, to the sides in turn. Resolves early when the signal aborts. */
 export async function sendCanaries(
-  { startedAt, lastsMs, network }: FaultTime,
+  { position, faults, span, sidesAt }: CanaryPlan,
   { source, clients, recorder, now }: CanaryOptions,
   signal: AbortSignal,
 ): Promise<void> {
   const count = Math.min(source.addresses.length, CANARIES_PER_RUN, MAX_CANARIES)
+  const [begin, end] = [Math.ceil((count * position) / faults), Math.ceil((count * (position + 1)) / faults)]
   const sent = new Set(recorder.record.canaries.map(canary => canary.index))
-  for (let index = 0; index < count; index++) {
+  for (let index = begin; index < end; index++) {
     if (sent.has(index)) continue
-    const due = ((index + 0.5) / count) * lastsMs
-    await pause(startedAt + due - now(), signal)
+    const due = span.from + ((index - begin + 0.5) / (end - begin)) * (span.to - span.from)
+    await pause(due - now(), signal)
     if (signal.aborted) return
-    const sides = network
-      .at(due)
-      .sides()
+    const sides = sidesAt(due)
       .map(side => side.filter(name => clients.has(name)))
       .filter(side => side.length > 0)
     const side = index % Math.max(1, sides.length)

@@ -4,6 +4,7 @@
 import type { FaultWindow } from '../../api/run.ts'
 import { pause } from '../../foundation/pause.ts'
 import { type CompiledFault, isLasting, staggerOf } from '../matrix.ts'
+import { ALLOWANCE_MS } from '../run-length.ts'
 import { type ActuatorContext, actuatorOf, type FaultActuator } from './acts.ts'
 import { reasonOf } from './node-client.ts'
 
@@ -16,8 +17,6 @@ export interface LeaseTiming {
   readonly renewMs: number
 }
 const defaultLease: LeaseTiming = { lastsMs: LEASE_MS, renewMs: RENEW_MS }
-/** Rows may outlive the planned end by this much: time to inject the last target and to lift the fault in order. */
-export const ALLOWANCE_MS = 4_000
 
 export interface FaultContext extends ActuatorContext {
   /** LEASE_MS and RENEW_MS when absent. */
@@ -69,9 +68,10 @@ async function untilTheEnd(
   if (window.injectedAt === null) {
     const until = now() + durationMs + ALLOWANCE_MS
     const turns = staggerMs > 0 ? act.targets.map(node => [node]) : [act.targets]
+    const firstTurn = firstTurnAt(window, staggerMs, now())
     let done = 0
     for (const nodes of turns) {
-      if (done > 0) await pause(window.plannedStart + done * staggerMs - now(), signal)
+      if (done > 0) await pause(firstTurn + done * staggerMs - now(), signal)
       if ((done > 0 && signal.aborted) || !(await inject(act, nodes, until, window, context))) break
       done++
     }
@@ -129,13 +129,14 @@ async function oneAfterTheOther(
   const { now } = context
   const over = new AbortController()
   const either = AbortSignal.any([signal, over.signal])
-  const end = window.plannedStart + (act.targets.length - 1) * staggerMs + durationMs
+  const firstTurn = firstTurnAt(window, staggerMs, now())
+  const end = firstTurn + (act.targets.length - 1) * staggerMs + durationMs
   await Promise.all(
     act.targets.map(async (node, turn) => {
       const known = window.hits?.find(hit => hit.node === node)
       if (known && known.until !== null) return
       if (!known) {
-        await pause(window.plannedStart + turn * staggerMs - now(), either)
+        await pause(firstTurn + turn * staggerMs - now(), either)
         if (either.aborted) return
         if (!(await inject(act, [node], now() + durationMs + ALLOWANCE_MS, window, context))) return over.abort()
         window.injectedAt ??= now()
@@ -148,6 +149,10 @@ async function oneAfterTheOther(
   )
   if (window.injectedAt !== null) window.liftedAt = now()
 }
+
+/** The time from which the turns of a staggered fault count. After a slow takeover it moves, so that overdue turns stay apart. */
+const firstTurnAt = ({ plannedStart, hits = [] }: FaultWindow, staggerMs: number, now: number): number =>
+  Math.max(plannedStart, now - hits.length * staggerMs)
 
 /** True when all nodes have the fault. Faults without leases are not repeated on nodes that an earlier runner hit. */
 async function inject(

@@ -4,41 +4,42 @@ import { pause } from '../../foundation/pause.ts'
 import { type CompiledFault, endOf, isLasting, lengthOf, rowId } from '../matrix.ts'
 import { latestStartMs, runLength } from '../run-length.ts'
 import { plannedConnectivity } from '../timeline.ts'
-import { sendCanaries } from './canaries.ts'
+import { heightAt } from '../verdict/healing.ts'
+import { type CanaryPlan, sendCanaries } from './canaries.ts'
 import { runFault } from './fault.ts'
 import { IMPATIENT_MS } from './sampler.ts'
 import type { Session } from './session.ts'
 
 /** Resolves when every fault is over and lifted, early when the signal aborts. Continues from the state in the record. */
 export async function injectFaults(session: Session): Promise<void> {
-  const { compiled, fullClients: clients, recorder, now, signal, sampler, target, testnet } = session
-  const startedAt = session.enteredAt('inject') ?? now()
+  const { compiled, sampler } = session
+  const startedAt = startOfSchedule(session)
   session.enter('inject', 'the end of the last fault', startedAt + endOf(compiled))
   await session.save()
   const patient = sampler.answerWithinMs
   sampler.answerWithinMs = IMPATIENT_MS
-  const time = { startedAt, lastsMs: endOf(compiled), network: plannedConnectivity(testnet.nodes, compiled) }
-  const sending = target.canaries
-    ? sendCanaries(time, { clients, recorder, now, source: target.canaries }, signal)
-    : Promise.resolve()
-  await Promise.all([...compiled.map(fault => injectFault(session, fault, startedAt)), sending])
+  await Promise.all(compiled.map(fault => injectFault(session, fault, startedAt)))
   sampler.answerWithinMs = patient
 }
+
+/** The time from which `at` counts. After a slow takeover it moves, so that overdue faults keep their distances. */
+function startOfSchedule(session: Session): number {
+  const now = session.now()
+  const due = session.compiled
+    .filter(compiled => compiled.fault.whenHeight === undefined && !windowOf(session, compiled))
+    .map(({ fault }) => fault.atMs)
+  return Math.max(session.enteredAt('inject') ?? now, now - Math.min(...due))
+}
+
+const windowOf = ({ record }: Session, { fault }: CompiledFault): FaultWindow | undefined =>
+  record.windows.find(window => window.fault === fault.name)
 
 async function injectFault(session: Session, compiled: CompiledFault, startedAt: number): Promise<void> {
   const { experiment, recorder, now, signal, target, processes } = session
   const { name, atMs, whenHeight } = compiled.fault
-  const known = recorder.record.windows.find(({ fault }) => fault === name)
-  if (whenHeight === undefined) await pause(startedAt + atMs - now(), signal)
-  else if (
-    !known &&
-    !(await reached(session, whenHeight, startedAt + latestStartMs(compiled.fault, session.testnet)))
-  ) {
-    recorder.note(`${name} did not begin: no node reached height ${whenHeight}`)
-    return
-  }
-  // Aborted before the fault began. One that an earlier runner began must still be lifted.
-  if (signal.aborted && !known) return
+  const known = windowOf(session, compiled)
+  // A fault that an earlier runner began must be lifted, also after an abort.
+  if (!known && !(await waitForStart(session, compiled, startedAt))) return
   const { targets, sides } = session.fault(name)
   const plannedStart = whenHeight === undefined ? startedAt + atMs : now()
   const window: FaultWindow =
@@ -57,6 +58,7 @@ async function injectFault(session: Session, compiled: CompiledFault, startedAt:
       failures: [],
       counters: [],
     })
+  const sending = sendCanariesOf(session, compiled, window, startedAt)
   await runFault(
     compiled,
     window,
@@ -79,14 +81,49 @@ async function injectFault(session: Session, compiled: CompiledFault, startedAt:
     },
     signal,
   )
+  await sending
 }
 
-/** Waits until a node has the height; false when none has by the deadline, or when the signal aborts. */
-async function reached({ sampler, signal }: Session, height: number, deadline: number): Promise<boolean> {
-  const found = await sampler.until(
-    rounds => rounds.at(-1)?.views.some(view => view.height >= height) || undefined,
-    deadline,
-    signal,
-  )
-  return found === true && !signal.aborted
+/** Each fault has canaries of its own, so that a short one gets some, and one that waits for a height too. */
+async function sendCanariesOf(
+  session: Session,
+  compiled: CompiledFault,
+  { plannedStart }: FaultWindow,
+  startedAt: number,
+): Promise<void> {
+  const { target, fullClients: clients, recorder, now, signal, testnet } = session
+  if (!target.canaries) return
+  const plan: CanaryPlan = {
+    position: session.compiled.indexOf(compiled),
+    faults: session.compiled.length,
+    span: { from: plannedStart, to: plannedStart + endOf([compiled]) - compiled.fault.atMs },
+    sidesAt: at => plannedConnectivity(testnet.nodes, scheduled(session, startedAt)).at(at).sides(),
+  }
+  await sendCanaries(plan, { source: target.canaries, clients, recorder, now }, signal)
+}
+
+/** The faults with their start as a time since the epoch, without those that still wait for a height. */
+const scheduled = (session: Session, startedAt: number): CompiledFault[] =>
+  session.compiled.flatMap(compiled => {
+    const { fault } = compiled
+    const planned = fault.whenHeight === undefined ? startedAt + fault.atMs : undefined
+    const atMs = windowOf(session, compiled)?.plannedStart ?? planned
+    return atMs === undefined ? [] : [{ ...compiled, fault: { ...fault, atMs } }]
+  })
+
+/** Waits for the time or the height of the fault; false when no node reaches the height in time, or when the signal aborts. */
+async function waitForStart(session: Session, { fault }: CompiledFault, startedAt: number): Promise<boolean> {
+  const { sampler, recorder, testnet, signal, now } = session
+  const { name, atMs, whenHeight } = fault
+  if (whenHeight === undefined) {
+    await pause(startedAt + atMs - now(), signal)
+    return !signal.aborted
+  }
+  const highest = (): number => heightAt(sampler.rounds, Number.POSITIVE_INFINITY)
+  if (highest() > whenHeight)
+    recorder.note(`${name} begins at once: it waits for height ${whenHeight}, and the chain is at ${highest()}`)
+  const deadline = startedAt + latestStartMs(fault, testnet)
+  const isReached = await sampler.until(() => highest() >= whenHeight || undefined, deadline, signal)
+  if (!isReached) recorder.note(`${name} did not begin: no node reached height ${whenHeight}`)
+  return isReached === true && !signal.aborted
 }

@@ -21,26 +21,31 @@ export class PreflightFailed extends Error {
 const STARTING_MS = 20_000
 const RETRY_MS = 250
 
-/** Also ends rows and skews that an earlier run of the experiment may have left. Throws PreflightFailed with all problems. */
+/**
+ * Also ends rows and skews that an earlier run of the experiment may have left. Resolves early when the signal aborts. Throws
+ * PreflightFailed with all problems.
+ */
 export async function preflight(session: Session): Promise<void> {
   const { signal, now } = session
   const deadline = now() + STARTING_MS
-  let found = await inspect(session)
-  while (found.problems.length === 0 && found.missing.length > 0 && now() < deadline) {
-    session.waitUntil(deadline, `${listed(found.missing.map(({ name }) => name))} to answer`)
+  for (;;) {
+    const { problems, awaited, mayPass } = await inspect(session)
+    if (problems.length === 0 || signal.aborted) return
+    if (!mayPass || now() >= deadline) throw new PreflightFailed(problems.sort())
+    session.waitUntil(deadline, `${listed(awaited)} to answer`)
     await pause(RETRY_MS, signal)
-    const again = await inspect(session)
-    // An abort cancels the requests, so all nodes would seem silent.
-    if (signal.aborted) break
-    found = again
   }
-  const { problems, missing } = found
-  if (missing.length > 0) problems.push(silenceText(missing))
-  if (problems.length > 0) throw new PreflightFailed(problems.sort())
 }
 
-/** `missing`: nodes that should answer and do not. `problems`: everything else, which waiting does not change. */
-async function inspect(session: Session): Promise<{ problems: string[]; missing: SilentNode[] }> {
+interface Inspection {
+  readonly problems: string[]
+  /** Nodes that should answer on both ports and do not. */
+  readonly awaited: string[]
+  /** True when these nodes are the only problem. */
+  readonly mayPass: boolean
+}
+
+async function inspect(session: Session): Promise<Inspection> {
   const { testnet, clients, compiled, experiment, target, signal, now } = session
   const problems: string[] = []
   for (const { fault, targets } of compiled)
@@ -58,6 +63,7 @@ async function inspect(session: Session): Promise<{ problems: string[]; missing:
   const stores = [target.links, ...(target.clocks && skews ? [target.clocks] : [])]
   let highest = 0
   const silent: SilentNode[] = []
+  const closedPorts = new Map<string, string>()
   await Promise.all(
     testnet.nodes.map(async ({ name, peerId, joins }) => {
       const client = clients.get(name)
@@ -80,12 +86,16 @@ async function inspect(session: Session): Promise<{ problems: string[]; missing:
             if (ours.has(id)) await store.end(name, id, { signal })
         }
       } catch (error) {
-        problems.push(`${name}: administration port ${client.endpoint.adminUrl}: ${reasonOf(error)}`)
+        closedPorts.set(name, `${name}: administration port ${client.endpoint.adminUrl}: ${reasonOf(error)}`)
       }
     }),
   )
   const missing = silent.filter(({ joins }) => !joins || isOverdue(joins, highest, now(), testnet.blockIntervalMs))
-  return { problems, missing }
+  return {
+    problems: [...problems, ...closedPorts.values(), ...(missing.length > 0 ? [silenceText(missing)] : [])],
+    awaited: [...missing.map(({ name }) => name), ...closedPorts.keys()].sort(),
+    mayPass: problems.length === 0,
+  }
 }
 
 interface SilentNode {

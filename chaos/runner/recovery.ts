@@ -22,6 +22,7 @@ export async function recover(session: Session): Promise<void> {
   const { experiment, recorder, sampler, signal, now } = session
   const { withinMs, samples } = experiment.heal
   sampler.intervalMs = session.interval(HEAL_SAMPLE_MS)
+  sampler.stopped = session.stoppedForGood()
   // The judge counts from this time too: from an earlier one, the record would end before the limits have passed.
   const ended = observe(recorder.record).faults?.to ?? session.enteredAt('inject') ?? now()
   const deadline = ended + withinMs
@@ -29,10 +30,9 @@ export async function recover(session: Session): Promise<void> {
   session.enter('heal', 'one head on all nodes', deadline)
   await session.save()
   await noteDuringFault(canariesOf(session), signal)
-  const stopped = session.stoppedForGood()
   const after = (rounds: readonly RunRound[]): readonly RunRound[] =>
     afterNewBlock(
-      rounds.filter(({ at }) => at >= ended).map(round => withoutNodes(stopped, round)),
+      rounds.filter(({ at }) => at >= ended).map(round => withoutNodes(sampler.stopped, round)),
       session.testnet,
       heightAt(rounds, ended),
     )
@@ -58,13 +58,17 @@ export async function recover(session: Session): Promise<void> {
 async function watch(session: Session, healedAt: number, deadline: number): Promise<void> {
   const { experiment, testnet, now, signal } = session
   const enough = healedAt + observeMs(experiment, testnet)
-  const latest = Math.max(deadline, healedAt + settleMs(experiment, testnet))
+  let latest = Math.max(deadline, healedAt + settleMs(experiment, testnet))
   session.enter('observe', 'peers, mesh, finality and block delay to return to the baseline', enough)
   await pause(enough - now(), signal)
   while (!signal.aborted) {
     await findFates(firstHeight(session), canariesOf(session), signal)
     const observations = observe(session.record)
-    const settled = areCanariesSettled(observations) && isSettled(observations)
+    // After a relapse the observation begins again, unless the heal is too late anyway.
+    const since = Math.min(deadline, healedRound(observations)?.at ?? healedAt)
+    if (since > healedAt) latest = Math.max(latest, since + settleMs(experiment, testnet))
+    const isLongEnough = now() >= since + observeMs(experiment, testnet)
+    const settled = isLongEnough && areCanariesSettled(observations) && isSettled(observations)
     // It must still be true in one more round, which becomes the last one of the record.
     if ((settled && (await oneMoreRound(session)) && isSettled(observe(session.record))) || now() >= latest) return
     session.waitUntil(latest)

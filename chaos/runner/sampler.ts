@@ -14,6 +14,8 @@ export class Sampler {
   /** Milliseconds from the start of one round to the next. */
   intervalMs: number
   answerWithinMs = PATIENT_MS
+  /** Nodes that should not answer. A round waits for them for one interval only: a paused one would delay every round. */
+  stopped: ReadonlySet<string> = new Set()
   readonly #clients: readonly NodeClient[]
   readonly #recorder: Recorder
   readonly #stop = new AbortController()
@@ -67,7 +69,8 @@ export class Sampler {
       const begun = this.#now()
       const answers = await Promise.all(
         this.#clients.map(async client => {
-          const status = await client.status({ signal, timeoutMs: this.answerWithinMs }).catch(() => null)
+          const timeoutMs = this.stopped.has(client.name) ? this.intervalMs : this.answerWithinMs
+          const status = await client.status({ signal, timeoutMs }).catch(() => null)
           return { node: client.name, at: this.#now() - (status?.ageMs ?? 0), status }
         }),
       )

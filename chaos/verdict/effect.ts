@@ -1,6 +1,8 @@
 // Finding 1: each fault took effect, shown by the counters of this fault. Without that the other findings prove nothing.
 import type { ActionKind } from '../../api/fault-actions.ts'
 import type { Finding } from '../../api/verdict.ts'
+import { isLasting, stopsForGood } from '../matrix.ts'
+import { ALLOWANCE_MS } from '../run-length.ts'
 import { attackEffect } from './attack.ts'
 import { clockEffect } from './effect-clock.ts'
 import { bandwidthEffect, corruptionEffect, latencyEffect, lossEffect } from './effect-links.ts'
@@ -38,6 +40,9 @@ export function checkEffect(observations: Observations): Finding {
     ({ name }) => !windows.some(({ compiled }) => compiled.fault.name === name),
   )
   if (missing.length > 0) return unmeasured(`not injected: ${missing.map(({ name }) => name).join(', ')}`, { limit })
+  const lapsed = windows.find(window => hasLapsed(observations, window))
+  if (lapsed)
+    return unmeasured(`${lapsed.record.fault} ended before the run, which took longer than planned`, { limit })
 
   const seen = windows.map(window => ({
     name: window.compiled.fault.name,
@@ -50,4 +55,12 @@ export function checkEffect(observations: Observations): Finding {
   const unclear = seen.find(entry => entry.seen === null)
   if (unclear) return unmeasured(`${unclear.name}: ${unclear.why}`, { limit, figures, evidence })
   return measured(true, { value: seen.map(({ why }) => why).join('; '), limit, figures, evidence })
+}
+
+/** The driver ends even a lasting fault after its planned time, in case the runner is gone. A stopped node then answers again. */
+function hasLapsed({ rounds, ended }: Observations, { compiled, record }: Window): boolean {
+  const lapsedAt = record.plannedEnd + ALLOWANCE_MS
+  if (!stopsForGood(compiled))
+    return compiled.fault.action.kind === 'replace' && isLasting(compiled) && ended > lapsedAt
+  return rounds.some(({ at, digests }) => at > lapsedAt && compiled.targets.some(node => digests.has(node)))
 }

@@ -4,7 +4,7 @@ import { type NodeEvent, type NodeEventKind, UNSEEN } from '../../api/observatio
 import type { FaultWindow, RunNode, RunRecord, StatusDigest } from '../../api/run.ts'
 import { Connectivity, type TimeSpan } from '../connectivity.ts'
 import { withoutNodes } from '../convergence.ts'
-import { actsOnLinks, actsOnProcesses, type CompiledFault, compile, isLasting } from '../matrix.ts'
+import { actsOnLinks, actsOnProcesses, type CompiledFault, compile, isLasting, staggerOf } from '../matrix.ts'
 import { type Newcomer, Newcomers } from '../newcomers.ts'
 import { type BlockHistory, blockHistory } from './block-history.ts'
 import type { EventOf, RunRound } from './rounds.ts'
@@ -14,7 +14,7 @@ export type { EventOf, RunRound }
 export interface Window {
   readonly compiled: CompiledFault
   readonly record: FaultWindow
-  /** The time in which the fault was in force at every target. */
+  /** The time in which the fault was in force at every target; a staggered fault counts from its first turn. */
   readonly from: number
   readonly to: number
   /** When the last target no longer had the fault. */
@@ -35,7 +35,7 @@ export interface Observations {
   readonly rounds: readonly RunRound[]
   /** Nodes that join later, by name, with their progress at the end. */
   readonly newcomers: ReadonlyMap<string, Newcomer>
-  /** Start of the first fault and end of the last one that ends during the run; null when none was injected. */
+  /** Start of the first fault, and start of the heal; null when no fault was injected. */
   readonly faults: { readonly from: number; readonly to: number } | null
   /** Rounds of the steady state, before the first fault. */
   readonly before: readonly RunRound[]
@@ -81,7 +81,8 @@ export function observe(record: RunRecord): Observations {
     // A fault that was not lifted is in force until the end of the record.
     const [to, gone] = [window.liftedAt ?? ended, window.endedAt ?? ended]
     if (!isLasting(fault) && (window.liftedAt === null || window.endedAt === null)) return []
-    return [{ compiled: fault, record: window, from: window.injectedAt, to, gone }]
+    const turns = staggerOf(fault) > 0 ? (window.hits ?? []).map(({ at }) => at) : []
+    return [{ compiled: fault, record: window, from: Math.min(window.injectedAt, ...turns), to, gone }]
   })
   const faults = faultTime(windows)
   // The baseline ends at the start of the injection phase, because the first targets have a fault before all have it.
@@ -152,10 +153,10 @@ export function observe(record: RunRecord): Observations {
   }
 }
 
-/** From the first fault to the end of the last one that ends; faults that last until the end of the run do not delay the heal. */
+/** From the first fault to the end of the last one; a fault that lasts until the end of the run counts until all targets have it. */
 function faultTime(windows: readonly Window[]): TimeSpan | null {
   if (windows.length === 0) return null
-  const ends = windows.map(({ compiled, from, gone }) => (isLasting(compiled) ? from : gone))
+  const ends = windows.map(({ compiled, record, gone }) => (isLasting(compiled) ? record.injectedAt! : gone))
   return { from: Math.min(...windows.map(({ from }) => from)), to: Math.max(...ends) }
 }
 

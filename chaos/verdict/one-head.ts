@@ -1,10 +1,12 @@
 // Finding 4: all nodes on one head at an advancing height, and stable.
 import type { Finding } from '../../api/verdict.ts'
 import { headGroups, isOneHead, type SampleRound } from '../convergence.ts'
+import { sampleIntervalMs } from '../run-length.ts'
 import { expectedBlocks } from './baseline.ts'
 import { afterNewBlock, healedRounds, healParts, heightAt, relapseMs } from './healing.ts'
 import type { Observations } from './observations.ts'
 import { poissonFloor } from './poisson.ts'
+import { GONE_MS } from './silences.ts'
 import { finding, IMPOSSIBLE, plural, shortHash, span } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('one-head', 'One head on all nodes')
@@ -31,6 +33,10 @@ export function checkOneHead(observations: Observations): Finding {
       figures: { tookMs: took, ...parts },
       evidence: [`at height ${height}, ${plural(round.views.length, 'node')}`, ...stepsOf(parts, took)],
     }
+    if (followsGap(observations, round.at))
+      return took <= withinMs
+        ? measured(true, { value: `after ${span(took)} at the latest`, ...fields })
+        : unmeasured(`after ${span(took)} at the latest: there are no samples from before`, fields)
     if (
       took > withinMs &&
       first.at - faults.to <= withinMs &&
@@ -56,7 +62,7 @@ export function checkOneHead(observations: Observations): Finding {
   // chance brings no block.
   const longest = relapseMs(record.testnet.blockIntervalMs)
   const since = lastOneHead(afterNewBlock(after, record.testnet, heightAt(rounds, faults.to)), longest)
-  if (since !== undefined && since - faults.to <= withinMs) {
+  if (since !== undefined && (since - faults.to <= withinMs || followsGap(observations, since))) {
     const isWaiting =
       ![...blocks.known.values()].some(({ madeAt }) => madeAt > since && madeAt < last.at - longest) &&
       poissonFloor(expectedBlocks(observations, { from: since, to: last.at }).likely, IMPOSSIBLE) === 0
@@ -64,6 +70,13 @@ export function checkOneHead(observations: Observations): Finding {
       return unmeasured(`for the last ${span(last.at - since)} only, after ${span(since - faults.to)}`, fields)
   }
   return measured(false, { value: `not after ${span(watched)}`, ...fields })
+}
+
+/** Whether the runner saw nothing from a time within the limit until the round at this time, as when another one took over. */
+function followsGap({ after, faults, record, compiled }: Observations, at: number): boolean {
+  const seenAt = after.findLast(round => round.at < at)?.at ?? faults!.to
+  const intervalMs = sampleIntervalMs(record.experiment, [...compiled.values()], record.testnet)
+  return seenAt - faults!.to < record.experiment.heal.withinMs && at - seenAt > intervalMs + GONE_MS
 }
 
 /** Whether the only relapse, between two rounds with one head, was so short that it may be a fork by chance. */

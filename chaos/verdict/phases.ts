@@ -27,9 +27,10 @@ export function phasesOf(observations: Observations): PhaseFigures[] {
 
 /**
  * The time in which all targets had the fault. A fault that stops them one after the other, and never all at once, counts from
- * the first to the last.
+ * the first to the last. So does an upgrade: the time in which two builds run side by side is what it tests.
  */
-export function heldByAll({ record, from, to }: Pick<Window, 'record' | 'from' | 'to'>): TimeSpan {
+export function heldByAll({ compiled, record, from, to }: Window): TimeSpan {
+  if (compiled.fault.action.kind === 'replace') return { from, to }
   const hits = record.hits ?? []
   const all = {
     from: Math.max(from, ...hits.map(({ at }) => at)),
@@ -39,7 +40,7 @@ export function heldByAll({ record, from, to }: Pick<Window, 'record' | 'from' |
 }
 
 /** The time in which any of the faults was in force, without overlaps, in order. */
-export function inForce(windows: readonly Pick<Window, 'record' | 'from' | 'to'>[]): TimeSpan[] {
+export function inForce(windows: readonly Window[]): TimeSpan[] {
   const spans: { from: number; to: number }[] = []
   for (const { from, to } of windows.map(heldByAll).sort((a, b) => a.from - b.from)) {
     const last = spans.at(-1)

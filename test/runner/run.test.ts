@@ -265,6 +265,26 @@ test('a node that crashes during the fault fails the run, whatever else healed',
   expect(verdict.result).toBe('failed')
 })
 
+test('after a relapse the observation begins again', async () => {
+  const toy = await network()
+  const heal = { ...experiment().heal, withinMs: 30_000, observeMs: 9_000 }
+  let relapse: Promise<number> | undefined
+  const standStill = async (): Promise<number> => {
+    toy.node('b').paused = true
+    await delay(12_000)
+    toy.node('b').paused = false
+    toy.flush()
+    return Date.now()
+  }
+  const { record } = await run(toy, {
+    experiment: experiment({ heal }),
+    onProgress: ({ phase }) => {
+      if (phase === 'observe') relapse ??= standStill()
+    },
+  })
+  expect(record.phases.at(-1)!.at - (await relapse!)).toBeGreaterThan(8_000)
+})
+
 test('a testnet that is taken down ends the run at once as inconclusive', async () => {
   const toy = await network()
   const faults = [{ ...halves, durationMs: 60_000 }]
@@ -322,20 +342,20 @@ test('a node that restarts under a cut gets its rows again, and loses them at th
   expect(rowsLeft(toy)).toBe(0)
 })
 
-test.each([
-  ['its time is up', () => ({ now: () => 5 * Date.now() })],
-  ['the run is aborted', () => ({ signal: AbortSignal.timeout(3_000) })],
-])('preflight waits for a node that does not answer until %s', async (_, options) => {
+test('preflight waits for a node that does not answer, until its time is up or the run is aborted', async () => {
   const toy = await network()
   const [a, b, c, d] = toy.endpoints
-  const messages: string[] = []
-  const refused = run(toy, {
-    ...options(),
-    nodes: [a!, b!, c!, { ...d!, statusUrl: 'http://127.0.0.1:9' }],
-    onProgress: ({ message }) => messages.push(message),
+  const nodes = [a!, b!, c!, { ...d!, statusUrl: 'http://127.0.0.1:9' }]
+  await expect(run(toy, { nodes, now: () => 5 * Date.now() })).rejects.toMatchObject({
+    problems: [expect.stringMatching(/^d: .* does not answer/)],
   })
-  await expect(refused).rejects.toMatchObject({ problems: [expect.stringMatching(/^d: .* does not answer/)] })
-  expect(messages).toContain('d to answer')
+  const end = new AbortController()
+  const { verdict } = await run(toy, {
+    nodes,
+    signal: end.signal,
+    onProgress: ({ message }) => message === 'd to answer' && end.abort(new Error('enough')),
+  })
+  expect(verdict).toMatchObject({ result: 'inconclusive', reason: 'aborted: enough' })
 })
 
 test('preflight names every node that is missing or has another name, and injects nothing', async () => {

@@ -1,8 +1,10 @@
 // A runner dies in the middle of an experiment and another goes on from its last checkpoint.
+import { setTimeout as delay } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
 import type { Experiment, ExperimentFault } from '../../api/experiment-values.ts'
+import { ALLOWANCE_MS } from '../../chaos/run-length.ts'
 import { checkpointSchema, type RunCheckpoint } from '../../chaos/runner/checkpoint.ts'
-import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../chaos/runner/fault.ts'
+import { LEASE_MS, RENEW_MS } from '../../chaos/runner/fault.ts'
 import { runExperiment } from '../../chaos/runner/run.ts'
 import type { ChaosTarget } from '../../chaos/runner/target.ts'
 import { ToyNetwork } from './toy-network.ts'
@@ -132,6 +134,29 @@ test.each<{ name: string; when: (checkpoint: RunCheckpoint) => boolean; kills: s
     verdict.findings.find(({ id }) => id === 'one-head'),
     verdict.reason,
   ).toMatchObject({ passed: true })
+})
+
+const restart = (name: string, atMs: number, names: string[], staggerMs = 0): ExperimentFault => ({
+  name,
+  atMs,
+  durationMs: 100,
+  select: { names },
+  action: { kind: 'restart', staggerMs },
+})
+
+test.each([
+  ['turns', [restart('all', 0, ['a', 'b', 'c'], 1_000)]],
+  ['faults', [restart('first', 0, ['a']), restart('second', 1_000, ['b']), restart('third', 2_000, ['c'])]],
+])('%s that became due while no runner was there keep their distance', async (_, faults) => {
+  const toy = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
+  stops.push(() => toy.stop())
+  const checkpoint = await diesWhen(toy.target(), faults, ({ windows }) => windows.some(({ hits }) => hits))
+  await delay(2_500)
+  const resumedAt = Date.now()
+  const { record } = await runExperiment({ experiment: experiment(faults), target: toy.target(), checkpoint })
+  const last = record.windows.flatMap(({ hits = [] }) => hits).at(-1)!
+  expect(last.node).toBe('c')
+  expect(last.at - resumedAt).toBeGreaterThan(950)
 })
 
 test('rows end no later than the lease and the end of the fault', async () => {

@@ -20,11 +20,13 @@ export interface DelaySpread {
 const MIN_DELIVERIES = 3
 
 export function delaySpreads(observations: Observations): DelaySpread[] {
-  const { faults, began, injecting, ended } = observations
+  const { faults, windows, began, injecting, ended } = observations
   const healed = healedRound(observations)?.at
   return [
     spread(observations, 'before', began, Math.min(injecting, ended)),
-    ...(faults ? [spread(observations, 'during', faults.from, faults.to)] : []),
+    ...(faults
+      ? [spread(observations, 'during', faults.from, Math.max(faults.to, ...windows.map(({ to }) => to)))]
+      : []),
     ...(faults && healed !== undefined ? [spread(observations, 'after', healed, ended)] : []),
   ]
 }

@@ -50,7 +50,7 @@ export function verdictHtml(record: RunRecord, verdict: Verdict): string {
   )
 }
 
-function header(record: RunRecord, verdict: Verdict, { ended, faults }: Observations): string {
+function header(record: RunRecord, verdict: Verdict, { ended, faults, windows }: Observations): string {
   const figures = (id: Finding['id']): Readonly<Record<string, number>> =>
     verdict.findings.find(entry => entry.id === id)?.figures ?? {}
   const healed = figures('one-head').tookMs
@@ -64,7 +64,7 @@ function header(record: RunRecord, verdict: Verdict, { ended, faults }: Observat
         ? 'not sent'
         : `${figures('canaries').lost} of ${figures('canaries').sent}`,
     ],
-    ['faults lasted', faults ? span(faults.to - faults.from) : 'not injected'],
+    ['faults lasted', faults ? span(Math.max(...windows.map(({ gone }) => gone)) - faults.from) : 'not injected'],
     ['nodes', String(record.testnet.nodes.length)],
     ...attackNumbers(verdict),
   ]

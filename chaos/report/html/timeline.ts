@@ -1,5 +1,7 @@
 // The events of a run in words: phases, faults and results of the findings.
+
 import type { Verdict } from '../../../api/verdict.ts'
+import { staggerOf } from '../../matrix.ts'
 import type { Observations } from '../../verdict/observations.ts'
 import { plural, span } from '../../verdict/wording.ts'
 
@@ -21,14 +23,15 @@ const phases: Readonly<Record<string, string>> = {
 
 /** In order of time, at most MAX_TIMELINE. */
 export function momentsOf(observations: Observations, verdict: Verdict): Moment[] {
-  const { record, faults } = observations
+  const { record, faults, windows } = observations
   const moments: Moment[] = record.phases.map(({ phase, at }) => ({ at, what: phases[phase] ?? phase }))
-  for (const { fault, injectedAt, liftedAt, endedAt, targets, failures, hits } of record.windows) {
+  for (const { fault, injectedAt, liftedAt, endedAt, targets, failures } of record.windows) {
     const nodes = plural(targets.length, 'node')
+    const inTurns = windows.find(({ compiled }) => compiled.fault.name === fault && staggerOf(compiled) > 0)
     if (injectedAt !== null)
       moments.push({
-        at: injectedAt,
-        what: `${fault}: in force at ${hits && hits.length > 1 ? 'the first of ' : ''}${nodes}`,
+        at: inTurns?.from ?? injectedAt,
+        what: `${fault}: in force at ${inTurns && targets.length > 1 ? 'the first of ' : ''}${nodes}`,
       })
     if (liftedAt !== null) moments.push({ at: liftedAt, what: `${fault}: lifting began` })
     if (endedAt !== null) moments.push({ at: endedAt, what: `${fault}: removed from the last node` })

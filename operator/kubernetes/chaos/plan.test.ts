@@ -13,6 +13,11 @@ const running = (name: string, status: ExperimentStatus = {}) =>
   experiment(name, { status: { plan, phase: 'Injecting', reason: 'FaultsInForce', message: 'm', ...status } })
 
 describe('an experiment that waits', () => {
+  test('is planned with the latest end of a fault that waits for a height', () => {
+    const late = experiment('a', { spec: { faults: [{ ...cut, when: { height: 600 } }] } })
+    expect(planOfOne(T0, 'a', { experiments: [late] }).status?.plan?.faults).toMatchObject([{ until: '1210s' }])
+  })
+
   test('is planned and gets its runner when the testnet is ready', () => {
     const a = planOfOne(T0, 'a', { experiments: [experiment('a')] })
     expect(inShort(a.status)).toEqual(['Pending', 'RunnerStarting'])

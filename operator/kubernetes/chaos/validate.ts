@@ -7,7 +7,7 @@ import type { Testnet } from '../../../api/testnet.ts'
 import { milliseconds } from '../../../api/units.ts'
 import { checkAgainst, checkNodeCount } from '../../../chaos/check.ts'
 import { compile, isLasting, lengthOf } from '../../../chaos/matrix.ts'
-import { runLength } from '../../../chaos/run-length.ts'
+import { latestStartMs, runLength } from '../../../chaos/run-length.ts'
 import { placements } from '../../testnet/expand.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { problemLines } from '../stored-document.ts'
@@ -68,8 +68,8 @@ export function planOf(experiment: ValidExperiment, testnet: ValidTestnet, now: 
       action: actionKinds.find(kind => kind === each.fault.action.kind)!,
       targets: each.targets.length,
       at: seconds(each.fault.atMs),
-      // A fault without an end lasts until the end of the run.
-      until: seconds(isLasting(each) ? restMs : each.fault.atMs + lengthOf(each)),
+      // At the latest: a fault may wait for a height, and one without a duration lasts until the end of the run.
+      until: seconds(isLasting(each) ? restMs : latestStartMs(each.fault, pace) + lengthOf(each)),
     })),
   }
 }
