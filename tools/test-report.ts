@@ -44,7 +44,9 @@ export default class TestReporter implements Reporter {
 }
 
 function paragraph(title: string, [error]: readonly SerializedError[]): string {
-  const lines = stripVTControlCharacters(error?.stack ?? error?.message ?? '').split('\n').filter(line => !/^\s+at .*(node_modules|<anonymous>\)|node:internal)/.test(line))
+  const lines = stripVTControlCharacters(error?.stack ?? error?.message ?? '')
+    .split('\n')
+    .filter(line => !/^\s+at .*(node_modules|<anonymous>\)|node:internal)/.test(line))
   if (lines.length > 2 * SHOWN_LINES) lines.splice(SHOWN_LINES, lines.length - 2 * SHOWN_LINES, '…')
   return [title, ...lines.map(line => `    ${line.slice(0, 300)}`)].join('\n')
 }

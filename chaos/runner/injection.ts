@@ -1,7 +1,8 @@
 // The injection phase: runs every fault at its time and sends canary transactions.
 import type { FaultWindow } from '../../api/run.ts'
 import { pause } from '../../foundation/pause.ts'
-import { type CompiledFault, endOf, isLasting, lengthOf, rowId } from '../matrix.ts'
+import type { Connectivity } from '../connectivity.ts'
+import { type CompiledFault, endOf, isLasting, lengthOf, rowId, staggerOf } from '../matrix.ts'
 import { latestStartMs, runLength } from '../run-length.ts'
 import { plannedConnectivity } from '../timeline.ts'
 import { heightAt } from '../verdict/healing.ts'
@@ -22,12 +23,16 @@ export async function injectFaults(session: Session): Promise<void> {
   sampler.answerWithinMs = patient
 }
 
-/** The time from which `at` counts. After a slow takeover it moves, so that overdue faults keep their distances. */
+/** The time from which `at` counts. After a slow takeover it moves, so that overdue faults and turns keep their distances. */
 function startOfSchedule(session: Session): number {
   const now = session.now()
-  const due = session.compiled
-    .filter(compiled => compiled.fault.whenHeight === undefined && !windowOf(session, compiled))
-    .map(({ fault }) => fault.atMs)
+  const due = session.compiled.flatMap(compiled => {
+    const { fault, targets } = compiled
+    const window = windowOf(session, compiled)
+    const turns = window?.hits?.length ?? 0
+    const isPending = !window || (staggerOf(compiled) > 0 && window.endedAt === null && turns < targets.length)
+    return isPending && fault.whenHeight === undefined ? [fault.atMs + turns * staggerOf(compiled)] : []
+  })
   return Math.max(session.enteredAt('inject') ?? now, now - Math.min(...due))
 }
 
@@ -58,7 +63,7 @@ async function injectFault(session: Session, compiled: CompiledFault, startedAt:
       failures: [],
       counters: [],
     })
-  const sending = sendCanariesOf(session, compiled, window, startedAt)
+  let sending: Promise<void> | undefined
   await runFault(
     compiled,
     window,
@@ -76,7 +81,10 @@ async function injectFault(session: Session, compiled: CompiledFault, startedAt:
         if (renew) session.renewals.set(name, renew)
         else session.renewals.delete(name)
       },
-      onState: (state, until) => session.setFault(name, { state, until }),
+      onState: (state, until) => {
+        session.setFault(name, { state, until })
+        if (beginningOf(session, compiled) !== undefined) sending ??= sendCanariesOf(session, compiled, startedAt)
+      },
       onLasting: end => session.lasting.push(end),
     },
     signal,
@@ -85,31 +93,41 @@ async function injectFault(session: Session, compiled: CompiledFault, startedAt:
 }
 
 /** Each fault has canaries of its own, so that a short one gets some, and one that waits for a height too. */
-async function sendCanariesOf(
-  session: Session,
-  compiled: CompiledFault,
-  { plannedStart }: FaultWindow,
-  startedAt: number,
-): Promise<void> {
-  const { target, fullClients: clients, recorder, now, signal, testnet } = session
+async function sendCanariesOf(session: Session, compiled: CompiledFault, startedAt: number): Promise<void> {
+  const { target, fullClients: clients, recorder, now, signal } = session
   if (!target.canaries) return
+  const from = beginningOf(session, compiled)!
   const plan: CanaryPlan = {
     position: session.compiled.indexOf(compiled),
     faults: session.compiled.length,
-    span: { from: plannedStart, to: plannedStart + endOf([compiled]) - compiled.fault.atMs },
-    sidesAt: at => plannedConnectivity(testnet.nodes, scheduled(session, startedAt)).at(at).sides(),
+    span: { from, to: from + endOf([compiled]) - compiled.fault.atMs },
+    sidesAt: sidesByTime(session, startedAt),
   }
   await sendCanaries(plan, { source: target.canaries, clients, recorder, now }, signal)
 }
 
-/** The faults with their start as a time since the epoch, without those that still wait for a height. */
-const scheduled = (session: Session, startedAt: number): CompiledFault[] =>
-  session.compiled.flatMap(compiled => {
-    const { fault } = compiled
-    const planned = fault.whenHeight === undefined ? startedAt + fault.atMs : undefined
-    const atMs = windowOf(session, compiled)?.plannedStart ?? planned
-    return atMs === undefined ? [] : [{ ...compiled, fault: { ...fault, atMs } }]
-  })
+/** The time from which the duration or the turns of the fault count; undefined until that is known. A kernel needs seconds. */
+function beginningOf(session: Session, compiled: CompiledFault): number | undefined {
+  const window = windowOf(session, compiled)
+  return staggerOf(compiled) > 0 ? window?.plannedStart : (window?.injectedAt ?? undefined)
+}
+
+/** Which nodes reach each other at a time, by the faults that have begun and the plan of the others. */
+function sidesByTime(session: Session, startedAt: number): CanaryPlan['sidesAt'] {
+  // Kept while the times stay the same, because it takes seconds for thousands of nodes.
+  let known: { readonly times: string; readonly network: Connectivity } | undefined
+  return at => {
+    const faults = session.compiled.flatMap(compiled => {
+      const { fault } = compiled
+      const atMs =
+        beginningOf(session, compiled) ?? (fault.whenHeight === undefined ? startedAt + fault.atMs : undefined)
+      return atMs === undefined ? [] : [{ ...compiled, fault: { ...fault, atMs } }]
+    })
+    const times = faults.map(({ fault }) => fault.atMs).join()
+    if (known?.times !== times) known = { times, network: plannedConnectivity(session.testnet.nodes, faults) }
+    return known.network.at(at).sides()
+  }
+}
 
 /** Waits for the time or the height of the fault; false when no node reaches the height in time, or when the signal aborts. */
 async function waitForStart(session: Session, { fault }: CompiledFault, startedAt: number): Promise<boolean> {

@@ -57,16 +57,15 @@ export async function recover(session: Session): Promise<void> {
  */
 async function watch(session: Session, healedAt: number, deadline: number): Promise<void> {
   const { experiment, testnet, now, signal } = session
-  const enough = healedAt + observeMs(experiment, testnet)
-  let latest = Math.max(deadline, healedAt + settleMs(experiment, testnet))
+  const enough = Math.min(deadline, healedAt) + observeMs(experiment, testnet)
   session.enter('observe', 'peers, mesh, finality and block delay to return to the baseline', enough)
   await pause(enough - now(), signal)
   while (!signal.aborted) {
     await findFates(firstHeight(session), canariesOf(session), signal)
     const observations = observe(session.record)
-    // After a relapse the observation begins again, unless the heal is too late anyway.
-    const since = Math.min(deadline, healedRound(observations)?.at ?? healedAt)
-    if (since > healedAt) latest = Math.max(latest, since + settleMs(experiment, testnet))
+    // After a relapse the observation begins again. A heal after the deadline fails anyway, and does not lengthen the run.
+    const since = Math.min(deadline, Math.max(healedAt, healedRound(observations)?.at ?? 0))
+    const latest = Math.max(deadline, since + settleMs(experiment, testnet))
     const isLongEnough = now() >= since + observeMs(experiment, testnet)
     const settled = isLongEnough && areCanariesSettled(observations) && isSettled(observations)
     // It must still be true in one more round, which becomes the last one of the record.

@@ -1,7 +1,7 @@
 // Finding 7: the fate of canary transactions that were submitted to every side during the faults.
 import type { Canary } from '../../api/run.ts'
 import type { Finding } from '../../api/verdict.ts'
-import { type Observations, wasEndedSince } from './observations.ts'
+import { type Observations, replacementsOf, wasEndedSince } from './observations.ts'
 import { finding, plural, shortHash } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('canaries', 'Transactions kept')
@@ -32,8 +32,10 @@ export function checkCanaries(observations: Observations): Finding {
   }
   const sent = record.canaries.filter(({ fate }) => fate !== 'refused')
   const refused = record.canaries.length - sent.length
+  // A node that a fault has just restarted does not take one yet.
+  const wereAllStarting = record.canaries.every(({ node }) => replacementsOf(observations).has(node))
   if (sent.length === 0)
-    return unmeasured(`all ${plural(refused, 'canary transaction')} refused`, {
+    return (wereAllStarting ? fail : unmeasured)(`all ${plural(refused, 'canary transaction')} refused`, {
       limit,
       evidence: record.canaries.flatMap(({ node, refused }) => (refused ? [`${node}: ${refused}`] : [])),
     })

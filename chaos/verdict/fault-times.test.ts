@@ -15,7 +15,7 @@ const upgrade: RecordChange = run => {
 }
 
 describe('an upgrade that lasts until the end', () => {
-  test('answers for a reorg between its first turn and its last', () => {
+  test('counts a reorg between its first turn and its last', () => {
     const hidden = samplesOf(0, times.done, names, status => Object.assign(status.reorgs, { deepest: 0 }))
     expect(finding('reorg-depth', all(upgrade, hidden, heal({ maxReorgDepth: 2 })))).toMatchObject({
       passed: false,
@@ -26,6 +26,17 @@ describe('an upgrade that lasts until the end', () => {
   test('is in force from its first turn, and heals from its last', () => {
     const lasted = (phase: string) => judgeWith(upgrade).phases!.find(each => each.name === phase)!.ms
     expect([lasted('during'), lasted('after')]).toEqual([39_900, 17_400])
+  })
+
+  test.each([
+    [undefined, false],
+    [0, true],
+  ])('whose starting nodes refuse all canaries: with a limit of %s, the run needs them: %s', (limit, needed) => {
+    const refused: RecordChange = run => {
+      for (const canary of run.canaries) canary.fate = 'refused'
+    }
+    const canaries = finding('canaries', all(upgrade, refused, heal({ lostTransactions: limit })))
+    expect([canaries.passed, canaries.needed === true]).toEqual([null, needed])
   })
 
   test.each([

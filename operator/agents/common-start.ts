@@ -12,7 +12,7 @@ const LEAD_A_NODE_MS = 20
 /** Applying a row takes an agent about as long as so many answers, because it runs two commands. */
 const ROW_IN_ANSWERS = 3
 /**
- * Rounding up adds up to a second, and rows last four seconds longer than their fault (chaos/runner/fault.ts,
+ * Rounding up adds up to a second, and rows last four seconds longer than their fault (chaos/run-length.ts,
  * ALLOWANCE_MS).
  */
 const MAX_LEAD_MS = 2_500

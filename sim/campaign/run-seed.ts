@@ -51,7 +51,9 @@ export async function runSeed(simulator: Simulator, out: string, seed: number): 
     const violation =
       violationIn(log) ??
       chainLostIn(log) ??
-      (verdict.result === 'passed' ? (splitAtEndOf(log, observe(record).stopped) ?? observationCutShort(record)) : failureBehind(verdict))
+      (verdict.result === 'passed'
+        ? (splitAtEndOf(log, observe(record).stopped) ?? observationCutShort(record))
+        : failureBehind(verdict))
     const result = violation ? 'failed' : verdict.result
     if (result === 'passed') rmSync(fileOf(out, seed), { recursive: true })
     if (result === 'failed') writeFileSync(fileOf(out, seed, 'run.json'), JSON.stringify(record))

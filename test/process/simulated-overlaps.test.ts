@@ -44,12 +44,14 @@ test.each<[string, string[]]>([
 })
 
 test('the runner does not wait for transactions that were lost with their node', async () => {
-  const select = 'select: { names: [miner-0] }'
+  // A miner could put them into a block of its own, and keep that.
+  const withFullNode = testnet.replace('count: 4 }', 'count: 4 }, { name: full, role: full }')
+  const select = 'select: { names: [full-0] }'
   const faults = [
     `duration: 10s, ${select}, partition: { shape: isolate }`,
     `at: 8s, duration: 3s, ${select}, kill: {}`,
   ]
-  const { findings } = (await passingRun(cli, experiment(faults), testnet)).verdict
+  const { findings } = (await passingRun(cli, experiment(faults), withFullNode)).verdict
   expect(findings.find(({ id }) => id === 'canaries')?.value).toContain('with a node that a fault stopped')
   // It would observe for 32 s.
   expect(findings.find(({ id }) => id === 'end')?.figures?.watchedMs).toBeLessThan(25_000)

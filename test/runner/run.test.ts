@@ -132,13 +132,14 @@ test('the duration of a fault starts when its last target has it', async () => {
   }
   const { record } = await runExperiment({
     experiment: experiment(),
-    target: { ...target, links: { ...target.links, put: slow } },
+    target: { ...target, canaries, links: { ...target.links, put: slow } },
   })
   const [window] = record.windows
   const asked = record.phases.find(({ phase }) => phase === 'inject')!.at
   expect(window!.injectedAt! - asked).toBeGreaterThanOrEqual(slowMs)
   expect(window!.plannedEnd - window!.injectedAt!).toBe(halves.durationMs)
   expect(window!.liftedAt!).toBeGreaterThanOrEqual(window!.plannedEnd)
+  expect(record.canaries.map(({ submittedAt }) => submittedAt > window!.injectedAt!)).toEqual([true, true, true, true])
 })
 
 test('an abort lifts the fault at once and leaves a record', async () => {
