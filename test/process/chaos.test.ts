@@ -7,7 +7,6 @@ import type { RunRecord } from '../../api/run.ts'
 import type { Finding, Result, Verdict } from '../../api/verdict.ts'
 import { ALLOWANCE_MS } from '../../chaos/run-length.ts'
 import { LEASE_MS } from '../../chaos/runner/fault.ts'
-import { nodeProgram } from '../../operator/local/program.ts'
 import type { TestnetRecord } from '../../operator/local/record.ts'
 import type { TargetGroup } from '../../operator/local/targets-file.ts'
 import { type CommandLine, commandLine, realNodes, type Started } from '../local/command-line.ts'
@@ -175,7 +174,7 @@ test('faults of a killed runner end with its lease, and the next experiment can 
 })
 
 test('an upgrade, one node after the other, is judged while the other build runs', async () => {
-  const own = nodeProgram(process.env).at(-1)!
+  const own = join(import.meta.dirname, '../../dist/node.js')
   const started = join(cli.folder, 'started')
   cli.file(
     'other-build.mjs',
