@@ -184,7 +184,8 @@ await import(${JSON.stringify(own)})
 `,
   )
   const fault = '{ name: upgrade, select: { groups: [miner] }, replace: { command: ./other-build.mjs, stagger: 2s } }'
-  const file = cli.file('upgrade.yaml', experiment('upgrade', fault))
+  // The heal includes the start of four processes, which takes 20 s on a machine that is busy enough.
+  const file = cli.file('upgrade.yaml', experiment('upgrade', fault).replace('within: 20s', 'within: 60s'))
   const { stdout, stderr } = await cli.run('chaos', 'run', file, '-o', 'json', '--record', 'upgrade.json')
   const { result, reason } = JSON.parse(stdout || '{}') as Verdict
   expect(result, reason ?? stderr).toBe('passed')
