@@ -113,3 +113,14 @@ test('a kill does not explain a silence that began long before it', () => {
   expect(finding('during', killed(times.injected)).passed).toBe(true)
   expect(finding('during', killed(times.injected - 8_000)).passed).toBe(null)
 })
+
+test.each<[string, boolean | null, number, RecordChange]>([
+  ['is shorter than two checkpoints and their votes', null, 9_000, shaping(1)],
+  ['is longer', false, 11_000, shaping(1)],
+  ['is short, but leaves no quorum', false, 9_000, () => {}],
+])('`advances` with one fault that finalizes nothing and %s', (_, passed, lastsMs, change) => {
+  const shortened: RecordChange = run => {
+    run.windows[0]!.injectedAt = times.lifted - lastsMs
+  }
+  expect(finding('during', all(change, shortened, during('advances'))).passed).toBe(passed)
+})

@@ -4,6 +4,7 @@ import { isFinalByVotes } from '../../api/protocols.ts'
 import type { Finding, PhaseFigures } from '../../api/verdict.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { Reachability, TimeSpan } from '../connectivity.ts'
+import { blocksToFinalize } from '../convergence.ts'
 import type { CompiledFault } from '../matrix.ts'
 import { votingPower } from '../quorum.ts'
 import { finalityReports } from './finality.ts'
@@ -37,21 +38,10 @@ export function checkDuringFaults(observations: Observations): Finding | undefin
   const { experiment } = record
   const answers: Answer[] = []
   const ask = (measured: PhaseFigures, limits: PhaseLimits | undefined, over: readonly TimeSpan[]): void => {
-    const heights = measured.finalized
-    const isUnclear =
-      limits?.finality === 'advances'
-        ? heights === 0 && isFinalizedOnlyEarly(observations, over)
-        : limits?.finality === 'stalls' &&
-          heights !== null &&
-          heights > 0 &&
-          isOneEarlierCheckpoint(observations, over, heights)
     if (!limits) return
-    const found = answersOf(measured, isUnclear ? { ...limits, finality: undefined } : limits, observations, over)
-    if (isUnclear)
-      found.unshift({
-        holds: null,
-        text: `votes from before this phase may explain all that was finalized, expected "${limits.finality}"`,
-      })
+    const unclear = whyFinalityUnclear(observations, over, measured.finalized, limits.finality)
+    const found = answersOf(measured, unclear ? { ...limits, finality: undefined } : limits, observations, over)
+    if (unclear) found.unshift({ holds: null, text: `${unclear}, expected "${limits.finality}"` })
     answers.push(...found.map(({ holds, text }) => ({ holds, text: `${measured.name}: ${text}` })))
   }
   const limited = [experiment.during, experiment.heal.phase, ...experiment.faults.map(fault => fault.during)]
@@ -93,6 +83,25 @@ export function checkDuringFaults(observations: Observations): Finding | undefin
   if (broken.length > 0) return measured(false, { value: broken.join('; '), limit, evidence })
   if (open.length > 0) return unmeasured(open.join('; '), { limit, evidence })
   return measured(true, { value: evidence.join('; '), limit, evidence })
+}
+
+const EARLIER_VOTES = 'votes from before this phase may explain all that was finalized'
+
+/** Why `heights` finalized in the time decide nothing about the limit; undefined when they do. */
+function whyFinalityUnclear(
+  observations: Observations,
+  spans: readonly TimeSpan[],
+  heights: number | null,
+  limit: PhaseLimits['finality'],
+): string | undefined {
+  if (limit === 'stalls')
+    return heights && isOneEarlierCheckpoint(observations, spans, heights) ? EARLIER_VOTES : undefined
+  if (limit !== 'advances' || heights !== 0) return undefined
+  if (isFinalizedOnlyEarly(observations, spans)) return EARLIER_VOTES
+  const { checkpointInterval, blockIntervalMs } = observations.record.testnet
+  const usualMs = blocksToFinalize(checkpointInterval) * blockIntervalMs
+  const isChance = spans.every(span => span.to - span.from < usualMs && !lacksQuorum(observations, span))
+  return isChance ? 'nothing finalized, which may be chance in so short a time' : undefined
 }
 
 /** The rest of each time, from every moment in it at which a fault begins or ends. Finality may pause in a time, but not stop. */

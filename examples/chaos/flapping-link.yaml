@@ -15,8 +15,6 @@ spec:
     - { name: flap-3, at: 12s, duration: 3s, select: *load, partition: *cut }
     - { name: flap-4, at: 18s, duration: 3s, select: *load, partition: *cut }
     - { name: flap-5, at: 24s, duration: 3s, select: *load, partition: *cut }
-  during:
-    finality: advances
   heal:
     within: 20s
     lostTransactions: 0
