@@ -105,11 +105,13 @@ export const lengthOf = (compiled: Pick<CompiledFault, 'fault' | 'targets'>): nu
 const turnsOf = (compiled: Pick<CompiledFault, 'fault' | 'targets'>): number =>
   staggerOf(compiled) * Math.max(0, compiled.targets.length - 1)
 
+/** Milliseconds from the start of the fault until the network can heal: to its end, or to the last turn of one that lasts. */
+export const untilHealOf = (compiled: Pick<CompiledFault, 'fault' | 'targets'>): number =>
+  isLasting(compiled) ? turnsOf(compiled) : lengthOf(compiled)
+
 /** When the last fault has ended, or lasts until the end of the run at all its targets: milliseconds after the start of the injection phase. */
 export const endOf = (faults: readonly CompiledFault[]): number =>
-  Math.max(
-    ...faults.map(compiled => compiled.fault.atMs + (isLasting(compiled) ? turnsOf(compiled) : lengthOf(compiled))),
-  )
+  Math.max(...faults.map(compiled => compiled.fault.atMs + untilHealOf(compiled)))
 
 /**
  * The link from one node to another under one fault. Faults other than partitions act on both directions of every link with

@@ -2,7 +2,7 @@
 import type { FaultWindow } from '../../api/run.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { Connectivity } from '../connectivity.ts'
-import { type CompiledFault, endOf, isLasting, lengthOf, rowId, staggerOf } from '../matrix.ts'
+import { type CompiledFault, endOf, isLasting, lengthOf, rowId, staggerOf, untilHealOf } from '../matrix.ts'
 import { latestStartMs, runLength } from '../run-length.ts'
 import { plannedConnectivity } from '../timeline.ts'
 import { heightAt } from '../verdict/healing.ts'
@@ -100,7 +100,7 @@ async function sendCanariesOf(session: Session, compiled: CompiledFault, started
   const plan: CanaryPlan = {
     position: session.compiled.indexOf(compiled),
     faults: session.compiled.length,
-    span: { from, to: from + endOf([compiled]) - compiled.fault.atMs },
+    span: { from, to: from + untilHealOf(compiled) },
     sidesAt: sidesByTime(session, startedAt),
   }
   await sendCanaries(plan, { source: target.canaries, clients, recorder, now }, signal)

@@ -32,13 +32,15 @@ export function checkCanaries(observations: Observations): Finding {
   }
   const sent = record.canaries.filter(({ fate }) => fate !== 'refused')
   const refused = record.canaries.length - sent.length
-  // A node that a fault has just restarted does not take one yet.
-  const wereAllStarting = record.canaries.every(({ node }) => replacementsOf(observations).has(node))
-  if (sent.length === 0)
+  if (sent.length === 0) {
+    // A node that a fault has just restarted does not take one yet.
+    const replaced = replacementsOf(observations)
+    const wereAllStarting = record.canaries.every(({ node }) => replaced.has(node))
     return (wereAllStarting ? fail : unmeasured)(`all ${plural(refused, 'canary transaction')} refused`, {
       limit,
       evidence: record.canaries.flatMap(({ node, refused }) => (refused ? [`${node}: ${refused}`] : [])),
     })
+  }
   const count = (fate: string): number => sent.filter(canary => canary.fate === fate).length
   const [included, pool, lost, doubled, unclear] = ['included', 'pool', 'lost', 'doubled', 'unknown'].map(count) as [
     number,

@@ -3,6 +3,7 @@ import type { LogLine } from '../../api/log-line.ts'
 import type { NodeEvent } from '../../api/observation.ts'
 import { healthyRun } from '../../chaos/verdict/fixture.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
+import { observe } from '../../chaos/verdict/observations.ts'
 import { WITNESSED, type WitnessedChain } from '../witness.ts'
 import { chainLostIn, failureBehind, observationCutShort, sometimes, splitAtEndOf, violationIn } from './checks.ts'
 
@@ -91,5 +92,5 @@ test.each([
 ])('a run that should observe for %i ms is cut short: %s', (observeMs, violation) => {
   const record = healthyRun()
   const experiment = { ...record.experiment, heal: { ...record.experiment.heal, observeMs } }
-  expect(observationCutShort({ ...record, experiment })).toEqual(violation)
+  expect(observationCutShort(observe({ ...record, experiment }))).toEqual(violation)
 })

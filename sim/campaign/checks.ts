@@ -4,7 +4,7 @@ import type { RunRecord } from '../../api/run.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { observeMs } from '../../chaos/run-length.ts'
 import { healedRound } from '../../chaos/verdict/healing.ts'
-import { observe } from '../../chaos/verdict/observations.ts'
+import { type Observations, observe } from '../../chaos/verdict/observations.ts'
 import { FOR_MISBEHAVIOUR } from '../../chaos/verdict/recognised.ts'
 import { WITNESSED, type WitnessedChain } from '../witness.ts'
 
@@ -82,8 +82,8 @@ export function splitAtEndOf(log: readonly LogLine[], stopped: ReadonlySet<strin
 }
 
 /** For a run that passed: says so if the runner stopped before it had observed the healed network for the time asked. */
-export function observationCutShort(record: RunRecord): string | undefined {
-  const observations = observe(record)
+export function observationCutShort(observations: Observations): string | undefined {
+  const { record } = observations
   const observedMs = observations.ended - healedRound(observations)!.at
   const askedMs = observeMs(record.experiment, record.testnet)
   return observedMs < askedMs

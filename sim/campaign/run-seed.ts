@@ -48,11 +48,12 @@ export async function runSeed(simulator: Simulator, out: string, seed: number): 
       .split('\n')
       .flatMap(line => readLogLine(line) ?? [])
     const verdict = judge(record)
+    const observations = observe(record)
     const violation =
       violationIn(log) ??
       chainLostIn(log) ??
       (verdict.result === 'passed'
-        ? (splitAtEndOf(log, observe(record).stopped) ?? observationCutShort(record))
+        ? (splitAtEndOf(log, observations.stopped) ?? observationCutShort(observations))
         : failureBehind(verdict))
     const result = violation ? 'failed' : verdict.result
     if (result === 'passed') rmSync(fileOf(out, seed), { recursive: true })
