@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { UNSEEN } from '../api/observation.ts'
 import { ClientWatch, type ClientWatchParts } from './client-watch.ts'
 
 const MS_PER_BLOCK = 20
@@ -16,7 +17,7 @@ async function watched() {
     keeps: Infinity,
     lacks: 0,
   }
-  const seen = { blocks: [] as string[], reorgs: [] as object[], skipped: [] as number[], silence: false }
+  const seen = { blocks: [] as string[], reorgs: [] as object[], skipped: [] as number[], silence: false, sender: '' }
   const blocks = () =>
     client.chain.map((hash, below) => {
       const parent = client.stale[below] ? client.stale[below - 1] : client.chain[below - 1]
@@ -47,7 +48,10 @@ async function watched() {
   const observer = {
     head: (_: unknown, { reverted }: { reverted: string[] }, returned: number) =>
       reverted.length > 0 && seen.reorgs.push({ depth: reverted.length, returned }),
-    block: ({ hash }: { hash: string }) => seen.blocks.push(hash),
+    block: ({ hash }: { hash: string }, _: number, sender: string) => {
+      seen.blocks.push(hash)
+      seen.sender = sender
+    },
     skipped: (height: number) => seen.skipped.push(height),
     justified: () => {},
     finalized: () => {},
@@ -71,6 +75,17 @@ test('a block is reported once, also when the client leaves its branch and retur
   const { seen, moveTo } = await watched()
   for (const hashes of ['a1 a2', 'a1 b2 b3', 'a1 a2 a3 a4']) await moveTo(hashes.split(' '))
   expect(seen.blocks).toEqual(['a1', 'a2', 'b2', 'b3', 'a3', 'a4'])
+})
+
+test('a block has arrived late only if the client was seen without it', async () => {
+  const { client, seen, watch, moveTo, lookUntil } = await watched()
+  // As when no look succeeds for ten seconds.
+  client.now += 10_000
+  await moveTo(named('a', 2))
+  expect(seen.sender).toBe(UNSEEN)
+  await lookUntil(() => watch.ageMs < 1_000)
+  await moveTo(named('a', 3))
+  expect(seen.sender).toBe('sync:unknown')
 })
 
 test('a client is not silent while a deep reorg is read', async () => {

@@ -25,8 +25,8 @@ const BLOCKS_AT_ONCE = 40
  * A deeper reorganisation is reported with this depth.
  */
 const KEPT_BLOCKS = 2_000
-/** A block that is older when it is first seen was synchronised, not gossiped. */
-const FRESH_MS = 5_000
+/** A block that the client still lacked at this age was synchronised, not gossiped. */
+const FRESH_MS = 4_000
 /** Failed looks in a row after which only a complete one counts as an answer. A reorg or a pause can make one fail. */
 const MAX_FAILED_LOOKS = 3
 /** The client counts as silent after this. */
@@ -329,7 +329,7 @@ export class ClientWatch {
 
   /** Adds blocks of the main chain, lowest first. */
   #take(blocks: readonly ClientBlock[]): void {
-    const { api, observer, now } = this.#parts
+    const { observer, now } = this.#parts
     const last = this.head
     // The list has no gaps.
     const below = last?.hash === blocks[0]!.parent ? this.#chain : []
@@ -344,11 +344,15 @@ export class ClientWatch {
       dropOldest(this.#seen, 2 * KEPT_BLOCKS)
       // The client had it before it was started.
       if (last === undefined && block.timestamp < this.#startedAt!) continue
-      const isOld = receivedAt - block.timestamp > FRESH_MS
-      const sender = isOld ? 'sync:unknown' : api.reportsBlocks ? 'unknown' : UNSEEN
-      observer.block(block, block.transactionCount, sender, receivedAt)
+      observer.block(block, block.transactionCount, this.#senderOf(block, receivedAt), receivedAt)
       for (const proof of block.equivocations ?? []) observer.equivocation(proof)
     }
+  }
+
+  /** A block that is seen late has arrived late only if the look before lacked it. Otherwise the look may be what was late. */
+  #senderOf({ timestamp }: ClientBlock, seenAt: number): string {
+    if ((this.#headAt ?? this.#startedAt!) - timestamp > FRESH_MS) return 'sync:unknown'
+    return this.#parts.api.reportsBlocks && seenAt - timestamp <= FRESH_MS + LOOK_AFTER_BLOCK_MS ? 'unknown' : UNSEEN
   }
 
   #comparePeers(found: Awaited<ReturnType<ChainApi['peers']>>): void {
