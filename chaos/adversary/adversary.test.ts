@@ -5,25 +5,14 @@ import { Chance } from './chance.ts'
 import { damage, damageKinds } from './corrupt.ts'
 import { recordedRuns } from './records.fixture.ts'
 import { regressions } from './regressions.fixture.ts'
+import { explainDisagreements } from './seeds.fixture.ts'
 import { explained } from './tally.ts'
-import { disagrees, trial } from './trial.ts'
+import { trial } from './trial.ts'
 
-const SEEDS = 2_100
-/** The tests take half a minute, and many times as long on a busy machine. */
-const PATIENCE_MS = 900_000
-
-test(
-  'the judge says of simulated runs what is true of them',
-  () => {
-    const wrong: string[] = []
-    for (let seed = 1; seed <= SEEDS; seed++) {
-      const tried = trial(seed)
-      if (disagrees(tried)) wrong.push(explained(tried).join('\n'))
-    }
-    expect(wrong.slice(0, 10), `${wrong.length} of ${SEEDS} runs, see README.md`).toEqual([])
-  },
-  PATIENCE_MS,
-)
+// more-seeds.test.ts continues.
+test('the judge says of 600 simulated runs what is true of them', { timeout: 900_000 }, () => {
+  expect(explainDisagreements(1, 600)).toEqual([])
+})
 
 test.for(regressions)('judges %s, seed %i, correctly; once it %s', ([kind, seed, , chain = 'lottery-checkpoints']) => {
   const tried = trial(seed, kind, chain)

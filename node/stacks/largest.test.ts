@@ -55,12 +55,13 @@ test('the full block has the maximum size of the schema', () => {
 let nodes: TestNode[] = []
 let nextIndex = 7_000
 // These tests are about sizes. A full block takes seconds of CPU time, so on a busy machine the deadlines of a stack would decide them.
+const timeout = AbortSignal.timeout.bind(AbortSignal)
 beforeEach(() => {
-  const timeout = AbortSignal.timeout.bind(AbortSignal)
-  const slowed = vi.spyOn(AbortSignal, 'timeout').mockImplementation(ms => timeout(Math.max(ms, PATIENCE_MS)))
-  return () => slowed.mockRestore()
+  vi.spyOn(AbortSignal, 'timeout').mockImplementation(ms => timeout(Math.max(ms, PATIENCE_MS)))
 })
 afterEach(async () => {
+  // Before the stop, which may wait until its deadline for a connection to close.
+  vi.restoreAllMocks()
   await Promise.all(nodes.map(node => node.stack.stop()))
   nodes = []
 })
