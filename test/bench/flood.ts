@@ -1,12 +1,11 @@
-// How soon a node drops a peer that floods it with forged votes, and how soon it answers after a flood of transactions.
-import { randomBytes } from 'node:crypto'
-import { encodeBody, genesisBlock } from '../../node/chain/index.ts'
-import { hashKey, signTransaction } from '../../node/chain/testing.ts'
-import { FLOOD_PER_SECOND, forgeVote, sendFlood } from '../support/flood.ts'
+// What a flood from one peer costs a node: how many messages it takes, how long its event loop is held up, and how soon it answers again.
+import { FLOOD_MS, FLOOD_PER_SECOND, floods } from '../support/flood.ts'
+import { scrape } from '../support/metrics.ts'
 import { Network, until } from '../support/network.ts'
 import { Stranger } from '../support/stranger.ts'
-import { type Bench, median } from './row.ts'
+import { type Bench, median, type Row } from './row.ts'
 
+const VICTIM = 'miner-0'
 const ROUNDS = 5
 const testnet = `
 apiVersion: trellis.dev/v1alpha1
@@ -21,49 +20,48 @@ spec:
 
 export const floodBench: Bench = async () => {
   const network = await Network.create(testnet)
-  const sent: number[] = []
-  const answerMs: number[] = []
+  const rows: Row[] = []
+  let strangers = 0
   try {
     await network.start()
     await until('blocks', 20_000, async () => (await network.statuses()).every(({ head }) => head.height >= 4))
-    for (let number = 0; number < ROUNDS; number++) {
-      const peer = await Stranger.start(network, 'miner-0', { number })
-      await peer.meet()
-      await peer.meshed('vote')
-      sent.push(await sendFlood(peer, 'vote', () => forgeVote(network)))
-      await peer.stack.stop()
-    }
-    const domain = genesisBlock(network.expanded.genesis).root
-    const pauper = hashKey('pauper')
-    for (let number = ROUNDS; number < 2 * ROUNDS; number++) {
-      const peer = await Stranger.start(network, 'miner-0', { number })
-      await peer.meet()
-      await peer.meshed('transaction')
-      await sendFlood(peer, 'transaction', () =>
-        encodeBody([signTransaction(pauper, domain, { payload: randomBytes(8) })]),
+    for (const name of Object.keys(floods) as (keyof typeof floods)[]) {
+      const rounds: Measured[] = []
+      while (rounds.length < ROUNDS) rounds.push(await measure(network, name, strangers++))
+      const row = (what: string, figure: keyof Measured, unit: string, limit?: number): Row => ({
+        name: `${name}: ${what}`,
+        value: median(rounds.map(round => round[figure])),
+        unit,
+        ...(limit && { aim: `< ${limit}` }),
+        note: `median of ${ROUNDS}`,
+      })
+      rows.push(
+        row('sent', 'sent', 'messages', name === 'forged votes' ? FLOOD_PER_SECOND : undefined),
+        // A node that did nothing else would be held up for as long as the flood lasts.
+        row('event loop lag, p99', 'lagMs', 'ms', FLOOD_MS),
+        row('time to answer afterwards', 'answerMs', 'ms', 2_000),
       )
-      await peer.stack.stop()
-      const started = performance.now()
-      await network.status('miner-0')
-      answerMs.push(performance.now() - started)
     }
   } finally {
     await network.stop()
   }
-  return [
-    {
-      name: 'forged votes sent until the sender is dropped',
-      value: median(sent),
-      unit: 'votes',
-      aim: `< ${FLOOD_PER_SECOND}`,
-      note: `at ${FLOOD_PER_SECOND} a second; median of ${ROUNDS}, ${Math.max(...sent)} at most`,
-    },
-    {
-      name: 'time to answer after a flood of transactions',
-      value: median(answerMs),
-      unit: 'ms',
-      aim: '< 2000',
-      note: `median of ${ROUNDS}`,
-    },
-  ]
+  return rows
+}
+
+type Measured = Readonly<Record<'sent' | 'lagMs' | 'answerMs', number>>
+
+async function measure(network: Network, flood: keyof typeof floods, number: number): Promise<Measured> {
+  /** Since the last call. The victim measures it, because this process is busy with flooding. */
+  const readLagMs = async (): Promise<number> => {
+    const metric = await scrape(network.node(VICTIM).client.endpoint.statusUrl)
+    return 1_000 * metric('trellis_node_event_loop_lag_seconds', { quantile: '0.99' })
+  }
+  const peer = await Stranger.start(network, VICTIM, { number })
+  await peer.meet()
+  await readLagMs()
+  const sent = await floods[flood](peer, network)
+  await peer.stack.stop()
+  const started = performance.now()
+  const lagMs = await readLagMs()
+  return { sent, lagMs, answerMs: performance.now() - started }
 }

@@ -1,7 +1,6 @@
 // Peers that break the rules over real connections: the node drops each of them and keeps serving the others.
 // @module-tag full
 import { randomBytes } from 'node:crypto'
-import { setImmediate } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import type { PeerStatus } from '../../api/observation.ts'
 import {
@@ -17,8 +16,8 @@ import {
 import { hashKey, signTransaction } from '../../node/chain/testing.ts'
 import type { Topic } from '../../node/port/stack.ts'
 import { topicLimits } from '../../node/stacks/limits.ts'
-import { decodeStatus, encodeFinalityRequest, SYNC_PROTOCOL_VERSION } from '../../node/sync/messages.ts'
-import { FLOOD_MS, FLOOD_PER_SECOND, forgeVote, sendFlood } from '../support/flood.ts'
+import { decodeStatus, SYNC_PROTOCOL_VERSION } from '../../node/sync/messages.ts'
+import { FLOOD_PER_SECOND, floods } from '../support/flood.ts'
 import { scrape } from '../support/metrics.ts'
 import { agree, describeStatuses, Network, until } from '../support/network.ts'
 import { Stranger, type StrangerOptions } from '../support/stranger.ts'
@@ -275,69 +274,40 @@ describe('handshake', () => {
   })
 })
 
-/**
- * How long the victim's event loop was held up, 99th percentile since the last call, milliseconds. Asked of the victim
- * itself: this process is busy with flooding.
- */
-const lag = async () => 1_000 * (await metric('trellis_node_event_loop_lag_seconds', { quantile: '0.99' }))
-/** A node that did nothing else would be held up for as long as the flood lasts. Measured: 0.9 to 2.3 s on two busy cores. */
-const maxLagMs = FLOOD_MS
-
+// `npm run bench -- flood` measures what depends on the machine: how long the victim's event loop is held up, and how many messages it gets.
 describe('floods', () => {
-  /** Returns how many messages were sent, and the victim's lag meanwhile. */
-  async function flood(peer: Stranger, topic: Topic, make: () => Uint8Array): Promise<{ sent: number; lagMs: number }> {
-    await peer.meshed(topic)
-    await lag()
-    const sent = await sendFlood(peer, topic, make)
-    return { sent, lagMs: await lag() }
-  }
-
   it(`${FLOOD_PER_SECOND} tiny messages a second: garbage ends at once`, async () => {
     const peer = await stranger()
     await peer.meet()
     const before = await metric('trellis_node_bans_total')
-    const { lagMs } = await flood(peer, 'vote', () => randomBytes(16))
+    await floods.garbage(peer, network)
     await expectDropped(peer)
     expect(await metric('trellis_node_bans_total')).toBeGreaterThan(before)
-    expect(lagMs).toBeLessThan(maxLagMs)
   })
 
   it(`${FLOOD_PER_SECOND} forged votes a second for blocks nobody has: the sender is dropped`, async () => {
     const peer = await stranger()
     await peer.meet()
     const before = await offences('rejected-vote')
-    const { lagMs } = await flood(peer, 'vote', () => forgeVote(network))
-    expect(lagMs).toBeLessThan(maxLagMs)
+    await floods['forged votes'](peer, network)
     await expectDropped(peer)
     const checked = (await offences('rejected-vote')) - before
     expect(checked).toBeGreaterThan(0)
-    // How many were sent meanwhile depends on the machine: `npm run bench -- flood` measures it.
     expect(checked).toBeLessThan(FLOOD_PER_SECOND)
   })
 
   it(`${FLOOD_PER_SECOND} well-formed transactions a second of accounts that own nothing: the node goes on`, async () => {
     const peer = await stranger()
     await peer.meet()
-    const domain = genesisBlock(network.expanded.genesis).root
-    const { sent, lagMs } = await flood(peer, 'transaction', () =>
-      encodeBody([signTransaction(liar, domain, { payload: randomBytes(8) })]),
-    )
+    const sent = await floods['unfunded transactions'](peer, network)
     // They break no rule: only a sender that exceeds its rate may be dropped, and a busy machine may not reach that rate.
     if (!peer.connected) expect(sent).toBeGreaterThan(FLOOD_PER_SECOND)
-    expect(lagMs).toBeLessThan(maxLagMs)
   })
 
   it('a peer that sends requests without pause is refused and dropped', async () => {
     const peer = await stranger()
     await peer.meet()
-    await lag()
-    const started = performance.now()
-    const askers = Array.from({ length: 4 }, async () => {
-      while (peer.connected && performance.now() - started < 15_000)
-        await peer.ask('finality', encodeFinalityRequest(0)).catch(() => setImmediate())
-    })
-    await Promise.all(askers)
-    expect(await lag()).toBeLessThan(maxLagMs)
+    await floods.requests(peer)
     await expectDropped(peer)
     expect(await offences('sync-rate-limited')).toBeGreaterThan(0)
   })

@@ -54,7 +54,7 @@ const caughtUp = (name: string) =>
   })
 
 async function fateOf(id: string, ...names: string[]): Promise<Canary['fate']> {
-  const canary = { id } as Canary
+  const canary = { id, blocks: [] as Canary['blocks'] } as Canary
   const clients = new Map(names.map(name => [name, network.node(name).client]))
   const recorder = { record: { canaries: [canary] } } as Recorder
   const heads = names.map(async name => ({ name, ...(await network.status(name)).head, recent: [], seenAt: 0 }))

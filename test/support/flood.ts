@@ -1,16 +1,32 @@
-// Floods of gossip from a stranger, for the tests of hostile peers and for their benchmark.
+// Floods from a stranger, for the tests of hostile peers and for their benchmark.
 import { randomBytes } from 'node:crypto'
-import { setTimeout as delay } from 'node:timers/promises'
-import { encodeVote, fromHex } from '../../node/chain/index.ts'
+import { setTimeout as delay, setImmediate } from 'node:timers/promises'
+import { encodeBody, encodeVote, fromHex, genesisBlock } from '../../node/chain/index.ts'
+import { hashKey, signTransaction } from '../../node/chain/testing.ts'
 import type { Topic } from '../../node/port/stack.ts'
+import { encodeFinalityRequest } from '../../node/sync/messages.ts'
 import type { Network } from './network.ts'
 import type { Stranger } from './stranger.ts'
 
 export const FLOOD_PER_SECOND = 10_000
 export const FLOOD_MS = 4_000
+const REQUEST_FLOOD_MS = 15_000
 
-/** Sends FLOOD_PER_SECOND messages for FLOOD_MS, or until the peer is dropped. Returns how many it sent. */
-export async function sendFlood(peer: Stranger, topic: Topic, make: () => Uint8Array): Promise<number> {
+/** Each flood ends early when the peer is dropped, and returns how many messages it sent. */
+export const floods = {
+  garbage: peer => sendGossip(peer, 'vote', () => randomBytes(16)),
+  'forged votes': (peer, network) => sendGossip(peer, 'vote', () => forgeVote(network)),
+  'unfunded transactions': (peer, { expanded }) => {
+    const [pauper, domain] = [hashKey('pauper'), genesisBlock(expanded.genesis).root]
+    return sendGossip(peer, 'transaction', () =>
+      encodeBody([signTransaction(pauper, domain, { payload: randomBytes(8) })]),
+    )
+  },
+  requests: sendRequests,
+} satisfies Record<string, (peer: Stranger, network: Network) => Promise<number>>
+
+async function sendGossip(peer: Stranger, topic: Topic, make: () => Uint8Array): Promise<number> {
+  await peer.meshed(topic)
   const started = performance.now()
   let sent = 0
   while (peer.connected && performance.now() - started < FLOOD_MS) {
@@ -21,8 +37,19 @@ export async function sendFlood(peer: Stranger, topic: Topic, make: () => Uint8A
   return sent
 }
 
+async function sendRequests(peer: Stranger): Promise<number> {
+  const started = performance.now()
+  let sent = 0
+  const send = async (): Promise<void> => {
+    for (; peer.connected && performance.now() - started < REQUEST_FLOOD_MS; sent++)
+      await peer.ask('finality', encodeFinalityRequest(0)).catch(() => setImmediate())
+  }
+  await Promise.all(Array.from({ length: 4 }, send))
+  return sent
+}
+
 /** Returns a vote in the name of the second validator, for blocks that no node has, with random bytes as its signature. */
-export const forgeVote = ({ expanded }: Network): Uint8Array =>
+const forgeVote = ({ expanded }: Network): Uint8Array =>
   encodeVote({
     message: {
       source: { hash: randomBytes(32).toString('hex'), height: 0 },

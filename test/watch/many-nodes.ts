@@ -22,14 +22,14 @@ export class ManyNodes {
     return nodes
   }
 
-  /** `cut`, `heal`, `mute` or `talk`; resolves when it is done. */
+  /** `cut`, `heal`, `mute`, `talk` or `orphan`; resolves when it is done. */
   async become(word: string): Promise<void> {
     this.#child.stdin!.write(`${word}\n`)
     await this.#lines.next()
   }
 
   async stop(): Promise<void> {
-    if (this.#child.exitCode !== null) return
+    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
     const gone = once(this.#child, 'exit')
     this.#child.kill()
     await gone
