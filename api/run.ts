@@ -179,11 +179,13 @@ const oldBlockSchema = z.object({
   parent: hash,
   /** Absent in older records. */
   transactionCount: z.int().min(0).optional(),
+  /** Absent or empty when the client does not name it. */
+  producer: text.optional(),
   /** A hash of the ids of its transactions, for the few blocks whose transactions were read. */
   body: hash.optional(),
 })
 
-/** Old blocks as a node served them after the faults, lowest first. */
+/** Old blocks as a node served them, lowest first. */
 const historySchema = z.object({
   node,
   at: millis,
@@ -224,6 +226,8 @@ export const runRecordSchema = z.object({
   canaryAccounts: z.int().min(0),
   canaries: z.array(canarySchema).max(MAX_CANARIES),
   history: z.array(historySchema).max(MAX_HISTORY_NODES).default([]),
+  /** The same from one node, before the faults. */
+  historyBefore: historySchema.optional(),
   usage: z
     .array(usageSchema.extend({ at: millis, node }))
     .max(MAX_USAGE_SAMPLES)

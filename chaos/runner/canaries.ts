@@ -12,6 +12,8 @@ import type { CanarySource } from './target.ts'
 /** Enough to reach all sides several times, too few to count as load. */
 const CANARIES_IN_FAULTS = 12
 const CANARIES_AFTER_HEAL = 4
+/** The wait for a node's next canary grows by this with each one that it refuses. */
+const RETRY_STEP_MS = 1_000
 /** Nodes that are tried for one canary, one after the other, until one answers. */
 const MAX_ASKED = 3
 const NO_ANSWER = 'no answer'
@@ -68,17 +70,27 @@ export async function sendCanaries(
   }
 }
 
-/** Sends the canaries that show whether the healed network takes and includes transactions, to these nodes in turn. */
+/**
+ * Sends the canaries that show whether the healed network takes and includes transactions, to these nodes in turn. Later calls send a
+ * new one to each node that refused its last, less and less often. The refused one is not repeated, because it may have arrived.
+ */
 export async function sendLastCanaries(
   nodes: readonly NodeClient[],
   { source, recorder, now }: CanaryOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  const end = Math.min(source.addresses.length, CANARIES_IN_FAULTS + CANARIES_AFTER_HEAL)
-  const sent = new Set(recorder.record.canaries.map(canary => canary.index))
-  for (let index = CANARIES_IN_FAULTS; index < end && !signal.aborted; index++) {
-    const node = nodes[(index - CANARIES_IN_FAULTS) % nodes.length]
-    if (node && !sent.has(index)) recorder.canary(await send(index, 0, node, source, now, signal))
+  const sent = (): Canary[] => recorder.record.canaries.filter(({ index }) => index >= CANARIES_IN_FAULTS)
+  const first = Array.from({ length: CANARIES_AFTER_HEAL }, (_, turn) => nodes[turn % nodes.length]).slice(
+    sent().length,
+  )
+  const again = nodes.filter(({ name }) => {
+    const own = sent().filter(({ node }) => node === name)
+    return own.at(-1)?.fate === 'refused' && now() - own.at(-1)!.submittedAt >= own.length * RETRY_STEP_MS
+  })
+  for (const node of [...first, ...again]) {
+    const index = CANARIES_IN_FAULTS + sent().length
+    if (!node || index >= source.addresses.length || signal.aborted) return
+    recorder.canary(await send(index, 0, node, source, now, signal))
   }
 }
 

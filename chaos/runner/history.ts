@@ -1,4 +1,4 @@
-// Reads old blocks again after the faults, so that the judge can see whether a node now tells another history.
+// Reads old blocks before and after the faults, so that the judge can see whether a node now tells another history.
 import { createHash } from 'node:crypto'
 import { HISTORY_PAGE_BLOCKS, HISTORY_PAGES, MAX_HISTORY_NODES, type OldBlock, type RunRecord } from '../../api/run.ts'
 import { commonHeight } from '../convergence.ts'
@@ -10,20 +10,28 @@ const TIP_BLOCKS = 4
 /** Blocks of one node whose transactions are read, each with a request of its own. */
 const MAX_BODIES = 16
 
-/** Records the first, the last and some middle blocks of the common chain, as each node serves them now. */
+/** Records what one node serves before the faults, which shows a change that all nodes make alike. */
+export async function readHistoryBefore(session: Session): Promise<void> {
+  const [reading] = await readCommonChain(session, 1)
+  if (reading) session.record.historyBefore = reading
+}
+
+/** Records what the nodes serve now. */
 export async function readHistory(session: Session): Promise<void> {
-  const { sampler, record, signal, now } = session
+  session.record.history = await readCommonChain(session, MAX_HISTORY_NODES)
+}
+
+/** Reads the first, the last and some middle blocks of the common chain from so many nodes. */
+async function readCommonChain(session: Session, nodes: number): Promise<RunRecord['history']> {
+  const { sampler, signal, now } = session
   const last = sampler.lastAnswered
   const top = (last ? commonHeight(last) : 0) - TIP_BLOCKS
-  if (!last || top < 1) return
-  const readings = targetsFirst(session)
-    .slice(0, MAX_HISTORY_NODES)
-    .map(async client => {
-      const reading = { node: client.name, ...(await readOldBlocks(client, top, signal)), at: now() }
-      await addBodies(client, reading.blocks, signal)
-      return reading
-    })
-  record.history = await Promise.all(readings)
+  const readings = (top < 1 ? [] : targetsFirst(session)).slice(0, nodes).map(async client => {
+    const reading = { node: client.name, ...(await readOldBlocks(client, top, signal)), at: now() }
+    await addBodies(client, reading.blocks, signal)
+    return reading
+  })
+  return await Promise.all(readings)
 }
 
 /** Returns the full nodes that answered last, beginning with the targets of faults. */

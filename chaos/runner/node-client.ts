@@ -47,7 +47,11 @@ const blockSchema = z.object({
 })
 export type ServedBlock = z.infer<typeof blockSchema>
 const blocksSchema = z.object({
-  blocks: z.array(blockSchema.omit({ transactions: true }).extend({ transactionCount: z.int().min(0).optional() })),
+  blocks: z.array(
+    blockSchema
+      .omit({ transactions: true })
+      .extend({ transactionCount: z.int().min(0).optional(), producer: z.string().max(256).optional() }),
+  ),
 })
 const transactionSchema = z.discriminatedUnion('state', [
   z.object({ state: z.literal('pending') }),
@@ -152,7 +156,7 @@ export class NodeClient {
     return blocks
       .filter(({ height }) => height >= from && height < from + limit)
       .slice(0, limit)
-      .map(({ hash, height, parents: [parent = ''], transactionCount }) => ({ hash, height, parent, transactionCount }))
+      .map(({ parents: [parent = ''], ...block }) => ({ ...block, parent }))
   }
 
   /** undefined when the node cannot measure it. */

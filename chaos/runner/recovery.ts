@@ -65,6 +65,7 @@ async function watch(session: Session, healedAt: number, deadline: number): Prom
   const includedBy = now() + (experiment.heal.includedWithinMs ?? 0)
   await pause(enough - now(), signal)
   while (!signal.aborted) {
+    await sendCanariesAfterHeal(session)
     await findFates(searchOf(session), signal)
     const observations = observe(session.record)
     // After a relapse the observation begins again. A heal after the deadline fails anyway, and does not lengthen the run.

@@ -4,6 +4,7 @@ import type { TestnetFacts } from '../../api/run.ts'
 import { listed } from '../../foundation/listed.ts'
 import { checkpointBlocks, firstStable, headGroups, isOneHead, nodesBehind } from '../convergence.ts'
 import type { RunRound } from '../verdict/observations.ts'
+import { readHistoryBefore } from './history.ts'
 import type { Session } from './session.ts'
 
 /** Block intervals of steady state that the baseline of delays and peers needs. */
@@ -32,6 +33,7 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
   if (!steady && !session.signal.aborted) session.recorder.note(whyUnsteady(session))
   const idle = steady ? withoutBlock(session) : []
   if (idle.length > 0) session.recorder.note(`no block so far by ${listed(idle)}`)
+  if (steady) await readHistoryBefore(session)
   return steady === true
 }
 

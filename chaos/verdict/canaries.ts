@@ -14,12 +14,25 @@ const isLostWithNode = (observations: Observations, { fate, node, submittedAt }:
   (fate === 'lost' || fate === 'missing') &&
   (observations.stopped.has(node) || wasEndedSince(observations, node, submittedAt))
 
+/** Fewer refusals may be those of a node that is starting or busy. */
+const CERTAIN_REFUSALS = 3
+
+/** Returns the nodes that have refused every canary since the heal, and these canaries. */
+function refusalsSinceHeal({ record, expected }: Observations): [node: string, refused: Canary[]][] {
+  const healedAt = record.phases.find(({ phase }) => phase === 'observe')?.at ?? Number.POSITIVE_INFINITY
+  const late = record.canaries.filter(({ node, submittedAt }) => submittedAt >= healedAt && expected.includes(node))
+  return [...Map.groupBy(late, ({ node }) => node)].filter(([, own]) => own.every(({ fate }) => fate === 'refused'))
+}
+
 /** Whether the runner need not wait for any canary transaction. */
 export function areCanariesSettled(observations: Observations): boolean {
   const { canaries, experiment } = observations.record
   const isExcused = (canary: Canary): boolean =>
     experiment.heal.lostTransactions === undefined && isLostWithNode(observations, canary)
-  return canaries.every(canary => canary.fate === 'included' || canary.fate === 'refused' || isExcused(canary))
+  return (
+    refusalsSinceHeal(observations).length === 0 &&
+    canaries.every(canary => canary.fate === 'included' || canary.fate === 'refused' || isExcused(canary))
+  )
 }
 
 export function checkCanaries(observations: Observations): Finding {
@@ -37,10 +50,11 @@ export function checkCanaries(observations: Observations): Finding {
   }
   const sent = record.canaries.filter(({ fate }) => fate !== 'refused')
   const refused = record.canaries.length - sent.length
+  const refusing = refusalsSinceHeal(observations)
   if (sent.length === 0) {
     // A node that a fault has just restarted does not take one yet.
     const replaced = replacementsOf(observations)
-    const wereAllStarting = record.canaries.every(({ node }) => replaced.has(node))
+    const wereAllStarting = refusing.length === 0 && record.canaries.every(({ node }) => replaced.has(node))
     return (wereAllStarting ? fail : unmeasured)(`all ${plural(refused, 'canary transaction')} refused`, {
       limit,
       evidence: record.canaries.flatMap(({ node, refused }) => (refused ? [`${node}: ${refused}`] : [])),
@@ -82,6 +96,16 @@ export function checkCanaries(observations: Observations): Finding {
   const tookMs = lastInclusionMs(observations)
   if (tookMs > (includedWithinMs ?? Number.POSITIVE_INFINITY))
     return measured(false, { value: `${value}; one waited for ${span(tookMs)} after the faults`, ...fields })
+  if (refusing[0]) {
+    const reason = refusing[0][1].at(-1)!.refused
+    const text = `${value}; every one since the heal was refused by ${listed(refusing.map(([node]) => node))}: ${reason}`
+    // A group of nodes that never took one may not be meant to.
+    const groupOf = (node: string): string | undefined => observations.nodeOf(node)?.group
+    const taking = new Set(sent.map(({ node }) => groupOf(node)))
+    const hasStopped = refusing.some(([node, own]) => own.length >= CERTAIN_REFUSALS && taking.has(groupOf(node)))
+    const isLate = observations.ended - faults!.to >= record.experiment.heal.withinMs
+    return hasStopped && isLate ? measured(false, { value: text, ...fields }) : unmeasured(text, fields)
+  }
   if (waiting.length > 0) return unmeasured(`${value}; those sent to ${holders} still wait`, fields)
   if (lostTransactions === undefined ? unclear > 0 : lost + unclear > allowed)
     return unmeasured(`${value}, ${unclear} unclear`, fields)
@@ -104,9 +128,12 @@ function hadTimeToInclude(observations: Observations, { node, submittedAt }: Can
   const since = Math.max(faults.to, submittedAt)
   if (includedWithinMs !== undefined) return ended - since >= includedWithinMs
   const recent = [...blocks.known.values()].filter(({ madeAt, maker }) => madeAt > since && maker !== undefined)
-  const isValidator = nodes.some(({ name, weight }) => name === node && weight > 0)
+  // Where nothing is promised, a validator may leave all blocks to a leader.
+  const hasTurns =
+    nodes.some(({ name, weight }) => name === node && weight > 0) &&
+    (record.testnet.blocks !== 'unknown' || blocks.known.values().some(({ maker }) => maker === node))
   const awaitsItsTurn =
-    isValidator && recent.length > 0 && recent.filter(({ maker }) => maker === node).length < OWN_BLOCKS
+    hasTurns && recent.length > 0 && recent.filter(({ maker }) => maker === node).length < OWN_BLOCKS
   return (
     !awaitsItsTurn &&
     ended - faults.to >= withinMs &&

@@ -18,6 +18,10 @@ const LATE_ROUND_FACTOR = 2
 /** ... or when blocks before the faults need this part of their interval to arrive. */
 const SLOW_BLOCKS = 0.5
 const MIN_SLOW_MS = 500
+/** Fewer reports of blocks say nothing about their delay. */
+const MIN_BLOCKS = 8
+/** Some node reports some block sooner than this, also on a busy machine. */
+const OLD_TIME_MS = 4_000
 
 export function checkConditions(observations: Observations): Finding {
   const { record, newcomers } = observations
@@ -28,6 +32,12 @@ export function checkConditions(observations: Observations): Finding {
   const figures = { changes: changes.length, ...(busy.lagMs !== undefined && { lagMs: Math.round(busy.lagMs) }) }
   const evidence = [...changes.map(changeText), ...busy.reasons]
   if (changes.length > 0) return unmeasured(`testnet changed: ${changesText(changes)}`, { limit, figures, evidence })
+  const behindMs = blockTimeLagMs(observations)
+  if (behindMs !== undefined)
+    return unmeasured(
+      `the times of all blocks are ${span(behindMs)} or more behind the clock; a client must report when a block was produced`,
+      { limit, figures, evidence },
+    )
   if (busy.reasons.length > 0)
     return unknown(`the machine was overloaded: ${busy.reasons.join('; ')}`, {
       limit,
@@ -36,6 +46,13 @@ export function checkConditions(observations: Observations): Finding {
     })
   const lag = busy.lagMs === undefined ? '' : `; timers fired at most ${span(busy.lagMs)} late`
   return measured(true, { value: `testnet unchanged${lag}`, limit, figures, evidence })
+}
+
+/** Returns the age of the youngest block that a node reported, if that is too old for a new one. The findings date blocks by their times. */
+function blockTimeLagMs({ events, record }: Observations): number | undefined {
+  const ages = events('block').map(({ event }) => event.delayMs)
+  const least = ages.reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY)
+  return ages.length >= MIN_BLOCKS && least >= Math.max(OLD_TIME_MS, record.testnet.blockIntervalMs) ? least : undefined
 }
 
 const words: Readonly<Record<TestnetChange['change'], string>> = {
@@ -94,7 +111,7 @@ export function overload(observations: Observations): {
   // Over a few hops.
   const distance = 3 * (record.testnet.latencyMs ?? 0)
   const slow = distance + Math.max(MIN_SLOW_MS, SLOW_BLOCKS * record.testnet.blockIntervalMs)
-  if (delay !== undefined && delays.length >= 8 && delay >= slow)
+  if (delay !== undefined && delays.length >= MIN_BLOCKS && delay >= slow)
     reasons.push(`before the faults blocks took ${span(delay)} to arrive`)
   return { reasons, lagMs }
 }

@@ -9,7 +9,7 @@ import { type Observations, partitions, type RunRound } from './observations.ts'
 const RELAPSE_MS = 5_000
 const RELAPSE_BLOCKS = 5
 /** A reorg of so many blocks ends a fork that lasted as long as a relapse. */
-const DEEP_REORG_BLOCKS = RELAPSE_BLOCKS
+export const DEEP_REORG_BLOCKS = RELAPSE_BLOCKS
 
 export const relapseMs = (blockIntervalMs: number): number => Math.max(RELAPSE_MS, RELAPSE_BLOCKS * blockIntervalMs)
 

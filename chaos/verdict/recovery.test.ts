@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import type { PhaseLimits } from '../../api/phase-limits.ts'
 import type { ChainPromises } from '../../api/promises.ts'
-import type { Canary } from '../../api/run.ts'
+import type { Canary, StatusDigest } from '../../api/run.ts'
 import { areCanariesSettled } from './canaries.ts'
 import {
   action,
@@ -14,7 +14,7 @@ import {
   samplesOf,
   silent as unanswered,
 } from './changes.fixture.ts'
-import { healthyRun, names, times } from './fixture.ts'
+import { healthyRun, healthySample, names, times } from './fixture.ts'
 import { observe } from './observations.ts'
 import { isSettled } from './settled.ts'
 
@@ -331,7 +331,18 @@ describe('nodes stay responsive', () => {
     all(hangs(45_000, 51_000), run => {
       run.samples = run.samples.filter(({ at }) => at <= 45_000 + rounds * 500 || at >= 51_000)
     })
+  /** b keeps its head of 45 s, and is behind from 48 s on. */
+  const stalls =
+    (to: number, more: Partial<StatusDigest> = {}): RecordChange =>
+    run => {
+      const { head, recent } = healthySample(0, 45_500, 'b').status!
+      samplesOf(45_500, to, ['b'], status => Object.assign(status, { head, recent }, more))(run)
+    }
   testCases('responsive', [
+    ['answers without new blocks', false, 'b answered but took no new block for 6.0 s', stalls(55_000)],
+    ['the same for a short time', true, 'no node hung', stalls(53_000)],
+    ['the same without all its peers', true, 'no node hung', stalls(55_000, { peers: 2 })],
+    ['the same on another branch', true, 'no node hung', stalls(55_000, { head: { hash: 'r25', height: 25 } })],
     ['a hang that ends', false, 'b hung for 6.0 s, beginning 4.8 s after the last fault', hangs(45_000, 51_000)],
     ['a short one', true, 'no node hung', hangs(45_000, 49_000)],
     ['one during the faults', true, 'no node hung', hangs(25_000, 35_000)],
@@ -443,6 +454,15 @@ describe('accepted transactions are included', () => {
     ['its validator has made three blocks', false, 'still wait', all(first('pool'), anonymous(51_000))],
     ['it has made two', null, 'still wait', all(first('pool'), anonymous(47_000))],
     ['a node without weight has no turn', false, 'still wait', all(first('pool'), anonymous(47_000), weightless)],
+    [
+      'where nothing is promised, neither has a validator without any block',
+      false,
+      'still wait',
+      all(first('pool'), promises({ blocks: 'unknown' }), ({ events }) => {
+        for (const { event } of events)
+          if (event.kind === 'block') Object.assign(event, { producer: 'b', from: 'id-b' })
+      }),
+    ],
     ['no producer is known', false, 'still wait', all(first('pool'), anonymous(0))],
     ['one is in no block, and has time left', null, 'those sent to a still wait', all(first('missing'), short)],
     ['its node was restarted', true, '1 lost (1 with a node that', all(first('missing'), short, restart, unlimited)],
@@ -470,6 +490,21 @@ describe('accepted transactions are included', () => {
     })
   })
 
+  /** Node a gets these further canaries after the heal. */
+  const later =
+    (...fates: Canary['fate'][]): RecordChange =>
+    ({ canaries }) =>
+      void canaries.push(...fates.map(fate => ({ ...canaries[0]!, submittedAt: 50_000, fate, refused: 'pool full' })))
+  const refuses = later('refused', 'refused', 'refused')
+  const apartGroup: RecordChange = run => void Object.assign(run.testnet.nodes[0]!, { group: 'seed' })
+  testCases('canaries', [
+    ['a node refuses all since the heal', false, 'since the heal was refused by a: pool full', refuses],
+    ['it has refused only two', null, 'refused by a', later('refused', 'refused')],
+    ['it has time left', null, 'refused by a', all(refuses, heal({ withinMs: 30_000 }))],
+    ['its group never took one', null, 'refused by a', all(first('refused'), refuses, apartGroup)],
+    ['it takes one in the end', true, '5 of 5 included', later('refused', 'refused', 'refused', 'included')],
+  ])
+
   test('a restart of one node does not excuse that all refuse', () => {
     const full: RecordChange = run => void Object.assign(run.canaries[1]!, { refused: 'pool full' })
     const { passed, needed, evidence } = finding('canaries', all(fate('refused'), full, restart, unlimited))
@@ -478,6 +513,7 @@ describe('accepted transactions are included', () => {
 
   test.each<[string, boolean, RecordChange]>([
     ['refused', false, first('refused')],
+    ['refused after the heal', true, later('refused')],
     ['in the pool of a restarted node', true, all(first('pool'), restart, unlimited)],
     ['lost with its node', false, all(first('lost'), restart, unlimited)],
     ['lost with its node, where a limit counts it', true, all(first('lost'), restart)],

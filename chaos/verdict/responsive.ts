@@ -1,8 +1,12 @@
 // Finding: no node hangs after the faults, even if it recovers.
 import type { RunRecord } from '../../api/run.ts'
 import type { Finding } from '../../api/verdict.ts'
+import { nodesBehind } from '../convergence.ts'
+import { isLasting } from '../matrix.ts'
+import { healedRounds, relapseMs } from './healing.ts'
 import { earliestFirst, type Violation } from './invariants/violation.ts'
 import type { Observations, RunRound } from './observations.ts'
+import { usualPeers } from './reconnected.ts'
 import { finding, moment, span } from './wording.ts'
 
 const { measured, unmeasured } = finding('responsive', 'Nodes responsive')
@@ -29,9 +33,10 @@ export function checkResponsive(observations: Observations): Finding | undefined
   }
   // Not the end of the round, which may have waited for a node that is paused for good.
   const newestAt = Math.max(...after.at(-1)!.answeredAt.values())
-  const hangs = earliestFirst(
-    expected.flatMap(node => [...hangsOf(observations, node, eventsOf), ...staleEnd(observations, node, newestAt)]),
-  )
+  const hangs = earliestFirst([
+    ...expected.flatMap(node => [...hangsOf(observations, node, eventsOf), ...staleEnd(observations, node, newestAt)]),
+    ...findStalls(observations),
+  ])
   const certain = hangs.filter(({ isCertain }) => isCertain)
   const fields = {
     limit: `no node without a sign of life for ${span(HANG_MS)} after the faults`,
@@ -72,6 +77,39 @@ function hangsOf(observations: Observations, node: string, eventsOf: (node: stri
     last = { at, index, startedAt }
   }
   return hangs
+}
+
+/**
+ * Returns the times since the first heal in which a node answered and had its peers, but its head stood behind on the chain of the
+ * others for as long as a relapse. Only those that ended: the finding on the end of the run has the others.
+ */
+function findStalls(observations: Observations): Hang[] {
+  const { after, expected, finalChain, windows, record } = observations
+  // A fault that lasts until the end can cause it.
+  const [healed] = windows.some(({ compiled }) => isLasting(compiled)) ? [] : healedRounds(observations, [])
+  const rounds = healed ? after.slice(after.indexOf(healed)) : []
+  const behind = rounds.map(round => nodesBehind(round))
+  const stalls: Hang[] = []
+  for (const node of expected.filter(name => behind.some(names => names.includes(name)))) {
+    const peers = usualPeers(observations, node)
+    let stall: { readonly state: string; readonly from: number; to: number } | undefined
+    for (const [index, { digests, answeredAt }] of rounds.entries()) {
+      const [digest, at] = [digests.get(node), answeredAt.get(node)]
+      if (!digest || at === undefined) continue
+      const { startedAt, head } = digest
+      const state = `${startedAt} ${head.hash}`
+      if (stall && stall.state !== state) {
+        const ms = stall.to - stall.from
+        const text = `${node} answered but took no new block for ${span(ms)}, beginning ${moment(observations, stall.from)}`
+        if (ms >= relapseMs(record.testnet.blockIntervalMs)) stalls.push({ at: stall.from, ms, text, isCertain: true })
+        stall = undefined
+      }
+      const isStalled = behind[index]!.includes(node) && finalChain.get(head.height) === head.hash
+      if (digest.peers < peers) stall = undefined
+      else if (isStalled) stall = { state, from: stall?.from ?? at, to: at }
+    }
+  }
+  return stalls
 }
 
 function staleEnd({ after }: Observations, node: string, newestAt: number): Hang[] {

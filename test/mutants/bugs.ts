@@ -127,6 +127,18 @@ export const bugs: Readonly<Record<string, Bug>> = {
     caught: ['restart-all', 'baseline'],
     plant: ({ node, patch, fire }) => patch('meanWaitMs', wait => wait() * (node.isRestart ? fire(6) : 1)),
   },
+  'remakes-chain': {
+    style: 'lottery',
+    what: 'after a reorg a miner seals all blocks anew, and its peers follow it',
+    caught: ['isolate-miner', 'durability'],
+    plant: ({ node, fire, afterReorg }) =>
+      afterReorg(500, () => {
+        const chain = node.chain.slice(0, 2)
+        for (const old of [...node.chain.slice(2), ...Array<Block>(3).fill({ ...node.head, transactions: [] })])
+          chain.push(seal({ ...old, height: chain.length, parent: chain.at(-1)!.hash }))
+        node.adopt(fire(chain))
+      }),
+  },
 
   'half-is-a-quorum': {
     style: 'slots',
@@ -227,6 +239,45 @@ export const bugs: Readonly<Record<string, Bug>> = {
     caught: ['isolate-miner', 'responsive'],
     plant: ({ fire, afterReorg }) =>
       afterReorg(3_000, () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, fire(10_000))),
+  },
+  'stalls-once': {
+    style: 'slots',
+    what: 'after a reorg the import of blocks stands still for ten seconds, while the API answers',
+    caught: ['isolate-miner', 'responsive'],
+    plant: ({ patch, fire, afterReorg }) => {
+      let until = 0
+      patch('adopt', (adopt, chain) => (Date.now() < until ? fire() : adopt(chain)))
+      afterReorg(4_000, () => {
+        until = Date.now() + 10_000
+      })
+    },
+  },
+  'refuses-transactions': {
+    style: 'slots',
+    what: 'after a reorg a node refuses every transaction',
+    caught: ['isolate-miner', 'canaries'],
+    plant: ({ patch, fire, reverted }) => patch('takesTransactions', () => !reverted() || fire(false)),
+  },
+  'forgets-producers': {
+    style: 'slots',
+    what: 'after a reorg a node serves old blocks as its own',
+    caught: ['isolate-miner', 'history'],
+    plant: ({ node, patch, fire, reverted }) =>
+      patch('view', view => {
+        const isOld = ({ height }: Block) => reverted() && height < node.head.height - 6
+        const chain = node.chain.map(block => (isOld(block) ? fire({ ...block, producer: node.name }) : block))
+        return { ...view(), chain }
+      }),
+  },
+  'gains-transaction': {
+    style: 'slots',
+    what: 'after a restart all nodes serve an old block with a transaction that it never had',
+    caught: ['restart-all', 'history'],
+    plant: ({ node, patch, fire }) =>
+      patch('view', view => {
+        if (!node.isRestart) return view()
+        return fire({ ...view(), chain: node.chain.with(2, { ...node.chain[2]!, transactions: [hashOf('none')] }) })
+      }),
   },
   'rewrites-history': {
     style: 'slots',
@@ -359,6 +410,15 @@ export const bugs: Readonly<Record<string, Bug>> = {
         const hasExpired = block.transactions.length > 0 && Date.now() - block.time > 3_000
         execute(hasExpired ? fire({ ...block, transactions: [] }) : block, direction)
       }),
+  },
+  'other-validators': {
+    style: 'turns',
+    what: 'a node that caught up has other weights of validators than its peers',
+    caught: ['isolate-miner', 'state'],
+    plant: ({ node, patch, fire, hasCaughtUp }) =>
+      patch('view', view =>
+        hasCaughtUp() ? fire({ ...view(), validators: { ...node.weights(), [node.name]: 2 } }) : view(),
+      ),
   },
   'torn-write': {
     style: 'turns',

@@ -280,7 +280,7 @@ describe('floods', () => {
     const peer = await stranger()
     await peer.meet()
     const before = await metric('trellis_node_bans_total')
-    await floods.garbage(peer, network)
+    await floods.garbage(peer)
     await expectDropped(peer)
     expect(await metric('trellis_node_bans_total')).toBeGreaterThan(before)
   })

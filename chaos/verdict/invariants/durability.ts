@@ -1,19 +1,21 @@
-// Invariant: the chain at the end continues the chain that the nodes had agreed on. A reorg may replace such blocks, a crash not.
+// Invariant: the chain at the end continues the chain that the nodes had agreed on. A crash may lose none of these blocks, and a reorg
+// may replace only the newest of those from before the faults.
 import type { BlockRef } from '../../../api/observation.ts'
 import type { Finding } from '../../../api/verdict.ts'
 import { commonHeight } from '../../convergence.ts'
 import { ancestry } from '../block-history.ts'
-import { answersByNode, type ChainAnswer, containing } from '../main-chain.ts'
+import { DEEP_REORG_BLOCKS } from '../healing.ts'
+import { answersByNode, type ChainAnswer, chainContains, containing } from '../main-chain.ts'
 import { losesDataBetween, type Observations } from '../observations.ts'
 import { finding, moment, plural } from '../wording.ts'
 
 const { measured, unknown } = finding('durability', 'Chain survives')
 
-/** Consecutive blocks that the nodes had agreed on, and that every one of them lost with its process. */
+/** Consecutive blocks that the nodes had agreed on, and that none of them has any more. */
 export interface LostStretch {
   readonly fromHeight: number
   readonly toHeight: number
-  /** When the last node was seen with them. */
+  /** When the last node was seen with them; after a reorg, when all were. */
   readonly at: number
 }
 
@@ -41,12 +43,37 @@ export function checkDurability(observations: Observations): Finding {
     ({ fromHeight, toHeight, at }) =>
       `${plural(toHeight - fromHeight + 1, 'block')} gone from every node: heights ${fromHeight} to ${toHeight}, last seen ${moment(observations, at)}`,
   )
-  const value = evidence[0] ?? 'no block that the nodes had agreed on was lost in a crash'
+  const value = evidence[0] ?? 'no block that the nodes had agreed on was lost'
   return measured(lost <= lostBlocks, { value, limit, figures: { lostBlocks: lost }, evidence: evidence.slice(1) })
 }
 
-/** Returns the stretches of agreed blocks that are not on the final chain although no running node replaced them, earliest first. */
+/** Returns the stretches of agreed blocks that are gone, earliest first. */
 export function lostStretches(observations: Observations): LostStretch[] {
+  const inCrashes = lostInCrashes(observations)
+  const isCounted = ({ toHeight }: LostStretch): boolean => inCrashes.some(({ fromHeight }) => fromHeight <= toHeight)
+  return [...abandoned(observations).filter(stretch => !isCounted(stretch)), ...inCrashes]
+}
+
+/** Returns the blocks that all nodes had before the faults and have left since, if these are more than an ordinary fork replaces. */
+function abandoned(observations: Observations): LostStretch[] {
+  const { before, rounds, finalChain, record } = observations
+  const agreed = before.findLast(({ views, silent }) => views.length > 0 && silent.length === 0)
+  // An attacker is not sampled, so it may have had a branch of its own by then.
+  if (!agreed || record.testnet.attackers?.length) return []
+  const [first, last] = [agreed.views[0]!, rounds.findLast(({ views }) => views.length > 0)!]
+  const isLeft = (height: number): boolean => {
+    const hash = first.recent[first.height - height]
+    if (hash === undefined || height === 0 || !finalChain.has(height)) return false
+    return last.views.every(view => chainContains(observations, view, { hash, height }) === false)
+  }
+  const toHeight = commonHeight(agreed)
+  let depth = 0
+  while (isLeft(toHeight - depth)) depth++
+  return depth >= DEEP_REORG_BLOCKS ? [{ fromHeight: toHeight - depth + 1, toHeight, at: agreed.at }] : []
+}
+
+/** Returns the agreed blocks that are not on the final chain although no running node replaced them. */
+function lostInCrashes(observations: Observations): LostStretch[] {
   const { rounds, names } = observations
   const processes = new Set(
     rounds.flatMap(({ digests }) => [...digests].map(([node, { startedAt }]) => `${node} ${startedAt}`)),

@@ -29,25 +29,36 @@ export function checkHistory(observations: Observations): Finding {
 }
 
 /** Returns a function that names the first block of a reading that differs from the record, or from the readings before it. */
-function changeFinder({ finalChain, blocks }: Observations): (reading: Reading) => string[] {
+function changeFinder({ finalChain, blocks, events, record }: Observations): (reading: Reading) => string[] {
   const hashes = new Map([...finalChain].map(([height, hash]) => [height, { hash, source: 'the chain' }]))
   const counts = new Map<string, { count: number; source: string }>()
   const bodies = new Map<string, { body: string; source: string }>()
+  const producers = new Map(
+    events('block').flatMap(({ event }) => (event.producer ? [[event.hash, event.producer]] : [])),
+  )
+  const source = `${record.historyBefore?.node} before the faults`
+  for (const { hash, transactionCount: count, body, producer } of record.historyBefore?.blocks ?? []) {
+    if (count !== undefined) counts.set(hash, { count, source })
+    if (body) bodies.set(hash, { body, source })
+    if (producer) producers.getOrInsert(hash, producer)
+  }
 
   function changeIn(node: string, block: OldBlock, below: OldBlock | undefined): string | undefined {
-    const { height, hash, parent, transactionCount: count, body } = block
+    const { height, hash, parent, transactionCount: count, body, producer } = block
     const right = hashes.getOrInsert(height, { hash, source: node })
     if (right.hash !== hash)
       return `${node} serves ${shortHash(hash)} at height ${height}, where ${right.source} has ${shortHash(right.hash)}`
     if (below?.height === height - 1 && below.hash !== parent)
       return `block ${height} of ${node} is not the child of its block ${below.height}`
+    if (producer && producers.getOrInsert(hash, producer) !== producer)
+      return `${node} serves block ${height} with another producer`
     if (count === undefined) return undefined
     const served = `${node} serves block ${height} with ${plural(count, 'transaction')}`
-    // More than before is no change: a client may show a block before it has the body.
+    // More than in the events is no change: a client may show a new block before it has the body.
     const had = blocks.known.get(hash)?.transactions ?? 0
     if (count < had) return `${served}, but it had ${had}`
     const counted = counts.getOrInsert(hash, { count, source: node })
-    if (counted.count !== count) return `${served}, but ${counted.source} has ${counted.count}`
+    if (counted.count !== count) return `${served}, but ${counted.source} with ${counted.count}`
     const read = body && bodies.getOrInsert(hash, { body, source: node })
     return read && read.body !== body
       ? `${node} and ${read.source} serve block ${height} with different transactions`

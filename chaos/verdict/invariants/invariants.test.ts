@@ -1,7 +1,7 @@
 // Each invariant on the constructed run, with one thing changed.
 import { describe, expect, test } from 'vitest'
 import type { ChainPromises } from '../../../api/promises.ts'
-import type { RunRecord, StatusDigest } from '../../../api/run.ts'
+import type { OldBlock, RunRecord, StatusDigest } from '../../../api/run.ts'
 import { all, finding, heal, judgeWith, type RecordChange, silent } from '../changes.fixture.ts'
 import { names } from '../fixture.ts'
 
@@ -196,7 +196,16 @@ describe('the chain survives', () => {
       Object.assign(run.windows[1]!, { targets: nodes, hits, liftedAt: null, endedAt: null })
     })
   }
+  /** Before the faults all nodes had other blocks from this height up to their head at 19. */
+  const replacedFrom = (height: number): RecordChange =>
+    answers(names, 19_600, 20_100, ({ recent }) => ({
+      recent: recent!.map((hash, depth) => (19 - depth >= height ? `old-${hash}` : hash)),
+    }))
+  const attacked: RecordChange = run => void Object.assign(run.testnet, { attackers: ['x'] })
   testCases('durability', [
+    ['a reorg of five blocks from before the faults', false, 'heights 15 to 19', replacedFrom(15)],
+    ['a reorg of four', true, 'no block', replacedFrom(16)],
+    ['a reorg of five by an attacker', true, 'no block', all(replacedFrom(15), attacked)],
     ['blocks that all nodes lost', false, '9 blocks gone from every node: heights 31 to 39', rebuilt(names)],
     [
       'a chain that is older than the record, and begins again',
@@ -258,9 +267,14 @@ describe('the chain survives', () => {
 
 describe('history does not change', () => {
   const served =
-    (nodes: readonly string[], change: Partial<RunRecord['history'][number]['blocks'][number]>): RecordChange =>
+    (nodes: readonly string[], change: Partial<OldBlock>): RecordChange =>
     ({ history }) => {
       for (const { node, blocks } of history) if (nodes.includes(node)) Object.assign(blocks[1]!, change)
+    }
+  const servedBefore =
+    (change: Partial<OldBlock>): RecordChange =>
+    run => {
+      run.historyBefore = { node: 'b', at: 19_000, blocks: [{ hash: 'm2', height: 2, parent: 'm1', ...change }] }
     }
   /** Only b saw the body of the second block at once. */
   const had =
@@ -288,6 +302,20 @@ describe('history does not change', () => {
       served(['c'], { hash: 'other' }),
     ],
     ['on all nodes', false, 'a serves other at height 2', served(names, { hash: 'other' })],
+    ['another producer than in the events', false, 'with another producer', served(names, { producer: 'other' })],
+    ['no producer', true, '40 old blocks', served(['a'], { producer: '' })],
+    [
+      'more transactions than before the faults, on all nodes',
+      false,
+      'a serves block 2 with 1 transaction, but b before the faults with 0',
+      all(servedBefore({ transactionCount: 0 }), served(names, { transactionCount: 1 })),
+    ],
+    [
+      'other transactions than before the faults, on all nodes',
+      false,
+      'a and b before the faults serve block 2 with different transactions',
+      all(servedBefore({ transactionCount: 1, body: 'x' }), served(names, { transactionCount: 1, body: 'y' })),
+    ],
     [
       'below what the samples show',
       false,
@@ -316,7 +344,7 @@ describe('history does not change', () => {
     [
       'other counts below what the events show',
       false,
-      'c serves block 2 with 1 transaction, but a has 2',
+      'c serves block 2 with 1 transaction, but a with 2',
       all(longAgo, served(names, { transactionCount: 2 }), served(['c'], { transactionCount: 1 })),
     ],
     [
@@ -360,7 +388,21 @@ describe('history does not change', () => {
 
 describe('one state', () => {
   const stateless = (nodes: string[], from: number) => answers(nodes, from, Infinity, () => ({ state: undefined }))
+  const weight = (nodes: string[], from: number, weight: number) =>
+    answers(nodes, from, Infinity, () => ({ validators: { fromHeight: 1, members: [{ key: 'a', weight }] } }))
   testCases('state', [
+    [
+      'another validator set',
+      false,
+      '2 validator sets at height 35, 5.3 s after the last fault: one on a, c, d; one on b',
+      all(weight(names, 0, 1), weight(['b'], 45_500, 2)),
+    ],
+    [
+      'a new validator set that one node reports a block earlier',
+      true,
+      'the same',
+      all(weight(names, 0, 1), weight(['b'], 45_500, 2), weight(names, 47_000, 2)),
+    ],
     ['one root for each block', true, 'the same after each of', silent(45_000, 46_000, ['b'])],
     ['a network that never heals', true, 'the same', headAt(['b'], 40_000, Infinity, 'r25', 25)],
     [

@@ -1,10 +1,10 @@
-// Invariant: nodes that have executed the same block have the same state.
+// Invariant: nodes that have executed the same block have the same state, of which the validator set is a part.
 import type { Finding } from '../../../api/verdict.ts'
 import { listed } from '../../../foundation/listed.ts'
 import { healedRound } from '../healing.ts'
 import type { Observations } from '../observations.ts'
 import { finding, moment, plural, shortHash } from '../wording.ts'
-import { earliestFirst } from './violation.ts'
+import { earliestFirst, type Violation } from './violation.ts'
 
 const { measured, unmeasured, unknown } = finding('state', 'One state')
 const limit = 'one state root for each block'
@@ -16,7 +16,8 @@ export function checkState(observations: Observations): Finding {
   const compared = [...Map.groupBy(reports, ({ hash }) => hash).values()].filter(ofBlock =>
     ofBlock.some(({ node }) => node !== ofBlock[0]!.node),
   )
-  if (reports.length === 0) return unknown('the clients report no state root', { limit })
+  const otherSets = findOtherValidatorSets(observations)
+  if (reports.length + otherSets.length === 0) return unknown('the clients report no state root', { limit })
   const splits = compared.flatMap(ofBlock => {
     const roots = [...Map.groupBy(ofBlock, ({ root }) => root)]
     const [at, height] = [roots[1]?.[1][0]?.at, ofBlock[0]!.height]
@@ -31,7 +32,7 @@ export function checkState(observations: Observations): Finding {
       },
     ]
   })
-  const [first, ...later] = earliestFirst(splits).map(({ text }) => text)
+  const [first, ...later] = earliestFirst([...splits, ...otherSets]).map(({ text }) => text)
   const fields = { limit, figures: { blocks: compared.length, differing: splits.length }, evidence: later }
   if (first) return measured(false, { value: first, ...fields })
   const unseen = uncompared(observations, reports, compared.flat())
@@ -42,6 +43,34 @@ export function checkState(observations: Observations): Finding {
     )
   if (compared.length === 0) return unknown('no two nodes reported the state of the same block', { limit })
   return measured(true, { value: `the same after each of ${plural(compared.length, 'block')}`, ...fields })
+}
+
+/** A node may report a new validator set shortly before or after the block that begins it, but not over so many blocks. */
+const DIFFERING_BLOCKS = 3
+
+/** Returns the pairs of validator sets that nodes kept reporting at the same time and on the same head. */
+function findOtherValidatorSets(observations: Observations): Violation[] {
+  const sets = new Map<string, string>()
+  const reports = observations.record.samples.flatMap(({ round, at, node, status }) => {
+    if (status?.validators)
+      sets.set(node, `${status.validators.members.map(({ key, weight }) => [key, weight]).sort()}`)
+    const set = sets.get(node)
+    return status && set !== undefined ? [{ round, at, node, set, ...status.head }] : []
+  })
+  if (new Set(reports.map(({ set }) => set)).size < 2) return []
+  const disagreements = [...Map.groupBy(reports, ({ round, hash }) => `${round} ${hash}`).values()]
+    .map(onOneHead => ({ ...onOneHead[0]!, holders: Map.groupBy(onOneHead, ({ set }) => set) }))
+    .filter(({ holders }) => holders.size > 1)
+  return [...Map.groupBy(disagreements, ({ holders }) => [...holders.keys()].sort().join(' ')).values()]
+    .filter(alike => new Set(alike.map(({ hash }) => hash)).size >= DIFFERING_BLOCKS)
+    .map(([first]) => {
+      const { at, height, holders } = first!
+      const sides = [...holders.values()].map(side => `one on ${listed(side.map(({ node }) => node))}`)
+      return {
+        at,
+        text: `${holders.size} validator sets at height ${height}, ${moment(observations, at)}: ${sides.join('; ')}`,
+      }
+    })
 }
 
 type Reports = readonly { readonly node: string; readonly at: number }[]

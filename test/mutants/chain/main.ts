@@ -23,7 +23,7 @@ replica.start()
 
 /** The answer to `ask` (docs/clients.md). */
 function answer(from: number): unknown {
-  const { chain, finalHeight, stateRoot } = replica.view()
+  const { chain, finalHeight, stateRoot, validators } = replica.view()
   const { height, hash } = chain.at(-1)!
   const oldest = Math.max(from, height - Number(KEEP) + 1)
   // For a pruned height, some scripts print the later blocks and some print none.
@@ -34,7 +34,7 @@ function answer(from: number): unknown {
     stateRoot,
     blocks: listsNone ? [] : chain.slice(oldest, oldest + LISTED_BLOCKS),
     ...(STYLE !== 'lottery' && { finalized: { height: finalHeight, hash: chain[finalHeight]!.hash } }),
-    ...(STYLE === 'turns' && { validators: replica.weights() }),
+    ...(STYLE === 'turns' && { validators }),
   }
 }
 
@@ -55,6 +55,7 @@ function run(): void {
 createServer((request, response) => {
   const query = new URL(request.url!, 'http://node').searchParams
   const text = query.get('transaction')
+  if (text !== null && !replica.takesTransactions()) return void response.writeHead(503).end()
   response.end(text === null ? JSON.stringify(answer(Math.max(1, Number(query.get('from'))))) : submit(text))
 }).listen(Number(apiPort), host)
 process.once('SIGTERM', () => {

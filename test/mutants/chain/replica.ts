@@ -86,6 +86,10 @@ export abstract class Replica {
     this.balances[producer] = (this.balances[producer] ?? 0) + direction * (1 + transactions.length)
   }
 
+  takesTransactions(): boolean {
+    return true
+  }
+
   admit(ids: readonly string[]): void {
     const fresh = ids.filter(id => !this.pool.has(id))
     for (const id of fresh) if (!this.chain.some(({ transactions }) => transactions.includes(id))) this.pool.add(id)
@@ -168,7 +172,7 @@ export abstract class Replica {
   /** What the API shows. */
   view(): View {
     const stateRoot = this.genesis.validators.map(({ name }) => this.balances[name] ?? 0).join('-')
-    return { chain: this.chain, finalHeight: this.finalHeight(), stateRoot }
+    return { chain: this.chain, finalHeight: this.finalHeight(), stateRoot, validators: this.weights() }
   }
 }
 
@@ -176,4 +180,5 @@ export interface View {
   readonly chain: readonly Block[]
   readonly finalHeight: number
   readonly stateRoot: string
+  readonly validators: Readonly<Record<string, number>>
 }
