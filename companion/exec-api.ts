@@ -183,10 +183,12 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
       if (!client.submit) return { kind: 'refused', reason: 'the testnet has no command `submit`' }
       const text = Buffer.from(bytes).toString('utf8')
       if (!/^[\x20-\x7e]+$/.test(text)) return { kind: 'malformed', reason: 'it is not printable text' }
-      const printed = (await run(client.submit, { transaction: text })).trim()
-      const id = hash.safeParse(printed)
-      if (!id.success) throw new Error(`the command \`submit\` printed no transaction id: ${shown(printed)}`)
-      return { kind: 'accepted', id: id.data }
+      const printed = await run(client.submit, { transaction: text }).catch((error: Error) => error)
+      if (printed instanceof Error) return { kind: 'refused', reason: printed.message }
+      const id = hash.safeParse(printed.trim())
+      return id.success
+        ? { kind: 'accepted', id: id.data }
+        : { kind: 'refused', reason: `the command \`submit\` printed no transaction id: ${shown(printed.trim())}` }
     },
     async transaction(id): Promise<TransactionView | undefined> {
       for (const [hash, { height, ids }] of transactions) {

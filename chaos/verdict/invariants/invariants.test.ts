@@ -1,7 +1,7 @@
 // Each invariant on the constructed run, with one thing changed.
 import { describe, expect, test } from 'vitest'
 import type { ChainPromises } from '../../../api/promises.ts'
-import type { OldBlock, RunRecord, StatusDigest } from '../../../api/run.ts'
+import type { OldBlock, StatusDigest } from '../../../api/run.ts'
 import { all, finding, heal, judgeWith, type RecordChange, silent } from '../changes.fixture.ts'
 import { names } from '../fixture.ts'
 
