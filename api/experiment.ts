@@ -107,7 +107,10 @@ export const experimentSpecSchema = z.strictObject({
       maxReorgDepth: limit.optional(),
       lostTransactions: limit.optional(),
       lostBlocks: limit
-        .meta({ description: 'Blocks that may never reach a node, and blocks that all nodes may lose in a crash' })
+        .meta({
+          description:
+            'Blocks that may never reach a node, and blocks that all nodes may lose in a crash or a deep reorg',
+        })
         .default(0),
       includedWithin: duration({ min: '1s', max: '2h' })
         .meta({

@@ -45,7 +45,7 @@ export const phaseLimitFields = {
       latency: z
         .strictObject({
           median: atMost(duration(), 'Of half of them'),
-          p99: atMost(duration(), 'Of 99 in 100; with 16 canaries, of the slowest'),
+          p99: atMost(duration(), 'Of 99 in 100; with so few canaries, of the slowest'),
         })
         .meta({ description: 'Time until inclusion of the canary transactions that were sent in this phase' })
         .optional(),

@@ -1,5 +1,6 @@
 // Blocks and transactions of the testnets of Bitcoin's rules (simnet, regtest): at first half of all hashes are enough work. Pure.
 import { Block, crypto, opcodes, script, Transaction } from 'bitcoinjs-lib'
+import { CANARY_ACCOUNTS } from '../api/testnet.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
 
 const GENESIS_SECONDS = 1_401_292_357
@@ -8,10 +9,9 @@ const VERSION = 0x2000_0000
 /** A coin of a new block can be spent when this many blocks are above it. */
 const MATURITY = 100
 
-/** Outputs for canary transactions, in the first block. Each run of an experiment gets `PER_RUN` of them. */
+/** Outputs for canary transactions, in the first block. Each run of an experiment gets CANARY_ACCOUNTS of them. */
 const CANARY_OUTPUTS = 8_192
-const PER_RUN = 16
-/** Runs that began in different spans of this length have different outputs, for 85 minutes. */
+/** Runs that began in different spans of this length have different outputs, for 21 minutes. */
 const RUN_SPAN_MS = 10_000
 const CANARY_VALUE = 600_000n
 /** In satoshi; many times the least that nodes relay. */
@@ -98,7 +98,7 @@ export function startingBlocks(): Block[] {
 
 /** `runAt`: when the run began, milliseconds since the epoch. */
 export function canaryTransaction(runAt: number, index: number): Uint8Array {
-  const output = (Math.floor(runAt / RUN_SPAN_MS) * PER_RUN + (index % PER_RUN)) % CANARY_OUTPUTS
+  const output = (Math.floor(runAt / RUN_SPAN_MS) * CANARY_ACCOUNTS + (index % CANARY_ACCOUNTS)) % CANARY_OUTPUTS
   const transaction = new Transaction()
   transaction.addInput(firstCoinbase(), output, undefined, script.compile([redeem]))
   transaction.addOutput(toAnybody, CANARY_VALUE - FEE)

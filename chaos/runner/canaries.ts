@@ -12,8 +12,8 @@ import type { CanarySource } from './target.ts'
 /** Enough to reach all sides several times, too few to count as load. */
 const CANARIES_IN_FAULTS = 12
 const CANARIES_AFTER_HEAL = 4
-/** The wait for a node's next canary grows by this with each one that it refuses. */
-const RETRY_STEP_MS = 1_000
+/** The wait for the next canary of a node that has refused one. It doubles with each further one. */
+const RETRY_MS = 1_000
 /** Nodes that are tried for one canary, one after the other, until one answers. */
 const MAX_ASKED = 3
 const NO_ANSWER = 'no answer'
@@ -72,10 +72,12 @@ export async function sendCanaries(
 
 /**
  * Sends the canaries that show whether the healed network takes and includes transactions, to these nodes in turn. Later calls send a
- * new one to each node that refused its last, less and less often. The refused one is not repeated, because it may have arrived.
+ * new one to each node that refused its last, less and less often, and at the `deadline` of the heal. The refused one is not
+ * repeated, because it may have arrived.
  */
 export async function sendLastCanaries(
   nodes: readonly NodeClient[],
+  deadline: number,
   { source, recorder, now }: CanaryOptions,
   signal: AbortSignal,
 ): Promise<void> {
@@ -85,7 +87,10 @@ export async function sendLastCanaries(
   )
   const again = nodes.filter(({ name }) => {
     const own = sent().filter(({ node }) => node === name)
-    return own.at(-1)?.fate === 'refused' && now() - own.at(-1)!.submittedAt >= own.length * RETRY_STEP_MS
+    const last = own.at(-1)
+    if (last?.fate !== 'refused') return false
+    const due = last.submittedAt + RETRY_MS * 2 ** (own.length - 1)
+    return now() >= (last.submittedAt < deadline ? Math.min(due, deadline) : due)
   })
   for (const node of [...first, ...again]) {
     const index = CANARIES_IN_FAULTS + sent().length

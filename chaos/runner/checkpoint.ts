@@ -1,4 +1,4 @@
-// The state from which another runner can continue a run: the record without most samples and all events. A few kilobytes plus
+// The state from which another runner can continue a run: the record without most samples and all events. Up to 50 kB plus
 // some hundred bytes for each node, so that it fits into a ConfigMap.
 import { z } from 'zod'
 import { type RunRecord, runRecordSchema, type Sample } from '../../api/run.ts'
@@ -6,7 +6,16 @@ import { type RunRecord, runRecordSchema, type Sample } from '../../api/run.ts'
 const MAX_KEPT_SAMPLES = 1_000
 
 export const checkpointSchema = runRecordSchema
-  .pick({ version: true, phases: true, steady: true, windows: true, canaries: true, notes: true, exits: true })
+  .pick({
+    version: true,
+    phases: true,
+    steady: true,
+    windows: true,
+    canaries: true,
+    notes: true,
+    exits: true,
+    historyBefore: true,
+  })
   .extend({
     /** The last round of the steady state: peers, meshes and processes before the faults. */
     baseline: z.array(runRecordSchema.shape.samples.element).max(MAX_KEPT_SAMPLES),
@@ -23,7 +32,7 @@ const MAX_KEPT_EXITS = 200
 const MAX_KEPT_LINKS = 2_000
 
 export function runCheckpointOf(record: RunRecord): RunCheckpoint {
-  const { version, phases, steady, windows, canaries, notes, exits } = record
+  const { version, phases, steady, windows, canaries, notes, exits, historyBefore } = record
   return structuredClone({
     version,
     phases,
@@ -32,6 +41,7 @@ export function runCheckpointOf(record: RunRecord): RunCheckpoint {
     canaries,
     notes: notes.slice(-MAX_KEPT_NOTES),
     ...(exits && { exits: exits.slice(0, MAX_KEPT_EXITS) }),
+    ...(historyBefore && { historyBefore }),
     baseline: baselineOf(record),
     during: lastRounds(record),
   })
@@ -84,8 +94,8 @@ function baselineOf({ samples, phases }: RunRecord): Sample[] {
     if (last === undefined || sample.round > last) break
     if (sample.status?.recent) recents.set(sample.node, sample.status.recent)
     if (sample.round !== last || sample.at > injecting) continue
-    // The two newest hashes identify the chain; the verdict needs no more of this round.
-    const recent = (recents.get(sample.node) ?? []).slice(0, 2)
+    // The list of one node shows later how many of these blocks were replaced. Of the others, two hashes identify the chain.
+    const recent = (recents.get(sample.node) ?? []).slice(0, baseline.length === 0 ? undefined : 2)
     baseline.push({ ...sample, round: 0, status: sample.status && { ...sample.status, recent } })
   }
   // The set of one node is enough to see later who has left it.

@@ -61,11 +61,14 @@ async function watch(session: Session, healedAt: number, deadline: number): Prom
   const { experiment, testnet, now, signal } = session
   const enough = Math.min(deadline, healedAt) + observeMs(experiment, testnet)
   session.enter('observe', 'peers, mesh, finality and block delay to return to the baseline', enough)
-  await sendCanariesAfterHeal(session)
+  await sendCanariesAfterHeal(session, deadline)
   const includedBy = now() + (experiment.heal.includedWithinMs ?? 0)
-  await pause(enough - now(), signal)
   while (!signal.aborted) {
-    await sendCanariesAfterHeal(session)
+    await sendCanariesAfterHeal(session, deadline)
+    if (now() < enough) {
+      await pause(Math.min(SETTLE_CHECK_MS, enough - now()), signal)
+      continue
+    }
     await findFates(searchOf(session), signal)
     const observations = observe(session.record)
     // After a relapse the observation begins again. A heal after the deadline fails anyway, and does not lengthen the run.
@@ -120,8 +123,8 @@ function searchOf(session: Session): CanarySearch {
   }
 }
 
-async function sendCanariesAfterHeal(session: Session): Promise<void> {
+async function sendCanariesAfterHeal(session: Session, deadline: number): Promise<void> {
   const { target, fullClients: clients, recorder, now, signal } = session
   if (target.canaries)
-    await sendLastCanaries(targetsFirst(session), { source: target.canaries, clients, recorder, now }, signal)
+    await sendLastCanaries(targetsFirst(session), deadline, { source: target.canaries, clients, recorder, now }, signal)
 }

@@ -102,9 +102,12 @@ export function checkCanaries(observations: Observations): Finding {
     // A group of nodes that never took one may not be meant to.
     const groupOf = (node: string): string | undefined => observations.nodeOf(node)?.group
     const taking = new Set(sent.map(({ node }) => groupOf(node)))
-    const hasStopped = refusing.some(([node, own]) => own.length >= CERTAIN_REFUSALS && taking.has(groupOf(node)))
-    const isLate = observations.ended - faults!.to >= record.experiment.heal.withinMs
-    return hasStopped && isLate ? measured(false, { value: text, ...fields }) : unmeasured(text, fields)
+    const deadline = faults!.to + record.experiment.heal.withinMs
+    const hasStopped = refusing.some(
+      ([node, own]) =>
+        own.length >= CERTAIN_REFUSALS && own.at(-1)!.submittedAt >= deadline && taking.has(groupOf(node)),
+    )
+    return hasStopped ? measured(false, { value: text, ...fields }) : unmeasured(text, fields)
   }
   if (waiting.length > 0) return unmeasured(`${value}; those sent to ${holders} still wait`, fields)
   if (lostTransactions === undefined ? unclear > 0 : lost + unclear > allowed)

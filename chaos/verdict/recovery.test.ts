@@ -340,6 +340,7 @@ describe('nodes stay responsive', () => {
     }
   testCases('responsive', [
     ['answers without new blocks', false, 'b answered but took no new block for 6.0 s', stalls(55_000)],
+    ['the same with a round that it missed', true, 'no node hung', all(stalls(55_000), silent(51_000, 52_000))],
     ['the same for a short time', true, 'no node hung', stalls(53_000)],
     ['the same without all its peers', true, 'no node hung', stalls(55_000, { peers: 2 })],
     ['the same on another branch', true, 'no node hung', stalls(55_000, { head: { hash: 'r25', height: 25 } })],
@@ -494,7 +495,7 @@ describe('accepted transactions are included', () => {
   const later =
     (...fates: Canary['fate'][]): RecordChange =>
     ({ canaries }) =>
-      void canaries.push(...fates.map(fate => ({ ...canaries[0]!, submittedAt: 50_000, fate, refused: 'pool full' })))
+      void canaries.push(...fates.map(fate => ({ ...canaries[0]!, submittedAt: 51_000, fate, refused: 'pool full' })))
   const refuses = later('refused', 'refused', 'refused')
   const apartGroup: RecordChange = run => void Object.assign(run.testnet.nodes[0]!, { group: 'seed' })
   testCases('canaries', [

@@ -2,7 +2,6 @@
 import type { RunRecord } from '../../api/run.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { nodesBehind } from '../convergence.ts'
-import { isLasting } from '../matrix.ts'
 import { healedRounds, relapseMs } from './healing.ts'
 import { earliestFirst, type Violation } from './invariants/violation.ts'
 import type { Observations, RunRound } from './observations.ts'
@@ -39,7 +38,7 @@ export function checkResponsive(observations: Observations): Finding | undefined
   ])
   const certain = hangs.filter(({ isCertain }) => isCertain)
   const fields = {
-    limit: `no node without a sign of life for ${span(HANG_MS)} after the faults`,
+    limit: `no node without a sign of life for ${span(HANG_MS)} after the faults, and none stuck behind`,
     figures: { hangs: certain.length, longestMs: Math.round(Math.max(0, ...certain.map(({ ms }) => ms))) },
     evidence: hangs.filter(hang => hang !== (certain[0] ?? hangs[0])).map(({ text }) => text),
   }
@@ -84,18 +83,22 @@ function hangsOf(observations: Observations, node: string, eventsOf: (node: stri
  * others for as long as a relapse. Only those that ended: the finding on the end of the run has the others.
  */
 function findStalls(observations: Observations): Hang[] {
-  const { after, expected, finalChain, windows, record } = observations
-  // A fault that lasts until the end can cause it.
-  const [healed] = windows.some(({ compiled }) => isLasting(compiled)) ? [] : healedRounds(observations, [])
+  const { after, expected, finalChain, stopped, record } = observations
+  // A request to a peer that is paused for good can cause it.
+  const [healed] = stopped.size > 0 ? [] : healedRounds(observations, [])
   const rounds = healed ? after.slice(after.indexOf(healed)) : []
   const behind = rounds.map(round => nodesBehind(round))
   const stalls: Hang[] = []
   for (const node of expected.filter(name => behind.some(names => names.includes(name)))) {
-    const peers = usualPeers(observations, node)
+    const peers = Math.max(1, usualPeers(observations, node))
     let stall: { readonly state: string; readonly from: number; to: number } | undefined
     for (const [index, { digests, answeredAt }] of rounds.entries()) {
       const [digest, at] = [digests.get(node), answeredAt.get(node)]
-      if (!digest || at === undefined) continue
+      // The node may have moved, or the whole machine may have stood still.
+      if (!digest || at === undefined || at - (stall?.to ?? at) >= STALE_MS) {
+        stall = undefined
+        continue
+      }
       const { startedAt, head } = digest
       const state = `${startedAt} ${head.hash}`
       if (stall && stall.state !== state) {

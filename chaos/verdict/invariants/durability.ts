@@ -22,7 +22,9 @@ export interface LostStretch {
 export function checkDurability(observations: Observations): Finding {
   const { record, rounds } = observations
   const { lostBlocks } = record.experiment.heal
-  const { survivesCrash } = record.testnet
+  const stretches = lostStretches(observations)
+  // The promise is about crashes. Without one, no block may be lost.
+  const survivesCrash = stretches.length > 0 && !hasEndedProcess(observations) ? 'blocks' : record.testnet.survivesCrash
   const limit = `at most ${plural(lostBlocks, survivesCrash === 'finalized' ? 'final block' : 'block')} gone from every node`
   if (survivesCrash === 'nothing') return unknown('this chain does not promise that blocks survive a crash')
   const promisedUpTo = (at: number): number =>
@@ -34,7 +36,6 @@ export function checkDurability(observations: Observations): Finding {
             (most, { digests }) => Math.max(most, ...digests.values().map(({ finalized }) => finalized.height)),
             0,
           )
-  const stretches = lostStretches(observations)
   const counts = stretches.map(({ fromHeight, toHeight, at }) =>
     Math.max(0, Math.min(toHeight, promisedUpTo(at)) - fromHeight + 1),
   )
@@ -56,8 +57,10 @@ export function lostStretches(observations: Observations): LostStretch[] {
 
 /** Returns the blocks that all nodes had before the faults and have left since, if these are more than an ordinary fork replaces. */
 function abandoned(observations: Observations): LostStretch[] {
-  const { before, rounds, finalChain, record } = observations
-  const agreed = before.findLast(({ views, silent }) => views.length > 0 && silent.length === 0)
+  const { rounds, faults, finalChain, record } = observations
+  const agreed = rounds.findLast(
+    ({ at, views, silent }) => faults && at <= faults.from && views.length > 0 && silent.length === 0,
+  )
   // An attacker is not sampled, so it may have had a branch of its own by then.
   if (!agreed || record.testnet.attackers?.length) return []
   const [first, last] = [agreed.views[0]!, rounds.findLast(({ views }) => views.length > 0)!]
@@ -72,13 +75,17 @@ function abandoned(observations: Observations): LostStretch[] {
   return depth >= DEEP_REORG_BLOCKS ? [{ fromHeight: toHeight - depth + 1, toHeight, at: agreed.at }] : []
 }
 
-/** Returns the agreed blocks that are not on the final chain although no running node replaced them. */
-function lostInCrashes(observations: Observations): LostStretch[] {
-  const { rounds, names } = observations
+function hasEndedProcess({ rounds, names, stopped }: Observations): boolean {
   const processes = new Set(
     rounds.flatMap(({ digests }) => [...digests].map(([node, { startedAt }]) => `${node} ${startedAt}`)),
   )
-  if (processes.size <= 1 || (processes.size <= names.length && observations.stopped.size === 0)) return []
+  return processes.size > 1 && (processes.size > names.length || stopped.size > 0)
+}
+
+/** Returns the agreed blocks that are not on the final chain although no running node replaced them. */
+function lostInCrashes(observations: Observations): LostStretch[] {
+  const { rounds, names } = observations
+  if (!hasEndedProcess(observations)) return []
   const final = observations.finalChain
   const [[finalHeight, finalHash] = [0, '']] = final
   const finalMadeAt = observations.blocks.known.get(finalHash)?.madeAt ?? 0

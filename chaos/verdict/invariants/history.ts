@@ -37,7 +37,8 @@ function changeFinder({ finalChain, blocks, events, record }: Observations): (re
     events('block').flatMap(({ event }) => (event.producer ? [[event.hash, event.producer]] : [])),
   )
   const source = `${record.historyBefore?.node} before the faults`
-  for (const { hash, transactionCount: count, body, producer } of record.historyBefore?.blocks ?? []) {
+  for (const { hash, height, transactionCount: count, body, producer } of record.historyBefore?.blocks ?? []) {
+    hashes.getOrInsert(height, { hash, source })
     if (count !== undefined) counts.set(hash, { count, source })
     if (body) bodies.set(hash, { body, source })
     if (producer) producers.getOrInsert(hash, producer)

@@ -198,12 +198,18 @@ describe('the chain survives', () => {
   }
   /** Before the faults all nodes had other blocks from this height up to their head at 19. */
   const replacedFrom = (height: number): RecordChange =>
-    answers(names, 19_600, 20_100, ({ recent }) => ({
+    answers(names, 19_600, 20_200, ({ recent }) => ({
       recent: recent!.map((hash, depth) => (19 - depth >= height ? `old-${hash}` : hash)),
     }))
   const attacked: RecordChange = run => void Object.assign(run.testnet, { attackers: ['x'] })
   testCases('durability', [
     ['a reorg of five blocks from before the faults', false, 'heights 15 to 19', replacedFrom(15)],
+    [
+      'it is no crash that a chain may excuse',
+      false,
+      '15 to 19',
+      all(replacedFrom(15), promises({ survivesCrash: 'nothing' })),
+    ],
     ['a reorg of four', true, 'no block', replacedFrom(16)],
     ['a reorg of five by an attacker', true, 'no block', all(replacedFrom(15), attacked)],
     ['blocks that all nodes lost', false, '9 blocks gone from every node: heights 31 to 39', rebuilt(names)],

@@ -7,7 +7,7 @@ import { finding, moment, plural, shortHash } from '../wording.ts'
 import { earliestFirst, type Violation } from './violation.ts'
 
 const { measured, unmeasured, unknown } = finding('state', 'One state')
-const limit = 'one state root for each block'
+const limit = 'one state root and one validator set for each block'
 
 export function checkState(observations: Observations): Finding {
   const reports = observations.record.samples.flatMap(({ node, at, status }) =>
@@ -33,7 +33,11 @@ export function checkState(observations: Observations): Finding {
     ]
   })
   const [first, ...later] = earliestFirst([...splits, ...otherSets]).map(({ text }) => text)
-  const fields = { limit, figures: { blocks: compared.length, differing: splits.length }, evidence: later }
+  const fields = {
+    limit,
+    figures: { blocks: compared.length, differing: splits.length + otherSets.length },
+    evidence: later,
+  }
   if (first) return measured(false, { value: first, ...fields })
   const unseen = uncompared(observations, reports, compared.flat())
   if (unseen.length > 0)

@@ -1,6 +1,6 @@
 // Cuts the middle out of a recorded run that is too large to be stored, because its beginning and the heal matter most.
 // Pure, except for the given `pack`.
-import type { RunRecord, Sample } from '../../../api/run.ts'
+import type { RunRecord, Sample, StatusDigest } from '../../../api/run.ts'
 
 /** Share of the remaining samples that each attempt keeps. */
 const KEEP = 0.7
@@ -69,15 +69,18 @@ function atRounds(all: readonly Sample[], { headEnd, tailStart }: Cut<Sample>): 
   return { kept: [...all.slice(0, head), ...all.slice(tail)], headEnd: head, tailStart: tail }
 }
 
-/** A sample omits its node's chain when that has not changed. The first sample of each node after the gap must contain it. */
+/** A sample omits its node's chain and validators when they have not changed. The first one of each node after the gap must have them. */
 function carryChains(all: readonly Sample[], { kept, headEnd, tailStart }: Cut<Sample>): Sample[] {
   if (tailStart === headEnd) return kept
-  const chains = new Map<string, string[]>()
-  for (const { node, status } of all.slice(0, tailStart)) if (status?.recent) chains.set(node, status.recent)
+  const omitted = new Map<string, Pick<StatusDigest, 'recent' | 'validators'>>()
+  for (const { node, status } of all.slice(0, tailStart)) {
+    const { recent, validators } = status ?? {}
+    omitted.set(node, { ...omitted.get(node), ...(recent && { recent }), ...(validators && { validators }) })
+  }
   return kept.map((sample, index) => {
     if (index < headEnd || !sample.status) return sample
-    const recent = sample.status.recent ?? chains.get(sample.node)
-    chains.delete(sample.node)
-    return recent ? { ...sample, status: { ...sample.status, recent } } : sample
+    const status = { ...omitted.get(sample.node), ...sample.status }
+    omitted.delete(sample.node)
+    return { ...sample, status }
   })
 }

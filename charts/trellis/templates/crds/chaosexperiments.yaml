@@ -694,7 +694,7 @@ spec:
                                             message: must be at most 168h
                                     required:
                                       - atMost
-                                    description: Of 99 in 100; with 16 canaries, of the slowest
+                                    description: Of 99 in 100; with so few canaries, of the slowest
                                 description: Time until inclusion of the canary transactions that were sent in this phase
                             description: Throughput, and time until inclusion
                           memory:
@@ -902,7 +902,7 @@ spec:
                                       message: must be at most 168h
                               required:
                                 - atMost
-                              description: Of 99 in 100; with 16 canaries, of the slowest
+                              description: Of 99 in 100; with so few canaries, of the slowest
                           description: Time until inclusion of the canary transactions that were sent in this phase
                       description: Throughput, and time until inclusion
                     memory:
@@ -1101,7 +1101,7 @@ spec:
                                       message: must be at most 168h
                               required:
                                 - atMost
-                              description: Of 99 in 100; with 16 canaries, of the slowest
+                              description: Of 99 in 100; with so few canaries, of the slowest
                           description: Time until inclusion of the canary transactions that were sent in this phase
                       description: Throughput, and time until inclusion
                     memory:
@@ -1172,7 +1172,7 @@ spec:
                       type: integer
                       minimum: 0
                       maximum: 1000000
-                      description: Blocks that may never reach a node, and blocks that all nodes may lose in a crash
+                      description: Blocks that may never reach a node, and blocks that all nodes may lose in a crash or a deep reorg
                     includedWithin:
                       type: string
                       maxLength: 32
