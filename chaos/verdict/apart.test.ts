@@ -1,6 +1,7 @@
 // Experiments that expect two chains: a half of the weight is enough for finality, and each side keeps making blocks.
 import { expect, test } from 'vitest'
 import type { RunRecord } from '../../api/run.ts'
+import { all, endsAt, heal, type RecordChange, samplesOf, silent, standsStillUntil } from './changes.fixture.ts'
 import { healthyRun, names, times } from './fixture.ts'
 import { judge } from './judge.ts'
 
@@ -83,6 +84,10 @@ function runApart({ sideOf = usualSide, haltsAt = Infinity, stuckFrom = Infinity
   return run
 }
 
+const finalizeNothing = samplesOf(times.inject, Infinity, names, status => {
+  status.finalized = { hash: 'b12', height: 12 }
+})
+
 test('pass when both sides keep growing chains', () => expect(judge(runApart()).result).toBe('passed'))
 
 test('fail when a node gives up what it finalized, and follows the other side', () => {
@@ -120,4 +125,34 @@ test('fail when a side broke in two', () => {
     passed: false,
     value: expect.stringContaining('a, c were one side'),
   })
+})
+
+test('are open until the sides have stayed apart for the time of the heal', () => {
+  const apartWithin = (withinMs: number) => {
+    const run = runApart()
+    heal({ withinMs })(run)
+    return judge(run).findings.find(({ id }) => id === 'apart')
+  }
+  expect(apartWithin(19_350)).toMatchObject({ passed: true, figures: { chains: 2, watchedMs: 19_350 } })
+  expect(apartWithin(19_351)).toMatchObject({ passed: null, needed: true })
+})
+
+test.each<[string, RecordChange]>([
+  ['no sample is from after the faults', endsAt(times.gone)],
+  ['the sides finalized nothing of their own', finalizeNothing],
+  ['only one node answers', all(finalizeNothing, silent(times.gone, Infinity, ['b', 'c', 'd']))],
+])('are open when %s', (_, change) => {
+  const run = runApart()
+  change(run)
+  expect(judge(run).findings.find(({ id }) => id === 'apart')).toMatchObject({ passed: null, needed: true })
+})
+
+test.each([
+  [60_000, null],
+  [100_000, false],
+])('judge the number of blocks of each side, when one halts and the run ends at %i: %s', (end, passed) => {
+  const run = runApart({ haltsAt: times.gone })
+  if (end > times.done) standsStillUntil(end)(run)
+  const { passed: result, value } = judge(run).findings.find(({ id }) => id === 'end')!
+  expect([result, value]).toEqual([passed, expect.stringContaining('b, d: 0 blocks since the faults')])
 })

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import type { AttackAction } from '../../api/fault-actions.ts'
 import type { RunRecord } from '../../api/run.ts'
 import type { FindingId } from '../../api/verdict.ts'
+import { anotherFault, light } from './changes.fixture.ts'
 import { healthyRun, healthySample, times } from './fixture.ts'
 import { judge } from './judge.ts'
 
@@ -46,9 +47,9 @@ const drop =
       event: { at, kind: 'peer', change: 'disconnected', peer: 'id-x', name: 'x', direction: 'inbound', reason },
     })
 const proof =
-  (node: string): Change =>
+  (node: string, at = 22_000): Change =>
   run =>
-    run.events.push({ node, event: { at: 22_000, kind: 'equivocation', producer: 'key-x', height: 22 } })
+    run.events.push({ node, event: { at, kind: 'equivocation', producer: 'key-x', height: 22 } })
 const twice = { strategy: 'withhold', tactic: 'double-sign' } as const
 /** It answers once its side has left the chain of the others, and d stays away, so b finds no node to follow. */
 const joining: Change = run => {
@@ -105,12 +106,39 @@ const meet =
       event: { at, kind: 'peer', change: 'connected', peer: 'id-x', name: 'x', direction: 'inbound', reason: '' },
     })
 const soon = { dropWithinMs: 5_000 }
+const twoVictims: Change = run => {
+  Object.assign(run.experiment.faults[0]!, { select: { names: ['b', 'd'] } })
+  report(run).identities[0]!.reached.push('d')
+}
+const idleIdentity: Change = run =>
+  report(run).identities.push({ peerId: 'id-y', reached: [], acts: 0, sentBytes: 10, servedBytes: 20 })
+const noActs: Change = run => Object.assign(report(run).identities[0]!, { acts: 0, reached: [] })
+const honestKey: Change = run => Object.assign(run.testnet.nodes[0]!, { validator: 'key-x' })
+const endsEarly =
+  (at: number): Change =>
+  run =>
+    Object.assign(run.windows[0]!, { liftedAt: at, endedAt: at })
+/** b keeps the block that it had at 22 s until this time. */
+const stalledUntil =
+  (to: number): Change =>
+  run => {
+    for (const sample of run.samples)
+      if (sample.node === 'b' && sample.at > 22_000 && sample.at < to)
+        sample.status = healthySample(0, 22_000, 'a').status
+  }
 
 test.each<[FindingId, string, boolean | null, Change[], Partial<AttackAction>?]>([
   ['bit', 'an attack that reached its victim', true, []],
   ['bit', 'one that did not', false, [run => report(run).identities[0]!.reached.pop()]],
   ['bit', 'an attacker without a report', null, [run => run.testnet.attackers!.push('y')]],
   ['bit', 'an attack that expired early', null, [run => Object.assign(report(run), { to: 30_000 })]],
+  ['bit', 'an attack that began late', null, [run => Object.assign(report(run), { from: 21_200 })]],
+  ['bit', 'an attack in which one identity did nothing', true, [idleIdentity]],
+  ['victims', 'a victim that is off the chain for just as long as allowed', true, [following, stalledUntil(31_000)]],
+  ['victims', 'a victim that may have been off for longer', null, [following, stalledUntil(31_500)]],
+  ['victims', 'a victim that was off for longer, and recovered', false, [following, stalledUntil(32_500)]],
+  ['victims', 'two victims of which one is off', false, [twoVictims, following, stalledUntil(36_000)]],
+  ['victims', 'a victim that was seldom seen', null, [following, silent], { recoverWithinMs: 60_000 }],
   ['victims', 'a victim that follows', true, [following]],
   ['victims', 'a victim on another branch', false, []],
   ['victims', 'a victim that only the end of the attack freed', null, [], { recoverWithinMs: 60_000 }],
@@ -130,6 +158,36 @@ test.each<[FindingId, string, boolean | null, Change[], Partial<AttackAction>?]>
   ['honest-delivery', 'a large testnet', true, [timely, crowd]],
   ['honest-delivery', 'a large testnet in which only the victim misses a block', false, [timely, crowd, lost]],
   ['honest-delivery', 'a victim that joined long before, and misses a block', false, [timely, joinedEarly, lost]],
+  ['honest-delivery', 'a block that takes 250 ms', true, [timely, lateAtB('l22', 250)]],
+  ['honest-delivery', 'a block that takes longer', false, [timely, lateAtB('l22', 251)]],
+  ['honest-delivery', 'a late block after the attack', true, [timely, lateAtB('m33', 3_000), lateAtB('m34', 3_000)]],
+  ['honest-delivery', 'an eclipsed victim that misses a block', true, [timely, lost], { strategy: 'eclipse' }],
+  [
+    'honest-delivery',
+    'a node with a wrong clock that misses a block',
+    true,
+    [timely, lost, anotherFault({ kind: 'clock', offsetMs: 900 }, ['b'], 22_000, 30_000)],
+  ],
+  [
+    'honest-delivery',
+    'a restarted node that misses a block',
+    true,
+    [timely, lost, anotherFault({ kind: 'restart' }, ['b'], 22_000, 30_000)],
+  ],
+  ['honest-delivery', 'an attack with few blocks', null, [timely, endsEarly(29_000)]],
+  [
+    'honest-delivery',
+    'no blocks before the attack',
+    null,
+    [
+      timely,
+      run =>
+        run.events.splice(
+          0,
+          run.events.findIndex(({ event }) => event.at > times.injected),
+        ),
+    ],
+  ],
   ['honest-delivery', 'missing events', null, [timely, gap]],
   ['attacked-join', 'a newcomer that follows', true, [following, joining]],
   ['attacked-join', 'a newcomer that is kept out', false, [joining]],
@@ -138,6 +196,12 @@ test.each<[FindingId, string, boolean | null, Change[], Partial<AttackAction>?]>
   ['double-signing', 'a victim with proof', true, [proof('b')], twice],
   ['double-signing', 'proof on another node only', false, [proof('a')], twice],
   ['double-signing', 'missing events', null, [gap], twice],
+  ['double-signing', 'missing events of only one of two victims', false, [twoVictims, gap], twice],
+  ['double-signing', 'proof from before the attack', false, [proof('b', 10_000)], twice],
+  ['double-signing', 'proof against an honest validator', false, [proof('b'), honestKey], twice],
+  ['double-signing', 'attackers that signed nothing', null, [noActs], twice],
+  ['double-signing', 'one identity that signed nothing', false, [idleIdentity], twice],
+  ['double-signing', 'a light victim', null, [light('b')], twice],
   ['recognised', 'a ban in time', true, [drop('b', 22_000)], soon],
   ['recognised', 'a late ban', false, [drop('b', 30_000)], soon],
   ['recognised', 'a ban soon after a late first connection', true, [meet(28_000), drop('b', 30_000)], soon],
@@ -145,8 +209,43 @@ test.each<[FindingId, string, boolean | null, Change[], Partial<AttackAction>?]>
   ['recognised', 'a ban by another node', false, [drop('a', 22_000)], soon],
   ['recognised', 'a connection that only closed', false, [drop('b', 22_000, 'closed')], soon],
   ['recognised', 'missing events', null, [gap], soon],
+  ['recognised', 'missing events of only one of two victims', false, [twoVictims, gap], soon],
+  ['recognised', 'a ban at the last moment', true, [drop('b', 25_100)], soon],
+  ['recognised', 'a ban from before the attack', false, [drop('b', 10_000)], soon],
+  ['recognised', 'a ban after the attack', null, [meet(38_000), drop('b', 41_000)], soon],
+  ['recognised', 'a late ban after a closed connection', false, [drop('b', 28_000, 'closed'), drop('b', 30_000)], soon],
+  ['recognised', 'attackers that reached no victim', null, [noActs], soon],
 ])('finding %s of %s: %s', (id, _, passed, changes, fields = {}) => {
   const run = attacked(fields)
   for (const change of changes) change(run)
   expect(judge(run).findings.find(finding => finding.id === id)).toMatchObject({ passed, needed: true })
+})
+
+test.each<[FindingId, string, Change[]]>([
+  ['double-signing', 'the attackers do not sign twice', []],
+  ['attacked-join', 'the newcomer had caught up before', [joinedEarly]],
+  [
+    'attacked-join',
+    'a fault restarts the newcomer',
+    [joining, anotherFault({ kind: 'restart' }, ['b'], 34_000, 35_000)],
+  ],
+  ['attacked-join', 'the newcomer starts after the attack', [joining, endsEarly(30_000)]],
+])('finding %s does not apply when %s', (id, _, changes) => {
+  const run = attacked({})
+  for (const change of changes) change(run)
+  expect(judge(run).findings.map(finding => finding.id)).not.toContain(id)
+})
+
+test('the findings of an attack have its figures, and those without a limit decide nothing', () => {
+  const run = attacked({})
+  for (const change of [timely, lost, idleIdentity, twoVictims, drop('b', 22_000)]) change(run)
+  expect(Object.fromEntries(judge(run).findings.map(finding => [finding.id, finding]))).toMatchObject({
+    bit: { figures: { attackActs: 3 } },
+    victims: { figures: { offChainMs: 13_500 } },
+    'honest-delivery': {
+      figures: { deliveries: 45, timely: 44, missing: 1, usualMs: 40, duringMs: 40, withinMs: 250 },
+    },
+    recognised: { passed: null, needed: false, figures: { attacking: 2, dropped: 1, lastDropMs: 1_900 } },
+    'attack-cost': { passed: null, needed: false, figures: { identities: 2, sentBytes: 11, servedBytes: 22 } },
+  })
 })

@@ -9,7 +9,7 @@ export type RecordChange = (run: RunRecord) => void
 
 /** The verdict on the healthy run after one change. */
 export function judgeWith(change: RecordChange = () => {}) {
-  const run = structuredClone(healthyRun())
+  const run = healthyRun()
   change(run)
   return judge(run)
 }
@@ -139,3 +139,70 @@ export const silent =
     for (const sample of run.samples)
       if (sample.at >= from && sample.at < to && nodes.includes(sample.node)) sample.status = null
   }
+export const testnet =
+  (fields: Partial<RunRecord['testnet']>): RecordChange =>
+  run =>
+    void Object.assign(run.testnet, fields)
+/** Events of the nodes may be missing in this time. */
+export const gaps =
+  (from: number, to: number, nodes: string[]): RecordChange =>
+  run =>
+    void run.gaps.push(...nodes.map(node => ({ node, from, to })))
+export const endsAt =
+  (end: number): RecordChange =>
+  run => {
+    run.samples = run.samples.filter(({ at }) => at < end)
+    run.events = run.events.filter(({ event }) => event.at < end)
+    run.phases.at(-1)!.at = end
+  }
+/** The run goes on without new blocks, with a round of samples every second. */
+export const standsStillUntil =
+  (end: number): RecordChange =>
+  run => {
+    const last = run.samples.slice(-run.testnet.nodes.length)
+    for (let at = times.done; at <= end; at += 1_000)
+      run.samples.push(...last.map(sample => ({ ...sample, round: at, at })))
+    run.phases.at(-1)!.at = end
+  }
+/** The last five blocks of b and d differ from those of a and c in this time. */
+export const forked = (from: number, to: number): RecordChange =>
+  samplesOf(from, to, ['b', 'd'], status => {
+    status.recent = status.recent!.map((hash, depth) => (depth < 5 ? `x${hash}` : hash))
+    status.head.hash = status.recent[0]!
+  })
+/** Node a produces the blocks of these nodes from this time on. */
+export const idle =
+  (from: number, nodes: string[]): RecordChange =>
+  run => {
+    for (const { node, event } of run.events) {
+      if (event.kind !== 'block' || !nodes.includes(event.producer)) continue
+      const madeAt = event.at - event.delayMs
+      const arrival = node === 'a' ? { from: 'self', at: madeAt, delayMs: 0 } : { from: 'id-a' }
+      if (madeAt >= from) Object.assign(event, { producer: 'a', ...arrival })
+    }
+  }
+/** The blocks that were made in this time take so long to reach the other nodes. */
+export const delayed =
+  (from: number, to: number, delayMs: number): RecordChange =>
+  run => {
+    for (const { event } of run.events) {
+      if (event.kind !== 'block' || event.from === 'self') continue
+      const madeAt = event.at - event.delayMs
+      if (madeAt >= from && madeAt < to) Object.assign(event, { delayMs, at: madeAt + delayMs })
+    }
+  }
+/** Adds a fault after the others. Without `to`, it lasts until the end. */
+export const anotherFault =
+  (action: ExperimentFault['action'], targets: string[], from: number, to: number | null = null): RecordChange =>
+  run => {
+    const name = `fault-${run.windows.length}`
+    const durationMs = to === null ? null : to - from
+    const fault = { name, atMs: from - times.inject, durationMs, select: { names: targets }, action }
+    run.experiment = { ...run.experiment, faults: [...run.experiment.faults, fault] }
+    const moments = { plannedStart: from, plannedEnd: to ?? times.done, injectedAt: from, liftedAt: to, endedAt: to }
+    run.windows.push({ ...run.windows[0]!, fault: name, targets, sides: [], ...moments })
+  }
+export const slightDelay = { kind: 'latency', delayMs: 1, jitterMs: 0, correlation: 0 } as const
+export const lastingDelay = anotherFault(slightDelay, ['a'], 30_000)
+export const killedForGood = (nodes: string[]): RecordChange =>
+  all(anotherFault({ kind: 'kill' }, nodes, 30_000), silent(30_000, Infinity, nodes))

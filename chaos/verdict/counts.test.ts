@@ -3,9 +3,11 @@ import type { RunRecord } from '../../api/run.ts'
 import {
   action,
   all,
+  endsAt,
   finding,
   heal,
   judgeWith,
+  lastingDelay,
   light,
   type RecordChange,
   samplesOf,
@@ -13,15 +15,33 @@ import {
   withoutBlocks,
   withoutEvents,
 } from './changes.fixture.ts'
-import { times } from './fixture.ts'
+import { names, times } from './fixture.ts'
 import { poissonFloor } from './poisson.ts'
 
 describe('reorg depth', () => {
   const gap: RecordChange = run => run.gaps.push({ node: 'b', from: 40_000, to: 42_000 })
+  const reorgOfA =
+    (at: number, depth: number): RecordChange =>
+    run => {
+      const { event } = run.events.find(({ event }) => event.kind === 'reorg')!
+      run.events.push({ node: 'a', event: Object.assign({ ...event }, { at, depth }) })
+    }
+  const faultsFrom =
+    (injectedAt: number): RecordChange =>
+    run =>
+      void Object.assign(run.windows[0]!, { injectedAt, liftedAt: 50_000, endedAt: 50_000 })
+  const restartedAtMerge = samplesOf(times.merged, Infinity, ['b', 'd'], status => {
+    status.startedAt = times.merged
+  })
   const pruned = samplesOf(0, Infinity, ['b', 'd'], status => status.recent!.splice(1))
   test.each<[string, boolean | null, string, RecordChange]>([
     ['within', true, '5 blocks at the deepest; a node returned at most 2 transactions to its pool', () => {}],
     ['nothing allowed', false, '5 blocks', heal({ maxReorgDepth: 0 })],
+    ['exactly at the limit', true, '5 blocks', heal({ maxReorgDepth: 5 })],
+    ['an event may show more than the samples', false, '9 blocks', reorgOfA(45_000, 9)],
+    ['one before the faults does not count', true, '5 blocks', reorgOfA(10_000, 9)],
+    ['nor do samples from before them', true, '0 blocks', all(withoutEvents('reorg'), faultsFrom(45_000))],
+    ['a new process reverts nothing', true, '0 blocks', all(withoutEvents('reorg'), restartedAtMerge)],
     ['no limit', null, '5 blocks', heal({ maxReorgDepth: undefined })],
     ['a gap in the events', true, '5 blocks', gap],
     ['events missing, the samples show it', true, '5 blocks', withoutEvents('reorg')],
@@ -117,12 +137,34 @@ describe('blocks', () => {
     status.recent = status.recent!.map(hash => `x${hash}`)
     status.head.hash = status.recent[0]!
   })
-  const drop: RecordChange = run => {
-    run.events = run.events.filter(
-      ({ node, event }) => !(node === 'd' && event.kind === 'block' && event.hash === 'l25'),
-    )
-  }
+  const missing =
+    (...hashes: string[]): RecordChange =>
+    run => {
+      run.events = run.events.filter(
+        ({ node, event }) => !(node === 'd' && event.kind === 'block' && hashes.includes(event.hash)),
+      )
+    }
+  const drop = missing('l25')
   test.each<[string, boolean | null, string, RecordChange]>([
+    ['one that is missing for more than ten seconds is lost', false, '1 of', all(missing('m39'), elsewhere)],
+    ['a newer one may still come', true, '0 of', all(missing('m40'), elsewhere)],
+    [
+      'none is lost before the time of the heal is over',
+      true,
+      '0 of',
+      all(drop, elsewhere, heal({ withinMs: 30_000 })),
+    ],
+    ['exactly as many lost as allowed', true, '1 of', all(drop, elsewhere, heal({ lostBlocks: 1 }))],
+    ['two events may be missing', true, '0 of', missing('m33', 'm34')],
+    ['three may not', null, 'no event for 3 blocks', missing('m32', 'm33', 'm34')],
+    [
+      'a node owes no block from after its last answer',
+      true,
+      '0 of',
+      all(missing('m41', 'm42', 'm44'), silent(51_000, Infinity, ['d'])),
+    ],
+    ['no node shows the main chain', null, 'main chain is not recorded', silent(times.gone, Infinity, names)],
+    ['only the blocks since the faults count', true, '0 of 108 deliveries lost, 0 duplicated; 5 blocks off', () => {}],
     ['all delivered', true, '0 of', () => {}],
     ['one of its chain without an event', true, '0 of', drop],
     ['one lost', false, '1 of', all(drop, elsewhere)],
@@ -187,6 +229,10 @@ describe('baseline', () => {
       'every 1.0 s since the heal, every 450 ms before',
       paced('turns', 450),
     ],
+    ['turns at exactly half of their pace', false, 'every 500 ms before', paced('turns', 500)],
+    ['twelve slow turns prove it', false, 'every 450 ms before', all(paced('turns', 450), endsAt(54_500))],
+    ['eleven do not', true, 'blocks in', all(paced('turns', 450), endsAt(53_500))],
+    ['a fault that lasts may slow the turns', true, '19 blocks in', all(paced('turns', 450), lastingDelay)],
     ['turns that are a little slower', true, '19 blocks in', paced('turns', 800)],
     ['a lottery, whose pace varies by chance', true, '19 blocks in', paced('lottery', 450)],
     ['back', true, '40 ms (median), 40 ms before', () => {}],

@@ -124,3 +124,29 @@ test.each<[string, boolean | null, number, RecordChange]>([
   }
   expect(finding('during', all(change, shortened, during('advances'))).passed).toBe(passed)
 })
+
+test('`stalls` is broken by finality in any one of two faults', () =>
+  expect(finding('during', all(harmless, during('stalls')))).toMatchObject({ passed: false }))
+
+test('a limit is open when no fault was injected', () =>
+  expect(
+    finding(
+      'during',
+      all(during('stalls'), run => run.windows.splice(0)),
+    ),
+  ).toMatchObject({ passed: null, needed: true }))
+
+test('the lag of a fault that isolates no node is that of all its targets', () => {
+  const ownLimit: RecordChange = run => {
+    run.experiment = { ...run.experiment, faults: [{ ...run.experiment.faults[0]!, during: { lag: { atMost: 3 } } }] }
+  }
+  expect(finding('during', ownLimit)).toMatchObject({ passed: false, value: expect.stringContaining('lag: 5 blocks') })
+})
+
+test('a short fault may finalize nothing while one of its sides has the quorum', () => {
+  const heavyA: RecordChange = run => {
+    run.testnet.nodes[0]!.weight = 10
+    run.windows[0]!.injectedAt = times.lifted - 9_000
+  }
+  expect(finding('during', all(heavyA, during('advances'))).passed).toBe(null)
+})

@@ -213,7 +213,7 @@ export function healthyRun(): RunRecord {
         injectedAt: times.injected,
         liftedAt: times.lifted,
         endedAt: times.gone,
-        targets: names,
+        targets: [...names],
         sides: [
           ['a', 'c'],
           ['b', 'd'],

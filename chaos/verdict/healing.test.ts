@@ -1,13 +1,18 @@
 import { describe, expect, test } from 'vitest'
+import type { FindingId } from '../../api/verdict.ts'
 import {
   all,
+  endsAt,
   finding,
+  forked,
   heal,
   light,
   type RecordChange,
   samplesOf,
   shaping,
   silent,
+  standsStillUntil,
+  testnet,
   withoutEvents,
 } from './changes.fixture.ts'
 import { names, times } from './fixture.ts'
@@ -115,12 +120,39 @@ describe('gossip mesh', () => {
 })
 
 describe('one head', () => {
-  const fork: RecordChange = samplesOf(times.gone, 1e9, ['b', 'd'], status => {
-    status.recent = status.recent!.map((hash, depth) => (depth < 5 ? `x${hash}` : hash))
-    status.head.hash = status.recent[0]!
+  const fork = forked(times.gone, Infinity)
+  const instant = all(testnet({ finality: 'instant' }), run => {
+    run.windows[0]!.endedAt = 40_500
   })
+  const noEventsOfD: RecordChange = run => {
+    run.events = run.events.filter(({ node, event }) => node !== 'd' || event.at < 42_000 || event.at > 56_000)
+  }
+  const noNewBlock: RecordChange = run => {
+    const { status } = run.samples.find(({ at }) => at === times.merged)!
+    for (const sample of run.samples) if (sample.at >= times.merged) sample.status = status
+    run.events = run.events.filter(({ event }) => event.at < times.merged)
+  }
   test.each<[string, boolean | null, string, RecordChange]>([
     ['healed', true, 'after 850 ms', () => {}],
+    ['exactly in time', true, 'after 850 ms', heal({ withinMs: 850 })],
+    ['a fork of less than five seconds is no relapse', true, 'after 850 ms', forked(48_000, 52_500)],
+    ['a relapse that ends in time counts from its end', true, 'after 8.', forked(44_000, 49_000)],
+    ['a short one that ends too late may be chance', null, 'then split again', forked(46_000, 52_000)],
+    ['a long one is not', false, 'after 11.', forked(45_000, 52_000)],
+    ['nor are two', false, 'after 16.', all(forked(43_500, 48_500), forked(51_500, 56_500))],
+    ['nor is one after a late heal', false, 'after 11.', all(forked(46_000, 52_000), heal({ withinMs: 800 }))],
+    ['in time, but just before the end', null, 'for the last', all(forked(times.gone, 49_500), endsAt(51_000))],
+    ['too late, and just before the end', false, 'not after', all(forked(times.gone, 50_500), endsAt(51_500))],
+    ['chance may bring no block for a while', null, 'for the last 18.5 s only', noNewBlock],
+    ['but not for twenty-four intervals', false, 'not after', all(noNewBlock, standsStillUntil(65_000))],
+    [
+      'a node without answers or events is a relapse',
+      false,
+      'after 13.',
+      all(silent(44_000, 54_000, ['d']), noEventsOfD),
+    ],
+    ['with instant finality every node needs a new block', true, 'after 1.0 s', instant],
+    ['without one, a common head is no heal', false, 'not after', all(instant, noNewBlock)],
     ['too slow', false, 'after 850 ms', heal({ withinMs: 800 })],
     ['still forked', false, 'not after 19.4 s', fork],
     ['forked where the record ends too early', null, 'not yet', all(fork, heal({ withinMs: 60_000 }))],
@@ -164,4 +196,31 @@ test('the time to heal is split into its steps', () => {
     run.events.push({ node: 'a', event: { ...closed, at: times.gone + 200, reason: 'dead link' } })
   })
   expect(figures).toEqual({ noticedMs: 200, reconnectedMs: 600, caughtUpMs: 850, tookMs: 850 })
+})
+
+describe('connections and the mesh decide only a run that did not heal', () => {
+  const apart = forked(times.gone, Infinity)
+  const alone = samplesOf(times.gone, Infinity, ['b'], status => Object.assign(status, { peers: 1 }))
+  const noContact = withoutEvents('peer', 'block')
+  const graft =
+    (fields: object): RecordChange =>
+    run =>
+      void Object.assign(run.events.findLast(({ event }) => event.kind === 'mesh')!.event, fields)
+  test.each<[FindingId, string, boolean | null, boolean, RecordChange]>([
+    ['reconnected', 'the first contact is just in time', true, true, all(apart, heal({ withinMs: 600 }))],
+    ['reconnected', 'it is late', false, true, all(apart, heal({ withinMs: 599 }))],
+    ['reconnected', 'none is recorded', null, true, all(apart, noContact)],
+    ['reconnected', 'none is recorded, but the network healed', null, false, noContact],
+    ['reconnected', 'nothing was cut', true, true, all(shaping(1), noContact)],
+    ['reconnected', 'a node lost most of its peers', null, true, all(apart, alone)],
+    ['reconnected', 'it did so in a network that healed', null, false, alone],
+    ['reconnected', 'a node does not answer', true, true, silent(times.gone, Infinity, ['d'])],
+    ['mesh', 'the graft is just in time', true, true, all(apart, graft({ at: 50_150 }))],
+    ['mesh', 'it is late', false, true, all(apart, graft({ at: 50_151 }))],
+    ['mesh', 'it is late in a network that healed', null, false, graft({ at: 50_151 })],
+    ['mesh', 'it stays on one side', false, true, all(apart, graft({ peers: ['id-c'] }))],
+    ['mesh', 'it is for another topic', false, true, all(apart, graft({ topic: '/trellis/x/blocklist' }))],
+  ])('%s, when %s: %s', (id, _, passed, needed, change) =>
+    expect(finding(id, change)).toMatchObject({ passed, needed }),
+  )
 })

@@ -118,3 +118,20 @@ test('a validator that catches up after the heal owes no turns yet', () => {
   }
   expect(finding('validators', all(joining({ at: 50_000 }), validator))).toMatchObject({ passed: true })
 })
+
+test.each([
+  [5, 55_500, null],
+  [5, 55_000, false],
+  [0, 48_500, null],
+  [0, 48_000, false],
+])('a node that stays at height %i since it joined at %i ms is healthy at the end: %s', (height, at, passed) => {
+  const stuck = samplesOf(at, Infinity, ['e'], status => {
+    Object.assign(status, { head: { hash: `m${height}`, height }, recent: [`m${height}`] })
+  })
+  expect(finding('end', all(joining({ at, joins: { at } }), stuck)).passed).toBe(passed)
+})
+
+test('a node that joins later may not be restarted from outside', () => {
+  const restarted: RecordChange = run => run.changes.push({ at: 50_000, node: 'e', change: 'restarted' })
+  expect(judgeWith(all(joining({ at: 30_000 }), restarted)).result).toBe('inconclusive')
+})

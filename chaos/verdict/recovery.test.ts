@@ -8,6 +8,7 @@ import {
   action,
   all,
   finding,
+  gaps,
   heal,
   judgeWith,
   type RecordChange,
@@ -510,6 +511,9 @@ describe('the time to heal', () => {
   }
   test('comes from the events of the last node that changed its head', () =>
     expect(tookMs(heads)).toBe(40_733 - times.gone))
+
+  test('is that of the round of samples when events of a node may be missing', () =>
+    expect(tookMs(all(heads, gaps(40_600, 40_900, ['c'])))).toBe(850))
 
   test('ends after the last deep reorg', () => {
     const reorg =

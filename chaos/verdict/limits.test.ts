@@ -1,0 +1,133 @@
+// The figures of a phase, and when chance or missing samples leave a limit on them open.
+import { expect, test } from 'vitest'
+import type { PhaseLimits } from '../../api/phase-limits.ts'
+import {
+  all,
+  anotherFault,
+  finding,
+  gaps,
+  idle,
+  judgeWith,
+  type RecordChange,
+  samplesOf,
+  silent,
+  slightDelay,
+  staggered,
+  testnet,
+  withoutEvents,
+} from './changes.fixture.ts'
+import { names, times } from './fixture.ts'
+
+const nothing: RecordChange = () => {}
+const turns = testnet({ blocks: 'turns' })
+const idleD = idle(times.injected, ['d'])
+const silentD = (from: number, to: number) => silent(from, to, ['d'])
+const kill = (node: string) => anotherFault({ kind: 'kill' }, [node], 22_000, 24_000)
+const upgrade = anotherFault({ kind: 'replace', command: 'other' }, ['d'], 22_000, 34_000)
+const anyLag = { lag: { atMost: 50 } }
+
+// During the cut the chain grows at 46 % of its rate, and a, b, c and d produce 5, 3, 5 and 2 blocks.
+test.each<[PhaseLimits, string, boolean | null, RecordChange]>([
+  [{ blockRate: { atLeast: 0.9 } }, 'turns leave nothing to chance', false, turns],
+  [{ blockRate: { atLeast: 0.9 } }, '9 of 80 blocks come', false, testnet({ blockIntervalMs: 250 })],
+  [{ blockRate: { atMost: 0.4 } }, 'a few more blocks come', null, nothing],
+  [{ blockRate: { atMost: 0.01 } }, 'far more blocks come', false, nothing],
+  [{ producers: { atLeast: 4 } }, 'one validator of a lottery has no block', null, idleD],
+  [{ producers: { atLeast: 5 } }, 'even luck would not give that many', false, idleD],
+  [{ producers: { atLeast: 3 } }, 'enough others have one', true, idleD],
+  [{ producers: { atLeast: 4 } }, 'one validator missed three turns', false, all(turns, idleD)],
+  [{ producers: { atLeast: 1 } }, 'no block is recorded', null, withoutEvents('block')],
+  [{ producers: { share: { atLeast: 0.13, atMost: 0.34 } } }, 'all shares are in range', true, nothing],
+  [{ producers: { share: { atLeast: 0.14 } } }, 'the smallest is a little below', null, nothing],
+  [{ producers: { share: { atLeast: 0.1 } } }, 'one validator has no block', null, idleD],
+  [{ producers: { share: { atMost: 0.05 } } }, 'one validator has all blocks', false, idle(0, ['b', 'c', 'd'])],
+  [{ longestPauseMs: { atMost: 1_000 } }, 'all nodes lost events', null, gaps(25_000, 30_000, names)],
+  [{ longestPauseMs: { atMost: 1_000 } }, 'one node lost none', false, gaps(25_000, 30_000, ['a', 'b', 'c'])],
+  [{ longestPauseMs: { atMost: 1_000 } }, 'all lost events earlier', false, gaps(5_000, 10_000, names)],
+  [{ longestPauseMs: { atMost: 1_000 } }, 'all lost events later', false, gaps(45_000, 50_000, names)],
+  [{ longestPauseMs: { atMost: 2_000 } }, 'the remaining events meet it', true, gaps(25_000, 30_000, names)],
+  [{ longestPauseMs: { atMost: 60_000 } }, 'no block is recorded', null, withoutEvents('block')],
+  [{ missedSlots: { atMost: 99 } }, 'the chain has no slots', null, nothing],
+  [{ transactionsPerSecond: { atMost: 99 } }, 'no block has a transaction', null, nothing],
+  [{ finality: 'stalls' }, 'the chain has no finality', null, testnet({ finality: 'none' })],
+  [{ finality: 'stalls' }, 'a silent node answers again in time', true, silentD(25_000, 30_000)],
+  [{ finalityLag: { atMost: 50 } }, 'a node is silent', null, silentD(25_000, 30_000)],
+  [{ finalityLag: { atMost: 5 } }, 'the remaining samples break it', false, silentD(25_000, 30_000)],
+  [{ lag: { atLeast: 5 } }, 'the remaining samples just meet it', true, silentD(25_000, 30_000)],
+  [{ lag: { atMost: 5 } }, 'the missing samples could break it', null, silentD(25_000, 30_000)],
+  [anyLag, 'a node is silent for 3 s', null, silentD(25_000, 28_500)],
+  [anyLag, 'a node is twice silent for less', true, all(silentD(25_000, 28_000), silentD(29_000, 32_000))],
+  [anyLag, 'a node is silent before and after', true, all(silentD(5_000, 21_000), silentD(39_000, 50_000))],
+  [anyLag, 'a killed node is slow to start', true, all(kill('d'), silentD(27_000, 35_000))],
+  [anyLag, 'it falls silent long after the kill', null, all(kill('d'), silentD(27_500, 35_000))],
+  [anyLag, 'the kill hit another node', null, all(kill('c'), silentD(22_000, 30_000))],
+  [anyLag, 'a node is silent at each swap', true, all(upgrade, silentD(22_000, 26_000), silentD(34_000, 38_000))],
+  [anyLag, 'it is silent between the swaps', null, all(upgrade, silentD(26_000, 30_000))],
+])('the limit %j, when %s, holds: %s', (during, _, passed, change) => {
+  const limited: RecordChange = run => {
+    run.experiment = { ...run.experiment, during }
+  }
+  expect(finding('during', all(limited, change)).passed).toBe(passed)
+})
+
+const phaseWith = (name: string, change: RecordChange) => judgeWith(change).phases.find(phase => phase.name === name)!
+
+test('each phase has the figures of its own time', () => {
+  const producers = (...counts: number[]) => names.map((node, index) => ({ node, blocks: counts[index] }))
+  expect(judgeWith().phases).toMatchObject([
+    { ms: 19_000, finalized: 12, lag: 0, finalityLag: 7, longestPauseMs: 1_000, producers: producers(5, 5, 5, 4) },
+    { ms: 20_000, finalized: 0, lag: 5, finalityLag: 17, longestPauseMs: 2_000, producers: producers(5, 3, 5, 2) },
+    { ms: 19_850, finalized: 24, lag: 5, finalityLag: 27, blockRate: 1, producers: producers(5, 5, 4, 5) },
+  ])
+})
+
+const heldUntil =
+  (...ends: number[]): RecordChange =>
+  run => {
+    for (const [turn, hit] of run.windows[0]!.hits!.entries()) hit.until = ends[turn]!
+  }
+
+test.each<[string, number, RecordChange]>([
+  ['one fault lies within another', 20_000, anotherFault(slightDelay, names, 25_000, 30_000)],
+  ['two faults overlap', 24_900, anotherFault(slightDelay, names, 35_000, 45_000)],
+  ['a break lies between two faults', 25_000, anotherFault(slightDelay, names, 5_000, 10_000)],
+  ['staggered targets are down together', 9_900, all(staggered(['b', 'd']), heldUntil(35_000, 40_000))],
+  ['they are never down together', 20_000, staggered(['b', 'd'])],
+])('when %s, the faults are in force for %i ms', (_, ms, change) => expect(phaseWith('during', change).ms).toBe(ms))
+
+test('a node that syncs does not count for the lag of finality', () => {
+  const syncing = samplesOf(times.gone, Infinity, ['d'], status => {
+    Object.assign(status, { head: { hash: 'm35', height: 35 }, finalized: { hash: 'm0', height: 0 } })
+  })
+  const late: RecordChange = run => {
+    run.samples = run.samples.filter(({ at }) => at < times.gone || at >= 50_000)
+  }
+  expect(phaseWith('after', all(syncing, late)).finalityLag).toBe(13)
+})
+
+test('a canary that still waits counts until the end, and a lost one does not count', () => {
+  const mixed: RecordChange = ({ canaries: [a, b, c, d] }) => {
+    Object.assign(a!, { fate: 'pool', blocks: [] })
+    Object.assign(b!, { fate: 'missing', blocks: [], submittedAt: 30_000 })
+    Object.assign(c!, { submittedAt: 35_000 })
+    Object.assign(d!, { fate: 'lost', blocks: [], submittedAt: 21_000 })
+  }
+  expect(judgeWith(mixed).phases.map(({ inclusion }) => inclusion)).toEqual([
+    null,
+    { medianMs: 30_000, p99Ms: 35_000 },
+    null,
+  ])
+})
+
+test('the CPU time of a node adds up over its processes, within the phase', () => {
+  const restarted: RecordChange = run => {
+    const readings = [
+      [10_000, 0, 9],
+      [20_000, 9_000, 9],
+      [25_000, 10_000, 3],
+      [30_000, 4_000, 2],
+    ] as const
+    run.usage = readings.map(([at, cpuMs, size]) => ({ node: 'a', at, cpuMs, memoryBytes: size, diskBytes: size }))
+  }
+  expect(phaseWith('during', restarted).usage).toEqual([{ node: 'a', cpuShare: 0.5, memoryBytes: 3, diskBytes: 3 }])
+})
