@@ -4,6 +4,8 @@ import type { RunRecord } from '../../api/run.ts'
 import { all, endsAt, heal, type RecordChange, samplesOf, silent, standsStillUntil } from './changes.fixture.ts'
 import { healthyRun, names, times } from './fixture.ts'
 import { judge } from './judge.ts'
+import { observe } from './observations.ts'
+import { isSettled } from './settled.ts'
 
 interface Block {
   readonly hash: string
@@ -156,3 +158,6 @@ test.each([
   const { passed: result, value } = judge(run).findings.find(({ id }) => id === 'end')!
   expect([result, value]).toEqual([passed, expect.stringContaining('b, d: 0 blocks since the faults')])
 })
+
+test('let the runner stop once both sides are healthy', () =>
+  expect([runApart(), runApart({ stuckFrom: times.gone })].map(run => isSettled(observe(run)))).toEqual([true, false]))

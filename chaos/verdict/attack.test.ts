@@ -113,6 +113,11 @@ const twoVictims: Change = run => {
 const idleIdentity: Change = run =>
   report(run).identities.push({ peerId: 'id-y', reached: [], acts: 0, sentBytes: 10, servedBytes: 20 })
 const noActs: Change = run => Object.assign(report(run).identities[0]!, { acts: 0, reached: [] })
+const deafBystander: Change = run => {
+  run.events = run.events.filter(
+    ({ node, event }) => node !== 'a0' || event.kind !== 'block' || !event.hash.startsWith('l'),
+  )
+}
 const honestKey: Change = run => Object.assign(run.testnet.nodes[0]!, { validator: 'key-x' })
 const endsEarly =
   (at: number): Change =>
@@ -155,6 +160,7 @@ test.each<[FindingId, string, boolean | null, Change[], Partial<AttackAction>?]>
     [timely, lateAtB('m15', 4_000), lateAtB('m16', 3_000), lateAtB('l22', 3_000)],
   ],
   ['honest-delivery', 'a node that was always far from the others', true, [timely, crowd, distant]],
+  ['honest-delivery', 'a large testnet in which a bystander misses ten blocks', false, [timely, crowd, deafBystander]],
   ['honest-delivery', 'a large testnet', true, [timely, crowd]],
   ['honest-delivery', 'a large testnet in which only the victim misses a block', false, [timely, crowd, lost]],
   ['honest-delivery', 'a victim that joined long before, and misses a block', false, [timely, joinedEarly, lost]],

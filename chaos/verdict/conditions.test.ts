@@ -1,5 +1,15 @@
 import { expect, test } from 'vitest'
-import { action, all, delayed, endsAt, finding, type RecordChange, samplesOf, testnet } from './changes.fixture.ts'
+import {
+  action,
+  all,
+  anotherFault,
+  delayed,
+  endsAt,
+  finding,
+  type RecordChange,
+  samplesOf,
+  testnet,
+} from './changes.fixture.ts'
 import { names, times } from './fixture.ts'
 
 const late = (from: number, to: number, lagMs = 900): RecordChange =>
@@ -10,6 +20,10 @@ const noEventsFrom =
   run => {
     run.events = run.events.filter(({ event }) => event.at < from)
   }
+const bySync: RecordChange = ({ events }) => {
+  for (const { event } of events)
+    if (event.kind === 'block' && event.from !== 'self') Object.assign(event, { from: `sync:${event.from}` })
+}
 const everySecondRound: RecordChange = run => {
   run.samples = run.samples.filter(({ round }) => round % 2 === 0)
 }
@@ -37,6 +51,12 @@ test.each<[string, boolean, RecordChange]>([
   ['the distance of the regions explains slow blocks', false, all(testnet({ latencyMs: 100 }), slowBlocks(799))],
   ['blocks are slower than that distance explains', true, all(testnet({ latencyMs: 100 }), slowBlocks(800))],
   ['the only six deliveries are slow', false, all(noEventsFrom(3_000), slowBlocks(900))],
+  ['the slow blocks came by sync', false, all(slowBlocks(900), bySync)],
+  [
+    'timers are late after a pause of one node',
+    true,
+    all(anotherFault({ kind: 'pause' }, ['a'], 30_000, 40_000), late(times.gone, 46_000)),
+  ],
   ['blocks are slow only after the faults', false, delayed(times.gone, Infinity, 900)],
 ])('when %s, the machine counts as overloaded: %s', (_, isOverloaded, change) => {
   const { passed, needed, figures } = finding('conditions', all(late(0, Infinity, 5), change))

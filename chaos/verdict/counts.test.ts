@@ -51,6 +51,11 @@ describe('reorg depth', () => {
     const result = finding('reorg-depth', change)
     expect([result.passed, result.value]).toEqual([passed, expect.stringContaining(value)])
   })
+  test('a node without events and samples matters only with a limit', () => {
+    const blind = all(gap, silent(times.gone, Infinity, ['b']))
+    expect(finding('reorg-depth', blind).needed).toBe(true)
+    expect(finding('reorg-depth', all(blind, heal({ maxReorgDepth: undefined }))).needed).toBe(false)
+  })
 })
 
 describe('canaries', () => {

@@ -83,6 +83,7 @@ describe('the network does not keep splitting', () => {
     ['late blocks that are close together are one split', true, healthy, heldBack([42, 45, 48])],
     ['two times of late blocks leave a doubt', null, 'held back 2 times', heldBack([42, 46])],
     ['four fail', false, 'held back 4 times', heldBack(fourTimes)],
+    ['a slow network has more time', true, healthy, all(delayed(0, times.inject, 300), heldBack(fourTimes, 2_500))],
     ['two seconds and twice the usual delay are not late', true, healthy, heldBack(fourTimes, 2_080)],
   ])
 })
@@ -97,6 +98,8 @@ describe('finality keeps up with the chain', () => {
     status.finalized = { hash: 'm0', height: 0 }
   })
   const reported = testnet({ finality: 'reported', finalityDistance: 8 })
+  const unpromised = testnet({ finality: 'reported' })
+  const pruned = samplesOf(50_000, Infinity, names, status => status.recent!.splice(4))
   const none = 'no node finalized a block produced since the heal'
   testEnds([
     ['one node that is further behind than usual leaves a doubt', null, '14 blocks behind', final('m35', ['d'])],
@@ -108,6 +111,15 @@ describe('finality keeps up with the chain', () => {
     ['it is too old once the chain is far beyond it', false, none, all(everyBlock, final('l30'))],
     ['a block without events is old if the chain had its height', false, 'not on d', final('x30', ['d'])],
     ['every node must finalize where votes do', false, 'not on d', neverOnD],
+    [
+      'without a promise, the usual distance is the largest before the faults',
+      true,
+      healthy,
+      all(unpromised, final('m31')),
+    ],
+    ['new blocks are then due after twice that distance', false, none, all(unpromised, final('m12'), endsAt(57_000))],
+    ['and not earlier', null, none, all(unpromised, final('m12'), endsAt(56_000))],
+    ['a final block may be older than the blocks that a node lists', true, healthy, pruned],
     ['some kinds of clients never report a final block', true, healthy, all(reported, neverOnD)],
     ['a client that has reported one must go on', false, 'not on d', all(reported, final('m12', ['d']))],
     ['the experiment may expect a stall', true, healthy, all(final('m12'), heal({ phase: { finality: 'stalls' } }))],

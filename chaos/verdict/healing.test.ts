@@ -129,7 +129,7 @@ describe('one head', () => {
   }
   const noNewBlock: RecordChange = run => {
     const { status } = run.samples.find(({ at }) => at === times.merged)!
-    for (const sample of run.samples) if (sample.at >= times.merged) sample.status = status
+    for (const sample of run.samples) if (sample.at >= times.merged) sample.status = structuredClone(status)
     run.events = run.events.filter(({ event }) => event.at < times.merged)
   }
   test.each<[string, boolean | null, string, RecordChange]>([
@@ -144,7 +144,20 @@ describe('one head', () => {
     ['in time, but just before the end', null, 'for the last', all(forked(times.gone, 49_500), endsAt(51_000))],
     ['too late, and just before the end', false, 'not after', all(forked(times.gone, 50_500), endsAt(51_500))],
     ['chance may bring no block for a while', null, 'for the last 18.5 s only', noNewBlock],
-    ['but not for twenty-four intervals', false, 'not after', all(noNewBlock, standsStillUntil(65_000))],
+    ['a short fork does not end that wait', null, 'for the last 18.5 s', all(noNewBlock, forked(50_000, 52_000))],
+    ['a long one does', false, 'not after', all(noNewBlock, forked(50_000, 56_000))],
+    [
+      'a slow chain may fork for five intervals',
+      true,
+      'after 850 ms',
+      all(testnet({ blockIntervalMs: 2_000 }), forked(45_000, 54_000)),
+    ],
+    [
+      'twenty-four intervals without a block are no chance',
+      false,
+      'not after',
+      all(noNewBlock, standsStillUntil(65_000)),
+    ],
     [
       'a node without answers or events is a relapse',
       false,

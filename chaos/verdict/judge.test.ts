@@ -112,3 +112,11 @@ describe('the result', () => {
     expect([before, after, more]).toEqual(['', expect.stringMatching(/^; .*Reorg depth/), []])
   })
 })
+
+test('samples need not repeat the blocks of a head that is unchanged', () => {
+  const compact: RecordChange = ({ samples }) => {
+    for (const [index, { status }] of samples.entries())
+      if (status && status.head.hash === samples[index - names.length]?.status?.head.hash) delete status.recent
+  }
+  expect(judgeWith(compact)).toEqual(judgeWith())
+})

@@ -4,8 +4,10 @@ import type { PhaseLimits } from '../../api/phase-limits.ts'
 import {
   all,
   anotherFault,
+  finalizes,
   finding,
   gaps,
+  heal,
   idle,
   judgeWith,
   type RecordChange,
@@ -24,6 +26,7 @@ const idleD = idle(times.injected, ['d'])
 const silentD = (from: number, to: number) => silent(from, to, ['d'])
 const kill = (node: string) => anotherFault({ kind: 'kill' }, [node], 22_000, 24_000)
 const upgrade = anotherFault({ kind: 'replace', command: 'other' }, ['d'], 22_000, 34_000)
+const lightweightD: RecordChange = run => void Object.assign(run.testnet.nodes[3]!, { weight: 0.5 })
 const anyLag = { lag: { atMost: 50 } }
 
 // During the cut the chain grows at 46 % of its rate, and a, b, c and d produce 5, 3, 5 and 2 blocks.
@@ -36,6 +39,15 @@ test.each<[PhaseLimits, string, boolean | null, RecordChange]>([
   [{ producers: { atLeast: 5 } }, 'even luck would not give that many', false, idleD],
   [{ producers: { atLeast: 3 } }, 'enough others have one', true, idleD],
   [{ producers: { atLeast: 4 } }, 'one validator missed three turns', false, all(turns, idleD)],
+  [{ producers: { atLeast: 4 } }, 'one has too little weight for three turns', null, all(turns, idleD, lightweightD)],
+  [{ finality: 'advances' }, 'the remaining samples meet it', true, all(finalizes(2), silentD(25_000, times.gone))],
+  [
+    { finality: 'advances' },
+    'clients that have finalized before do not',
+    false,
+    testnet({ finality: 'reported', checkpointInterval: 1, finalityDistance: 2 }),
+  ],
+  [{ blockRate: { atLeast: 0.6 } }, '9 of 40 blocks come', null, testnet({ blockIntervalMs: 500 })],
   [{ producers: { atLeast: 1 } }, 'no block is recorded', null, withoutEvents('block')],
   [{ producers: { share: { atLeast: 0.13, atMost: 0.34 } } }, 'all shares are in range', true, nothing],
   [{ producers: { share: { atLeast: 0.14 } } }, 'the smallest is a little below', null, nothing],
@@ -69,6 +81,9 @@ test.each<[PhaseLimits, string, boolean | null, RecordChange]>([
   }
   expect(finding('during', all(limited, change)).passed).toBe(passed)
 })
+
+test('a limit after the faults applies without one on the lag', () =>
+  expect(finding('during', heal({ phase: { longestPauseMs: { atMost: 500 } } })).passed).toBe(false))
 
 const phaseWith = (name: string, change: RecordChange) => judgeWith(change).phases.find(phase => phase.name === name)!
 

@@ -141,6 +141,13 @@ describe('validators', () => {
     ['twelve signatures are missing', false, 'd signed none of the last 12', all(turns, unsigned(48_000))],
     ['it had missed a few before the faults', false, 'd signed none', all(turns, unsigned(48_000, 3_500))],
     ['in a lottery too', false, 'd signed none', all(promises({}), unsigned(48_000), stops(0))],
+    [
+      'chance may explain twelve if it often missed some',
+      null,
+      'none of the last 12',
+      all(turns, unsigned(48_000, 10_500)),
+    ],
+    ['four are then no doubt', true, 'all sign again', all(turns, unsigned(56_000, 10_500))],
     ['four are missing', null, 'd signed none of the last 4', all(turns, unsigned(56_000))],
     ['three are', true, 'all sign again', all(turns, unsigned(57_000))],
     ['a new one has not signed yet', null, 'd signed none of the last 2', all(joins(48), unsigned(58_000))],
@@ -263,6 +270,9 @@ describe('validators', () => {
     const rejected = (count: number) => all(stops(times.gone), stale(count))
     testCases('validators', [
       ['none of many', false, 'the chain has none of the 14 blocks that d produced since the heal', rejected(14)],
+      ['seven can be one long fork', null, 'none of the 7 blocks', rejected(7)],
+      ['with turns, it may lose a few forks', null, 'from its last 4 turns', all(turns, rejected(3))],
+      ['but not nine', false, 'from its last 9 turns', all(turns, set(0, [1, 1, 1, 3]), rejected(3))],
       ['none of a few', null, 'none of the 3 blocks', rejected(3)],
       ['none before the faults either', null, 'none of the 14 blocks', all(stops(0), stale(14))],
     ])
@@ -447,6 +457,8 @@ describe('accepted transactions are included', () => {
     ['no producer is known', false, 'still wait', all(first('pool'), anonymous(0))],
     ['one is in no block, and has time left', null, 'those sent to a still wait', all(first('missing'), short)],
     ['its node was restarted', true, '1 lost (1 with a node that', all(first('missing'), short, restart, unlimited)],
+    ['a restart before its sending is no excuse', false, '1 lost', all(first('lost', 35_000), restart, unlimited)],
+    ['nor is a pause that ends', false, '1 lost', all(first('lost'), action('pause', ['a']), unlimited)],
     ['that excuses no other node', false, '4 lost (1 with', all(fate('lost'), restart, unlimited)],
     ['an unclear one', null, '1 unclear', all(first('unknown'), unlimited)],
     ['it may be lost', true, '3 of 4 included', all(first('unknown'), heal({ lostTransactions: 1 }))],
