@@ -64,6 +64,7 @@ async function watch(session: Session, healedAt: number, deadline: number): Prom
   await sendCanariesAfterHeal(session, deadline)
   const includedBy = now() + (experiment.heal.includedWithinMs ?? 0)
   while (!signal.aborted) {
+    const sentAt = now()
     await sendCanariesAfterHeal(session, deadline)
     if (now() < enough) {
       await pause(Math.min(SETTLE_CHECK_MS, enough - now()), signal)
@@ -76,7 +77,8 @@ async function watch(session: Session, healedAt: number, deadline: number): Prom
     const latest = Math.max(deadline, since + settleMs(experiment, testnet), includedBy)
     const isLongEnough = now() >= since + observeMs(experiment, testnet)
     const settled = isLongEnough && areCanariesSettled(observations) && isSettled(observations)
-    const isLate = now() >= latest
+    // Not before the canaries that are due at the deadline were sent.
+    const isLate = now() >= latest && sentAt >= deadline
     if (settled || isLate) await readHistory(session)
     const isRead = session.record.history.every(({ problem }) => problem === undefined)
     // It must still be true in one more round, which becomes the last one of the record.

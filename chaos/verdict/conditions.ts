@@ -8,7 +8,7 @@ import { finding, median, quantile, span } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('conditions', 'Valid test conditions')
 
-/** The machine is overloaded when timers fire this late in half of the nodes for BUSY_SHARE of the time: that looks like a fault. */
+/** The machine is overloaded when timers fire this late in most nodes for BUSY_SHARE of the time: that looks like a fault. */
 const LATE_TIMER_MS = 250
 const BUSY_SHARE = 0.1
 /** Fewer rounds have no meaningful share of late ones. */
@@ -82,7 +82,7 @@ export function overload(observations: Observations): {
 } {
   const { rounds, before, after, faults, deliveries, began, injecting, record } = observations
   const reasons: string[] = []
-  // Half of the nodes at once: a single late node may have a problem of its own, or a fault.
+  // Most nodes together: a single late node may have a problem of its own, or a fault.
   const lags = rounds.flatMap(({ at, digests }) => {
     const running = [...digests].filter(([node]) => !observations.isLateByPause(node, at))
     const ms = median(running.flatMap(([, { lagMs }]) => lagMs ?? []))

@@ -31,7 +31,8 @@ export function partitionEffect(observations: Observations, window: Window): Fau
   if (met) return result(false, met)
   if (record.counters.length === 0) return result(null, 'no node reported its link counters')
   if (leaked > 0) return result(false, `${leaked} bytes leaked through`)
-  if (crossed.length > 0) return result(false, `${plural(crossed.length, 'block')} crossed the cut`)
+  if (crossed.length > 0)
+    return result(false, `${plural(new Set(crossed.map(({ block }) => block.hash)).size, 'block')} crossed the cut`)
   if (held === 0) return result(false, 'it blocked no traffic')
   return result(true, `${held} bytes held, nothing crossed`)
 }

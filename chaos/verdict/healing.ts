@@ -19,7 +19,7 @@ export const relapseMs = (blockIntervalMs: number): number => Math.max(RELAPSE_M
  */
 export const healedRound = (observations: Observations): RunRound | undefined => healedRounds(observations).at(-1)
 
-/** The same for each time that it healed: after the faults, and after each relapse. Empty when the last one lasts to the end. */
+/** The same for each time that it healed: after the faults, and after each relapse. Empty when no stable head follows the last one that ended. */
 export function healedRounds(observations: Observations, reorgs = deepReorgTimes(observations)): readonly RunRound[] {
   const { after, record, faults, rounds } = observations
   const { samples } = record.experiment.heal

@@ -11,7 +11,7 @@ import { poissonFloor } from './poisson.ts'
 import { GONE_MS } from './silences.ts'
 import { finding, IMPOSSIBLE, plural, shortHash, span } from './wording.ts'
 
-const { measured, unmeasured, unknown } = finding('one-head', 'One head on all nodes')
+const { measured, unmeasured } = finding('one-head', 'One head on all nodes')
 
 /** A single split of less than this many times the shortest relapse may be a fork by chance. */
 const CERTAIN_RELAPSES = 1.5
@@ -20,7 +20,6 @@ export function checkOneHead(observations: Observations): Finding {
   const { faults, after, record, rounds, blocks } = observations
   const { withinMs, samples } = record.experiment.heal
   const limit = `within ${span(withinMs)}, for ${samples} samples, at an advancing height`
-  if (record.experiment.expect === 'apart') return unknown('not expected: the sides should stay apart')
   if (!faults) return unmeasured('no fault was injected', { limit })
   if (after.length < samples)
     return unmeasured(`${plural(after.length, 'round')} of samples after the fault, ${samples} are needed`, { limit })
