@@ -9,7 +9,7 @@ import { type Observations, partitions, type RunRound } from './observations.ts'
 const RELAPSE_MS = 5_000
 const RELAPSE_BLOCKS = 5
 /** A reorg of so many blocks ends a fork that lasted as long as a relapse. */
-export const DEEP_REORG_BLOCKS = RELAPSE_BLOCKS
+export const DEEP_FORK_BLOCKS = RELAPSE_BLOCKS
 
 export const relapseMs = (blockIntervalMs: number): number => Math.max(RELAPSE_MS, RELAPSE_BLOCKS * blockIntervalMs)
 
@@ -41,7 +41,7 @@ export function healedRounds(observations: Observations, reorgs = deepReorgTimes
 
 /** Returns when nodes reverted more blocks than ordinary forks explain, in order. One head before that was not the last word. */
 function deepReorgTimes({ events }: Observations): number[] {
-  const deep = events('reorg').filter(({ event }) => event.depth >= DEEP_REORG_BLOCKS)
+  const deep = events('reorg').filter(({ event }) => event.depth >= DEEP_FORK_BLOCKS)
   return deep.map(({ event }) => event.at).sort((a, b) => a - b)
 }
 

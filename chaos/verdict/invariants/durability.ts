@@ -4,7 +4,7 @@ import type { BlockRef } from '../../../api/observation.ts'
 import type { Finding } from '../../../api/verdict.ts'
 import { commonHeight } from '../../convergence.ts'
 import { ancestry } from '../block-history.ts'
-import { DEEP_REORG_BLOCKS } from '../healing.ts'
+import { DEEP_FORK_BLOCKS } from '../healing.ts'
 import { answersByNode, type ChainAnswer, chainContains, containing } from '../main-chain.ts'
 import { losesDataBetween, type Observations } from '../observations.ts'
 import { finding, moment, plural } from '../wording.ts'
@@ -72,7 +72,7 @@ function abandoned(observations: Observations): LostStretch[] {
   const toHeight = commonHeight(agreed)
   let depth = 0
   while (isLeft(toHeight - depth)) depth++
-  return depth >= DEEP_REORG_BLOCKS ? [{ fromHeight: toHeight - depth + 1, toHeight, at: agreed.at }] : []
+  return depth >= DEEP_FORK_BLOCKS ? [{ fromHeight: toHeight - depth + 1, toHeight, at: agreed.at }] : []
 }
 
 function hasEndedProcess({ rounds, names, stopped }: Observations): boolean {
