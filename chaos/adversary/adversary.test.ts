@@ -1,4 +1,4 @@
-// @module-tag long
+// @module-tag untimed
 import { expect, test } from 'vitest'
 import { judge } from '../verdict/judge.ts'
 import { Chance } from './chance.ts'
@@ -10,7 +10,7 @@ import { explained } from './tally.ts'
 import { trial } from './trial.ts'
 
 // more-seeds.test.ts continues.
-test('the judge says of 600 simulated runs what is true of them', { timeout: 900_000 }, () => {
+test('the judge says of 600 simulated runs what is true of them', () => {
   expect(explainDisagreements(1, 600)).toEqual([])
 })
 

@@ -1,4 +1,5 @@
 // Tests of the simulator and of the truth, without the verdict.
+// @module-tag untimed
 import { describe, expect, test } from 'vitest'
 import { parseRunRecord, type RunRecord } from '../../api/run.ts'
 import { Chance } from './chance.ts'

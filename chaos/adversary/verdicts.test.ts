@@ -1,4 +1,5 @@
 // Verdicts on simulated runs of chosen kinds, which are rare among the adversary's own stories.
+// @module-tag untimed
 import { describe, expect, test } from 'vitest'
 import type { RunRecord } from '../../api/run.ts'
 import { judge } from '../verdict/judge.ts'

@@ -1,0 +1,195 @@
+// Simulated runs: the same seed gives the same run, and other seeds give others.
+// @module-tag untimed
+// @module-tag long
+import { join, resolve } from 'node:path'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { $ } from 'zx'
+import type { Comparison, Verdict } from '../../api/verdict.ts'
+import type { RunEntry, RunMoment } from '../../tui/model/run-timeline.ts'
+import { until } from '../cluster/until.ts'
+import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
+
+const testnet = `apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata: { name: small }
+spec:
+  chain: { blockInterval: 500ms, finality: { checkpointInterval: 4 } }
+  groups:
+    - { name: boot, role: bootstrap }
+    - { name: miner, role: miner, count: 4 }
+`
+const experiment = `apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata: { name: cut-and-kill }
+spec:
+  testnet: small
+  faults:
+    - { name: cut, duration: 8s, partition: { shape: halves } }
+    - { name: down, at: 1s, duration: 4s, select: { names: [miner-1] }, kill: { wipe: true } }
+    - { name: still, at: 2s, duration: 4s, select: { names: [miner-2] }, pause: {} }
+`
+
+let cli: CommandLine
+let file: string
+beforeAll(() => {
+  cli = commandLine()
+  cli.file('small.yaml', testnet)
+  file = cli.file('experiment.yaml', experiment)
+})
+afterAll(() => cli.remove())
+
+test.each(['gossipsub', 'websocket', 'casper', 'kademlia'])(
+  'with the stack %s the same seed gives the same run, in one process and in two',
+  async stack => {
+    const on = cli.file(`${stack}.yaml`, testnet.replace('spec:', `spec:\n  network: { stack: ${stack} }`))
+    const run = async (processes: number): Promise<Verdict> => {
+      const options = ['--on', on, '--processes', `${processes}`, '--log', `${processes}.log`]
+      const { stdout, stderr } = await cli.run('chaos', 'run', file, '--simulated', ...options, '-o', 'json')
+      expect(stdout, stderr).not.toBe('')
+      return JSON.parse(stdout) as Verdict
+    }
+    const [first, second] = await Promise.all([run(1), run(2)])
+    expect(first, first.reason).toMatchObject({
+      result: 'passed',
+      fidelity: 'simulated',
+      simulation: { seed: 'small' },
+    })
+    expect(cli.read('2.log')).toBe(cli.read('1.log'))
+    expect(second).toEqual(first)
+  },
+)
+
+test('runs of several seeds on the testnet beside the experiment are compared, and the slowest is named', async () => {
+  const { stdout, stderr } = await cli.run(
+    'chaos',
+    'run',
+    file,
+    '--simulated',
+    '--seeds',
+    '2',
+    '--jobs',
+    '1',
+    '-o',
+    'json',
+  )
+  const { runs } = JSON.parse(stdout || '{}') as Comparison
+  expect(
+    runs.map(({ values }) => values),
+    stderr,
+  ).toEqual([{ seed: 'small-1' }, { seed: 'small-2' }])
+  expect(new Set(runs.map(({ verdict }) => verdict.simulation?.hash)).size).toBe(2)
+  expect(stderr).toMatch(/the slowest to heal: `trellis chaos run .* --simulated --seed small-[12]`/)
+})
+
+test('a seed that fails sets the exit code, and the printed command repeats it', async () => {
+  const strict = cli.file('too strict.yaml', `${experiment}  heal: { maxReorgDepth: 0 }\n`)
+  const { code, stdout, stderr } = await cli.run(
+    'chaos',
+    'run',
+    strict,
+    '--simulated',
+    '--seeds',
+    '2',
+    '--junit',
+    'all.xml',
+    '--report',
+    'all.html',
+  )
+  expect(code, stdout + stderr).toBe(1)
+  expect(stdout).toMatch(/^Time to heal: median .*, worst .*\n.*█/m)
+  expect(stdout).toMatch(/^Reorg depth: median .*, worst .*\n.*█/m)
+
+  const [, command, seed] = /Failed: `(trellis .* --seed (\S+))`/.exec(stderr)!
+  const [, hash] = new RegExp(`"seed" value="${seed}"/><property name="hash" value="(\\w+)"`).exec(cli.read('all.xml'))!
+  expect(cli.read('all.xml')).toContain(`<testsuite name="small/cut-and-kill/${seed}"`)
+  for (const report of [stdout, cli.read('all.html')]) expect(report).toContain('fidelity: simulated')
+  const again = await cli.shell(`${command} --report run.html`).ended
+  expect(again.code).toBe(1)
+  for (const report of [again.stdout, cli.read('run.html'), cli.read('all.html')])
+    expect(report).toContain(`seed ${seed}, hash ${hash}`)
+})
+
+test.each([
+  [
+    'latency: { delay: 5ms }',
+    'examples/clients/btcd.yaml',
+    'clients of the protocol `bitcoin`, which cannot be simulated',
+  ],
+  ['latency: { delay: 5ms }', 'examples/clients/geth.yaml', 'runs geth, which cannot be simulated'],
+  [
+    'replace: { command: ./other }',
+    'examples/quickstart.yaml',
+    'another build of the nodes, which cannot be simulated',
+  ],
+  ['corruption: { percent: 5% }', 'examples/quickstart.yaml', 'apply the experiment to a cluster'],
+])('`%s` on %s is refused with the reason', async (action, on, reason) => {
+  const refused = cli.file('refused.yaml', experimentYaml('any', `{ name: a, duration: 5s, ${action} }`))
+  expect(await cli.run('chaos', 'run', refused, '--simulated', '--on', resolve(on))).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining(reason),
+  })
+})
+
+test('a run that uses a real timer stops and names the caller', async () => {
+  const culprit = cli.file(
+    'culprit.cjs',
+    `const { setTimeout } = require('node:timers')
+    const send = process.send?.bind(process)
+    if (send) process.send = function culprit(...args) { setTimeout(() => {}, 1); return send(...args) }`,
+  )
+  const { code, stderr } = await cli.start(['chaos', 'run', file, '--simulated'], {
+    NODE_OPTIONS: `--require ${join(cli.folder, culprit)}`,
+  }).ended
+  expect(stderr).toMatch(/used a real timer .*culprit/s)
+  expect(code).not.toBe(0)
+})
+
+test('a simulator that crashes costs only its seed, and the result is inconclusive', async () => {
+  const { child, ended } = cli.start(['chaos', 'run', file, '--simulated', '--seeds', '2', '--jobs', '1', '-o', 'json'])
+  const simulator = await until('a simulator', { withinMs: 30_000 }, async () => {
+    const { stdout } = await $({ quiet: true, nothrow: true })`pgrep -P ${child.pid} -f sim.js`
+    return stdout !== '' && Number(stdout)
+  })
+  process.kill(simulator, 'SIGKILL')
+  const { code, stdout, stderr } = await ended
+  expect(stderr).toMatch(/ended with SIGKILL.*Crashed: `trellis chaos run .* --simulated --seed small-1`/s)
+  expect(JSON.parse(stdout)).toMatchObject({ result: 'inconclusive', runs: [{ values: { seed: 'small-2' } }] })
+  expect(code).toBe(2)
+})
+
+test('what happened in a run can be looked up, with the log of its nodes', async () => {
+  const record = 'run.json'
+  await cli.run('chaos', 'run', file, '--simulated', '--record', record, '--log', 'nodes.log')
+  const replay = async (...options: string[]) => {
+    const { stdout } = await cli.run('chaos', 'replay', record, '-o', 'json', ...options)
+    return JSON.parse(stdout) as { events: RunEntry[]; nodes: RunMoment[] }
+  }
+  const { events } = await replay('--event', 'fault')
+  expect(events.map(({ text }) => text)).toEqual([
+    'cut begins at 5 nodes',
+    'down begins at 1 node',
+    'still begins at 1 node',
+    'down is over',
+    'still is over',
+    'cut is over',
+  ])
+  const [from, to] = [events[0]!.at, events.at(-1)!.at]
+  const during = await replay('--from', `${from + 1_000}ms`, '--to', `${to - 1_000}ms`, '--node', 'miner-0', 'miner-3')
+  expect(new Set(during.events.flatMap(({ node }) => node ?? []))).toEqual(new Set(['miner-0', 'miner-3']))
+  // They are on different sides.
+  expect(new Set(during.nodes.map(({ head }) => head)).size).toBe(2)
+  const stepped = await replay('--to', 'fault:4')
+  expect(stepped.events.at(-1)).toEqual(events[3])
+  expect(stepped.nodes).toEqual((await replay('--to', `${events[3]!.at}ms`)).nodes)
+  expect(await cli.run('chaos', 'replay', record, '--to', 'fault:7')).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('have 6 events of that kind'),
+  })
+  for (const { sampledAt } of stepped.nodes) expect(sampledAt).toBeLessThanOrEqual(events[3]!.at)
+  for (const options of ['--from 2s --to 1s', '--event log'])
+    expect((await cli.run('chaos', 'replay', record, ...options.split(' '))).code, options).toBe(3)
+  const logged = await replay('--log', 'nodes.log', '--event', 'log', '--from', `${from}ms`)
+  expect(logged.events.filter(({ text }) => text.includes('starting without its chain'))).toMatchObject([
+    { node: 'miner-1' },
+  ])
+})
