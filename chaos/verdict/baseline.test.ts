@@ -43,6 +43,7 @@ describe('the number of blocks', () => {
   const halted = (until: number) => all(testnet({ blocks: 'turns' }), standsStillUntil(until))
   testBaselines([
     ['may be low by chance', true, '19 blocks in', halted(75_000)],
+    ['may be as low as in one of a hundred healthy runs', true, '19 blocks in', halted(79_000)],
     ['leaves a doubt when chance seldom explains it', null, '19 blocks in', halted(85_000)],
     ['does not fail while chance can explain it', null, '19 blocks in', halted(105_000)],
     ['fails when chance cannot', false, '19 blocks in', halted(120_000)],
@@ -62,10 +63,14 @@ describe('validators without a block', () => {
   const stopsForLong = all(heavyD, idle(times.gone, ['d']), standsStillUntil(66_000))
   const unknown = testnet({ blocks: 'unknown' })
   const three = ['b', 'c', 'd']
+  const fewEvents: RecordChange = run => {
+    run.events = run.events.filter(({ event }) => event.at < times.gone || event.at >= 58_000)
+  }
   testBaselines([
     ['one of four may be unlucky', true, '19 blocks in', idle(times.gone, ['d'])],
     ['two leave a doubt', null, 'c, d produced none since the heal', idle(times.gone, ['c', 'd'])],
     ['three that stop later do too', null, 'produced none in the last', idle(44_500, three)],
+    ['two whose blocks may be among missing events do not', true, '19 blocks in', fewEvents],
     ['one with nearly all of the weight fails', false, 'd produced none since the heal', stopsForLong],
     ['a chain with one leader owes no block of the others', true, '19 blocks in', all(unknown, idle(0, three))],
     ['those that shared the work must go on', null, 'produced none', all(unknown, idle(times.gone, three))],

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { UNSEEN } from '../../api/observation.ts'
 import {
   action,
   all,
@@ -20,10 +21,15 @@ const noEventsFrom =
   run => {
     run.events = run.events.filter(({ event }) => event.at < from)
   }
-const bySync: RecordChange = ({ events }) => {
-  for (const { event } of events)
-    if (event.kind === 'block' && event.from !== 'self') Object.assign(event, { from: `sync:${event.from}` })
-}
+const cameFrom =
+  (from: string): RecordChange =>
+  ({ events }) => {
+    for (const { event } of events) if (event.kind === 'block' && event.from !== 'self') Object.assign(event, { from })
+  }
+const steadyFrom =
+  (at: number): RecordChange =>
+  run =>
+    void Object.assign(run.phases.find(({ phase }) => phase === 'steady-state')!, { at })
 const everySecondRound: RecordChange = run => {
   run.samples = run.samples.filter(({ round }) => round % 2 === 0)
 }
@@ -51,7 +57,9 @@ test.each<[string, boolean, RecordChange]>([
   ['the distance of the regions explains slow blocks', false, all(testnet({ latencyMs: 100 }), slowBlocks(799))],
   ['blocks are slower than that distance explains', true, all(testnet({ latencyMs: 100 }), slowBlocks(800))],
   ['the only six deliveries are slow', false, all(noEventsFrom(3_000), slowBlocks(900))],
-  ['the slow blocks came by sync', false, all(slowBlocks(900), bySync)],
+  ['the slow blocks came by sync', false, all(slowBlocks(900), cameFrom('sync:id-a'))],
+  ['nobody saw the slow blocks arrive', false, all(slowBlocks(900), cameFrom(UNSEEN))],
+  ['blocks are slow only before the steady state', false, all(delayed(0, 14_000, 900), steadyFrom(15_000))],
   [
     'timers are late after a pause of one node',
     true,

@@ -34,6 +34,10 @@ describe('reorg depth', () => {
     status.startedAt = times.merged
   })
   const pruned = samplesOf(0, Infinity, ['b', 'd'], status => status.recent!.splice(1))
+  const unknownHead = samplesOf(50_000, 50_500, ['b'], status => {
+    status.head.hash = 'unknown'
+    status.recent = ['unknown']
+  })
   test.each<[string, boolean | null, string, RecordChange]>([
     ['within', true, '5 blocks at the deepest; a node returned at most 2 transactions to its pool', () => {}],
     ['nothing allowed', false, '5 blocks', heal({ maxReorgDepth: 0 })],
@@ -46,6 +50,7 @@ describe('reorg depth', () => {
     ['a gap in the events', true, '5 blocks', gap],
     ['events missing, the samples show it', true, '5 blocks', withoutEvents('reorg')],
     ['the same from clients that list only their last block', true, '5 blocks', all(withoutEvents('reorg'), pruned)],
+    ['a head whose ancestors are not recorded reverts none of them', true, '5 blocks', unknownHead],
     ['neither events nor samples', null, 'events of b', all(gap, silent(times.gone, 1e9, ['b']))],
   ])('%s', (_, passed, value, change) => {
     const result = finding('reorg-depth', change)
@@ -150,6 +155,9 @@ describe('blocks', () => {
       )
     }
   const drop = missing('l25')
+  const stuckA = samplesOf(times.gone, Infinity, ['a'], status => {
+    Object.assign(status, { head: { hash: 'r25', height: 25 }, recent: ['r25'] })
+  })
   test.each<[string, boolean | null, string, RecordChange]>([
     ['one that is missing for more than ten seconds is lost', false, '1 of', all(missing('m39'), elsewhere)],
     ['a newer one may still come', true, '0 of', all(missing('m40'), elsewhere)],
@@ -162,6 +170,13 @@ describe('blocks', () => {
     ['exactly as many lost as allowed', true, '1 of', all(drop, elsewhere, heal({ lostBlocks: 1 }))],
     ['two events may be missing', true, '0 of', missing('m33', 'm34')],
     ['three may not', null, 'no event for 3 blocks', missing('m32', 'm33', 'm34')],
+    [
+      'nor while another node is stuck on a lost branch',
+      null,
+      'd reported no event',
+      all(missing('m32', 'm33', 'm34'), stuckA),
+    ],
+    ['a silent node has the blocks of its last answer', true, '0 of', all(drop, silent(51_000, Infinity, ['d']))],
     [
       'a node owes no block from after its last answer',
       true,
@@ -218,13 +233,13 @@ describe('baseline', () => {
         if (event.kind === 'block' && event.from !== 'self' && event.at > 42_000)
           Object.assign(event, { delayMs, at: event.at + delayMs - 40 })
     }
-  /** Blocks come every second after the heal, and came at this interval before the faults. */
+  /** Blocks come every second after the heal, and came at this interval until the faults, or an earlier time. */
   const paced =
-    (blocks: 'turns' | 'lottery', intervalMs: number): RecordChange =>
+    (blocks: 'turns' | 'lottery', intervalMs: number, until = times.inject): RecordChange =>
     run => {
       Object.assign(run.testnet, { blocks, blockIntervalMs: intervalMs })
       for (const { event } of run.events)
-        if (event.kind === 'block' && event.at < times.inject)
+        if (event.kind === 'block' && event.at < until)
           Object.assign(event, { at: event.height * intervalMs + event.delayMs })
     }
   test.each<[string, boolean | null, string, RecordChange]>([
@@ -239,6 +254,7 @@ describe('baseline', () => {
     ['eleven do not', true, 'blocks in', all(paced('turns', 450), endsAt(53_500))],
     ['a fault that lasts may slow the turns', true, '19 blocks in', all(paced('turns', 450), lastingDelay)],
     ['turns that are a little slower', true, '19 blocks in', paced('turns', 800)],
+    ['turns that slowed down just before the faults', true, '19 blocks in', paced('turns', 450, 15_000)],
     ['a lottery, whose pace varies by chance', true, '19 blocks in', paced('lottery', 450)],
     ['back', true, '40 ms (median), 40 ms before', () => {}],
     ['slower', false, '400 ms (median)', late(400)],
@@ -297,6 +313,14 @@ describe('baseline', () => {
       },
     ],
     ['never healed', null, 'did not heal', silent(times.gone, 1e9, ['d'])],
+    [
+      'no samples before',
+      null,
+      'nothing to compare',
+      run => {
+        run.samples = run.samples.filter(({ at }) => at > times.inject)
+      },
+    ],
   ])('%s', (_, passed, value, change) => {
     const result = finding('baseline', change)
     expect([result.passed, result.value]).toEqual([passed, expect.stringContaining(value)])

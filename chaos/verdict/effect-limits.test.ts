@@ -43,6 +43,12 @@ describe('faults on links', () => {
   const someBytes = counters({ delayedBytes: 9 })
   const jittery = onAllLinks({ ...slightDelay, delayMs: 500, jitterMs: 100 })
   const took = (delayMs: number) => all(jittery, someBytes, delayed(times.injected, times.lifted, delayMs))
+  /** The last block of the left side is made 100 ms before the cut is lifted. The clock of b is behind. */
+  const datedEarly: RecordChange = ({ events }) => {
+    for (const { node, event } of events)
+      if (node === 'b' && event.kind === 'block' && event.hash === 'l30')
+        Object.assign(event, { at: 39_800, delayMs: 0 })
+  }
   testEffects([
     ['latency without counters is open', null, 'no node reported', all(shaping(500), uncounted)],
     ['so is bandwidth', null, 'no node reported', all(limiting({ rate: 2_500 }), uncounted)],
@@ -54,6 +60,7 @@ describe('faults on links', () => {
     ['loss needs traffic', false, 'carried no traffic', all(limiting({ loss: 1 }), counters({ heldBytes: 0 }))],
     ['three expected corruptions are proof', true, 'about 3', all(corruption, counters({ delayedBytes: 2_250 }))],
     ['fewer are not', null, 'possibly none', all(corruption, counters({ delayedBytes: 2_200 }))],
+    ['a block from the last moment of a cut may seem to cross it', true, 'nothing crossed', datedEarly],
     [
       'each fault must be injected',
       null,
@@ -111,6 +118,12 @@ describe('faults on processes', () => {
     ['unless the pod was killed', true, 'kill of b', all(inPod, hit(101), starts(21_000))],
     ['a restart must bring another process', false, 'no new process', all(action('restart', ['b']), hit(101))],
     ['a pause that no sample saw is open', null, 'do not show it', all(action('pause', ['b']), unsampled)],
+    [
+      'a new process proves a kill that no sample saw',
+      true,
+      'kill of b',
+      all(action('kill', ['b']), unsampled, starts(times.gone)),
+    ],
     ['a paused node cannot be paused again', false, 'already down', all(paused, second('pause', null))],
     ['but it can be killed', true, 'kill of b', all(paused, second('kill'), starts(30_000))],
     [

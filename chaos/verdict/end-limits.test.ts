@@ -14,6 +14,7 @@ import {
   silent,
   standsStillUntil,
   testnet,
+  withoutEvents,
 } from './changes.fixture.ts'
 import { names, times } from './fixture.ts'
 
@@ -61,6 +62,7 @@ describe('the nodes follow one growing chain', () => {
     ['six intervals without a block are usual', true, healthy, standsStillUntil(65_000)],
     ['seventeen may be chance', null, 'the last new block came 17.0 s', standsStillUntil(76_000)],
     ['eighteen are a halt', false, 'the last new block came 18.0 s', standsStillUntil(77_000)],
+    ['missing events are no halt while the heights grow', null, 'events are missing', withoutEvents('block')],
     ['fewer validators need longer for a block', true, healthy, all(killedForGood(['d']), standsStillUntil(66_000))],
     ['with instant finality a halt counts from the heal', null, 'the last new', all(withoutQuorum, endsAt(50_000))],
     ['it fails eighteen intervals after that', false, 'the last new', withoutQuorum],
@@ -100,6 +102,9 @@ describe('finality keeps up with the chain', () => {
   const reported = testnet({ finality: 'reported', finalityDistance: 8 })
   const unpromised = testnet({ finality: 'reported' })
   const pruned = samplesOf(50_000, Infinity, names, status => status.recent!.splice(4))
+  const healsWithBlock: RecordChange = run => void Object.assign(run.windows[0]!, { endedAt: times.merged })
+  const firstNew = all(final('m31'), endsAt(52_000))
+  const overloaded = samplesOf(0, Infinity, names, status => Object.assign(status, { lagMs: 900 }))
   const none = 'no node finalized a block produced since the heal'
   testEnds([
     ['one node that is further behind than usual leaves a doubt', null, '14 blocks behind', final('m35', ['d'])],
@@ -107,6 +112,14 @@ describe('finality keeps up with the chain', () => {
     ['they do not explain twelve', false, '12 blocks behind', all(everyBlock, final('m37'))],
     ['nine blocks since the heal are too few to finalize one', null, none, endsAt(50_000)],
     ['ten are enough', false, none, all(final('m12'), endsAt(51_000))],
+    [
+      'one made at the moment of the heal is not among them',
+      null,
+      'in 9 blocks',
+      all(healsWithBlock, final('m12'), endsAt(51_000)),
+    ],
+    ['a block made 850 ms after the heal is new', true, healthy, firstNew],
+    ['it may be old if timers fire later than that', null, none, all(firstNew, overloaded)],
     ['a block from the moment of the heal may be old or new', null, none, final('l30')],
     ['it is too old once the chain is far beyond it', false, none, all(everyBlock, final('l30'))],
     ['a block without events is old if the chain had its height', false, 'not on d', final('x30', ['d'])],

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { RunRecord } from '../../api/run.ts'
-import { all, finding, light, type RecordChange, samplesOf, shaping, withoutEvents } from './changes.fixture.ts'
+import { action, all, finding, light, type RecordChange, samplesOf, shaping, withoutEvents } from './changes.fixture.ts'
 
 describe('finality', () => {
   const finalize =
@@ -18,6 +18,8 @@ describe('finality', () => {
   const instant = testnet({ finality: 'instant' })
   const heavy: RecordChange = run => void Object.assign(run.testnet.nodes[0]!, { weight: 10 })
   const breach = finalize('a', 35_000, 'l24', 24)
+  const killed = all(action('kill', ['b', 'd']), run => void Object.assign(run.windows[0]!, { targets: ['b', 'd'] }))
+  const backEarly = samplesOf(25_000, Infinity, ['b', 'd'], status => Object.assign(status, { startedAt: 25_000 }))
   test.each<[string, boolean | null, string, RecordChange]>([
     ['safe', true, '0 conflicts', () => {}],
     ['two hashes at one height', false, '1 conflict', finalize('b', 50_000, 'other', 12)],
@@ -44,6 +46,8 @@ describe('finality', () => {
     ['a light node hears of it late', true, '0 checkpoints without', all(light('a'), finalize('a', 30_000, 'm12', 12))],
     ['a vote in flight when the cut began', true, '0 checkpoints without', finalize('a', 21_000, 'm16', 16)],
     ['a side with the quorum may finalize', true, '0 checkpoints without', all(breach, heavy)],
+    ['killed validators do not vote', false, '1 checkpoint without', all(breach, killed)],
+    ['they do once they have started again', true, '0 checkpoints without', all(breach, killed, backEarly)],
     ['the next checkpoint was made during the cut', false, 'a finalized height 20', finalize('a', 30_000, 'm20', 20)],
     ['it did not exist yet', true, '0 checkpoints', finalize('a', 21_000, 'm20', 20)],
     ['a block that is no checkpoint needs no later one', true, '0 checkpoints', finalize('a', 30_000, 'm19', 19)],

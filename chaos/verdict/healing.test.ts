@@ -7,6 +7,7 @@ import {
   forked,
   heal,
   light,
+  onAllLinks,
   type RecordChange,
   samplesOf,
   shaping,
@@ -90,6 +91,15 @@ describe('gossip mesh', () => {
     ],
     ['seen by sizes', true, 'after 850 ms', withoutEvents('mesh')],
     [
+      'seen by sizes, beside a smaller mesh of another topic',
+      true,
+      'after 850 ms',
+      all(
+        withoutEvents('mesh'),
+        samplesOf(0, Infinity, names, status => Object.assign(status.mesh, { vote: 1 })),
+      ),
+    ],
+    [
       'sizes stay small',
       null,
       'no mesh link',
@@ -164,6 +174,12 @@ describe('one head', () => {
       'after 13.',
       all(silent(44_000, 54_000, ['d']), noEventsOfD),
     ],
+    [
+      'the events of another silent node do not excuse it',
+      false,
+      'after 13.',
+      all(silent(44_000, 54_000, ['c', 'd']), noEventsOfD),
+    ],
     ['with instant finality every node needs a new block', true, 'after 1.0 s', instant],
     ['without one, a common head is no heal', false, 'not after', all(instant, noNewBlock)],
     ['too slow', false, 'after 850 ms', heal({ withinMs: 800 })],
@@ -179,6 +195,7 @@ describe('one head', () => {
       },
     ],
     ['a node stays silent', false, 'not after', silent(times.gone, 1e9, ['d'])],
+    ['a node with events but without answers is no relapse', true, 'after 850 ms', silent(44_000, 54_000, ['d'])],
     ['no answers for six seconds, and events all the time', true, 'after 850 ms', silent(51_000, 57_000, names)],
     [
       'tip forks are tolerated',
@@ -213,8 +230,12 @@ test('the time to heal is split into its steps', () => {
 
 describe('connections and the mesh decide only a run that did not heal', () => {
   const apart = forked(times.gone, Infinity)
-  const alone = samplesOf(times.gone, Infinity, ['b'], status => Object.assign(status, { peers: 1 }))
+  const alone = samplesOf(50_000, Infinity, ['b'], status => Object.assign(status, { peers: 1 }))
   const noContact = withoutEvents('peer', 'block')
+  const withinSide: RecordChange = ({ events }) => {
+    for (const { event } of events) if (event.kind === 'peer') Object.assign(event, { peer: 'id-c', name: 'c' })
+  }
+  const oneWay = (direction: 'in' | 'out') => onAllLinks({ kind: 'partition', shape: 'halves', direction })
   const graft =
     (fields: object): RecordChange =>
     run =>
@@ -224,6 +245,10 @@ describe('connections and the mesh decide only a run that did not heal', () => {
     ['reconnected', 'it is late', false, true, all(apart, heal({ withinMs: 599 }))],
     ['reconnected', 'none is recorded', null, true, all(apart, noContact)],
     ['reconnected', 'none is recorded, but the network healed', null, false, noContact],
+    ['reconnected', 'a node connects within its side', null, true, all(apart, withoutEvents('block'), withinSide)],
+    ['reconnected', 'only a block shows the contact', true, true, withoutEvents('peer')],
+    ['reconnected', 'only the way in was cut', true, true, oneWay('in')],
+    ['reconnected', 'only the way out was cut', true, true, oneWay('out')],
     ['reconnected', 'nothing was cut', true, true, all(shaping(1), noContact)],
     ['reconnected', 'a node lost most of its peers', null, true, all(apart, alone)],
     ['reconnected', 'it did so in a network that healed', null, false, alone],
@@ -233,6 +258,9 @@ describe('connections and the mesh decide only a run that did not heal', () => {
     ['mesh', 'it is late in a network that healed', null, false, graft({ at: 50_151 })],
     ['mesh', 'it stays on one side', false, true, all(apart, graft({ peers: ['id-c'] }))],
     ['mesh', 'it is for another topic', false, true, all(apart, graft({ topic: '/trellis/x/blocklist' }))],
+    ['mesh', 'its topic has no prefix', true, true, graft({ topic: 'blocks' })],
+    ['mesh', 'only the way in was cut', true, true, oneWay('in')],
+    ['mesh', 'only the way out was cut', true, true, oneWay('out')],
   ])('%s, when %s: %s', (id, _, passed, needed, change) =>
     expect(finding(id, change)).toMatchObject({ passed, needed }),
   )

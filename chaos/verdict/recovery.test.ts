@@ -13,6 +13,7 @@ import {
   judgeWith,
   type RecordChange,
   samplesOf,
+  standsStillUntil,
   silent as unanswered,
 } from './changes.fixture.ts'
 import { healthyRun, healthySample, names, times } from './fixture.ts'
@@ -42,6 +43,7 @@ const anonymous =
 
 describe('validators', () => {
   const turns = promises({ blocks: 'turns' })
+  const slots = promises({ blocks: 'slots' })
   /** From this time on, c makes the blocks of d. */
   const stops =
     (from: number): RecordChange =>
@@ -102,7 +104,25 @@ describe('validators', () => {
       'with empty slots between, it has missed more',
       false,
       'd proposed none of the last 10 blocks',
-      all(promises({ blocks: 'slots' }), stops(50_000), halfInterval),
+      all(slots, stops(50_000), halfInterval),
+    ],
+    [
+      'three empty slots at the end leave no doubt',
+      true,
+      '4 validators proposed',
+      all(slots, equal, standsStillUntil(64_000)),
+    ],
+    [
+      'with four, one may have missed its turn',
+      null,
+      'c proposed none of the last 3 blocks',
+      all(slots, equal, standsStillUntil(65_000)),
+    ],
+    [
+      'without slots, that pause is no missed turn',
+      true,
+      '4 validators proposed',
+      all(turns, equal, standsStillUntil(65_000)),
     ],
     ['one proposes but does not sign', false, 'd signed none of the last 19 blocks', all(turns, unsigned(times.gone))],
     ['one was always too late to sign', true, 'all sign again', all(turns, unsigned(0))],
@@ -248,21 +268,21 @@ describe('validators', () => {
   }
 
   describe('in a lottery, the blocks of a validator must get into the chain', () => {
-    /** d makes so many blocks beside those of the chain, one a second from that height on. */
+    /** The node makes so many blocks beside those of the chain, one a second from that height on. */
     const stale =
-      (count: number, first = 32): RecordChange =>
+      (count: number, first = 32, node = 'd'): RecordChange =>
       ({ events }) => {
         for (let height = first; height < first + count; height++) {
           const block = {
-            hash: `d${height}`,
+            hash: `${node}${height}`,
             parent: `m${height - 1}`,
             height,
-            producer: 'd',
+            producer: node,
             from: 'self',
             delayMs: 0,
           }
           events.push({
-            node: 'd',
+            node,
             event: { kind: 'block', transactions: 0, at: (height + (height > 30 ? 10 : 0)) * 1_000, ...block },
           })
         }
@@ -279,6 +299,7 @@ describe('validators', () => {
     test.each<[string, RecordChange]>([
       ['some get in', stale(14)],
       ['two can be one fork', rejected(2)],
+      ['three can be chance where forks are common', all(rejected(3), stale(10, 32, 'c'))],
       ['most were left out before the faults too', all(rejected(14), stale(12, 2))],
       ['an attacker may be the cause', all(rejected(14), run => void Object.assign(run.testnet, { attackers: ['x'] }))],
     ])('says nothing if %s', (_, change) => expect(finding('validators', change)).toBeUndefined())
@@ -560,6 +581,15 @@ describe('the time to heal', () => {
   }
   test('comes from the events of the last node that changed its head', () =>
     expect(tookMs(heads)).toBe(40_733 - times.gone))
+
+  test.each([
+    ['before the last round without one head', 39_000, 'l29', 29],
+    ['after the first round with one', 50_000, 'm40', 40],
+  ])('does not depend on a head event %s', (_, at, hash, height) => {
+    const other: RecordChange = run =>
+      void run.events.push({ node: 'a', event: { at, kind: 'head', hash, height, producer: 'a', work: '1' } })
+    expect(tookMs(all(heads, other))).toBe(40_733 - times.gone)
+  })
 
   test('is that of the round of samples when events of a node may be missing', () =>
     expect(tookMs(all(heads, gaps(40_600, 40_900, ['c'])))).toBe(850))

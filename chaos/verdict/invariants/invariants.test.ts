@@ -411,6 +411,7 @@ describe('one state', () => {
     ],
     ['one root for each block', true, 'the same after each of', silent(45_000, 46_000, ['b'])],
     ['a network that never heals', true, 'the same', headAt(['b'], 40_000, Infinity, 'r25', 25)],
+    ['a node whose last root is from the round of the heal', true, 'the same', stateless(['b'], 41_500)],
     [
       'two nodes report roots, one until the heal',
       null,
