@@ -5,6 +5,7 @@ import { firstStable, isOneHead, withoutNodes } from '../convergence.ts'
 import { observeMs, settleMs } from '../run-length.ts'
 import { areCanariesSettled } from '../verdict/canaries.ts'
 import { afterNewBlock, healedRound, heightAt } from '../verdict/healing.ts'
+import { checkHistory } from '../verdict/invariants/history.ts'
 import { observe, type RunRound } from '../verdict/observations.ts'
 import { isSettled } from '../verdict/settled.ts'
 import { type CanarySearch, findFates, noteDuringFault, sendLastCanaries } from './canaries.ts'
@@ -79,7 +80,8 @@ async function watch(session: Session, healedAt: number, deadline: number): Prom
     const settled = isLongEnough && areCanariesSettled(observations) && isSettled(observations)
     // Not before the canaries that are due at the deadline were sent.
     const isLate = now() >= latest && sentAt >= deadline
-    if (settled || isLate) await readHistory(session)
+    // A reading takes seconds, in which a network can become unsettled again by chance. So a good one is not repeated.
+    if (isLate || (settled && checkHistory(observations).passed === null)) await readHistory(session)
     const isRead = session.record.history.every(({ problem }) => problem === undefined)
     // It must still be true in one more round, which becomes the last one of the record.
     if (isLate || (settled && isRead && (await oneMoreRound(session)) && isSettled(observe(session.record)))) return
