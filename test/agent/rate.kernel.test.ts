@@ -17,7 +17,8 @@ interface Injector {
   transfer(to: Peer, bytes: number): Promise<number>
 }
 
-const SECONDS = 2
+/** Long enough that one retransmission timeout of 200 ms stays well within the tolerance. */
+const SECONDS = 6
 /** Of 1,514 bytes on the wire 1,448 are the connection's. */
 const PAYLOAD = 1_448 / 1_514
 const TOLERANCE = 0.1

@@ -46,7 +46,7 @@ describe.skipIf(skipped)('the net agent', () => {
     const name = stage.experiment()
     const rate = 250_000
     await agentA.put(name, [rowTo('slow', b.host, { out: { rate } })], 30_000)
-    const bytes = 2.5 * rate
+    const bytes = 6 * rate
     const [toB, toC] = await Promise.all([a.transfer(b.host.v4, bytes), a.transfer(c.host.v4, bytes)])
     // 1,448 bytes of each packet's 1,514 are the connection's.
     const wireRate = ((bytes * 1_514) / 1_448 / toB) * 1_000

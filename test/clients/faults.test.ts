@@ -6,7 +6,7 @@ import type { FindingId, Verdict } from '../../api/verdict.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { clientYaml, hasClient, processesOf, settingsOf } from './testnet.ts'
 
-/** The limit only ends the wait: beside the other lanes, a geth without data has needed more than a minute. */
+/** The limit only ends the wait. Beside the other lanes, a geth without data has needed more than a minute. */
 const experiment = (name: string, testnet: string, fault: string): string => `apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata: { name: ${name} }
@@ -14,7 +14,7 @@ spec:
   testnet: ${testnet}
   faults:
     - ${fault}
-  heal: { within: 3m }
+  heal: { within: ${name === 'without-data' ? '3m' : '60s'} }
 `
 
 const faults = {

@@ -121,7 +121,7 @@ test.each<{ name: string; when: (checkpoint: RunCheckpoint) => boolean; kills: s
     plannedEnd: before.plannedEnd,
     failures: [],
   })
-  expect(after!.endedAt! - before.plannedEnd).toBeLessThan(1_000)
+  expect(after!.liftedAt! - before.plannedEnd).toBeLessThan(1_000)
   expect(toy.nodes.map(({ rows }) => rows.size)).toEqual([0, 0, 0, 0])
   expect(record.phases.map(({ phase }) => phase)).toEqual([
     'preflight',
