@@ -50,6 +50,13 @@ module.exports = {
       to: { path: '^operator/local/take-down\\.ts$' },
     },
     {
+      name: 'zx-is-not-shipped',
+      comment: 'zx bundles packages without their licence texts, which the notices would need',
+      severity: 'error',
+      from: { path: `^(${Object.keys(layers).join('|')})/`, pathNot: tests },
+      to: { path: '(^|/)node_modules/zx/' },
+    },
+    {
       name: 'pure-folders-do-no-io',
       comment: 'pure folders take the clock, randomness and I/O as arguments',
       severity: 'error',

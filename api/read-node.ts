@@ -1,6 +1,7 @@
 // Reads what a node answers and streams (api/observation.ts). A node may run any image, so every answer is checked and its
 // size is bounded. Unknown fields are dropped, but events keep theirs: a newer node may report more. Log lines: log-line.ts.
 import { z } from 'zod'
+import { tryParseJson } from '../foundation/json.ts'
 import type { FaultStatus, NodeEvent, NodeEventKind, NodeStatus, PeerStatus } from './observation.ts'
 
 const MAX_RECENT = 1_024
@@ -57,7 +58,7 @@ const nodeStatusSchema = z.object({
 
 /** The body of GET /status. @throws Error that says in a few words what is wrong with it */
 export function readNodeStatus(body: string): NodeStatus {
-  const value = parsed(body)
+  const value = tryParseJson(body)
   if (value === undefined) throw new Error('its status is not JSON')
   const { data, error } = nodeStatusSchema.safeParse(value)
   if (data) return data
@@ -80,7 +81,7 @@ const peersSchema = z.object({ peers: z.array(peerSchema).max(MAX_PEERS) })
 
 /** The body of GET /v1/peers. @throws Error when it is not a list of peers */
 export function readPeers(body: string): PeerStatus[] {
-  const value = parsed(body)
+  const value = tryParseJson(body)
   if (value === undefined) throw new Error('its answer is not JSON')
   const { data } = peersSchema.safeParse(value)
   if (!data) throw new Error('its answer is not a list of peers')
@@ -120,7 +121,7 @@ export function isNodeEvent(value: unknown): value is NodeEvent {
 
 /** The data of one message of GET /v1/events; undefined when it is not an event. */
 export function readNodeEvent(data: string): NodeEvent | undefined {
-  const value = parsed(data)
+  const value = tryParseJson(data)
   return isNodeEvent(value) ? value : undefined
 }
 
@@ -139,11 +140,3 @@ export const faultStatusSchema: z.ZodType<FaultStatus> = z.object({
   endsAt: z.number(),
   links: z.array(linkCountersSchema),
 })
-
-function parsed(json: string): unknown {
-  try {
-    return JSON.parse(json)
-  } catch {
-    return undefined
-  }
-}

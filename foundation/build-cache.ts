@@ -1,10 +1,11 @@
 // For builds whose results are kept in the cache folder.
-import { $ } from 'zx'
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
 
 /** For example `go1.26.8`; null without Go. */
 export async function goVersion(): Promise<string | null> {
-  const { exitCode, stdout } = await $({ nothrow: true, quiet: true })`go env GOVERSION`
-  return exitCode === 0 ? stdout.trim() : null
+  const answer = await promisify(execFile)('go', ['env', 'GOVERSION']).catch(() => null)
+  return answer?.stdout.trim() ?? null
 }
 
 /** Runs a build whose processes end after `maxMs`. If they were ended, the error says so instead of showing their output. */

@@ -37,3 +37,10 @@ export function age(ms: number): string {
   if (minutes < 120) return `${minutes}m`
   return hours < 48 ? `${hours}h${minutes % 60}m` : `${Math.floor(hours / 24)}d${hours % 24}h`
 }
+
+/** Returns `, 12 s left` for an end in milliseconds since the epoch; empty without an end, or after it. */
+export function timeLeftText(until: number | null, now: number): string {
+  if (until === null) return ''
+  const seconds = Math.ceil((until - now) / 1_000)
+  return seconds > 0 ? `, ${seconds} s left` : ''
+}

@@ -1,9 +1,11 @@
 // Builds programs that tests run, once per machine, from Go modules of a pinned version, whose checksums Go verifies. They are
 // kept in the cache, beside the Kubernetes binaries.
+
+import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { $ } from 'zx'
+import { promisify } from 'node:util'
 import { goVersion, withTimeLimit } from './build-cache.ts'
 import { builtProgram, cacheFolder, toolPrefix } from './cache-folder.ts'
 import { exclusively } from './exclusively.ts'
@@ -53,8 +55,9 @@ async function build(module: string, target: string): Promise<void> {
   try {
     // Replaces GOFLAGS of the environment, so that the binary is the same wherever it is built.
     const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '-p=2 -buildvcs=false', GOBIN: partial }
-    const go = $({ env, quiet: true, timeout: MAX_BUILD_MS, cwd: cacheFolder() })
-    await withTimeLimit(MAX_BUILD_MS, () => go`nice -n 10 go install -trimpath -ldflags ${'-s -w'} ${module}`)
+    const args = ['-n', '10', 'go', 'install', '-trimpath', '-ldflags', '-s -w', module]
+    const options = { env, timeout: MAX_BUILD_MS, cwd: cacheFolder() }
+    await withTimeLimit(MAX_BUILD_MS, () => promisify(execFile)('nice', args, options))
     await rename(partial, target)
   } finally {
     await rm(partial, { recursive: true, force: true })

@@ -2,6 +2,7 @@
 import type { Router } from 'express'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
+import { tryParseJson } from '../foundation/json.ts'
 import { BrowserPeers } from './browsers/browser-peers.ts'
 import { type Chain, genesisBlock } from './chain/index.ts'
 import { ChainClock, steadyNow } from './clock.ts'
@@ -311,11 +312,4 @@ export class Node {
   }
 }
 
-function parseJson(bytes: Uint8Array | undefined): unknown {
-  if (bytes === undefined) return undefined
-  try {
-    return JSON.parse(new TextDecoder().decode(bytes))
-  } catch {
-    return undefined
-  }
-}
+const parseJson = (bytes: Uint8Array | undefined): unknown => tryParseJson(new TextDecoder().decode(bytes))

@@ -1,5 +1,6 @@
 // Settings of a single network stack, which are refused with the other stacks.
 import type { Path, RuleViolation } from '../errors.ts'
+import { valueAt } from '../explain.ts'
 import type { SettingsLayer } from '../settings.ts'
 import type { StackName } from '../stacks.ts'
 import type { Testnet } from '../testnet.ts'
@@ -28,7 +29,7 @@ export function checkStack({ spec }: Testnet): RuleViolation[] {
   ]
   return layers.flatMap(([layer, path]) =>
     owned
-      .filter(own => own.stack !== stack && valueAt(layer, own.field) !== undefined)
+      .filter(own => own.stack !== stack && valueAt(layer, own.field.split('.')) !== undefined)
       .map(own => ({
         path: [...path, ...own.field.split('.')],
         atKey: true,
@@ -36,12 +37,6 @@ export function checkStack({ spec }: Testnet): RuleViolation[] {
         fix: `remove it, or write \`stack: ${own.stack}\` in spec.network`,
       })),
   )
-}
-
-function valueAt(layer: object, field: string): unknown {
-  let value: unknown = layer
-  for (const name of field.split('.')) value = (value as Record<string, unknown> | undefined)?.[name]
-  return value
 }
 
 /** The same rules for the API server. */

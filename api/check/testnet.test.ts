@@ -1,9 +1,7 @@
 import { expect, test } from 'vitest'
-import { bad, changes, good, testnetText } from '../../test/fixtures/api/testnet-cases.ts'
-import { formatPath, InputError } from '../errors.ts'
+import { bad, good } from '../../test/fixtures/api/testnet-cases.ts'
+import { InputError } from '../errors.ts'
 import { parseResources } from '../kinds.ts'
-import type { Testnet } from '../testnet.ts'
-import { checkChange } from './unchangeable.ts'
 
 test.each(good)('%s is a Testnet', (_name, text) => {
   const parsed = parseResources(text, 'demo.yaml')
@@ -31,14 +29,3 @@ function problemsOf(text: string) {
   }
   return []
 }
-
-test.each(changes)('a change of a live testnet: $name', ({ before, after, problem }) => {
-  const [old, now] = [before, after].map(spec => parseResources(testnetText(spec), 'demo.yaml')[0]!.value as Testnet)
-  const reported = checkChange(old!, now!).map(({ path, message, fix }) => [formatPath(path), message, fix] as const)
-  expect(reported.map(([path]) => path)).toEqual(problem ? [problem[0]] : [])
-  if (problem) {
-    expect(reported[0]?.[1]).toContain(problem[1])
-    expect(reported[0]?.[2]).toContain(problem[2])
-  }
-  expect(checkChange(old!, old!)).toEqual([])
-})

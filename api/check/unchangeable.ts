@@ -1,7 +1,6 @@
 // The fields that a live network cannot change: identities, genesis, protocol and volumes. One table for the API server's rules
-// (CEL with oldSelf) and for `checkChange`.
-import type { Path, RuleViolation } from '../errors.ts'
-import { builtInLoad, type Testnet, type TestnetGroup } from '../testnet.ts'
+// (CEL with oldSelf) and for the reference page.
+import { builtInLoad } from '../testnet.ts'
 import { isGiven, isProducerInCel, type Rule } from './rules.ts'
 
 interface Unchangeable {
@@ -11,7 +10,7 @@ interface Unchangeable {
   readonly compare?: 'value' | 'presence'
   /** The value of an absent field. */
   readonly fallback?: number
-  /** In CEL: true when two different spellings mean the same. The parser has already made them equal. */
+  /** In CEL: true when two different spellings mean the same. */
   readonly isSynonym?: string
   readonly message: string
   readonly fix: string
@@ -97,60 +96,4 @@ function sameInBoth({ field, compare = 'value', fallback }: Unchangeable): strin
 function weightsOf(object: 'self' | 'oldSelf'): string {
   const stays = 'o.index < self.count && o.index < oldSelf.count && has(o.weight)'
   return `${object}.overrides.filter(o, ${stays}).map(o, [o.index, o.weight])`
-}
-
-/** Violations of a change to a live Testnet. Both have passed `checkTestnet`; groups are matched by name. */
-export function checkChange(before: Testnet, after: Testnet): RuleViolation[] {
-  const violations = unchangeable.flatMap(({ at, field, compare = 'value', fallback, message, fix }) =>
-    pairs(before, after, at).flatMap(([old, now, path]): RuleViolation[] => {
-      const [was, is] = [old, now].map(object => valueAt(object, field) ?? fallback)
-      const same = compare === 'presence' ? (was === undefined) === (is === undefined) : isDeepEqual(was, is)
-      return same ? [] : [{ path: [...path, ...field.split('.')], message, fix }]
-    }),
-  )
-  return [...violations, ...changedOverrides(before, after)]
-}
-
-type Fields = Readonly<Record<string, unknown>>
-
-function pairs(before: Testnet, after: Testnet, at: Unchangeable['at']): (readonly [Fields, Fields, Path])[] {
-  switch (at) {
-    case 'spec':
-      return [[before.spec, after.spec, ['spec']]]
-    case 'spec.network':
-      return [[before.spec.network, after.spec.network, ['spec', 'network']]]
-    case 'spec.defaults':
-      return [[before.spec.defaults, after.spec.defaults, ['spec', 'defaults']]]
-    case 'spec.groups[]':
-      return keptGroups(before, after).map(([old, now, path]) => [old, now, path] as const)
-  }
-}
-
-function keptGroups(before: Testnet, after: Testnet): (readonly [TestnetGroup, TestnetGroup, Path])[] {
-  return after.spec.groups.flatMap((now, index) => {
-    const old = before.spec.groups.find(({ name }) => name === now.name)
-    return old ? [[old, now, ['spec', 'groups', index]] as const] : []
-  })
-}
-
-function changedOverrides(before: Testnet, after: Testnet): RuleViolation[] {
-  return keptGroups(before, after).flatMap(([old, now, path]) => {
-    const weights = ({ overrides }: TestnetGroup) =>
-      overrides.flatMap(({ index, weight }) =>
-        index < old.count && index < now.count && weight !== undefined ? [[index, weight]] : [],
-      )
-    return isDeepEqual(weights(old), weights(now)) ? [] : [{ path: [...path, 'overrides'], ...overrideWeight }]
-  })
-}
-
-const valueAt = (object: unknown, field: string): unknown =>
-  field.split('.').reduce<unknown>((value, name) => (value as Fields | undefined)?.[name], object)
-
-function isDeepEqual(a: unknown, b: unknown): boolean {
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return a === b
-  const [keys, others] = [Object.keys(a), Object.keys(b)]
-  return (
-    keys.length === others.length &&
-    keys.every(key => Object.hasOwn(b, key) && isDeepEqual((a as Fields)[key], (b as Fields)[key]))
-  )
 }

@@ -3,13 +3,14 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'yaml'
 import { API_VERSION } from '../../api/metadata.ts'
+import { tryParseJson } from '../../foundation/json.ts'
 import { ApiError } from '../../operator/kubernetes/runtime/api-error.ts'
 import { objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
 import { packageFolder } from '../../operator/local/program.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { operatorServices } from '../../sdk/cluster/operator-service.ts'
 import { installHint } from '../../sdk/cluster/testnet-objects.ts'
-import { fetchText, parsed } from '../../sdk/cluster/text.ts'
+import { fetchText } from '../../sdk/cluster/text.ts'
 import { compareSchemas } from './definitions.ts'
 import { rightRows, rights } from './rights.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
@@ -108,12 +109,12 @@ async function operatorRow(cluster: Cluster, env: NodeJS.ProcessEnv, signal: Abo
   const proxy = objectPath(resources.services, { ...service, name: `${service.name}:api` }, 'proxy/v1/testnets')
   const { status, text } = await fetchText(cluster, { path: proxy.replace('%3A', ':'), signal })
   if (status === 200) {
-    const testnets = parsed(text)
+    const testnets = tryParseJson(text)
     return [
       ok('operator', `${place} is ready and serves ${Array.isArray(testnets) ? testnets.length : 'its'} testnets`),
     ]
   }
-  const why = (parsed(text) as { message?: string } | undefined)?.message ?? `code ${status}`
+  const why = (tryParseJson(text) as { message?: string } | undefined)?.message ?? `code ${status}`
   if (status === 403)
     return [
       without(

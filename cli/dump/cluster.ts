@@ -1,6 +1,7 @@
 // The archive of a testnet in a cluster: its objects and experiments, the logs and answers of its pods, and the operator's
 // pods and logs, as far as the caller may read them.
 import pLimit from 'p-limit'
+import { tryParseJson } from '../../foundation/json.ts'
 import { ports, TESTNET_LABEL } from '../../operator/kubernetes/build/names.ts'
 import { experiments, testnetOf } from '../../operator/kubernetes/chaos/stored-experiment.ts'
 import { type ApiResource, objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
@@ -10,7 +11,7 @@ import { clusterDriver } from '../../sdk/cluster/driver.ts'
 import { OPERATOR_LABEL, operatorServices } from '../../sdk/cluster/operator-service.ts'
 import { listTestnetPods, type TestnetPod } from '../../sdk/cluster/pods.ts'
 import { listAll } from '../../sdk/cluster/testnet-objects.ts'
-import { fetchText, parsed } from '../../sdk/cluster/text.ts'
+import { fetchText } from '../../sdk/cluster/text.ts'
 import { clusterReport } from '../../sdk/model/cluster-report.ts'
 import type { Archive } from './archive.ts'
 import { chooseNodes } from './choose-nodes.ts'
@@ -174,7 +175,7 @@ async function textFrom(
   const { status, text } = await fetchText(cluster, { path, query, signal })
   // 204: the log is empty.
   if (status === 200 || status === 204) return text
-  throw new Error((parsed(text) as { message?: string } | undefined)?.message ?? `code ${status}`)
+  throw new Error((tryParseJson(text) as { message?: string } | undefined)?.message ?? `code ${status}`)
 }
 
 /** A copy that a source cannot close. */

@@ -1,4 +1,5 @@
 // Removes secrets from the files of an archive: the values of secret fields, and every copy of them in other text. Pure.
+import { tryParseJson } from '../../foundation/json.ts'
 
 export const REDACTED = '(redacted)'
 /** Shorter secrets are redacted only in their fields: replaced everywhere, they would also hit words of logs. */
@@ -104,17 +105,9 @@ function ofSecret(data: unknown, field: string, visit: Visit): unknown {
     entries.map(([name, value]) => {
       const stored = String(value)
       const read = field === 'data' ? Buffer.from(stored, 'base64').toString('utf8') : stored
-      everyText(jsonOf(read), visit)
+      everyText(tryParseJson(read), visit)
       visit(read)
       return [name, visit(stored)]
     }),
   )
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

@@ -2,6 +2,7 @@
 // until it has healed, each side has a line, always in the same order, so that both chains can be watched.
 import { forkDepth, type NodeChain } from '../../chaos/convergence.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
+import { timeLeftText } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { glyphs, type Paint, type Style } from '../../foundation/theme.ts'
 import { phases } from '../../sdk/model/phase-labels.ts'
@@ -12,7 +13,9 @@ const MAX_SIDES = 6
 /** Several lines, for a terminal that redraws them. */
 export function progressBlock(progress: RunProgress, now: number, paint: Paint): string {
   const { phase, message, until, silent, faults } = progress
-  const lines = [`${paint('strong', phases[phase])}${left(until, now)}${message ? `: waiting for ${message}` : ''}`]
+  const lines = [
+    `${paint('strong', phases[phase])}${timeLeftText(until, now)}${message ? `: waiting for ${message}` : ''}`,
+  ]
   for (const fault of faults) lines.push(`  ${faultLine(fault, now, paint)}`)
   const cut = cutOf(progress)
   lines.push(...(cut ? sideLines(cut, progress, paint) : headLines(progress, paint)))
@@ -23,9 +26,13 @@ export function progressBlock(progress: RunProgress, now: number, paint: Paint):
 /** The same in one line, for logs. */
 export function progressLine(progress: RunProgress, now: number): string {
   const { phase, message, heads, silent, faults, until } = progress
-  const active = faults.filter(({ state }) => state === 'active').map(fault => `${fault.name}${left(fault.until, now)}`)
+  const active = faults
+    .filter(({ state }) => state === 'active')
+    .map(fault => `${fault.name}${timeLeftText(fault.until, now)}`)
   const what =
-    active.length > 0 ? ` ${active.join('; ')}` : `${left(until, now)}${message ? `: waiting for ${message}` : ''}`
+    active.length > 0
+      ? ` ${active.join('; ')}`
+      : `${timeLeftText(until, now)}${message ? `: waiting for ${message}` : ''}`
   const cut = cutOf(progress)
   const chains = cut
     ? sides(cut, progress).map(({ number, top, members }) => `side ${number}: ${headOf(top)} (${listed(members)})`)
@@ -47,7 +54,7 @@ const faultMarks: Partial<Record<FaultProgress['state'], readonly [Style, string
 function faultLine({ name, state, until, targets, sides }: FaultProgress, now: number, paint: Paint): string {
   const [tone, glyph] = faultMarks[state] ?? (['dim', glyphs.idle] as const)
   const what = sides.length > 1 ? `cuts ${sides.map(side => side.length).join(' from ')} nodes` : nodes(targets)
-  return `${paint(tone, `${glyph} ${name} ${state}`)}${left(until, now)}, ${what}`
+  return `${paint(tone, `${glyph} ${name} ${state}`)}${timeLeftText(until, now)}, ${what}`
 }
 
 function headLines({ heads }: RunProgress, paint: Paint): string[] {
@@ -116,9 +123,3 @@ function partedText(all: readonly Side[]): string {
 }
 
 const nodes = ({ length }: readonly string[]): string => `${length} ${length === 1 ? 'node' : 'nodes'}`
-
-function left(until: number | null, now: number): string {
-  if (until === null) return ''
-  const seconds = Math.ceil((until - now) / 1_000)
-  return seconds > 0 ? `, ${seconds} s left` : ''
-}

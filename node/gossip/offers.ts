@@ -1,6 +1,8 @@
 // Items that peers offer by id. Each is fetched once, from one peer at a time, and from the next one when that fails.
 // Source: CasperLabs' specification, "Deploy Gossiping", which gossips deploys as it does blocks. They need no order, so
 // this is enough.
+
+import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { PeerId } from '../port/stack.ts'
 
 /** Settled items remembered: minutes of a busy network. */
@@ -70,10 +72,7 @@ export class Offers {
       this.#settled.delete(item)
       this.#settled.set(item, now)
     }
-    for (const oldest of this.#settled.keys()) {
-      if (this.#settled.size <= MAX_SETTLED) break
-      this.#settled.delete(oldest)
-    }
+    dropOldest(this.#settled, MAX_SETTLED)
     return holders
   }
 

@@ -1,5 +1,6 @@
 // Generic cell rate algorithm (ITU-T I.371). One number per key, the theoretical arrival time, says when the items taken so
 // far will be paid off.
+import { dropOldest } from '../../foundation/bounded-map.ts'
 
 export interface Rate {
   /** Items per second in the long run. */
@@ -46,11 +47,7 @@ export class RateLimiter<Key> {
     const arrival = this.#arrival(key, now, cost)
     this.#arrivals.delete(key)
     this.#arrivals.set(key, arrival)
-    if (this.#arrivals.size <= this.#maxKeys) return
-    for (const oldest of this.#arrivals.keys()) {
-      this.#arrivals.delete(oldest)
-      return
-    }
+    dropOldest(this.#arrivals, this.#maxKeys)
   }
 
   #arrival(key: Key, now: number, cost: number): number {

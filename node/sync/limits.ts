@@ -1,5 +1,7 @@
 // Rate limits of served requests, one per peer and method, costed by items.
 // Source: Lodestar's per-peer, per-method limiter is the precedent in this field.
+
+import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { Millis } from '../chain/types.ts'
 import { type Rate, RateLimiter } from '../peers/rate.ts'
 import type { Method, PeerId } from '../port/stack.ts'
@@ -92,10 +94,7 @@ export class RequestLimits {
     }
     this.#refusals.delete(peer)
     this.#refusals.set(peer, { count: 1, since: now })
-    for (const oldest of this.#refusals.keys()) {
-      if (this.#refusals.size <= MAX_LIMITED_PEERS) break
-      this.#refusals.delete(oldest)
-    }
+    dropOldest(this.#refusals, MAX_LIMITED_PEERS)
     return false
   }
 }

@@ -9,16 +9,12 @@ import { Log } from '../../node/observe/log.ts'
 import { type OperatorConfig, operatorConfigSchema } from './config.ts'
 import { startOperator } from './operator.ts'
 import { credentials } from './runtime/credentials.ts'
+import { StartError } from './runtime/start-error.ts'
 
 const USAGE = 'usage: node main.ts --config FILE'
 const MAX_CONFIG_CHARS = 1_048_576
 /** Limit for the shutdown. The pod's grace period is 30 s, and finishing the work takes 20 s at most. */
 const STOP_WITHIN_MS = 28_000
-
-/** An error in the arguments or the environment; the message says how to fix it. */
-class StartError extends Error {
-  override readonly name = 'StartError'
-}
 
 let log = new Log({ write: line => process.stdout.write(line) })
 
@@ -56,17 +52,9 @@ async function readConfig(file: string): Promise<OperatorConfig> {
   throw new StartError(`${file} is invalid: ${problems.join('; ')}`)
 }
 
-function wayToServer(): ReturnType<typeof credentials> {
-  try {
-    return credentials()
-  } catch (error) {
-    throw new StartError((error as Error).message)
-  }
-}
-
 async function main(): Promise<void> {
   const config = await readConfig(configFile())
-  const kubeConfig = wayToServer()
+  const kubeConfig = credentials()
   // Unique to the process, because a restarted container must not take the lease of its predecessor for its own.
   const identity = `${hostname()}_${randomBytes(4).toString('hex')}`
   log = new Log({ write: line => process.stdout.write(line), level: config.logLevel })

@@ -1,6 +1,7 @@
 // The testnets of a namespace, for the dashboard and the page. Every request goes to the API server with the user's permissions.
 import { z } from 'zod'
 import { genesisSchema } from '../../api/node-config.ts'
+import { tryParseJson } from '../../foundation/json.ts'
 import { TESTNET_FILE } from '../../operator/kubernetes/build/configuration.ts'
 import { ports, testnetObject } from '../../operator/kubernetes/build/names.ts'
 import { objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
@@ -12,7 +13,7 @@ import type { Cluster } from './connect.ts'
 import { clusterFeed } from './feed.ts'
 import type { ReadApiClient } from './read-api.ts'
 import { chooseClusterTestnet, listClusterTestnets } from './testnet-objects.ts'
-import { fetchText, parsed } from './text.ts'
+import { fetchText } from './text.ts'
 
 /** How long the server may take to answer before the dashboard opens. */
 const FIRST_ANSWER_MS = 30_000
@@ -49,7 +50,7 @@ export function clusterLiveDriver(cluster: Cluster, operator: ReadApiClient, env
         { namespace, name: testnetObject(testnetNameOf(testnet)) },
         signal,
       )
-      return z.object({ genesis: genesisSchema }).safeParse(parsed(data?.[TESTNET_FILE] ?? '')).data?.genesis
+      return z.object({ genesis: genesisSchema }).safeParse(tryParseJson(data?.[TESTNET_FILE] ?? '')).data?.genesis
     },
   }
 }

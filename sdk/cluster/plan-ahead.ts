@@ -1,6 +1,7 @@
 // What the operator would do with a Testnet in a cluster, computed by the operator's planner and a dry run of the API server,
 // without writing anything.
 import { joinsText } from '../../api/join-time.ts'
+import { tryParseJson } from '../../foundation/json.ts'
 import { holdBy } from '../../operator/kubernetes/chaos/hold.ts'
 import { experiments, type StoredExperiment, testnetOf } from '../../operator/kubernetes/chaos/stored-experiment.ts'
 import { type OperatorConfig, operatorConfigSchema } from '../../operator/kubernetes/config.ts'
@@ -127,18 +128,10 @@ async function operatorConfig(
     signal,
   ).catch((): ConfigMap[] => [])
   for (const { data } of maps) {
-    const parsed = operatorConfigSchema.safeParse(jsonOf(data?.[CONFIG_FILE]))
+    const parsed = operatorConfigSchema.safeParse(tryParseJson(data?.[CONFIG_FILE]))
     if (parsed.success) return { config: parsed.data, place }
   }
   return { config: undefined, place }
 }
 
 const unreadable = (place: string): string => `the operator's configuration in namespace ${place} cannot be read`
-
-function jsonOf(text: string | undefined): unknown {
-  try {
-    return JSON.parse(text ?? '')
-  } catch {
-    return undefined
-  }
-}

@@ -1,6 +1,7 @@
 // The logs of a testnet's nodes, from their pods.
 import { setTimeout as delay } from 'node:timers/promises'
 import { nearestOf } from '../../api/explain.ts'
+import { tryParseJson } from '../../foundation/json.ts'
 import { ApiError, ConnectionError, isNotFound } from '../../operator/kubernetes/runtime/api-error.ts'
 import { objectPath, type Pod, resources } from '../../operator/kubernetes/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
@@ -8,7 +9,7 @@ import type { OnLine } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import type { Cluster } from './connect.ts'
 import { listTestnetPods, type TestnetPod } from './pods.ts'
-import { fetchText, followLines, parsed } from './text.ts'
+import { fetchText, followLines } from './text.ts'
 
 /** Pods followed at a time: each keeps a connection. */
 const MAX_FOLLOWED_PODS = 100
@@ -87,7 +88,7 @@ async function tails(
       if (status === 200) for (const line of linesOf(text)) onLine(node, line)
       else
         notes.push(
-          `${node} has no log: ${(parsed(text) as { message?: string } | undefined)?.message ?? `code ${status}`}`,
+          `${node} has no log: ${(tryParseJson(text) as { message?: string } | undefined)?.message ?? `code ${status}`}`,
         )
     }
   }

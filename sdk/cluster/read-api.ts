@@ -3,10 +3,12 @@ import { StringDecoder } from 'node:string_decoder'
 import { createParser } from 'eventsource-parser'
 import type { PeerStatus } from '../../api/observation.ts'
 import type { HeadView, NodeView, TestnetView } from '../../api/read-api.ts'
+import { tryParseJson } from '../../foundation/json.ts'
+import { answerText } from '../../operator/kubernetes/runtime/api.ts'
 import type { ObjectName } from '../../operator/kubernetes/runtime/resource.ts'
 import type { Cluster } from './connect.ts'
 import { type OperatorService, operatorServices } from './operator-service.ts'
-import { answerText, fetchText, parsed } from './text.ts'
+import { fetchText } from './text.ts'
 
 /** The operator does not answer. The message says why, to follow "the operator". */
 export class OperatorSilent extends Error {
@@ -93,7 +95,7 @@ export class ReadApiClient {
     try {
       const limit = AbortSignal.any([signal, AbortSignal.timeout(DEADLINE_MS)])
       const { status, text } = await fetchText(this.#cluster, { path: proxied(service, path), signal: limit })
-      const body = parsed(text)
+      const body = tryParseJson(text)
       if (status === 200 && typeof body === 'object' && body !== null) return { kind: 'value', value: body }
       return refused(service, status, body)
     } catch (error) {
@@ -126,7 +128,7 @@ export class ReadApiClient {
     }
     try {
       return await this.#cluster.transport.exchange(request, async answer => {
-        if (answer.status !== 200) return refused(service, answer.status, parsed(await answerText(answer)))
+        if (answer.status !== 200) return refused(service, answer.status, tryParseJson(await answerText(answer)))
         const decoder = new StringDecoder('utf8')
         for await (const chunk of answer.chunks) {
           timer.refresh()

@@ -1,8 +1,8 @@
 // Reads text from the API server: a whole answer, or line by line.
 import { StringDecoder } from 'node:string_decoder'
-import { MAX_API_ANSWER_BYTES } from '../../operator/kubernetes/runtime/api.ts'
-import { apiError, ConnectionError } from '../../operator/kubernetes/runtime/api-error.ts'
-import type { HttpAnswer } from '../../operator/kubernetes/runtime/transport.ts'
+import { tryParseJson } from '../../foundation/json.ts'
+import { answerText } from '../../operator/kubernetes/runtime/api.ts'
+import { apiError } from '../../operator/kubernetes/runtime/api-error.ts'
 import type { Cluster } from './connect.ts'
 
 const WHOLE_DEADLINE_MS = 30_000
@@ -35,7 +35,7 @@ export async function followLines(
   onLine: (line: string) => void,
 ): Promise<void> {
   await transport.exchange({ method: 'GET', deadlineMs: STREAM_DEADLINE_MS, ...request }, async answer => {
-    if (answer.status !== 200) throw apiError(answer.status, parsed(await answerText(answer)), undefined)
+    if (answer.status !== 200) throw apiError(answer.status, tryParseJson(await answerText(answer)), undefined)
     const decoder = new StringDecoder('utf8')
     let rest = ''
     for await (const chunk of answer.chunks) {
@@ -49,26 +49,4 @@ export async function followLines(
     }
     if (rest !== '') onLine(rest)
   })
-}
-
-/** The whole body. @throws ConnectionError when it is longer than an answer may be */
-export async function answerText({ chunks }: HttpAnswer): Promise<string> {
-  const parts: Buffer[] = []
-  let bytes = 0
-  for await (const chunk of chunks) {
-    bytes += chunk.length
-    if (bytes > MAX_API_ANSWER_BYTES)
-      throw new ConnectionError(`the answer is longer than ${MAX_API_ANSWER_BYTES} bytes`)
-    parts.push(chunk)
-  }
-  return Buffer.concat(parts).toString('utf8')
-}
-
-/** Undefined when it is not JSON. */
-export function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

@@ -112,7 +112,7 @@ describe.skipIf(tier.missing !== undefined)('the API server', () => {
     const path = `${testnets}/${name}`
     const version = ({ body }: ApiAnswer) => (body.metadata as { resourceVersion: string }).resourceVersion
 
-    test.each(changes)('judges $name as the parser does', async ({ before, after, problem }) => {
+    test.each(changes)('judges the change $name', async ({ before, after, problem }) => {
       const text = (spec: Record<string, unknown>) => testnetText(spec, { metadata: { name } })
       const made = await askApi(tier.address!, testnets, { method: 'POST', body: text(before) })
       expect(made.status, made.body.message).toBe(201)

@@ -1,4 +1,6 @@
 // The views of a testnet's experiments (progress, findings, timeline) and of the library.
+
+import { timeLeftText } from '../../foundation/format.ts'
 import { glyphs } from '../../foundation/theme.ts'
 import { wrapped } from '../../foundation/width.ts'
 import type { TimelineEntry, WatchedExperiment } from '../../sdk/watch/picture.ts'
@@ -8,7 +10,7 @@ import { type DashboardState, topOf } from '../model/state.ts'
 import { type BodyArea, filterText } from './bodies.ts'
 import { timeOfDay } from './events.ts'
 import { line, rule, type ScreenLine } from './line.ts'
-import { faultLines, left } from './partition.ts'
+import { faultLines } from './partition.ts'
 import { countOf, tableLines } from './table.ts'
 
 const MIN_TABLE = 2
@@ -35,7 +37,7 @@ function detailLines(experiment: WatchedExperiment, now: number, columns: number
   const { name, verdict, phase, message, until, over } = experiment
   // With a verdict, its findings replace the message, which repeats them.
   if (verdict.length === 0) {
-    const text = over ? message : [`${phase}${left(until, now)}`, message].filter(Boolean).join('; ')
+    const text = over ? message : [`${phase}${timeLeftText(until, now)}`, message].filter(Boolean).join('; ')
     const faults = faultLines([experiment], now, columns, 10).slice(1)
     return [rule(name, columns), ...wrapped(` ${text}`, columns, ' ').map(part => line(part)), ...faults]
   }

@@ -1,4 +1,6 @@
 // The map below the header: which nodes follow which chain, the spread of heights, and active faults.
+
+import { timeLeftText } from '../../foundation/format.ts'
 import { glyphs } from '../../foundation/theme.ts'
 import { cut, padEnd, padStart, widthOf } from '../../foundation/width.ts'
 import type { WatchedExperiment, WatchedFault } from '../../sdk/watch/picture.ts'
@@ -75,7 +77,7 @@ export function faultLines(
   if (!running) return []
   const head = line(
     ['warn', ` ${glyphs.warn} ${running.name}`],
-    [undefined, `: ${running.phase}${left(running.until, now)}`],
+    [undefined, `: ${running.phase}${timeLeftText(running.until, now)}`],
     ['dim', running.message === '' ? '' : `; ${running.message}`],
   )
   const faults = [...running.faults].sort((a, b) => Number(active.has(b.state)) - Number(active.has(a.state)))
@@ -91,11 +93,5 @@ function faultLine({ name, state, until, targets, sides }: WatchedFault, now: nu
         : ['dim', `${glyphs.idle} ${name}`]
   const what =
     sides.length > 1 ? `cuts ${sides.join(' from ')} nodes` : `${targets} ${targets === 1 ? 'node' : 'nodes'}`
-  return line([undefined, '   '], mark, [undefined, cut(` ${state}${left(until, now)}, ${what}`, columns)])
-}
-
-export function left(until: number | null, now: number): string {
-  if (until === null) return ''
-  const seconds = Math.ceil((until - now) / 1_000)
-  return seconds > 0 ? `, ${seconds} s left` : ''
+  return line([undefined, '   '], mark, [undefined, cut(` ${state}${timeLeftText(until, now)}, ${what}`, columns)])
 }

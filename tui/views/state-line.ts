@@ -1,8 +1,9 @@
 // Describes a testnet in one line, for logs.
+
+import { timeLeftText } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { TestnetPicture } from '../../sdk/watch/picture.ts'
 import type { Side } from '../../sdk/watch/sides.ts'
-import { left } from './partition.ts'
 
 /** `key` changes with everything that is worth a new line, but not with every block. */
 export function stateLine(
@@ -22,7 +23,7 @@ export function stateLine(
         ? [`${headCount} heads`]
         : []),
     ...(running ? [`${running.name} ${running.phase}`] : []),
-    ...faults.map(fault => `fault ${fault.name}${left(fault.until, at)}`),
+    ...faults.map(fault => `fault ${fault.name}${timeLeftText(fault.until, at)}`),
     ...wrong.slice(0, 1).map(({ name, reason }) => `not ${name}: ${reason}`),
   ]
   const key = JSON.stringify([

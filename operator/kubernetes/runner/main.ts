@@ -12,15 +12,11 @@ import { runnerEnvironment, TESTNET_SECRET_DIR } from '../chaos/names.ts'
 import { Api } from '../runtime/api.ts'
 import { ApiError, ConnectionError } from '../runtime/api-error.ts'
 import { credentials } from '../runtime/credentials.ts'
+import { StartError } from '../runtime/start-error.ts'
 import { RunnerMeters } from './metrics.ts'
 import { HandOverError, runStored } from './run-experiment.ts'
 
 const USAGE = 'usage: node runner.js --namespace NAMESPACE --experiment NAME [--secret FOLDER] [--metrics-port PORT]'
-
-/** An error in the arguments or the environment; the message says how to fix it. */
-class StartError extends Error {
-  override readonly name = 'StartError'
-}
 
 const log = new Log({ write: line => process.stdout.write(line) })
 
@@ -56,12 +52,7 @@ function options() {
 
 async function main(): Promise<void> {
   const { namespace, experiment, secret, port } = options()
-  let config: ReturnType<typeof credentials>
-  try {
-    config = credentials()
-  } catch (error) {
-    throw new StartError((error as Error).message)
-  }
+  const config = credentials()
   const stop = new AbortController()
   const onSignal = (signal: string): void => {
     log.info('stopping', { signal })

@@ -1,6 +1,7 @@
 // A client of the Kubernetes API: get, list in pages, watch, server-side apply, delete. Objects are plain JSON.
 import { StringDecoder } from 'node:string_decoder'
 import type { KubeConfig } from '@kubernetes/client-node/dist/config.js'
+import { tryParseJson } from '../../../foundation/json.ts'
 import { apiError, ConnectionError } from './api-error.ts'
 import { retryAfterMs } from './backoff.ts'
 import { type ApiResource, collectionPath, type KubeObject, type ObjectName, objectPath } from './resource.ts'
@@ -11,7 +12,7 @@ import { type Exchange, type HttpAnswer, Transport } from './transport.ts'
  */
 const REQUEST_TIMEOUT_MS = 30_000
 /** A page of 500 pods is about 5 MB. */
-export const MAX_API_ANSWER_BYTES = 64 * 1024 * 1024
+const MAX_API_ANSWER_BYTES = 64 * 1024 * 1024
 /** etcd refuses objects above 1.5 MiB, and their JSON is longer. */
 const MAX_EVENT_BYTES = 8 * 1024 * 1024
 
@@ -159,8 +160,11 @@ export class Api {
 const errorOf = ({ status, headers }: HttpAnswer, body: unknown) =>
   apiError(status, body, retryAfterMs(headers['retry-after'], Date.now()))
 
-/** The parsed body; undefined when it is not JSON. @throws ConnectionError when it is cut or too long */
-async function bodyOf({ chunks }: HttpAnswer): Promise<unknown> {
+/** The parsed body; undefined when it is not JSON. */
+const bodyOf = async (answer: HttpAnswer): Promise<unknown> => tryParseJson(await answerText(answer))
+
+/** Reads the whole body. @throws ConnectionError when it is cut or too long */
+export async function answerText({ chunks }: HttpAnswer): Promise<string> {
   const parts: Buffer[] = []
   let bytes = 0
   for await (const chunk of chunks) {
@@ -169,11 +173,7 @@ async function bodyOf({ chunks }: HttpAnswer): Promise<unknown> {
       throw new ConnectionError(`the answer is longer than ${MAX_API_ANSWER_BYTES} bytes`)
     parts.push(chunk)
   }
-  try {
-    return JSON.parse(Buffer.concat(parts).toString('utf8'))
-  } catch {
-    return undefined
-  }
+  return Buffer.concat(parts).toString('utf8')
 }
 
 async function* linesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { isTrue, MAX_MESSAGE, type ObjectCondition, setCondition } from './conditions.ts'
+import { MAX_MESSAGE, type ObjectCondition, setCondition } from './conditions.ts'
 
 const noon = new Date('2026-11-20T12:00:00.123Z')
 const one = new Date('2026-11-20T13:00:00.456Z')
@@ -38,14 +38,5 @@ describe('setCondition', () => {
     const [long] = setCondition([], { ...ready, message: 'x'.repeat(MAX_MESSAGE + 1) }, one)
     expect(long?.message.length).toBe(MAX_MESSAGE)
     expect(() => setCondition([], { ...ready, reason: 'two words' }, one)).toThrow('"two words" is not a valid reason')
-  })
-
-  test('is true only for the given generation', () => {
-    const conditions = setCondition([], ready, noon)
-    expect([isTrue(conditions, 'Ready', 1), isTrue(conditions, 'Ready', 2), isTrue(conditions, 'Other', 1)]).toEqual([
-      true,
-      false,
-      false,
-    ])
   })
 })

@@ -37,12 +37,3 @@ export function setCondition(conditions: readonly ObjectCondition[], next: NewCo
   }
   return before ? conditions.map(other => (other.type === next.type ? condition : other)) : [...conditions, condition]
 }
-
-const findCondition = (conditions: readonly ObjectCondition[], type: string): ObjectCondition | undefined =>
-  conditions.find(condition => condition.type === type)
-
-/** Whether the condition is True for this generation or a newer one. */
-export function isTrue(conditions: readonly ObjectCondition[], type: string, generation: number): boolean {
-  const condition = findCondition(conditions, type)
-  return condition?.status === 'True' && condition.observedGeneration >= generation
-}

@@ -3,10 +3,11 @@ import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
+import { StartError } from './start-error.ts'
 
 const SERVICE_ACCOUNT_TOKEN = '/var/run/secrets/kubernetes.io/serviceaccount/token'
 
-/** @throws Error that says what is missing and how to fix it */
+/** @throws StartError that says what is missing and how to fix it */
 export function credentials(): KubeConfig {
   const config = new KubeConfig()
   const { KUBECONFIG, KUBERNETES_SERVICE_HOST } = process.env
@@ -16,7 +17,7 @@ export function credentials(): KubeConfig {
     else throw new Error('there is no service account token, and KUBECONFIG is not set')
     if (!config.getCurrentCluster()) throw new Error('its current context names no cluster')
   } catch (error) {
-    throw new Error(
+    throw new StartError(
       `cannot connect to the API server: ${(error as Error).message}; run in a pod with a service account, or set KUBECONFIG`,
       { cause: error },
     )

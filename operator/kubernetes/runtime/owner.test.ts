@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { controlledBy, controllerOf, isForeign } from './owner.ts'
+import { controlledBy, isForeign } from './owner.ts'
 
 const testnet = { apiVersion: 'trellis.dev/v1alpha1', kind: 'Testnet', metadata: { name: 'a', uid: 'u-1' } }
 const owned = (...ownerReferences: ReturnType<typeof controlledBy>[]) => ({ metadata: { name: 'x', ownerReferences } })
@@ -7,9 +7,6 @@ const owned = (...ownerReferences: ReturnType<typeof controlledBy>[]) => ({ meta
 test('an object is foreign to all but its controller', () => {
   const reference = controlledBy(testnet)
   const other = { ...reference, uid: 'u-2' }
-  expect(controllerOf(owned(reference), 'Testnet')).toEqual(reference)
-  expect(controllerOf(owned(reference), 'ChaosExperiment')).toBeUndefined()
-  expect(controllerOf(owned({ ...reference, controller: false }), 'Testnet')).toBeUndefined()
   expect([
     isForeign(owned(reference), reference),
     isForeign(owned(other), reference),

@@ -12,13 +12,6 @@ export function controlledBy({ apiVersion, kind, metadata }: KubeObject): OwnerR
 }
 
 /**
- * The controlling owner of an object if it is of this kind. Informers use it to map the change of a dependent to its owner.
- */
-export function controllerOf({ metadata }: KubeObject, kind: string): OwnerReference | undefined {
-  return metadata.ownerReferences?.find(reference => reference.controller === true && reference.kind === kind)
-}
-
-/**
  * True when the object has another owner or none, so that applying to it would take it over. Names may be equal by accident
  * (group `b-c` of testnet `a`, group `c` of testnet `a-b`); the second testnet then reports that.
  */

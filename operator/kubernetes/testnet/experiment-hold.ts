@@ -2,6 +2,7 @@
 // and reports the changes that wait. Pure.
 import type { Testnet } from '../../../api/testnet.ts'
 import { RecentMap } from '../../../foundation/bounded-map.ts'
+import { tryParseJson } from '../../../foundation/json.ts'
 import { groupObject } from '../build/names.ts'
 import { TEMPLATE_ANNOTATION } from '../build/revision.ts'
 import { digest } from '../runtime/drift.ts'
@@ -46,22 +47,13 @@ export class HeldSpecs {
     const wanted = testnet.spec
     const known = this.#known.get(uid)
     if (known?.wanted === wanted && known.planned === planned) return known
-    const before = checkStored({ ...testnet, spec: parsedJson(planned) }).valid?.spec
+    const before = checkStored({ ...testnet, spec: tryParseJson(planned) }).valid?.spec
     // The end of a testnet is never held back.
     const kept = before && { ...before, ttl: wanted.ttl }
     const changes = kept ? changesBetween(kept, wanted) : []
     const held = { wanted, planned, spec: kept && changes.length > 0 ? kept : wanted, changes }
     this.#known.set(uid, held)
     return held
-  }
-}
-
-/** Undefined when it is no JSON: a status is not trusted. */
-function parsedJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
   }
 }
 
