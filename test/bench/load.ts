@@ -34,7 +34,13 @@ interface Step {
 export async function sustainedLoad(rates: readonly number[], { long, say }: BenchOptions): Promise<number> {
   let sustained = 0
   for (const rate of rates) {
-    const step = await climb(rate, long ? stepMs.long : stepMs.short)
+    const step = await climb(rate, long ? stepMs.long : stepMs.short).catch(error => {
+      if (error?.name !== 'TimeoutError') throw error
+    })
+    if (!step) {
+      say(`${rate} tx/s offered: a node did not answer in time`)
+      break
+    }
     say(
       `${rate} tx/s offered: ${step.committed.toFixed(0)} committed, p50 ${step.p50.toFixed(0)} p99 ${step.p99.toFixed(0)} ms, ` +
         `interval ${step.intervalMs.toFixed(0)} ms, ${step.cpuPerNode.toFixed(0)} % of a core per node`,
