@@ -137,11 +137,16 @@ const parts: Readonly<Record<string, Bench>> = {
 const needingPeers = [sync, load, delivery]
 
 export const versus: Bench = async options => {
-  const chosen = Object.entries(parts).flatMap(([name, part]) => (options.only.test(name) ? [part] : []))
-  if (chosen.some(part => needingPeers.includes(part))) await buildPeers(options.say)
+  const chosen = Object.entries(parts).filter(([name]) => options.only.test(name))
+  if (chosen.some(([, part]) => needingPeers.includes(part))) await buildPeers(options.say)
   const rows: Row[] = []
-  for (const part of chosen) {
-    const measured = await part(options)
+  for (const [partName, part] of chosen) {
+    const measured = await part(options).catch((error: Error): Row[] => {
+      // The other parts take twenty minutes, so their figures are kept.
+      options.say(`${partName} failed: ${error.stack}`)
+      process.exitCode = 1
+      return [{ name: `${partName} failed`, value: Number.NaN, unit: '' }]
+    })
     for (const { name, value, unit, ratio } of measured)
       options.say(`${name}: ${figure(value)} ${unit}${ratio === undefined ? '' : `, ratio ${ratio.toFixed(2)}`}`)
     rows.push(...measured)
