@@ -148,8 +148,13 @@ const canarySchema = z.object({
   refused: message.optional(),
   /** Where it was when the last fault ended, according to the node that received it. */
   duringFault: z.enum(['included', 'pool', 'unknown']),
-  /** At the end, over all nodes that answered; `unknown` when none did. `missing`: in no block, and the pools cannot be read. */
-  fate: z.enum(['included', 'pool', 'lost', 'missing', 'doubled', 'refused', 'unknown']),
+  /**
+   * At the end, over all nodes that answered; `unknown` when none did. `missing`: in no block, and the pools cannot be read. `failed`:
+   * in a block, but its execution failed.
+   */
+  fate: z.enum(['included', 'pool', 'lost', 'missing', 'doubled', 'failed', 'refused', 'unknown']),
+  /** Why its execution failed. */
+  failure: message.optional(),
   blocks: z.array(ref).max(16),
 })
 

@@ -145,7 +145,7 @@ export async function noteDuringFault(
         .get(canary.node)
         ?.transaction(canary.id, { signal })
         .catch(() => undefined)
-      if (found) canary.duringFault = found.state === 'included' ? 'included' : 'pool'
+      if (found && found.state !== 'failed') canary.duringFault = found.state === 'included' ? 'included' : 'pool'
     }),
   )
 }
@@ -263,7 +263,7 @@ async function fateInPools(
   hashes: ReadChain['hashes'],
   clients: readonly NodeClient[],
   signal: AbortSignal,
-): Promise<Pick<Canary, 'fate'> & Partial<Pick<Canary, 'blocks'>>> {
+): Promise<Pick<Canary, 'fate'> & Partial<Pick<Canary, 'blocks' | 'failure'>>> {
   const answers = await Promise.allSettled(clients.map(client => client.transaction(id, { signal })))
   const found = answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []))
   const inclusions = found.flatMap(each =>
@@ -273,6 +273,8 @@ async function fateInPools(
   if (block) return { fate: 'included', blocks: [block] }
   // A reorg since the reading, or an index that still has a reverted block.
   if (inclusions.length > 0) return { fate: 'unknown' }
+  const failed = found.find(each => each?.state === 'failed')
+  if (failed) return { fate: 'failed', blocks: [{ hash: failed.block, height: failed.height }], failure: failed.reason }
   if (found.some(each => each?.state === 'pending')) return { fate: 'pool' }
   // A running node that cannot tell may have it. One on standby refuses its status too.
   const refusing = clients.filter((_, index) => {

@@ -58,6 +58,7 @@ const blocksSchema = z.object({
 const transactionSchema = z.discriminatedUnion('state', [
   z.object({ state: z.literal('pending') }),
   z.object({ state: z.literal('included'), block: z.string(), height: z.int().min(0) }),
+  z.object({ state: z.literal('failed'), block: z.string(), height: z.int().min(0), reason: z.string().max(512) }),
 ])
 export type TransactionState = z.infer<typeof transactionSchema>
 

@@ -32,7 +32,7 @@ export function areCanariesSettled(observations: Observations): boolean {
     experiment.heal.lostTransactions === undefined && isLostWithNode(observations, canary)
   return (
     refusalsSinceHeal(observations).length === 0 &&
-    canaries.every(canary => canary.fate === 'included' || canary.fate === 'refused' || isExcused(canary))
+    canaries.every(canary => ['included', 'failed', 'refused'].includes(canary.fate) || isExcused(canary))
   )
 }
 
@@ -81,6 +81,9 @@ export function checkCanaries(observations: Observations): Finding {
     )
   const value = `${included} of ${sent.length} included, ${pool} in the pool${moved > 0 ? ` (${moved} returned from a lost branch)` : ''}, ${lost} lost${withNode > 0 ? ` (${withNode} with a node that a fault stopped)` : ''}, ${doubled} duplicated${refused > 0 ? `; ${refused} more refused` : ''}`
   const fields = { limit, figures, evidence }
+  const failed = sent.filter(({ fate }) => fate === 'failed')
+  if (failed[0])
+    return measured(false, { value: `${value}; ${failed.length} failed in a block: ${failed[0].failure}`, ...fields })
   if (lost - (lostTransactions === undefined ? withNode : 0) > allowed || doubled > 0) {
     const mayWait = sent.some(
       canary => canary.fate === 'missing' && isLost(canary) && !isLostWithNode(observations, canary),

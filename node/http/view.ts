@@ -42,6 +42,8 @@ export interface AccountView {
 export type TransactionView = { readonly id: string } & (
   | { readonly state: 'pending' }
   | { readonly state: 'included'; readonly block: string; readonly height: number; readonly finalized: boolean }
+  /** In a block of a client, but without effect. */
+  | { readonly state: 'failed'; readonly block: string; readonly height: number; readonly reason: string }
 )
 
 /** GET /v1/equivocations: two signed objects of one producer of which at most one may exist. */

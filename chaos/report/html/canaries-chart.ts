@@ -15,6 +15,7 @@ export const fates: Readonly<Record<Canary['fate'], { readonly glyph: string; re
   lost: { glyph: '✘', words: 'lost' },
   missing: { glyph: '?', words: 'in no block' },
   doubled: { glyph: '◎', words: 'included twice' },
+  failed: { glyph: '✘', words: 'failed in a block' },
   refused: { glyph: '–', words: 'refused on submission' },
   unknown: { glyph: '?', words: 'unknown' },
 }
@@ -57,6 +58,7 @@ function mark(fate: Canary['fate'], x: number, y: number): string {
     case 'doubled':
       return circle(7, 'open') + circle(3, 'full')
     case 'lost':
+    case 'failed':
       return element('path', { class: 'cross', d: `M${at(-6, -6)}L${at(6, 6)}M${at(6, -6)}L${at(-6, 6)}` })
     case 'refused':
       return element('path', { class: 'cross', d: `M${at(-6, 0)}L${at(6, 0)}` })
@@ -69,7 +71,7 @@ function mark(fate: Canary['fate'], x: number, y: number): string {
 export function canariesTable({ record }: Observations, zero: number): string {
   const rows = record.canaries
     .slice(0, MAX_LISTED)
-    .map(({ id, node, side, submittedAt, duringFault, fate, blocks, refused }) => {
+    .map(({ id, node, side, submittedAt, duringFault, fate, blocks, refused, failure = refused }) => {
       const where = blocks.map(({ height }) => height).join(', ')
       const cells = [
         offset(submittedAt, zero),
@@ -77,7 +79,7 @@ export function canariesTable({ record }: Observations, zero: number): string {
         String(side + 1),
         id ? shortHash(id) : '',
         { included: 'in a block', pool: 'in the pool', unknown: 'unknown' }[duringFault],
-        `${fates[fate].glyph} ${fates[fate].words}${refused ? `: ${refused}` : ''}${where ? `, height ${where}` : ''}`,
+        `${fates[fate].glyph} ${fates[fate].words}${failure ? `: ${failure}` : ''}${where ? `, height ${where}` : ''}`,
       ]
       return element('tr', {}, ...cells.map(cell => textElement('td', {}, cell)))
     })
