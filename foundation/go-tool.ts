@@ -9,17 +9,18 @@ import { promisify } from 'node:util'
 import { goVersion, withTimeLimit } from './build-cache.ts'
 import { builtProgram, cacheFolder, toolPrefix } from './cache-folder.ts'
 import { exclusively } from './exclusively.ts'
+import { packageFolder } from './package-folder.ts'
 
 export interface GoModule {
   readonly version: string
-  /** Path of the main package. */
+  /** Path of the main package. With `./` it is a folder of Trellis that has its own go.mod. */
   readonly path: string
   /** Time of a cold build on two idle cores, for the log. */
   readonly takes: string
 }
 
 /** Several times the duration of the longest cold build, as the machine may be busy. */
-const MAX_BUILD_MS = 20 * 60_000
+const MAX_BUILD_MS = 45 * 60_000
 
 export type FoundTool = { readonly program: string } | { readonly missing: string }
 
@@ -42,7 +43,7 @@ export async function goProgram(
     await exclusively(`${target}.lock`, MAX_BUILD_MS, async () => {
       if (existsSync(target)) return
       log(`building ${name} ${version} with ${go}, once for this machine: ${takes} or more`)
-      await build(`${path}@${version}`, target)
+      await build(path, version, target)
     })
   } catch (error) {
     return { missing: `${name} ${version} could not be built: ${(error as Error).message.slice(0, 500)}` }
@@ -50,13 +51,15 @@ export async function goProgram(
   return { program: join(target, name) }
 }
 
-async function build(module: string, target: string): Promise<void> {
+async function build(path: string, version: string, target: string): Promise<void> {
   const partial = `${target}.partial-${process.pid}`
   try {
     // Replaces GOFLAGS of the environment, so that the binary is the same wherever it is built.
     const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '-p=2 -buildvcs=false', GOBIN: partial }
+    // `go install` refuses a version of a module whose go.mod replaces others, as those of the Cosmos SDK do.
+    const [cwd, module] = path.startsWith('./') ? [join(packageFolder(), path), '.'] : [cacheFolder(), `${path}@${version}`]
     const args = ['-n', '10', 'go', 'install', '-trimpath', '-ldflags', '-s -w', module]
-    const options = { env, timeout: MAX_BUILD_MS, cwd: cacheFolder() }
+    const options = { env, timeout: MAX_BUILD_MS, cwd }
     await withTimeLimit(MAX_BUILD_MS, () => promisify(execFile)('nice', args, options))
     await rename(partial, target)
   } finally {

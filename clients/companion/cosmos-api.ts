@@ -1,0 +1,93 @@
+// Asks a node of a Cosmos SDK chain: CometBFT's API, limited to what the application has executed. The transactions of a block
+// are those that succeeded.
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { RecentMap } from '../../foundation/bounded-map.ts'
+import { type ChainFacts, canaryKey, FACTS_FILE } from '../presets/cosmos-accounts.ts'
+import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
+import { cometbftApi } from './cometbft-api.ts'
+import { BROADCAST_BATCH } from './cometbft-load.ts'
+import { askCometbft } from './cometbft-rpc.ts'
+import { CosmosWallet } from './cosmos-wallet.ts'
+
+/** Blocks whose failures are kept. The results of a full block are megabytes of events, so they are read once. */
+const KEPT_RESULTS = 2_000
+const MAX_REASON_CHARS = 300
+/** What the runner submits; any other bytes are a transaction already. */
+const CANARY = /^trellis-\d+-(\d{1,2})$/
+
+export function cosmosApi(parts: ChainApiParts): ChainApi {
+  const { client, dataDir } = parts.config
+  const url = `http://${client.host}:${client.api}`
+  const comet = cometbftApi(parts)
+  const failuresByHeight = new RecentMap<number, ReadonlySet<number>>(KEPT_RESULTS)
+  // The setup has written the file by the time that the client answers.
+  let facts: ChainFacts | undefined
+  const readFacts = (): ChainFacts => (facts ??= JSON.parse(readFileSync(join(dataDir, FACTS_FILE), 'utf8')))
+  let wallet: CosmosWallet | undefined
+  const transfer: CosmosWallet['transfer'] = (keys, memo) => {
+    wallet ??= new CosmosWallet(url, readFacts())
+    return wallet.transfer(keys, memo)
+  }
+
+  /** Returns the positions of the transactions that failed. */
+  async function readFailures(height: number): Promise<ReadonlySet<number>> {
+    const known = failuresByHeight.get(height)
+    if (known) return known
+    const { txs_results: results } = await askCometbft(url, 'block_results', { height: String(height) })
+    const failures = new Set((results ?? []).flatMap(({ code }, index) => (code === 0 ? [] : [index])))
+    failuresByHeight.set(height, failures)
+    return failures
+  }
+
+  async function readResults(block: Pick<ClientBlock, 'hash' | 'height'>) {
+    const ids = await comet.transactions(block)
+    const failures = ids.length > 0 ? await readFailures(block.height) : undefined
+    return ids.map((id, index) => ({ id, succeeded: !failures?.has(index) }))
+  }
+
+  return {
+    ...comet,
+    async head() {
+      const stored = await comet.head()
+      const { prefix, denoms, gasPrice = `0${denoms[0]}` } = readFacts()
+      const { version, state } = stored
+      const parameters = { ...stored.parameters, prefix, denom: denoms[0], gasPrice }
+      const about = { version, parameters, ...(state && { state }) }
+      // CometBFT stores a block before the application executes it. At a halt height it never does.
+      const height = Math.min(stored.height, state?.height ?? 0)
+      const hash = height === stored.height ? stored.hash : (await comet.blocks(height, height))[0]?.hash
+      return hash ? { ...about, hash, height, finalized: { hash, height } } : { ...about, height: 0 }
+    },
+    async blocks(from, to) {
+      const blocks: ClientBlock[] = []
+      for (const block of await comet.blocks(from, to)) {
+        const failed = block.transactionCount > 0 ? (await readFailures(block.height)).size : 0
+        blocks.push({ ...block, transactionCount: block.transactionCount - failed })
+      }
+      return blocks
+    },
+    transactions: async block => (await readResults(block)).flatMap(({ id, succeeded }) => (succeeded ? [id] : [])),
+    async transaction(id) {
+      const found = await comet.transaction(id)
+      if (found?.state !== 'included') return found
+      const { code, log } = (await askCometbft(url, 'tx', { hash: Uint8Array.fromHex(id).toBase64() })).tx_result
+      const reason = `code ${code}: ${log}`.slice(0, MAX_REASON_CHARS)
+      return code === 0 ? found : { id, state: 'failed', block: found.block, height: found.height, reason }
+    },
+    async submit(bytes) {
+      const [text, index] = CANARY.exec(Buffer.from(bytes).toString('latin1')) ?? []
+      return text ? (await transfer([canaryKey(Number(index)).toHex()], text))[0]! : await comet.submit(bytes)
+    },
+    load({ accounts: keys, payloadBytes }) {
+      // The pool's cache refuses a transaction that it has dropped before, so no memo is used twice.
+      let count = Date.now() * 1_000
+      const send = (accounts: readonly number[]) =>
+        transfer(
+          accounts.map(index => keys[index]!),
+          (count++).toString(36).padEnd(payloadBytes, '.'),
+        )
+      return { batch: BROADCAST_BATCH, send, results: readResults }
+    },
+  }
+}

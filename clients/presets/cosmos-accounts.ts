@@ -1,0 +1,49 @@
+// The accounts that the genesis of a Cosmos SDK chain funds. All their keys are public.
+import { secp256k1 } from '@noble/curves/secp256k1.js'
+import { ripemd160 } from '@noble/hashes/legacy.js'
+import { pbkdf2 } from '@noble/hashes/pbkdf2.js'
+import { sha256, sha512 } from '@noble/hashes/sha2.js'
+import { utf8ToBytes } from '@noble/hashes/utils.js'
+import { bech32 } from '@scure/base'
+import { HDKey } from '@scure/bip32'
+import type { Account } from '../../api/access.ts'
+
+/** The words that test tools of many chains use. */
+export const MNEMONIC = 'test test test test test test test test test test test junk'
+/** The path that `keys add --recover` and CosmJS take by default, without the index. */
+const USER_PATH = "m/44'/118'/0'/0"
+const USER_ACCOUNTS = 10
+
+/** What the setup found out about the chain. It writes this to FACTS_FILE in every node's folder. */
+export interface ChainFacts {
+  readonly chainId: string
+  /** Of account addresses. */
+  readonly prefix: string
+  /** The denominations of which every account has funds; the staking denomination is first. */
+  readonly denoms: readonly [string, ...string[]]
+  /** For example `0.025uatom`; absent when no fee is known. */
+  readonly gasPrice?: string
+}
+export const FACTS_FILE = 'config/trellis.json'
+
+/** Returns the compressed public key. */
+export const publicKeyOf = (privateKey: Uint8Array): Uint8Array => secp256k1.getPublicKey(privateKey)
+
+export const addressOf = (publicKey: Uint8Array, prefix: string): string =>
+  bech32.encodeFromBytes(prefix, ripemd160(sha256(publicKey)))
+
+export const canaryKey = (index: number): Uint8Array => sha256(utf8ToBytes(`trellis canary ${index}`))
+/** The account that receives all of Trellis' transfers. */
+export const RECIPIENT_KEY = sha256(utf8ToBytes('trellis recipient'))
+
+/** Returns the accounts for applications. */
+export function userAccounts(prefix: string): Account[] {
+  // BIP 39, "From mnemonic to seed".
+  const seed = pbkdf2(sha512, MNEMONIC, 'mnemonic', { c: 2_048, dkLen: 64 })
+  const parent = HDKey.fromMasterSeed(seed).derive(USER_PATH)
+  return Array.from({ length: USER_ACCOUNTS }, (_, index) => {
+    const { privateKey, publicKey } = parent.deriveChild(index)
+    const address = addressOf(publicKey!, prefix)
+    return { address, privateKey: privateKey!.toHex(), mnemonic: MNEMONIC, hdPath: `${USER_PATH}/${index}` }
+  })
+}

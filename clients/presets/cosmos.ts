@@ -1,0 +1,78 @@
+// Any application of the Cosmos SDK: CometBFT's preset, with a genesis that the application makes (clients/setup/cosmos.ts).
+import { sha256 } from '@noble/hashes/sha2.js'
+import { utf8ToBytes } from '@noble/hashes/utils.js'
+import { mergeLayers } from '../../api/config-layers.ts'
+import { type CosmosSettings, cosmosSettings } from '../../api/cosmos.ts'
+import { usualPorts } from '../../api/protocols.ts'
+import type { ClientNode, Fields, GoPreset } from './client.ts'
+import { cometbft } from './cometbft.ts'
+
+type Port = 'metrics' | 'grpc' | 'rest'
+
+/** The input of the setup. */
+export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'loadKeys' | 'maxBlockBytes'> {
+  readonly chainId: string
+  /** Milliseconds since the epoch. */
+  readonly time: number
+  readonly settings: CosmosSettings
+}
+
+/** Outside `data`, so that a wipe can delete that folder, whatever databases the application keeps in it. */
+const LAST_SIGNATURE = 'config/priv_validator_state.json'
+
+export const cosmos: GoPreset<Port> = {
+  name: 'cosmos',
+  makesBlocks: true,
+  hasSetup: true,
+  program: 'exampled',
+  // The version is that of the SDK and the start of the sources' hash, which a test checks.
+  module: { path: './examples/cosmos/exampled', version: 'v0.55.0-HASH', takes: '5 minutes' },
+  ports: usualPorts.cosmos,
+  endpoints: { ...cometbft.endpoints, grpc: 'http://{host}:{port.grpc}', rest: 'http://{host}:{port.rest}' },
+  accounts: async (_, { prefix }) => (prefix ? (await import('./cosmos-accounts.ts')).userAccounts(prefix) : []),
+  peer: cometbft.peer!,
+  peerId: cometbft.peerId,
+  // The companion signs a transfer for it, because only a node knows the sequence and the fee.
+  canary: async (runAt, index) => utf8ToBytes(`trellis-${runAt}-${index}`),
+  healMs: cometbft.healMs,
+  launch(node) {
+    const input = setupInput(node.chain)
+    const { 'config/genesis.json': _, ...files } = cometbft.launch(node).files
+    const settings = settingsOf(node, input.chainId, files['config/config.toml']!)
+    return {
+      args: ['start', '--home', node.home],
+      files: { ...files, ...settings },
+      setup: { name: 'cosmos', input, changes: Object.keys(settings) },
+      // Without names and load, which change when a testnet is scaled.
+      genesis: hashOf({ ...input, loadKeys: [], validators: input.validators.map(each => ({ ...each, name: '' })) }),
+      initial: { ...(node.keys.validator && { [LAST_SIGNATURE]: { height: '0', round: 0, step: 0 } }) },
+      // CosmWasm keeps its contracts beside the databases.
+      chainData: ['data', 'wasm'],
+    }
+  },
+}
+
+function setupInput({ id, genesisTime, validators, loadKeys, maxBlockBytes, cosmos }: ClientNode['chain']): CosmosSetup {
+  const settings = cosmos ?? cosmosSettings.parse({})
+  const chainId = String(settings.genesis?.chain_id ?? id)
+  return { chainId, time: genesisTime, validators, loadKeys, maxBlockBytes, settings }
+}
+
+const hashOf = (value: unknown): string => sha256(utf8ToBytes(JSON.stringify(value))).toHex()
+
+/** What differs from the files that the program's `init` writes. */
+function settingsOf({ listen }: ClientNode<Port>, chainId: string, { proxy_app: _, ...config }: Fields) {
+  const { host, api, grpc, rest } = listen
+  return {
+    // The defaults of pprof and gRPC-web are ports on localhost, which only one node can have.
+    'config/config.toml': mergeLayers(config, { priv_validator_state_file: LAST_SIGNATURE, rpc: { pprof_laddr: '' } }),
+    'config/app.toml': {
+      log_no_color: true,
+      api: { enable: true, address: `tcp://${host}:${rest}` },
+      grpc: { enable: true, address: `${host}:${grpc}` },
+      'grpc-web': { enable: false },
+    },
+    // With `--home` of a node, the program's own commands need no other flags.
+    'config/client.toml': { 'chain-id': chainId, 'keyring-backend': 'test', node: `tcp://${host}:${api}` },
+  }
+}

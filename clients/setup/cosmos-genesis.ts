@@ -1,0 +1,100 @@
+// Changes the genesis that the `init` of a Cosmos SDK program wrote. Pure.
+import { z } from 'zod'
+import { type ConfigLayer, mergeLayers } from '../../api/config-layers.ts'
+import { COIN } from '../../api/cosmos.ts'
+import { didYouMean, valueAt } from '../../api/explain.ts'
+import { SetupError } from './error.ts'
+
+export const CHANGES_FIELD = 'spec.chain.cosmos.genesis'
+
+/** The modules that Trellis needs. Everything else passes through. */
+const genesisSchema = z.looseObject({
+  chain_id: z.string(),
+  app_state: z.looseObject({
+    auth: z.looseObject({ accounts: z.array(z.unknown()) }),
+    bank: z.looseObject({ balances: z.array(z.unknown()) }),
+    staking: z.looseObject({ params: z.looseObject({ bond_denom: z.string() }) }),
+    genutil: z.looseObject({}),
+  }),
+})
+export type Genesis = z.infer<typeof genesisSchema>
+
+export interface GenesisChanges {
+  /** Milliseconds since the epoch. */
+  readonly time: number
+  readonly maxBlockBytes: number
+  /** From the testnet's file. */
+  readonly fields: ConfigLayer
+}
+
+/** Returns the genesis with the changes. @throws SetupError that names the field, if the result is none that Trellis can use */
+export function changedGenesis(initial: ConfigLayer, { time, maxBlockBytes, fields }: GenesisChanges): Genesis {
+  const lacking = genesisSchema.safeParse(initial).error?.issues[0]
+  if (lacking)
+    throw new SetupError(
+      `the program's genesis has no ${lacking.path.join('.')}, and Trellis needs the SDK's modules auth, bank, staking and genutil`,
+      'run other chains with `protocol: exec`',
+    )
+  // The SDK ignores what it does not know at these two levels.
+  for (const path of [[], ['app_state']]) {
+    const known = Object.keys(valueAt(initial, path) ?? {})
+    const unknown = Object.keys(valueAt(fields, path) ?? {}).find(name => !known.includes(name))
+    if (unknown === undefined) continue
+    const fix = didYouMean(unknown, known) ?? `write one of ${known.join(', ')}`
+    throw new SetupError(`${[CHANGES_FIELD, ...path, unknown].join('.')} is not in the program's genesis`, fix)
+  }
+  // Evidence is part of a block.
+  const params = {
+    block: { max_bytes: String(maxBlockBytes) },
+    evidence: { max_bytes: String(Math.min(maxBlockBytes, 1_048_576)) },
+  }
+  const own = {
+    genesis_time: new Date(time).toISOString(),
+    // Before SDK 0.50 the file was CometBFT's own.
+    ...('consensus_params' in initial ? { consensus_params: params } : { consensus: { params } }),
+  }
+  const { data, error } = genesisSchema.safeParse(mergeLayers(initial, own, fields))
+  if (data) return data
+  const { path, message } = error.issues[0]!
+  throw new SetupError(`${[CHANGES_FIELD, ...path].join('.')}: ${message}`, 'correct or remove it')
+}
+
+/** Returns the genesis with these accounts after its own. Each gets this amount of every denomination. */
+export function withAccounts(
+  genesis: Genesis,
+  addresses: readonly string[],
+  denoms: readonly string[],
+  amount: bigint,
+): Genesis {
+  const { auth, bank } = genesis.app_state
+  const coins = denoms.toSorted().map(denom => ({ denom, amount: String(amount) }))
+  // The file may have given one of them a balance of its own, or made it a vesting account.
+  const withoutListed = (list: readonly unknown[]): string[] => {
+    const listed = JSON.stringify(list)
+    return addresses.filter(address => !listed.includes(`"${address}"`))
+  }
+  const accounts = withoutListed(auth.accounts).map((address, index) => ({
+    '@type': '/cosmos.auth.v1beta1.BaseAccount',
+    address,
+    account_number: String(auth.accounts.length + index),
+  }))
+  const balances = withoutListed(bank.balances).map(address => ({ address, coins }))
+  const app_state = {
+    auth: { accounts: [...auth.accounts, ...accounts] },
+    // Without a supply, the SDK adds up the balances.
+    bank: { balances: [...bank.balances, ...balances], supply: [] },
+  }
+  return mergeLayers(genesis, { app_state }) as Genesis
+}
+
+/** Returns the gas price that a fee module of the genesis demands, or else the first one of `minimum-gas-prices`. */
+export function gasPriceOf({ app_state: state }: Genesis, minimumGasPrices: string): string | undefined {
+  const coinAt = (module: string, path: readonly (string | number)[], amount: string, denom: string): string =>
+    [amount, denom].map(field => valueAt(state, [module, 'params', ...path, field])).join('')
+  const prices = [
+    coinAt('feemarket', [], 'min_base_gas_price', 'fee_denom'),
+    coinAt('globalfee', ['minimum_gas_prices', 0], 'amount', 'denom'),
+    ...minimumGasPrices.split(','),
+  ]
+  return prices.find(price => Number(COIN.exec(price)?.[1]) > 0)
+}
