@@ -2,7 +2,7 @@
 // clients/companion/main.ts.
 import { z } from 'zod'
 import { logLevels } from './log-line.ts'
-import { genesisSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
+import { genesisSchema, loadSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
 import { clientNames, standardApis } from './protocols.ts'
 
 const port = z.int().min(1).max(65_535)
@@ -77,6 +77,8 @@ export const companionConfigSchema = z.strictObject({
     api: port,
     /** Through which a consensus client controls it. */
     engine: port.optional(),
+    /** `index`: its position among the nodes that send. */
+    load: loadSchema.extend({ index: z.int().min(0) }).optional(),
     /** Of its API. */
     password: z.string().optional(),
     /** The peers that the client dials, each at a relay of the companion. The other peers dial it. */

@@ -136,6 +136,14 @@ type AnyNetwork = z.infer<typeof network>
 /** The configuration of one stack's network. */
 export type NetworkOf<Stack extends AnyNetwork['stack']> = Extract<AnyNetwork, { stack: Stack }>
 
+export const loadSchema = z.strictObject({
+  /** Transactions per second this node submits. */
+  rate: z.number().min(0).max(100_000),
+  payloadBytes: z.int().min(0).max(65_536),
+  /** Seeds of the funded accounts it spends from. */
+  accounts: z.array(hex32).min(1).max(4_096),
+})
+
 export const nodeConfigSchema = z.strictObject({
   name: z.string().min(1).max(63),
   testnet: z.string().min(1).max(63),
@@ -170,14 +178,6 @@ export const nodeConfigSchema = z.strictObject({
     .optional(),
   /** Defines the permanent links; rows from the administration port are composed with them. */
   ...roster,
-  load: z
-    .strictObject({
-      /** Transactions per second this node submits. */
-      rate: z.number().min(0).max(100_000),
-      payloadBytes: z.int().min(0).max(65_536),
-      /** Seeds of the funded accounts it spends from. */
-      accounts: z.array(hex32).min(1).max(4_096),
-    })
-    .optional(),
+  load: loadSchema.optional(),
 })
 export type NodeConfig = z.infer<typeof nodeConfigSchema>

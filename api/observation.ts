@@ -1,5 +1,6 @@
 // What a node reports: the types of GET /status, GET /v1/peers and the events of GET /v1/events. node/http produces them; the
 // local driver, the operator, the chaos runner and the dashboard read them.
+import type { ChainParameters } from './access.ts'
 
 /** In events: nobody saw the block arrive, and `receivedAt` is when the client was asked. */
 export const UNSEEN = 'unseen'
@@ -55,6 +56,11 @@ export interface NodeStatus {
   readonly dialFailure?: string
   /** Why the node can no longer store data; it is inactive until it is restarted. Absent while it can. */
   readonly storeFailure?: string
+  /** Why a client that runs and answers does not work. The node is then not ready. */
+  readonly problem?: string
+  /** Names of the ports of a client's endpoints at which nothing listens. */
+  readonly closedPorts?: readonly string[]
+  readonly parameters?: ChainParameters
   /** The root of the state that the node has computed after a block, usually its head; absent when it reports none. */
   readonly state?: BlockRef & { readonly root: string }
   /** What a client had when it first answered, before its companion let it connect to peers. */

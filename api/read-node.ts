@@ -7,6 +7,8 @@ import type { FaultStatus, NodeEvent, NodeEventKind, NodeStatus, PeerStatus } fr
 const MAX_RECENT = 1_024
 /** Topics of a mesh that are kept. */
 const MAX_TOPICS = 16
+const MAX_PORTS = 64
+const MAX_PARAMETERS = 16
 const MAX_PEERS = 2_000
 
 const text = z.string().max(256)
@@ -50,6 +52,12 @@ const nodeStatusSchema = z.object({
   partitionSuspected: z.boolean().optional(),
   dialFailure: failure.optional(),
   storeFailure: failure.optional(),
+  problem: failure.optional(),
+  closedPorts: z.array(text).max(MAX_PORTS).optional(),
+  parameters: z
+    .record(text, text)
+    .transform(all => Object.fromEntries(Object.entries(all).slice(0, MAX_PARAMETERS)))
+    .optional(),
   state: stateSchema.optional(),
   validators: validatorSetSchema.optional(),
   startedWith: z.object({ head: ref, finalized: ref }).optional(),

@@ -278,6 +278,8 @@ const load = z.strictObject({
   accounts: z.int().min(1).max(4_096).default(32).describe('Number of accounts from which each load node sends.'),
 })
 export const builtInLoad = load.parse({})
+/** Clients that share the load where no group has the role `load`. Each needs its accounts in the genesis. */
+export const MAX_DEFAULT_SENDERS = 16
 
 export const testnetSpecSchema = z.strictObject({
   seed: z
@@ -309,7 +311,9 @@ export const testnetSpecSchema = z.strictObject({
     .describe('The nodes, in groups that share a role and settings. At least one group must produce blocks.'),
   load: load
     .optional()
-    .describe("The transactions that the nodes of role `load` send on Trellis' own chain. Needs a group of that role."),
+    .describe(
+      `The transactions that the nodes of role \`load\` send. Trellis' own chain needs such a group. Among clients of other projects without one, the first ${MAX_DEFAULT_SENDERS} nodes send them (docs/applications.md).`,
+    ),
   chaos: z
     .strictObject({
       kernel: z

@@ -99,7 +99,7 @@ function endOf(place: ExperimentSite | ClusterSite, { spec: { ttl } }: Testnet, 
 
 function surroundingsOf({ spec }: Testnet, endsAt: number | undefined, now: number): TestnetOutlook {
   const load = spec.load ?? builtInLoad
-  const sends = spec.groups.some(({ role }) => role === 'load')
+  const sends = spec.load !== undefined || spec.groups.some(({ role }) => role === 'load')
   return {
     loadBytes: sends ? load.rate * (byteCount(load.payload) + TRANSACTION_BYTES) : 0,
     hasCompactRelay: spec.network.stack === 'gossipsub' || spec.network.stack === 'websocket',

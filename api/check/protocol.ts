@@ -20,9 +20,9 @@ import type { Rule } from './rules.ts'
 
 /** A validator is a miner: it makes blocks. A seed is a bootstrap node. */
 const foreignRoles: Readonly<Record<ForeignProtocol, readonly Role[]>> = {
-  cometbft: ['miner', 'full', 'bootstrap'],
-  bitcoin: ['miner', 'full'],
-  exec: ['miner', 'full'],
+  cometbft: ['miner', 'full', 'bootstrap', 'load'],
+  bitcoin: ['miner', 'full', 'load'],
+  exec: ['miner', 'full', 'load'],
 }
 const WHY_NO_SEEDS = ': its clients get fixed peers, because discovered ones would bypass the faults'
 
@@ -41,7 +41,6 @@ const usualFinality: Testnet['spec']['chain']['finality'] = { checkpointInterval
 const ownFields: readonly string[] = [
   'chain.execution',
   'chain.consensus',
-  'load',
   'network.discovery',
   'network.limits',
   'network.gossipsub',

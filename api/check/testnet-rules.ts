@@ -222,7 +222,7 @@ const chain: readonly Rule[] = [
   },
   {
     path: 'spec',
-    rule: "!has(self.load) || self.groups.exists(g, g.role == 'load')",
+    rule: `!has(self.load) || ${isForeignInCel} || has(self.chain.execution) || self.groups.exists(g, g.role == 'load')`,
     message: 'no group sends the load: add a group of role load',
     fieldPath: '.load',
   },

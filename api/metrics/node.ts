@@ -77,6 +77,11 @@ export const nodeMetrics = {
     labels: ['source', 'outcome'],
     help: 'Transactions offered to the pool; source is gossip, http or load',
   },
+  trellis_node_load_transactions_total: {
+    type: 'counter',
+    labels: ['result'],
+    help: 'Transactions of the load on a client of another project; result is succeeded or failed in a block, or skipped because the client was too slow',
+  },
   trellis_node_block_delivery_seconds: {
     type: 'histogram',
     unit: 'seconds',

@@ -1,9 +1,11 @@
 // The interface between the companion and a client: what the companion asks, whatever the protocol. Every call rejects when
 // the client does not answer in time or answers with an error.
+import type { ChainParameters } from '../../api/access.ts'
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import type { BlockRef, PeerStatus, ValidatorSet } from '../../api/observation.ts'
 import type { Submission, TransactionView } from '../../node/http/view.ts'
 import type { Log } from '../../node/observe/log.ts'
+import type { Load, LoadSender } from './load.ts'
 
 interface ClientHead {
   /** 64 lowercase hex digits; absent before the first block. */
@@ -16,6 +18,10 @@ interface ClientHead {
   readonly finalized?: BlockRef
   /** The root of the state after the block of this height. Without `hash`, that block cannot be replaced. */
   readonly state?: { readonly height: number; readonly root: string; readonly hash?: string }
+  /** Why it does not work although it answers. The node is then not ready; its figures still count for the verdict. */
+  readonly problem?: string
+  /** For applications: `trellis env` prints them. At most 16. */
+  readonly parameters?: ChainParameters
 }
 
 export interface ClientBlock {
@@ -54,6 +60,10 @@ export interface ChainApi {
   peers(): Promise<readonly ClientPeer[]>
   pool(): Promise<{ readonly count: number; readonly bytes: number }>
   submit(bytes: Uint8Array): Promise<Submission>
+  /** Returns the sender of this node's share of `spec.load`; absent where the client takes no load. */
+  load?(load: Load): LoadSender
+  /** Returns what is wrong when this line of the client's output says that it has stopped working. */
+  problemIn?(line: string): string | undefined
   /** undefined when the client does not know it. */
   transaction(id: string): Promise<TransactionView | undefined>
   /**

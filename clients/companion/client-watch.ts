@@ -83,6 +83,9 @@ export class ClientWatch {
   /** The newest final block; undefined before there is one. */
   finalized: BlockRef | undefined
   state: NodeStatus['state']
+  parameters: NodeStatus['parameters']
+  /** What the client says is wrong, and since when it has reported any problem. */
+  problem: { readonly text: string; readonly since: number } | undefined
   /** What the client had at its first answer; a block is absent where that is the genesis. */
   startedWith: Readonly<Record<'head' | 'finalized', BlockRef | undefined>> | undefined
   pool: { readonly count: number; readonly bytes: number } = { count: 0, bytes: 0 }
@@ -192,10 +195,12 @@ export class ClientWatch {
 
   async #look(): Promise<void> {
     const { api, now } = this.#parts
-    const { hash, height, version, finalized, state } = await api.head(() => this.#heard())
+    const { hash, height, version, finalized, state, problem, parameters } = await api.head(() => this.#heard())
     const headAt = now()
     this.#heard()
     this.version = version
+    this.parameters = parameters
+    this.problem = problem === undefined ? undefined : { text: problem, since: this.problem?.since ?? headAt }
     const head = hash === undefined ? undefined : { hash, height }
     this.startedWith ??= { head, finalized }
     this.#firstAnswer.resolve()

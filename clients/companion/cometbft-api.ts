@@ -1,14 +1,17 @@
 // Asks a CometBFT node over its JSON-RPC port.
 import { createHash } from 'node:crypto'
+import { stripVTControlCharacters } from 'node:util'
 import { WebSocket } from 'ws'
 import { z } from 'zod'
 import type { ValidatorSet } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
 import { HttpError } from '../../node/http/errors.ts'
-import type { Submission, TransactionView } from '../../node/http/view.ts'
+import type { TransactionView } from '../../node/http/view.ts'
 import { cometbft } from '../presets/cometbft.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
+import { BROADCAST_BATCH, broadcast, keyValueWrites, transactionId } from './cometbft-load.ts'
 import { callRpc, RpcError } from './json-rpc.ts'
+import type { LoadSender } from './load.ts'
 
 const limits = { withinMs: 3_000, maxBytes: 64 * 1_024 * 1_024 }
 /** Blocks that `blockchain` returns at most. */
@@ -44,7 +47,7 @@ const base64 = z.string().transform(text => Buffer.from(text, 'base64'))
 
 const schemas = {
   status: z.object({
-    node_info: z.object({ version: z.string() }),
+    node_info: z.object({ version: z.string(), network: z.string() }),
     sync_info: z.object({ latest_block_hash: hash, latest_block_height: count, earliest_block_height: count }),
   }),
   blockchain: z.object({
@@ -100,7 +103,7 @@ const schemas = {
   }),
   num_unconfirmed_txs: z.object({ total: count, total_bytes: count }),
   unconfirmed_txs: z.object({ total: count, txs: z.array(base64).nullable() }),
-  broadcast_tx_sync: z.object({ code: z.int(), log: z.string(), hash }),
+  block_results: z.object({ txs_results: z.array(z.object({ code: z.int() })).nullable() }),
   tx: z.object({ height: count }),
 }
 type Method = keyof typeof schemas
@@ -156,6 +159,18 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
     )
   }
 
+  async function readTransactions({ height }: { readonly height: number }): Promise<string[]> {
+    const { block } = await ask('block', { height: String(height) })
+    return (block.data.txs ?? []).map(transactionId)
+  }
+
+  const readResults: LoadSender['results'] = async block => {
+    const ids = await readTransactions(block)
+    if (ids.length === 0) return []
+    const { txs_results: results } = await ask('block_results', { height: String(block.height) })
+    return ids.map((id, index) => ({ id, succeeded: results?.[index]?.code === 0 }))
+  }
+
   return {
     reportsBlocks: true,
     async head() {
@@ -163,13 +178,13 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
       const { latest_block_hash, latest_block_height, earliest_block_height } = sync_info
       oldest = Math.max(1, earliest_block_height)
       const [hash, height] = [latest_block_hash, latest_block_height]
-      const { version } = node_info
-      if (!hash) return { height, version }
+      const about = { version: node_info.version, parameters: { chainId: node_info.network } }
+      if (!hash) return { height, ...about }
       if (state?.height !== height) {
         const { last_block_height: executed = 0, last_block_app_hash: root } = (await ask('abci_info')).response
         state = root && { height: executed, root: root.toString('hex') }
       }
-      return { hash, height, version, finalized: { hash, height }, ...(state && { state }) }
+      return { hash, height, ...about, finalized: { hash, height }, ...(state && { state }) }
     },
     validators: () => known?.set,
     async blocks(from, to) {
@@ -196,10 +211,7 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
       }
       return blocks
     },
-    async transactions({ height }) {
-      const { block } = await ask('block', { height: String(height) })
-      return (block.data.txs ?? []).map(idOf)
-    },
+    transactions: readTransactions,
     async peers() {
       const { peers } = await ask('net_info')
       return peers.map(({ node_info, is_outbound, remote_ip }) => ({
@@ -212,20 +224,12 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
       const { total, total_bytes } = await ask('num_unconfirmed_txs')
       return { count: total, bytes: total_bytes }
     },
-    async submit(bytes): Promise<Submission> {
-      try {
-        const { code, log, hash } = await ask('broadcast_tx_sync', { tx: Buffer.from(bytes).toString('base64') })
-        return code === 0
-          ? { kind: 'accepted', id: hash }
-          : { kind: 'refused', id: hash, reason: `the application answered code ${code}${log && `: ${log}`}` }
-      } catch (error) {
-        // Sent before, through this node or another.
-        if (error instanceof RpcError && error.message.includes('tx already exists in cache'))
-          return { kind: 'known', id: idOf(bytes) }
-        if (error instanceof RpcError) return { kind: 'refused', reason: error.message }
-        throw error
-      }
+    submit: async bytes => (await broadcast(url, [bytes]))[0]!,
+    load(load) {
+      const next = keyValueWrites(config.name, load)
+      return { batch: BROADCAST_BATCH, send: accounts => broadcast(url, accounts.map(next)), results: readResults }
     },
+    problemIn: consensusFailureIn,
     async transaction(id): Promise<TransactionView | undefined> {
       let height = await heightOf(id)
       if (height === undefined) {
@@ -246,7 +250,7 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
   /** @throws HttpError when the client cannot tell */
   async function isPending(id: string): Promise<boolean> {
     const { txs, total } = await ask('unconfirmed_txs', { limit: String(MAX_PENDING) })
-    if (txs?.some(tx => idOf(tx) === id)) return true
+    if (txs?.some(tx => transactionId(tx) === id)) return true
     if (total > MAX_PENDING)
       throw new HttpError('busy', `CometBFT lists only ${MAX_PENDING} of its ${total} pending transactions`)
     return false
@@ -262,7 +266,12 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
   }
 }
 
-const idOf = (transaction: Uint8Array): string => createHash('sha256').update(transaction).digest('hex')
+/** After this line the process lives on and answers, but commits no more blocks. Logs are plain text, or JSON. */
+function consensusFailureIn(line: string): string | undefined {
+  if (!line.includes('CONSENSUS FAILURE')) return undefined
+  const [, quoted, word] = /\berr"?[=:](?:"((?:[^"\\]|\\.)*)|(\S+))/.exec(stripVTControlCharacters(line)) ?? []
+  return `consensus failure: ${quoted ?? word ?? 'see its log'}`
+}
 
 /** Subscribes to new blocks, and again whenever the connection ends. */
 async function follow(url: string, onBlock: () => void, signal: AbortSignal): Promise<void> {

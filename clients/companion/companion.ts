@@ -21,7 +21,9 @@ import { Wire } from '../../node/tls/wire.ts'
 import type { ChainApi } from './chain-api.ts'
 import { ClientProcess, type ClientProcessParts } from './client-process.ts'
 import { ClientWatch } from './client-watch.ts'
+import { runLoad } from './load.ts'
 import type { ChainApiFactory } from './load-api.ts'
+import { ClientProblem } from './problem.ts'
 import { ClientRelays } from './relays.ts'
 import { ClientView } from './view.ts'
 
@@ -44,7 +46,9 @@ export class Companion {
   readonly #api: ChainApi
   readonly #client: ClientProcess
   readonly #watch: ClientWatch
+  readonly #problem: ClientProblem
   readonly #relays: ClientRelays
+  readonly #stopped = new AbortController()
   readonly #servers: RunningServer[] = []
   #nodes: CompanionConfig['nodes']
 
@@ -66,7 +70,13 @@ export class Companion {
       wrapTransport: factory => transports.wrap(factory),
       onIdentified: (connection, peer) => transports.identify(connection, peer),
     })
-    this.#client = new ClientProcess(parts)
+    this.#client = new ClientProcess({
+      ...parts,
+      write: output => {
+        parts.write(output)
+        this.#problem.read(output)
+      },
+    })
     this.#relays = new ClientRelays({
       config,
       wire,
@@ -87,6 +97,7 @@ export class Companion {
       now: Date.now,
       nameOf: peer => this.#nameOf(peer),
     })
+    this.#problem = new ClientProblem(this.#api, this.#watch)
     this.#metrics.onScrape(() => this.#measure())
   }
 
@@ -101,7 +112,20 @@ export class Companion {
     const { config, log } = this.#parts
     const wiped = await this.#client.start()
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
-    void this.#watch.start().then(() => this.#relays.open())
+    void this.#watch.start().then(() => {
+      this.#relays.open()
+      this.#startLoad()
+    })
+  }
+
+  #startLoad(): void {
+    const { config, log } = this.#parts
+    const { load } = config.client
+    const sender = load && this.#api.load?.(load)
+    if (!load || !sender) return
+    const isReady = (): boolean => this.#watch.silence === undefined && this.#problem.text === undefined
+    const recent = () => this.#watch.recent
+    void runLoad({ load, sender, isReady, recent, metrics: this.#metrics, log }, this.#stopped.signal)
   }
 
   /** Takes over other nodes, whose clients may then connect, and other links between regions. */
@@ -112,6 +136,7 @@ export class Companion {
   }
 
   async stop(): Promise<void> {
+    this.#stopped.abort()
     this.#watch.stop()
     await this.#client.stop()
     await this.#relays.stop()
@@ -138,6 +163,7 @@ export class Companion {
       config,
       api: this.#api,
       watch: this.#watch,
+      problem: this.#problem,
       startedAt: this.#startedAt,
       lagMs: () => this.#lateness.worstMs,
       dialFailure: () => this.#relays.dialFailure,

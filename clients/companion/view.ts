@@ -5,11 +5,13 @@ import { HttpError } from '../../node/http/errors.ts'
 import type { BlockDetail, BlockView, NodeReader, Submission, TransactionView } from '../../node/http/view.ts'
 import type { ChainApi, ClientBlock } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
+import type { ClientProblem } from './problem.ts'
 
 export interface ClientViewParts {
   readonly config: CompanionConfig
   readonly api: ChainApi
   readonly watch: ClientWatch
+  readonly problem: ClientProblem
   readonly startedAt: number
   readonly lagMs: () => number
   readonly dialFailure: () => string | undefined
@@ -24,7 +26,11 @@ export class ClientView implements NodeReader {
   }
 
   ready(): boolean {
-    return this.#parts.watch.silence === undefined
+    return this.#parts.watch.silence === undefined && this.#parts.problem.text === undefined
+  }
+
+  problem(): string | undefined {
+    return this.#parts.problem.lasting
   }
 
   storeFailure(): string | undefined {
@@ -43,7 +49,8 @@ export class ClientView implements NodeReader {
     const head = this.#head()
     const orGenesis = (block: BlockRef | undefined): BlockRef => (block ? refOf(block) : { hash: genesis, height: 0 })
     const finalized = orGenesis(watch.finalized)
-    const { startedWith } = watch
+    const { startedWith, parameters } = watch
+    const problem = this.#parts.problem.text
     const validators = this.#parts.api.validators?.()
     return {
       name,
@@ -75,6 +82,8 @@ export class ClientView implements NodeReader {
       ...(validators && { validators }),
       ...(watch.ageMs > 0 && { ageMs: watch.ageMs }),
       ...(dialFailure !== undefined && { dialFailure }),
+      ...(problem !== undefined && { problem }),
+      ...(parameters && { parameters }),
     }
   }
 

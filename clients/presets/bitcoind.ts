@@ -19,6 +19,8 @@ export const bitcoind: Preset = {
   makesBlocks: false,
   program: 'bitcoind',
   ports: { p2p: 18_444, api: 18_443 },
+  endpoints: { rpc: 'http://trellis:{password}@{host}:{port.api}' },
+  chainId: 'regtest',
   peerId: btcd.peerId,
   canary: btcd.canary,
   healMs: () => CATCH_UP_MS + HANDSHAKE_MS,

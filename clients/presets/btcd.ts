@@ -34,6 +34,11 @@ export const btcd: GoPreset = {
   program: 'btcd',
   module: { path: 'github.com/btcsuite/btcd', version: 'v0.26.2', takes: '1 minute' },
   ports: { p2p: 18_555, api: 18_556 },
+  endpoints: {
+    rpc: 'https://trellis:{password}@{host}:{port.api}',
+    websocket: 'wss://trellis:{password}@{host}:{port.api}/ws',
+  },
+  chainId: 'simnet',
   // Bitcoin's nodes have no identities: the companions know which connection leads where.
   peerId: publicKey => publicKey,
   canary: async (runAt, index) => {

@@ -1,5 +1,6 @@
 // What Trellis knows of a client of another project: its files, its command line and how its chain behaves. Pure; clients/companion/
 // runs the client.
+import type { Account, ChainParameters, Endpoints } from '../../api/access.ts'
 import type { ChainPromises } from '../../api/promises.ts'
 import type { ClientName, ClientSettings, StandardApi } from '../../api/protocols.ts'
 
@@ -18,6 +19,8 @@ export interface ClientNode {
     readonly blockIntervalMs: number
     readonly maxBlockBytes: number
     readonly validators: readonly { readonly name: string; readonly publicKey: string; readonly weight: number }[]
+    /** The private keys of all accounts that send `spec.load`, which the genesis has to fund. Any curve can use them. */
+    readonly loadKeys: readonly string[]
   }
   readonly keys: { readonly network: KeyPair; readonly validator?: KeyPair }
   readonly listen: { readonly host: string } & ClientPorts
@@ -37,6 +40,7 @@ interface ClientPorts {
   readonly p2p: number
   readonly api: number
   readonly engine?: number
+  readonly metrics?: number
 }
 
 export interface KeyPair {
@@ -83,6 +87,15 @@ export interface Client {
   readonly image?: string
   /** The ports at which its users expect it. */
   readonly ports: ClientPorts
+  /**
+   * The URLs that applications use, with `{host}`, `{port.NAME}` and `{password}`. Prometheus scrapes `metrics`. Only their ports
+   * are open to other pods, and a URL is not published while nothing listens at its port.
+   */
+  readonly endpoints: Endpoints
+  /** The id of its chain, unless a node reports the parameter `chainId`. Default: the name of the testnet. */
+  readonly chainId?: string
+  /** Returns the accounts that its genesis funds for applications. `parameters` is empty while no node answers. */
+  accounts?(chain: Pick<ClientNode['chain'], 'id'>, parameters: ChainParameters): Promise<readonly Account[]>
   /** The identity of a node with this network key, as the client and its peers write it. */
   peerId(publicKey: string): string
   launch(node: ClientNode): Launch

@@ -43,7 +43,12 @@ export const cometbft: GoPreset = {
   program: 'cometbft',
   module: { path: 'github.com/cometbft/cometbft/cmd/cometbft', version: VERSION, takes: '1 minute' },
   image: `cometbft/cometbft:${VERSION}`,
-  ports: { p2p: 26_656, api: 26_657 },
+  ports: { p2p: 26_656, api: 26_657, metrics: 26_660 },
+  endpoints: {
+    rpc: 'http://{host}:{port.api}',
+    websocket: 'ws://{host}:{port.api}/websocket',
+    metrics: 'http://{host}:{port.metrics}/metrics',
+  },
   peerId: publicKey => bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ID_BYTES)),
   canary: async (runAt, index) => utf8ToBytes(`trellis-${runAt}-${index}=1`),
   healMs: (cutMs, hasSeeds) =>
@@ -71,7 +76,7 @@ export const cometbft: GoPreset = {
 }
 
 /** Only what differs from CometBFT's defaults. */
-const config = ({ name, listen: { host, p2p, api }, peers, discovery, chain }: ClientNode) => ({
+const config = ({ name, listen: { host, p2p, api, metrics }, peers, discovery, chain }: ClientNode) => ({
   moniker: name,
   proxy_app: 'kvstore',
   rpc: { laddr: `tcp://${host}:${api}` },
@@ -83,6 +88,7 @@ const config = ({ name, listen: { host, p2p, api }, peers, discovery, chain }: C
     // Persistent peers count as well.
     max_num_inbound_peers: MAX_ROSTER,
   },
+  instrumentation: { prometheus: true, prometheus_listen_addr: `${host}:${metrics}` },
   consensus: { timeout_commit: `${Math.max(1, chain.blockIntervalMs - VOTING_MS)}ms` },
 })
 

@@ -37,6 +37,7 @@ export function execClient(exec: ExecSettings, libp2pId: IdOfKey): Client {
     program,
     otherPrograms: others,
     ports: { p2p: 17_450, api: 17_451 },
+    endpoints: { rpc: 'http://{host}:{port.api}' },
     peerId: publicKey => publicKey,
     ...(exec.submit && { canary: async (runAt, index) => utf8ToBytes(`trellis-${runAt}-${index}`) }),
     // Programs that dial less and less often wait at most as long as the peers were away.

@@ -24,6 +24,8 @@ export const geth: GoPreset = {
   module: { path: 'github.com/ethereum/go-ethereum/cmd/geth', version: VERSION, takes: '4 minutes' },
   image: `ethereum/client-go:${VERSION}`,
   ports: { p2p: 30_303, api: 8_545, engine: 8_551 },
+  endpoints: { rpc: 'http://{host}:{port.api}' },
+  chainId: String(CHAIN_ID),
   peerId: enodeId,
   canary: async (runAt, index) => new TextEncoder().encode(canaryText(runAt, index)),
   healMs: cutMs => CATCH_UP_MS + (cutMs < SILENT_MS ? 0 : REDIAL_MS),

@@ -224,12 +224,17 @@ export const chain: DashboardSource = {
         }),
         lines({
           title: 'Received transactions',
-          description: 'Transactions per second that reached the pools, by source and outcome.',
+          description: 'Transactions per second that reached the pools, by source and outcome. For clients of other projects also the results of the load in blocks.',
           unit: 'cps',
           of: {
             '{{source}} {{outcome}}': orNone(
               'source',
               sum('source, outcome', perSecond(node.counter('trellis_node_transactions_received_total'))),
+              alive,
+            ),
+            'load {{result}}': orNone(
+              'result',
+              sum('result', perSecond(node.counter('trellis_node_load_transactions_total'))),
               alive,
             ),
           },

@@ -44,7 +44,7 @@ function publicApp({ view, sync, usage, metrics, events, onDefect }: PublicOptio
     response.status(reason === undefined ? 200 : 503).json({ ok: reason === undefined, ...(reason && { reason }) })
   })
   app.get('/readyz', (_request, response) => {
-    const reason = view.storeFailure()
+    const reason = view.storeFailure() ?? view.problem?.()
     const ready = reason === undefined && view.ready()
     response.status(ready ? 200 : 503).json({ ready, ...(reason && { reason }) })
   })

@@ -69,6 +69,8 @@ export interface NodeReader {
   ready(): boolean
   /** Why the store has failed; undefined while it works. Only a restart can change it back. */
   storeFailure(): string | undefined
+  /** Why its client has stopped working. Unlike a failed store, this is no reason to restart the node. */
+  problem?(): string | undefined
   status(): NodeStatus
   peers(): readonly PeerStatus[]
   /** Main-chain blocks of heights `from` .. `from + limit - 1`, lowest first; fewer where the chain ends. */

@@ -78,12 +78,14 @@ export function companionConfigs(
     }),
     ...rosterOf(expanded, name => addressOf(name).host),
   }
+  const senders = nodes.filter(({ load }) => load)
   const chain = {
     id: testnet,
     genesisTime: genesis.time,
     blockIntervalMs: genesis.blockIntervalMs,
     maxBlockBytes: genesis.maxBlockBytes,
     validators: genesis.validators.map(each => ({ ...each, name: byKey.get(each.publicKey) ?? '' })),
+    loadKeys: senders.flatMap(({ load }) => load!.accounts),
   }
   const totalWeight = genesis.validators.reduce((sum, { weight }) => sum + weight, 0)
   const seeds = seedNodesOf(expanded)
@@ -105,7 +107,7 @@ export function companionConfigs(
         network: { seed: keys.network, publicKey },
         ...(keys.validator && validator && { validator: { seed: keys.validator, publicKey: validator } }),
       },
-      listen: { host: clientHost, p2p: ownP2p, api, ...(engine !== undefined && { engine }) },
+      listen: { host: clientHost, p2p: ownP2p, api, ...(engine !== undefined && { engine }), metrics: ports.metrics ?? 0 },
       peers: dials.map(({ peer, ...relay }) => ({ name: peer, peerId: peerIdOf(nodes, peer), ...relay })),
       ...(seeds.length > 0 && { discovery: { seeds, announce: `${toAll[index]!.host}:${toAll[index]!.port}` } }),
     })
@@ -138,6 +140,7 @@ export function companionConfigs(
         p2p: ownP2p,
         api,
         dials,
+        ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }),
         ...(engine !== undefined && { engine }),
         ...(launch.password !== undefined && { password: launch.password }),
       },

@@ -9,7 +9,9 @@ import { builtInSettingsOf, mergeSettings, type Settings } from '../../api/setti
 import {
   builtInLoad,
   CANARY_ACCOUNTS,
+  MAX_DEFAULT_SENDERS,
   protocolOf,
+  runsClients,
   seedOf,
   type Testnet,
   type TestnetGroup,
@@ -49,8 +51,8 @@ export function expand(
   const staticPeers = staticPeersOf(members, spec, seed)
   const load = spec.load ?? builtInLoad
   const isIn = membership(given)
-  const senders = members.filter(
-    ({ name, group }) => group.role === 'load' && isIn.account(() => derive(seed, `load/${name}/0`).publicKey),
+  const senders = loadSenders(members, spec).filter(
+    ({ name }) => isIn.account(() => derive(seed, `load/${name}/0`).publicKey),
   )
   const sending = new Set(senders.map(({ name }) => name))
 
@@ -216,6 +218,13 @@ function membersOf(group: TestnetGroup, below: Settings, regions: readonly strin
     const region = settings.region ?? regions[index % regions.length] ?? DEFAULT_REGION
     return { name: `${group.name}-${index}`, group, index, region, settings }
   })
+}
+
+/** The nodes of role `load`. Clients of other projects need no such group: then those that run from the start share the load. */
+function loadSenders(members: readonly Member[], spec: Testnet['spec']): Member[] {
+  const chosen = members.filter(({ group }) => group.role === 'load')
+  if (chosen.length > 0 || !spec.load || !runsClients(spec)) return chosen
+  return members.filter(({ group }) => group.role !== 'bootstrap' && !group.joins).slice(0, MAX_DEFAULT_SENDERS)
 }
 
 function loadOf(

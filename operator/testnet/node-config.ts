@@ -78,7 +78,7 @@ export function nodeConfigs(
         // When nodes share a host, the limit per host must not keep them from connecting.
         limits: { ...limits, perHost: Math.min(MAX_PER_HOST, limits.perHost * sharers) },
       },
-      ...(spec.load && { load: spec.load }),
+      ...(spec.load && !spec.client && { load: spec.load }),
       ...(defences && { defences }),
     })
     return {

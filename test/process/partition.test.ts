@@ -24,6 +24,7 @@ const suspectWithinMs = 20_000
 /** Metrics that may have no series in a short healthy run with one cut, and what brings them about. */
 const onlyWhen: Readonly<Record<string, string>> = {
   trellis_node_transactions_received_total: 'load or a client sends transactions',
+  trellis_node_load_transactions_total: 'a client of another project gets load',
   trellis_node_blocks_rejected_total: 'a peer sends a block that breaks a rule',
   trellis_node_offences_total: 'a peer misbehaves',
   trellis_node_bans_total: 'a peer is banned',

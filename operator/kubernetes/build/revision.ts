@@ -1,6 +1,6 @@
 // The settings for which nodes must be restarted. Everything else a running network takes over without a restart, or never:
 // genesis, roster and bootstrap peers change when a group is scaled, and scaling must not restart nodes.
-import type { Testnet, TestnetGroup } from '../../../api/testnet.ts'
+import { runsClients, type Testnet, type TestnetGroup } from '../../../api/testnet.ts'
 import { digest } from '../runtime/drift.ts'
 
 /** Annotation of the pod template: another value makes a new revision of the group. */
@@ -14,7 +14,7 @@ export const TEMPLATE_ANNOTATION = 'trellis.dev/template'
  * The digest of a group's settings as they are written. It does not cover names, counts, keys and weights: weights are fixed
  * with the genesis. An override for one node changes the revision of its whole group, also when the node does not exist yet.
  */
-export function groupRevision({ network, defaults, load, groups }: Testnet['spec'], group: TestnetGroup): string {
+export function groupRevision({ chain, network, defaults, load, groups }: Testnet['spec'], group: TestnetGroup): string {
   const hasNat = groups.some(({ reachable }) => reachable === false)
   // Nodes read links again while they run. The region of a node follows from the names of the regions.
   const { links: _, regions, ...rest } = network
@@ -23,7 +23,7 @@ export function groupRevision({ network, defaults, load, groups }: Testnet['spec
     defaults: ofProcess(defaults),
     group: ofProcess(group),
     overrides: group.overrides.map(({ index, ...settings }) => ({ index, ...ofProcess(settings) })),
-    ...(group.role === 'load' && { load }),
+    ...((group.role === 'load' || runsClients({ chain })) && { load }),
     ...(group.identities && { identities: group.identities }),
     ...(hasNat && { reachable: group.reachable ?? true }),
     ...(group.client && { client: group.client }),

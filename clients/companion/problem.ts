@@ -1,0 +1,50 @@
+// Why a client that runs and answers does not work: what its API says, or a line of its output.
+import type { ChainApi } from './chain-api.ts'
+import type { ClientWatch } from './client-watch.ts'
+
+/** The start of a line that is kept and searched. */
+const MAX_LINE_CHARS = 4_096
+/** A client that has a block made so long after the line has recovered. Allows for the clocks of other machines. */
+const RECOVERED_AFTER_MS = 5_000
+/** What an API reports may pass by itself, as while a client starts. */
+const LASTING_MS = 10_000
+
+export class ClientProblem {
+  readonly #api: Pick<ChainApi, 'problemIn'>
+  readonly #watch: Pick<ClientWatch, 'head' | 'problem'>
+  #partialLine = ''
+  #printed: { readonly text: string; readonly since: number } | undefined
+
+  constructor(api: Pick<ChainApi, 'problemIn'>, watch: Pick<ClientWatch, 'head' | 'problem'>) {
+    this.#api = api
+    this.#watch = watch
+  }
+
+  /** Takes what the client writes. */
+  read(output: Buffer): void {
+    if (!this.#api.problemIn) return
+    const lines = (this.#partialLine + output.toString('utf8')).split('\n').map(line => line.slice(0, MAX_LINE_CHARS))
+    this.#partialLine = lines.pop()!
+    for (const line of lines) {
+      const text = this.#api.problemIn(line)
+      // Later errors usually follow from the first.
+      if (text !== undefined && this.#stillPrinted === undefined) this.#printed = { text, since: Date.now() }
+    }
+  }
+
+  /** Undefined while the client works. */
+  get text(): string | undefined {
+    return this.#stillPrinted ?? this.#watch.problem?.text
+  }
+
+  /** The same, once nobody should wait for it to pass. */
+  get lasting(): string | undefined {
+    const { problem } = this.#watch
+    return this.#stillPrinted ?? (problem && Date.now() - problem.since >= LASTING_MS ? problem.text : undefined)
+  }
+
+  get #stillPrinted(): string | undefined {
+    const printed = this.#printed
+    return printed && (this.#watch.head?.timestamp ?? 0) < printed.since + RECOVERED_AFTER_MS ? printed.text : undefined
+  }
+}
