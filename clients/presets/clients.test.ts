@@ -9,6 +9,7 @@ const node = (name: string, isValidator: boolean): ClientNode => ({
   name,
   home: `/data/${name}`,
   chain: {
+    loadKeys: [],
     id: 'net',
     genesisTime: Date.UTC(2026, 0, 1),
     blockIntervalMs: 1_000,

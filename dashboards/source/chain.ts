@@ -224,7 +224,8 @@ export const chain: DashboardSource = {
         }),
         lines({
           title: 'Received transactions',
-          description: 'Transactions per second that reached the pools, by source and outcome. For clients of other projects also the results of the load in blocks.',
+          description:
+            'Transactions per second that reached the pools, by source and outcome. For clients of other projects also the results of the load in blocks.',
           unit: 'cps',
           of: {
             '{{source}} {{outcome}}': orNone(

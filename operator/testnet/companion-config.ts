@@ -107,7 +107,13 @@ export function companionConfigs(
         network: { seed: keys.network, publicKey },
         ...(keys.validator && validator && { validator: { seed: keys.validator, publicKey: validator } }),
       },
-      listen: { host: clientHost, p2p: ownP2p, api, ...(engine !== undefined && { engine }), metrics: ports.metrics ?? 0 },
+      listen: {
+        host: clientHost,
+        p2p: ownP2p,
+        api,
+        ...(engine !== undefined && { engine }),
+        metrics: ports.metrics ?? 0,
+      },
       peers: dials.map(({ peer, ...relay }) => ({ name: peer, peerId: peerIdOf(nodes, peer), ...relay })),
       ...(seeds.length > 0 && { discovery: { seeds, announce: `${toAll[index]!.host}:${toAll[index]!.port}` } }),
     })

@@ -51,8 +51,8 @@ export function expand(
   const staticPeers = staticPeersOf(members, spec, seed)
   const load = spec.load ?? builtInLoad
   const isIn = membership(given)
-  const senders = loadSenders(members, spec).filter(
-    ({ name }) => isIn.account(() => derive(seed, `load/${name}/0`).publicKey),
+  const senders = loadSenders(members, spec).filter(({ name }) =>
+    isIn.account(() => derive(seed, `load/${name}/0`).publicKey),
   )
   const sending = new Set(senders.map(({ name }) => name))
 

@@ -921,7 +921,7 @@ export interface TestnetDocument {
       }[]
     }[]
     /**
-     * The transactions that the nodes of role `load` send on Trellis' own chain. Needs a group of that role.
+     * The transactions that the nodes of role `load` send. Trellis' own chain needs such a group. Among clients of other projects without one, the first 16 nodes send them (docs/applications.md).
      */
     load?: {
       /**

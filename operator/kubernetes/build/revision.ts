@@ -14,7 +14,10 @@ export const TEMPLATE_ANNOTATION = 'trellis.dev/template'
  * The digest of a group's settings as they are written. It does not cover names, counts, keys and weights: weights are fixed
  * with the genesis. An override for one node changes the revision of its whole group, also when the node does not exist yet.
  */
-export function groupRevision({ chain, network, defaults, load, groups }: Testnet['spec'], group: TestnetGroup): string {
+export function groupRevision(
+  { chain, network, defaults, load, groups }: Testnet['spec'],
+  group: TestnetGroup,
+): string {
   const hasNat = groups.some(({ reachable }) => reachable === false)
   // Nodes read links again while they run. The region of a node follows from the names of the regions.
   const { links: _, regions, ...rest } = network

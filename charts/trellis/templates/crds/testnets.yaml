@@ -1267,7 +1267,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 load:
-                  description: The transactions that the nodes of role `load` send on Trellis' own chain. Needs a group of that role.
+                  description: The transactions that the nodes of role `load` send. Trellis' own chain needs such a group. Among clients of other projects without one, the first 16 nodes send them (docs/applications.md).
                   type: object
                   properties:
                     rate:
@@ -1432,7 +1432,7 @@ spec:
                 - rule: (self.groups.filter(g, g.role == 'load').map(g, g.count).sum() * self.?load.?accounts.orValue(32) + 64) * self.chain.genesis.balance + self.chain.genesis.accounts.map(a, a.balance).sum() <= 9007199254740991
                   message: "the balances of all accounts add up to more than 9007199254740991: lower the balances"
                   fieldPath: .chain.genesis
-                - rule: "!has(self.load) || self.groups.exists(g, g.role == 'load')"
+                - rule: "!has(self.load) || self.chain.?protocol.orValue('trellis') != 'trellis' || has(self.chain.execution) || self.groups.exists(g, g.role == 'load')"
                   message: "no group sends the load: add a group of role load"
                   fieldPath: .load
                 - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || self.chain.protocol in ['cometbft'] || has(self.image) || self.groups.all(group, has(group.image))"
