@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { type Command, Option } from 'commander'
 import { clientNames } from '../../api/protocols.ts'
 import { goClients } from '../../clients/presets/index.ts'
-import { packageFolder } from '../../operator/local/program.ts'
+import { packageFolder } from '../../foundation/package-folder.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
 import {

@@ -1,7 +1,7 @@
 // trellis install and uninstall: the operator of a cluster. Testnets outlive it.
 import { join } from 'node:path'
 import { type Command, Option } from 'commander'
-import { packageFolder } from '../../operator/local/program.ts'
+import { packageFolder } from '../../foundation/package-folder.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'

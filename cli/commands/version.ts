@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Command } from 'commander'
 import { API_VERSION } from '../../api/metadata.ts'
-import { packageFolder } from '../../operator/local/program.ts'
+import { packageFolder } from '../../foundation/package-folder.ts'
 import { encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 

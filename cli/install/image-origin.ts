@@ -1,7 +1,7 @@
 // Where the images to install come from: the archives of a release, or a build of this checkout.
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { packageFolder } from '../../operator/local/program.ts'
+import { packageFolder } from '../../foundation/package-folder.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { runShellLine, type ShellOptions, shellLine } from '../../sdk/shell-line.ts'
 import { shownPath } from '../shown-path.ts'

@@ -1,6 +1,6 @@
 // The steps of `trellis install`: images, Helm, and the wait for the operator.
 import { join } from 'node:path'
-import { packageFolder } from '../../operator/local/program.ts'
+import { packageFolder } from '../../foundation/package-folder.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { findInPath, runShellLine } from '../../sdk/shell-line.ts'

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { STYLE } from '../../chaos/report/html/style.ts'
-import { packageFolder } from '../../operator/local/program.ts'
+import { packageFolder } from '../../foundation/package-folder.ts'
 import { UsageError } from '../../sdk/errors.ts'
 
 /** Nodes accept browsers on any free port of loopback. */

@@ -1,7 +1,7 @@
 // The released package does not install the native library of WebRTC, which few users need (docs/browser.md).
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { packageFolder } from '../../operator/local/program.ts'
+import { packageFolder } from '../../foundation/package-folder.ts'
 import { UsageError } from '../../sdk/errors.ts'
 
 const LIBRARY = 'node-datachannel'

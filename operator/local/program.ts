@@ -1,8 +1,9 @@
 // The program of node processes, and of companions where the nodes are clients of other projects: the bundle for a bundled
 // command, the source for a command that runs from source. So nodes are always from the same build as the command.
 import { existsSync } from 'node:fs'
-import { basename, dirname, join, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { protocolOf, type Testnet } from '../../api/testnet.ts'
+import { packageFolder } from '../../foundation/package-folder.ts'
 import { LocalError } from './errors.ts'
 
 /** Node.js flags for a node process. Its young generation has 2 x 2 MiB until node/heap-policy.ts lets it grow. */
@@ -46,12 +47,4 @@ export function nodeProgram(
   const script = basename(here) === 'dist' ? join(here, `${name}.js`) : join(packageFolder(here), sources[name])
   if (!existsSync(script)) throw new LocalError('node-failed', `${script} is missing`, 'run `npm run build`')
   return [process.execPath, ...flagsOfBundle(name), script]
-}
-
-/** The folder of Trellis: the nearest parent with a package.json. */
-export function packageFolder(here: string = import.meta.dirname): string {
-  for (let folder = here; folder !== dirname(folder); folder = dirname(folder)) {
-    if (existsSync(join(folder, 'package.json'))) return folder
-  }
-  return here
 }

@@ -1,7 +1,7 @@
 // The experiments in examples/chaos, which the dashboard can start.
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { packageFolder } from '../../operator/local/program.ts'
+import { packageFolder } from '../../foundation/package-folder.ts'
 import { readExperimentFile } from '../documents.ts'
 import { readInput } from '../input-file.ts'
 import type { LibraryEntry } from './picture.ts'

@@ -1,6 +1,6 @@
 // Trellis beside other projects and beside an older build of itself, in turns on the same cores.
 import { type StackName, stacks } from '../../../api/stacks.ts'
-import { packageFolder } from '../../../operator/local/program.ts'
+import { packageFolder } from '../../../foundation/package-folder.ts'
 import { prepareChain } from '../../support/prepared-chain.ts'
 import { deliveryCases, LINK_MS, measureDelivery, NODES } from '../delivery.ts'
 import { sustainedLoad } from '../load.ts'
