@@ -1,9 +1,10 @@
 // The configuration of the companion of one node whose program is a client of another project: written by a driver, read by
 // clients/companion/main.ts.
 import { z } from 'zod'
+import { standardApis } from './exec.ts'
 import { logLevels } from './log-line.ts'
 import { genesisSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
-import { clientNames, standardApis } from './protocols.ts'
+import { clientNames } from './protocols.ts'
 
 const port = z.int().min(1).max(65_535)
 const name = z.string().min(1).max(63)
@@ -11,6 +12,7 @@ const name = z.string().min(1).max(63)
 const files = z.record(z.string(), z.string())
 /** Program first, with absolute paths. */
 const command = z.array(z.string()).min(1)
+const env = z.record(z.string(), z.string())
 const publicKey = z.string().length(64)
 
 const roster = {
@@ -34,6 +36,62 @@ const roster = {
 export const companionRosterSchema = z.object(roster)
 export type CompanionRoster = z.infer<typeof companionRosterSchema>
 
+const setupStepsSchema = z.strictObject({
+  /** One of clients/setup/recipes.ts, which runs first. */
+  recipe: z.strictObject({ name, program: z.string(), input: z.unknown() }).optional(),
+  commands: z.array(command),
+  /** The texts of the files that the commands name, by placeholder. */
+  inputs: z.record(z.string(), z.string()),
+})
+export type SetupSteps = z.infer<typeof setupStepsSchema>
+
+const clientSchema = z.strictObject({
+  name: z.enum([...clientNames, 'exec']),
+  command,
+  /** Further processes, which start before it. `listens` is among `ports`. */
+  processes: z.array(z.strictObject({ name, command, env: env.optional(), listens: name.optional() })),
+  env,
+  /** Written at every start. */
+  files,
+  /** Written when missing. */
+  initial: files,
+  /** What a wipe deletes, below `dataDir`; `.` is everything. */
+  chainData: z.array(z.string()),
+  /** Run before the first start, and again after a wipe. */
+  prepare: z.array(command).default([]),
+  /** Where the testnet has a setup: the node that runs it, on that node its steps, and `client.files` for the files that it makes. */
+  setup: z
+    .strictObject({
+      node: name,
+      steps: setupStepsSchema.optional(),
+      changes: z.record(z.string(), z.union([z.string(), z.record(z.string(), z.unknown())])),
+    })
+    .optional(),
+  /** Until its first answer. */
+  startTimeoutMs: z.number().positive(),
+  /** For each command of the setup and of `prepare`. */
+  commandTimeoutMs: z.number().positive(),
+  /** Prints the state of the client, where the companion does not know its API. */
+  status: command.optional(),
+  /** The same, for each height on its standard input. */
+  watch: command.optional(),
+  /** The API that it serves instead. */
+  speaks: z.enum(standardApis).optional(),
+  /** Sends a transaction. */
+  submit: command.optional(),
+  /** Where it listens. */
+  host: z.string(),
+  p2p: port,
+  api: port,
+  /** All its ports by name, also those two. */
+  ports: z.record(z.string(), port),
+  /** Of its API. */
+  password: z.string().optional(),
+  /** The peers that the client dials, each at a relay of the companion. The other peers dial it. */
+  dials: z.array(z.strictObject({ peer: name, host: z.string(), port })).max(MAX_ROSTER),
+})
+export type ClientConfig = z.infer<typeof clientSchema>
+
 export const companionConfigSchema = z.strictObject({
   name,
   testnet: name,
@@ -53,35 +111,7 @@ export const companionConfigSchema = z.strictObject({
   announce: z.string().optional(),
   /** When given, it kills, pauses and restarts itself and its client on request. Otherwise its supervisor does that. */
   adminToken: z.string().optional(),
-  client: z.strictObject({
-    name: z.enum([...clientNames, 'exec']),
-    command,
-    env: z.record(z.string(), z.string()),
-    /** Written at every start. */
-    files,
-    /** Written when missing. */
-    initial: files,
-    /** What a wipe deletes, below `dataDir`; `.` is everything. */
-    chainData: z.array(z.string()),
-    /** Run before the first start, and again after a wipe. */
-    prepare: z.array(command).default([]),
-    /** Prints the state of the client, where the companion does not know its API. */
-    status: command.optional(),
-    /** The API that it serves instead. */
-    speaks: z.enum(standardApis).optional(),
-    /** Sends a transaction. */
-    submit: command.optional(),
-    /** Where it listens. */
-    host: z.string(),
-    p2p: port,
-    api: port,
-    /** Through which a consensus client controls it. */
-    engine: port.optional(),
-    /** Of its API. */
-    password: z.string().optional(),
-    /** The peers that the client dials, each at a relay of the companion. The other peers dial it. */
-    dials: z.array(z.strictObject({ peer: name, host: z.string(), port })).max(MAX_ROSTER),
-  }),
+  client: clientSchema,
   /** The validator whose blocks the companion makes, and the mean time between them. */
   makes: z.strictObject({ producer: publicKey, everyMs: z.number().positive() }).optional(),
   ...roster,

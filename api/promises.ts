@@ -1,6 +1,7 @@
 // What a chain promises. The judge, the runner and `plan` read this description, never the name of a protocol.
 import { z } from 'zod'
-import type { Protocol, StandardApi } from './protocols.ts'
+import type { StandardApi } from './exec.ts'
+import type { Protocol } from './protocols.ts'
 
 /** `unknown` is what Trellis assumes of a program that does not say. */
 const blockSchedules = ['lottery', 'turns', 'slots', 'unknown'] as const

@@ -1,5 +1,6 @@
 // The protocols that a testnet can run, and how a group chooses the program that runs it.
 import { z } from 'zod'
+import { clientPath, clientText, environment, execSettings } from './exec.ts'
 import { image } from './pod-settings.ts'
 
 /**
@@ -29,74 +30,32 @@ export type ClientOf<P extends Protocol> = {
 }[ClientName]
 
 const MAX_FILE_CHARS = 262_144
-const text = z.string().min(1).max(4_096)
-const path = z
-  .string()
-  .max(512)
-  .regex(
-    /^[A-Za-z0-9_-][A-Za-z0-9._-]*(\/[A-Za-z0-9_-][A-Za-z0-9._-]*)*$/,
-    'expected a path below the data of the node',
-  )
 
-/** What commands of an `exec` client, and texts of its files, may contain in braces. docs/clients.md explains them. */
-export const placeholders = [
-  'name',
-  'home',
-  'host',
-  'port.p2p',
-  'port.api',
-  'key',
-  'validator.key',
-  'genesis',
-  'peers',
-] as const
-/** The same of one peer, in `exec.peer`. */
-export const peerPlaceholders = ['name', 'id', 'id.libp2p', 'host', 'port'] as const
-export const PLACEHOLDER = /\{([a-z]+(?:\.[a-z0-9]+)?)\}/g
+/** The ports of each client by name, with the numbers at which its users expect them. */
+export const usualPorts = {
+  cometbft: { p2p: 26_656, api: 26_657 },
+  btcd: { p2p: 18_555, api: 18_556 },
+  bitcoind: { p2p: 18_444, api: 18_443 },
+  geth: { p2p: 30_303, api: 8_545, engine: 8_551 },
+  exec: { p2p: 17_450, api: 17_451 },
+} as const satisfies Record<ClientName | 'exec', Readonly<Record<string, number>>>
 
-/** The Beacon API of Ethereum's consensus clients, and the JSON-RPC of Substrate. */
-export const standardApis = ['beacon', 'substrate'] as const
-export type StandardApi = (typeof standardApis)[number]
+/** The client of a protocol when a group names none. */
+const defaultClients: Readonly<Record<ForeignProtocol, ClientName | 'exec'>> = {
+  cometbft: 'cometbft',
+  bitcoin: 'btcd',
+  exec: 'exec',
+}
 
-const command = z.array(text).min(1).max(64)
-const inBraces = (names: readonly string[]): string => names.map(name => `\`{${name}}\``).join(', ')
-
-const execSettings = z.strictObject({
-  command: command.describe(
-    `The program and its arguments. It runs in the node's folder and must stay in the foreground until it gets SIGTERM. A word that begins with \`./\` or \`../\` is a path relative to this file. All commands may contain ${inBraces(placeholders)}.`,
-  ),
-  prepare: z
-    .array(command)
-    .max(16)
-    .default([])
-    .describe('Commands that run in order before the first start, and again after a wipe.'),
-  status: command
-    .optional()
-    .describe(
-      "The command that prints the client's head as JSON, with its blocks from height `{from}` on (docs/clients.md). It runs about every second and must finish within 3s. Either this or `api` is required.",
-    ),
-  api: z
-    .enum(standardApis)
-    .optional()
-    .describe(
-      "The standard API that the client serves at `{host}:{port.api}`: Ethereum's Beacon API or Substrate's JSON-RPC. Not with `status` or `submit`.",
-    ),
-  submit: command
-    .optional()
-    .describe(
-      'The command that sends the text `{transaction}` as a transaction and prints its id. Without it, verdicts do not measure transactions.',
-    ),
-  peer: text
-    .default('{host}:{port}')
-    .describe(`How each peer is written in \`{peers}\`. It may contain ${inBraces(peerPlaceholders)}.`),
-  chainData: z
-    .array(path)
-    .min(1)
-    .max(64)
-    .optional()
-    .describe("The paths in the node's folder that a wipe deletes. Default: everything."),
-})
-export type ExecSettings = z.infer<typeof execSettings>
+/** Returns the preset that a group runs, or its execution client; undefined for our own chain without one. */
+export const clientNameOf = (
+  {
+    protocol = 'trellis',
+    execution,
+  }: { readonly protocol?: Protocol | undefined; readonly execution?: ClientName | undefined },
+  settings: ClientSettings | undefined,
+): ClientName | 'exec' | undefined =>
+  protocol === 'trellis' ? execution : (settings?.preset ?? defaultClients[protocol])
 
 const clientSettings = z.strictObject({
   preset: z
@@ -108,24 +67,27 @@ const clientSettings = z.strictObject({
   exec: execSettings
     .optional()
     .describe(
-      'How to start and query any other program. `protocol: exec` requires it. Not with `preset`, `command` or `args`.',
+      'How to start and query the program. `protocol: exec` requires it. With a preset, each field replaces that part of the preset (docs/any-program.md).',
     ),
-  command: text
+  command: clientText
     .optional()
     .describe(
       "Another binary that takes the preset's arguments: a name in PATH, or a path relative to this file. Default: the preset's binary.",
     ),
   image: image.optional().describe("On Kubernetes: the container image with the client. Default: the group's `image`."),
-  args: z.array(text).max(64).default([]).describe("Further arguments, after the preset's."),
-  env: z
-    .record(z.string().min(1).max(256), z.string().max(4_096))
-    .default({})
-    .describe('Environment variables of the client.'),
+  args: z
+    .array(clientText)
+    .max(64)
+    .default([])
+    .describe(
+      "Further arguments, after the preset's. They, `env` and `files` may contain the placeholders of `exec.command`.",
+    ),
+  env: environment.default({}).describe('Environment variables of the client.'),
   files: z
-    .record(path, z.union([z.string().max(MAX_FILE_CHARS), z.record(z.string().max(256), z.unknown())]))
+    .record(clientPath, z.union([z.string().max(MAX_FILE_CHARS), z.record(z.string().max(256), z.unknown())]))
     .default({})
     .describe(
-      "Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset.",
+      "Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset or of the setup.",
     ),
 })
 export type ClientSettings = z.infer<typeof clientSettings>

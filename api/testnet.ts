@@ -255,6 +255,14 @@ const group = z.strictObject({
     .describe(
       'With `false` the nodes are behind NAT: they can dial, and others connect to them only by hole punching (docs/nat.md). Default: `true`.',
     ),
+  peers: z
+    .array(groupName)
+    .min(1)
+    .max(64)
+    .optional()
+    .describe(
+      'The groups whose nodes these nodes dial, such as the sentries of validators. They then have no other peers, except those that list their group. Needs a static topology, which applies to the other groups. Default: the peers of the topology.',
+    ),
   image: image.optional().describe('On Kubernetes: the container image of this group. Default: `spec.image`.'),
   client: client.optional(),
   ...nodeSettings,

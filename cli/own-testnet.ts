@@ -7,6 +7,7 @@ import type { Testnet } from '../api/testnet.ts'
 import { plural } from '../foundation/format.ts'
 import { LocalError } from '../operator/local/errors.ts'
 import { provision } from '../operator/local/provision.ts'
+import { readyTimeoutMs } from '../operator/local/ready-timeout.ts'
 import { cannotRun, type TestnetRecord } from '../operator/local/record.ts'
 import { supervise } from '../operator/local/supervise.ts'
 import { findTestnet, type LocalTestnet } from '../operator/local/testnets.ts'
@@ -14,7 +15,6 @@ import { localConditions } from '../operator/testnet/convergence.ts'
 import type { Interrupts } from '../sdk/interrupts.ts'
 import { observeNodes } from '../sdk/local/node-status.ts'
 import { programsOf } from '../sdk/local/programs.ts'
-import { readyTimeoutMs } from '../sdk/local/ready-timeout.ts'
 import { startLine } from '../sdk/model/start-line.ts'
 import type { ProgressDisplay } from './progress.ts'
 import type { Terminal } from './terminal.ts'
@@ -55,19 +55,19 @@ export async function withOwnTestnet(
   const giveUp = (): void => over.abort()
   interrupts.stop.addEventListener('abort', giveUp)
   try {
-    const { record } = await provision({
+    await provision({
       root,
       testnet,
       file: resolve(file),
       ...programsOf(testnet, file, terminal.env),
+      signal: over.signal,
     })
-    const size = record.nodes.length
     const running = Promise.withResolvers<TestnetRecord | undefined>()
     let ready = false
     const supervised = supervise({
       root,
       name,
-      readyTimeoutMs: readyTimeoutMs(size),
+      readyTimeoutMs: readyTimeoutMs(testnet),
       stop: over.signal,
       force: interrupts.force,
       onChange: now => {

@@ -12,9 +12,9 @@ export interface ProcessUsage {
 const TICK_MS = 10
 const MAX_PROCESSES = 256
 
-/** Returns the usage of the process and its descendants together; undefined when it has ended, or without /proc. */
-export function readProcessUsage(root: number): ProcessUsage | undefined {
-  const pids = [root]
+/** Returns the usage of the processes and their descendants together; undefined when all have ended, or without /proc. */
+export function readProcessUsage(roots: readonly number[]): ProcessUsage | undefined {
+  const pids = [...roots]
   let total: ProcessUsage | undefined
   for (const pid of pids) {
     try {

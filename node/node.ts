@@ -292,7 +292,7 @@ export class Node {
     const view = this.#execution?.view(own) ?? own
     const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
     const events = { events: observer.events, startedAt: this.#startedAt, onClients }
-    const usage = () => measureUsage(process.pid, config.dataDir)
+    const usage = () => measureUsage([process.pid], config.dataDir)
     this.#servers.push(
       await startPublicServer({ host, port: http, view, sync: syncRequests(sync), usage, metrics, events, onDefect }),
     )

@@ -59,7 +59,7 @@ function checkGroup({ role, client }: TestnetGroup, index: number, execution: st
       message: `\`${role}\` does not work with \`execution\`: ${unfitRoles[role]}`,
       fix: 'write `role: full`, or remove the group',
     })
-  const name = client?.exec ? 'exec' : (client?.preset ?? execution)
+  const name = client?.preset ?? execution
   if (name !== execution)
     violations.push({
       path: ['spec', 'groups', index, 'client'],

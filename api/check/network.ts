@@ -103,9 +103,13 @@ function checkLinks({ spec }: Testnet): RuleViolation[] {
 function checkTopology({ spec }: Testnet): RuleViolation[] {
   const { shape, degree } = topologyOf(spec)
   const path: Path = ['spec', 'network', 'topology']
-  // Light nodes are not part of the topology.
-  const nodes = spec.groups.reduce((sum, { role, count }) => sum + (role === 'light' ? 0 : count), 0)
-  const besides = spec.groups.some(({ role }) => role === 'light') ? ' besides light ones' : ''
+  // Light nodes, and those that list their peers, are not part of the topology.
+  const nodes = spec.groups.reduce((sum, { role, peers, count }) => sum + (role === 'light' || peers ? 0 : count), 0)
+  const apart = [
+    ...(spec.groups.some(({ role }) => role === 'light') ? ['light ones'] : []),
+    ...(spec.groups.some(({ peers }) => peers) ? ['those with `peers`'] : []),
+  ]
+  const besides = apart.length > 0 ? ` besides ${apart.join(' and ')}` : ''
   const violations: RuleViolation[] = []
   const violation = (field: string, message: string, fix: string) =>
     violations.push({ path: [...path, field], message, fix })

@@ -6,11 +6,7 @@ import {
   type ClientName,
   type ClientSettings,
   clientNames,
-  type ExecSettings,
   type ForeignProtocol,
-  PLACEHOLDER,
-  peerPlaceholders,
-  placeholders,
   protocolOfClient,
 } from '../protocols.ts'
 import type { Role } from '../roles.ts'
@@ -162,9 +158,9 @@ function checkBitcoinChain({ chain, groups }: Testnet['spec']): RuleViolation[] 
   return [{ path: ['spec', 'groups', isCore.indexOf(true), 'client'], message, fix: 'give all groups the same preset' }]
 }
 
-/** A client speaks the protocol of the testnet, and one without a preset is described completely. */
+/** A client speaks the protocol of the testnet, and one without a preset is described. */
 function checkClient(client: ClientSettings | undefined, at: Path, protocol: ForeignProtocol): RuleViolation[] {
-  const name = client?.exec ? 'exec' : client?.preset
+  const name = client?.preset
   const presets = clientNames.filter(name => protocolOfClient[name] === protocol)
   if (protocol === 'exec' && !client?.exec)
     return [
@@ -179,63 +175,10 @@ function checkClient(client: ClientSettings | undefined, at: Path, protocol: For
       {
         path: at,
         message: `${name} runs the protocol \`${protocolOfClient[name]}\`, not \`${protocol}\``,
-        fix: `write \`client: ${presets.join('` or `')}\``,
+        fix: presets.length > 0 ? `write \`client: ${presets.join('` or `')}\`` : 'remove `preset`',
       },
     ]
-  if (!client?.exec) return []
-  const { exec, preset, command, args } = client
-  const without = { preset, command, args: args.length > 0 ? args : undefined }
-  return [
-    ...Object.entries(without)
-      .filter(([, value]) => value !== undefined)
-      .map(([field]) => ({
-        path: [...at, field],
-        atKey: true,
-        message: 'does not apply with `exec`',
-        fix: 'write the whole command in `exec.command`',
-      })),
-    ...checkStatusSource(exec, [...at, 'exec']),
-    ...unknownPlaceholders(exec).map(({ field, name, known }) => ({
-      path: [...at, 'exec', field],
-      message: `contains {${name}}, which is not a placeholder`,
-      fix: `write one of {${known.join('}, {')}}`,
-    })),
-  ]
-}
-
-function checkStatusSource(exec: ExecSettings, at: Path): RuleViolation[] {
-  if (!exec.status && !exec.api)
-    return [
-      {
-        path: [...at, 'status'],
-        message: 'is missing',
-        fix: 'write the command that prints the state of the client, or `api: beacon` or `api: substrate`',
-      },
-    ]
-  return (['status', 'submit'] as const)
-    .filter(field => exec.api && exec[field])
-    .map(field => ({
-      path: [...at, field],
-      atKey: true,
-      message: 'does not apply with `api`',
-      fix: 'remove one of them',
-    }))
-}
-
-function unknownPlaceholders(exec: ExecSettings): { field: string; name: string; known: readonly string[] }[] {
-  const places: readonly (readonly [keyof ExecSettings, readonly string[], readonly string[]])[] = [
-    ['command', exec.command, placeholders],
-    ['prepare', exec.prepare.flat(), placeholders],
-    ['status', exec.status ?? [], [...placeholders, 'from']],
-    ['submit', exec.submit ?? [], [...placeholders, 'transaction']],
-    ['peer', [exec.peer], peerPlaceholders],
-  ]
-  return places.flatMap(([field, words, known]) =>
-    words
-      .flatMap(word => [...word.matchAll(PLACEHOLDER)].map(([, name = '']) => name))
-      .filter(name => !known.includes(name))
-      .map(name => ({ field, name, known })),
-  )
+  return []
 }
 
 /** In CEL, where `self` is the spec: whether the nodes are clients of other projects. */

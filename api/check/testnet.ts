@@ -5,11 +5,13 @@ import type { Kind } from '../parse.ts'
 import { type Testnet, testnetSchema } from '../testnet.ts'
 import { checkAttackers } from './attackers.ts'
 import { checkChain } from './chain.ts'
+import { checkExec } from './exec.ts'
 import { checkExecution } from './execution.ts'
 import { checkGroups } from './groups.ts'
 import { checkJoins } from './joins.ts'
 import { checkLight } from './light.ts'
 import { checkNetwork } from './network.ts'
+import { checkPeers } from './peers.ts'
 import { checkProtocol } from './protocol.ts'
 import { checkReachable } from './reachable.ts'
 import { checkStack } from './stack.ts'
@@ -27,7 +29,9 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkReachable(testnet),
     ...checkAttackers(testnet),
     ...checkChain(testnet),
+    ...checkPeers(testnet),
     ...checkProtocol(testnet),
+    ...checkExec(testnet),
     ...checkExecution(testnet),
   ]
 }

@@ -4,6 +4,7 @@ import { resolve } from 'node:path'
 import { type Command, Option } from 'commander'
 import { downAdvice, upAdvice } from '../../operator/local/advice.ts'
 import { type ProvisionedTestnet, provision } from '../../operator/local/provision.ts'
+import { readyTimeoutMs } from '../../operator/local/ready-timeout.ts'
 import { cannotRun, type TestnetRecord } from '../../operator/local/record.ts'
 import { rootOfStateFolders, targetsFile } from '../../operator/local/state-folder.ts'
 import { supervise } from '../../operator/local/supervise.ts'
@@ -11,7 +12,6 @@ import { assertNoNamespace, readTestnet } from '../../sdk/documents.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { observeNodes } from '../../sdk/local/node-status.ts'
 import { programsOf } from '../../sdk/local/programs.ts'
-import { readyTimeoutMs } from '../../sdk/local/ready-timeout.ts'
 import { runDetached } from '../../sdk/local/up.ts'
 import { nodeRows } from '../../sdk/model/node-rows.ts'
 import { nodeTroubles } from '../../sdk/model/node-troubles.ts'
@@ -67,10 +67,11 @@ async function up(file: string, options: UpOptions, terminal: Terminal, setExit:
   const ended = new AbortController()
   let provisioned: ProvisionedTestnet | undefined
   try {
-    provisioned = await provision({ root, testnet, file: resolve(file), ...programs }, text => progress.line(text))
+    const request = { root, testnet, file: resolve(file), ...programs, signal: interrupts.stop }
+    provisioned = await provision(request, text => progress.line(text))
     const { folder } = provisioned
     if (provisioned.resumed) progress.line(`${name} continues from the data in ${folder}`)
-    const timeoutMs = options.timeout ?? readyTimeoutMs(provisioned.record.nodes.length)
+    const timeoutMs = options.timeout ?? readyTimeoutMs(testnet)
     const starting = (record: TestnetRecord): void => progress.update(startLine(record))
     const reported = new Map<string, string>()
     const report = (record: TestnetRecord): void => reportTroubles(record, reported, line => terminal.err(line))

@@ -1,18 +1,17 @@
-// Runs the client: writes its files, starts it in the companion's process group, and ends it.
+// Runs the client: prepares its folder, starts its processes in the companion's process group, and ends them.
 import { type ChildProcess, spawn } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import type { CompanionConfig } from '../../api/companion-config.ts'
-import { WIPE_FILE } from '../../api/wipe.ts'
+import { once } from 'node:events'
+import { connect } from 'node:net'
+import type { ClientConfig, CompanionConfig } from '../../api/companion-config.ts'
+import { pause } from '../../foundation/pause.ts'
 import { endText } from '../../foundation/process-end.ts'
-import { ConfigError } from '../../node/config.ts'
+import { ClientFolder } from './client-folder.ts'
 
-/** A client that has not ended so long after SIGTERM is killed; before the supervisor kills the companion. */
+/** Processes that have not ended so long after the first SIGTERM are killed; before the supervisor kills the companion. */
 const STOP_WITHIN_MS = 3_000
 /** The end of the client's output that is kept to say why it ended: enough for a panic with its stack. */
 const MAX_TAIL_CHARS = 32_768
-/** Exists once the commands that prepare the client have run. */
-const PREPARED = '.prepared'
+const CONNECT_EVERY_MS = 100
 
 export interface ClientEnd {
   /** False when it could not be started at all. */
@@ -26,90 +25,122 @@ export interface ClientProcessParts {
   readonly config: Pick<CompanionConfig, 'dataDir' | 'client'>
   /** Takes what the client writes. */
   readonly write: (output: Buffer) => void
-  /** Called when the client ended by itself. */
+  /** Called when one of the client's processes ended by itself. */
   readonly onEnd: (end: ClientEnd) => void
 }
 
+/** The main process, and the commands that prepare it, have no name. */
+type Program = Partial<ClientConfig['processes'][number]> & { readonly command: readonly string[] }
+
 export class ClientProcess {
   readonly #parts: ClientProcessParts
-  #child: ChildProcess | undefined
+  readonly #folder: ClientFolder
+  /** In the order of their start. */
+  readonly #children = new Set<ChildProcess>()
+  /** Aborts when the companion ends the processes of this start. */
+  #ending = new AbortController()
   #stopping = false
 
   constructor(parts: ClientProcessParts) {
     this.#parts = parts
+    this.#folder = new ClientFolder(parts.config)
   }
 
-  get pid(): number | undefined {
-    return this.#child?.pid
+  get pids(): number[] {
+    return [...this.#children].flatMap(({ pid }) => pid ?? [])
   }
 
   /** Resolves once the client runs, or cannot: true when it begins without its chain, as requested. Does nothing after `stop`. */
   async start(): Promise<boolean> {
     if (this.#stopping) return false
-    const { dataDir, client } = this.#parts.config
-    const wiped = this.#wipeIfAsked()
-    this.#writeFiles()
-    for (const [path, text] of Object.entries(client.initial))
-      if (!existsSync(join(dataDir, path))) this.#write(path, text)
-    if (await this.#prepare()) void this.#runClient()
+    this.#ending = new AbortController()
+    const { signal } = this.#ending
+    const { client } = this.#parts.config
+    const wiped = this.#folder.wipeIfAsked()
+    await this.#folder.writeFiles()
+    if (!(await this.#prepare(signal))) return wiped
+    for (const program of [...client.processes, { command: client.command }] satisfies Program[]) {
+      if (signal.aborted) break
+      void this.#run(program, signal).then(end => end && this.#parts.onEnd(end))
+      if ('listens' in program && !(await this.#awaitPort(program, signal))) break
+    }
     return wiped
   }
 
-  async #runClient(): Promise<void> {
-    const end = await this.#run(this.#parts.config.client.command)
-    if (end) this.#parts.onEnd(end)
-  }
-
   /** False when a command failed, or the companion stops. */
-  async #prepare(): Promise<boolean> {
-    const { dataDir, client } = this.#parts.config
-    if (client.prepare.length === 0 || existsSync(join(dataDir, PREPARED))) return true
-    for (const command of client.prepare) {
-      const end = await this.#run(command)
-      if (end === undefined) return false
-      if (end.code === 0) continue
-      this.#parts.onEnd({ wasRunning: false, reason: `cannot be prepared: ${command.join(' ')} ${end.reason}` })
+  async #prepare(signal: AbortSignal): Promise<boolean> {
+    const { prepare, commandTimeoutMs } = this.#parts.config.client
+    if (prepare.length === 0 || this.#folder.isPrepared) return true
+    for (const command of prepare) {
+      if (signal.aborted) return false
+      const fail = (reason: string): void =>
+        this.#parts.onEnd({ wasRunning: false, reason: `cannot be prepared: ${command.join(' ')} ${reason}` })
+      const timer = setTimeout(() => fail(tooSlow('end', commandTimeoutMs)), commandTimeoutMs)
+      const end = await this.#run({ command }, signal)
+      clearTimeout(timer)
+      if (end?.code === 0) continue
+      if (end) fail(end.reason)
       return false
     }
     // The commands may have replaced them.
-    this.#writeFiles()
-    this.#write(PREPARED, '')
+    await this.#folder.writeFiles()
+    this.#folder.markPrepared()
     return true
   }
 
-  #writeFiles(): void {
-    for (const [path, text] of Object.entries(this.#parts.config.client.files)) this.#write(path, text)
+  /** Resolves with true once the process accepts connections. */
+  async #awaitPort({ name, listens = '' }: Program, signal: AbortSignal): Promise<boolean> {
+    const { host, ports, startTimeoutMs } = this.#parts.config.client
+    const port = ports[listens]!
+    for (const deadline = Date.now() + startTimeoutMs; Date.now() < deadline; await pause(CONNECT_EVERY_MS, signal)) {
+      if (signal.aborted) return false
+      const socket = connect({ host, port })
+      const isOpen = await once(socket, 'connect').then(Boolean, () => false)
+      socket.destroy()
+      if (isOpen) return true
+    }
+    const reason = `process ${name} ${tooSlow(`listen on ${host}:${port}`, startTimeoutMs)}`
+    this.#parts.onEnd({ wasRunning: false, reason })
+    return false
   }
 
-  /** Resolves when the command has ended; undefined when the companion ended it. */
-  #run([program = '', ...args]: readonly string[]): Promise<ClientEnd | undefined> {
-    const { dataDir, client } = this.#parts.config
+  /** Resolves when the program has ended; undefined when the companion ended it. */
+  #run({ name, command: [program = '', ...args], env }: Program, signal: AbortSignal): Promise<ClientEnd | undefined> {
+    const { config, write } = this.#parts
     const child = spawn(program, args, {
-      cwd: dataDir,
+      cwd: config.dataDir,
       // These settings are for the companion (operator/local/program.ts).
-      env: { ...process.env, MALLOC_ARENA_MAX: undefined, MALLOC_MMAP_THRESHOLD_: undefined, ...client.env },
+      env: {
+        ...process.env,
+        MALLOC_ARENA_MAX: undefined,
+        MALLOC_MMAP_THRESHOLD_: undefined,
+        ...config.client.env,
+        ...env,
+      },
       stdio: ['ignore', 'pipe', 'pipe'],
     })
-    this.#child = child
+    this.#children.add(child)
     let tail = ''
-    const take = (output: Buffer): void => {
-      tail = (tail + output.toString('utf8')).slice(-MAX_TAIL_CHARS)
-      this.#parts.write(output)
-    }
-    child.stdout.on('data', take)
-    child.stderr.on('data', take)
+    const outputs = [child.stdout, child.stderr].map(stream => {
+      const lines = wholeLines(name ? `[${name}] ` : '', write)
+      stream.setEncoding('utf8').on('data', (text: string) => {
+        tail = (tail + text).slice(-MAX_TAIL_CHARS)
+        lines.take(text)
+      })
+      return lines
+    })
+    const subject = name ? `process ${name} ` : ''
     return new Promise(resolve => {
       child.once('error', error => {
         if (child.pid === undefined)
-          resolve({ wasRunning: false, reason: `cannot be started: ${error.message}`, code: null })
+          resolve({ wasRunning: false, reason: `${subject}cannot be started: ${error.message}`, code: null })
       })
       // `close` instead of `exit`, so that its last words have arrived.
-      child.once('close', (code, signal) => {
+      child.once('close', (code, by) => {
+        this.#children.delete(child)
         if (child.pid === undefined) return
-        // The companion's next log line must begin a line.
-        if (tail !== '' && !tail.endsWith('\n')) this.#parts.write(Buffer.from('\n'))
-        const reason = endText(code, signal, tail)
-        resolve(child === this.#child ? { wasRunning: true, reason, code } : undefined)
+        for (const lines of outputs) lines.flush()
+        resolve(signal.aborted ? undefined : { wasRunning: true, reason: subject + endText(code, by, tail), code })
       })
     })
   }
@@ -124,38 +155,33 @@ export class ClientProcess {
     await this.start()
   }
 
+  /** Ends the processes in the reverse order of their start, so that each still has those that it depends on. */
   async #end(): Promise<void> {
-    const child = this.#child
-    this.#child = undefined
-    if (child?.pid === undefined || child.exitCode !== null || child.signalCode !== null) return
-    const ended = new Promise(resolve => child.once('exit', resolve))
-    child.kill('SIGTERM')
-    const timer = setTimeout(() => child.kill('SIGKILL'), STOP_WITHIN_MS)
-    await ended
+    this.#ending.abort()
+    const children = [...this.#children].reverse()
+    const timer = setTimeout(() => {
+      for (const child of children) child.kill('SIGKILL')
+    }, STOP_WITHIN_MS)
+    for (const child of children) {
+      if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) continue
+      const ended = new Promise(resolve => child.once('exit', resolve))
+      child.kill('SIGTERM')
+      await ended
+    }
     clearTimeout(timer)
   }
+}
 
-  #wipeIfAsked(): boolean {
-    const { dataDir, client } = this.#parts.config
-    const request = join(dataDir, WIPE_FILE)
-    if (!existsSync(request)) return false
-    const everything = (): string[] => readdirSync(dataDir).filter(name => name !== WIPE_FILE)
-    const paths = client.chainData.includes('.') ? everything() : [...client.chainData, PREPARED]
-    for (const path of paths) rmSync(join(dataDir, path), { recursive: true, force: true })
-    // Last: after a crash in between the wipe is repeated.
-    rmSync(request)
-    return true
-  }
+const tooSlow = (what: string, ms: number): string =>
+  `did not ${what} within ${ms / 1_000} s; raise \`client.exec.startTimeout\` if it needs more`
 
-  #write(path: string, text: string): void {
-    const file = join(this.#parts.config.dataDir, path)
-    try {
-      mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
-      writeFileSync(file, text, { mode: 0o600 })
-    } catch (error) {
-      const { code = '' } = error as NodeJS.ErrnoException
-      if (!['EISDIR', 'ENOTDIR', 'EEXIST'].includes(code)) throw error
-      throw new ConfigError(`client.files: ${path} is a folder, or below a file; name a file`, { cause: error })
-    }
+/** Passes on whole lines, so that those of the processes and of the companion do not mix. A very long one is broken. */
+function wholeLines(prefix: string, write: (output: Buffer) => void) {
+  let pending = ''
+  const take = (text: string): void => {
+    const lines = (pending + text).split('\n')
+    pending = lines.at(-1)!.length > MAX_TAIL_CHARS ? '' : lines.pop()!
+    if (lines.length > 0) write(Buffer.from(lines.map(line => `${prefix}${line}\n`).join('')))
   }
+  return { take, flush: () => pending !== '' && take('\n') }
 }

@@ -33,13 +33,13 @@ const MAX_FAILED_LOOKS = 3
 const SILENT_AFTER_MS = 4_000
 /** ... and as unable to run after this, which is longer than the delays of a busy machine. */
 const FAILED_AFTER_MS = 15_000
-/** The time until the first answer: a client starts within seconds, on a busy machine within tens of seconds. */
-const START_WITHIN_MS = 25_000
 
 export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   readonly api: ChainApi
   readonly observer: Observer
   readonly now: () => number
+  /** The time until its first answer. */
+  readonly startTimeoutMs: number
   /** Name of the node with this identity; empty when it is not one of the testnet. */
   readonly nameOf: (peerId: string) => string
 }
@@ -153,7 +153,7 @@ export class ClientWatch {
 
   /** The same, when it has lasted for too long. */
   get failure(): string | undefined {
-    const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + START_WITHIN_MS
+    const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + this.#parts.startTimeoutMs
     const failsAt = this.#answeredAt === undefined ? startEndsAt : this.#answeredAt + FAILED_AFTER_MS
     return this.#parts.now() < failsAt ? undefined : this.silence
   }

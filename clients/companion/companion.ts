@@ -46,6 +46,7 @@ export class Companion {
   readonly #watch: ClientWatch
   readonly #relays: ClientRelays
   readonly #servers: RunningServer[] = []
+  readonly #stopped = new AbortController()
   #nodes: CompanionConfig['nodes']
 
   constructor(parts: CompanionParts) {
@@ -85,6 +86,7 @@ export class Companion {
       observer: this.#observer,
       connections: () => this.#relays.connections,
       now: Date.now,
+      startTimeoutMs: config.client.startTimeoutMs,
       nameOf: peer => this.#nameOf(peer),
     })
     this.#metrics.onScrape(() => this.#measure())
@@ -99,6 +101,7 @@ export class Companion {
 
   async #startClient(): Promise<void> {
     const { config, log } = this.#parts
+    if (config.client.setup) await (await import('./setup-exchange.ts')).obtainSetup(config, log, this.#stopped.signal)
     const wiped = await this.#client.start()
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
     void this.#watch.start().then(() => this.#relays.open())
@@ -112,6 +115,7 @@ export class Companion {
   }
 
   async stop(): Promise<void> {
+    this.#stopped.abort()
     this.#watch.stop()
     await this.#client.stop()
     await this.#relays.stop()
@@ -133,7 +137,8 @@ export class Companion {
     const onDefect = (error: unknown, path: string): void => log.error('http', { path, error: String(error) })
     const { adminToken: token } = config
     const access = { host, port: admin, ...(token !== undefined && { token }) }
-    this.#servers.push(await startAdminServer({ ...access, control: this.#control(), onDefect }))
+    const routes = config.client.setup && (await import('./setup-exchange.ts')).setupRoutes(config.dataDir)
+    this.#servers.push(await startAdminServer({ ...access, control: this.#control(), routes, onDefect }))
     const view = new ClientView({
       config,
       api: this.#api,
@@ -145,7 +150,7 @@ export class Companion {
     })
     const onClients = (count: number): void => this.#metrics.get('trellis_node_event_clients').set(count)
     const events = { events: this.#observer.events, startedAt: this.#startedAt, onClients }
-    const usage = () => measureUsage(this.#client.pid, config.dataDir)
+    const usage = () => measureUsage(this.#client.pids, config.dataDir)
     this.#servers.push(
       await startPublicServer({ host, port: http, view, usage, metrics: this.#metrics, events, onDefect }),
     )

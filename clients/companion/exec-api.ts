@@ -1,20 +1,16 @@
-// Asks a program that Trellis does not know, through commands of the testnet's file (docs/clients.md).
-import { spawn } from 'node:child_process'
+// Asks a program that Trellis does not know, through commands of the testnet's file (docs/any-program.md).
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import type { ValidatorSet } from '../../api/observation.ts'
-import { endText } from '../../foundation/process-end.ts'
+import { fill } from '../../api/placeholders.ts'
 import { HttpError } from '../../node/http/errors.ts'
 import type { Submission, TransactionView } from '../../node/http/view.ts'
-import { fill } from '../presets/exec.ts'
 import type { ChainApi, ChainApiParts, ClientBlock, ClientPeer } from './chain-api.ts'
+import { commandRunner, lineRunner, MAX_SHOWN_CHARS } from './exec-commands.ts'
 
-const ANSWER_WITHIN_MS = 3_000
-const MAX_ANSWER_CHARS = 16 * 1_024 * 1_024
 /** Blocks, and ids of transactions in them, that are remembered. */
 const KEPT_BLOCKS = 2_000
 const KEPT_TRANSACTIONS = 100_000
-const MAX_SHOWN_CHARS = 200
 
 const height = z.int().min(0)
 const hash = z
@@ -56,8 +52,11 @@ const answerSchema = z.object({
 type Answer = z.infer<typeof answerSchema>
 
 export function execApi({ config, connections, peerAt }: ChainApiParts): ChainApi {
-  const { client, dataDir, nodes } = config
-  const statusCommand = client.status!
+  const { client, nodes } = config
+  const field = client.watch ? 'watch' : 'status'
+  const statusCommand = client[field]!
+  const run = commandRunner(config)
+  const query = client.watch ? lineRunner(config, client.watch) : (from: string) => run(fill(statusCommand, { from }))
   const producers = new Map(
     nodes.flatMap(({ name, validator }) => (validator ? [name, validator].map(key => [key, validator] as const) : [])),
   )
@@ -66,52 +65,9 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
   let latest: Answer = { height: 0, version: '', blocks: [] }
   const keyOf = (validator: string): string => producers.get(validator.replace(/^0x/, '')) ?? validator
   let validators: ValidatorSet | undefined
-  /** The command that took too long, until it has ended. */
-  let late: string | undefined
-
-  /** What the command prints. A command that takes too long must end before the next one starts. */
-  async function run(command: readonly string[], values: Readonly<Record<string, string>>): Promise<string> {
-    const [program = '', ...args] = command.map(word => fill(word, values))
-    const name = [program, ...args].join(' ').slice(0, MAX_SHOWN_CHARS)
-    if (late) throw new Error(`${late} did not end within ${ANSWER_WITHIN_MS / 1_000} s, and still runs`)
-    const child = spawn(program, args, {
-      cwd: dataDir,
-      env: { ...process.env, ...client.env },
-      stdio: ['ignore', 'pipe', 'pipe'],
-    })
-    const ended = Promise.withResolvers<string>()
-    const timer = setTimeout(() => {
-      late = name
-      child.kill('SIGKILL')
-      ended.reject(new Error(`${name} did not end within ${ANSWER_WITHIN_MS / 1_000} s`))
-    }, ANSWER_WITHIN_MS)
-    let [printed, words] = ['', '']
-    child.stdout.setEncoding('utf8').on('data', text => {
-      printed += text
-      if (printed.length <= MAX_ANSWER_CHARS) return
-      child.kill('SIGKILL')
-      ended.reject(new Error(`${name} printed more than ${MAX_ANSWER_CHARS} characters`))
-    })
-    child.stderr.setEncoding('utf8').on('data', text => {
-      words = (words + text).slice(-MAX_SHOWN_CHARS)
-    })
-    child.once('error', ended.reject)
-    // Also the programs that it started have ended by then.
-    child.once('close', (code, signal) => {
-      late = undefined
-      if (code === 0) return ended.resolve(printed)
-      ended.reject(new Error(`${name} ${endText(code, signal, words)}`))
-    })
-    try {
-      return await ended.promise
-    } finally {
-      clearTimeout(timer)
-    }
-  }
 
   async function read(from: number): Promise<Answer> {
-    const printed = await run(statusCommand, { from: String(from) })
-    const answer = answerOf(printed)
+    const answer = answerOf(await query(String(from)), `the command \`${field}\``)
     for (const { hash, height, transactions: ids } of answer.blocks) {
       transactions.delete(hash)
       transactions.set(hash, { height, ids })
@@ -179,17 +135,7 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
     async pool() {
       return { count: 0, bytes: 0 }
     },
-    async submit(bytes): Promise<Submission> {
-      if (!client.submit) return { kind: 'refused', reason: 'the testnet has no command `submit`' }
-      const text = Buffer.from(bytes).toString('utf8')
-      if (!/^[\x20-\x7e]+$/.test(text)) return { kind: 'malformed', reason: 'it is not printable text' }
-      const printed = await run(client.submit, { transaction: text }).catch((error: Error) => error)
-      if (printed instanceof Error) return { kind: 'refused', reason: printed.message }
-      const id = hash.safeParse(printed.trim())
-      return id.success
-        ? { kind: 'accepted', id: id.data }
-        : { kind: 'refused', reason: `the command \`submit\` printed no transaction id: ${shown(printed.trim())}` }
-    },
+    submit: async () => ({ kind: 'refused', reason: 'the testnet has no command `submit`' }),
     async transaction(id): Promise<TransactionView | undefined> {
       for (const [hash, { height, ids }] of transactions) {
         if (!ids.includes(id)) continue
@@ -203,30 +149,44 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
   }
 }
 
+/** Returns the function that sends a transaction through `exec.submit`. */
+export function commandSubmit(config: ChainApiParts['config'], command: readonly string[]): ChainApi['submit'] {
+  const run = commandRunner(config)
+  return async (bytes): Promise<Submission> => {
+    const text = Buffer.from(bytes).toString('utf8')
+    if (!/^[\x20-\x7e]+$/.test(text)) return { kind: 'malformed', reason: 'it is not printable text' }
+    const printed = await run(fill(command, { transaction: text })).catch((error: Error) => error)
+    if (printed instanceof Error) return { kind: 'refused', reason: printed.message }
+    const id = hash.safeParse(printed.trim())
+    return id.success
+      ? { kind: 'accepted', id: id.data }
+      : { kind: 'refused', reason: `the command \`submit\` printed no transaction id: ${shown(printed.trim())}` }
+  }
+}
+
 const shown = (text: string): string => JSON.stringify(text.slice(0, MAX_SHOWN_CHARS))
 
 /** @throws Error that says what is wrong with the text */
-function answerOf(printed: string): Answer {
+function answerOf(printed: string, command: string): Answer {
   let json: unknown
   try {
     json = JSON.parse(printed)
   } catch {
-    throw new Error(`the command \`status\` printed no JSON: ${shown(printed)}`)
+    throw new Error(`${command} printed no JSON: ${shown(printed)}`)
   }
   const { success, data, error } = answerSchema.safeParse(json)
   if (!success) {
     const [{ path, message } = { path: [], message: '' }] = error.issues
-    throw new Error(`the command \`status\` printed an invalid ${path.join('.') || 'answer'}: ${message}`)
+    throw new Error(`${command} printed an invalid ${path.join('.') || 'answer'}: ${message}`)
   }
   for (const [index, { height }] of data.blocks.entries()) {
     const below = data.blocks[index - 1]
     if (below && below.height !== height - 1)
-      throw new Error(`the command \`status\` printed block ${height} after block ${below.height}`)
+      throw new Error(`${command} printed block ${height} after block ${below.height}`)
   }
-  if (data.height > 0 && data.hash === undefined)
-    throw new Error('the command `status` printed a height without `hash`')
+  if (data.height > 0 && data.hash === undefined) throw new Error(`${command} printed a height without \`hash\``)
   const newest = data.blocks.at(-1)
   if (newest?.height === data.height && newest.hash !== data.hash)
-    throw new Error(`the command \`status\` printed two hashes for height ${data.height}`)
+    throw new Error(`${command} printed two hashes for height ${data.height}`)
   return data
 }

@@ -1,6 +1,7 @@
 // A companion loads the libraries of its own client only.
 import type { CompanionConfig } from '../../api/companion-config.ts'
-import { type ForeignProtocol, protocolOfClient, type StandardApi } from '../../api/protocols.ts'
+import type { StandardApi } from '../../api/exec.ts'
+import { type ForeignProtocol, protocolOfClient } from '../../api/protocols.ts'
 import { ConfigError } from '../../node/config.ts'
 import type { ChainApi, ChainApiParts } from './chain-api.ts'
 
@@ -14,10 +15,25 @@ const loaders: Readonly<Record<ForeignProtocol | StandardApi, () => Promise<Chai
   substrate: async () => (await import('./substrate-api.ts')).substrateApi,
 }
 
-/** @throws ConfigError for an execution client */
-export async function loadApi({ name, speaks }: CompanionConfig['client']): Promise<ChainApiFactory> {
+/** Returns the API of the client's preset, with the parts that its file replaces. @throws ConfigError for an execution client */
+export async function loadApi({
+  name,
+  speaks,
+  status,
+  watch,
+  submit,
+}: CompanionConfig['client']): Promise<ChainApiFactory> {
   const protocol = protocolOfClient[name]
   if (protocol === 'trellis')
     throw new ConfigError(`client.name: ${name} is an execution client: run it with execution.js`)
-  return await loaders[speaks ?? protocol]()
+  const source = speaks ?? (status || watch ? 'exec' : protocol)
+  const read = await loaders[source]()
+  // Where the client makes no blocks by itself, the API of its preset still does that.
+  const maker = source !== protocol && protocol === 'bitcoin' ? await loaders[protocol]() : undefined
+  const commands = submit && (await import('./exec-api.ts'))
+  return parts => ({
+    ...read(parts),
+    ...(maker && { start: maker(parts).start }),
+    ...(commands && { submit: commands.commandSubmit(parts.config, submit) }),
+  })
 }

@@ -1,5 +1,6 @@
 // Bitcoin Core (bitcoincore.org), and forks with its options and API: full nodes on a regtest chain.
 import { MAX_ROSTER } from '../../api/node-config.ts'
+import { usualPorts } from '../../api/protocols.ts'
 import { btcd, rpcPassword } from './btcd.ts'
 import type { ClientNode, Preset } from './client.ts'
 
@@ -18,7 +19,7 @@ export const bitcoind: Preset = {
   name: 'bitcoind',
   makesBlocks: false,
   program: 'bitcoind',
-  ports: { p2p: 18_444, api: 18_443 },
+  ports: usualPorts.bitcoind,
   peerId: btcd.peerId,
   canary: btcd.canary,
   healMs: () => CATCH_UP_MS + HANDSHAKE_MS,

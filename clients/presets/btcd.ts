@@ -2,6 +2,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
+import { usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, GoPreset } from './client.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
 
@@ -33,7 +34,7 @@ export const btcd: GoPreset = {
   makesBlocks: false,
   program: 'btcd',
   module: { path: 'github.com/btcsuite/btcd', version: 'v0.26.2', takes: '1 minute' },
-  ports: { p2p: 18_555, api: 18_556 },
+  ports: usualPorts.btcd,
   // Bitcoin's nodes have no identities: the companions know which connection leads where.
   peerId: publicKey => publicKey,
   canary: async (runAt, index) => {

@@ -1,13 +1,13 @@
 // What Trellis knows of a client of another project: its files, its command line and how its chain behaves. Pure; clients/companion/
 // runs the client.
 import type { ChainPromises } from '../../api/promises.ts'
-import type { ClientName, ClientSettings, StandardApi } from '../../api/protocols.ts'
+import type { ClientName, ClientSettings } from '../../api/protocols.ts'
 
 /** A document that becomes a file: JSON, TOML or `name=value` lines (`.conf`), by the end of its name. */
 export type Fields = Readonly<Record<string, unknown>>
 
 /** All that a client's launch depends on. Keys are ed25519, 64 lowercase hex digits; hosts are IP addresses or names. */
-export interface ClientNode {
+export interface ClientNode<Port extends string = never> {
   readonly name: string
   /** Absolute path of the folder in which the client keeps everything. */
   readonly home: string
@@ -20,7 +20,7 @@ export interface ClientNode {
     readonly validators: readonly { readonly name: string; readonly publicKey: string; readonly weight: number }[]
   }
   readonly keys: { readonly network: KeyPair; readonly validator?: KeyPair }
-  readonly listen: { readonly host: string } & ClientPorts
+  readonly listen: { readonly host: string } & ClientPorts<Port>
   /** Only in a testnet with seeds: their names, and the `host:port` at which all others reach this node. */
   readonly discovery?: { readonly seeds: readonly string[]; readonly announce: string }
   /** Peers to dial. Each pair of peers has one that dials; with `discovery` these are all other nodes. */
@@ -29,15 +29,13 @@ export interface ClientNode {
     readonly peerId: string
     readonly host: string
     readonly port: number
+    /** Its other ports by name, which only a direct connection reaches. */
+    readonly ports?: Readonly<Record<string, number>>
   }[]
 }
 
-/** `engine`: through which a consensus client controls an execution client. */
-interface ClientPorts {
-  readonly p2p: number
-  readonly api: number
-  readonly engine?: number
-}
+/** By name. Every client has these two. */
+export type ClientPorts<Name extends string = never> = Readonly<Record<'p2p' | 'api' | Name, number>>
 
 export interface KeyPair {
   readonly seed: string
@@ -57,35 +55,40 @@ export interface Launch {
   readonly chainData: readonly string[]
   /** Of the client's API, where it needs one. */
   readonly password?: string
-  /** Values of the placeholders in the texts of files. */
-  readonly placeholders?: Readonly<Record<string, string>>
+  /** Makes files once for all nodes: the name of a recipe in clients/setup/recipes.ts, and its input as JSON. */
+  readonly setup?: { readonly name: string; readonly input: unknown }
   /** Commands, program first, that run before the first start and again after a wipe. */
   readonly prepare?: readonly (readonly string[])[]
-  /** For a client whose API the companion does not know: the command that prints its state. */
-  readonly status?: readonly string[]
-  /** ... and the one that sends a transaction. */
-  readonly submit?: readonly string[]
-  /** Instead of these commands. */
-  readonly speaks?: StandardApi
 }
 
-export interface Client {
+/** `Port`: the names of its ports besides `p2p` and `api`. */
+export interface Client<Port extends string = never> {
   readonly name: ClientName | 'exec'
   /** Whether validators make blocks by themselves. Otherwise their companions do. */
   readonly makesBlocks: boolean
   /** Whether another program may contain another application, with transactions of its own. */
   readonly hasApplications?: true
+  /** Whether files are made once for all nodes, by `Launch.setup` or `exec.setup`. */
+  readonly hasSetup?: true
   /** Its program: a name in PATH, or a path relative to the testnet's file. */
   readonly program: string
+  /** That of the preset, where the file gives the whole command. */
+  readonly usualProgram?: string
   /** Programs of its other commands, in the same form. */
   readonly otherPrograms?: readonly string[]
   /** The image with the program that its makers publish; absent where a testnet in a cluster has to name one. */
   readonly image?: string
   /** The ports at which its users expect it. */
-  readonly ports: ClientPorts
+  readonly ports: ClientPorts<Port>
+  /** The names of those that are UDP. */
+  readonly udp?: readonly string[]
+  /** The names of those besides `p2p` at which it dials its peers. Relays carry neither these nor UDP. */
+  readonly peerPorts?: readonly string[]
+  /** How it writes a peer, with placeholders. */
+  readonly peer?: string
   /** The identity of a node with this network key, as the client and its peers write it. */
   peerId(publicKey: string): string
-  launch(node: ClientNode): Launch
+  launch(node: ClientNode<Port>): Launch
   /** How long healthy nodes may need after a partition until all have a new block, by their own timers. Milliseconds. */
   healMs(cutMs: number, hasSeeds: boolean): number
   /**
@@ -96,7 +99,7 @@ export interface Client {
 }
 
 /** A client that Trellis describes. */
-export interface Preset extends Client {
+export interface Preset<Port extends string = never> extends Client<Port> {
   readonly name: ClientName
   /** Returns the promises that these settings change, compared with those of the protocol. */
   readonly promises?: (settings: ClientSettings) => Partial<ChainPromises>
@@ -104,6 +107,6 @@ export interface Preset extends Client {
 }
 
 /** A client that `trellis fetch` builds from its Go module. */
-export interface GoPreset extends Preset {
+export interface GoPreset<Port extends string = never> extends Preset<Port> {
   readonly module: { readonly path: string; readonly version: string; readonly takes: string }
 }

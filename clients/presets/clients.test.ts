@@ -5,7 +5,7 @@ import { cometbft } from './cometbft.ts'
 import { clients } from './index.ts'
 
 const key = (digit: string) => ({ seed: digit.repeat(64), publicKey: digit.repeat(64) })
-const node = (name: string, isValidator: boolean): ClientNode => ({
+const node = (name: string, isValidator: boolean): ClientNode<'engine'> => ({
   name,
   home: `/data/${name}`,
   chain: {

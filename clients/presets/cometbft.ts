@@ -2,6 +2,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
+import { usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, Fields, GoPreset, KeyPair } from './client.ts'
 
 /** Identities are the first 20 bytes of the hash of a public key. */
@@ -43,7 +44,8 @@ export const cometbft: GoPreset = {
   program: 'cometbft',
   module: { path: 'github.com/cometbft/cometbft/cmd/cometbft', version: VERSION, takes: '1 minute' },
   image: `cometbft/cometbft:${VERSION}`,
-  ports: { p2p: 26_656, api: 26_657 },
+  ports: usualPorts.cometbft,
+  peer: '{id}@{host}:{port}',
   peerId: publicKey => bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ID_BYTES)),
   canary: async (runAt, index) => utf8ToBytes(`trellis-${runAt}-${index}=1`),
   healMs: (cutMs, hasSeeds) =>

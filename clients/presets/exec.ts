@@ -1,84 +1,73 @@
-// A program without a preset: the testnet's file says how it is started and asked. docs/clients.md explains the placeholders.
-
+// A preset is a filled-in `exec`: the testnet's file changes any part of it, or fills in the empty one (docs/any-program.md).
 import { utf8ToBytes } from '@noble/hashes/utils.js'
-import { type ExecSettings, PLACEHOLDER, type peerPlaceholders, type placeholders } from '../../api/protocols.ts'
+import { type ExecSettings, hasOwnQuery, parsePort } from '../../api/exec.ts'
+import { placeholdersIn } from '../../api/placeholders.ts'
+import { usualPorts } from '../../api/protocols.ts'
+import { milliseconds } from '../../api/units.ts'
 import type { Client, ClientNode } from './client.ts'
 
-const GENESIS = 'genesis.json'
+/** The file behind `{genesis}`. */
+export const CHAIN_FILE = 'trellis-genesis.json'
 
 /** Blocks that some nodes missed. */
 const CATCH_UP_MS = 30_000
 
-/** Of a node; its peers are written as the testnet's file says. */
-const ownValues: Readonly<Record<Exclude<(typeof placeholders)[number], 'peers'>, (node: ClientNode) => string>> = {
-  name: ({ name }) => name,
-  home: ({ home }) => home,
-  host: ({ listen }) => listen.host,
-  'port.p2p': ({ listen }) => String(listen.p2p),
-  'port.api': ({ listen }) => String(listen.api),
-  key: ({ keys }) => keys.network.seed,
-  'validator.key': ({ keys }) => keys.validator?.seed ?? '',
-  genesis: ({ home }) => `${home}/${GENESIS}`,
+/** The client of `protocol: exec` before its file says anything. */
+export const anyProgram: Client = {
+  name: 'exec',
+  makesBlocks: true,
+  program: '',
+  ports: usualPorts.exec,
+  peerId: publicKey => publicKey,
+  // Programs that dial less and less often wait at most as long as the peers were away.
+  healMs: cutMs => CATCH_UP_MS + cutMs,
+  launch: () => ({ args: [], files: {}, genesis: CHAIN_FILE, initial: {}, chainData: ['.'] }),
 }
 
-/** `values` by placeholder; others stay as they are. */
-export const fill = (text: string, values: Readonly<Record<string, string>>): string =>
-  text.replace(PLACEHOLDER, (whole, name: string) => values[name] ?? whole)
-
-type IdOfKey = (publicKey: string) => string
-
-/** `libp2pId` is a parameter, so that companions do not load libp2p's keys. */
-export function execClient(exec: ExecSettings, libp2pId: IdOfKey): Client {
-  const [program = '', ...args] = exec.command
-  const others = [...exec.prepare, exec.status ?? [], exec.submit ?? []].flatMap(([first]) => first ?? [])
+/** Returns the client with the program, ports, timers and transactions that the file gives it. */
+export function withExec(base: Client, exec: ExecSettings | undefined): Client {
+  if (!exec) return base
+  const { canary: presetCanary, hasApplications, ...rest } = base
+  const ports = Object.entries(exec.ports ?? {}).map(([name, port]) => ({ name, ...parsePort(port) }))
+  const udp = [
+    ...(base.udp ?? []).filter(name => exec.ports?.[name] === undefined),
+    ...ports.flatMap(({ name, isUdp }) => (isUdp ? [name] : [])),
+  ]
+  const startMs = exec.startTimeout ? milliseconds(exec.startTimeout) : 0
+  const sideCommands = exec.processes?.map(({ command }) => command) ?? []
+  const commands = [
+    ...sideCommands,
+    ...(exec.setup ?? []),
+    ...(exec.prepare ?? []),
+    exec.status,
+    exec.watch,
+    exec.submit,
+  ]
+  const peerTexts = [exec.peer, ...(exec.processes ?? []).map(({ peer }) => peer)].flatMap(text => text ?? [])
+  // The file's own query may not list transactions, and those of the preset would then count as lost.
+  const canary = exec.submit ? textCanary : hasOwnQuery(exec) ? undefined : presetCanary
   return {
-    name: 'exec',
-    makesBlocks: true,
-    program,
-    otherPrograms: others,
-    ports: { p2p: 17_450, api: 17_451 },
-    peerId: publicKey => publicKey,
-    ...(exec.submit && { canary: async (runAt, index) => utf8ToBytes(`trellis-${runAt}-${index}`) }),
-    // Programs that dial less and less often wait at most as long as the peers were away.
-    healMs: cutMs => CATCH_UP_MS + cutMs,
-    launch: node => {
-      const values = valuesOf(node, exec.peer, libp2pId)
-      const filled = (command: readonly string[]): string[] => command.map(word => fill(word, values))
-      return {
-        args: filled(args),
-        files: { [GENESIS]: genesis(node) },
-        genesis: GENESIS,
-        initial: {},
-        chainData: exec.chainData ?? ['.'],
-        placeholders: values,
-        prepare: exec.prepare.map(filled),
-        ...(exec.status && { status: filled(exec.status) }),
-        ...(exec.api && { speaks: exec.api }),
-        ...(exec.submit && { submit: filled(exec.submit) }),
-      }
-    },
+    ...rest,
+    ...(canary && { canary }),
+    ...(hasApplications && !exec.submit && { hasApplications }),
+    ...(exec.setup && { hasSetup: true }),
+    program: exec.command?.[0] ?? base.program,
+    usualProgram: base.program,
+    otherPrograms: commands.flatMap(command => command?.[0] ?? []),
+    ports: { ...base.ports, ...Object.fromEntries(ports.map(({ name, number }) => [name, number])) },
+    udp,
+    peerPorts: placeholdersIn(peerTexts).flatMap(name => /^port\.(?!p2p$)(.+)/.exec(name)?.[1] ?? []),
+    healMs: (cutMs, hasSeeds) => base.healMs(cutMs, hasSeeds) + startMs,
   }
 }
 
-function valuesOf(node: ClientNode, peer: string, libp2pId: IdOfKey): Record<string, string> {
-  const own = Object.entries(ownValues).map(([name, of]) => [name, of(node)])
-  const peers = node.peers.map(({ name, peerId, host, port }) => {
-    const values: Record<(typeof peerPlaceholders)[number], string> = {
-      name,
-      id: peerId,
-      'id.libp2p': libp2pId(peerId),
-      host,
-      port: String(port),
-    }
-    return fill(peer, values)
-  })
-  return { ...Object.fromEntries(own), peers: peers.join(',') }
-}
+const textCanary = async (runAt: number, index: number): Promise<Uint8Array> => utf8ToBytes(`trellis-${runAt}-${index}`)
 
-const genesis = ({ chain }: ClientNode) => ({
+/** Returns the content of `CHAIN_FILE`. `secp256k1Of` gives the compressed public key that belongs to an ed25519 one. */
+export const chainDocument = (chain: ClientNode['chain'], secp256k1Of: (publicKey: string) => string) => ({
   chain: chain.id,
   time: new Date(chain.genesisTime).toISOString(),
   blockIntervalMs: chain.blockIntervalMs,
   maxBlockBytes: chain.maxBlockBytes,
-  validators: chain.validators,
+  validators: chain.validators.map(each => ({ ...each, secp256k1: secp256k1Of(each.publicKey) })),
 })

@@ -2,6 +2,7 @@
 // consensus layer (clients/companion/execution/).
 import { bytesToHex } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
+import { usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, GoPreset } from './client.ts'
 import { CHAIN_ID, canaryText, enodeId, ethereumGenesis, gasLimit, nodeKey } from './ethereum.ts'
 
@@ -17,13 +18,13 @@ const keepAllStates = ['--state.scheme', 'hash', '--gcmode', 'archive']
 
 const VERSION = 'v1.17.11'
 
-export const geth: GoPreset = {
+export const geth: GoPreset<'engine'> = {
   name: 'geth',
   makesBlocks: false,
   program: 'geth',
   module: { path: 'github.com/ethereum/go-ethereum/cmd/geth', version: VERSION, takes: '4 minutes' },
   image: `ethereum/client-go:${VERSION}`,
-  ports: { p2p: 30_303, api: 8_545, engine: 8_551 },
+  ports: usualPorts.geth,
   peerId: enodeId,
   canary: async (runAt, index) => new TextEncoder().encode(canaryText(runAt, index)),
   healMs: cutMs => CATCH_UP_MS + (cutMs < SILENT_MS ? 0 : REDIAL_MS),

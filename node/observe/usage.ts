@@ -7,9 +7,9 @@ import { readProcessUsage } from '../../foundation/process-usage.ts'
 /** A database has some hundred files. Those beyond this number are not counted. */
 const MAX_FILES = 20_000
 
-/** Returns the usage of the process with its descendants, and the size of its data; undefined without a process or /proc. */
-export async function measureUsage(pid: number | undefined, dataDir: string): Promise<NodeUsage | undefined> {
-  const used = pid === undefined ? undefined : readProcessUsage(pid)
+/** Returns the usage of the processes with their descendants, and the size of their data; undefined without a process or /proc. */
+export async function measureUsage(pids: readonly number[], dataDir: string): Promise<NodeUsage | undefined> {
+  const used = readProcessUsage(pids)
   return used && { ...used, diskBytes: await bytesBelow(dataDir) }
 }
 

@@ -18,6 +18,7 @@ import { fromSystemError, LocalError } from './errors.ts'
 import { createNamespaces, removeNamespaces } from './namespaces.ts'
 import { identityOf } from './process-identity.ts'
 import { type NodeAddress, type TestnetRecord, writeRecord } from './record.ts'
+import { setUp } from './setup.ts'
 import {
   claimFolder,
   discardUnused,
@@ -39,6 +40,8 @@ export interface ProvisionOptions {
   readonly program: readonly string[]
   /** A command of a client of another project with absolute paths. Throws when its program is missing. */
   readonly clientCommand: (node: NodeSpec, command: readonly string[]) => string[]
+  /** Ends the setup of the clients. */
+  readonly signal?: AbortSignal
 }
 
 export interface ProvisionedTestnet {
@@ -53,7 +56,7 @@ export interface ProvisionedTestnet {
  * run left, and reports that to `progress`.
  */
 export async function provision(
-  { root, testnet, file, program, clientCommand }: ProvisionOptions,
+  { root, testnet, file, program, clientCommand, signal }: ProvisionOptions,
   progress: (text: string) => void = () => {},
 ): Promise<ProvisionedTestnet> {
   const { name } = testnet.metadata
@@ -93,7 +96,7 @@ export async function provision(
         'run it as root or in a cluster, or remove the group with `role: bootstrap`',
       )
     if (placed !== record) writeRecord(folder, placed)
-    writeConfigs(folder, expanded, placed, clientCommand)
+    await setUp(writeConfigs(folder, expanded, placed, clientCommand), signal)
     return { folder, record: placed, resumed }
   })
 }
@@ -202,15 +205,17 @@ function writeConfigs(
   expanded: ExpandedTestnet,
   { nodes }: TestnetRecord,
   commandOf: ProvisionOptions['clientCommand'],
-): void {
+): ReturnType<typeof processConfigs> {
   const addresses = new Map(nodes.map(node => [node.name, node.address]))
   // Outside loopback, an administration port needs a token.
   const access = nodes.some(({ namespace }) => namespace) ? { adminToken: randomBytes(32).toString('hex') } : {}
   const dataDirOf = (node: string): string => nodeDataFolder(folder, node)
-  for (const config of processConfigs(expanded, { addresses, dataDirOf, commandOf })) {
+  const configs = processConfigs(expanded, { addresses, dataDirOf, commandOf })
+  for (const config of configs) {
     mkdirSync(config.dataDir, { recursive: true, mode: 0o700 })
     writeFileSync(nodeConfigFile(folder, config.name), JSON.stringify({ ...config, ...access }), { mode: 0o600 })
   }
+  return configs
 }
 
 /** What a node needs to be installed. */

@@ -1,9 +1,11 @@
 // `trellis restart`: restarts one node of a running testnet, with or without its data.
+import type { Testnet } from '../../api/testnet.ts'
 import { pause } from '../../foundation/pause.ts'
 import { restartAdvice, upAdvice } from './advice.ts'
 import { askRecord, controlNode } from './control-client.ts'
 import { LocalError } from './errors.ts'
 import { claimed } from './experiment-claim.ts'
+import { readyTimeoutMs } from './ready-timeout.ts'
 import { cannotRun } from './record.ts'
 import type { LocalTestnet } from './testnets.ts'
 
@@ -38,7 +40,8 @@ export async function restartNode(
       `wait for it, end it with \`trellis chaos abort ${name}\`, or add --force`,
     )
   await controlNode(folder, node, 'restart', { wipe, byHand: true })
-  const deadline = Date.now() + READY_WITHIN_MS
+  const withinMs = Math.max(READY_WITHIN_MS, record ? readyTimeoutMs(record.testnet as Testnet) : 0)
+  const deadline = Date.now() + withinMs
   for (;;) {
     const now = (await askRecord(folder)).nodes.find(each => each.name === node)
     const reason = now?.reason
@@ -50,7 +53,7 @@ export async function restartNode(
     if (Date.now() >= deadline)
       throw new LocalError(
         'not-ready',
-        `${state}, ${READY_WITHIN_MS / 1_000} s after its restart`,
+        `${state}, ${withinMs / 1_000} s after its restart`,
         `see \`trellis logs ${name} ${node}\``,
       )
     await pause(LOOK_EVERY_MS)

@@ -48,7 +48,9 @@ function clientCanaries({ nodes }: ExpandedTestnet): CanarySource | undefined {
   const [first] = nodes
   if (
     !first?.client ||
-    nodes.some(({ client }) => client?.client.hasApplications && client.settings.command !== undefined)
+    nodes.some(
+      ({ client }) => client?.client.hasApplications && (client.settings.command ?? client.settings.exec?.command),
+    )
   )
     return undefined
   const { canary } = first.client.client

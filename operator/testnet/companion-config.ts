@@ -1,13 +1,12 @@
 // Makes the configurations of the companions of a testnet whose nodes are clients of other projects. Pure.
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
-import { stringify } from 'smol-toml'
 import { type CompanionConfig, companionConfigSchema } from '../../api/companion-config.ts'
-import { type ConfigLayer, mergeLayers } from '../../api/config-layers.ts'
-import type { ClientSettings } from '../../api/protocols.ts'
-import type { Launch } from '../../clients/presets/client.ts'
-import { fill } from '../../clients/presets/exec.ts'
+import type { ClientNode, ClientPorts } from '../../clients/presets/client.ts'
+import { chainDocument } from '../../clients/presets/exec.ts'
+import { clientConfig, setupNodeOf } from './client-config.ts'
 import { rosterOf } from './node-config.ts'
+import { Placeholders, secp256k1Of } from './placeholders.ts'
 import { discoveryAddress, seedNodesOf } from './seeds.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 
@@ -45,10 +44,14 @@ export function clientPorts(expanded: ExpandedTestnet): (node: string) => Record
   }
 }
 
-/** The peers that a node dials: of each pair, the later one dials. */
-function dialled({ nodes }: Pick<ExpandedTestnet, 'nodes'>, { name, network }: NodeSpec): string[] {
-  const order = new Map(nodes.map((node, index) => [node.name, index]))
-  return network.static.filter(peer => order.get(peer)! < order.get(name)!)
+/** The peers that a node dials. Of each pair, that is the one that lists the other's group, or else the later one. */
+function dialled({ nodes }: Pick<ExpandedTestnet, 'nodes'>, node: NodeSpec): string[] {
+  const order = new Map(nodes.map(({ name }, index) => [name, index]))
+  const lists = (a: NodeSpec, b: NodeSpec): boolean => a.peerGroups?.includes(b.group) === true
+  return node.network.static.filter(name => {
+    const peer = nodes[order.get(name)!]!
+    return lists(node, peer) === lists(peer, node) ? order.get(name)! < order.get(node.name)! : lists(node, peer)
+  })
 }
 
 export interface CompanionPlaces {
@@ -88,16 +91,19 @@ export function companionConfigs(
   const totalWeight = genesis.validators.reduce((sum, { weight }) => sum + weight, 0)
   const seeds = seedNodesOf(expanded)
   const toAll = nodes.map(({ name }) => ({ peer: name, ...discoveryAddress(name) }))
-  return nodes.map((node, index) => {
+  const portsOf = ({ name, client }: NodeSpec) =>
+    Object.fromEntries(
+      Object.keys(client!.client.ports).map(port => [port, addressOf(name).client![port]!]),
+    ) as ClientPorts
+  const placed = nodes.map((node, index) => {
     const { name, keys, validator } = node
-    const { client, settings, publicKey } = node.client!
-    const { host, clientHost = host, p2p, http, admin, client: ports = {} } = addressOf(name)
-    const { p2p: ownP2p = 0, api = 0, engine } = ports
+    const { client, publicKey } = node.client!
+    const { host, clientHost = host, client: ports = {} } = addressOf(name)
     const dials =
       seeds.length > 0
         ? toAll.toSpliced(index, 1)
         : dialled(expanded, node).map(peer => ({ peer, host: clientHost, port: ports[relayTo(peer)]! }))
-    const launch = client.launch({
+    const place: ClientNode = {
       name,
       home: dataDirOf(name),
       chain,
@@ -105,14 +111,29 @@ export function companionConfigs(
         network: { seed: keys.network, publicKey },
         ...(keys.validator && validator && { validator: { seed: keys.validator, publicKey: validator } }),
       },
-      listen: { host: clientHost, p2p: ownP2p, api, ...(engine !== undefined && { engine }) },
-      peers: dials.map(({ peer, ...relay }) => ({ name: peer, peerId: peerIdOf(nodes, peer), ...relay })),
+      listen: { ...portsOf(node), host: clientHost },
+      peers: dials.map(({ peer, ...relay }) => {
+        const other = nodes.find(({ name }) => name === peer)!
+        return { name: peer, peerId: other.peerId, ...relay, ports: portsOf(other) }
+      }),
       ...(seeds.length > 0 && { discovery: { seeds, announce: `${toAll[index]!.host}:${toAll[index]!.port}` } }),
-    })
-    const files = textsOf(launch, settings)
-    const absolute = ([program = '', ...args]: readonly string[]): string[] =>
-      commandOf(node, [program === client.program ? (settings.command ?? program) : program, ...args])
-    const genesisText = files[launch.genesis]
+    }
+    return { node, dials, place, launch: client.launch(place) }
+  })
+  let document: ReturnType<typeof chainDocument> | undefined
+  const parts = {
+    placeholders: new Placeholders(nodes, chain),
+    chainDocument: () => (document ??= chainDocument(chain, secp256k1Of)),
+    setupNode: setupNodeOf(placed),
+    commandOf,
+  }
+  return placed.map(each => {
+    const { node, dials, launch } = each
+    const { name, validator } = node
+    const { client } = node.client!
+    const { host, p2p, http, admin } = addressOf(name)
+    const config = clientConfig(each, parts)
+    const genesisText = config.files[launch.genesis]
     return companionConfigSchema.parse({
       name,
       group: node.group,
@@ -123,24 +144,7 @@ export function companionConfigs(
       genesisHash: genesisText === undefined ? launch.genesis : bytesToHex(sha256(utf8ToBytes(genesisText))),
       dataDir: dataDirOf(name),
       listen: { host, p2p, http, admin },
-      client: {
-        name: client.name,
-        command: absolute([client.program, ...launch.args, ...settings.args]),
-        env: settings.env,
-        files,
-        initial: textsOf({ files: launch.initial }),
-        chainData: launch.chainData,
-        ...(launch.prepare && { prepare: launch.prepare.map(absolute) }),
-        ...(launch.status && { status: absolute(launch.status) }),
-        ...(launch.speaks && { speaks: launch.speaks }),
-        ...(launch.submit && { submit: absolute(launch.submit) }),
-        host: clientHost,
-        p2p: ownP2p,
-        api,
-        dials,
-        ...(engine !== undefined && { engine }),
-        ...(launch.password !== undefined && { password: launch.password }),
-      },
+      client: { ...config, dials },
       ...(!client.makesBlocks &&
         validator && {
           makes: { producer: validator, everyMs: (genesis.blockIntervalMs * totalWeight) / node.weight },
@@ -148,31 +152,4 @@ export function companionConfigs(
       ...shared,
     })
   })
-}
-
-const peerIdOf = (nodes: readonly NodeSpec[], name: string): string => nodes.find(node => node.name === name)!.peerId
-
-/** The text of each file, with what the settings change or add. */
-function textsOf(
-  { files, placeholders = {} }: Pick<Launch, 'files' | 'placeholders'>,
-  settings?: ClientSettings,
-): Record<string, string> {
-  const given = Object.entries(settings?.files ?? {})
-  const texts = given.flatMap(([path, content]) =>
-    typeof content === 'string' ? [[path, fill(content, placeholders)] as const] : [],
-  )
-  const fields = given.flatMap(([path, content]) => (typeof content === 'string' ? [] : [[path, content] as const]))
-  const merged = mergeLayers(files, Object.fromEntries(fields)) as Readonly<Record<string, ConfigLayer>>
-  return { ...Object.fromEntries(Object.entries(merged).map(render)), ...Object.fromEntries(texts) }
-}
-
-const render = ([path, fields]: readonly [string, ConfigLayer]): [string, string] => [path, textOf(path, fields)]
-
-function textOf(path: string, fields: ConfigLayer): string {
-  if (path.endsWith('.toml')) return stringify(fields)
-  if (!path.endsWith('.conf')) return `${JSON.stringify(fields, null, 2)}\n`
-  // A name with several values has a line for each.
-  return Object.entries(fields)
-    .flatMap(([name, value]) => [value].flat().map(each => `${name}=${each}\n`))
-    .join('')
 }

@@ -2,7 +2,7 @@
 import { expectedJoinMs } from '../../api/join-time.ts'
 import { isOpen } from '../../api/link.ts'
 import type { Genesis } from '../../api/node-config.ts'
-import { presetAlone } from '../../api/protocols.ts'
+import { clientNameOf, presetAlone } from '../../api/protocols.ts'
 import { regionLink } from '../../api/regions.ts'
 import type { Role } from '../../api/roles.ts'
 import { builtInSettingsOf, mergeSettings, type Settings } from '../../api/settings.ts'
@@ -17,15 +17,15 @@ import {
   topologyOf,
 } from '../../api/testnet.ts'
 import { byteCount, milliseconds } from '../../api/units.ts'
-import { execClient } from '../../clients/presets/exec.ts'
-import { clients, defaultClients } from '../../clients/presets/index.ts'
+import { anyProgram, withExec } from '../../clients/presets/exec.ts'
+import { clients } from '../../clients/presets/index.ts'
 import { seededRng } from '../../foundation/random.ts'
 import { genesisOf } from './genesis.ts'
-import { type Derive, derive as deriveIdentity, peerIdOf } from './identity.ts'
+import { type Derive, derive as deriveIdentity } from './identity.ts'
 import { chainPromises } from './promises.ts'
 import type { ExpandedTestnet, FundedAccount, NodeSpec, RegionLink } from './spec.ts'
 import { stackParameters } from './stack-parameters.ts'
-import { followings, peerings } from './topology.ts'
+import { followings, peerings, withListedPeers } from './topology.ts'
 
 /** The region of every node in a testnet without regions. */
 export const DEFAULT_REGION = 'default'
@@ -93,6 +93,7 @@ export function expand(
       ...(sending.has(name) && { load: loadOf(load, senders.length, seed, name, derive) }),
       ...(client && { client: { ...client, publicKey: network.publicKey } }),
       ...(group.reachable === false && { reachable: false }),
+      ...(group.peers && { peerGroups: group.peers }),
       ...(group.joins && { joins: group.joins }),
     }
   })
@@ -130,12 +131,9 @@ export function clientOf(
   { spec }: Pick<Testnet, 'spec'>,
   { client }: TestnetGroup,
 ): Omit<NonNullable<NodeSpec['client']>, 'publicKey'> | undefined {
-  const protocol = protocolOf(spec)
   const settings = client ?? presetAlone
-  if (protocol === 'trellis') return spec.chain.execution && { client: clients[spec.chain.execution], settings }
-  // Checked documents have it.
-  if (protocol === 'exec') return { client: execClient(settings.exec!, peerIdOf), settings }
-  return { client: settings.preset ? clients[settings.preset] : defaultClients[protocol], settings }
+  const name = clientNameOf(spec.chain, client)
+  return name && { client: withExec(name === 'exec' ? anyProgram : clients[name], settings.exec), settings }
 }
 
 /** Undefined with discovery. Light nodes relay no blocks, so the topology connects only the others. */
@@ -149,14 +147,13 @@ function staticPeersOf(
   const blockIntervalMs = milliseconds(spec.chain.blockInterval)
   const joinsAt = new Map(members.map(({ name, group }) => [name, expectedJoinMs(group, blockIntervalMs)]))
   const isLight = ({ group }: Member): boolean => group.role === 'light'
-  const full = members.filter(member => !isLight(member)).map(({ name }) => name)
+  const full = members.filter(member => !isLight(member) && !member.group.peers).map(({ name }) => name)
   const light = members.filter(isLight).map(({ name }) => name)
   const behindNat = new Set(members.filter(({ group }) => group.reachable === false).map(({ name }) => name))
   const first = full.filter(name => joinsAt.get(name) === 0 && !behindNat.has(name))
-  return new Map([
-    ...peerings(shape, full, degree, seededRng(`${seed}/topology`), name => joinsAt.get(name) ?? 0),
-    ...followings(light, first),
-  ])
+  const shaped = peerings(shape, full, degree, seededRng(`${seed}/topology`), name => joinsAt.get(name) ?? 0)
+  const relaying = members.filter(member => !isLight(member))
+  return new Map([...withListedPeers(shaped, relaying), ...followings(light, first)])
 }
 
 /** The weights and accounts of a given genesis. Without one, all nodes are in it with the weights of the spec. */

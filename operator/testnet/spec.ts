@@ -48,6 +48,8 @@ export interface NodeSpec {
   }
   /** Present for nodes behind NAT. */
   readonly reachable?: false
+  /** The groups that it dials, where its own group lists them. */
+  readonly peerGroups?: readonly string[]
   /** Absent for nodes that do not join later. */
   readonly joins?: NonNullable<TestnetGroup['joins']>
 }

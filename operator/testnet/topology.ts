@@ -59,6 +59,23 @@ export function peerings(
   return new Map(names.map(name => [name, [...(peers.get(name) ?? [])].sort(inOrder)]))
 }
 
+interface Listing {
+  readonly name: string
+  readonly group: { readonly name: string; readonly peers?: readonly string[] | undefined }
+}
+
+/** Returns the peers with those that groups list: all nodes of the listed groups, in both directions. */
+export function withListedPeers(
+  peers: ReadonlyMap<string, readonly string[]>,
+  nodes: readonly Listing[],
+): ReadonlyMap<string, readonly string[]> {
+  if (!nodes.some(({ group }) => group.peers)) return peers
+  const lists = (a: Listing, b: Listing) => a !== b && a.group.peers?.includes(b.group.name)
+  const listed = (node: Listing) =>
+    nodes.filter(other => lists(node, other) || lists(other, node)).map(({ name }) => name)
+  return new Map(nodes.map(node => [node.name, [...(peers.get(node.name) ?? []), ...listed(node)]]))
+}
+
 /** Full nodes that each light node follows without discovery. */
 const FOLLOWED = 2
 

@@ -582,6 +582,13 @@ export interface TestnetDocument {
        */
       reachable?: boolean
       /**
+       * The groups whose nodes these nodes dial, such as the sentries of validators. They then have no other peers, except those that list their group. Needs a static topology, which applies to the other groups. Default: the peers of the topology. From 1 to 64 items.
+       *
+       * @minItems 1
+       * @maxItems 64
+       */
+      peers?: string[]
+      /**
        * On Kubernetes: the container image of this group. Default: `spec.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
        */
       image?: string
@@ -599,46 +606,101 @@ export interface TestnetDocument {
              */
             preset?: 'cometbft' | 'btcd' | 'bitcoind' | 'geth'
             /**
-             * How to start and query any other program. `protocol: exec` requires it. Not with `preset`, `command` or `args`.
+             * How to start and query the program. `protocol: exec` requires it. With a preset, each field replaces that part of the preset (docs/any-program.md).
              */
             exec?: {
               /**
-               * The program and its arguments. It runs in the node's folder and must stay in the foreground until it gets SIGTERM. A word that begins with `./` or `../` is a path relative to this file. All commands may contain `{name}`, `{home}`, `{host}`, `{port.p2p}`, `{port.api}`, `{key}`, `{validator.key}`, `{genesis}`, `{peers}`. From 1 to 64 items.
+               * The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets SIGTERM. A word that begins with `./` or `../` is a path relative to this file. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.index}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{peers}`, `{peers.GROUP}`, `{port.NAME}`. From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
                */
-              command: string[]
+              command?: string[]
               /**
-               * Commands that run in order before the first start, and again after a wipe. At most 16 items.
+               * Further processes of the node, such as an execution client or a signer. They start in order before `command`. When one of them ends, the node ends. At most 8 items.
+               *
+               * @maxItems 8
+               */
+              processes?: {
+                /**
+                 * The name of the process in errors, and before its lines in the node's log. At most 15 characters.
+                 */
+                name: string
+                /**
+                 * The program and its arguments, as in `exec.command`. From 1 to 64 items.
+                 *
+                 * @minItems 1
+                 * @maxItems 64
+                 */
+                command: string[]
+                /**
+                 * Environment variables besides those of `client.env`.
+                 */
+                env?: {
+                  [k: string]: string
+                }
+                /**
+                 * How each peer is written in `{peers}` of this process. Default: as in `exec.peer`. At most 4096 characters.
+                 */
+                peer?: string
+                /**
+                 * The name of a TCP port. The next process starts once this one accepts connections there. Default: the next one starts immediately. At most 15 characters.
+                 */
+                listens?: string
+              }[]
+              /**
+               * Ports by name, from 1024 to 50000: a number for TCP, or a text such as `9000/udp`. Commands get them as `{port.NAME}`, because Trellis may move them. Default: those of the preset, or `p2p: 17450` and `api: 17451`.
+               */
+              ports?: {
+                [k: string]: number | string
+              }
+              /**
+               * Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain `{home}`, `{chain}`, `{genesis}`, `{nodes}`. At most 16 items.
+               *
+               * @maxItems 16
+               */
+              setup?: string[][]
+              /**
+               * Commands that run in order in each node before its first start, and again after a wipe. At most 16 items.
                *
                * @maxItems 16
                */
               prepare?: string[][]
               /**
-               * The command that prints the client's head as JSON, with its blocks from height `{from}` on (docs/clients.md). It runs about every second and must finish within 3s. Either this or `api` is required. From 1 to 64 items.
+               * How long the client may take from its start to its first answer, and each command of `setup` and `prepare` to end. Default: `25s` for the answer, `5m` for a command. A duration, from `1s` to `1h`.
+               */
+              startTimeout?: string
+              /**
+               * The command that prints the client's head as JSON, with its blocks from height `{from}` on (docs/any-program.md). It runs about every second and must finish within 3s. Without a preset, one of `status`, `watch` and `api` is required. From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
                */
               status?: string[]
               /**
-               * The standard API that the client serves at `{host}:{port.api}`: Ethereum's Beacon API or Substrate's JSON-RPC. Not with `status` or `submit`.
+               * Like `status`, but the command keeps running: for each line with a height on its standard input, it prints the JSON as one line. From 1 to 64 items.
+               *
+               * @minItems 1
+               * @maxItems 64
+               */
+              watch?: string[]
+              /**
+               * The standard API that the client serves at `{host}:{port.api}`: Ethereum's Beacon API or Substrate's JSON-RPC. Not with `status`, `watch` or `submit`.
                */
               api?: 'beacon' | 'substrate'
               /**
-               * The command that sends the text `{transaction}` as a transaction and prints its id. Without it, verdicts do not measure transactions. From 1 to 64 items.
+               * The command that sends the text `{transaction}` as a transaction and prints its id. Default: the preset's transactions. Without any, verdicts do not measure transactions. From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
                */
               submit?: string[]
               /**
-               * How each peer is written in `{peers}`. It may contain `{name}`, `{id}`, `{id.libp2p}`, `{host}`, `{port}`. Default: `{host}:{port}`. At most 4096 characters.
+               * How each peer is written in `{peers}`. It may contain `{name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{host}`, `{port}`, `{port.NAME}`. Default: `{host}:{port}`, with CometBFT `{id}@{host}:{port}`. At most 4096 characters.
                */
               peer?: string
               /**
-               * The paths in the node's folder that a wipe deletes. Default: everything. From 1 to 64 items.
+               * The paths in the node's folder that a wipe deletes. Default: those of the preset, or everything. From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
@@ -654,7 +716,7 @@ export interface TestnetDocument {
              */
             image?: string
             /**
-             * Further arguments, after the preset's. At most 64 items.
+             * Further arguments, after the preset's. They, `env` and `files` may contain the placeholders of `exec.command`. At most 64 items.
              *
              * @maxItems 64
              */
@@ -666,7 +728,7 @@ export interface TestnetDocument {
               [k: string]: string
             }
             /**
-             * Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset.
+             * Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset or of the setup.
              */
             files?: {
               [k: string]:

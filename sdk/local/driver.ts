@@ -9,6 +9,7 @@ import { LocalError } from '../../operator/local/errors.ts'
 import { tailLog } from '../../operator/local/log-file.ts'
 import { followLogs } from '../../operator/local/log-follow.ts'
 import { provision } from '../../operator/local/provision.ts'
+import { readyTimeoutMs } from '../../operator/local/ready-timeout.ts'
 import { cannotRun, type NodeAddress, pendingJoins } from '../../operator/local/record.ts'
 import { restartNode } from '../../operator/local/restart-node.ts'
 import { nodeLogFile, rootOfStateFolders, supervisorLog } from '../../operator/local/state-folder.ts'
@@ -26,7 +27,6 @@ import { summarize, type TestnetReport } from '../model/testnet-summary.ts'
 import { localLiveDriver } from './live.ts'
 import { observeNodes } from './node-status.ts'
 import { programsOf } from './programs.ts'
-import { readyTimeoutMs } from './ready-timeout.ts'
 import { acquireTestnet, assertRunning, checkWithoutCluster, planLocalRuns, runOn } from './run.ts'
 import { runDetached } from './up.ts'
 
@@ -42,10 +42,10 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     place: 'this machine',
     up: async ({ testnet, file, timeoutMs }, progress, signal) => {
       assertNoNamespace(testnet)
-      const options = { root, testnet, file: resolve(file), ...programsOf(testnet, file, env) }
+      const options = { root, testnet, file: resolve(file), ...programsOf(testnet, file, env), signal }
       const provisioned = await provision(options, text => progress.line(text))
-      const { folder, record } = provisioned
-      const limitMs = timeoutMs ?? readyTimeoutMs(record.nodes.length)
+      const { folder } = provisioned
+      const limitMs = timeoutMs ?? readyTimeoutMs(testnet)
       const { nodes } = await runDetached(root, provisioned, limitMs, signal, now => progress.update(startLine(now)))
       const unable = nodes.find(cannotRun)
       if (!unable) return

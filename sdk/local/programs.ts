@@ -1,9 +1,10 @@
 // The programs that the nodes of a testnet run.
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { placeholdersOf } from '../../api/check/exec.ts'
 import type { ChaosExperiment } from '../../api/experiment.ts'
-import { PLACEHOLDER, placeholders } from '../../api/protocols.ts'
-import { protocolOf, runsClients, type Testnet } from '../../api/testnet.ts'
+import { placeholdersIn } from '../../api/placeholders.ts'
+import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { goClients } from '../../clients/presets/index.ts'
 import { builtProgram } from '../../foundation/cache-folder.ts'
 import { nodeProgram } from '../../operator/local/program.ts'
@@ -45,14 +46,12 @@ export function withPrograms(
 function checkArguments(args: readonly string[], spec: Testnet['spec'], fault: string): void {
   if (!runsClients(spec))
     throw new UsageError(`fault ${fault}: Trellis' own nodes take no arguments`, 'remove `replace.args`')
-  if (protocolOf(spec) !== 'exec') return
-  const unknown = args
-    .flatMap(word => [...word.matchAll(PLACEHOLDER)])
-    .find(([, name]) => !placeholders.some(known => known === name))
+  const known = spec.groups.flatMap(({ client }) => (client?.exec ? placeholdersOf(client, spec) : []))
+  const unknown = known.length > 0 && placeholdersIn(args).find(name => !known.includes(name))
   if (unknown)
     throw new UsageError(
-      `fault ${fault}: \`replace.args\` has the unknown placeholder ${unknown[0]}`,
-      `use ${placeholders.map(name => `{${name}}`).join(', ')}`,
+      `fault ${fault}: \`replace.args\` has the unknown placeholder {${unknown}}`,
+      `use ${[...new Set(known)].map(name => `{${name}}`).join(', ')}`,
     )
 }
 

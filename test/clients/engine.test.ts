@@ -3,6 +3,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
 import { testnetKind } from '../../api/check/testnet.ts'
+import { USUAL_START_TIMEOUT_MS } from '../../api/exec.ts'
 import type { ExecutionConfig } from '../../api/execution-config.ts'
 import { parseDocuments } from '../../api/parse.ts'
 import { ClientProcess } from '../../clients/companion/client-process.ts'
@@ -98,7 +99,7 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
 
   test('reports the errors that geth answers with, and goes on', async () => {
     const [own, other] = [await build(), await build('2')]
-    const watch = new EngineWatch(rpc, engine)
+    const watch = new EngineWatch(rpc, engine, USUAL_START_TIMEOUT_MS)
     const onUnknownParent = { parent: other, producer: '1'.repeat(64), timestamp: 0, maxBytes: 1_000_000 }
     expect(await engine.build(onUnknownParent)).toBeUndefined()
     expect(watch.failure).toContain('answers testing_buildBlockV1 with an error: ')
@@ -125,7 +126,7 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
   })
 
   test('is reported while it shows a head that the node did not choose', async () => {
-    const watch = new EngineWatch(rpc, engine)
+    const watch = new EngineWatch(rpc, engine, USUAL_START_TIMEOUT_MS)
     void watch.run(() => {}, stopped.signal)
     const [own, other] = [head, await build()]
     const stranger = new Engine(rpc, reason => expect.fail(reason))

@@ -11,7 +11,6 @@ const LOOK_EVERY_MS = 1_000
 const START_LOOK_EVERY_MS = 100
 /** As for other clients (client-watch.ts). */
 const SILENT_AFTER_MS = 4_000
-const START_WITHIN_MS = 25_000
 /** The engine API allows a call so long (execution-apis, engine/paris.md). */
 const FAILED_AFTER_MS = 8_000
 
@@ -21,6 +20,7 @@ const poolSchema = z.object({ pending: ethereumNumber, queued: ethereumNumber })
 export class EngineWatch {
   readonly #rpc: PatientRpc
   readonly #engine: Pick<Engine, 'chosen' | 'buildFailure'>
+  readonly #startTimeoutMs: number
   #mismatch: string | undefined
   /** Whether the client has taken a fork choice since it was started. */
   #hasStarted = false
@@ -29,7 +29,8 @@ export class EngineWatch {
   /** The state root that the client shows for its latest block. */
   state: NodeStatus['state']
 
-  constructor(rpc: PatientRpc, engine: Pick<Engine, 'chosen' | 'buildFailure'>) {
+  constructor(rpc: PatientRpc, engine: Pick<Engine, 'chosen' | 'buildFailure'>, startTimeoutMs: number) {
+    this.#startTimeoutMs = startTimeoutMs
     this.#rpc = rpc
     this.#engine = engine
   }
@@ -42,7 +43,7 @@ export class EngineWatch {
   /** What is wrong with the client at this moment. */
   get failure(): string | undefined {
     return (
-      this.#rpc.silence(this.#hasStarted ? FAILED_AFTER_MS : START_WITHIN_MS) ??
+      this.#rpc.silence(this.#hasStarted ? FAILED_AFTER_MS : this.#startTimeoutMs) ??
       this.#mismatch ??
       this.#engine.buildFailure
     )

@@ -44,7 +44,7 @@ export class EthereumRpc {
   async ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
     const { client } = this.#config
     const isEngine = method.startsWith('engine_')
-    const url = `http://${client.host}:${isEngine ? client.engine : client.api}`
+    const url = `http://${client.host}:${isEngine ? client.ports.engine : client.api}`
     const options = { ...limits, ...(isEngine && { authorization: `Bearer ${this.#token()}` }) }
     try {
       return schema.parse(await callRpc(url, { jsonrpc: '2.0', method, params }, options))

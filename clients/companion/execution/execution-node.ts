@@ -45,7 +45,7 @@ export class ExecutionNode {
     const engine = new Engine(patient, reason => this.#refusal.keep(reason))
     this.#client = new ClientProcess({ ...parts, config: { client, dataDir: clientDir } })
     this.#refusal = new KeptRefusal(clientDir)
-    this.#watch = new EngineWatch(patient, engine)
+    this.#watch = new EngineWatch(patient, engine, client.startTimeoutMs)
     const failure = (): string | undefined => {
       const reason = this.#refusal.reason ?? this.#watch.failure
       return reason && `${client.name} ${reason}`

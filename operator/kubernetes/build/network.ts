@@ -88,6 +88,8 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
   const selector = { matchLabels: testnetSelector(expanded.name) }
   const toPeers = [
     ...open('p2p', 'websocket'),
+    // Nodes hand each other the files of the setup there.
+    ...(expanded.nodes.some(({ client }) => client?.client.hasSetup) ? open('admin') : []),
     ...(spec.chain.execution ? [{ protocol: 'TCP', port: FROM_RELAYS_PORT }] : []),
   ]
   const agent = { protocol: 'TCP', port: AGENT_PORT }

@@ -26,6 +26,7 @@ export function groupRevision({ network, defaults, load, groups }: Testnet['spec
     ...(group.role === 'load' && { load }),
     ...(group.identities && { identities: group.identities }),
     ...(hasNat && { reachable: group.reachable ?? true }),
+    ...(groups.some(({ peers }) => peers) && { peers: groups.map(({ name, peers }) => [name, peers ?? []]) }),
     ...(group.client && { client: group.client }),
   })
 }

@@ -882,6 +882,17 @@ spec:
                       reachable:
                         description: "With `false` the nodes are behind NAT: they can dial, and others connect to them only by hole punching (docs/nat.md). Default: `true`."
                         type: boolean
+                      peers:
+                        description: "The groups whose nodes these nodes dial, such as the sentries of validators. They then have no other peers, except those that list their group. Needs a static topology, which applies to the other groups. Default: the peers of the topology. From 1 to 64 items."
+                        minItems: 1
+                        maxItems: 64
+                        type: array
+                        items:
+                          type: string
+                          minLength: 1
+                          maxLength: 20
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        x-kubernetes-list-type: atomic
                       image:
                         description: "On Kubernetes: the container image of this group. Default: `spec.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
                         type: string

@@ -1,0 +1,158 @@
+// Rules of `client.exec`, with and without a preset.
+import type { Path, RuleViolation } from '../errors.ts'
+import { type ExecSettings, hasOwnQuery, parsePort } from '../exec.ts'
+import { nodePlaceholders, peerPlaceholders, placeholdersIn, setupPlaceholders } from '../placeholders.ts'
+import { type ClientSettings, clientNameOf, usualPorts } from '../protocols.ts'
+import type { Testnet } from '../testnet.ts'
+
+type Spec = Testnet['spec']
+
+/** When a port is taken, Trellis moves all ports up by as much as 10,000. */
+const PORTS = { least: 1_024, most: 50_000 }
+/** Those of a companion and its relays. */
+const isReserved = (port: number): boolean => (port >= 17_400 && port < 17_410) || (port >= 17_499 && port < 18_000)
+
+export function checkExec({ spec }: Testnet): RuleViolation[] {
+  const firstSetup = spec.groups.find(({ client }) => client?.exec?.setup)
+  return spec.groups.flatMap(({ client }, index) => {
+    const path: Path = ['spec', 'groups', index, 'client']
+    if (!client?.exec) return []
+    const { exec } = client
+    const isOtherSetup = exec.setup && JSON.stringify(exec.setup) !== JSON.stringify(firstSetup?.client?.exec?.setup)
+    const violations: RuleViolation[] = [
+      ...checkCommand(client, spec),
+      ...checkQuery(exec, spec),
+      ...checkPorts(client, spec),
+      ...checkProcesses(client, spec),
+      ...checkPlaceholders(client, spec),
+      ...when(isOtherSetup, {
+        path: ['exec', 'setup'],
+        message: `differs from that of group \`${firstSetup?.name}\`, and a testnet has one setup`,
+        fix: 'write all commands in one group: every node gets the files',
+      }),
+    ]
+    return violations.map(violation => ({ ...violation, path: [...path, ...violation.path] }))
+  })
+}
+
+const when = (condition: unknown, violation: RuleViolation): RuleViolation[] => (condition ? [violation] : [])
+const refused = (path: Path, besides: string, fix: string): RuleViolation => ({
+  path,
+  atKey: true,
+  message: `does not apply with \`${besides}\``,
+  fix,
+})
+
+function checkCommand({ exec = {}, command, args }: ClientSettings, { chain }: Spec): RuleViolation[] {
+  if (!exec.command)
+    return when(chain.protocol === 'exec', {
+      path: ['exec', 'command'],
+      message: 'is missing',
+      fix: 'write the program and its arguments',
+    })
+  const fix = 'write the whole command in `exec.command`'
+  return [
+    ...when(command, refused(['command'], 'exec.command', fix)),
+    ...when(args.length, refused(['args'], 'exec.command', fix)),
+  ]
+}
+
+function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[] {
+  const given = (...fields: (keyof ExecSettings)[]) => fields.filter(field => exec[field])
+  if (chain.execution)
+    return given('status', 'watch', 'api', 'submit', 'setup').map(field =>
+      refused(
+        ['exec', field],
+        'execution',
+        'remove it: the node beside the client makes the genesis and reports its chain',
+      ),
+    )
+  if (!hasOwnQuery(exec))
+    return when(chain.protocol === 'exec', {
+      path: ['exec', 'status'],
+      message: 'is missing',
+      fix: 'write the command that prints the state of the client, or `watch`, `api: beacon` or `api: substrate`',
+    })
+  const [first, ...others] = exec.api ? given('api', 'status', 'watch', 'submit') : given('status', 'watch')
+  return others.map(field => refused(['exec', field], first!, 'remove one of them'))
+}
+
+/** Returns the ports of a group's client by name: those of its preset, and those of the file. */
+function portsOf(client: ClientSettings, spec: Spec): [string, ReturnType<typeof parsePort>][] {
+  const name = clientNameOf(spec.chain, client)
+  const ports: NonNullable<ExecSettings['ports']> = { ...(name && usualPorts[name]), ...client.exec?.ports }
+  return Object.entries(ports).map(([name, port]) => [name, parsePort(port)])
+}
+
+function checkPorts(client: ClientSettings, spec: Spec): RuleViolation[] {
+  const ports = portsOf(client, spec)
+  return ports.flatMap(([name, { number, isUdp }]) => {
+    if (client.exec?.ports?.[name] === undefined) return []
+    const [same] = ports.find(([other, port]) => other !== name && port.number === number && port.isUdp === isUdp) ?? []
+    const problem = (condition: unknown, message: string, fix: string): RuleViolation[] =>
+      when(condition, { path: ['exec', 'ports', name], message, fix })
+    return [
+      ...problem(
+        number < PORTS.least || number > PORTS.most,
+        `${number} is out of range`,
+        `write a port from ${PORTS.least} to ${PORTS.most}`,
+      ),
+      ...problem(isReserved(number), `Trellis uses port ${number} itself`, 'write one outside of 17400 to 17999'),
+      ...problem(same, `${number} is also the port \`${same}\``, `write another number, or use {port.${same}}`),
+    ]
+  })
+}
+
+function checkProcesses(client: ClientSettings, spec: Spec): RuleViolation[] {
+  const tcp = portsOf(client, spec).flatMap(([name, { isUdp }]) => (isUdp ? [] : [name]))
+  return (client.exec?.processes ?? []).flatMap(({ name, listens }, index, all) => [
+    ...when(
+      all.slice(0, index).some(other => other.name === name),
+      { path: ['exec', 'processes', index, 'name'], message: `\`${name}\` is used twice`, fix: 'rename one' },
+    ),
+    ...when(listens !== undefined && !tcp.includes(listens), {
+      path: ['exec', 'processes', index, 'listens'],
+      message: `\`${listens}\` is not a TCP port of the client`,
+      fix: `write one of ${tcp.join(', ')}, or add it to \`exec.ports\``,
+    }),
+  ])
+}
+
+const portPlaceholders = (client: ClientSettings, spec: Spec): string[] =>
+  portsOf(client, spec).map(([name]) => `port.${name}`)
+
+/** Returns the placeholders that the commands of a group's client may contain. */
+export const placeholdersOf = (client: ClientSettings, spec: Spec): string[] => [
+  ...nodePlaceholders,
+  ...spec.groups.map(({ name }) => `peers.${name}`),
+  ...portPlaceholders(client, spec),
+]
+
+function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] {
+  const { exec = {} } = client
+  const ofNode = placeholdersOf(client, spec)
+  const ofPeer = [...peerPlaceholders, ...portPlaceholders(client, spec)]
+  const check = (path: Path, texts: readonly (string | undefined)[] = [], known: readonly string[] = ofNode) =>
+    placeholdersIn(texts.flatMap(text => text ?? []))
+      .filter(name => !known.includes(name))
+      .map(name => ({
+        path: ['exec', ...path],
+        message: `contains {${name}}, which is not a placeholder`,
+        fix: name.startsWith('port.')
+          ? `add \`${name.slice('port.'.length)}\` to \`exec.ports\``
+          : `write one of {${known.join('}, {')}}`,
+      }))
+  return [
+    ...check(['command'], exec.command),
+    ...check(['setup'], exec.setup?.flat(), setupPlaceholders),
+    ...check(['prepare'], exec.prepare?.flat()),
+    ...check(['status'], exec.status, [...ofNode, 'from']),
+    ...check(['watch'], exec.watch),
+    ...check(['submit'], exec.submit, [...ofNode, 'transaction']),
+    ...check(['peer'], [exec.peer], ofPeer),
+    ...(exec.processes ?? []).flatMap(({ command, peer }, index) => [
+      ...check(['processes', index, 'command'], command),
+      ...check(['processes', index, 'peer'], [peer], ofPeer),
+    ]),
+  ]
+}

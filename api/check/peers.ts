@@ -1,0 +1,41 @@
+// Rules of `groups[].peers`: every node must still have a path to every other.
+import type { RuleViolation } from '../errors.ts'
+import { type Testnet, type TestnetGroup, topologyOf } from '../testnet.ts'
+
+export function checkPeers({ spec }: Testnet): RuleViolation[] {
+  const { groups } = spec
+  const isDiscovered = topologyOf(spec).shape === 'discovered' || groups.some(({ role }) => role === 'bootstrap')
+  const listable = groups.filter(({ role }) => role !== 'light').map(({ name }) => name)
+  return groups.flatMap((group, index) => {
+    const { peers, role } = group
+    if (!peers) return []
+    const violation = (message: string, fix: string) => [{ path: ['spec', 'groups', index, 'peers'], message, fix }]
+    if (isDiscovered)
+      return violation(
+        'does not apply where nodes discover their peers',
+        'write a static `network.topology` such as `shape: full`, without a group of role bootstrap',
+      )
+    if (role === 'light' || groups.some(({ reachable }) => reachable === false))
+      return violation('does not apply to light nodes, or beside nodes behind NAT', 'remove it')
+    const unknown = peers.find(name => !listable.includes(name))
+    if (unknown)
+      return violation(`\`${unknown}\` is no group that relays blocks`, `write some of ${listable.join(', ')}`)
+    // Nodes that start with the testnet cannot rely on those that join later.
+    const present = groups.filter(other => other.role !== 'light' && (group.joins || !other.joins))
+    const apart = unreachedFrom(group, present)
+    return apart
+      ? violation(`leaves group \`${group.name}\` without a path to ${apart}`, 'list a group that connects them')
+      : []
+  })
+}
+
+/** Names the nodes that the first node of a group does not reach through these groups; undefined when it reaches all. */
+function unreachedFrom(start: TestnetGroup, groups: readonly TestnetGroup[]): string | undefined {
+  const arePeers = (a: TestnetGroup, b: TestnetGroup): boolean =>
+    (!a.peers && !b.peers) || Boolean(a.peers?.includes(b.name) || b.peers?.includes(a.name))
+  const reached = new Set([start])
+  for (const group of reached) for (const other of groups) if (arePeers(group, other)) reached.add(other)
+  const missed = groups.find(group => !reached.has(group))
+  if (missed) return `group \`${missed.name}\``
+  return reached.size === 1 && start.count > 1 && !arePeers(start, start) ? 'its own nodes' : undefined
+}

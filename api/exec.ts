@@ -1,0 +1,124 @@
+// `client.exec`: how a program is started and queried. Without a preset it describes the whole client; with one, each field replaces
+// what the preset would do.
+import { z } from 'zod'
+import { nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
+import { duration } from './units.ts'
+
+/** The Beacon API of Ethereum's consensus clients, and the JSON-RPC of Substrate. */
+export const standardApis = ['beacon', 'substrate'] as const
+export type StandardApi = (typeof standardApis)[number]
+
+/** A client starts within seconds, on a busy machine within tens of seconds. */
+export const USUAL_START_TIMEOUT_MS = 25_000
+
+export const clientText = z.string().min(1).max(4_096)
+export const clientPath = z
+  .string()
+  .max(512)
+  .regex(
+    /^[A-Za-z0-9_-][A-Za-z0-9._-]*(\/[A-Za-z0-9_-][A-Za-z0-9._-]*)*$/,
+    'expected a path below the data of the node',
+  )
+export const environment = z.record(z.string().min(1).max(256), z.string().max(4_096))
+
+const command = z.array(clientText).min(1).max(64)
+const commands = z.array(command).max(16)
+/** Kubernetes allows 15 characters in the name of a port. */
+const shortName = z
+  .string()
+  .max(15)
+  .regex(/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/, 'expected lowercase letters, digits and dashes')
+const inBraces = (names: readonly string[]): string => names.map(name => `\`{${name}}\``).join(', ')
+
+const PORT_TEXT = /^\d{1,5}\/(tcp|udp)$/
+const port = z.union([z.int(), z.string().regex(PORT_TEXT)], { error: 'expected a port such as 8545 or 9000/udp' })
+
+/** Returns the number and the protocol of a port in `exec.ports`. */
+export const parsePort = (written: z.infer<typeof port>): { readonly number: number; readonly isUdp: boolean } => ({
+  number: Number.parseInt(String(written), 10),
+  isUdp: String(written).endsWith('/udp'),
+})
+
+const sideProcess = z.strictObject({
+  name: shortName.describe("The name of the process in errors, and before its lines in the node's log."),
+  command: command.describe('The program and its arguments, as in `exec.command`.'),
+  env: environment.optional().describe('Environment variables besides those of `client.env`.'),
+  peer: clientText
+    .optional()
+    .describe('How each peer is written in `{peers}` of this process. Default: as in `exec.peer`.'),
+  listens: shortName
+    .optional()
+    .describe(
+      'The name of a TCP port. The next process starts once this one accepts connections there. Default: the next one starts immediately.',
+    ),
+})
+
+export const execSettings = z.strictObject({
+  command: command
+    .optional()
+    .describe(
+      `The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets SIGTERM. A word that begins with \`./\` or \`../\` is a path relative to this file. All commands may contain ${inBraces([...nodePlaceholders, 'peers.GROUP', 'port.NAME'])}.`,
+    ),
+  processes: z
+    .array(sideProcess)
+    .max(8)
+    .optional()
+    .describe(
+      'Further processes of the node, such as an execution client or a signer. They start in order before `command`. When one of them ends, the node ends.',
+    ),
+  ports: z
+    .record(shortName, port)
+    .optional()
+    .describe(
+      'Ports by name, from 1024 to 50000: a number for TCP, or a text such as `9000/udp`. Commands get them as `{port.NAME}`, because Trellis may move them. Default: those of the preset, or `p2p: 17450` and `api: 17451`.',
+    ),
+  setup: commands
+    .optional()
+    .describe(
+      `Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain ${inBraces(setupPlaceholders)}.`,
+    ),
+  prepare: commands
+    .optional()
+    .describe('Commands that run in order in each node before its first start, and again after a wipe.'),
+  startTimeout: duration({ min: '1s', max: '1h' })
+    .optional()
+    .describe(
+      'How long the client may take from its start to its first answer, and each command of `setup` and `prepare` to end. Default: `25s` for the answer, `5m` for a command.',
+    ),
+  status: command
+    .optional()
+    .describe(
+      "The command that prints the client's head as JSON, with its blocks from height `{from}` on (docs/any-program.md). It runs about every second and must finish within 3s. Without a preset, one of `status`, `watch` and `api` is required.",
+    ),
+  watch: command
+    .optional()
+    .describe(
+      'Like `status`, but the command keeps running: for each line with a height on its standard input, it prints the JSON as one line.',
+    ),
+  api: z
+    .enum(standardApis)
+    .optional()
+    .describe(
+      "The standard API that the client serves at `{host}:{port.api}`: Ethereum's Beacon API or Substrate's JSON-RPC. Not with `status`, `watch` or `submit`.",
+    ),
+  submit: command
+    .optional()
+    .describe(
+      "The command that sends the text `{transaction}` as a transaction and prints its id. Default: the preset's transactions. Without any, verdicts do not measure transactions.",
+    ),
+  peer: clientText
+    .optional()
+    .describe(
+      `How each peer is written in \`{peers}\`. It may contain ${inBraces([...peerPlaceholders, 'port.NAME'])}. Default: \`{host}:{port}\`, with CometBFT \`{id}@{host}:{port}\`.`,
+    ),
+  chainData: z
+    .array(clientPath)
+    .min(1)
+    .max(64)
+    .optional()
+    .describe("The paths in the node's folder that a wipe deletes. Default: those of the preset, or everything."),
+})
+export type ExecSettings = z.infer<typeof execSettings>
+
+/** Whether the file, and not a preset, says how the client is queried. */
+export const hasOwnQuery = (exec: ExecSettings = {}): boolean => Boolean(exec.status ?? exec.watch ?? exec.api)

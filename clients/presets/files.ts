@@ -1,0 +1,52 @@
+// Turns the documents of a preset, and the changes of `client.files`, into the texts of files. Pure.
+import { parse, stringify } from 'smol-toml'
+import { mergeLayers } from '../../api/config-layers.ts'
+import type { Fields } from './client.ts'
+
+/** Returns the text of a file: JSON, TOML or `name=value` lines (`.conf`), by the end of its name. */
+export function fileText(path: string, fields: Fields): string {
+  if (path.endsWith('.toml')) return stringify(fields)
+  if (!path.endsWith('.conf')) return `${JSON.stringify(fields, null, 2)}\n`
+  // A name with several values has a line for each.
+  return Object.entries(fields)
+    .flatMap(([name, value]) => [value].flat().map(each => `${name}=${each}\n`))
+    .join('')
+}
+
+/** Returns the text of each file, with what the changes replace or add. */
+export function fileTexts(
+  files: Readonly<Record<string, Fields>>,
+  changes: Readonly<Record<string, string | Fields>> = {},
+): Record<string, string> {
+  const textOf = (path: string, change: string | Fields = {}): string =>
+    typeof change === 'string' ? change : fileText(path, mergeLayers(files[path] ?? {}, change))
+  return Object.fromEntries(Object.keys({ ...files, ...changes }).map(path => [path, textOf(path, changes[path])]))
+}
+
+/** Returns the text of a file that a program wrote, with these fields changed. @throws the parser's error */
+export function changedText(path: string, text: string, change: Fields): string {
+  // Of the lines with one name, programs take the last or all.
+  if (path.endsWith('.conf')) return `${text}\n${fileText(path, change)}`
+  const fields = path.endsWith('.toml') ? parse(text, { integersAsBigInt: true }) : parseKeepingNumbers(text)
+  const merged = mergeLayers(fields, change)
+  if (path.endsWith('.toml')) return stringify(withBigIntegers(merged, change) as Fields, { numbersAsFloat: true })
+  return fileText(path, merged)
+}
+
+/** TOML tells 1 from 1.0, and programs insist on it. The whole numbers of a change are integers. */
+function withBigIntegers(value: unknown, change: unknown): unknown {
+  if (change === undefined) return value
+  if (Number.isInteger(value)) return BigInt(value as number)
+  if (Array.isArray(value)) return value.map(each => withBigIntegers(each, each))
+  if (typeof value !== 'object' || value === null) return value
+  return Object.fromEntries(
+    Object.entries(value).map(([name, each]) => [name, withBigIntegers(each, (change as Fields)[name])]),
+  )
+}
+
+/** A genesis has balances with more digits than a double keeps. */
+const parseKeepingNumbers = (text: string): Fields =>
+  JSON.parse(text, (_, value, context?: { source?: string }) =>
+    typeof value === 'number' && !Number.isSafeInteger(value) ? rawJson(context!.source!) : value,
+  )
+const rawJson = (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON

@@ -1,0 +1,96 @@
+// The values of the placeholders of a client (api/placeholders.ts). Keys are derived only when a text asks for them. Pure.
+import { secp256k1 } from '@noble/curves/secp256k1.js'
+import { bytesToHex } from '@noble/hashes/utils.js'
+import { fill, identityPlaceholders, type nodePlaceholders, type PlaceholderValues } from '../../api/placeholders.ts'
+import type { ClientNode } from '../../clients/presets/client.ts'
+import { enodeId, nodeKey } from '../../clients/presets/ethereum.ts'
+import { CHAIN_FILE } from '../../clients/presets/exec.ts'
+import { peerIdOf } from './identity.ts'
+import type { NodeSpec } from './spec.ts'
+
+type Identity = (typeof identityPlaceholders)[number]
+
+/** The private secp256k1 key that belongs to an ed25519 public key, 64 hex digits; empty without one. */
+const secp256k1Key = (publicKey?: string): string => (publicKey ? bytesToHex(nodeKey(publicKey)) : '')
+/** Its compressed public key, 66 hex digits. */
+export const secp256k1Of = (publicKey: string): string => bytesToHex(secp256k1.getPublicKey(nodeKey(publicKey)))
+
+const identities: Readonly<Record<Identity, (node: NodeSpec, publicKey: string) => string>> = {
+  id: ({ peerId }) => peerId,
+  'id.libp2p': (_, publicKey) => peerIdOf(publicKey),
+  'id.secp256k1': (_, publicKey) => secp256k1Of(publicKey),
+  'id.enode': (_, publicKey) => enodeId(publicKey),
+  'id.libp2p.secp256k1': (_, publicKey) => peerIdOf(secp256k1Of(publicKey)),
+}
+
+/** The values of the nodes of one testnet. */
+export class Placeholders {
+  readonly #nodes: ReadonlyMap<string, NodeSpec>
+  readonly #validators: readonly string[]
+  /** By node and form: every peer of a node asks for them. */
+  readonly #identities = new Map<string, string>()
+
+  constructor(nodes: readonly NodeSpec[], { validators }: ClientNode['chain']) {
+    this.#nodes = new Map(nodes.map(node => [node.name, node]))
+    this.#validators = validators.map(({ name }) => name)
+  }
+
+  /** Returns the values for the commands and files of a node. `peer`: how each peer is written. */
+  of({ name, home, chain, listen, peers }: ClientNode, peer: string): PlaceholderValues {
+    const written = (group?: string): string =>
+      peers
+        .filter(({ name }) => group === undefined || this.#nodes.get(name)!.group === group)
+        .map(({ name, host, port, ports }) => {
+          const place: Record<string, string> = { host, port: `${port}`, ...portValues({ ...ports, p2p: port }) }
+          return fill(peer, key => (Object.hasOwn(place, key) ? place[key] : this.#value(name, key)))
+        })
+        .join(',')
+    const { host, ...ports } = listen
+    const place: Record<string, string> = {
+      home,
+      host,
+      chain: chain.id,
+      genesis: `${home}/${CHAIN_FILE}`,
+      ...portValues(ports),
+    }
+    return key => {
+      if (key === 'peers') return written()
+      if (key.startsWith('peers.')) return written(key.slice('peers.'.length))
+      return Object.hasOwn(place, key) ? place[key] : this.#value(name, key)
+    }
+  }
+
+  /** Returns the content of `{nodes}`: each node with its group, its weight and the values that do not depend on where it runs. */
+  all(): Record<string, unknown>[] {
+    return [...this.#nodes.values()].map(node => ({
+      ...Object.fromEntries(Object.entries(this.#own(node)).map(([key, value]) => [key, value()])),
+      ...Object.fromEntries(identityPlaceholders.map(key => [key, this.#value(node.name, key)])),
+      group: node.group,
+      weight: node.weight,
+    }))
+  }
+
+  #value(name: string, key: string): string | undefined {
+    const node = this.#nodes.get(name)!
+    const own: Readonly<Record<string, () => string>> = this.#own(node)
+    if (!Object.hasOwn(identities, key)) return Object.hasOwn(own, key) ? own[key]!() : undefined
+    const id = this.#identities.get(`${name} ${key}`) ?? identities[key as Identity](node, node.client!.publicKey)
+    this.#identities.set(`${name} ${key}`, id)
+    return id
+  }
+
+  #own({ name, index, keys, validator, client }: NodeSpec) {
+    return {
+      name: () => name,
+      index: () => String(index),
+      key: () => keys.network,
+      'key.secp256k1': () => secp256k1Key(client!.publicKey),
+      'validator.key': () => keys.validator ?? '',
+      'validator.key.secp256k1': () => secp256k1Key(validator),
+      'validator.index': () => (validator ? String(this.#validators.indexOf(name)) : ''),
+    } satisfies Partial<Record<(typeof nodePlaceholders)[number], () => string>>
+  }
+}
+
+const portValues = (ports: Readonly<Record<string, unknown>>): Record<string, string> =>
+  Object.fromEntries(Object.entries(ports).map(([name, port]) => [`port.${name}`, String(port)]))
