@@ -31,7 +31,9 @@ const shortName = z
 const inBraces = (names: readonly string[]): string => names.map(name => `\`{${name}}\``).join(', ')
 
 const PORT_TEXT = /^\d{1,5}\/(tcp|udp)$/
-const port = z.union([z.int(), z.string().regex(PORT_TEXT)], { error: 'expected a port such as 8545 or 9000/udp' })
+const port = z.union([z.int(), z.string().max(9).regex(PORT_TEXT)], {
+  error: 'expected a port such as 8545 or 9000/udp',
+})
 
 /** Returns the number and the protocol of a port in `exec.ports`. */
 export const parsePort = (written: z.infer<typeof port>): { readonly number: number; readonly isUdp: boolean } => ({

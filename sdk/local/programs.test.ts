@@ -5,7 +5,7 @@ import { withPrograms } from './programs.ts'
 
 function argumentsFor(protocol: string, args: string[]): readonly string[] | undefined {
   const experiment = { spec: { faults: [{ name: 'swap', replace: { args } }] } } as ChaosExperiment
-  const testnet = { spec: { chain: { protocol } } } as Testnet
+  const testnet = { spec: { chain: { protocol }, groups: [{ name: 'a', client: { exec: {} } }] } } as Testnet
   return withPrograms(experiment, testnet, '/files/swap.yaml', {}).spec.faults[0]!.replace!.args
 }
 
