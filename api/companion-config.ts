@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { standardApis } from './exec.ts'
 import { logLevels } from './log-line.ts'
-import { genesisSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
+import { genesisSchema, loadSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
 import { clientNames } from './protocols.ts'
 
 const port = z.int().min(1).max(65_535)
@@ -85,6 +85,8 @@ const clientSchema = z.strictObject({
   api: port,
   /** All its ports by name, also those two. */
   ports: z.record(z.string(), port),
+  /** `index`: its position among the nodes that send. */
+  load: loadSchema.extend({ index: z.int().min(0) }).optional(),
   /** Of its API. */
   password: z.string().optional(),
   /** The peers that the client dials, each at a relay of the companion. The other peers dial it. */

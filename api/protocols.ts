@@ -33,7 +33,7 @@ const MAX_FILE_CHARS = 262_144
 
 /** The ports of each client by name, with the numbers at which its users expect them. */
 export const usualPorts = {
-  cometbft: { p2p: 26_656, api: 26_657 },
+  cometbft: { p2p: 26_656, api: 26_657, metrics: 26_660 },
   btcd: { p2p: 18_555, api: 18_556 },
   bitcoind: { p2p: 18_444, api: 18_443 },
   geth: { p2p: 30_303, api: 8_545, engine: 8_551 },

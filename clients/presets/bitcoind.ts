@@ -20,6 +20,8 @@ export const bitcoind: Preset = {
   makesBlocks: false,
   program: 'bitcoind',
   ports: usualPorts.bitcoind,
+  endpoints: { rpc: 'http://trellis:{password}@{host}:{port.api}' },
+  chainId: 'regtest',
   peerId: btcd.peerId,
   canary: btcd.canary,
   healMs: () => CATCH_UP_MS + HANDSHAKE_MS,

@@ -37,7 +37,7 @@ function backoff(ms: number): number {
 
 const VERSION = 'v0.38.26'
 
-export const cometbft: GoPreset = {
+export const cometbft: GoPreset<'metrics'> = {
   name: 'cometbft',
   makesBlocks: true,
   hasApplications: true,
@@ -46,6 +46,11 @@ export const cometbft: GoPreset = {
   image: `cometbft/cometbft:${VERSION}`,
   ports: usualPorts.cometbft,
   peer: '{id}@{host}:{port}',
+  endpoints: {
+    rpc: 'http://{host}:{port.api}',
+    websocket: 'ws://{host}:{port.api}/websocket',
+    metrics: 'http://{host}:{port.metrics}/metrics',
+  },
   peerId: publicKey => bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ID_BYTES)),
   canary: async (runAt, index) => utf8ToBytes(`trellis-${runAt}-${index}=1`),
   healMs: (cutMs, hasSeeds) =>
@@ -73,7 +78,7 @@ export const cometbft: GoPreset = {
 }
 
 /** Only what differs from CometBFT's defaults. */
-const config = ({ name, listen: { host, p2p, api }, peers, discovery, chain }: ClientNode) => ({
+const config = ({ name, listen: { host, p2p, api, metrics }, peers, discovery, chain }: ClientNode<'metrics'>) => ({
   moniker: name,
   proxy_app: 'kvstore',
   rpc: { laddr: `tcp://${host}:${api}` },
@@ -85,6 +90,7 @@ const config = ({ name, listen: { host, p2p, api }, peers, discovery, chain }: C
     // Persistent peers count as well.
     max_num_inbound_peers: MAX_ROSTER,
   },
+  instrumentation: { prometheus: true, prometheus_listen_addr: `${host}:${metrics}` },
   consensus: { timeout_commit: `${Math.max(1, chain.blockIntervalMs - VOTING_MS)}ms` },
 })
 

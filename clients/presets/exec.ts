@@ -18,6 +18,7 @@ export const anyProgram: Client = {
   makesBlocks: true,
   program: '',
   ports: usualPorts.exec,
+  endpoints: { rpc: 'http://{host}:{port.api}' },
   peerId: publicKey => publicKey,
   // Programs that dial less and less often wait at most as long as the peers were away.
   healMs: cutMs => CATCH_UP_MS + cutMs,

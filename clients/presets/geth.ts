@@ -25,6 +25,8 @@ export const geth: GoPreset<'engine'> = {
   module: { path: 'github.com/ethereum/go-ethereum/cmd/geth', version: VERSION, takes: '4 minutes' },
   image: `ethereum/client-go:${VERSION}`,
   ports: usualPorts.geth,
+  endpoints: { rpc: 'http://{host}:{port.api}' },
+  chainId: String(CHAIN_ID),
   peerId: enodeId,
   canary: async (runAt, index) => new TextEncoder().encode(canaryText(runAt, index)),
   healMs: cutMs => CATCH_UP_MS + (cutMs < SILENT_MS ? 0 : REDIAL_MS),

@@ -81,12 +81,14 @@ export function companionConfigs(
     }),
     ...rosterOf(expanded, name => addressOf(name).host),
   }
+  const senders = nodes.filter(({ load }) => load)
   const chain = {
     id: testnet,
     genesisTime: genesis.time,
     blockIntervalMs: genesis.blockIntervalMs,
     maxBlockBytes: genesis.maxBlockBytes,
     validators: genesis.validators.map(each => ({ ...each, name: byKey.get(each.publicKey) ?? '' })),
+    loadKeys: senders.flatMap(({ load }) => load!.accounts),
   }
   const totalWeight = genesis.validators.reduce((sum, { weight }) => sum + weight, 0)
   const seeds = seedNodesOf(expanded)
@@ -144,7 +146,7 @@ export function companionConfigs(
       genesisHash: genesisText === undefined ? launch.genesis : bytesToHex(sha256(utf8ToBytes(genesisText))),
       dataDir: dataDirOf(name),
       listen: { host, p2p, http, admin },
-      client: { ...config, dials },
+      client: { ...config, dials, ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }) },
       ...(!client.makesBlocks &&
         validator && {
           makes: { producer: validator, everyMs: (genesis.blockIntervalMs * totalWeight) / node.weight },
