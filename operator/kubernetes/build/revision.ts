@@ -29,6 +29,7 @@ export function groupRevision(
     ...((group.role === 'load' || runsClients({ chain })) && { load }),
     ...(group.identities && { identities: group.identities }),
     ...(hasNat && { reachable: group.reachable ?? true }),
+    ...(groups.some(({ peers }) => peers) && { peers: groups.map(({ name, peers }) => [name, peers ?? []]) }),
     ...(group.client && { client: group.client }),
   })
 }
