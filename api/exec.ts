@@ -10,6 +10,8 @@ export type StandardApi = (typeof standardApis)[number]
 
 /** A client starts within seconds, on a busy machine within tens of seconds. */
 export const USUAL_START_TIMEOUT_MS = 25_000
+/** A command of `setup` or `prepare` may import a chain or derive many keys. */
+export const USUAL_COMMAND_TIMEOUT_MS = 300_000
 
 export const clientText = z.string().min(1).max(4_096)
 export const clientPath = z

@@ -13,7 +13,7 @@ export const promiseFields = {
   blocks: z
     .enum(blockSchedules)
     .describe(
-      'Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `unknown`: nothing is promised. Default: `turns` for cometbft, `lottery` for bitcoin, `unknown` for exec.',
+      'Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin, `unknown` for exec.',
     ),
   emptyBlocks: z
     .boolean()
@@ -23,7 +23,7 @@ export const promiseFields = {
   finality: z
     .enum(finalityKinds)
     .describe(
-      'How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft, `none` for bitcoin, `reported` for exec.',
+      'How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `reported` for exec.',
     ),
   finalityDistance: z
     .int()
@@ -36,13 +36,13 @@ export const promiseFields = {
   validators: z
     .enum(['fixed', 'changing'])
     .describe(
-      '`fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. Default: `changing` for cometbft, otherwise `fixed`.',
+      '`fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. Default: `changing` for cometbft and cosmos, otherwise `fixed`.',
     ),
   reportsDoubleSigning: z
     .boolean()
     .optional()
     .describe(
-      'With `true` the clients report every proof that a validator signed twice, so a run without a proof shows that none did. A reported proof always fails a run. Default: `true` for cometbft, otherwise `false`.',
+      'With `true` the clients report every proof that a validator signed twice, so a run without a proof shows that none did. A reported proof always fails a run. Default: `true` for cometbft and cosmos, otherwise `false`.',
     ),
   survivesCrash: z
     .enum(['blocks', 'finalized', 'nothing'])
@@ -61,9 +61,17 @@ export const promisesSpec = promises
   )
 
 const usual = { emptyBlocks: true, validators: 'fixed', survivesCrash: 'blocks' } as const
+const cometbft: ChainPromises = {
+  ...usual,
+  blocks: 'turns',
+  finality: 'instant',
+  validators: 'changing',
+  reportsDoubleSigning: true,
+}
 export const promisesOfProtocol: Readonly<Record<Protocol | StandardApi, ChainPromises>> = {
   trellis: { ...usual, blocks: 'lottery', finality: 'checkpoints', reportsDoubleSigning: true },
-  cometbft: { ...usual, blocks: 'turns', finality: 'instant', validators: 'changing', reportsDoubleSigning: true },
+  cometbft,
+  cosmos: cometbft,
   bitcoin: { ...usual, blocks: 'lottery', finality: 'none' },
   exec: { ...usual, blocks: 'unknown', finality: 'reported' },
   // The APIs do not say from which block a client continues after a restart.

@@ -7,18 +7,19 @@ import { image } from './pod-settings.ts'
  * `trellis` is our own chain. The nodes of all others are clients of other projects, each with a companion (clients/companion/); with
  * `exec` the testnet itself says how they are started and queried.
  */
-export const protocols = ['trellis', 'cometbft', 'bitcoin', 'exec'] as const
+export const protocols = ['trellis', 'cometbft', 'cosmos', 'bitcoin', 'exec'] as const
 export type Protocol = (typeof protocols)[number]
 export type ForeignProtocol = Exclude<Protocol, 'trellis'>
 
 /** Clients that clients/ describes. */
-export const clientNames = ['cometbft', 'btcd', 'bitcoind', 'geth'] as const
+export const clientNames = ['cometbft', 'cosmos', 'btcd', 'bitcoind', 'geth'] as const
 export type ClientName = (typeof clientNames)[number]
 /** Those that execute the blocks of Trellis' own chain: see `chain.execution`. */
 export const executionClients = ['geth'] as const satisfies readonly ClientName[]
 /** The protocol of each client's testnets; `exec` is a program that the testnet describes. */
 export const protocolOfClient = {
   cometbft: 'cometbft',
+  cosmos: 'cosmos',
   btcd: 'bitcoin',
   bitcoind: 'bitcoin',
   geth: 'trellis',
@@ -34,6 +35,7 @@ const MAX_FILE_CHARS = 262_144
 /** The ports of each client by name, with the numbers at which its users expect them. */
 export const usualPorts = {
   cometbft: { p2p: 26_656, api: 26_657, metrics: 26_660 },
+  cosmos: { p2p: 26_656, api: 26_657, metrics: 26_660, grpc: 9_090, rest: 1_317 },
   btcd: { p2p: 18_555, api: 18_556 },
   bitcoind: { p2p: 18_444, api: 18_443 },
   geth: { p2p: 30_303, api: 8_545, engine: 8_551 },
@@ -43,6 +45,7 @@ export const usualPorts = {
 /** The client of a protocol when a group names none. */
 const defaultClients: Readonly<Record<ForeignProtocol, ClientName | 'exec'>> = {
   cometbft: 'cometbft',
+  cosmos: 'cosmos',
   bitcoin: 'btcd',
   exec: 'exec',
 }
@@ -62,7 +65,7 @@ const clientSettings = z.strictObject({
     .enum(clientNames)
     .optional()
     .describe(
-      'A client that Trellis knows; the other fields adjust it. Default: `cometbft` for that protocol, `btcd` for bitcoin, or the client in `chain.execution`.',
+      'A client that Trellis knows; the other fields adjust it. Default: `cometbft` and `cosmos` for those protocols, `btcd` for bitcoin, or the client in `chain.execution`.',
     ),
   exec: execSettings
     .optional()

@@ -2,6 +2,7 @@
 // The schema keeps units as text and layers separate; operator/testnet turns a checked document into nodes.
 import { z } from 'zod'
 import { defencesSchema, MAX_IDENTITIES } from './attack.ts'
+import { cosmosSettings } from './cosmos.ts'
 import { RATE_MEANING } from './link.ts'
 import { documentHeader, leadingName, objectName } from './metadata.ts'
 import { places } from './places.ts'
@@ -42,7 +43,7 @@ const chain = z.strictObject({
     .enum(protocols)
     .optional()
     .describe(
-      "The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`.",
+      "The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `cosmos`: an application of the Cosmos SDK (docs/cosmos.md). `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`.",
     ),
   execution: z
     .enum(executionClients)
@@ -59,7 +60,7 @@ const chain = z.strictObject({
   blockInterval: duration({ min: '50ms', max: '1h' })
     .default('1s')
     .describe(
-      'Mean time between blocks. CometBFT needs at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has.',
+      'Mean time between blocks. CometBFT and Cosmos chains need at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has.',
     ),
   finality: z
     .strictObject({
@@ -108,6 +109,7 @@ const chain = z.strictObject({
     })
     .prefault({})
     .describe('The first block, and the accounts that it funds.'),
+  cosmos: cosmosSettings.optional(),
   promises: promisesSpec.optional(),
   maxBlockBytes: bytes({ min: '1KiB', max: '4MiB' })
     .default('1MiB')

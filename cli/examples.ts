@@ -44,6 +44,7 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
   ],
   fetch: [
     example('trellis fetch cometbft', 'CometBFT, for `chain.protocol: cometbft`'),
+    example('trellis fetch cosmos', 'the example application for `chain.protocol: cosmos`'),
     example('trellis fetch btcd', 'btcd, for `chain.protocol: bitcoin`'),
     example('trellis fetch geth', 'geth, for `chain.execution: geth`'),
   ],

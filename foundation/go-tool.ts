@@ -57,7 +57,9 @@ async function build(path: string, version: string, target: string): Promise<voi
     // Replaces GOFLAGS of the environment, so that the binary is the same wherever it is built.
     const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '-p=2 -buildvcs=false', GOBIN: partial }
     // `go install` refuses a version of a module whose go.mod replaces others, as those of the Cosmos SDK do.
-    const [cwd, module] = path.startsWith('./') ? [join(packageFolder(), path), '.'] : [cacheFolder(), `${path}@${version}`]
+    const [cwd, module] = path.startsWith('./')
+      ? [join(packageFolder(), path), '.']
+      : [cacheFolder(), `${path}@${version}`]
     const args = ['-n', '10', 'go', 'install', '-trimpath', '-ldflags', '-s -w', module]
     const options = { env, timeout: MAX_BUILD_MS, cwd }
     await withTimeLimit(MAX_BUILD_MS, () => promisify(execFile)('nice', args, options))

@@ -17,6 +17,7 @@ import type { Rule } from './rules.ts'
 /** A validator is a miner: it makes blocks. A seed is a bootstrap node. */
 const foreignRoles: Readonly<Record<ForeignProtocol, readonly Role[]>> = {
   cometbft: ['miner', 'full', 'bootstrap', 'load'],
+  cosmos: ['miner', 'full', 'bootstrap', 'load'],
   bitcoin: ['miner', 'full', 'load'],
   exec: ['miner', 'full', 'load'],
 }
@@ -26,6 +27,7 @@ const WHY_NO_SEEDS = ': its clients get fixed peers, because discovered ones wou
 const blockIntervals: Readonly<Record<ForeignProtocol, { readonly leastMs: number; readonly why: string } | null>> = {
   // Three exchanges of messages for each block, each delayed by up to 100 ms.
   cometbft: { leastMs: 300, why: 'the votes for a block take' },
+  cosmos: { leastMs: 300, why: 'the votes for a block take' },
   // Among eleven blocks, headers must have different seconds.
   bitcoin: { leastMs: 200, why: 'the times in block headers allow' },
   exec: null,

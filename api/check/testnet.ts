@@ -5,6 +5,7 @@ import type { Kind } from '../parse.ts'
 import { type Testnet, testnetSchema } from '../testnet.ts'
 import { checkAttackers } from './attackers.ts'
 import { checkChain } from './chain.ts'
+import { checkCosmos } from './cosmos.ts'
 import { checkExec } from './exec.ts'
 import { checkExecution } from './execution.ts'
 import { checkGroups } from './groups.ts'
@@ -31,6 +32,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkChain(testnet),
     ...checkPeers(testnet),
     ...checkProtocol(testnet),
+    ...checkCosmos(testnet),
     ...checkExec(testnet),
     ...checkExecution(testnet),
   ]

@@ -10,7 +10,7 @@ export function addFetch(program: Command, terminal: Terminal): void {
     .command('fetch')
     .summary('build a client of another project')
     .description(
-      'Builds a client of another project from its source, in a version that Trellis was tested with, once for this machine. `trellis up` then finds it. A program of the same name in PATH comes first. Needs Go. Prints the path of the program: for another version, write it into `client.command` of a group, or into `replace.command` of a fault.',
+      'Builds a client of another project from its source, in a version that Trellis was tested with, once for this machine. `trellis up` then finds it. For `cosmos` that is `exampled`, a small Cosmos SDK chain. A program of the same name in PATH comes first. Needs Go. Prints the path of the program: for another version, write it into `client.command` of a group, or into `replace.command` of a fault.',
     )
     .addArgument(new Argument('<client>').choices(Object.keys(goClients)))
     .argument('[version]', 'another version, such as v0.38.27', versionOf)
@@ -25,6 +25,8 @@ function versionOf(text: string): string {
 
 async function fetchClient(name: GoClientName, version: string | undefined, terminal: Terminal): Promise<void> {
   const { program, module } = goClients[name]
+  if (version && module.path.startsWith('./'))
+    throw new UsageError(`${program} is part of Trellis and has no other versions`, `run \`trellis fetch ${name}\``)
   const progress = stderrProgress(terminal.live)
   const { goProgram } = await import('../../foundation/go-tool.ts')
   try {

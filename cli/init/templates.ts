@@ -43,7 +43,7 @@ const EXEC_CLIENT = `      client:
 const presetClient = (client: ClientName): string => `      client:
         preset: ${client}
         # Your own build, which takes the same arguments:
-        # command: ./build/${client}`
+        # command: ./build/${client === 'cosmos' ? 'mychaind' : client}`
 
 const clientGroups = (
   client: ClientName | 'exec',

@@ -2,7 +2,6 @@
 import { createHash } from 'node:crypto'
 import { stripVTControlCharacters } from 'node:util'
 import { WebSocket } from 'ws'
-import { z } from 'zod'
 import type { ValidatorSet } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
 import { HttpError } from '../../node/http/errors.ts'
@@ -10,10 +9,10 @@ import type { TransactionView } from '../../node/http/view.ts'
 import { cometbft } from '../presets/cometbft.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { BROADCAST_BATCH, broadcast, keyValueWrites, transactionId } from './cometbft-load.ts'
-import { callRpc, RpcError } from './json-rpc.ts'
+import { askCometbft, type CometbftMethod, limits } from './cometbft-rpc.ts'
+import { RpcError } from './json-rpc.ts'
 import type { LoadSender } from './load.ts'
 
-const limits = { withinMs: 3_000, maxBytes: 64 * 1_024 * 1_024 }
 /** Blocks that `blockchain` returns at most. */
 const BLOCKS_PER_REQUEST = 20
 /** Transactions that `unconfirmed_txs` returns at most. */
@@ -29,86 +28,6 @@ const VALIDATORS_PER_REQUEST = 100
 /** The hash of an empty list. */
 const NO_EVIDENCE = createHash('sha256').digest('hex')
 
-/** Whole numbers are texts. */
-const count = z
-  .string()
-  .regex(/^\d{1,15}$/)
-  .transform(Number)
-const hash = z
-  .string()
-  .regex(/^([0-9A-F]{64})?$/)
-  .transform(text => text.toLowerCase())
-const time = z.string().transform((text, context) => {
-  const at = Date.parse(text)
-  if (Number.isNaN(at)) context.addIssue('is not a time')
-  return at
-})
-const base64 = z.string().transform(text => Buffer.from(text, 'base64'))
-
-const schemas = {
-  status: z.object({
-    node_info: z.object({ version: z.string(), network: z.string() }),
-    sync_info: z.object({ latest_block_hash: hash, latest_block_height: count, earliest_block_height: count }),
-  }),
-  blockchain: z.object({
-    block_metas: z.array(
-      z.object({
-        block_id: z.object({ hash }),
-        header: z.object({
-          height: count,
-          time,
-          last_block_id: z.object({ hash }),
-          proposer_address: z.string(),
-          validators_hash: hash,
-          evidence_hash: hash,
-        }),
-        num_txs: count,
-      }),
-    ),
-  }),
-  commit: z.object({
-    signed_header: z.object({
-      commit: z.object({
-        signatures: z.array(z.object({ block_id_flag: z.int(), timestamp: time, validator_address: z.string() })),
-      }),
-    }),
-  }),
-  block: z.object({
-    block: z.object({
-      data: z.object({ txs: z.array(base64).nullable() }),
-      evidence: z.object({
-        // The other kind, an attack on a light client, has no votes.
-        evidence: z
-          .array(
-            z.object({
-              value: z.object({ vote_a: z.object({ height: count, validator_address: z.string() }).optional() }),
-            }),
-          )
-          .nullable(),
-      }),
-    }),
-  }),
-  // The application leaves out what is zero or empty.
-  abci_info: z.object({
-    response: z.object({ last_block_height: count.optional(), last_block_app_hash: base64.optional() }),
-  }),
-  validators: z.object({
-    total: count,
-    validators: z.array(z.object({ address: z.string(), voting_power: z.string().regex(/^\d+$/).transform(Number) })),
-  }),
-  net_info: z.object({
-    peers: z.array(
-      z.object({ node_info: z.object({ id: z.string() }), is_outbound: z.boolean(), remote_ip: z.string() }),
-    ),
-  }),
-  num_unconfirmed_txs: z.object({ total: count, total_bytes: count }),
-  unconfirmed_txs: z.object({ total: count, txs: z.array(base64).nullable() }),
-  block_results: z.object({ txs_results: z.array(z.object({ code: z.int() })).nullable() }),
-  tx: z.object({ height: count }),
-}
-type Method = keyof typeof schemas
-type Answer<M extends Method> = z.infer<(typeof schemas)[M]>
-
 export function cometbftApi({ config }: ChainApiParts): ChainApi {
   const { genesis, genesisHash } = config
   const { host, api: port } = config.client
@@ -119,9 +38,7 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
     genesis.validators.map(({ publicKey }) => [cometbft.peerId(publicKey).toUpperCase(), publicKey]),
   )
 
-  async function ask<M extends Method>(method: M, params: Readonly<Record<string, unknown>> = {}): Promise<Answer<M>> {
-    return schemas[method].parse(await callRpc(url, { jsonrpc: '2.0', method, params }, limits)) as Answer<M>
-  }
+  const ask = <M extends CometbftMethod>(method: M, params?: object) => askCometbft(url, method, params)
 
   /** A validator that joined with a key of its own is named by its address. */
   const keyOf = (address: string): string => byAddress.get(address) ?? address

@@ -9,6 +9,7 @@ export type ChainApiFactory = (parts: ChainApiParts) => ChainApi
 
 const loaders: Readonly<Record<ForeignProtocol | StandardApi, () => Promise<ChainApiFactory>>> = {
   cometbft: async () => (await import('./cometbft-api.ts')).cometbftApi,
+  cosmos: async () => (await import('./cosmos-api.ts')).cosmosApi,
   bitcoin: async () => (await import('./bitcoin-api.ts')).bitcoinApi,
   exec: async () => (await import('./exec-api.ts')).execApi,
   beacon: async () => (await import('./beacon-api.ts')).beaconApi,

@@ -1,6 +1,7 @@
 // What Trellis knows of a client of another project: its files, its command line and how its chain behaves. Pure; clients/companion/
 // runs the client.
 import type { Account, ChainParameters, Endpoints } from '../../api/access.ts'
+import type { CosmosSettings } from '../../api/cosmos.ts'
 import type { ChainPromises } from '../../api/promises.ts'
 import type { ClientName, ClientSettings } from '../../api/protocols.ts'
 
@@ -21,6 +22,7 @@ export interface ClientNode<Port extends string = never> {
     readonly validators: readonly { readonly name: string; readonly publicKey: string; readonly weight: number }[]
     /** The private keys of all accounts that send `spec.load`, which the genesis has to fund. Any curve can use them. */
     readonly loadKeys: readonly string[]
+    readonly cosmos?: CosmosSettings | undefined
   }
   readonly keys: { readonly network: KeyPair; readonly validator?: KeyPair }
   readonly listen: { readonly host: string } & ClientPorts<Port>
@@ -58,8 +60,11 @@ export interface Launch {
   readonly chainData: readonly string[]
   /** Of the client's API, where it needs one. */
   readonly password?: string
-  /** Makes files once for all nodes: the name of a recipe in clients/setup/recipes.ts, and its input as JSON. */
-  readonly setup?: { readonly name: string; readonly input: unknown }
+  /**
+   * Makes files once for all nodes: the name of a recipe in clients/setup/recipes.ts, and its input as JSON. `changes`: the paths
+   * among `files` whose fields change the file that the recipe made.
+   */
+  readonly setup?: { readonly name: string; readonly input: unknown; readonly changes?: readonly string[] }
   /** Commands, program first, that run before the first start and again after a wipe. */
   readonly prepare?: readonly (readonly string[])[]
 }

@@ -5,7 +5,7 @@ import { cometbft } from './cometbft.ts'
 import { clients } from './index.ts'
 
 const key = (digit: string) => ({ seed: digit.repeat(64), publicKey: digit.repeat(64) })
-const node = (name: string, isValidator: boolean): ClientNode<'engine' | 'metrics'> => ({
+const node = (name: string, isValidator: boolean): ClientNode<'engine' | 'metrics' | 'grpc' | 'rest'> => ({
   name,
   home: `/data/${name}`,
   chain: {
@@ -17,7 +17,7 @@ const node = (name: string, isValidator: boolean): ClientNode<'engine' | 'metric
     validators: [{ name: 'a', publicKey: '1'.repeat(64), weight: 100 }],
   },
   keys: { network: key('2'), ...(isValidator && { validator: key('1') }) },
-  listen: { host: '127.0.0.2', p2p: 1, api: 2, engine: 3, metrics: 4 },
+  listen: { host: '127.0.0.2', p2p: 1, api: 2, engine: 3, metrics: 4, grpc: 5, rest: 6 },
   peers: [{ name: 'c', peerId: 'far', host: '127.0.0.3', port: 3 }],
 })
 

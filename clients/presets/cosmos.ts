@@ -26,7 +26,7 @@ export const cosmos: GoPreset<Port> = {
   hasSetup: true,
   program: 'exampled',
   // The version is that of the SDK and the start of the sources' hash, which a test checks.
-  module: { path: './examples/cosmos/exampled', version: 'v0.55.0-HASH', takes: '5 minutes' },
+  module: { path: './examples/cosmos/exampled', version: 'v0.55.0-f7985821', takes: '5 minutes' },
   ports: usualPorts.cosmos,
   endpoints: { ...cometbft.endpoints, grpc: 'http://{host}:{port.grpc}', rest: 'http://{host}:{port.rest}' },
   accounts: async (_, { prefix }) => (prefix ? (await import('./cosmos-accounts.ts')).userAccounts(prefix) : []),
@@ -52,7 +52,14 @@ export const cosmos: GoPreset<Port> = {
   },
 }
 
-function setupInput({ id, genesisTime, validators, loadKeys, maxBlockBytes, cosmos }: ClientNode['chain']): CosmosSetup {
+function setupInput({
+  id,
+  genesisTime,
+  validators,
+  loadKeys,
+  maxBlockBytes,
+  cosmos,
+}: ClientNode['chain']): CosmosSetup {
   const settings = cosmos ?? cosmosSettings.parse({})
   const chainId = String(settings.genesis?.chain_id ?? id)
   return { chainId, time: genesisTime, validators, loadKeys, maxBlockBytes, settings }

@@ -3,10 +3,11 @@ import { bitcoind } from './bitcoind.ts'
 import { btcd } from './btcd.ts'
 import type { Preset } from './client.ts'
 import { cometbft } from './cometbft.ts'
+import { cosmos } from './cosmos.ts'
 import { geth } from './geth.ts'
 
 /** Those that `trellis fetch` builds. */
-export const goClients = { cometbft, btcd, geth } as const
+export const goClients = { cometbft, cosmos, btcd, geth } as const
 export type GoClientName = keyof typeof goClients
 
 export const clients = { ...goClients, bitcoind } as const satisfies Record<ClientName, Preset>

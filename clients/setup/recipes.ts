@@ -8,12 +8,14 @@ export interface RecipeParts {
   /** `Launch.setup.input` */
   readonly input: unknown
   /**
-   * Runs a command in the folder, with `stdin` as its standard input, and resolves with what it printed.
+   * Runs a command in the folder, with `stdin` as its standard input, and resolves with what it printed. `withinMs`
+   * shortens its time, unless the file sets `exec.startTimeout`.
    * @throws SetupError with its last error when it fails or takes too long
    */
   readonly run: (
     command: readonly string[],
     stdin?: string,
+    withinMs?: number,
   ) => Promise<{ readonly stdout: string; readonly stderr: string }>
 }
 
@@ -21,4 +23,6 @@ export interface RecipeParts {
 export type Recipe = (parts: RecipeParts) => Promise<void>
 
 /** By `Launch.setup.name`. Each is loaded when it is needed. */
-export const recipes: Readonly<Record<string, () => Promise<Recipe>>> = {}
+export const recipes: Readonly<Record<string, () => Promise<Recipe>>> = {
+  cosmos: async () => (await import('./cosmos.ts')).setUpCosmos,
+}

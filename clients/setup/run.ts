@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import type { ClientConfig, SetupSteps } from '../../api/companion-config.ts'
+import { USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
 import { fill } from '../../api/placeholders.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { type Archive, pack } from './archive.ts'
@@ -30,7 +31,10 @@ export async function runSetup({ recipe, commands, inputs }: SetupSteps, options
       values[name] = join(scratch, `${name}.json`)
       writeFileSync(values[name], text)
     }
-    const run: RecipeParts['run'] = (command, stdin) => runCommand(command, stdin, folder, options)
+    const run: RecipeParts['run'] = (command, stdin, withinMs = options.commandTimeoutMs) => {
+      const isUsual = options.commandTimeoutMs === USUAL_COMMAND_TIMEOUT_MS
+      return runCommand(command, stdin, folder, isUsual ? { ...options, commandTimeoutMs: withinMs } : options)
+    }
     if (recipe) await (await recipes[recipe.name]!())({ folder, program: recipe.program, input: recipe.input, run })
     for (const command of commands) await run(fill(command, values))
     return pack(folder)

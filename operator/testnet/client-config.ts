@@ -1,6 +1,7 @@
 // What a companion runs and writes for one node: the launch of its preset, with the changes of the testnet's file. Pure.
 import type { ClientConfig, SetupSteps } from '../../api/companion-config.ts'
-import { USUAL_START_TIMEOUT_MS } from '../../api/exec.ts'
+import { mergeLayers } from '../../api/config-layers.ts'
+import { USUAL_COMMAND_TIMEOUT_MS, USUAL_START_TIMEOUT_MS } from '../../api/exec.ts'
 import { fill, placeholdersIn } from '../../api/placeholders.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { ClientNode, Fields, Launch } from '../../clients/presets/client.ts'
@@ -8,9 +9,6 @@ import { CHAIN_FILE } from '../../clients/presets/exec.ts'
 import { fileText, fileTexts } from '../../clients/presets/files.ts'
 import type { Placeholders } from './placeholders.ts'
 import type { NodeSpec } from './spec.ts'
-
-/** A command of `setup` or `prepare` may import a chain or derive many keys. */
-const USUAL_COMMAND_TIMEOUT_MS = 300_000
 
 export interface PlacedClient {
   readonly node: NodeSpec
@@ -45,6 +43,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const { host, ...ports } = place.listen
   const { status, watch, submit, startTimeout } = exec
   const namesChainFile = launch.genesis === CHAIN_FILE || placeholdersIn([JSON.stringify(settings)]).includes('genesis')
+  const presetChanges = Object.fromEntries((launch.setup?.changes ?? []).map(path => [path, launch.files[path]]))
   return {
     name: client.name,
     command: absolute(exec.command ?? [client.program, ...launch.args, ...args]),
@@ -60,7 +59,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     ...(parts.setupNode !== undefined && {
       setup: {
         node: parts.setupNode,
-        changes,
+        changes: mergeLayers(presetChanges, changes) as typeof changes,
         ...(node.name === parts.setupNode && { steps: stepsOf(placed, parts) }),
       },
     }),
@@ -97,7 +96,9 @@ function stepsOf({ node, place, launch }: PlacedClient, parts: TestnetParts): Se
   }
   const named = placeholdersIn(commands.flat()).filter(name => name in documents)
   return {
-    ...(launch.setup && { recipe: { ...launch.setup, program: absolute([client.program])[0]! } }),
+    ...(launch.setup && {
+      recipe: { name: launch.setup.name, input: launch.setup.input, program: absolute([client.program])[0]! },
+    }),
     commands: commands.map(absolute),
     inputs: Object.fromEntries(named.map(name => [name, fileText('.json', documents[name]!() as Fields)])),
   }

@@ -89,6 +89,7 @@ export function companionConfigs(
     maxBlockBytes: genesis.maxBlockBytes,
     validators: genesis.validators.map(each => ({ ...each, name: byKey.get(each.publicKey) ?? '' })),
     loadKeys: senders.flatMap(({ load }) => load!.accounts),
+    cosmos: expanded.cosmos,
   }
   const totalWeight = genesis.validators.reduce((sum, { weight }) => sum + weight, 0)
   const seeds = seedNodesOf(expanded)

@@ -117,6 +117,7 @@ export function expand(
     protocol: protocolOf(spec),
     promises: chainPromises(testnet),
     genesis: given ?? ownGenesis(),
+    ...(spec.chain.cosmos && { cosmos: spec.chain.cosmos }),
     ...(spec.network.defences && { defences: spec.network.defences }),
     regions,
     links: linksBetween(regions, spec.network),

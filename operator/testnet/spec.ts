@@ -1,6 +1,7 @@
 // The expanded form of a Testnet: all properties of its nodes that do not depend on where they run. Plain JSON.
 
 import type { Defences } from '../../api/attack.ts'
+import type { CosmosSettings } from '../../api/cosmos.ts'
 import type { Link } from '../../api/link.ts'
 import type { Genesis, NodeConfig } from '../../api/node-config.ts'
 import type { ChainPromises } from '../../api/promises.ts'
@@ -73,6 +74,7 @@ export interface ExpandedTestnet {
   readonly protocol: Protocol
   readonly promises: ChainPromises
   readonly genesis: Genesis
+  readonly cosmos?: CosmosSettings
   readonly defences?: Defences
   readonly regions: readonly string[]
   /** Without unrestricted links. */

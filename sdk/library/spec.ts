@@ -54,9 +54,9 @@ export interface TestnetDocument {
      */
     chain?: {
       /**
-       * The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`.
+       * The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `cosmos`: an application of the Cosmos SDK (docs/cosmos.md). `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`.
        */
-      protocol?: 'trellis' | 'cometbft' | 'bitcoin' | 'exec'
+      protocol?: 'trellis' | 'cometbft' | 'cosmos' | 'bitcoin' | 'exec'
       /**
        * Every node runs this Ethereum execution client, with Trellis' own chain as its consensus layer (docs/clients.md). Default: none.
        */
@@ -66,7 +66,7 @@ export interface TestnetDocument {
        */
       consensus?: 'chain' | 'dag'
       /**
-       * Mean time between blocks. CometBFT needs at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has. Default: `1s`. A duration, from `50ms` to `1h`.
+       * Mean time between blocks. CometBFT and Cosmos chains need at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has. Default: `1s`. A duration, from `50ms` to `1h`.
        */
       blockInterval?: string
       /**
@@ -111,11 +111,36 @@ export interface TestnetDocument {
         }[]
       }
       /**
+       * Settings of `protocol: cosmos` (docs/cosmos.md).
+       */
+      cosmos?: {
+        /**
+         * Fields to change in the genesis.json that the program's `init` writes, such as `app_state.slashing.params`. Objects are merged, and lists are replaced. Default: none.
+         */
+        genesis?:
+          | 'cometbft'
+          | 'cosmos'
+          | 'btcd'
+          | 'bitcoind'
+          | 'geth'
+          | {
+              [k: string]: unknown
+            }
+        /**
+         * The gas price that the nodes demand and Trellis' transfers pay. All accounts get funds in its denomination. Default: that of the genesis or of the program's app.toml, if there is one. A price, such as `0.025uatom`. At most 256 characters.
+         */
+        gasPrice?: string
+        /**
+         * The tokens that a validator bonds for each unit of its `weight`. By default the SDK then gives it that weight as its voting power. Every account gets a billion times as many. Raise it for a chain that needs more tokens for one unit of power. Default: `1000000`. An amount in quotes, such as `"1000000"`. At most 40 characters.
+         */
+        stake?: string
+      }
+      /**
        * What the chain of another project's clients guarantees, and therefore what a verdict demands of it (docs/verdict.md). Trellis' own chain refuses it.
        */
       promises?: {
         /**
-         * Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `unknown`: nothing is promised. Default: `turns` for cometbft, `lottery` for bitcoin, `unknown` for exec.
+         * Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin, `unknown` for exec.
          */
         blocks?: 'lottery' | 'turns' | 'slots' | 'unknown'
         /**
@@ -123,7 +148,7 @@ export interface TestnetDocument {
          */
         emptyBlocks?: boolean
         /**
-         * How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft, `none` for bitcoin, `reported` for exec.
+         * How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `reported` for exec.
          */
         finality?: 'checkpoints' | 'instant' | 'reported' | 'none'
         /**
@@ -131,11 +156,11 @@ export interface TestnetDocument {
          */
         finalityDistance?: number
         /**
-         * `fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. Default: `changing` for cometbft, otherwise `fixed`.
+         * `fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. Default: `changing` for cometbft and cosmos, otherwise `fixed`.
          */
         validators?: 'fixed' | 'changing'
         /**
-         * With `true` the clients report every proof that a validator signed twice, so a run without a proof shows that none did. A reported proof always fails a run. Default: `true` for cometbft, otherwise `false`.
+         * With `true` the clients report every proof that a validator signed twice, so a run without a proof shows that none did. A reported proof always fails a run. Default: `true` for cometbft and cosmos, otherwise `false`.
          */
         reportsDoubleSigning?: boolean
         /**
@@ -597,14 +622,15 @@ export interface TestnetDocument {
        */
       client?:
         | 'cometbft'
+        | 'cosmos'
         | 'btcd'
         | 'bitcoind'
         | 'geth'
         | {
             /**
-             * A client that Trellis knows; the other fields adjust it. Default: `cometbft` for that protocol, `btcd` for bitcoin, or the client in `chain.execution`.
+             * A client that Trellis knows; the other fields adjust it. Default: `cometbft` and `cosmos` for those protocols, `btcd` for bitcoin, or the client in `chain.execution`.
              */
-            preset?: 'cometbft' | 'btcd' | 'bitcoind' | 'geth'
+            preset?: 'cometbft' | 'cosmos' | 'btcd' | 'bitcoind' | 'geth'
             /**
              * How to start and query the program. `protocol: exec` requires it. With a preset, each field replaces that part of the preset (docs/any-program.md).
              */

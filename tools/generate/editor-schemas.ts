@@ -40,7 +40,7 @@ const toEditorSchema = (schema: z.ZodType, kind: string): FieldSchema =>
 
 /** Removes our own keywords, and the titles: the descriptions include them, and each would become a named type. */
 function withStandardKeywords(node: FieldSchema): FieldSchema {
-  const { title: _title, [RANGE]: _range, [ANY_VALUE]: isClient, ...rest } = node
+  const { title: _title, [RANGE]: _range, [ANY_VALUE]: isOpen, ...rest } = node
   const { properties, items, anyOf } = node
   const fields = Object.entries(properties ?? {}).map(([name, field]) => [name, withStandardKeywords(field)])
   const standard: FieldSchema = {
@@ -49,7 +49,7 @@ function withStandardKeywords(node: FieldSchema): FieldSchema {
     ...(items && { items: withStandardKeywords(items) }),
     ...(anyOf && { anyOf: anyOf.map(withStandardKeywords) }),
   }
-  if (!isClient) return standard
+  if (!isOpen || !properties) return standard
   // zod describes only the long form of a client, into which the parser turns a name.
   const { description, examples: _examples, ...longForm } = standard
   return { description, anyOf: [{ type: 'string', enum: clientNames }, longForm] }

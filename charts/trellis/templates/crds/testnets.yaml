@@ -120,11 +120,12 @@ spec:
                   type: object
                   properties:
                     protocol:
-                      description: "The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`."
+                      description: "The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `cosmos`: an application of the Cosmos SDK (docs/cosmos.md). `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`."
                       type: string
                       enum:
                         - trellis
                         - cometbft
+                        - cosmos
                         - bitcoin
                         - exec
                     execution:
@@ -140,7 +141,7 @@ spec:
                         - dag
                     blockInterval:
                       default: 1s
-                      description: "Mean time between blocks. CometBFT needs at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has. Default: `1s`. A duration, from `50ms` to `1h`."
+                      description: "Mean time between blocks. CometBFT and Cosmos chains need at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has. Default: `1s`. A duration, from `50ms` to `1h`."
                       type: string
                       maxLength: 32
                       pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -216,6 +217,24 @@ spec:
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - address
+                    cosmos:
+                      type: object
+                      properties:
+                        genesis:
+                          description: "Fields to change in the genesis.json that the program's `init` writes, such as `app_state.slashing.params`. Objects are merged, and lists are replaced. Default: none."
+                          x-kubernetes-preserve-unknown-fields: true
+                        gasPrice:
+                          description: "The gas price that the nodes demand and Trellis' transfers pay. All accounts get funds in its denomination. Default: that of the genesis or of the program's app.toml, if there is one. A price, such as `0.025uatom`. At most 256 characters."
+                          type: string
+                          maxLength: 256
+                          pattern: ^([0-9]+(?:\.[0-9]+)?)([a-zA-Z][a-zA-Z0-9/:._-]{2,127})$
+                        stake:
+                          default: "1000000"
+                          description: 'The tokens that a validator bonds for each unit of its `weight`. By default the SDK then gives it that weight as its voting power. Every account gets a billion times as many. Raise it for a chain that needs more tokens for one unit of power. Default: `1000000`. An amount in quotes, such as `"1000000"`. At most 40 characters.'
+                          type: string
+                          maxLength: 40
+                          pattern: ^[1-9][0-9]*$
+                      description: "Settings of `protocol: cosmos` (docs/cosmos.md)."
                     promises:
                       type: object
                       properties:
@@ -226,7 +245,7 @@ spec:
                             - turns
                             - slots
                             - unknown
-                          description: "Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `unknown`: nothing is promised. Default: `turns` for cometbft, `lottery` for bitcoin, `unknown` for exec."
+                          description: "Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin, `unknown` for exec."
                         emptyBlocks:
                           type: boolean
                           description: "With `false` the chain produces blocks only for transactions, so an experiment sends some during the whole run. Default: `true`."
@@ -237,7 +256,7 @@ spec:
                             - instant
                             - reported
                             - none
-                          description: "How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft, `none` for bitcoin, `reported` for exec."
+                          description: "How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `reported` for exec."
                         finalityDistance:
                           description: "Largest usual distance between the head and the newest final block, in blocks. For `finality: checkpoints` or `reported` only. Default: measured before the faults. From 0 to 100000."
                           type: integer
@@ -248,9 +267,9 @@ spec:
                           enum:
                             - fixed
                             - changing
-                          description: "`fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. Default: `changing` for cometbft, otherwise `fixed`."
+                          description: "`fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. Default: `changing` for cometbft and cosmos, otherwise `fixed`."
                         reportsDoubleSigning:
-                          description: "With `true` the clients report every proof that a validator signed twice, so a run without a proof shows that none did. A reported proof always fails a run. Default: `true` for cometbft, otherwise `false`."
+                          description: "With `true` the clients report every proof that a validator signed twice, so a run without a proof shows that none did. A reported proof always fails a run. Default: `true` for cometbft and cosmos, otherwise `false`."
                           type: boolean
                         survivesCrash:
                           type: string
