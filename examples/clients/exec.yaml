@@ -1,5 +1,5 @@
 # Four miners and a full node of a chain that Trellis does not know. Put your own program in the place of chain.mjs, and let
-# status.mjs print its state (docs/clients.md):
+# watch.mjs print its state (docs/any-program.md):
 #   trellis up examples/clients/exec.yaml
 apiVersion: trellis.dev/v1alpha1
 kind: Testnet
@@ -14,7 +14,7 @@ spec:
       client: &chain
         exec:
           command: [node, ./exec/chain.mjs, '{name}', '{genesis}', '{host}', '{port.p2p}', '{port.api}', '{peers}']
-          status: [node, ./exec/status.mjs, 'http://{host}:{port.api}', '{from}']
+          watch: [node, ./exec/watch.mjs, 'http://{host}:{port.api}']
           submit: [node, ./exec/send.mjs, 'http://{host}:{port.api}', '{transaction}']
     - name: full
       role: full

@@ -2,9 +2,10 @@
 // @module-tag judging
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readdirSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { gunzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { parse } from 'yaml'
 import { isAlive } from '../../operator/local/process-identity.ts'
@@ -98,7 +99,10 @@ describe('on one testnet', () => {
     expect(thrown).toMatchObject({ result: 'inconclusive', reason: expect.stringContaining('no data') })
     expect(() => expect(thrown).toPass()).toThrow(/to pass.*Broken/s)
     expect(() => expect(thrown).not.toPass()).toThrow('to fail')
-    expect(await judge(verdict.record, { checks: { Never: () => false } })).not.toPass()
+    // On an overloaded machine a failure is inconclusive, so this takes a run that was recorded on a quiet one.
+    const quiet = gunzipSync(readFileSync(join(import.meta.dirname, '../clients/records/cometbft-halves.json.gz')))
+    const refuted = await judge(join(cli.folder, cli.file('quiet.json', quiet)), { checks: { Never: () => false } })
+    expect(refuted).not.toPass()
   })
 
   test.for([
