@@ -21,7 +21,7 @@ const replica = new styles[STYLE as Style](name, JSON.parse(readFileSync(genesis
 if (bugs[BUG]) plant(BUG, bugs[BUG], replica)
 replica.start()
 
-/** The answer to `status` (docs/clients.md). */
+/** The answer to `status` (docs/any-program.md). */
 function answer(from: number): unknown {
   const { chain, finalHeight, stateRoot, validators } = replica.view()
   const { height, hash } = chain.at(-1)!
