@@ -117,15 +117,9 @@ export interface TestnetDocument {
         /**
          * Fields to change in the genesis.json that the program's `init` writes, such as `app_state.slashing.params`. Objects are merged, and lists are replaced. Default: none.
          */
-        genesis?:
-          | 'cometbft'
-          | 'cosmos'
-          | 'btcd'
-          | 'bitcoind'
-          | 'geth'
-          | {
-              [k: string]: unknown
-            }
+        genesis?: {
+          [k: string]: unknown
+        }
         /**
          * The gas price that the nodes demand and Trellis' transfers pay. All accounts get funds in its denomination. Default: that of the genesis or of the program's app.toml, if there is one. A price, such as `0.025uatom`. At most 256 characters.
          */

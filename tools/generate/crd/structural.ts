@@ -48,7 +48,8 @@ export function structural(json: Schema, { rules, listKeys }: KindRules, path = 
   function convert(node: Schema, at: string): Schema {
     used.add(at)
     // A client has properties, and may also be a name.
-    if (node[ANY_VALUE]) return { ...(!node.properties && { type: node.type }), description: node.description, [ANY_VALUE]: true }
+    if (node[ANY_VALUE])
+      return { ...(!node.properties && { type: node.type }), description: node.description, [ANY_VALUE]: true }
     const keep = Object.entries(node).filter(
       ([key, value]) => !dropped.has(key) && !(key === 'additionalProperties' && value === false),
     )

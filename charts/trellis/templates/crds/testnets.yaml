@@ -221,6 +221,7 @@ spec:
                       type: object
                       properties:
                         genesis:
+                          type: object
                           description: "Fields to change in the genesis.json that the program's `init` writes, such as `app_state.slashing.params`. Objects are merged, and lists are replaced. Default: none."
                           x-kubernetes-preserve-unknown-fields: true
                         gasPrice:
