@@ -5,7 +5,7 @@ import type { Connectivity } from '../connectivity.ts'
 import { type CompiledFault, endOf, isLasting, lengthOf, rowId, staggerOf, untilHealOf } from '../matrix.ts'
 import { latestStartMs, runLength } from '../run-length.ts'
 import { plannedConnectivity } from '../timeline.ts'
-import { hitsAllValidators, isPlannedEnd, unseenBlocks } from '../verdict/exits.ts'
+import { hitsAllValidators, isPlannedEnd, isPlannedHalt, unseenBlocks } from '../verdict/exits.ts'
 import { heightAt } from '../verdict/healing.ts'
 import { type CanaryPlan, sendCanaries } from './canaries.ts'
 import { runFault } from './fault.ts'
@@ -177,12 +177,15 @@ async function waitForStart(session: Session, compiled: CompiledFault, startedAt
   if (highest() > whenHeight)
     recorder.note(`${name} begins immediately: it waits for height ${whenHeight}, and the chain is at ${highest()}`)
   const deadline = startedAt + latestStartMs(fault, testnet)
-  // An old release may end at its halt height before a sample shows that block.
+  // An old release may end at its halt height before a sample shows that block, or refuse to execute it and run on.
+  const hasHalted = (node: string): boolean =>
+    isPlannedHalt(sampler.rounds.at(-1)?.digests.get(node)?.problem ?? '', whenHeight) ||
+    recorder.record.exits?.some(exit => exit.node === node && isPlannedEnd(exit, whenHeight)) === true
   const haveHalted = (): boolean =>
     fault.action.kind === 'replace' &&
     hitsAllValidators(compiled, testnet.nodes) &&
     highest() >= whenHeight - unseenBlocks(testnet.blockIntervalMs) &&
-    targets.every(node => recorder.record.exits?.some(exit => exit.node === node && isPlannedEnd(exit, whenHeight)))
+    targets.every(hasHalted)
   const isReached = await sampler.until(() => highest() >= whenHeight || haveHalted() || undefined, deadline, signal)
   if (!isReached) recorder.note(`${name} did not begin: no node reached height ${whenHeight}`)
   return isReached === true && !signal.aborted

@@ -169,6 +169,7 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       state,
       validators,
       startedWith: status.startedWith,
+      ...(status.problem !== undefined && { problem: status.problem }),
       clock: now,
       lagMs,
       recent: recentHashes(status),

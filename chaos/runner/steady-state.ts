@@ -3,6 +3,7 @@
 import type { TestnetFacts } from '../../api/run.ts'
 import { listed } from '../../foundation/listed.ts'
 import { checkpointBlocks, firstStable, headGroups, isOneHead, nodesBehind } from '../convergence.ts'
+import { problemTexts } from '../verdict/exits.ts'
 import type { RunRound } from '../verdict/observations.ts'
 import { readHistoryBefore } from './history.ts'
 import type { Session } from './session.ts'
@@ -63,6 +64,8 @@ function whyUnsteady({ experiment, testnet, sampler }: Session): string {
   const last = sampler.rounds.at(-1)
   if (!last) return 'no node was sampled yet'
   if (last.silent.length > 0) return `no answer from ${listed(last.silent)}`
+  const [problem] = problemTexts(last)
+  if (problem) return problem
   if (!isOneHead(last)) {
     const heads = listed(headGroups(last.views).map(({ height, members }) => `${height} (${listed(members)})`))
     const behind = nodesBehind(last)

@@ -10,7 +10,7 @@ import { settledChains } from './apart.ts'
 import { expectedBlocks, RARE } from './baseline.ts'
 import { CLOCK_MS, madeAfter } from './block-history.ts'
 import { overload } from './conditions.ts'
-import { whySilent } from './exits.ts'
+import { problemTexts, whySilent } from './exits.ts'
 import { heightAt, relapseMs } from './healing.ts'
 import { chainGroups } from './main-chain.ts'
 import type { Observations, RunRound } from './observations.ts'
@@ -57,6 +57,9 @@ export function checkEnd(observations: Observations): Finding {
       ? sidesApart(observations, last, finalizing)
       : oneChain(observations, last, finalizing)),
   ]
+  // A client's own words explain a failure. Alone they only keep the run from passing, because the problem may pass.
+  const hasFailed = answers.some(([holds]) => holds === false)
+  answers.push(...problemTexts(last).slice(0, 3).map((text): Answer => [hasFailed ? false : null, text]))
   const evidence = answers.map(([, text]) => text)
   const figures = { watchedMs: Math.round(ended - faults.to), silentNodes: last.silent.length }
   const of = (wanted: false | null): string[] => answers.flatMap(([holds, text]) => (holds === wanted ? [text] : []))

@@ -1,6 +1,7 @@
 // Processes that ended by themselves: at the halt height of an upgrade, which is planned, or for any other reason.
 import type { NodeExit, RunNode } from '../../api/run.ts'
 import { span } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
 import { highestHead } from '../convergence.ts'
 import type { CompiledFault } from '../matrix.ts'
 import type { Observations, RunRound, Window } from './observations.ts'
@@ -14,9 +15,12 @@ const ENDS_WITHIN_MS = 1_000
 /** Returns how many blocks a node may add between its last sample and its end, also when they come fast by chance. */
 export const unseenBlocks = (blockIntervalMs: number): number => 2 + Math.ceil((2 * SEEN_WITHIN_MS) / blockIntervalMs)
 
-/** Tells a planned end from a crash. A chain of the Cosmos SDK halts with a panic: `UPGRADE "v2" NEEDED at height: 30`. */
+/** Tells a planned halt from a crash. A chain of the Cosmos SDK halts with a panic: `UPGRADE "v2" NEEDED at height: 30`. */
+export const isPlannedHalt = (reason: string, height: number): boolean =>
+  /\b(halt|upgrade)/i.test(reason) && reason.split(/\W+/).includes(String(height))
+
 export const isPlannedEnd = ({ code, reason }: NodeExit, height: number): boolean =>
-  code === 0 || (code !== null && /\b(halt|upgrade)/i.test(reason) && reason.split(/\W+/).includes(String(height)))
+  code === 0 || (code !== null && isPlannedHalt(reason, height))
 
 /** The time in which a node waited for its upgrade. */
 export interface Halt {
@@ -94,4 +98,10 @@ export function whySilent(observations: Observations, node: string, since: numbe
   if (exit) return exitText(observations, exit)
   const error = observations.record.statusErrors?.findLast(other => other.node === node && other.at >= since)
   return error && `${node} reports "${error.message}"`
+}
+
+/** Quotes the clients that answer but do not work, those with the same words together. */
+export function problemTexts({ digests }: RunRound): string[] {
+  const nodes = Map.groupBy(digests.keys(), node => digests.get(node)!.problem)
+  return [...nodes].flatMap(([problem, names]) => (problem ? [`${listed(names, 3)}: "${problem}"`] : []))
 }

@@ -20,7 +20,7 @@ import {
 } from '../presets/cosmos-accounts.ts'
 import { CHANGES_FIELD, changedGenesis, type Genesis, gasPriceOf, withAccounts } from './cosmos-genesis.ts'
 import { SetupError } from './error.ts'
-import type { Recipe, RecipeParts } from './recipes.ts'
+import type { Recipe, RecipeParts } from './recipe.ts'
 
 const [GENESIS_FILE, APP_FILE] = ['config/genesis.json', 'config/app.toml']
 /** Every node has its own. */

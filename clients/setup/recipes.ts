@@ -1,26 +1,4 @@
-// The setups of presets, which need more than a list of commands.
-
-export interface RecipeParts {
-  /** Empty at first. Every node gets what it holds at the end. */
-  readonly folder: string
-  /** The client's program. */
-  readonly program: string
-  /** `Launch.setup.input` */
-  readonly input: unknown
-  /**
-   * Runs a command in the folder, with `stdin` as its standard input, and resolves with what it printed. `withinMs`
-   * shortens its time, unless the file sets `exec.startTimeout`.
-   * @throws SetupError with its last error when it fails or takes too long
-   */
-  readonly run: (
-    command: readonly string[],
-    stdin?: string,
-    withinMs?: number,
-  ) => Promise<{ readonly stdout: string; readonly stderr: string }>
-}
-
-/** @throws SetupError */
-export type Recipe = (parts: RecipeParts) => Promise<void>
+import type { Recipe } from './recipe.ts'
 
 /** By `Launch.setup.name`. Each is loaded when it is needed. */
 export const recipes: Readonly<Record<string, () => Promise<Recipe>>> = {

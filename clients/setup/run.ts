@@ -8,7 +8,8 @@ import { fill } from '../../api/placeholders.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { type Archive, pack } from './archive.ts'
 import { SetupError } from './error.ts'
-import { type RecipeParts, recipes } from './recipes.ts'
+import type { RecipeParts } from './recipe.ts'
+import { recipes } from './recipes.ts'
 
 /** The end of each output that is kept. */
 const MAX_OUTPUT_CHARS = 1_048_576
