@@ -17,10 +17,12 @@ export interface ImageSource {
   /** Becomes the image's root. */
   readonly folder: string
   readonly entrypoint: readonly string[]
+  /** `NAME=value`, besides PATH. */
+  readonly env?: readonly string[]
 }
 
 /** Writes the archive to `file`. */
-export async function writeImage({ reference, folder, entrypoint }: ImageSource, file: string): Promise<void> {
+export async function writeImage({ reference, folder, entrypoint, env = [] }: ImageSource, file: string): Promise<void> {
   const work = await mkdtemp(join(tmpdir(), 'trellis-image-'))
   try {
     const blobs = join(work, 'blobs/sha256')
@@ -43,7 +45,7 @@ export async function writeImage({ reference, folder, entrypoint }: ImageSource,
       architecture,
       os: 'linux',
       created: '1970-01-01T00:00:00Z',
-      config: { Entrypoint: entrypoint, Env: ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'] },
+      config: { Entrypoint: entrypoint, Env: ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', ...env] },
       rootfs: { type: 'layers', diff_ids: [layer.digest] },
     })
     const type = 'application/vnd.oci.image'

@@ -78,6 +78,11 @@ test.each<[string, RecordChange]>([
   expect(finding('baseline', change).value).not.toContain('unexpectedly')
 })
 
+test('a client that says at the end that it does not work keeps the run from passing', () => {
+  const broken = samplesOf(0, END, ['b', 'c'], status => Object.assign(status, { problem: 'consensus failure' }))
+  expect(finding('end', broken)).toMatchObject({ passed: null, value: expect.stringContaining('b, c: "consensus failure"') })
+})
+
 test('an upgrade says where the chain stopped and went on', () => {
   expect(finding('effect', all(upgrade(), halts)).value).toContain('the chain stopped at height 19 and went on at 20')
 })

@@ -550,6 +550,14 @@ describe('accepted transactions are included', () => {
     ['it takes one in the end', true, '5 of 5 included', later('refused', 'refused', 'refused', 'included')],
   ])
 
+  test('one that failed in its block fails the run, also when its node was restarted', () => {
+    const failed: RecordChange = run => void Object.assign(run.canaries[0]!, { fate: 'failed', failure: 'code 5' })
+    expect(finding('canaries', all(failed, restart, unlimited))).toMatchObject({
+      passed: false,
+      value: expect.stringMatching(/^3 of 4 included.*; 1 failed in a block: code 5$/),
+    })
+  })
+
   test('a restart of one node does not excuse that all refuse', () => {
     const full: RecordChange = run => void Object.assign(run.canaries[1]!, { refused: 'pool full' })
     const { passed, needed, evidence } = finding('canaries', all(fate('refused'), full, restart, unlimited))

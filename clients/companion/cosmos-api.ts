@@ -13,6 +13,7 @@ import { CosmosWallet } from './cosmos-wallet.ts'
 /** Blocks whose failures are kept. The results of a full block are megabytes of events, so they are read once. */
 const KEPT_RESULTS = 2_000
 const MAX_REASON_CHARS = 300
+const MAX_PARAMETER_CHARS = 256
 /** What the runner submits; any other bytes are a transaction already. */
 const CANARY = /^trellis-\d+-(\d{1,2})$/
 
@@ -20,6 +21,8 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
   const { client, dataDir } = parts.config
   const url = `http://${client.host}:${client.api}`
   const comet = cometbftApi(parts)
+  // For the program's own commands: the folder has the operators' keys.
+  const home = dataDir.length <= MAX_PARAMETER_CHARS && { nodeHome: dataDir }
   const failuresByHeight = new RecentMap<number, ReadonlySet<number>>(KEPT_RESULTS)
   // The setup has written the file by the time that the client answers.
   let facts: ChainFacts | undefined
@@ -49,15 +52,14 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
   return {
     ...comet,
     async head() {
-      const stored = await comet.head()
+      const { finalized: _, hash: storedHash, ...stored } = await comet.head()
       const { prefix, denoms, gasPrice = `0${denoms[0]}` } = readFacts()
-      const { version, state } = stored
-      const parameters = { ...stored.parameters, prefix, denom: denoms[0], gasPrice }
-      const about = { version, parameters, ...(state && { state }) }
+      const about = { ...stored, parameters: { ...stored.parameters, prefix, denom: denoms[0], gasPrice, ...home } }
       // CometBFT stores a block before the application executes it. At a halt height it never does.
-      const height = Math.min(stored.height, state?.height ?? 0)
-      const hash = height === stored.height ? stored.hash : (await comet.blocks(height, height))[0]?.hash
-      return hash ? { ...about, hash, height, finalized: { hash, height } } : { ...about, height: 0 }
+      const height = Math.min(stored.height, stored.state?.height ?? 0)
+      const hash = height === stored.height ? storedHash : (await comet.blocks(height, height))[0]?.hash
+      if (!hash && height > 0) throw new Error(`it does not serve its block ${height}, the last that it executed`)
+      return { ...about, height, ...(hash && { hash, finalized: { hash, height } }) }
     },
     async blocks(from, to) {
       const blocks: ClientBlock[] = []

@@ -1,11 +1,12 @@
 // `npm run bench -- [--long] NAME...`: runs benchmarks and prints their tables. A table that a page shows is replaced there.
-// `clients` and `mutants` also take `--only REGEX` and `--trials N`, and `versus` and `attacks` take `--only REGEX`. A selection
+// `clients`, its part `cosmos` and `mutants` also take `--only REGEX` and `--trials N`, and `versus` and `attacks` take `--only REGEX`. A selection
 // of rows is only printed, and so is everything with `--dry-run`.
 
 import { loadavg } from 'node:os'
 import { parseArgs } from 'node:util'
 import { attacks } from './attacks.ts'
 import { chaosCluster } from './chaos-cluster.ts'
+import { cosmosRows } from './clients/cosmos.ts'
 import { clientsBench } from './clients/index.ts'
 import { cluster } from './cluster.ts'
 import { floodBench } from './flood.ts'
@@ -26,6 +27,7 @@ const benches: Readonly<Record<string, Bench>> = {
   versus,
   stacks,
   clients: clientsBench,
+  cosmos: cosmosRows,
   simulation,
   worlds,
   snapshot: snapshotBench,

@@ -1,17 +1,13 @@
 // CometBFT and geth in pods, in images that contain nothing but the client: they are cut, killed and judged as our own nodes are.
 // @module-tag full
-import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { clients } from '../../../clients/presets/index.ts'
-import { type FoundTool, goProgram } from '../../../foundation/go-tool.ts'
-import { writeImage } from '../../../tools/image-archive.ts'
+import { goProgram } from '../../../foundation/go-tool.ts'
 import { installed } from '../chart.ts'
-import { loadImages } from '../cluster-components.ts'
+import { loadClient } from '../client-image.ts'
 import { Experiments, example } from '../experiments.ts'
 import { type RunningTestnet, TestNamespace } from '../testnets.ts'
-import { given, notOurMachines } from '../under-test.ts'
+import { notOurMachines } from '../under-test.ts'
 
 const IMAGE = 'trellis.test/cometbft:built'
 const { program: name, module } = clients.cometbft
@@ -90,22 +86,3 @@ test.skipIf('missing' in geth)('nodes with geth heal in a cluster', async ({ onT
   const over = await chaos.untilOver('cut', 300_000)
   expect(over, JSON.stringify(over, null, 1)).toMatchObject({ phase: 'Passed', fidelity: 'kernel' })
 })
-
-/** Makes an image of the client alone, and brings it to every machine. */
-async function loadClient(found: FoundTool, name: string, reference: string): Promise<void> {
-  if ('missing' in found) return
-  const work = await mkdtemp(join(tmpdir(), 'trellis-client-'))
-  try {
-    const [folder, archive] = [join(work, 'root'), join(work, 'image.tar')]
-    await mkdir(join(folder, 'usr/bin'), { recursive: true })
-    await copyFile(found.program, join(folder, 'usr/bin', name))
-    // The published images are based on Alpine, which native packages recognize by this file.
-    await mkdir(join(folder, 'etc'))
-    await writeFile(join(folder, 'etc/alpine-release'), '')
-    await writeImage({ reference, folder, entrypoint: [`/usr/bin/${name}`] }, archive)
-    const machines = given.machines!
-    await Promise.all(machines.nodes.map(node => loadImages(machines, node.name, [archive])))
-  } finally {
-    await rm(work, { recursive: true, force: true })
-  }
-}

@@ -1,0 +1,26 @@
+import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { FoundTool } from '../../foundation/go-tool.ts'
+import { writeImage } from '../../tools/image-archive.ts'
+import { loadImages } from './cluster-components.ts'
+import { given } from './under-test.ts'
+
+/** Makes an image of the client alone, and brings it to every machine. */
+export async function loadClient(found: FoundTool, name: string, reference: string, env: readonly string[] = []): Promise<void> {
+  if ('missing' in found) return
+  const work = await mkdtemp(join(tmpdir(), 'trellis-client-'))
+  try {
+    const [folder, archive] = [join(work, 'root'), join(work, 'image.tar')]
+    await mkdir(join(folder, 'usr/bin'), { recursive: true })
+    await copyFile(found.program, join(folder, 'usr/bin', name))
+    // The published images are based on Alpine, which native packages recognize by this file.
+    await mkdir(join(folder, 'etc'))
+    await writeFile(join(folder, 'etc/alpine-release'), '')
+    await writeImage({ reference, folder, entrypoint: [`/usr/bin/${name}`], env }, archive)
+    const machines = given.machines!
+    await Promise.all(machines.nodes.map(node => loadImages(machines, node.name, [archive])))
+  } finally {
+    await rm(work, { recursive: true, force: true })
+  }
+}
