@@ -22,7 +22,10 @@ export interface ImageSource {
 }
 
 /** Writes the archive to `file`. */
-export async function writeImage({ reference, folder, entrypoint, env = [] }: ImageSource, file: string): Promise<void> {
+export async function writeImage(
+  { reference, folder, entrypoint, env = [] }: ImageSource,
+  file: string,
+): Promise<void> {
   const work = await mkdtemp(join(tmpdir(), 'trellis-image-'))
   try {
     const blobs = join(work, 'blobs/sha256')
@@ -45,7 +48,10 @@ export async function writeImage({ reference, folder, entrypoint, env = [] }: Im
       architecture,
       os: 'linux',
       created: '1970-01-01T00:00:00Z',
-      config: { Entrypoint: entrypoint, Env: ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', ...env] },
+      config: {
+        Entrypoint: entrypoint,
+        Env: ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', ...env],
+      },
       rootfs: { type: 'layers', diff_ids: [layer.digest] },
     })
     const type = 'application/vnd.oci.image'

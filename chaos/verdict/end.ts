@@ -59,7 +59,11 @@ export function checkEnd(observations: Observations): Finding {
   ]
   // A client's own words explain a failure. Alone they only keep the run from passing, because the problem may pass.
   const hasFailed = answers.some(([holds]) => holds === false)
-  answers.push(...problemTexts(last).slice(0, 3).map((text): Answer => [hasFailed ? false : null, text]))
+  answers.push(
+    ...problemTexts(last)
+      .slice(0, 3)
+      .map((text): Answer => [hasFailed ? false : null, text]),
+  )
   const evidence = answers.map(([, text]) => text)
   const figures = { watchedMs: Math.round(ended - faults.to), silentNodes: last.silent.length }
   const of = (wanted: false | null): string[] => answers.flatMap(([holds, text]) => (holds === wanted ? [text] : []))

@@ -80,7 +80,10 @@ test.each<[string, RecordChange]>([
 
 test('a client that says at the end that it does not work keeps the run from passing', () => {
   const broken = samplesOf(0, END, ['b', 'c'], status => Object.assign(status, { problem: 'consensus failure' }))
-  expect(finding('end', broken)).toMatchObject({ passed: null, value: expect.stringContaining('b, c: "consensus failure"') })
+  expect(finding('end', broken)).toMatchObject({
+    passed: null,
+    value: expect.stringContaining('b, c: "consensus failure"'),
+  })
 })
 
 test('an upgrade says where the chain stopped and went on', () => {

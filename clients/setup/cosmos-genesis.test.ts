@@ -16,7 +16,8 @@ const initial = (modules: object = {}, more: object = { consensus: { params: { b
   },
   ...more,
 })
-const change = (genesis: ConfigLayer, fields: ConfigLayer = {}) => changedGenesis(genesis, { time: 0, maxBlockBytes: 2_048, fields })
+const change = (genesis: ConfigLayer, fields: ConfigLayer = {}) =>
+  changedGenesis(genesis, { time: 0, maxBlockBytes: 2_048, fields })
 
 test('limits the size of blocks in the place where the SDK has it', () => {
   expect(change(initial()).consensus).toMatchObject({ params: { block: { max_bytes: '2048', max_gas: '9' } } })
@@ -38,7 +39,10 @@ test('keeps the accounts and balances of the file', () => {
   const genesis = change(initial(), { app_state: { auth: { accounts: [account] }, bank: { balances: [balance] } } })
   const { auth, bank } = withAccounts(genesis, ['a', 'b'], ['stake', 'fee'], 7n).app_state
   expect(auth.accounts).toMatchObject([account, { address: 'a', account_number: '1' }, { account_number: '2' }])
-  expect(bank.balances).toEqual([balance, { address: 'a', coins: ['fee', 'stake'].map(denom => ({ denom, amount: '7' })) }])
+  expect(bank.balances).toEqual([
+    balance,
+    { address: 'a', coins: ['fee', 'stake'].map(denom => ({ denom, amount: '7' })) },
+  ])
 })
 
 test.each<[string | undefined, object, string]>([

@@ -66,7 +66,11 @@ describe.skipIf(!(await exampled()))('the example', () => {
     expect(run.finding('effect').value).toMatch(/the chain stopped at height (29|30) and went on/)
     expect(await cli.run('restart', 'upgrade', 'validator-0')).toMatchObject({ code: 0 })
     const { height } = (await statusOf('upgrade', 'validator-1')).head
-    await until('it goes on', WITHIN_MS, async () => (await statusOf('upgrade', 'validator-0')).head.height > height + 1)
+    await until(
+      'it goes on',
+      WITHIN_MS,
+      async () => (await statusOf('upgrade', 'validator-0')).head.height > height + 1,
+    )
   })
 
   test('of another state fails, and names the node and the height', async () => {

@@ -2,7 +2,15 @@
 // @module-tag judging
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { commandLine } from '../local/command-line.ts'
-import { type ChainEnvironment, exampled, experimentFile, getJson, jsonOf, runExperiment, testnetYaml } from './cosmos.ts'
+import {
+  type ChainEnvironment,
+  exampled,
+  experimentFile,
+  getJson,
+  jsonOf,
+  runExperiment,
+  testnetYaml,
+} from './cosmos.ts'
 import { processesOf } from './testnet.ts'
 
 const program = await exampled()
@@ -24,7 +32,10 @@ exec ${program} "$@"`
 
   test('heals after halves, and the transfers of both sides succeed', async () => {
     const faults = [{ name: 'cut', duration: '6s', partition: { shape: 'halves' } }]
-    const run = await runExperiment(cli, experimentFile(cli, 'mine', { faults, heal: { within: '90s', lostTransactions: 0 } }))
+    const run = await runExperiment(
+      cli,
+      experimentFile(cli, 'mine', { faults, heal: { within: '90s', lostTransactions: 0 } }),
+    )
     expect(run.result, run.reason).toBe('passed')
     for (const id of ['canaries', 'state', 'history'] as const) expect(run.finding(id)).toMatchObject({ passed: true })
   })

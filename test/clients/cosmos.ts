@@ -30,7 +30,12 @@ export const testnetYaml = (name: string, { chain, ...spec }: { chain?: object; 
 export const experimentFile = (cli: CommandLine, testnet: string, spec: object): string =>
   cli.file(
     'experiment.yaml',
-    stringify({ apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata: { name: 'run' }, spec: { testnet, ...spec } }),
+    stringify({
+      apiVersion: API_VERSION,
+      kind: 'ChaosExperiment',
+      metadata: { name: 'run' },
+      spec: { testnet, ...spec },
+    }),
   )
 
 /** Runs a command that prints JSON. @throws Error with its output when it prints none */
@@ -76,6 +81,8 @@ export async function getJson<Value = NodeStatus>(url: string): Promise<Value> {
 export async function loadCounts(url: string): Promise<Record<'succeeded' | 'failed', number>> {
   const text = await fetch(`${url}/metrics`).then(answer => answer.text(), String)
   const count = (result: string): number =>
-    Number(new RegExp(`^trellis_node_load_transactions_total\\{.*result="${result}".* (\\d+)$`, 'm').exec(text)?.[1] ?? 0)
+    Number(
+      new RegExp(`^trellis_node_load_transactions_total\\{.*result="${result}".* (\\d+)$`, 'm').exec(text)?.[1] ?? 0,
+    )
   return { succeeded: count('succeeded'), failed: count('failed') }
 }
