@@ -24,19 +24,20 @@ export interface TestnetView {
 
 /**
  * not-joined: its group joins later, `reason` says when. starting: the pod is not ready. waiting: it crashed and will be
- * restarted. failed: it cannot run. silent: it runs and does not answer.
+ * restarted. unable: its client runs and answers, but does not work. failed: it cannot run. silent: it runs and does not answer.
  */
 export type NodeViewState =
   | 'not-joined'
   | 'pending'
   | 'starting'
   | 'ready'
+  | 'unable'
   | 'waiting'
   | 'failed'
   | 'stopped'
   | 'silent'
 
-export interface NodeView {
+export interface NodeView extends Pick<NodeStatus, 'closedPorts' | 'parameters'> {
   readonly name: string
   readonly role: string
   readonly group: string

@@ -22,6 +22,8 @@ export const MAX_STATIC_PEERS = 64
 const MAX_JOIN_HEIGHT = 1_000_000_000
 /** Funded accounts from which chaos experiments send canary transactions. */
 export const CANARY_ACCOUNTS = 64
+/** On our own chain the last of them are left to applications. */
+export const APPLICATION_ACCOUNTS = 8
 
 /** Short enough that a DNS label can hold it with the group's name, an index and a revision. */
 export const MAX_TESTNET_NAME = 30
@@ -89,7 +91,7 @@ const chain = z.strictObject({
         ),
       balance: amount
         .default(1_000_000_000)
-        .describe("Initial balance of each account that sends load or canary transactions on Trellis' own chain."),
+        .describe("Initial balance of each account that Trellis funds on its own chain: for load, canaries and applications."),
       accounts: z
         .array(
           z.strictObject({

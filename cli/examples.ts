@@ -31,8 +31,12 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     example('trellis status -A --context -o json', 'all namespaces of a cluster, for a program'),
   ],
   nodes: [
-    example('trellis nodes quickstart -o wide', 'with addresses and peer ids'),
+    example('trellis nodes quickstart -o wide', 'with endpoints and peer ids'),
     example('trellis nodes -o name | head -1', 'the name of the first node'),
+  ],
+  env: [
+    example('eval "$(trellis env)"', 'set TRELLIS_RPC_URL, TRELLIS_CHAIN_ID and more in this shell'),
+    example('trellis env quickstart -o json', 'the same for a program'),
   ],
   logs: [
     example('trellis logs quickstart miner-0 --tail 50', 'the last lines of one node'),

@@ -8,6 +8,7 @@ import { addCompletion } from './commands/completion.ts'
 import { addDemo } from './commands/demo.ts'
 import { addDown } from './commands/down.ts'
 import { addDump } from './commands/dump.ts'
+import { addEnv } from './commands/env.ts'
 import { addFetch } from './commands/fetch.ts'
 import { addInit } from './commands/init.ts'
 import { addInstall, addUninstall } from './commands/install.ts'
@@ -42,10 +43,10 @@ export async function main(args: readonly string[], terminal: Terminal): Promise
   }
 }
 
-/** The first screen has no room for an empty line below its usage. */
+/** The first screen has no room for empty lines. */
 function formatHelp(command: Command, help: Help): string {
   const text = Help.prototype.formatHelp.call(help, command, help)
-  return command.parent ? text : text.replace('\n\n', '\n')
+  return command.parent ? text : text.replaceAll('\n\n', '\n')
 }
 
 /** All commands. A command that has a result calls `setExit`. */
@@ -74,6 +75,7 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
   addDown(program, terminal)
   addStatus(program, terminal)
   addNodes(program, terminal)
+  addEnv(program, terminal)
   addLogs(program, terminal)
   addRestart(program, terminal)
   addWatch(program, terminal)

@@ -8,6 +8,7 @@ import type { RunProgress } from '../chaos/runner/progress.ts'
 import type { RunResult } from '../chaos/runner/run.ts'
 import type { ExperimentFile, TestnetFile } from './documents.ts'
 import { UsageError } from './errors.ts'
+import type { TestnetAccess } from './model/access.ts'
 import type { NodeRow } from './model/node-rows.ts'
 import type { TestnetReport } from './model/testnet-summary.ts'
 import type { Script } from './script.ts'
@@ -34,8 +35,11 @@ export interface Driver {
   reports(name: string | undefined): Promise<WithNotes<TestnetReport[]>>
   /** Returns the nodes of the named testnet, or of the only one. */
   nodes(name: string | undefined): Promise<WithNotes<NodeRow[]>>
-  /** Returns the URLs at which this machine reaches each node. They work until `close`. */
-  endpoints(name: string): Promise<Record<string, NodeUrls>>
+  /**
+   * Returns the same nodes with their endpoints, and the chain's id and accounts. Those of a cluster work inside it, or with
+   * `forward` on this machine until `close`.
+   */
+  access(name: string | undefined, options?: { readonly forward: boolean }): Promise<WithNotes<TestnetAccess>>
   /** Resolves after the last line, or with the signal. Returns notes about nodes without a log. */
   logs(request: LogRequest, onLine: OnLine, signal: AbortSignal): Promise<readonly string[]>
 
@@ -129,13 +133,6 @@ export interface WithNotes<T> {
   readonly value: T
   /** Sentences: what is wrong, and the fix. */
   readonly notes: readonly string[]
-}
-
-export interface NodeUrls {
-  /** The API of the client itself. */
-  readonly rpc: string
-  /** The HTTP API that Trellis serves for every node. */
-  readonly trellis: string
 }
 
 /** Actions on experiments that outlive the caller. Each returns a sentence about what was done, or throws the reason. */

@@ -35,6 +35,7 @@ export const rights: readonly Right[] = [
   ...right('list', '', 'pods', '`logs`, `nodes` and `down`'),
   ...right('delete', '', 'pods', '`restart`'),
   ...right('get', '', 'pods/log', '`logs`'),
+  ...right('get create', '', 'pods/portforward', 'the endpoints of the library', 'they refuse connections'),
   ...right('get', '', 'configmaps', 'the record of `chaos run`', 'the verdict has no evidence'),
   ...right('get', '', 'pods/proxy', 'metrics in `dump`', 'the archive has none'),
   ...right('list', 'events.k8s.io', 'events', 'events in `dump`', 'the archive has none'),

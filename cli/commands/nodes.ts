@@ -9,12 +9,14 @@ import { addPlaceOptions, type PlaceOptions, withDriver } from './place.ts'
 export function addNodes(program: Command, terminal: Terminal): void {
   addWatchOption(
     addPlaceOptions(
-      program.command('nodes [name]').description('list the nodes of a testnet: state, height, head, peers'),
+      program.command('nodes [name]').description('list the nodes of a testnet: state, height, peers, endpoints'),
     ).addOption(outputOption(rowFormats)),
   ).action((name: string | undefined, options: PlaceOptions & RepeatOptions) =>
     withDriver(options, terminal, driver =>
       show(options, terminal, async () => {
-        const { value: rows, notes } = await driver.nodes(name)
+        const { value: access, notes } = await driver.access(name)
+        const { chainId, accounts } = access
+        const rows = access.nodes.map((node, index) => ({ ...node, chainId, account: accounts[index % accounts.length] }))
         const { columns, paint } = terminal
         return { rows, name: row => row.name, table: wide => nodeTable(rows, { wide, columns, paint }), notes }
       }),

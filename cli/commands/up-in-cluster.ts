@@ -1,6 +1,7 @@
 // trellis up FILE --context: applies a Testnet to a cluster and waits until it is ready. The testnet keeps running when the
 // command ends or is interrupted.
 
+import { USES_LABEL } from '../../operator/kubernetes/build/names.ts'
 import { applyTestnet, CLUSTER_READY_MS, waitReady } from '../../sdk/cluster/bring-up.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { clusterDriver } from '../../sdk/cluster/driver.ts'
@@ -8,6 +9,7 @@ import { readTestnetFile } from '../../sdk/documents.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
+import { accessLines } from '../views/access.ts'
 import { nodeTable } from '../views/nodes.ts'
 
 interface UpInClusterOptions {
@@ -46,11 +48,15 @@ export async function upInCluster(
       interrupts.stop,
     )
     const driver = clusterDriver(cluster, { env: terminal.env })
-    const { value: rows, notes } = await driver.nodes(name)
+    const { value: access, notes } = await driver.access(name)
     progress.clear()
-    terminal.out(nodeTable(rows, { wide: false, columns: terminal.columns, paint: terminal.paint }))
-    for (const note of notes) terminal.err(note)
+    terminal.out(nodeTable(access.nodes, { wide: false, columns: terminal.columns, paint: terminal.paint }))
     const suspended = (ready.spec as { suspend?: unknown }).suspend === true
+    const usage = [
+      ...accessLines(access, cluster.command(`env ${name}`)),
+      `these URLs work in pods of this namespace that have the label ${USES_LABEL}=${name}`,
+    ]
+    for (const line of [...(suspended ? [] : usage), ...notes]) terminal.err(line)
     terminal.err(`${name} ${suspended ? 'is suspended' : 'runs'}; ${next}`)
     return where
   } finally {

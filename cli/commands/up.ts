@@ -9,6 +9,7 @@ import { rootOfStateFolders, targetsFile } from '../../operator/local/state-fold
 import { supervise } from '../../operator/local/supervise.ts'
 import { assertNoNamespace, readTestnet } from '../../sdk/documents.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
+import { localAccess } from '../../sdk/local/access.ts'
 import { observeNodes } from '../../sdk/local/node-status.ts'
 import { programsOf } from '../../sdk/local/programs.ts'
 import { readyTimeoutMs } from '../../sdk/local/ready-timeout.ts'
@@ -21,6 +22,7 @@ import type { SetExit } from '../exit-codes.ts'
 import { exitCode } from '../exit-codes.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
+import { accessLines } from '../views/access.ts'
 import { nodeTable } from '../views/nodes.ts'
 import { parseSeconds } from './numbers.ts'
 import { openTestnet } from './open.ts'
@@ -131,9 +133,10 @@ const metricsLine = (folder: string): string => `Prometheus finds its metrics th
 
 async function showReady(record: TestnetRecord, terminal: Terminal, before: () => void): Promise<void> {
   const observation = await observeNodes(record)
+  const { value, notes } = await localAccess(record, { value: nodeRows(record.nodes, observation.nodes), notes: [] })
   before()
-  const rows = nodeRows(record.nodes, observation.nodes)
-  terminal.out(nodeTable(rows, { wide: false, columns: terminal.columns, paint: terminal.paint }))
+  terminal.out(nodeTable(value.nodes, { wide: false, columns: terminal.columns, paint: terminal.paint }))
+  for (const line of [...accessLines(value, `\`trellis env ${record.name}\``), ...notes]) terminal.err(line)
 }
 
 /** Prints a line when nodes crash, cannot run or are ready again. */

@@ -1,13 +1,19 @@
 // The table of `trellis nodes`: one line per node.
 
+import type { Endpoints } from '../../api/access.ts'
 import type { Paint } from '../../foundation/theme.ts'
 import type { NodeRow } from '../../sdk/model/node-rows.ts'
 import { stateLabel } from '../../sdk/model/state-label.ts'
 import { type Column, formatTable } from './table.ts'
 
-export function nodeTable(rows: readonly NodeRow[], options: { wide: boolean; columns: number; paint: Paint }): string {
+type Row = NodeRow & { readonly endpoints: Endpoints }
+
+export function nodeTable(rows: readonly Row[], options: { wide: boolean; columns: number; paint: Paint }): string {
   const number = (value: number | null): string => (value === null ? '-' : String(value))
-  const columns: Column<NodeRow>[] = [
+  // `URL` is the API of Trellis, which is all that our own node has.
+  const ofClients = ({ endpoints }: Row): string[] =>
+    endpoints.rpc === endpoints.trellis ? [] : Object.keys(endpoints).filter(name => name !== 'trellis')
+  const columns: Column<Row>[] = [
     { title: 'NAME', cell: row => row.name },
     { title: 'ROLE', cell: row => (row.reachable === false ? `${row.role} (NAT)` : row.role) },
     { title: 'REGION', cell: row => row.region },
@@ -33,6 +39,9 @@ export function nodeTable(rows: readonly NodeRow[], options: { wide: boolean; co
     { title: 'RESTARTS', cell: row => String(row.restarts), right: true },
     { title: 'PROCESS', cell: processOf, wide: true },
     { title: 'URL', cell: row => row.url, wide: true },
+    ...[...new Set(rows.flatMap(ofClients))].map(
+      (name): Column<Row> => ({ title: name.toUpperCase(), cell: row => row.endpoints[name] ?? '-', wide: true }),
+    ),
     { title: 'PEER ID', cell: row => row.peerId, wide: true },
     { title: 'REASON', cell: row => stateLabel(row).reason },
   ]

@@ -6,6 +6,7 @@ import { pause } from '../../foundation/pause.ts'
 import type { Submission, TransactionView } from '../../node/http/view.ts'
 import { markOf, STARTING_HEIGHT } from '../presets/bitcoin-blocks.ts'
 import { type BitcoinDialect, bitcoinHash as hash } from './bitcoin-dialect.ts'
+import { bitcoinLoad } from './bitcoin-load.ts'
 import { bitcoindDialect } from './bitcoind-dialect.ts'
 import { btcdDialect } from './btcd-dialect.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
@@ -134,6 +135,9 @@ export function bitcoinApi(parts: ChainApiParts): ChainApi {
           ? { kind: 'known', id }
           : { kind: 'refused', id, reason: error.message }
       }
+    },
+    load(load) {
+      return bitcoinLoad(this, load)
     },
     async transaction(id): Promise<TransactionView | undefined> {
       try {

@@ -1,6 +1,8 @@
 // Blocks and transactions of the testnets of Bitcoin's rules (simnet, regtest): at first half of all hashes are enough work. Pure.
 import { Block, crypto, opcodes, script, Transaction } from 'bitcoinjs-lib'
+import type { Account } from '../../api/access.ts'
 import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
+import { accountScripts, accountsOf } from './bitcoin-accounts.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
 
 const GENESIS_SECONDS = 1_401_292_357
@@ -16,6 +18,15 @@ const RUN_SPAN_MS = 10_000
 const CANARY_VALUE = 600_000n
 /** In satoshi; many times the least that nodes relay. */
 const FEE = 10_000n
+
+/** The second block has the other coins that can be spent from the start: 10 BTC for applications, and 40 BTC for the load. */
+const ACCOUNT_VALUE = 100_000_000n
+export const LOAD_COINS = 512
+const LOAD_VALUE = 7_800_000n
+/** For 85 bytes. A coin lasts for about 78,000 transactions. */
+const LOAD_FEE = 100n
+/** Nodes do not relay a transaction with a tiny output. */
+const LEAST_VALUE = 10_000n
 
 const KEY_BYTES = 32
 const MARK_BYTES = KEY_BYTES + 8
@@ -77,15 +88,18 @@ export const STARTING_HEIGHT = MATURITY + 1
 /** Its coinbase is the same on all chains. `previous`: the hash of the block below. */
 export function startingBlock(height: number, previous: string): Block {
   const seconds = GENESIS_SECONDS + 600 * height
-  const outputs = Array.from({ length: height === 1 ? CANARY_OUTPUTS : 1 }, () => ({
-    script: toAnybody,
-    value: height === 1 ? CANARY_VALUE : 0n,
-  }))
   return solved(
     { previous, height, version: VERSION, bits: BITS, seconds, transactions: [] },
     Buffer.from('trellis'),
-    outputs,
+    startingOutputs(height),
   )
+}
+
+function startingOutputs(height: number): Transaction['outs'] {
+  const free = (length: number, value: bigint) => Array.from({ length }, () => ({ script: toAnybody, value }))
+  if (height === 1) return free(CANARY_OUTPUTS, CANARY_VALUE)
+  if (height > 2) return free(1, 0n)
+  return [...accountScripts().map(script => ({ script, value: ACCOUNT_VALUE })), ...free(LOAD_COINS, LOAD_VALUE)]
 }
 
 /** Those of simnet. */
@@ -100,17 +114,43 @@ export function startingBlocks(): Block[] {
 export function canaryTransaction(runAt: number, index: number): Uint8Array {
   const output = (Math.floor(runAt / RUN_SPAN_MS) * CANARY_ACCOUNTS + (index % CANARY_ACCOUNTS)) % CANARY_OUTPUTS
   const transaction = new Transaction()
-  transaction.addInput(firstCoinbase(), output, undefined, script.compile([redeem]))
+  transaction.addInput(startingCoinbase(1).hash, output, undefined, script.compile([redeem]))
   transaction.addOutput(toAnybody, CANARY_VALUE - FEE)
   transaction.addOutput(script.compile([opcodes.OP_RETURN!, Buffer.from(`trellis-${runAt}-${index}`)]), 0n)
   return transaction.toBuffer()
 }
 
-let coinbase: Uint8Array | undefined
-function firstCoinbase(): Uint8Array {
-  coinbase ??= startingBlock(1, SIMNET_GENESIS).transactions![0]!.getHash()
-  return coinbase
+export const fundedAccounts = (chain: 'simnet' | 'regtest'): Account[] => accountsOf(chain, startingCoinbase(2).id)
+
+/** An output that anybody can spend. `id`: of its transaction. `value`: in satoshi. */
+export interface LoadCoin {
+  readonly id: string
+  readonly output: number
+  readonly value: bigint
 }
+
+/** Returns one of the LOAD_COINS as it is at the start. */
+export function loadCoin(index: number): LoadCoin {
+  const { id, outputs } = startingCoinbase(2)
+  return { id, output: outputs - LOAD_COINS + index, value: LOAD_VALUE }
+}
+
+/** Returns the one transaction that spends the coin, and what is left of it; undefined when the coin is used up. */
+export function spendLoadCoin({ id, output, value }: LoadCoin) {
+  const left = value - LOAD_FEE
+  if (left < LEAST_VALUE) return undefined
+  const transaction = new Transaction()
+  transaction.addInput(hashBytes(id), output, undefined, script.compile([redeem]))
+  transaction.addOutput(toAnybody, left)
+  return { transaction: transaction.toBuffer(), change: { id: transaction.getId(), output: 0, value: left } }
+}
+
+const coinbases = new Map<number, { readonly id: string; readonly hash: Uint8Array; readonly outputs: number }>()
+const startingCoinbase = (height: number) =>
+  coinbases.getOrInsertComputed(height, () => {
+    const coinbase = startingBlock(height, SIMNET_GENESIS).transactions![0]!
+    return { id: coinbase.getId(), hash: coinbase.getHash(), outputs: coinbase.outs.length }
+  })
 
 /** The bytes of a hash, as blocks and transactions contain it. */
 const hashBytes = (hash: string): Uint8Array => Buffer.from(hash, 'hex').reverse()

@@ -21,6 +21,7 @@ export const bitcoind: Preset = {
   ports: { p2p: 18_444, api: 18_443 },
   endpoints: { rpc: 'http://trellis:{password}@{host}:{port.api}' },
   chainId: 'regtest',
+  accounts: async () => (await import('./bitcoin-blocks.ts')).fundedAccounts('regtest'),
   peerId: btcd.peerId,
   canary: btcd.canary,
   healMs: () => CATCH_UP_MS + HANDSHAKE_MS,

@@ -1,8 +1,7 @@
 // btcd (github.com/btcsuite/btcd): full nodes of Bitcoin on a simnet chain. On regtest btcd forgets its chain at every start.
-import { sha256 } from '@noble/hashes/sha2.js'
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
 import type { ClientNode, GoPreset } from './client.ts'
+import { apiPassword } from './endpoints.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
 
 const CONFIG = 'btcd.conf'
@@ -26,7 +25,7 @@ function backoff(ms: number): number {
   return wait
 }
 
-export const rpcPassword = ({ keys }: ClientNode): string => bytesToHex(sha256(utf8ToBytes(`api ${keys.network.seed}`)))
+export const rpcPassword = ({ keys }: ClientNode): string => apiPassword(keys.network.seed)
 
 export const btcd: GoPreset = {
   name: 'btcd',
@@ -39,6 +38,7 @@ export const btcd: GoPreset = {
     websocket: 'wss://trellis:{password}@{host}:{port.api}/ws',
   },
   chainId: 'simnet',
+  accounts: async () => (await import('./bitcoin-blocks.ts')).fundedAccounts('simnet'),
   // Bitcoin's nodes have no identities: the companions know which connection leads where.
   peerId: publicKey => publicKey,
   canary: async (runAt, index) => {

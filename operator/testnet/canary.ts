@@ -1,5 +1,5 @@
 // Signs the canary transactions of a chaos run, from the accounts that the genesis funds for them.
-import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
+import { APPLICATION_ACCOUNTS, CANARY_ACCOUNTS } from '../../api/testnet.ts'
 import type { CanarySource } from '../../chaos/runner/target.ts'
 import { signingKey } from '../../foundation/ed25519.ts'
 import { genesisBlock } from '../../node/chain/genesis.ts'
@@ -18,7 +18,8 @@ export interface CanarySigner {
   sign(index: number, nonce: number): Promise<Uint8Array>
 }
 
-export function canarySigner({ canaries, genesis }: ExpandedTestnet): CanarySigner {
+export function canarySigner({ canaries: funded, genesis }: ExpandedTestnet): CanarySigner {
+  const canaries = funded.slice(0, -APPLICATION_ACCOUNTS)
   const { root } = genesisBlock(genesis)
   return {
     addresses: canaries.map(({ address }) => address),

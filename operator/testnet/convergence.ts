@@ -11,7 +11,7 @@ import { followers, forkedHeadGroups, type HeadStatus } from './head-groups.ts'
 /** The part of a node's status that conditions depend on. */
 export type StatusExcerpt = Pick<
   NodeStatus,
-  'name' | 'genesis' | 'head' | 'recent' | 'finalized' | 'peers' | 'dialFailure' | 'storeFailure'
+  'name' | 'genesis' | 'head' | 'recent' | 'finalized' | 'peers' | 'dialFailure' | 'storeFailure' | 'problem'
 > &
   Partial<Pick<NodeStatus, 'role'>>
 
@@ -151,11 +151,14 @@ export function headAge(answers: readonly { readonly status: NodeStatus; readonl
   return ages.reduce((least, age) => Math.min(least, age), Number.POSITIVE_INFINITY)
 }
 
-/** Every node answers and can store its data. */
+/** Every node answers, can store its data and works. */
 function allReady(answered: readonly StatusExcerpt[], silent: readonly string[], remark: string): ConditionState {
   if (silent.length > 0) return noAnswer(silent)
   const unable = answered.filter(({ storeFailure }) => storeFailure !== undefined)
   if (unable.length > 0) return withoutStore(unable)
+  const broken = answered.filter(({ problem }) => problem !== undefined)
+  const names = listed(broken.map(({ name }) => name))
+  if (broken[0]) return { holds: false, code: 'NotWorking', reason: `not working: ${names}; ${broken[0].problem}` }
   const reason = `${pluralIs(answered.length, 'node')} ready${remark && `; ${remark}`}`
   return { holds: answered.length > 0, code: 'AllReady', reason }
 }

@@ -15,6 +15,8 @@ export type ReportedView = Pick<
   | 'meshes'
   | 'sync'
   | 'startedAt'
+  | 'closedPorts'
+  | 'parameters'
 >
 
 /** What of a view the node says itself, wherever it runs; nothing when it says nothing. */
@@ -31,4 +33,6 @@ export const reportedView = (status: NodeStatus | undefined): ReportedView => ({
   meshes: status?.mesh ?? null,
   sync: status?.sync ?? null,
   startedAt: status?.startedAt ?? null,
+  ...(status?.closedPorts && { closedPorts: status.closedPorts }),
+  ...(status?.parameters && { parameters: status.parameters }),
 })

@@ -20,6 +20,9 @@ const LOOK_EVERY_MS = 500
 /** After this long without a status the progress line asks whether an operator runs. */
 const QUIET_MS = 10_000
 
+/** A client that does not work for this long ends the wait. A rollout that repairs it has replaced its pod by then. */
+const NOT_WORKING_MS = 30_000
+
 export type ApplyResult = 'created' | 'changed' | 'unchanged'
 
 /** @throws UsageError, ApiError (409 when another manager owns a field), ConnectionError */
@@ -73,6 +76,7 @@ export async function waitReady(
   const { name, uid, generation = 0 } = applied.metadata
   const started = performance.now()
   let last = applied
+  let workedAt = started
   for (;;) {
     const found = await look(cluster, name, signal)
     if (found === 'gone' || (found && found.metadata.uid !== uid))
@@ -87,9 +91,11 @@ export async function waitReady(
         `${name} is not ready yet: ${line}`,
         `it keeps running without this command; ${cluster.command(`down ${name}`)} deletes it with its data`,
       )
-    if (performance.now() - started > timeoutMs)
+    const isWorking = !seen || !last.status?.conditions?.some(({ reason }) => reason === 'NotWorking')
+    if (isWorking) workedAt = performance.now()
+    if (performance.now() - started > timeoutMs || performance.now() - workedAt > NOT_WORKING_MS)
       throw new UsageError(
-        `${name} is not ready after ${Math.round(timeoutMs / 1_000)} s: ${line}`,
+        `${name} is not ready after ${Math.round(Math.min(timeoutMs, performance.now() - started) / 1_000)} s: ${line}`,
         `it keeps running without this command; ${cluster.command(`status ${name}`)} shows its status, ${cluster.command(`down ${name}`)} deletes it with its data`,
         'not-ready',
       )

@@ -1,14 +1,13 @@
 // Testnets in a cluster: their objects from the API server, their nodes from the operator.
 import { nearestOf } from '../../api/explain.ts'
 import type { HeadView } from '../../api/read-api.ts'
-import { podName, ports } from '../../operator/kubernetes/build/names.ts'
 import { objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
-import { expand } from '../../operator/testnet/expand.ts'
-import { assertOwner, type Driver, type NodeUrls } from '../driver.ts'
+import { assertOwner, type Driver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { clusterReport } from '../model/cluster-report.ts'
 import { podRows } from '../model/node-rows.ts'
+import { clusterAccess } from './access.ts'
 import { applyTestnet, CLUSTER_READY_MS, waitReady } from './bring-up.ts'
 import { runningExperimentOn } from './chaos-experiments.ts'
 import type { Cluster } from './connect.ts'
@@ -16,7 +15,6 @@ import { clusterLiveDriver } from './live.ts'
 import { nodesFromPods } from './nodes-from-pods.ts'
 import { podLogs } from './pod-logs.ts'
 import { listTestnetPods } from './pods.ts'
-import { forwardPort } from './port-forward.ts'
 import { OperatorSilent, ReadApiClient } from './read-api.ts'
 import { runByOperator } from './run.ts'
 import { DOWN_TIMEOUT_MS, takeDownTestnet } from './take-down.ts'
@@ -29,6 +27,15 @@ export function clusterDriver(
   const operator = new ReadApiClient(cluster, env)
   const ended = new AbortController()
   const { signal } = ended
+  async function listNodes(testnet: StoredTestnet): ReturnType<Driver['nodes']> {
+    try {
+      return { value: podRows(await operator.nodes(testnet.metadata, signal)), notes: [] }
+    } catch (error) {
+      if (!(error instanceof OperatorSilent)) throw error
+      const value = podRows(await nodesFromPods(cluster, testnet, signal))
+      return { value, notes: [`the operator ${error.message}; this list comes from the pods alone`] }
+    }
+  }
   return {
     ...clusterLiveDriver(cluster, operator, env),
     place: `${cluster.context}/${cluster.namespace}`,
@@ -38,16 +45,6 @@ export function clusterDriver(
     },
     run: (request, progress, stop) => runByOperator(cluster, env, request, progress, stop),
     testnet: async name => (await clusterSiteOf(cluster, name, signal)).testnet,
-    endpoints: async name => {
-      const { nodes } = expand((await clusterSiteOf(cluster, name, signal)).testnet)
-      const urls: Record<string, NodeUrls> = {}
-      for (const node of nodes) {
-        const forward = (port: number) => forwardPort(cluster, podName(name, node.name), port, signal)
-        const trellis = await forward(ports.http)
-        urls[node.name] = { rpc: node.client ? await forward(node.client.client.ports.api) : trellis, trellis }
-      }
-      return urls
-    },
     reports: async name => {
       const found =
         name === undefined
@@ -70,15 +67,10 @@ export function clusterDriver(
         notes: [...notes, ...staleNote(only)],
       }
     },
-    nodes: async name => {
+    nodes: async name => await listNodes(await chooseClusterTestnet(cluster, name, signal)),
+    access: async (name, options) => {
       const testnet = await chooseClusterTestnet(cluster, name, signal)
-      try {
-        return { value: podRows(await operator.nodes(testnet.metadata, signal)), notes: [] }
-      } catch (error) {
-        if (!(error instanceof OperatorSilent)) throw error
-        const value = podRows(await nodesFromPods(cluster, testnet, signal))
-        return { value, notes: [`the operator ${error.message}; this list comes from the pods alone`] }
-      }
+      return await clusterAccess(cluster, testnet, await listNodes(testnet), options?.forward ? signal : undefined)
     },
     logs: async ({ names: [first, second], ...request }, onLine, stop) => {
       const { testnet, node } = await chooseNode(cluster, first, second, stop)

@@ -9,19 +9,20 @@ import type { Cluster } from './connect.ts'
 /** The channel with the bytes of the connection; the next one carries errors. Each begins with the port's number. */
 const DATA_CHANNEL = 0
 const PORT_BYTES = 2
+export const FORWARD_HOST = '127.0.0.1'
 
 /**
- * Listens on loopback until the signal aborts, and returns the URL. Each connection goes to the pod that has the name at that
- * time, so the URL still works after the pod was replaced. A connection that the API server refuses is reset.
+ * Listens on loopback until the signal aborts, and returns the port. Each connection goes to the pod that has the name at that
+ * time, so the port still works after the pod was replaced. A connection that the API server refuses is reset.
  */
-export async function forwardPort(cluster: Cluster, pod: string, port: number, signal: AbortSignal): Promise<string> {
+export async function forwardPort(cluster: Cluster, pod: string, port: number, signal: AbortSignal): Promise<number> {
   const path = `${objectPath(resources.pods, { namespace: cluster.namespace, name: pod }, 'portforward')}?ports=${port}`
   const server = createServer(socket => {
     socket.on('error', () => {})
     carry(cluster, path, socket).catch(() => socket.destroy())
   })
-  await once(server.listen({ host: '127.0.0.1', port: 0, signal }), 'listening')
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  await once(server.listen({ host: FORWARD_HOST, port: 0, signal }), 'listening')
+  return (server.address() as AddressInfo).port
 }
 
 async function carry({ config }: Cluster, path: string, socket: Socket): Promise<void> {

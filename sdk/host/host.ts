@@ -9,12 +9,12 @@ import { verdictJunit } from '../../chaos/report/junit.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
-import { placements } from '../../operator/testnet/expand.ts'
 import { type ExperimentFile, readTestnetFile, type TestnetFile } from '../documents.ts'
 import { type Driver, OWNER_ANNOTATION, type RunDriver, type RunRequest, type StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { describeFailure } from '../failure.ts'
 import type { HostCalls, HostSettings, JudgedRun, TestnetLayout } from '../library/protocol.ts'
+import type { NodeHandle } from '../library/types.ts'
 import { localDriver } from '../local/driver.ts'
 import { PROGRAM } from '../program-names.ts'
 import { parseRun, readRun, secondsOf } from '../recorded-run.ts'
@@ -59,7 +59,7 @@ export class LibraryHost implements Handlers {
       this.#testnet = original.testnet
       this.#runner = simulatedDriver(simulated === true ? undefined : simulated.seed)
       await this.#runner.up({ ...original, file }, silent, signal)
-      return { name: this.#writtenName, nodes: [] }
+      return { name: this.#writtenName, chainId: '', parameters: {}, accounts: [], nodes: [] }
     }
     const name = options.name ?? withRandomSuffix(this.#writtenName)
     const own = asOwn(readTestnetFile(file, name, documents), seedOf(original.testnet), this.#owner)
@@ -190,14 +190,15 @@ export class LibraryHost implements Handlers {
   }
 
   async #layout(): Promise<TestnetLayout> {
-    const urls = await this.#driver.endpoints(this.#name)
-    const nodes = placements(this.#testnet).map(({ name, group, role }) => ({
+    const { value } = await this.#driver.access(this.#name, { forward: true })
+    const { testnet: name, chainId, parameters, accounts } = value
+    const nodes = value.nodes.map(({ name, group, role, endpoints }) => ({
       name,
       group,
       role,
-      endpoints: urls[name]!,
+      endpoints: endpoints as NodeHandle['endpoints'],
     }))
-    return { name: this.#name, nodes }
+    return { name, chainId, parameters, accounts, nodes }
   }
 
   #judged({ record, verdict }: RunResult, signal: AbortSignal, experiment?: ExperimentFile): JudgedRun {

@@ -14,6 +14,7 @@ import type {
   TestnetInput,
 } from './types.ts'
 
+export type { Account, ChainParameters } from '../../api/access.ts'
 export type { Finding } from '../../api/verdict.ts'
 export { type ErrorCode, TrellisError } from './error.ts'
 export type { ExperimentDocument, TestnetDocument } from './spec.ts'
@@ -46,7 +47,10 @@ export async function start(testnet: TestnetInput, { signal, ...options }: Start
  * @example
  * await using started = await start('testnet.yaml')
  * await using net = await attach(started.name)
- * assert.deepEqual(net.nodes, started.nodes)
+ * assert.equal(net.chainId, started.chainId)
+ * const { rpc } = net.node('miner-0').endpoints
+ * const funded = await fetch(`${rpc}/v1/accounts/${net.accounts[0].address}`)
+ * assert.ok((await funded.json()).balance > 0)
  */
 export async function attach(name: string, { signal, ...options }: AttachOptions = {}): Promise<RunningTestnet> {
   return await openHost(async host => runningTestnet(host, await host.call('attach', { name, options }, signal)))

@@ -2,7 +2,7 @@
 import type { RunRecord } from '../../api/run.ts'
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import type { ErrorCode } from './error.ts'
-import type { Goal, InjectedFault, NodeHandle, NodeReading, RunOnceOptions, ScriptOptions } from './types.ts'
+import type { Goal, InjectedFault, NodeReading, RunningTestnet, RunOnceOptions, ScriptOptions } from './types.ts'
 
 /** The absolute path of a file, or a document. */
 export type HostInput = string | object
@@ -10,10 +10,7 @@ export type HostInput = string | object
 export type HostSettings = Pick<RunOnceOptions, 'cluster' | 'simulated' | 'name' | 'keep' | 'within'>
 export type ScriptSettings = Omit<ScriptOptions, 'checks' | 'signal'>
 
-export interface TestnetLayout {
-  readonly name: string
-  readonly nodes: readonly NodeHandle[]
-}
+export type TestnetLayout = Pick<RunningTestnet, 'name' | 'chainId' | 'parameters' | 'accounts' | 'nodes'>
 
 export interface JudgedRun {
   readonly record: RunRecord

@@ -15,7 +15,8 @@ let scripts = 0
 export const toHostInput = (input: string | URL | object): HostInput =>
   input instanceof URL ? fileURLToPath(input) : typeof input === 'string' ? resolve(input) : input
 
-export function runningTestnet(host: HostProcess, { name, nodes }: TestnetLayout): RunningTestnet {
+export function runningTestnet(host: HostProcess, layout: TestnetLayout): RunningTestnet {
+  const { name, nodes } = layout
   const stop = (): Promise<void> => host.close()
   const node: RunningTestnet['node'] = wanted => {
     const found = nodes.find(each => each.name === wanted)
@@ -23,8 +24,7 @@ export function runningTestnet(host: HostProcess, { name, nodes }: TestnetLayout
     throw new TrellisError('not-found', `${name} has no node ${wanted}; it has ${listed(nodes.map(each => each.name))}`)
   }
   return {
-    name,
-    nodes,
+    ...layout,
     node,
     status: async ({ signal } = {}) => await host.call('status', null, signal),
     logs: async (wanted, { tail = DEFAULT_TAIL, signal } = {}) =>

@@ -1,4 +1,5 @@
 // The public types of the library.
+import type { Account, ChainParameters } from '../../api/access.ts'
 import type { RunRecord } from '../../api/run.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { ExperimentDocument, TestnetDocument } from './spec.ts'
@@ -98,12 +99,19 @@ export interface NodeHandle {
   readonly name: string
   readonly group: string
   readonly role: string
-  /** URLs that work from this machine, also while a fault cuts the node off from its peers. */
+  /** URLs that work from this machine, also while a fault cuts the node off from its peers. A client has only those that it serves. */
   readonly endpoints: {
     /** The API of the client, such as the RPC of CometBFT or geth. For Trellis' own node it is the same as `trellis`. */
     readonly rpc: string
     /** The HTTP API that Trellis serves for every node: `/status`, `/metrics`, `/v1/blocks`. */
     readonly trellis: string
+    readonly websocket?: string
+    readonly grpc?: string
+    readonly rest?: string
+    /** The client's own metrics, in the format of Prometheus. */
+    readonly metrics?: string
+    /** Further ports of a program, by the names in its file. */
+    readonly [name: string]: string | undefined
   }
 }
 
@@ -121,8 +129,14 @@ export interface NodeReading {
 
 /** A running testnet. `await using` stops it at the end of the block. */
 export interface RunningTestnet extends AsyncDisposable {
-  /** The name for commands such as `trellis logs NAME`. It is also CometBFT's chain id. */
+  /** The name for commands such as `trellis logs NAME`. */
   readonly name: string
+  /** The id that transactions are signed for. That of Ethereum is a number in decimal digits. */
+  readonly chainId: string
+  /** What else the client reports of its chain, such as `denom` of a Cosmos SDK chain. */
+  readonly parameters: ChainParameters
+  /** Accounts with funds, for your own transactions. Empty where the chain has none, as CometBFT's key-value application. */
+  readonly accounts: readonly Account[]
   readonly nodes: readonly NodeHandle[]
   /** Returns the node with this name. @throws TrellisError `not-found` */
   node(name: string): NodeHandle

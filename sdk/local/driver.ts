@@ -9,7 +9,7 @@ import { LocalError } from '../../operator/local/errors.ts'
 import { tailLog } from '../../operator/local/log-file.ts'
 import { followLogs } from '../../operator/local/log-follow.ts'
 import { provision } from '../../operator/local/provision.ts'
-import { cannotRun, type NodeAddress, pendingJoins } from '../../operator/local/record.ts'
+import { cannotRun, pendingJoins } from '../../operator/local/record.ts'
 import { restartNode } from '../../operator/local/restart-node.ts'
 import { nodeLogFile, rootOfStateFolders, supervisorLog } from '../../operator/local/state-folder.ts'
 import { takeDown } from '../../operator/local/take-down.ts'
@@ -19,10 +19,12 @@ import { assertNoNamespace } from '../documents.ts'
 import { assertOwner, type Driver, type WithNotes } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { localSiteOf } from '../experiment-plan.ts'
-import { nodeRows } from '../model/node-rows.ts'
+import { withoutAccess } from '../model/access.ts'
+import { type NodeRow, nodeRows } from '../model/node-rows.ts'
 import { nodeTroubles } from '../model/node-troubles.ts'
 import { startLine } from '../model/start-line.ts'
 import { summarize, type TestnetReport } from '../model/testnet-summary.ts'
+import { localAccess } from './access.ts'
 import { localLiveDriver } from './live.ts'
 import { observeNodes } from './node-status.ts'
 import { programsOf } from './programs.ts'
@@ -75,14 +77,6 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
       assertRunning(local)
       return testnet
     },
-    endpoints: async name => {
-      const { local } = localSiteOf(name, env)
-      const urls = ({ host, http, client }: NodeAddress) => ({
-        rpc: `http://${host}:${client?.api ?? http}`,
-        trellis: `http://${host}:${http}`,
-      })
-      return Object.fromEntries((local.record?.nodes ?? []).map(node => [node.name, urls(node.address)]))
-    },
     reports: async (name): Promise<WithNotes<TestnetReport[]>> => {
       const testnets = name === undefined ? listTestnets(root) : [chooseTestnet(root, name)]
       const reports = await Promise.all(testnets.map(report))
@@ -90,13 +84,11 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
       const notes = testnets.length === 0 ? [none] : reports.flatMap(each => each.notes)
       return { value: reports.map(each => each.value), notes }
     },
-    nodes: async name => {
+    nodes: async name => await listNodes(chooseTestnet(root, name)),
+    access: async name => {
       const testnet = chooseTestnet(root, name)
-      const nodes = testnet.record?.nodes ?? []
-      const observation = await observeNodes({ name: testnet.name, nodes: testnet.standing === 'running' ? nodes : [] })
-      const value = nodeRows(nodes, observation.nodes)
-      const troubles = testnet.standing === 'running' ? nodeTroubles(testnet.name, value) : []
-      return { value, notes: [...deadNote(testnet), ...troubles] }
+      const nodes = await listNodes(testnet)
+      return testnet.record ? await localAccess(testnet.record, nodes) : withoutAccess(testnet.name, nodes)
     },
     logs: async ({ names: [first, second], tail, follow }, onLine, signal) => {
       const { testnet, node } = chooseNode(root, first, second)
@@ -128,6 +120,14 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
     },
     close: () => {},
   }
+}
+
+async function listNodes(testnet: LocalTestnet): Promise<WithNotes<NodeRow[]>> {
+  const nodes = testnet.record?.nodes ?? []
+  const observation = await observeNodes({ name: testnet.name, nodes: testnet.standing === 'running' ? nodes : [] })
+  const value = nodeRows(nodes, observation.nodes)
+  const troubles = testnet.standing === 'running' ? nodeTroubles(testnet.name, value) : []
+  return { value, notes: [...deadNote(testnet), ...troubles] }
 }
 
 /** The testnet and node that the arguments name. With one running testnet its name may be left out. */

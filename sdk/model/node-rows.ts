@@ -16,7 +16,8 @@ export function nodeRows(nodes: readonly NodeRecord[], statuses: ReadonlyMap<str
   return nodes.map(node => {
     const status = statuses.get(node.name) ?? undefined
     // The record may lag behind the node's own status.
-    const isUnable = node.state === 'ready' && status?.storeFailure !== undefined
+    const trouble = status?.storeFailure ?? status?.problem
+    const isUnable = node.state === 'ready' && trouble !== undefined
     return {
       name: node.name,
       role: node.role,
@@ -29,7 +30,7 @@ export function nodeRows(nodes: readonly NodeRecord[], statuses: ReadonlyMap<str
       url: `http://${node.address.host}:${node.address.http}`,
       pod: '',
       machine: '',
-      reason: node.reason ?? status?.storeFailure ?? '',
+      reason: node.reason ?? trouble ?? '',
       pid: node.process?.pid ?? null,
     }
   })

@@ -4,6 +4,8 @@ import type { Role } from '../../../api/roles.ts'
 export const TESTNET_LABEL = 'trellis.dev/testnet'
 export const GROUP_LABEL = 'trellis.dev/group'
 export const ROLE_LABEL = 'trellis.dev/role'
+/** Label of an application's pod: the testnet whose endpoints it may reach. */
+export const USES_LABEL = 'trellis.dev/uses'
 
 /** Annotation of a pod whose image a fault has replaced: the image with which it was made. */
 export const OWN_IMAGE_ANNOTATION = 'trellis.dev/own-image'

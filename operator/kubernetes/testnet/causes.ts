@@ -1,11 +1,12 @@
 // Finds out why nodes are not ready, from the state of pods, volumes and machines and from the cluster's warnings. There is
 // one function for each cause; it names the object, the problem and the fix. Pure.
+import { podName } from '../build/names.ts'
 import type { Event, PersistentVolumeClaim, Pod, StatefulSet } from '../runtime/resource.ts'
 import { containerProblem } from './container-problem.ts'
 import { failureText, missingPods } from './missing-pods.ts'
 import { type CauseReason, causeReasons, type PodProblem, type PodView, quote } from './pod-problem.ts'
 import { conditionOf, containersOf, isReady, isTerminating, madeAt } from './pods.ts'
-import type { ObjectRefusal } from './world.ts'
+import type { ObjectRefusal, Rounds } from './world.ts'
 
 export interface Cause {
   readonly reason: CauseReason
@@ -22,6 +23,7 @@ export interface CauseInput {
   readonly warnings: readonly Event[]
   readonly lostMachines: ReadonlyMap<string, string>
   readonly refusals: readonly ObjectRefusal[]
+  readonly rounds?: Pick<Rounds, 'latest'>
 }
 
 /** Binding volumes and placing pods usually takes less. Until then a pod that waits for them is not reported. */
@@ -88,11 +90,13 @@ const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
 
 /** The problem of each pod that is not ready and has a known cause. */
 export function findingsByPod(
-  { pods, claims, warnings, lostMachines }: Pick<CauseInput, 'pods' | 'claims' | 'warnings' | 'lostMachines'>,
+  { pods, claims, warnings, lostMachines, rounds }: Omit<CauseInput, 'statefulSets' | 'refusals'>,
   now: number,
 ): Map<string, PodProblem> {
   const about = Map.groupBy(warnings, ({ regarding }) => `${regarding?.kind}/${regarding?.name}`)
   const claimsByName = new Map(claims.map(claim => [claim.metadata.name, claim]))
+  const statuses = [...(rounds?.latest.values() ?? [])].flatMap(({ status }) => (status?.problem ? status : []))
+  const problems = new Map(statuses.map(({ testnet, name, problem }) => [podName(testnet, name), problem]))
   const findings = new Map<string, PodProblem>()
   for (const pod of pods) {
     const lost = lostMachines.has(pod.spec?.nodeName ?? '')
@@ -115,6 +119,7 @@ export function findingsByPod(
             like.test(note ?? '') &&
             (!container || !regarding?.fieldPath || regarding.fieldPath.endsWith(`{${container}}`)),
         )?.note,
+      problem: problems.get(pod.metadata.name),
       lostMachines,
       now,
     }

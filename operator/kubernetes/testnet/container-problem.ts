@@ -20,7 +20,7 @@ export function containerProblem(view: PodView): PodProblem | undefined {
     if (container.ready) continue
     const isNode = container.name === NODE_CONTAINER
     const of = { ...view, container, selection: isNode ? '' : ` -c ${container.name}` }
-    const problem = imagePull(of) ?? cannotStart(of) ?? outOfMemory(of) ?? crashLoop(of) ?? probeFailing(of)
+    const problem = imagePull(of) ?? cannotStart(of) ?? outOfMemory(of) ?? crashLoop(of) ?? notWorking(of) ?? probeFailing(of)
     if (problem) return isNode ? problem : { ...problem, what: `container ${container.name}: ${problem.what}` }
   }
   return undefined
@@ -116,6 +116,12 @@ function crashLoop({ container, pod, selection }: ContainerView): PodProblem | u
 }
 
 const times = (restarts: number): string => (restarts === 1 ? 'restarted once' : `restarted ${restarts} times`)
+
+function notWorking({ container, pod, problem }: ContainerView): PodProblem | undefined {
+  if (container.name !== NODE_CONTAINER || !container.state?.running || problem === undefined) return undefined
+  const fix = `See \`kubectl logs ${pod.metadata.name}\``
+  return { reason: 'NotWorking', what: `its client runs but does not work: ${quote(problem)}`, fix }
+}
 
 function probeFailing({ container, pod, selection, warning, now }: ContainerView): PodProblem | undefined {
   const { running } = container.state ?? {}

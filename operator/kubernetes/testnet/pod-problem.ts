@@ -13,6 +13,7 @@ export const causeReasons = [
   'OOMKilled',
   'CrashLoop',
   'PodEvicted',
+  'NotWorking',
   'ProbeFailing',
 ] as const
 export type CauseReason = (typeof causeReasons)[number]
@@ -30,6 +31,8 @@ export interface PodView {
   readonly claimWarning: string | undefined
   /** The newest warning about the pod, or about one container, with one of these reasons and a matching text. */
   readonly warning: (reasons: readonly string[], like?: RegExp, container?: string) => string | undefined
+  /** Why its client does not work, by its last answer. */
+  readonly problem: string | undefined
   readonly lostMachines: ReadonlyMap<string, string>
   /** Milliseconds since the epoch. */
   readonly now: number

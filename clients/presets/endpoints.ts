@@ -1,0 +1,24 @@
+// The URLs of a client as templates, such as `http://{host}:{port.api}`. Pure.
+import { sha256 } from '@noble/hashes/sha2.js'
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
+import { PLACEHOLDER } from '../../api/protocols.ts'
+import type { Client } from './client.ts'
+
+/** The password of a node's API, where the client demands one: `{password}` in its URLs. */
+export const apiPassword = (networkSeed: string): string => bytesToHex(sha256(utf8ToBytes(`api ${networkSeed}`)))
+
+/** Returns the names of the ports in a template. */
+export const portsIn = (template: string): string[] =>
+  [...template.matchAll(PLACEHOLDER)].flatMap(([, name = '']) => /^port\.(.+)/.exec(name)?.[1] ?? [])
+
+/** Returns the ports that applications use, by name. */
+export function endpointPorts({ ports, endpoints }: Pick<Client, 'ports' | 'endpoints'>): Record<string, number> {
+  const used = new Set(Object.values(endpoints).flatMap(portsIn))
+  return Object.fromEntries(Object.entries(ports).filter(([name]) => used.has(name)))
+}
+
+/** Returns where Prometheus finds the client's own metrics; undefined when it has none that are served over plain HTTP. */
+export function metricsEndpoint({ endpoints }: Pick<Client, 'endpoints'>): { port: string; path: string } | undefined {
+  const [, port, path] = /^http:\/\/\{host\}:\{port\.([^}]+)\}(\/[^?]*)?$/.exec(endpoints.metrics ?? '') ?? []
+  return port === undefined ? undefined : { port, path: path ?? '/' }
+}

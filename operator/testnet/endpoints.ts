@@ -1,0 +1,41 @@
+// The URLs at which applications reach a node, wherever it runs. Pure.
+import type { Endpoints } from '../../api/access.ts'
+import { seedOf, type Testnet } from '../../api/testnet.ts'
+import { apiPassword, portsIn } from '../../clients/presets/endpoints.ts'
+import { fill } from '../../clients/presets/exec.ts'
+import { clientOf } from './expand.ts'
+import { derive } from './identity.ts'
+
+/** Where the ports of a node are reached. */
+export interface NodePorts {
+  readonly host: string
+  readonly http: number
+  readonly client?: Readonly<Record<string, number>> | undefined
+}
+
+export interface EndpointNode {
+  readonly name: string
+  readonly group: string
+  readonly closedPorts?: readonly string[] | undefined
+}
+
+/** Returns the client of the node's group; undefined for our own node without one. */
+export function groupClient(testnet: Testnet, { group }: Pick<EndpointNode, 'group'>) {
+  const found = testnet.spec.groups.find(({ name }) => name === group)
+  return found && clientOf(testnet, found)?.client
+}
+
+/** Returns the endpoints without those at closed ports. `trellis` is the API that Trellis serves for every node. */
+export function nodeEndpoints(testnet: Testnet, node: EndpointNode, { host, http, client = {} }: NodePorts): Endpoints {
+  const trellis = `http://${host}:${http}`
+  const templates = groupClient(testnet, node)?.endpoints
+  if (!templates) return { rpc: trellis, metrics: `${trellis}/metrics`, trellis }
+  const values = {
+    host,
+    password: apiPassword(derive(seedOf(testnet), `network/${node.name}`).seed),
+    ...Object.fromEntries(Object.entries(client).map(([name, port]) => [`port.${name}`, String(port)])),
+  }
+  const isOpen = (port: string): boolean => port in client && !node.closedPorts?.includes(port)
+  const open = Object.entries(templates).filter(([, template]) => portsIn(template).every(isOpen))
+  return { ...Object.fromEntries(open.map(([name, template]) => [name, fill(template, values)])), trellis }
+}

@@ -1,0 +1,36 @@
+// How applications reach the nodes of a testnet in a cluster: from its pods by their names, or from this machine through tunnels.
+import { API_VERSION } from '../../api/metadata.ts'
+import { endpointPorts } from '../../clients/presets/endpoints.ts'
+import { nodeHost, podName, ports } from '../../operator/kubernetes/build/names.ts'
+import { checkStored } from '../../operator/kubernetes/testnet/stored-testnet.ts'
+import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
+import { groupClient } from '../../operator/testnet/endpoints.ts'
+import type { WithNotes } from '../driver.ts'
+import { type TestnetAccess, testnetAccess, withoutAccess } from '../model/access.ts'
+import type { NodeRow } from '../model/node-rows.ts'
+import type { Cluster } from './connect.ts'
+import { FORWARD_HOST, forwardPort } from './port-forward.ts'
+
+/** With `forwardUntil`, the endpoints are ports of this machine until that signal aborts. */
+export async function clusterAccess(
+  cluster: Cluster,
+  stored: StoredTestnet,
+  rows: WithNotes<NodeRow[]>,
+  forwardUntil: AbortSignal | undefined,
+): Promise<WithNotes<TestnetAccess>> {
+  const { name } = stored.metadata
+  const { valid } = checkStored(stored)
+  if (!valid) {
+    const note = `this version of trellis does not understand the Testnet ${name}, so it shows no endpoints`
+    return withoutAccess(name, { ...rows, notes: [...rows.notes, note] })
+  }
+  const testnet = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name }, spec: valid.spec } as const
+  return await testnetAccess(testnet, rows, async node => {
+    const found = groupClient(testnet, node)
+    const client = found ? endpointPorts(found) : {}
+    if (!forwardUntil) return { host: nodeHost(name, node.name, cluster.namespace), http: ports.http, client }
+    const forward = (port: number) => forwardPort(cluster, podName(name, node.name), port, forwardUntil)
+    for (const [purpose, port] of Object.entries(client)) client[purpose] = await forward(port)
+    return { host: FORWARD_HOST, http: await forward(ports.http), client }
+  })
+}

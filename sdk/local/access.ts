@@ -1,0 +1,11 @@
+import type { Testnet } from '../../api/testnet.ts'
+import type { TestnetRecord } from '../../operator/local/record.ts'
+import type { WithNotes } from '../driver.ts'
+import { type TestnetAccess, testnetAccess } from '../model/access.ts'
+import type { NodeRow } from '../model/node-rows.ts'
+
+/** Returns how programs on this machine use the testnet. */
+export function localAccess(record: TestnetRecord, rows: WithNotes<NodeRow[]>): Promise<WithNotes<TestnetAccess>> {
+  const addresses = new Map(record.nodes.map(({ name, address }) => [name, address]))
+  return testnetAccess(record.testnet as Testnet, rows, ({ name }) => addresses.get(name)!)
+}

@@ -1,0 +1,63 @@
+// What applications need to use a testnet: `up`, `nodes`, `env` and the library show it (docs/applications.md).
+import type { Account, ChainParameters, Endpoints } from '../../api/access.ts'
+import { APPLICATION_ACCOUNTS, CANARY_ACCOUNTS, seedOf, type Testnet } from '../../api/testnet.ts'
+import { listed } from '../../foundation/listed.ts'
+import { groupClient, type NodePorts, nodeEndpoints } from '../../operator/testnet/endpoints.ts'
+import { derive } from '../../operator/testnet/identity.ts'
+import type { WithNotes } from '../driver.ts'
+import type { NodeRow } from './node-rows.ts'
+
+export interface TestnetAccess {
+  readonly testnet: string
+  readonly chainId: string
+  /** Further facts of the chain, such as its denomination. */
+  readonly parameters: ChainParameters
+  readonly accounts: readonly Account[]
+  readonly nodes: readonly (NodeRow & { readonly endpoints: Endpoints })[]
+}
+
+export async function testnetAccess(
+  testnet: Testnet,
+  { value: rows, notes }: WithNotes<readonly NodeRow[]>,
+  portsOf: (node: NodeRow) => NodePorts | Promise<NodePorts>,
+): Promise<WithNotes<TestnetAccess>> {
+  const { name } = testnet.metadata
+  const nodes: TestnetAccess['nodes'][number][] = []
+  for (const row of rows) nodes.push({ ...row, endpoints: nodeEndpoints(testnet, row, await portsOf(row)) })
+  const client = groupClient(testnet, { group: testnet.spec.groups[0]!.name })
+  const reported = rows.find(row => row.parameters)?.parameters ?? {}
+  const { chainId = client?.chainId ?? name, ...parameters } = reported
+  const accounts = client ? ((await client.accounts?.({ id: name }, reported)) ?? []) : ownAccounts(testnet)
+  return {
+    value: { testnet: name, chainId, parameters, accounts, nodes },
+    notes: [...notes, ...closedPortNotes(rows)],
+  }
+}
+
+/** For a testnet whose document cannot be read. */
+export const withoutAccess = (testnet: string, { value, notes }: WithNotes<readonly NodeRow[]>) => ({
+  value: { testnet, chainId: '', parameters: {}, accounts: [], nodes: value.map(row => ({ ...row, endpoints: {} })) },
+  notes,
+})
+
+/** Returns the node that applications use when they name none: the first that is ready. Seeds serve peers, and attackers lie. */
+export function defaultNode({ nodes }: TestnetAccess): TestnetAccess['nodes'][number] | undefined {
+  const ready = nodes.filter(({ state }) => state === 'ready')
+  return ready.find(({ role }) => role === 'full' || role === 'miner') ?? ready[0] ?? nodes[0]
+}
+
+const ownAccounts = (testnet: Testnet): Account[] =>
+  Array.from({ length: APPLICATION_ACCOUNTS }, (_, index) => {
+    const { publicKey, seed } = derive(seedOf(testnet), `canary/${CANARY_ACCOUNTS - APPLICATION_ACCOUNTS + index}`)
+    return { address: publicKey, privateKey: seed }
+  })
+
+function closedPortNotes(rows: readonly NodeRow[]): string[] {
+  const closed = rows.flatMap(({ name, state, closedPorts = [] }) =>
+    state === 'ready' ? closedPorts.map(port => ({ name, port })) : [],
+  )
+  return [...Map.groupBy(closed, ({ port }) => port)].map(
+    ([port, nodes]) =>
+      `nothing listens at the port \`${port}\` of ${listed(nodes.map(({ name }) => name))}, so its URL is left out; make the client listen at {host}:{port.${port}}`,
+  )
+}
