@@ -1,5 +1,6 @@
 // btcd (github.com/btcsuite/btcd): full nodes of Bitcoin on a simnet chain. On regtest btcd forgets its chain at every start.
 import { MAX_ROSTER } from '../../api/node-config.ts'
+import { usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, GoPreset } from './client.ts'
 import { apiPassword } from './endpoints.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
@@ -32,7 +33,7 @@ export const btcd: GoPreset = {
   makesBlocks: false,
   program: 'btcd',
   module: { path: 'github.com/btcsuite/btcd', version: 'v0.26.2', takes: '1 minute' },
-  ports: { p2p: 18_555, api: 18_556 },
+  ports: usualPorts.btcd,
   endpoints: {
     rpc: 'https://trellis:{password}@{host}:{port.api}',
     websocket: 'wss://trellis:{password}@{host}:{port.api}/ws',

@@ -2,6 +2,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
+import { usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, Fields, GoPreset, KeyPair } from './client.ts'
 
 /** Identities are the first 20 bytes of the hash of a public key. */
@@ -36,14 +37,15 @@ function backoff(ms: number): number {
 
 const VERSION = 'v0.38.26'
 
-export const cometbft: GoPreset = {
+export const cometbft: GoPreset<'metrics'> = {
   name: 'cometbft',
   makesBlocks: true,
   hasApplications: true,
   program: 'cometbft',
   module: { path: 'github.com/cometbft/cometbft/cmd/cometbft', version: VERSION, takes: '1 minute' },
   image: `cometbft/cometbft:${VERSION}`,
-  ports: { p2p: 26_656, api: 26_657, metrics: 26_660 },
+  ports: usualPorts.cometbft,
+  peer: '{id}@{host}:{port}',
   endpoints: {
     rpc: 'http://{host}:{port.api}',
     websocket: 'ws://{host}:{port.api}/websocket',
@@ -76,7 +78,7 @@ export const cometbft: GoPreset = {
 }
 
 /** Only what differs from CometBFT's defaults. */
-const config = ({ name, listen: { host, p2p, api, metrics }, peers, discovery, chain }: ClientNode) => ({
+const config = ({ name, listen: { host, p2p, api, metrics }, peers, discovery, chain }: ClientNode<'metrics'>) => ({
   moniker: name,
   proxy_app: 'kvstore',
   rpc: { laddr: `tcp://${host}:${api}` },
