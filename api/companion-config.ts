@@ -85,6 +85,9 @@ const clientSchema = z.strictObject({
   api: port,
   /** All its ports by name, also those two. */
   ports: z.record(z.string(), port),
+  /** The names of those that are UDP, and of those that applications use. */
+  udp: z.array(z.string()).default([]),
+  endpointPorts: z.array(z.string()).default([]),
   /** `index`: its position among the nodes that send. */
   load: loadSchema.extend({ index: z.int().min(0) }).optional(),
   /** Of its API. */

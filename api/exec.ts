@@ -74,6 +74,24 @@ export const execSettings = z.strictObject({
     .describe(
       'Ports by name, from 1024 to 50000: a number for TCP, or a text such as `9000/udp`. Commands get them as `{port.NAME}`, because Trellis may move them. Default: those of the preset, or `p2p: 17450` and `api: 17451`.',
     ),
+  endpoints: z
+    .record(shortName, z.string().max(512))
+    .optional()
+    .describe(
+      'The URLs that applications use, by name, with `{host}` and `{port.NAME}`; an empty text removes one. Prometheus scrapes `metrics`. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` (docs/applications.md).',
+    ),
+  accounts: z
+    .array(
+      z.strictObject({
+        address: clientText.describe('The address of the account.'),
+        privateKey: clientText.describe("Its private key, as the chain's tools import it."),
+      }),
+    )
+    .max(64)
+    .optional()
+    .describe(
+      "The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. Default: the preset's.",
+    ),
   setup: commands
     .optional()
     .describe(

@@ -14,7 +14,7 @@ const isReserved = (port: number): boolean => (port >= 17_400 && port < 17_410) 
 
 export function checkExec({ spec }: Testnet): RuleViolation[] {
   const firstSetup = spec.groups.find(({ client }) => client?.exec?.setup)
-  return spec.groups.flatMap(({ client }, index) => {
+  return spec.groups.flatMap(({ client, role }, index) => {
     const path: Path = ['spec', 'groups', index, 'client']
     if (!client?.exec) return []
     const { exec } = client
@@ -22,6 +22,7 @@ export function checkExec({ spec }: Testnet): RuleViolation[] {
     const violations: RuleViolation[] = [
       ...checkCommand(client, spec),
       ...checkQuery(exec, spec),
+      ...checkLoad(exec, role, spec),
       ...checkPorts(client, spec),
       ...checkProcesses(client, spec),
       ...checkPlaceholders(client, spec),
@@ -75,6 +76,15 @@ function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[] {
     })
   const [first, ...others] = exec.api ? given('api', 'status', 'watch', 'submit') : given('status', 'watch')
   return others.map(field => refused(['exec', field], first!, 'remove one of them'))
+}
+
+function checkLoad(exec: ExecSettings, role: string, { load, groups }: Spec): RuleViolation[] {
+  const sends = role === 'load' || (load && role !== 'bootstrap' && !groups.some(group => group.role === 'load'))
+  return when(sends && hasOwnQuery(exec) && !exec.submit, {
+    path: ['exec', 'submit'],
+    message: 'is missing, and this group sends the load',
+    fix: exec.api ? 'remove the load: `api` sends no transactions' : 'write the command that sends a transaction',
+  })
 }
 
 /** Returns the ports of a group's client by name: those of its preset, and those of the file. */
@@ -132,6 +142,8 @@ function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] 
   const { exec = {} } = client
   const ofNode = placeholdersOf(client, spec)
   const ofPeer = [...peerPlaceholders, ...portPlaceholders(client, spec)]
+  const tcp = portsOf(client, spec).flatMap(([name, { isUdp }]) => (isUdp ? [] : [`port.${name}`]))
+  const ofUrl = ['host', 'password', ...tcp]
   const check = (path: Path, texts: readonly (string | undefined)[] = [], known: readonly string[] = ofNode) =>
     placeholdersIn(texts.flatMap(text => text ?? []))
       .filter(name => !known.includes(name))
@@ -139,7 +151,7 @@ function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] 
         path: ['exec', ...path],
         message: `contains {${name}}, which is not a placeholder`,
         fix: name.startsWith('port.')
-          ? `add \`${name.slice('port.'.length)}\` to \`exec.ports\``
+          ? `add \`${name.slice('port.'.length)}\` to \`exec.ports\`${path[0] === 'endpoints' ? ' as a TCP port' : ''}`
           : `write one of {${known.join('}, {')}}`,
       }))
   return [
@@ -149,6 +161,7 @@ function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] 
     ...check(['status'], exec.status, [...ofNode, 'from']),
     ...check(['watch'], exec.watch),
     ...check(['submit'], exec.submit, [...ofNode, 'transaction']),
+    ...Object.entries(exec.endpoints ?? {}).flatMap(([name, url]) => check(['endpoints', name], [url], ofUrl)),
     ...check(['peer'], [exec.peer], ofPeer),
     ...(exec.processes ?? []).flatMap(({ command, peer }, index) => [
       ...check(['processes', index, 'command'], command),

@@ -1,11 +1,10 @@
 // Runs the client: prepares its folder, starts its processes in the companion's process group, and ends them.
 import { type ChildProcess, spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { connect } from 'node:net'
 import type { ClientConfig, CompanionConfig } from '../../api/companion-config.ts'
 import { pause } from '../../foundation/pause.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { ClientFolder } from './client-folder.ts'
+import { isOpen, whyPortIsTaken } from './ports.ts'
 
 /** Processes that have not ended so long after the first SIGTERM are killed; before the supervisor kills the companion. */
 const STOP_WITHIN_MS = 3_000
@@ -59,6 +58,11 @@ export class ClientProcess {
     const wiped = this.#folder.wipeIfAsked()
     await this.#folder.writeFiles()
     if (!(await this.#prepare(signal))) return wiped
+    const taken = await whyPortIsTaken(client, signal)
+    if (taken !== undefined) {
+      this.#parts.onEnd({ wasRunning: false, reason: taken })
+      return wiped
+    }
     for (const program of [...client.processes, { command: client.command }] satisfies Program[]) {
       if (signal.aborted) break
       void this.#run(program, signal).then(end => end && this.#parts.onEnd(end))
@@ -94,10 +98,7 @@ export class ClientProcess {
     const port = ports[listens]!
     for (const deadline = Date.now() + startTimeoutMs; Date.now() < deadline; await pause(CONNECT_EVERY_MS, signal)) {
       if (signal.aborted) return false
-      const socket = connect({ host, port })
-      const isOpen = await once(socket, 'connect').then(Boolean, () => false)
-      socket.destroy()
-      if (isOpen) return true
+      if (await isOpen(host, port)) return true
     }
     const reason = `process ${name} ${tooSlow(`listen on ${host}:${port}`, startTimeoutMs)}`
     this.#parts.onEnd({ wasRunning: false, reason })

@@ -23,6 +23,7 @@ import { ClientProcess, type ClientProcessParts } from './client-process.ts'
 import { ClientWatch } from './client-watch.ts'
 import { runLoad } from './load.ts'
 import type { ChainApiFactory } from './load-api.ts'
+import { EndpointPorts } from './ports.ts'
 import { ClientProblem } from './problem.ts'
 import { ClientRelays } from './relays.ts'
 import { ClientView } from './view.ts'
@@ -47,6 +48,7 @@ export class Companion {
   readonly #client: ClientProcess
   readonly #watch: ClientWatch
   readonly #problem: ClientProblem
+  readonly #ports: EndpointPorts
   readonly #relays: ClientRelays
   readonly #stopped = new AbortController()
   readonly #servers: RunningServer[] = []
@@ -99,6 +101,7 @@ export class Companion {
       nameOf: peer => this.#nameOf(peer),
     })
     this.#problem = new ClientProblem(this.#api, this.#watch)
+    this.#ports = new EndpointPorts(config)
     this.#metrics.onScrape(() => this.#measure())
   }
 
@@ -114,6 +117,7 @@ export class Companion {
     if (config.client.setup) await (await import('./setup-exchange.ts')).obtainSetup(config, log, this.#stopped.signal)
     const wiped = await this.#client.start()
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
+    void this.#ports.watch(() => this.#watch.hasAnswered, this.#stopped.signal)
     void this.#watch.start().then(() => {
       this.#relays.open()
       this.#startLoad()
@@ -167,6 +171,7 @@ export class Companion {
       api: this.#api,
       watch: this.#watch,
       problem: this.#problem,
+      ports: this.#ports,
       startedAt: this.#startedAt,
       lagMs: () => this.#lateness.worstMs,
       dialFailure: () => this.#relays.dialFailure,

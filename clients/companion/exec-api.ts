@@ -7,6 +7,7 @@ import { HttpError } from '../../node/http/errors.ts'
 import type { Submission, TransactionView } from '../../node/http/view.ts'
 import type { ChainApi, ChainApiParts, ClientBlock, ClientPeer } from './chain-api.ts'
 import { commandRunner, lineRunner, MAX_SHOWN_CHARS } from './exec-commands.ts'
+import { allSucceeded } from './load.ts'
 
 /** Blocks, and ids of transactions in them, that are remembered. */
 const KEPT_BLOCKS = 2_000
@@ -39,6 +40,9 @@ const answerSchema = z.object({
   height,
   hash: hash.optional(),
   version: z.string().max(256).default(''),
+  /** Why it does not work. Null and an empty text mean that it does. */
+  problem: z.string().nullish(),
+  chainId: z.union([z.string().max(256), z.int().transform(String)]).optional(),
   finalized: z.object({ height, hash }).optional(),
   /** Of the state after the block `hash`. */
   stateRoot: z.string().max(256).optional(),
@@ -105,13 +109,21 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
   return {
     reportsBlocks: false,
     async head() {
-      const { height, hash, version, finalized, stateRoot: root, validators: weights } = await read(latest.height + 1)
+      const answer = await read(latest.height + 1)
+      const { height, hash, version, finalized, problem, chainId, stateRoot: root, validators: weights } = answer
       const members = Object.entries(weights ?? {})
         .flatMap(([name, weight]) => (weight > 0 ? [{ key: keyOf(name), weight }] : []))
         .sort((a, b) => a.key.localeCompare(b.key))
       if (weights && !isDeepStrictEqual(members, validators?.members)) validators = { fromHeight: height, members }
-      if (height === 0 || !hash) return { height, version, ...(finalized && { finalized }) }
-      return { height, hash, version, ...(finalized && { finalized }), ...(root && { state: { height, hash, root } }) }
+      const always = {
+        height,
+        version,
+        ...(finalized && { finalized }),
+        ...(problem && { problem }),
+        ...(chainId && { parameters: { chainId } }),
+      }
+      if (height === 0 || !hash) return always
+      return { ...always, hash, ...(root && { state: { height, hash, root } }) }
     },
     validators: () => validators,
     async blocks(from, to) {
@@ -161,6 +173,23 @@ export function commandSubmit(config: ChainApiParts['config'], command: readonly
     return id.success
       ? { kind: 'accepted', id: id.data }
       : { kind: 'refused', reason: `the command \`submit\` printed no transaction id: ${shown(printed.trim())}` }
+  }
+}
+
+/** Returns the sender of the load through `exec.submit`. Its commands run apart from those of canaries, which a slow one would block. */
+export function commandLoad(
+  config: ChainApiParts['config'],
+  command: readonly string[],
+  api: Pick<ChainApi, 'transactions'>,
+): NonNullable<ChainApi['load']> {
+  return ({ payloadBytes }) => {
+    const submit = commandSubmit(config, command)
+    const prefix = `load-${config.name}-${Date.now()}`
+    let count = 0
+    return {
+      send: async () => [await submit(Buffer.from(`${prefix}-${count++}`.padEnd(payloadBytes, '.')))],
+      results: async block => allSucceeded(await api.transactions(block)),
+    }
   }
 }
 

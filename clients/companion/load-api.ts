@@ -31,9 +31,15 @@ export async function loadApi({
   // Where the client makes no blocks by itself, the API of its preset still does that.
   const maker = source !== protocol && protocol === 'bitcoin' ? await loaders[protocol]() : undefined
   const commands = submit && (await import('./exec-api.ts'))
-  return parts => ({
-    ...read(parts),
-    ...(maker && { start: maker(parts).start }),
-    ...(commands && { submit: commands.commandSubmit(parts.config, submit) }),
-  })
+  return parts => {
+    const api = read(parts)
+    return {
+      ...api,
+      ...(maker && { start: maker(parts).start }),
+      ...(commands && {
+        submit: commands.commandSubmit(parts.config, submit),
+        load: commands.commandLoad(parts.config, submit, api),
+      }),
+    }
+  }
 }

@@ -2,7 +2,7 @@
 import type { ChainApi } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
 
-/** The start of a line that is kept and searched. */
+/** The start of a line that is searched. */
 const MAX_LINE_CHARS = 4_096
 /** A client that has a block made so long after the line has recovered. Allows for the clocks of other machines. */
 const RECOVERED_AFTER_MS = 5_000
@@ -12,7 +12,6 @@ const LASTING_MS = 10_000
 export class ClientProblem {
   readonly #api: Pick<ChainApi, 'problemIn'>
   readonly #watch: Pick<ClientWatch, 'head' | 'problem'>
-  #partialLine = ''
   #printed: { readonly text: string; readonly since: number } | undefined
 
   constructor(api: Pick<ChainApi, 'problemIn'>, watch: Pick<ClientWatch, 'head' | 'problem'>) {
@@ -20,13 +19,11 @@ export class ClientProblem {
     this.#watch = watch
   }
 
-  /** Takes what the client writes. */
+  /** Takes whole lines that the client writes. */
   read(output: Buffer): void {
     if (!this.#api.problemIn) return
-    const lines = (this.#partialLine + output.toString('utf8')).split('\n').map(line => line.slice(0, MAX_LINE_CHARS))
-    this.#partialLine = lines.pop()!
-    for (const line of lines) {
-      const text = this.#api.problemIn(line)
+    for (const line of output.toString('utf8').split('\n')) {
+      const text = this.#api.problemIn(line.slice(0, MAX_LINE_CHARS))
       // Later errors usually follow from the first.
       if (text !== undefined && this.#stillPrinted === undefined) this.#printed = { text, since: Date.now() }
     }

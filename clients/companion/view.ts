@@ -5,6 +5,7 @@ import { HttpError } from '../../node/http/errors.ts'
 import type { BlockDetail, BlockView, NodeReader, Submission, TransactionView } from '../../node/http/view.ts'
 import type { ChainApi, ClientBlock } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
+import type { EndpointPorts } from './ports.ts'
 import type { ClientProblem } from './problem.ts'
 
 export interface ClientViewParts {
@@ -12,6 +13,7 @@ export interface ClientViewParts {
   readonly api: ChainApi
   readonly watch: ClientWatch
   readonly problem: ClientProblem
+  readonly ports: EndpointPorts
   readonly startedAt: number
   readonly lagMs: () => number
   readonly dialFailure: () => string | undefined
@@ -26,7 +28,8 @@ export class ClientView implements NodeReader {
   }
 
   ready(): boolean {
-    return this.#parts.watch.silence === undefined && this.#parts.problem.text === undefined
+    const { watch, problem, ports } = this.#parts
+    return watch.silence === undefined && problem.text === undefined && ports.isSettled
   }
 
   problem(): string | undefined {
@@ -51,6 +54,7 @@ export class ClientView implements NodeReader {
     const finalized = orGenesis(watch.finalized)
     const { startedWith, parameters } = watch
     const problem = this.#parts.problem.text
+    const closedPorts = this.#parts.ports.closed
     const validators = this.#parts.api.validators?.()
     return {
       name,
@@ -83,6 +87,7 @@ export class ClientView implements NodeReader {
       ...(watch.ageMs > 0 && { ageMs: watch.ageMs }),
       ...(dialFailure !== undefined && { dialFailure }),
       ...(problem !== undefined && { problem }),
+      ...(closedPorts.length > 0 && { closedPorts }),
       ...(parameters && { parameters }),
     }
   }

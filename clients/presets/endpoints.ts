@@ -1,7 +1,7 @@
 // The URLs of a client as templates, such as `http://{host}:{port.api}`. Pure.
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
-import { PLACEHOLDER } from '../../api/protocols.ts'
+import { placeholdersIn } from '../../api/placeholders.ts'
 import type { Client } from './client.ts'
 
 /** The password of a node's API, where the client demands one: `{password}` in its URLs. */
@@ -9,7 +9,15 @@ export const apiPassword = (networkSeed: string): string => bytesToHex(sha256(ut
 
 /** Returns the names of the ports in a template. */
 export const portsIn = (template: string): string[] =>
-  [...template.matchAll(PLACEHOLDER)].flatMap(([, name = '']) => /^port\.(.+)/.exec(name)?.[1] ?? [])
+  placeholdersIn([template]).flatMap(name => /^port\.(.+)/.exec(name)?.[1] ?? [])
+
+/** Returns the endpoint of a port that a file names without a URL. */
+export function usualEndpoint(port: string): string {
+  const address = `{host}:{port.${port}}`
+  if (port === 'grpc') return address
+  if (port === 'ws' || port === 'websocket') return `ws://${address}`
+  return `http://${address}${port === 'metrics' ? '/metrics' : ''}`
+}
 
 /** Returns the ports that applications use, by name. */
 export function endpointPorts({ ports, endpoints }: Pick<Client, 'ports' | 'endpoints'>): Record<string, number> {

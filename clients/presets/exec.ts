@@ -5,6 +5,7 @@ import { placeholdersIn } from '../../api/placeholders.ts'
 import { usualPorts } from '../../api/protocols.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { Client, ClientNode } from './client.ts'
+import { portsIn, usualEndpoint } from './endpoints.ts'
 
 /** The file behind `{genesis}`. */
 export const CHAIN_FILE = 'trellis-genesis.json'
@@ -45,6 +46,12 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     exec.submit,
   ]
   const peerTexts = [exec.peer, ...(exec.processes ?? []).map(({ peer }) => peer)].flatMap(text => text ?? [])
+  const peerPorts = placeholdersIn(peerTexts).flatMap(name => /^port\.(?!p2p$)(.+)/.exec(name)?.[1] ?? [])
+  const { accounts, endpoints: given = {} } = exec
+  const spoken = [...Object.keys(base.ports), ...udp, ...peerPorts, ...Object.values(given).flatMap(portsIn)]
+  const further = ports.flatMap(({ name }) => (spoken.includes(name) ? [] : [[name, usualEndpoint(name)] as const]))
+  const usual = Object.entries(base.endpoints).filter(([, url]) => !portsIn(url).some(port => udp.includes(port)))
+  const endpoints = { ...Object.fromEntries([...usual, ...further]), ...given }
   // The file's own query may not list transactions, and those of the preset would then count as lost.
   const canary = exec.submit ? textCanary : hasOwnQuery(exec) ? undefined : presetCanary
   return {
@@ -57,7 +64,9 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     otherPrograms: commands.flatMap(command => command?.[0] ?? []),
     ports: { ...base.ports, ...Object.fromEntries(ports.map(({ name, number }) => [name, number])) },
     udp,
-    peerPorts: placeholdersIn(peerTexts).flatMap(name => /^port\.(?!p2p$)(.+)/.exec(name)?.[1] ?? []),
+    peerPorts,
+    endpoints: Object.fromEntries(Object.entries(endpoints).filter(([, url]) => url !== '')),
+    ...(accounts && { accounts: async () => accounts }),
     healMs: (cutMs, hasSeeds) => base.healMs(cutMs, hasSeeds) + startMs,
   }
 }

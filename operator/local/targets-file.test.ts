@@ -17,7 +17,7 @@ const node = (name: string, host: string, state: NodeRecord['state']): NodeRecor
   restarts: 0,
 })
 const groups = scrapeTargets(
-  { name: 'net', nodes: [node('miner-0', '127.1.0.1', 'ready'), node('miner-1', '127.1.0.2', 'killed')] },
+  { name: 'net', testnet: {}, nodes: [node('miner-0', '127.1.0.1', 'ready'), node('miner-1', '127.1.0.2', 'killed')] },
   9_000,
 )
 

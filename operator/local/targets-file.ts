@@ -1,6 +1,9 @@
 // prometheus-targets.json: the addresses of a testnet's metrics for Prometheus' file_sd. That supports no patterns for
 // folders, so a scrape configuration has to name the file of each testnet. The targets have labels although most series
 // have the same ones, so that `up` has them too; without `honor_labels: true` Prometheus would keep both.
+import type { Testnet } from '../../api/testnet.ts'
+import { metricsEndpoint } from '../../clients/presets/endpoints.ts'
+import { groupClient } from '../testnet/endpoints.ts'
 import { LOCAL_NAMESPACE } from './outside-view.ts'
 import type { TestnetRecord } from './record.ts'
 import { targetsFile, writeFileWhole } from './state-folder.ts'
@@ -10,9 +13,9 @@ export interface TargetGroup {
   readonly labels: Readonly<Record<string, string>>
 }
 
-/** The supervisor first, then all nodes, also those that do not run, so that Prometheus reports them as down. */
+/** The supervisor first, then all nodes and their clients, also those that do not run, so that Prometheus reports them as down. */
 export function scrapeTargets(
-  { name, nodes }: Pick<TestnetRecord, 'name' | 'nodes'>,
+  { name, nodes, testnet }: Pick<TestnetRecord, 'name' | 'nodes' | 'testnet'>,
   supervisorPort: number,
 ): TargetGroup[] {
   const labels = { namespace: LOCAL_NAMESPACE, testnet: name }
@@ -22,6 +25,13 @@ export function scrapeTargets(
       targets: [`${host}:${http}`],
       labels: { ...labels, group, node },
     })),
+    ...nodes.flatMap(({ name: node, group, address: { host, client: ports } }) => {
+      const client = ports && groupClient(testnet as Testnet, { group })
+      const metrics = client && metricsEndpoint(client)
+      if (!metrics) return []
+      const own = { group, node, component: 'client', __metrics_path__: metrics.path }
+      return [{ targets: [`${host}:${ports[metrics.port]}`], labels: { ...labels, ...own } }]
+    }),
   ]
 }
 

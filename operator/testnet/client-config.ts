@@ -4,6 +4,7 @@ import { USUAL_START_TIMEOUT_MS } from '../../api/exec.ts'
 import { fill, placeholdersIn } from '../../api/placeholders.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { ClientNode, Fields, Launch } from '../../clients/presets/client.ts'
+import { endpointPorts } from '../../clients/presets/endpoints.ts'
 import { CHAIN_FILE } from '../../clients/presets/exec.ts'
 import { fileText, fileTexts } from '../../clients/presets/files.ts'
 import type { Placeholders } from './placeholders.ts'
@@ -74,6 +75,8 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     p2p: ports.p2p,
     api: ports.api,
     ports: ports as Record<string, number>,
+    udp: [...(client.udp ?? [])],
+    endpointPorts: Object.keys(endpointPorts(client)),
     ...(launch.password !== undefined && { password: launch.password }),
   }
 }

@@ -1,8 +1,8 @@
 // The URLs at which applications reach a node, wherever it runs. Pure.
 import type { Endpoints } from '../../api/access.ts'
+import { fill } from '../../api/placeholders.ts'
 import { seedOf, type Testnet } from '../../api/testnet.ts'
 import { apiPassword, portsIn } from '../../clients/presets/endpoints.ts'
-import { fill } from '../../clients/presets/exec.ts'
 import { clientOf } from './expand.ts'
 import { derive } from './identity.ts'
 

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { METRICS_PATH_ANNOTATION } from '../../operator/kubernetes/build/client-ports.ts'
 import { groupLabels, podName } from '../../operator/kubernetes/build/names.ts'
 import { runnerLabels, runnerObject, TARGET_LABEL } from '../../operator/kubernetes/chaos/names.ts'
 import { until } from '../cluster/until.ts'
@@ -21,6 +22,7 @@ const runner = { labels: { ...runnerLabels('cut'), [TARGET_LABEL]: 'net' }, name
 const pods: Readonly<Record<string, { readonly labels: Labels; readonly name: string }>> = {
   'trellis-nodes': node,
   'trellis-agents': node,
+  'trellis-clients': node,
   'trellis-runners': runner,
 }
 
@@ -29,6 +31,7 @@ const discovered = ({ labels, name }: { readonly labels: Labels; readonly name: 
   // Set by the Prometheus operator itself.
   namespace: 'team',
   __meta_kubernetes_pod_name: name,
+  [`__meta_kubernetes_pod_annotation_${METRICS_PATH_ANNOTATION.replaceAll(/\W/g, '_')}`]: '/debug/metrics',
   ...Object.fromEntries(
     Object.entries(labels).map(([key, value]) => [
       `__meta_kubernetes_pod_label_${key.replaceAll(/[^a-zA-Z0-9_]/g, '_')}`,
@@ -73,7 +76,7 @@ describe.skipIf(missing)('the PodMonitors', () => {
   test('give the labels that a local testnet’s targets have', async () => {
     const targets = await until('its targets', { withinMs: 30_000, everyMs: 100 }, async () => {
       const found = (await prometheus?.targets()) ?? []
-      return found.length === 3 && found
+      return found.length === 4 && found
     })
     const own = (job: string) => {
       const { job: _, instance: __, ...labels } = targets.find(({ labels }) => labels.job === job)?.labels ?? {}
@@ -82,6 +85,9 @@ describe.skipIf(missing)('the PodMonitors', () => {
     const labels = { namespace: 'team', testnet: 'net', group: 'miners', node: 'miners-12' }
     expect(own('trellis-nodes')).toEqual(labels)
     expect(own('trellis-agents')).toEqual(labels)
+    expect(own('trellis-clients')).toEqual({ ...labels, component: 'client' })
+    const ofClient = targets.filter(({ scrapeUrl }) => scrapeUrl.endsWith('/debug/metrics'))
+    expect(ofClient.map(({ labels }) => labels.job)).toEqual(['trellis-clients'])
     expect(own('trellis-runners')).toEqual({ namespace: 'team', testnet: 'net', experiment: 'cut' })
   })
 })

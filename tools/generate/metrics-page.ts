@@ -10,7 +10,7 @@ Generated from api/metrics/ by \`npm run generate\`.
 \`trellis up\` lists all targets of a testnet in \`prometheus-targets.json\` beside its record, for \`file_sd_configs\`: the
 supervisor, which serves its metrics on loopback without a token, and every node, even if it is down. The file exists as long
 as the testnet runs, and only the user who started it can read it. In a cluster the chart has PodMonitors
-(\`podMonitor.enabled\`) for operator, nodes, net agents and runners, or annotations (\`scrapeAnnotations\`) for all but the
+(\`podMonitor.enabled\`) for operator, nodes, [clients](applications.md#metrics), net agents and runners, or annotations (\`scrapeAnnotations\`) for all but the clients and the
 agents; \`nodes.scraper\` gives Prometheus access. Scrape with \`honor_labels: true\`: series carry the name of their testnet, and
 the operator’s also its namespace (docs/grafana.md has complete configurations).
 ${catalogues.map(section).join('')}`

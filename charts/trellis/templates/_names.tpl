@@ -103,6 +103,13 @@ spec:
         - sourceLabels: [__meta_kubernetes_pod_label_trellis_dev_group, __tmp_index]
           separator: '-'
           targetLabel: node
+        {{- if .client }}
+        - sourceLabels: [__meta_kubernetes_pod_annotation_trellis_dev_metrics_path]
+          regex: (.+)
+          targetLabel: __metrics_path__
+        - targetLabel: component
+          replacement: client
+        {{- end }}
         {{- else }}
         - sourceLabels: [__meta_kubernetes_pod_label_trellis_dev_experiment]
           targetLabel: experiment

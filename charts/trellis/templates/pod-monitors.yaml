@@ -9,6 +9,8 @@
 ---
 {{ include $monitor (dict "root" . "name" "agents" "port" "net-agent" "selector" $nodes "testnet" "testnet" "node" true) }}
 ---
+{{ include $monitor (dict "root" . "name" "clients" "port" "metrics" "selector" $nodes "testnet" "testnet" "node" true "client" true) }}
+---
 {{- $runners := dict "app.kubernetes.io/name" "trellis-runner" "app.kubernetes.io/managed-by" "trellis-operator" }}
 {{ include $monitor (dict "root" . "name" "runners" "port" "metrics" "selector" $runners "testnet" "target") }}
 {{- end }}

@@ -10,6 +10,7 @@ import { Node } from '../../../node/node.ts'
 import type { Log } from '../../../node/observe/log.ts'
 import { Wire } from '../../../node/tls/wire.ts'
 import { type ClientEnd, ClientProcess, type ClientProcessParts } from '../client-process.ts'
+import { EndpointPorts } from '../ports.ts'
 import { ClientRelays } from '../relays.ts'
 import { Engine } from './engine.ts'
 import { EngineWatch } from './engine-watch.ts'
@@ -31,6 +32,7 @@ export class ExecutionNode {
   readonly #client: ClientProcess
   readonly #refusal: KeptRefusal
   readonly #watch: EngineWatch
+  readonly #ports: EndpointPorts
   readonly #node: Node
   #nodes: ExecutionConfig['nodes']
   #relays: ClientRelays | undefined
@@ -46,13 +48,14 @@ export class ExecutionNode {
     this.#client = new ClientProcess({ ...parts, config: { client, dataDir: clientDir } })
     this.#refusal = new KeptRefusal(clientDir)
     this.#watch = new EngineWatch(patient, engine, client.startTimeoutMs)
+    this.#ports = new EndpointPorts(config)
     const failure = (): string | undefined => {
       const reason = this.#refusal.reason ?? this.#watch.failure
       return reason && `${client.name} ${reason}`
     }
     this.#node = new Node(config, log, {
       port: engine,
-      view: own => executionView(own, { rpc, watch: this.#watch, failure }),
+      view: own => executionView(own, { rpc, watch: this.#watch, ports: this.#ports, failure }),
     })
   }
 
@@ -62,6 +65,7 @@ export class ExecutionNode {
     this.#passOnWipe()
     const wiped = await this.#client.start()
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
+    void this.#ports.watch(() => this.#watch.answers, this.#stopped.signal)
     await this.#node.start()
     const relays = this.#createRelays()
     this.#relays = relays

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { HttpError } from '../../../node/http/errors.ts'
 import type { NodeReader, Submission, TransactionView } from '../../../node/http/view.ts'
 import { canarySender, signCanary } from '../../presets/ethereum.ts'
+import type { EndpointPorts } from '../ports.ts'
 import type { EngineWatch } from './engine-watch.ts'
 import { EthereumError, type EthereumRpc, ethereumHash, ethereumNumber } from './ethereum-rpc.ts'
 
@@ -11,12 +12,13 @@ const receiptSchema = z.object({ blockNumber: ethereumNumber })
 export interface ExecutionViewParts {
   readonly rpc: EthereumRpc
   readonly watch: Pick<EngineWatch, 'answers' | 'pooled' | 'state'>
+  readonly ports: Pick<EndpointPorts, 'closed' | 'isSettled'>
   /** What is wrong with the client. */
   readonly failure: () => string | undefined
 }
 
-export const executionView = (node: NodeReader, { rpc, watch, failure }: ExecutionViewParts): NodeReader => ({
-  ready: () => node.ready() && watch.answers,
+export const executionView = (node: NodeReader, { rpc, watch, ports, failure }: ExecutionViewParts): NodeReader => ({
+  ready: () => node.ready() && watch.answers && ports.isSettled,
   storeFailure: () => node.storeFailure() ?? failure(),
   // Without its client the node has no status, so that no verdict rests on the consensus layer alone.
   status() {
@@ -24,7 +26,7 @@ export const executionView = (node: NodeReader, { rpc, watch, failure }: Executi
     if (reason !== undefined) throw new HttpError('busy', reason)
     // The accounts of the node itself never change.
     const { state: _, ...status } = node.status()
-    return { ...status, pool: { count: watch.pooled, bytes: 0 }, ...(watch.state && { state: watch.state }) }
+    return { ...status, pool: { count: watch.pooled, bytes: 0 }, ...(watch.state && { state: watch.state }), ...(ports.closed.length > 0 && { closedPorts: ports.closed }) }
   },
   peers: () => node.peers(),
   blocks: (from, limit) => node.blocks(from, limit),

@@ -2,6 +2,7 @@
 import { FROM_RELAYS_PORT } from '../../testnet/companion-config.ts'
 import { RUNNER_APP } from '../chaos/names.ts'
 import type { NetworkPolicy, PodDisruptionBudget, Service } from '../runtime/resource.ts'
+import { clientPortsOf } from './client-ports.ts'
 import type { BuildInput, PodChoice } from './input.ts'
 import {
   AGENT_PORT,
@@ -12,6 +13,7 @@ import {
   ROLE_LABEL,
   testnetObject,
   testnetSelector,
+  USES_LABEL,
 } from './names.ts'
 import { wantsAgent } from './net-agent.ts'
 
@@ -76,8 +78,8 @@ export function disruptionBudget(input: BuildInput): PodDisruptionBudget {
 const DNS_PORTS = [53, 5353]
 
 /**
- * Opens the p2p ports to peers, and the other ports to the operator, the runners of experiments and the scraper only. Nodes reach
- * their peers and DNS, also where the namespace denies all egress.
+ * Opens the p2p ports to peers, the endpoints to the pods of the namespace that have USES_LABEL, and the other ports to the operator,
+ * the runners of experiments and the scraper only. Nodes reach their peers and DNS, also where the namespace denies all egress.
  */
 export function networkPolicy(input: BuildInput): NetworkPolicy {
   const { spec, expanded, settings } = input
@@ -93,6 +95,10 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
     ...(spec.chain.execution ? [{ protocol: 'TCP', port: FROM_RELAYS_PORT }] : []),
   ]
   const agent = { protocol: 'TCP', port: AGENT_PORT }
+  const clients = spec.groups.map(group => clientPortsOf(spec, group))
+  const each = (numbers: readonly number[]) => [...new Set(numbers)].map(port => ({ protocol: 'TCP', port }))
+  const endpoints = each([ports.http, ...clients.flatMap(({ ports }) => ports.map(port => port.containerPort))])
+  const metrics = each([ports.http, ...clients.flatMap(({ metrics }) => metrics?.port ?? [])])
   const runners = { podSelector: { matchLabels: { 'app.kubernetes.io/name': RUNNER_APP } } }
   return {
     apiVersion: 'networking.k8s.io/v1',
@@ -105,8 +111,9 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
         { from: [{ podSelector: selector }], ports: toPeers },
         { from: only(settings.operator), ports: open('http', 'admin') },
         { from: [runners], ports: [...open('http', 'admin'), agent] },
+        { from: [{ podSelector: { matchLabels: { [USES_LABEL]: expanded.name } } }], ports: endpoints },
         ...(settings.scraper
-          ? [{ from: only(settings.scraper), ports: [...open('http'), ...(wantsAgent(spec) ? [agent] : [])] }]
+          ? [{ from: only(settings.scraper), ports: [...metrics, ...(wantsAgent(spec) ? [agent] : [])] }]
           : []),
       ],
       egress: [

@@ -2,6 +2,7 @@
 import { runsClients } from '../../../api/testnet.ts'
 import { digest } from '../runtime/drift.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
+import { type ClientPorts, clientPortsOf, METRICS_PATH_ANNOTATION } from './client-ports.ts'
 import { companion, type PodCompanion } from './companion.ts'
 import { ADMIN_FILE, GROUP_FILE, TESTNET_FILE } from './configuration.ts'
 import type { BuildInput, Group } from './input.ts'
@@ -38,9 +39,11 @@ export function statefulSet(input: BuildInput, group: Group): StatefulSet {
   const { spec, expanded, namespace, owner, settings } = input
   const labels = groupLabels(expanded.name, group.name, group.role)
   const workload = workloadOf(spec, group.spec, settings)
+  const { metrics } = clientPortsOf(spec, group.spec)
   const annotations = {
     [REVISION_ANNOTATION]: groupRevision(spec, group.spec),
     ...(settings.nodes.scrapeAnnotations && scrapeAnnotations(ports.http)),
+    ...(metrics && { [METRICS_PATH_ANNOTATION]: metrics.path }),
   }
   const template = {
     metadata: { labels, annotations },
@@ -125,7 +128,7 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
       },
     ],
     ...(initContainers.length > 0 && { initContainers }),
-    containers: [container(workload, nodes.imagePullPolicy, client?.container)],
+    containers: [container(workload, nodes.imagePullPolicy, clientPortsOf(spec, group.spec), client?.container)],
     volumes: [
       { name: 'testnet', configMap: { name: testnetObject(expanded.name) } },
       { name: 'group', configMap: { name } },
@@ -141,6 +144,7 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
 function container(
   { image, resources }: Workload,
   imagePullPolicy: string,
+  ofClient: ClientPorts,
   client?: PodCompanion['container'],
 ): PodSpec['containers'][number] {
   // Kubernetes updates a mounted directory while the pod runs, but not a single mounted file. Nodes read the roster again.
@@ -164,7 +168,9 @@ function container(
       { name: 'POD_NAME', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.name' } } },
       ...(client?.env ?? []),
     ],
-    ports: Object.entries(ports).map(([name, containerPort]) => ({ name, containerPort, protocol: 'TCP' })),
+    ports: [...Object.entries(ports).map(([name, containerPort]) => ({ name, containerPort })), ...ofClient.ports].map(
+      port => ({ ...port, protocol: 'TCP' }),
+    ),
     volumeMounts: [
       { name: 'testnet', mountPath: shared, readOnly: true },
       ...files.map(({ volume, file, from }) => ({

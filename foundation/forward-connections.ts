@@ -1,0 +1,18 @@
+import { connect, type Server, type Socket } from 'node:net'
+
+/** Of one port; further ones are closed at once. */
+const MAX_CONNECTIONS = 1_024
+
+/** Carries each connection of the server to the destination. One that the destination refuses is reset. */
+export function forwardConnections(server: Server, { host, port }: { readonly host: string; readonly port: number }) {
+  server.maxConnections = MAX_CONNECTIONS
+  server.on('error', () => {})
+  server.on('connection', (outer: Socket) => {
+    outer.allowHalfOpen = true
+    outer.setNoDelay()
+    const inner = connect({ host, port, allowHalfOpen: true, noDelay: true })
+    outer.pipe(inner).pipe(outer)
+    outer.on('error', () => inner.destroy())
+    inner.on('error', () => outer.destroyed || outer.resetAndDestroy())
+  })
+}
