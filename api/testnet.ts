@@ -91,7 +91,9 @@ const chain = z.strictObject({
         ),
       balance: amount
         .default(1_000_000_000)
-        .describe("Initial balance of each account that Trellis funds on its own chain: for load, canaries and applications."),
+        .describe(
+          'Initial balance of each account that Trellis funds on its own chain: for load, canaries and applications.',
+        ),
       accounts: z
         .array(
           z.strictObject({

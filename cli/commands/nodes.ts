@@ -16,7 +16,11 @@ export function addNodes(program: Command, terminal: Terminal): void {
       show(options, terminal, async () => {
         const { value: access, notes } = await driver.access(name)
         const { chainId, accounts } = access
-        const rows = access.nodes.map((node, index) => ({ ...node, chainId, account: accounts[index % accounts.length] }))
+        const rows = access.nodes.map((node, index) => ({
+          ...node,
+          chainId,
+          account: accounts[index % accounts.length],
+        }))
         const { columns, paint } = terminal
         return { rows, name: row => row.name, table: wide => nodeTable(rows, { wide, columns, paint }), notes }
       }),

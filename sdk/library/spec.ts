@@ -91,7 +91,7 @@ export interface TestnetDocument {
          */
         time?: string
         /**
-         * Initial balance of each account that sends load or canary transactions on Trellis' own chain. Default: `1000000000`. At least 0.
+         * Initial balance of each account that Trellis funds on its own chain: for load, canaries and applications. Default: `1000000000`. At least 0.
          */
         balance?: number
         /**
@@ -654,6 +654,27 @@ export interface TestnetDocument {
               ports?: {
                 [k: string]: number | string
               }
+              /**
+               * The URLs that applications use, by name, with `{host}` and `{port.NAME}`; an empty text removes one. Prometheus scrapes `metrics`. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` (docs/applications.md).
+               */
+              endpoints?: {
+                [k: string]: string
+              }
+              /**
+               * The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. Default: the preset's. At most 64 items.
+               *
+               * @maxItems 64
+               */
+              accounts?: {
+                /**
+                 * The address of the account. At most 4096 characters.
+                 */
+                address: string
+                /**
+                 * Its private key, as the chain's tools import it. At most 4096 characters.
+                 */
+                privateKey: string
+              }[]
               /**
                * Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain `{home}`, `{chain}`, `{genesis}`, `{nodes}`. At most 16 items.
                *

@@ -88,7 +88,9 @@ test.skipIf(!hasCometbft || 'missing' in programs)(
     const status = async (): Promise<string> => (await cli.run('status', 'net')).stdout
     await expect.poll(status, patiently).toMatch(/not working: a-0; consensus failure: .*priv_validator_state/)
     expect(JSON.parse((await cli.run('nodes', '-o', 'json')).stdout)).toMatchObject([{ state: 'unable' }])
-    const answers = ['readyz', 'healthz', 'status'].map(async path => (await fetch(`${endpoints.trellis}/${path}`)).status)
+    const answers = ['readyz', 'healthz', 'status'].map(
+      async path => (await fetch(`${endpoints.trellis}/${path}`)).status,
+    )
     expect(await Promise.all(answers)).toEqual([503, 200, 200])
   },
 )
@@ -142,7 +144,11 @@ describe('any program', { tags: 'full' }, () => {
 
   test('takes load, and only the ports at which it listens are published', async ({ cli }) => {
     const accounts = [{ address: 'alice', privateKey: 'secret' }]
-    const client = example({ ports: { grpc: 9_090 }, endpoints: { blocks: 'http://{host}:{port.api}/blocks' }, accounts })
+    const client = example({
+      ports: { grpc: 9_090 },
+      endpoints: { blocks: 'http://{host}:{port.api}/blocks' },
+      accounts,
+    })
     await cli.up(single('exec', client, '  load: { rate: 2 }\n'))
     const env = await envOf(cli)
     expect(Object.keys(env.endpoints)).toEqual(['rpc', 'blocks', 'trellis'])
@@ -173,7 +179,9 @@ describe('any program', { tags: 'full' }, () => {
     const listens = () => once(later.listen({ host, port: Number(port) }), 'listening').then(Boolean, () => false)
     await expect.poll(listens, patiently).toBe(true)
     const { code, stderr } = await cli.run('restart', 'a-0')
-    expect(stderr).toContain(`cannot have its port \`api\`: another program listens on ${host}:${port}; end that program`)
+    expect(stderr).toContain(
+      `cannot have its port \`api\`: another program listens on ${host}:${port}; end that program`,
+    )
     expect(code).not.toBe(0)
   })
 })

@@ -26,7 +26,12 @@ export const executionView = (node: NodeReader, { rpc, watch, ports, failure }: 
     if (reason !== undefined) throw new HttpError('busy', reason)
     // The accounts of the node itself never change.
     const { state: _, ...status } = node.status()
-    return { ...status, pool: { count: watch.pooled, bytes: 0 }, ...(watch.state && { state: watch.state }), ...(ports.closed.length > 0 && { closedPorts: ports.closed }) }
+    return {
+      ...status,
+      pool: { count: watch.pooled, bytes: 0 },
+      ...(watch.state && { state: watch.state }),
+      ...(ports.closed.length > 0 && { closedPorts: ports.closed }),
+    }
   },
   peers: () => node.peers(),
   blocks: (from, limit) => node.blocks(from, limit),

@@ -20,7 +20,8 @@ export function containerProblem(view: PodView): PodProblem | undefined {
     if (container.ready) continue
     const isNode = container.name === NODE_CONTAINER
     const of = { ...view, container, selection: isNode ? '' : ` -c ${container.name}` }
-    const problem = imagePull(of) ?? cannotStart(of) ?? outOfMemory(of) ?? crashLoop(of) ?? notWorking(of) ?? probeFailing(of)
+    const problem =
+      imagePull(of) ?? cannotStart(of) ?? outOfMemory(of) ?? crashLoop(of) ?? notWorking(of) ?? probeFailing(of)
     if (problem) return isNode ? problem : { ...problem, what: `container ${container.name}: ${problem.what}` }
   }
   return undefined

@@ -646,6 +646,48 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
+  name: trellis-clients
+  namespace: trellis-system
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+    release: prometheus
+spec:
+  namespaceSelector:
+    any: true
+  selector:
+    matchLabels:
+      app.kubernetes.io/managed-by: trellis-operator
+      app.kubernetes.io/name: trellis-node
+  podMetricsEndpoints:
+    - port: metrics
+      interval: 5s
+      honorLabels: true
+      relabelings:
+        - sourceLabels: [__meta_kubernetes_pod_label_trellis_dev_testnet]
+          targetLabel: testnet
+        - sourceLabels: [__meta_kubernetes_pod_label_trellis_dev_group]
+          targetLabel: group
+        - sourceLabels: [__meta_kubernetes_pod_name]
+          regex: '.*-([0-9]+)'
+          targetLabel: __tmp_index
+        - sourceLabels: [__meta_kubernetes_pod_label_trellis_dev_group, __tmp_index]
+          separator: '-'
+          targetLabel: node
+        - sourceLabels: [__meta_kubernetes_pod_annotation_trellis_dev_metrics_path]
+          regex: (.+)
+          targetLabel: __metrics_path__
+        - targetLabel: component
+          replacement: client
+---
+# Source: trellis/templates/pod-monitors.yaml
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
   name: trellis-runners
   namespace: trellis-system
   labels:

@@ -66,6 +66,12 @@ containers:
       - name: admin
         containerPort: 8081
         protocol: TCP
+      - name: api
+        containerPort: 26657
+        protocol: TCP
+      - name: metrics
+        containerPort: 26660
+        protocol: TCP
     volumeMounts:
       - name: testnet
         mountPath: /etc/trellis/testnet
