@@ -10,6 +10,7 @@ test.each([
   'CONTRIBUTING.md',
   'SECURITY.md',
   'docs/tutorial.md',
+  'docs/applications.md',
   'docs/ci.md',
   'docs/glossary.md',
   'docs/comparison.md',

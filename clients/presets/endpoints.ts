@@ -14,7 +14,6 @@ export const portsIn = (template: string): string[] =>
 /** Returns the endpoint of a port that a file names without a URL. */
 export function usualEndpoint(port: string): string {
   const address = `{host}:{port.${port}}`
-  if (port === 'grpc') return address
   if (port === 'ws' || port === 'websocket') return `ws://${address}`
   return `http://${address}${port === 'metrics' ? '/metrics' : ''}`
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { FakeCluster } from '../../../test/fixtures/operator/cluster.ts'
 import type { Pod } from '../runtime/resource.ts'
+import { causesOf } from './causes.ts'
 
 const spec = (more: object = {}) => ({
   groups: [
@@ -76,6 +77,19 @@ test('a node that cannot store data is not ready, and has the reason', () => {
   const rounds = { ...world.rounds, latest: new Map([...world.rounds.latest, ['m-1', diskless]]) }
   const view = cluster.planner.nodeViews({ ...world, rounds }, cluster.now).find(({ name }) => name === 'm-1')
   expect([view?.state, view?.reason]).toEqual(['starting', 'the disk is full'])
+})
+
+test('a node whose client does not work is unable, and the condition says why', () => {
+  const cluster = new FakeCluster(spec())
+  cluster.settle()
+  cluster.pods.set('t-m-1', inState(cluster.pods.get('t-m-1')!, { running: {} }))
+  const before = cluster.world()
+  const answer = before.rounds.latest.get('m-1')!
+  const broken = { ...answer, status: { ...answer.status!, problem: 'consensus failure' } }
+  const world = { ...before, rounds: { ...before.rounds, latest: new Map([...before.rounds.latest, ['m-1', broken]]) } }
+  const view = cluster.planner.nodeViews(world, cluster.now).find(({ name }) => name === 'm-1')
+  expect(view).toMatchObject({ state: 'unable', reason: expect.stringContaining('does not work: consensus failure') })
+  expect(causesOf(world, cluster.now)).toMatchObject([{ reason: 'NotWorking', pods: 1 }])
 })
 
 test('a running node that does not answer is silent, one that was not polled ready, a suspended one stopped', () => {

@@ -4,11 +4,15 @@ import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { $ } from 'zx'
 import { clients } from '../../../clients/presets/index.ts'
 import { type FoundTool, goProgram } from '../../../foundation/go-tool.ts'
+import { METRICS_PATH_ANNOTATION } from '../../../operator/kubernetes/build/client-ports.ts'
+import { attach } from '../../../sdk/library/index.ts'
 import { writeImage } from '../../../tools/image-archive.ts'
 import { installed } from '../chart.ts'
 import { loadImages } from '../cluster-components.ts'
+import { inNetworkOf, nodePid } from '../cluster-nodes.ts'
 import { Experiments, example } from '../experiments.ts'
 import { type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { given, notOurMachines } from '../under-test.ts'
@@ -29,7 +33,12 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
     await loadClient(found, name, IMAGE)
     space = await TestNamespace.create('clients', 'privileged')
     const { spec } = await example('clients/cometbft')
-    testnet = await space.testnet('cometbft', [], { ...spec, image: IMAGE, chaos: { kernel: true } })
+    testnet = await space.testnet('cometbft', [], {
+      ...spec,
+      image: IMAGE,
+      load: { rate: 10 },
+      chaos: { kernel: true },
+    })
     chaos = new Experiments(testnet)
     await testnet.untilReady(120_000)
   })
@@ -43,6 +52,26 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
     expect(status).toMatchObject({ stack: 'cometbft', version: module.version.slice(1) })
     expect(status.head.height).toBeGreaterThan(0)
     expect((await testnet.status()).nodes).toMatchObject({ desired: 5, ready: 5 })
+  })
+
+  test('serves its endpoints to other pods and to the library, and its metrics where the PodMonitor looks', async () => {
+    const { metadata, spec, status } = (await testnet.pods()).find(({ metadata }) => metadata.name.endsWith('full-0'))!
+    const port = (wanted: string) => spec!.containers[0]!.ports!.find(({ name }) => name === wanted)!.containerPort
+    const inCluster = inNetworkOf(await nodePid(given.machines!, 'switch'))
+    const read = (name: string, path = '') =>
+      $`${inCluster} curl -sf ${`http://${status!.podIP}:${port(name)}${path}`}`.text()
+    expect(await read('api', '/status')).toContain('"moniker":"full-0"')
+    expect(await read('metrics', metadata.annotations![METRICS_PATH_ANNOTATION])).toContain('cometbft_consensus_height')
+    await testnet.until('its load is in blocks', 60_000, async () =>
+      (await read('http', '/metrics')).includes('result="succeeded"'),
+    )
+
+    await using net = await attach('cometbft', { cluster: { kubeconfig: given.kubeconfig, namespace: space.name } })
+    const { rpc, metrics } = net.node('full-0').endpoints
+    expect(await (await fetch(`${rpc}/status`)).json()).toMatchObject({
+      result: { node_info: { network: net.chainId } },
+    })
+    expect(await (await fetch(metrics!)).text()).toContain('cometbft_consensus_height')
   })
 
   test('heals after it was cut by the kernel, paused and killed without its data', async () => {
