@@ -21,7 +21,7 @@ const NO_CHAIN = ['does not work as the program of a Cosmos SDK chain', '`client
 
 test.each([
   ['does nothing', 'true', 'wrote no config/genesis.json'],
-  ['does not know the arguments', 'ls', "unrecognized option '--chain-id'"],
+  ['does not know the arguments', 'ls', 'ended with exit code 2'],
 ])('names a program that %s', (_, command, why) => expectRefusal({ client: { command } }, why, ...NO_CHAIN))
 
 test('ends a program that takes `init` for a start', { tags: 'full' }, async () => {
