@@ -5,7 +5,17 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { BlockView } from '../../node/http/view.ts'
 import { commandLine } from '../local/command-line.ts'
 import { until } from '../support/network.ts'
-import { companionUrl, exampled, experimentFile, getJson, loadCounts, runExperiment, testnetYaml } from './cosmos.ts'
+import {
+  type ChainEnvironment,
+  companionUrl,
+  exampled,
+  experimentFile,
+  getJson,
+  jsonOf,
+  loadCounts,
+  runExperiment,
+  testnetYaml,
+} from './cosmos.ts'
 
 const WITHIN_MS = 120_000
 const program = await exampled()
@@ -58,10 +68,9 @@ describe.skipIf(!program)('a load that pays fees in another denomination', () =>
     const faults = [{ name: 'fault', duration: '6s', ...ofLoadNode, ...action }]
     const run = await runExperiment(cli, experimentFile(cli, 'loaded', { faults, heal: { within: '60s' } }))
     expect(run.finding('effect').passed, run.reason).toBe(true)
+    const { endpoints } = await jsonOf<ChainEnvironment>(cli, 'env', 'loaded')
     const senders = async (): Promise<number> => {
-      const { head } = await getJson(`${url()}/status`)
-      const api = url().replace(/\d+$/, '26657')
-      const results = await (await fetch(`${api}/block_results?height=${head.height}`)).text()
+      const results = await (await fetch(`${endpoints.rpc}/block_results`)).text()
       return new Set(results.match(/(?<="key":"acc_seq","value":")\w+/g)).size
     }
     const { succeeded } = await loadCounts(url())

@@ -24,7 +24,9 @@ const releases = {
 }
 const imageOf = (release: string): string => `trellis.test/exampled:${release}`
 
-const found = notOurMachines ? { missing: notOurMachines } : await goProgram(cosmos.program, cosmos.module, console.error)
+const found = notOurMachines
+  ? { missing: notOurMachines }
+  : await goProgram(cosmos.program, cosmos.module, console.error)
 if ('missing' in found) console.error(`Cosmos SDK chains in pods are skipped: ${found.missing}`)
 
 describe.skipIf('missing' in found)('a Cosmos SDK chain in a cluster', { timeout: 900_000 }, () => {
@@ -64,7 +66,9 @@ describe.skipIf('missing' in found)('a Cosmos SDK chain in a cluster', { timeout
     const { parameters } = await testnet.nodeStatus('validator-0')
     const kubectl = $({ quiet: true, env: { ...process.env, KUBECONFIG: given.kubeconfig } })
     const inPod = ['exec', '-n', testnet.namespace, podName(testnet.name, 'validator-0'), '-c', 'node', '--']
-    return (await kubectl`${given.kubectl} ${inPod} /usr/bin/exampled ${args} --home ${parameters!.nodeHome}`).stdout.trim()
+    return (
+      await kubectl`${given.kubectl} ${inPod} /usr/bin/exampled ${args} --home ${parameters!.nodeHome}`
+    ).stdout.trim()
   }
 
   const untilWeights = (testnet: RunningTestnet, weights: readonly number[]) =>
