@@ -183,9 +183,15 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
   }
 }
 
-/** After this line the process lives on and answers, but commits no more blocks. Logs are plain text, or JSON. */
+/**
+ * Block sync checks the signatures first, so a block with other results is the chain's. The same words about a proposal are no
+ * failure, because its proposer may be the one with another state.
+ */
+const GIVEN_UP = /CONSENSUS FAILURE|Error in validation.*wrong Block\.Header\.(AppHash|LastResultsHash)/
+
+/** After such a line the process lives on and answers, but commits no more blocks. Logs are plain text, or JSON. */
 function consensusFailureIn(line: string): string | undefined {
-  if (!line.includes('CONSENSUS FAILURE')) return undefined
+  if (!GIVEN_UP.test(line)) return undefined
   const [, quoted, word] = /\berr"?[=:](?:"((?:[^"\\]|\\.)*)|(\S+))/.exec(stripVTControlCharacters(line)) ?? []
   return `consensus failure: ${quoted ?? word ?? 'see its log'}`
 }

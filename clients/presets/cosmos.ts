@@ -20,9 +20,12 @@ export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'l
 /** Outside `data`, so that a wipe can delete that folder, whatever databases the application keeps in it. */
 const LAST_SIGNATURE = 'config/priv_validator_state.json'
 
+// Every application knows bank transfers, and its state changes in each block, so it has empty blocks whatever its settings say.
+const { hasApplications: _, promises: __, image: ___, ...consensus } = cometbft
+
 export const cosmos: GoPreset<Port> = {
+  ...consensus,
   name: 'cosmos',
-  makesBlocks: true,
   hasSetup: true,
   program: 'exampled',
   // The version is that of the SDK and the start of the sources' hash, which a test checks.
@@ -30,11 +33,8 @@ export const cosmos: GoPreset<Port> = {
   ports: usualPorts.cosmos,
   endpoints: { ...cometbft.endpoints, grpc: 'http://{host}:{port.grpc}', rest: 'http://{host}:{port.rest}' },
   accounts: async (_, { prefix }) => (prefix ? (await import('./cosmos-accounts.ts')).userAccounts(prefix) : []),
-  peer: cometbft.peer!,
-  peerId: cometbft.peerId,
   // The companion signs a transfer for it, because only a node knows the sequence and the fee.
   canary: async (runAt, index) => utf8ToBytes(`trellis-${runAt}-${index}`),
-  healMs: cometbft.healMs,
   launch(node) {
     const input = setupInput(node.chain)
     const { 'config/genesis.json': _, ...files } = cometbft.launch(node).files

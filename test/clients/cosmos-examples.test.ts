@@ -81,5 +81,11 @@ describe.skipIf(!(await exampled()))('the example', () => {
     expect(run.finding('end').value).toMatch(/drifting-0: "consensus failure.*wrong Block.Header.AppHash/)
     // The others print the same words about the blocks that it proposes.
     expect((await statusOf('drift', 'validator-0')).problem).toBeUndefined()
+
+    await cli.run('restart', 'drift', 'drifting-0', '--wipe')
+    await until('it cannot sync beyond that height, and says why', WITHIN_MS, async () => {
+      const status = await statusOf('drift', 'drifting-0').catch(() => undefined)
+      return status?.head.height === 30 && status.problem?.includes('failure: wrong Block.Header.AppHash') === true
+    })
   })
 })
