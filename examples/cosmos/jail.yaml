@@ -1,7 +1,7 @@
 # A validator that is cut off misses half of the last ten blocks, so the chain slashes and jails it.
 #   trellis up examples/cosmos/jail.yaml --detach
 #   trellis chaos run examples/cosmos/jail.yaml
-# It stays out of the set until its operator unjails it (docs/cosmos.md).
+# It stays out of the set until its operator unjails it, after a minute at the earliest (docs/cosmos.md).
 apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata:
@@ -13,7 +13,7 @@ spec:
       genesis:
         app_state:
           slashing:
-            params: { signed_blocks_window: '10', downtime_jail_duration: 10s }
+            params: { signed_blocks_window: '10', downtime_jail_duration: 60s }
   groups:
     - { name: validator, role: validator, count: 4 }
 ---

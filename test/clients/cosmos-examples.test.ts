@@ -53,8 +53,13 @@ describe.skipIf(!(await exampled()))('the example', () => {
     const run = await runExperiment(cli, example('cosmos/jail'))
     expect(run.result, run.reason).toBe('passed')
     expect(run.finding('validators').value).toMatch(/validator-3 left the validator set at height \d+/)
-    await operate(await jsonOf(cli, 'env', 'jail'), 'tx', 'slashing', 'unjail', '--from', 'validator-3')
-    await until('it is in the set again', WITHIN_MS, async () => (await weightsOn('jail', 'validator-0')).length === 4)
+    const env = await jsonOf<ChainEnvironment>(cli, 'env', 'jail')
+    // The transaction fails until the minute in jail is over.
+    const unjail = async (): Promise<boolean> => {
+      await operate(env, 'tx', 'slashing', 'unjail', '--from', 'validator-3')
+      return (await weightsOn('jail', 'validator-0')).length === 4
+    }
+    await until('it is in the set again', WITHIN_MS, unjail, 3_000)
     // It has lost one percent.
     expect(await weightsOn('jail', 'validator-0')).toEqual([99, 100, 100, 100])
   })

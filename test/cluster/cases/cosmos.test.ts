@@ -14,6 +14,7 @@ import type { Changes } from '../cluster-api.ts'
 import { type Example, Experiments, example } from '../experiments.ts'
 import { type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { given, notOurMachines } from '../under-test.ts'
+import { until } from '../until.ts'
 
 /** Leaves time for the runner's pod and the steady state. */
 const HALT_HEIGHT = 70
@@ -101,7 +102,11 @@ describe.skipIf('missing' in found)('a Cosmos SDK chain in a cluster', { timeout
     const [{ spec }, experiment] = [...parseAllDocuments(text)].map(each => each.toJS()) as [Example, Example]
     const testnet = await up('jail', spec)
     await expectPass(testnet, 'jail', experiment.spec)
-    await operate(testnet, 'tx', 'slashing', 'unjail', '--from', 'validator-3', '--yes')
+    // The transaction fails until the minute in jail is over.
+    await until('it is in the set again', { withinMs: 120_000, everyMs: 3_000 }, async () => {
+      await operate(testnet, 'tx', 'slashing', 'unjail', '--from', 'validator-3', '--yes')
+      return (await testnet.nodeStatus('validator-0')).validators?.members.length === 4
+    })
     await untilWeights(testnet, [99, 100, 100, 100])
   })
 
