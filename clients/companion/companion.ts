@@ -49,6 +49,7 @@ export class Companion {
   readonly #watch: ClientWatch
   readonly #problem: ClientProblem
   readonly #ports: EndpointPorts
+  readonly #view: ClientView
   readonly #relays: ClientRelays
   readonly #stopped = new AbortController()
   readonly #servers: RunningServer[] = []
@@ -102,6 +103,17 @@ export class Companion {
     })
     this.#problem = new ClientProblem(this.#api, this.#watch)
     this.#ports = new EndpointPorts(config)
+    this.#view = new ClientView({
+      config,
+      api: this.#api,
+      watch: this.#watch,
+      problem: this.#problem,
+      ports: this.#ports,
+      startedAt: this.#startedAt,
+      lagMs: () => this.#lateness.worstMs,
+      dialFailure: () => this.#relays.dialFailure,
+      nameOf: peer => this.#nameOf(peer),
+    })
     this.#metrics.onScrape(() => this.#measure())
   }
 
@@ -117,9 +129,10 @@ export class Companion {
     if (config.client.setup) await (await import('./setup-exchange.ts')).obtainSetup(config, log, this.#stopped.signal)
     const wiped = await this.#client.start()
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
-    void this.#ports.watch(() => this.#watch.hasAnswered, this.#stopped.signal)
     void this.#watch.start().then(() => {
       this.#relays.open()
+      // Not earlier, because the node is ready then: btcd first gets its starting blocks, and another start.
+      void this.#ports.watch(() => this.#watch.hasAnswered, this.#stopped.signal)
       this.#startLoad()
     })
   }
@@ -129,7 +142,7 @@ export class Companion {
     const { load } = config.client
     const sender = load && this.#api.load?.(load)
     if (!load || !sender) return
-    const isReady = (): boolean => this.#watch.silence === undefined && this.#problem.text === undefined
+    const isReady = (): boolean => this.#view.ready()
     const recent = () => this.#watch.recent
     void runLoad({ load, sender, isReady, recent, metrics: this.#metrics, log }, this.#stopped.signal)
   }
@@ -166,17 +179,7 @@ export class Companion {
     const access = { host, port: admin, ...(token !== undefined && { token }) }
     const routes = config.client.setup && (await import('./setup-exchange.ts')).setupRoutes(config.dataDir)
     this.#servers.push(await startAdminServer({ ...access, control: this.#control(), routes, onDefect }))
-    const view = new ClientView({
-      config,
-      api: this.#api,
-      watch: this.#watch,
-      problem: this.#problem,
-      ports: this.#ports,
-      startedAt: this.#startedAt,
-      lagMs: () => this.#lateness.worstMs,
-      dialFailure: () => this.#relays.dialFailure,
-      nameOf: peer => this.#nameOf(peer),
-    })
+    const view = this.#view
     const onClients = (count: number): void => this.#metrics.get('trellis_node_event_clients').set(count)
     const events = { events: this.#observer.events, startedAt: this.#startedAt, onClients }
     const usage = () => measureUsage(this.#client.pids, config.dataDir)

@@ -56,7 +56,8 @@ function config(node: ClientNode) {
     txindex: 1,
     'regtest.rpcbind': host,
     'regtest.rpcport': api,
-    rpcallowip: own,
+    // Applications call from outside of its namespace, with the password.
+    rpcallowip: '0.0.0.0/0',
     rpcuser: 'trellis',
     rpcpassword: rpcPassword(node),
   }

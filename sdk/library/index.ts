@@ -50,7 +50,7 @@ export async function start(testnet: TestnetInput, { signal, ...options }: Start
  * assert.equal(net.chainId, started.chainId)
  * const { rpc } = net.node('miner-0').endpoints
  * const funded = await fetch(`${rpc}/v1/accounts/${net.accounts[0].address}`)
- * assert.ok((await funded.json()).balance > 0)
+ * assert.match(await funded.text(), /"balance":1000000000/)
  */
 export async function attach(name: string, { signal, ...options }: AttachOptions = {}): Promise<RunningTestnet> {
   return await openHost(async host => runningTestnet(host, await host.call('attach', { name, options }, signal)))

@@ -100,7 +100,8 @@ for (const [client, chainId] of [['btcd', 'simnet'] as const, ['bitcoind', 'regt
     `${client} has coins for applications, and its load continues after a restart`,
     { tags: 'full' },
     async ({ cli }) => {
-      await cli.up(single(client, settingsOf(client), '  load: { rate: 20, accounts: 4 }\n'))
+      const group = `    - { name: a, role: miner, client: ${settingsOf(client)} }`
+      await cli.up(`${clientYaml(client, 'net', group, {})}  load: { rate: 20, accounts: 4 }\n`)
       const env = await envOf(cli)
       expect(env.chainId).toBe(chainId)
       const call = async (method: string, ...params: unknown[]) => {
@@ -109,11 +110,11 @@ for (const [client, chainId] of [['btcd', 'simnet'] as const, ['bitcoind', 'regt
         expect(error).toBeNull()
         return result
       }
-      await expectLoad(env.endpoints, 40)
       const account = env.accounts.at(-1)!
       expect(await call('validateaddress', account.address)).toMatchObject({ isvalid: true })
       const id = await call('sendrawtransaction', spending(account))
       await expect.poll(() => call('getrawtransaction', id, 1), patiently).toHaveProperty('blockhash')
+      await expectLoad(env.endpoints, 40)
 
       expect(await cli.run('restart', 'a-0')).toMatchObject({ code: 0 })
       await expectLoad(env.endpoints, 40)
