@@ -11,6 +11,7 @@ import { UsageError } from './errors.ts'
 import type { TestnetAccess } from './model/access.ts'
 import type { NodeRow } from './model/node-rows.ts'
 import type { TestnetReport } from './model/testnet-summary.ts'
+import type { WithNotes } from './model/with-notes.ts'
 import type { Script } from './script.ts'
 import type { Feed, OnFeed } from './watch/feed.ts'
 import type { LibraryEntry } from './watch/picture.ts'
@@ -127,13 +128,6 @@ interface LogRequest {
 
 /** `label` is the node's name when lines of several are mixed. */
 export type OnLine = (label: string | undefined, line: string) => void
-
-/** A value for stdout, and notes for stderr. */
-export interface WithNotes<T> {
-  readonly value: T
-  /** Sentences: what is wrong, and the fix. */
-  readonly notes: readonly string[]
-}
 
 /** Actions on experiments that outlive the caller. Each returns a sentence about what was done, or throws the reason. */
 export interface ExperimentControl {

@@ -5,9 +5,9 @@ import { nodeHost, podName, ports } from '../../operator/kubernetes/build/names.
 import { checkStored } from '../../operator/kubernetes/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
 import { groupClient } from '../../operator/testnet/endpoints.ts'
-import type { WithNotes } from '../driver.ts'
 import { type TestnetAccess, testnetAccess, withoutAccess } from '../model/access.ts'
 import type { NodeRow } from '../model/node-rows.ts'
+import type { WithNotes } from '../model/with-notes.ts'
 import type { Cluster } from './connect.ts'
 import { FORWARD_HOST, forwardPort } from './port-forward.ts'
 

@@ -1,8 +1,8 @@
 import type { Testnet } from '../../api/testnet.ts'
 import type { TestnetRecord } from '../../operator/local/record.ts'
-import type { WithNotes } from '../driver.ts'
 import { type TestnetAccess, testnetAccess } from '../model/access.ts'
 import type { NodeRow } from '../model/node-rows.ts'
+import type { WithNotes } from '../model/with-notes.ts'
 
 /** Returns how programs on this machine use the testnet. */
 export function localAccess(record: TestnetRecord, rows: WithNotes<NodeRow[]>): Promise<WithNotes<TestnetAccess>> {

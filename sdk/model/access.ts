@@ -4,8 +4,8 @@ import { APPLICATION_ACCOUNTS, CANARY_ACCOUNTS, seedOf, type Testnet } from '../
 import { listed } from '../../foundation/listed.ts'
 import { groupClient, type NodePorts, nodeEndpoints } from '../../operator/testnet/endpoints.ts'
 import { derive } from '../../operator/testnet/identity.ts'
-import type { WithNotes } from '../driver.ts'
 import type { NodeRow } from './node-rows.ts'
+import type { WithNotes } from './with-notes.ts'
 
 export interface TestnetAccess {
   readonly testnet: string

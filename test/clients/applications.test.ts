@@ -1,6 +1,6 @@
 // What an application gets from a testnet (docs/applications.md), with real clients.
 import { once } from 'node:events'
-import { mkdirSync, rmSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { secp256k1 } from '@noble/curves/secp256k1.js'
@@ -12,8 +12,9 @@ import { $ } from 'zx'
 import type { Account, Endpoints } from '../../api/access.ts'
 import type { ClientName } from '../../api/protocols.ts'
 import { controlNode } from '../../operator/local/control-client.ts'
+import { readRecord } from '../../operator/local/record.ts'
 import { nodeDataFolder, targetsFile } from '../../operator/local/state-folder.ts'
-import { type CommandLine, commandLine } from '../local/command-line.ts'
+import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { prometheusPrograms } from '../observability/debian-prometheus.ts'
 import { Prometheus } from '../observability/prometheus.ts'
 import { clientYaml, hasClient, processesOf, settingsOf } from './testnet.ts'
@@ -164,6 +165,27 @@ describe('any program', { tags: 'full' }, () => {
     const { code, stderr } = await cli.run('up', cli.file('net.yaml', yaml), '-d', '--timeout', '600')
     expect(stderr).toContain('no node of net can run; a-0: no licence')
     expect([code, processesOf(cli.home)]).toEqual([3, []])
+  })
+
+  test('that follows its chain but reports a problem passes no run, and is ready again without it', async ({ cli }) => {
+    const { watch } = JSON.parse(settingsOf('exec')).exec
+    const addProblem = `"$@" | while read -r line; do
+      if [ -e broken ]; then echo "$line" | sed 's/^./&"problem":"out of order",/'; else echo "$line"; fi
+    done`
+    await cli.up(single('exec', example({ watch: ['sh', '-c', addProblem, 'sh', ...watch] })))
+    const folder = join(cli.home, 'net')
+    const state = () => readRecord(folder)!.nodes[0]!.state
+    const pause = experimentYaml('net', '{ name: pause, duration: 5s, select: { names: [a-0] }, pause: {} }')
+    const run = cli.start(['chaos', 'run', cli.file('pause.yaml', pause), '-o', 'json'])
+    await expect.poll(state, { ...patiently, interval: 50 }).toBe('paused')
+    const broken = join(nodeDataFolder(folder, 'a-0'), 'broken')
+    writeFileSync(broken, '')
+    const { stdout } = await run.ended
+    expect(stdout).toContain('out of order')
+    expect(JSON.parse(stdout).result).not.toBe('passed')
+    await expect.poll(state, patiently).toBe('unable')
+    rmSync(broken)
+    await expect.poll(state, patiently).toBe('ready')
   })
 
   test('avoids a port that is taken at the start, and names one that is taken later', async ({ cli }) => {

@@ -10,6 +10,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { parse } from 'yaml'
 import { isAlive } from '../../operator/local/process-identity.ts'
 import { readRecord } from '../../operator/local/record.ts'
+import { publicKey } from '../../operator/testnet/identity.ts'
 import { attach, judge, type RunningTestnet, start, type TestnetInput, TrellisError } from '../../sdk/library/index.ts'
 import '../../sdk/library/vitest.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
@@ -167,6 +168,10 @@ test('testnets of one file run side by side with the same keys, and one is kept 
   tags: 'full',
 }, async () => {
   const nets = await Promise.all([0, 1, 2].map(() => start(miners(1), { keep: 'on-failure' })))
+  const { accounts, chainId, nodes } = nets[0]!
+  const funded = await fetch(`${nodes[0]!.endpoints.rpc}/v1/accounts/${accounts[0]!.address}`)
+  expect(await funded.text()).toMatch(/"balance":1000000000/)
+  expect([chainId, publicKey(accounts[0]!.privateKey)]).toEqual([nets[0]!.name, accounts[0]!.address])
   const urls = nets.map(net => net.node('miner-0').endpoints.rpc)
   const statuses = await Promise.all(
     urls.map(async url => (await fetch(`${url}/status`)).json() as Promise<Record<string, string>>),
