@@ -101,6 +101,32 @@ export interface PeerStatus {
   readonly reachable?: false
 }
 
+/** What a block shows of the work of validators, which are named by their public keys. What is not known is absent. */
+export interface ValidatorReports {
+  /** Those whose signature the node does not have for it, where blocks have such signatures. */
+  readonly unsigned?: readonly string[]
+  /** Of the empty slots between its parent and the block, those whose proposers the node knows. */
+  readonly missed?: readonly MissedSlot[]
+  /** Of an earlier epoch, for which this is the first block that can take no more votes. */
+  readonly participation?: Participation
+}
+
+export interface MissedSlot {
+  /** When it began, milliseconds since the epoch. */
+  readonly at: number
+  readonly producer: string
+}
+
+/** The votes for the checkpoint of an epoch that a chain contains. */
+export interface Participation {
+  readonly epoch: number
+  readonly beganAt: number
+  /** Of the stake, from 0 to 1. */
+  readonly share: number
+  /** The validators without any vote; absent when it is not known which node has which keys. */
+  readonly absent?: readonly string[]
+}
+
 /** One line of /v1/events and of the node's event log. `at` is the node's clock, milliseconds since the epoch. */
 export type NodeEvent = { readonly at: number } & (
   | {
@@ -114,7 +140,7 @@ export type NodeEvent = { readonly at: number } & (
    * A block was received at `receivedAt` and imported at `at`; `delayMs` is receipt minus the producer's timestamp, `from`
    * the peer that sent it, `self` or UNSEEN. A node may leave out `receivedAt`.
    */
-  | {
+  | ({
       readonly kind: 'block'
       readonly receivedAt?: number
       readonly hash: string
@@ -124,9 +150,7 @@ export type NodeEvent = { readonly at: number } & (
       readonly delayMs: number
       readonly transactions: number
       readonly from: string
-      /** Public keys of the validators whose signature the node does not have for it, where blocks have such signatures. */
-      readonly unsigned?: readonly string[]
-    }
+    } & ValidatorReports)
   | {
       readonly kind: 'reorg'
       readonly depth: number

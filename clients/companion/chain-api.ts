@@ -1,7 +1,7 @@
 // The interface between the companion and a client: what the companion asks, whatever the protocol. Every call rejects when
 // the client does not answer in time or answers with an error.
 import type { CompanionConfig } from '../../api/companion-config.ts'
-import type { BlockRef, PeerStatus, ValidatorSet } from '../../api/observation.ts'
+import type { BlockRef, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
 import type { Submission, TransactionView } from '../../node/http/view.ts'
 import type { Log } from '../../node/observe/log.ts'
 
@@ -18,7 +18,7 @@ interface ClientHead {
   readonly state?: { readonly height: number; readonly root: string; readonly hash?: string }
 }
 
-export interface ClientBlock {
+export interface ClientBlock extends ValidatorReports {
   readonly hash: string
   readonly parent: string
   readonly height: number
@@ -29,8 +29,6 @@ export interface ClientBlock {
   /** Public key of the validator that proposed it, hex; empty when it is not one of the testnet. */
   readonly producer: string
   readonly transactionCount: number
-  /** Public keys of the validators that did not sign it; absent when that is not known. */
-  readonly unsigned?: readonly string[]
   /** Proofs in the block that a validator signed twice at a height. */
   readonly equivocations?: readonly { readonly producer: string; readonly height: number }[]
 }

@@ -1,5 +1,6 @@
 // What the standard APIs share: the companion polls them for blocks, finality and peers, and knows no transactions.
 import { z } from 'zod'
+import type { Genesis } from '../../api/node-config.ts'
 import { HttpError } from '../../node/http/errors.ts'
 import type { ChainApi, ChainApiParts } from './chain-api.ts'
 import type { JsonRequestOptions } from './json-request.ts'
@@ -7,6 +8,7 @@ import type { JsonRequestOptions } from './json-request.ts'
 export interface StandardApiParts extends Pick<ChainApiParts, 'peerAt' | 'connections'> {
   readonly config: {
     readonly dataDir: string
+    readonly genesis: Genesis
     readonly genesisHash: string
     readonly client: { readonly host: string; readonly api: number }
   }

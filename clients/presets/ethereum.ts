@@ -5,45 +5,55 @@ import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { addr, Transaction } from 'micro-eth-signer'
 import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
 import type { ClientNode } from './client.ts'
+import { systemContracts } from './ethereum-contracts.ts'
+import { developerKeys } from './ethereum-keys.ts'
 
 export const CHAIN_ID = 7_777
-const BALANCE_WEI = 10n ** 24n
-/** Of each byte of a transaction, at most. */
-const GAS_PER_BYTE = 16
+/** As on mainnet. */
+export const GAS_LIMIT = 60_000_000
+/** 10,000 ether, as in Anvil and Hardhat. */
+const BALANCE_WEI = 10n ** 22n
+/** Of each byte of a transaction, at most (EIP-7623). */
+const GAS_PER_BYTE = 40
 const TRANSFER_GAS = 21_000
 const ADDRESS_BYTES = 20
 /** The base fee of an empty testnet falls from 1 gwei. */
 const MAX_FEE_WEI = 100n * 10n ** 9n
 
-/** Forks that are active from the first block on. Later ones would need other engine calls. */
-const forks = [
-  ...['homestead', 'eip150', 'eip155', 'eip158', 'byzantium', 'constantinople', 'petersburg', 'istanbul'],
+/** All forks of mainnet are active from the first block on. Later ones need other engine calls. */
+const blockForks = [
+  ...['homestead', 'eip150', 'eip155', 'eip158', 'eip170', 'byzantium', 'constantinople', 'petersburg', 'istanbul'],
   ...['muirGlacier', 'berlin', 'london', 'arrowGlacier', 'grayGlacier', 'mergeNetsplit'],
 ]
+const timeForks = ['shanghai', 'cancun', 'prague', 'osaka', 'bpo1', 'bpo2']
+const blobSchedule = {
+  cancun: { target: 3, max: 6, baseFeeUpdateFraction: 3_338_477 },
+  prague: { target: 6, max: 9, baseFeeUpdateFraction: 5_007_716 },
+  bpo1: { target: 10, max: 15, baseFeeUpdateFraction: 8_346_193 },
+  bpo2: { target: 14, max: 21, baseFeeUpdateFraction: 11_684_671 },
+}
 
 const canaryKey = (index: number): Uint8Array => sha256(utf8ToBytes(`canary ${index}`))
 
-/** Room for `maxBlockBytes` of transaction data. */
-export const gasLimit = ({ maxBlockBytes }: Pick<ClientNode['chain'], 'maxBlockBytes'>): number =>
-  TRANSFER_GAS + GAS_PER_BYTE * maxBlockBytes
-
-export const ethereumGenesis = (chain: ClientNode['chain']) => ({
-  config: {
-    chainId: CHAIN_ID,
-    ...Object.fromEntries(forks.map(name => [`${name}Block`, 0])),
-    terminalTotalDifficulty: 0,
-    shanghaiTime: 0,
-  },
-  difficulty: '0x0',
-  gasLimit: quantity(gasLimit(chain)),
-  timestamp: quantity(Math.floor(chain.genesisTime / 1_000)),
-  alloc: Object.fromEntries(
-    Array.from({ length: CANARY_ACCOUNTS }, (_, index) => [
-      addr.fromPrivateKey(canaryKey(index)),
-      { balance: quantity(BALANCE_WEI) },
+export function ethereumGenesis(chain: ClientNode['chain']) {
+  const funded = [...developerKeys, ...Array.from({ length: CANARY_ACCOUNTS }, (_, index) => canaryKey(index))]
+  return {
+    config: {
+      chainId: CHAIN_ID,
+      ...Object.fromEntries(blockForks.map(name => [`${name}Block`, 0])),
+      terminalTotalDifficulty: 0,
+      ...Object.fromEntries(timeForks.map(name => [`${name}Time`, 0])),
+      blobSchedule,
+    },
+    difficulty: '0x0',
+    gasLimit: quantity(GAS_LIMIT),
+    timestamp: quantity(Math.floor(chain.genesisTime / 1_000)),
+    alloc: Object.fromEntries([
+      ...Object.entries(systemContracts).map(([address, code]) => [address, { balance: '0x0', nonce: '0x1', code }]),
+      ...funded.map(key => [addr.fromPrivateKey(key), { balance: quantity(BALANCE_WEI) }]),
     ]),
-  ),
-})
+  }
+}
 
 export const quantity = (value: number | bigint): string => `0x${value.toString(16)}`
 

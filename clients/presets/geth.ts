@@ -3,7 +3,7 @@
 import { bytesToHex } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
 import type { ClientNode, GoPreset } from './client.ts'
-import { CHAIN_ID, canaryText, enodeId, ethereumGenesis, gasLimit, nodeKey } from './ethereum.ts'
+import { CHAIN_ID, canaryText, enodeId, ethereumGenesis, GAS_LIMIT, nodeKey } from './ethereum.ts'
 
 /** Blocks that some nodes missed. */
 const CATCH_UP_MS = 30_000
@@ -36,7 +36,7 @@ export const geth: GoPreset = {
         ...keepAllStates,
         ...['--nodekeyhex', bytesToHex(nodeKey(node.keys.network.publicKey))],
         ...['--http', '--http.addr', host, '--http.port', `${api}`, '--http.api', 'eth,net,web3,admin,txpool,testing'],
-        ...['--authrpc.addr', host, '--authrpc.port', `${engine}`, '--miner.gaslimit', `${gasLimit(node.chain)}`],
+        ...['--authrpc.addr', host, '--authrpc.port', `${engine}`, '--miner.gaslimit', `${GAS_LIMIT}`],
       ],
       files: { 'config.toml': config(node), 'genesis.json': ethereumGenesis(node.chain) },
       genesis: 'genesis.json',

@@ -38,17 +38,16 @@ export class Observer {
   }
 
   block(
-    record: Pick<BlockRecord, 'hash' | 'parent' | 'height' | 'producer' | 'timestamp'> & {
-      readonly unsigned?: readonly string[]
-    },
+    record: Pick<BlockRecord, 'hash' | 'parent' | 'height' | 'producer' | 'timestamp'> & ValidatorReports,
     transactions: number,
     from: string,
     receivedAt: number,
   ): void {
     const delayMs = receivedAt - record.timestamp
-    const { hash, parent, height, producer, unsigned } = record
+    const { hash, parent, height, producer, unsigned, missed, participation } = record
     const fields = { hash, parent, height, producer, receivedAt, delayMs, transactions, from }
-    this.events.emit({ kind: 'block', ...fields, ...(unsigned && { unsigned }) })
+    const reports = { ...(unsigned && { unsigned }), ...(missed && { missed }), ...(participation && { participation }) }
+    this.events.emit({ kind: 'block', ...fields, ...reports })
     const source = from === 'self' ? 'self' : from.startsWith('sync:') ? 'sync' : 'gossip'
     this.#metrics.get('trellis_node_blocks_imported_total').inc({ source })
     this.#metrics.get('trellis_node_transactions_imported_total').inc(transactions)

@@ -104,7 +104,7 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     expect(watch.failure).toContain('answers testing_buildBlockV1 with an error: ')
     await append(own)
     await engine.choose({ head, justified: other, finalized: other })
-    expect(refusals.splice(0)).toEqual([expect.stringContaining('answers engine_forkchoiceUpdatedV2 with an error: ')])
+    expect(refusals.splice(0)).toEqual([expect.stringContaining('answers engine_forkchoiceUpdatedV3 with an error: ')])
     await append(await build())
     expect(watch.failure).toBeUndefined()
   })

@@ -1,4 +1,4 @@
-// The node's execution port over the engine API of Ethereum (execution-apis, engine/paris.md and shanghai.md).
+// The node's execution port over the engine API of Ethereum (execution-apis, engine/paris.md to osaka.md).
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
@@ -13,10 +13,11 @@ import { feeRecipient, quantity } from '../../presets/ethereum.ts'
 import { EthereumError, ethereumBlock } from './ethereum-rpc.ts'
 import type { PatientRpc } from './patient-rpc.ts'
 import {
+  builtPayloadSchema,
   decodePayload,
   type ExecutionPayload,
   encodePayload,
-  executionPayloadSchema,
+  hasBlobs,
   payloadTransactionIds,
 } from './payload.ts'
 
@@ -24,7 +25,6 @@ const ZERO_HASH = `0x${'0'.repeat(64)}`
 /** Executed blocks that are remembered, which saves two calls for each new block. */
 const MAX_EXECUTED = 64
 
-const builtSchema = z.object({ executionPayload: executionPayloadSchema })
 const statusSchema = z.object({
   status: z.enum(['VALID', 'INVALID', 'SYNCING', 'ACCEPTED']),
   validationError: z.string().nullish(),
@@ -58,22 +58,23 @@ export class Engine implements ExecutionPort {
     const below = await this.#headerOf(parent)
     const attributes = {
       timestamp: quantity(Math.max(Number(below.timestamp) + 1, Math.floor(timestamp / 1_000))),
-      prevRandao: ZERO_HASH,
+      // There is no beacon chain. Every node knows this value, and each block has another.
+      prevRandao: below.blockHash,
+      parentBeaconBlockRoot: below.blockHash,
       suggestedFeeRecipient: feeRecipient(producer),
       withdrawals: [],
     }
     /** `null`: the client selects them. */
     const buildWith = async (transactions: readonly string[] | null): Promise<Payload | undefined> => {
       const given = [below.blockHash, attributes, transactions, null]
-      const built = await this.#rpc.attempt(builtSchema, 'testing_buildBlockV1', ...given)
+      const built = await this.#rpc.attempt(builtPayloadSchema, 'testing_buildBlockV1', ...given)
       this.buildFailure = built instanceof EthereumError ? built.message : undefined
       if (built instanceof EthereumError) return undefined
-      const { executionPayload } = built
-      const payload = encodePayload(executionPayload)
-      const taken = executionPayload.transactions
+      const payload = encodePayload(built)
+      const taken = built.transactions
       if (payload.length <= maxBytes || taken.length === 0) return payload
-      // The client limits gas, not bytes.
-      return await buildWith(taken.slice(0, Math.floor(taken.length / 2)))
+      // The client limits gas, not bytes. It takes a transaction with blobs only from its pool, which has the blobs.
+      return await buildWith(taken.slice(0, Math.floor(taken.length / 2)).filter(signed => !hasBlobs(signed)))
     }
     return await buildWith(null)
   }
@@ -116,9 +117,10 @@ export class Engine implements ExecutionPort {
     else this.#onRefusal(`refused ${blocks.latest} as its head: ${reason}`)
   }
 
-  async #newPayload(fields: ExecutionPayload): Promise<PayloadStatus> {
+  async #newPayload({ blobHashes, executionRequests, ...fields }: ExecutionPayload): Promise<PayloadStatus> {
+    const given = [fields, blobHashes, fields.parentHash, executionRequests]
     const send = (): Promise<PayloadStatus> =>
-      this.#rpc.attempt(statusSchema, 'engine_newPayloadV2', fields).then(errorAsRefusal)
+      this.#rpc.attempt(statusSchema, 'engine_newPayloadV4', ...given).then(errorAsRefusal)
     const first = await send()
     if (first.status !== 'ACCEPTED') return first
     // The client has the parent but not its state, as after a crash. It computes the state when the parent becomes its head.
@@ -137,7 +139,7 @@ export class Engine implements ExecutionPort {
   async #forkchoiceUpdated({ latest, safe, finalized }: TaggedBlocks): Promise<PayloadStatus> {
     this.chosen = undefined
     const state = { headBlockHash: latest, safeBlockHash: safe, finalizedBlockHash: finalized }
-    return errorAsRefusal(await this.#rpc.attempt(updatedSchema, 'engine_forkchoiceUpdatedV2', state, null))
+    return errorAsRefusal(await this.#rpc.attempt(updatedSchema, 'engine_forkchoiceUpdatedV3', state, null))
   }
 
   /** Of a block that the client has. */
