@@ -33,13 +33,13 @@ const MAX_FAILED_LOOKS = 3
 const SILENT_AFTER_MS = 4_000
 /** ... and as unable to run after this, which is longer than the delays of a busy machine. */
 const FAILED_AFTER_MS = 15_000
-/** The time until the first answer: a client starts within seconds, on a busy machine within tens of seconds. */
-const START_WITHIN_MS = 25_000
 
 export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   readonly api: ChainApi
   readonly observer: Observer
   readonly now: () => number
+  /** The time until its first answer. */
+  readonly startTimeoutMs: number
   /** Name of the node with this identity; empty when it is not one of the testnet. */
   readonly nameOf: (peerId: string) => string
 }
@@ -83,6 +83,9 @@ export class ClientWatch {
   /** The newest final block; undefined before there is one. */
   finalized: BlockRef | undefined
   state: NodeStatus['state']
+  parameters: NodeStatus['parameters']
+  /** What the client says is wrong, and since when it has reported any problem. */
+  problem: { readonly text: string; readonly since: number } | undefined
   /** What the client had at its first answer; a block is absent where that is the genesis. */
   startedWith: Readonly<Record<'head' | 'finalized', BlockRef | undefined>> | undefined
   pool: { readonly count: number; readonly bytes: number } = { count: 0, bytes: 0 }
@@ -153,7 +156,7 @@ export class ClientWatch {
 
   /** The same, when it has lasted for too long. */
   get failure(): string | undefined {
-    const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + START_WITHIN_MS
+    const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + this.#parts.startTimeoutMs
     const failsAt = this.#answeredAt === undefined ? startEndsAt : this.#answeredAt + FAILED_AFTER_MS
     return this.#parts.now() < failsAt ? undefined : this.silence
   }
@@ -192,10 +195,12 @@ export class ClientWatch {
 
   async #look(): Promise<void> {
     const { api, now } = this.#parts
-    const { hash, height, version, finalized, state } = await api.head(() => this.#heard())
+    const { hash, height, version, finalized, state, problem, parameters } = await api.head(() => this.#heard())
     const headAt = now()
     this.#heard()
     this.version = version
+    this.parameters = parameters
+    this.problem = problem === undefined ? undefined : { text: problem, since: this.problem?.since ?? headAt }
     const head = hash === undefined ? undefined : { hash, height }
     this.startedWith ??= { head, finalized }
     this.#firstAnswer.resolve()

@@ -882,6 +882,17 @@ spec:
                       reachable:
                         description: "With `false` the nodes are behind NAT: they can dial, and others connect to them only by hole punching (docs/nat.md). Default: `true`."
                         type: boolean
+                      peers:
+                        description: "The groups whose nodes these nodes dial, such as the sentries of validators. They then have no other peers, except those that list their group. Needs a static topology, which applies to the other groups. Default: the peers of the topology. From 1 to 64 items."
+                        minItems: 1
+                        maxItems: 64
+                        type: array
+                        items:
+                          type: string
+                          minLength: 1
+                          maxLength: 20
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        x-kubernetes-list-type: atomic
                       image:
                         description: "On Kubernetes: the container image of this group. Default: `spec.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
                         type: string
@@ -1267,7 +1278,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 load:
-                  description: The transactions that the nodes of role `load` send on Trellis' own chain. Needs a group of that role.
+                  description: The transactions that the nodes of role `load` send. Trellis' own chain needs such a group. Among clients of other projects without one, the first 16 nodes send them (docs/applications.md).
                   type: object
                   properties:
                     rate:
@@ -1432,7 +1443,7 @@ spec:
                 - rule: (self.groups.filter(g, g.role == 'load').map(g, g.count).sum() * self.?load.?accounts.orValue(32) + 64) * self.chain.genesis.balance + self.chain.genesis.accounts.map(a, a.balance).sum() <= 9007199254740991
                   message: "the balances of all accounts add up to more than 9007199254740991: lower the balances"
                   fieldPath: .chain.genesis
-                - rule: "!has(self.load) || self.groups.exists(g, g.role == 'load')"
+                - rule: "!has(self.load) || self.chain.?protocol.orValue('trellis') != 'trellis' || has(self.chain.execution) || self.groups.exists(g, g.role == 'load')"
                   message: "no group sends the load: add a group of role load"
                   fieldPath: .load
                 - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || self.chain.protocol in ['cometbft'] || has(self.image) || self.groups.all(group, has(group.image))"
