@@ -40,8 +40,8 @@ export const phaseLimitFields = {
     .optional()
     .describe('Which validators produce the blocks of this phase.'),
   longestPause: atMost(duration(), 'Longest time without a new block on any node.'),
-  finalityLag: atMost(blocks, 'Largest distance between the head of a node and its newest final block, in blocks.'),
-  missedSlots: atMost(blocks, 'Number of slots without a block, on a chain that promises `blocks: slots`.'),
+  finalityLag: atMost(blocks, 'Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots.'),
+  missedSlots: atMost(blocks, 'Number of slots without a block, on a chain that promises `blocks: slots` or `duties`.'),
   transactions: z
     .strictObject({
       perSecond: between(rate, 'Transactions per second in the blocks that stayed on the chain.'),

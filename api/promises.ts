@@ -4,7 +4,7 @@ import type { StandardApi } from './exec.ts'
 import type { Protocol } from './protocols.ts'
 
 /** `unknown` is what Trellis assumes of a program that does not say. */
-const blockSchedules = ['lottery', 'turns', 'slots', 'unknown'] as const
+const blockSchedules = ['lottery', 'turns', 'slots', 'duties', 'unknown'] as const
 /** With `reported`, the clients may name final blocks, by rules that only they know. */
 const finalityKinds = ['checkpoints', 'instant', 'reported', 'none'] as const
 export type FinalityKind = (typeof finalityKinds)[number]
@@ -13,7 +13,7 @@ export const promiseFields = {
   blocks: z
     .enum(blockSchedules)
     .describe(
-      'Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `unknown`: nothing is promised. Default: `turns` for cometbft, `lottery` for bitcoin, `unknown` for exec.',
+      'Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `unknown`: nothing is promised. Default: `turns` for cometbft, `lottery` for bitcoin, `duties` with `api: beacon`, `unknown` for exec.',
     ),
   emptyBlocks: z
     .boolean()
@@ -23,7 +23,7 @@ export const promiseFields = {
   finality: z
     .enum(finalityKinds)
     .describe(
-      'How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft, `none` for bitcoin, `reported` for exec.',
+      'How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec.',
     ),
   finalityDistance: z
     .int()
@@ -31,7 +31,7 @@ export const promiseFields = {
     .max(100_000)
     .optional()
     .describe(
-      'Largest usual distance between the head and the newest final block, in blocks. For `finality: checkpoints` or `reported` only. Default: measured before the faults.',
+      'Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. For `finality: checkpoints` or `reported` only. Default: three epochs with `blocks: duties`, otherwise measured before the faults.',
     ),
   validators: z
     .enum(['fixed', 'changing'])
@@ -67,12 +67,15 @@ export const promisesOfProtocol: Readonly<Record<Protocol | StandardApi, ChainPr
   bitcoin: { ...usual, blocks: 'lottery', finality: 'none' },
   exec: { ...usual, blocks: 'unknown', finality: 'reported' },
   // The APIs do not say from which block a client continues after a restart.
-  beacon: { ...usual, blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing' },
+  beacon: { ...usual, blocks: 'duties', finality: 'checkpoints', survivesCrash: 'nothing' },
   substrate: { ...usual, blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing' },
 }
 
 /** Whether votes of the quorum make blocks final, all the time in a healthy network. */
 export const isFinalByVotes = (kind: FinalityKind): boolean => kind === 'checkpoints' || kind === 'instant'
+
+/** Whether each block has a fixed time, which passes if its proposer is missing. */
+export const hasSlots = ({ blocks }: Pick<ChainPromises, 'blocks'>): boolean => blocks === 'slots' || blocks === 'duties'
 
 /** Whether validators produce in a rotation, so that a missing block is certain and not chance. */
 export const hasRotation = ({ blocks }: Pick<ChainPromises, 'blocks'>): boolean =>

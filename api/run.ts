@@ -87,6 +87,8 @@ export const digestSchema = z.object({
   clock: millis.optional(),
   /** Largest delay of the event loop in the last seconds, milliseconds; absent when the node reports none. */
   lagMs: millis.optional(),
+  /** Why its client does not work although it answers. */
+  problem: message.optional(),
   /** Absent when the node reports none, and when it is as in the node's previous sample. */
   state: stateSchema.optional(),
   /** The same. */

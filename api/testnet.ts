@@ -68,7 +68,7 @@ const chain = z.strictObject({
         .min(1)
         .max(1_024)
         .default(8)
-        .describe('Number of blocks from one checkpoint to the next.'),
+        .describe('Number of blocks from one checkpoint to the next. With `api: beacon`, the slots of an epoch.'),
       quorum: fraction()
         .default('2/3')
         .describe(

@@ -64,7 +64,7 @@ export interface PhaseFigures {
   readonly producers: readonly { readonly node: string; readonly blocks: number }[] | null
   /** Longest time without a new block on any node. */
   readonly longestPauseMs: number | null
-  /** Largest distance between the head of a node and its newest final block, in blocks. */
+  /** Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots. */
   readonly finalityLag: number | null
   /** Slots without a block on the final chain; null for chains without slots. */
   readonly missedSlots: number | null

@@ -5,7 +5,7 @@ import type { Experiment } from '../api/experiment-values.ts'
 import { isProcessAction, keepsNodesDown, stopsNodes } from '../api/fault-actions.ts'
 import { isOpen } from '../api/link.ts'
 import type { PhaseLimits } from '../api/phase-limits.ts'
-import { hasRotation, isFinalByVotes } from '../api/promises.ts'
+import { hasRotation, hasSlots, isFinalByVotes } from '../api/promises.ts'
 import type { TestnetFacts } from '../api/run.ts'
 import { MIN_COMPACT_BLOCK_BYTES } from '../api/stacks.ts'
 import { plural, span } from '../foundation/format.ts'
@@ -326,7 +326,7 @@ function promiseWarnings(experiment: Experiment, { finality, blocks, validators 
     [finality === 'none' && has('finalityLag'), `${NEVER_FINAL}: remove the limit on \`finalityLag\``],
     [finality === 'none' && experiment.steadyState.finalizing, `${NEVER_FINAL}: remove \`steadyState.finalizing\``],
     [
-      blocks !== 'slots' && has('missedSlots'),
+      !hasSlots({ blocks }) && has('missedSlots'),
       'this chain does not promise `blocks: slots`: remove the limit on `missedSlots`',
     ],
     [

@@ -85,6 +85,7 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
       .filter(path => valueAt({ spec }, path) !== undefined)
       .map(path => violation(path))
   const { blockInterval, finality } = spec.chain
+  const hasEpochs = spec.chain.promises?.blocks === 'duties' || spec.groups.some(({ client }) => client?.exec?.api === 'beacon')
   const shortest = blockIntervals[protocol]
   return [
     ...(shortest === null || milliseconds(blockInterval) >= shortest.leastMs
@@ -96,9 +97,9 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
             fix: `write at least ${shortest.leastMs}ms`,
           },
         ]),
-    // Blocks are final at once, by more than two thirds of the weight, or never.
+    // Clients have their own rules of finality. Only the length of an epoch has to be written down.
     ...(['checkpointInterval', 'quorum'] as const).flatMap(field =>
-      finality[field] === usualFinality[field] ? [] : [violation(['spec', 'chain', 'finality', field])],
+      finality[field] === usualFinality[field] || (field === 'checkpointInterval' && hasEpochs) ? [] : [violation(['spec', 'chain', 'finality', field])],
     ),
     ...checkPromises(spec, protocol),
     ...checkTransactionSource(spec),

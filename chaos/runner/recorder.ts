@@ -169,6 +169,7 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       state,
       validators,
       startedWith: status.startedWith,
+      problem: status.problem,
       clock: now,
       lagMs,
       recent: recentHashes(status),

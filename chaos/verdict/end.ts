@@ -10,6 +10,8 @@ import { settledChains } from './apart.ts'
 import { expectedBlocks, RARE } from './baseline.ts'
 import { CLOCK_MS, madeAfter } from './block-history.ts'
 import { overload } from './conditions.ts'
+import { lastParticipationText } from './duties.ts'
+import { distance, distanceText } from './slots.ts'
 import { whySilent } from './exits.ts'
 import { heightAt, relapseMs } from './healing.ts'
 import { chainGroups } from './main-chain.ts'
@@ -51,6 +53,7 @@ export function checkEnd(observations: Observations): Finding {
   const answers = [
     watched(observations, last),
     answering(observations, last),
+    ...working(observations, last),
     ...reporting(observations, last),
     ...joined(observations),
     ...(record.experiment.expect === 'apart'
@@ -152,6 +155,17 @@ function answering(observations: Observations, last: RunRound): Answer {
     .map(node => whySilent(observations, node, since(node)))
     .filter(text => text !== undefined)
   return [gone ? false : null, `${listed(texts, 3)}${why ? `: ${why}` : ''}`]
+}
+
+/** Clients that answer, but say that they do not work. One may follow the chain without validating it. */
+function working({ after, record }: Observations, last: RunRound): Answer[] {
+  return last.views.flatMap(({ name }): Answer[] => {
+    const { problem } = last.digests.get(name)!
+    if (problem === undefined) return []
+    const workedAt = (after.findLast(({ digests }) => digests.has(name) && !digests.get(name)!.problem) ?? after[0]!).at
+    const ms = last.at - workedAt
+    return [[ms >= relapseMs(record.testnet.blockIntervalMs) ? false : null, `${name} has not worked for ${span(ms)}: ${problem}`]]
+  })
 }
 
 /** Nodes that answer, but whose events have stopped. A restart or a broken stream explains a gap, not a silence until the end. */
@@ -310,13 +324,15 @@ function finalized(observations: Observations, last: RunRound): Answer {
   const [unusual, stopped] = [enough + FORKED_BLOCKS, 2 * enough + FORKED_BLOCKS]
   const late = names.filter(name => isNew(name) !== true)
   if (late.length === 0) {
-    const behind = highest - Math.min(...names.map(name => finalizedBy(name).height))
+    const { head } = last.digests.get(last.views.find(view => view.height === highest)!.name)!
+    const behind = Math.max(...names.map(name => distance(observations, head, finalizedBy(name))))
     const astray = finalizedOffChain(last)
     if (behind < stopped && astray.length > 0)
       return [null, `the finalized block of ${listed(astray, 3)} is not on the chain`]
     if (behind < unusual) return [true, `blocks produced since the heal are finalized on all nodes`]
     // Forks can delay finality by a checkpoint or two.
-    return [behind < stopped ? null : false, `finality is ${plural(behind, 'block')} behind the chain`]
+    const text = `finality is ${distanceText(record.testnet, behind)} behind the chain`
+    return [behind < stopped ? null : false, text + lastParticipationText(observations)]
   }
   const isNone = late.length === names.length
   const text = isNone
@@ -327,7 +343,7 @@ function finalized(observations: Observations, last: RunRound): Answer {
   const most = Math.max(...late.map(name => highest - Math.max(height, newcomers.get(name)?.height ?? 0)))
   // A block made at the time of the heal may be old or new, until the chain is far beyond it.
   const isLate = late.some(name => isNew(name) === false) ? most >= enough : most > stopped
-  return [isLate ? false : null, text]
+  return [isLate ? false : null, text + lastParticipationText(observations)]
 }
 
 /** Whether finality stands still and cannot resume: by whatever rules, votes of half of the weight cannot finalize safely. */

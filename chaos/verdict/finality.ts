@@ -142,6 +142,12 @@ function firstVotes({ blocks, record }: Observations): (hash: string, before: nu
       const block = blocks.known.get(hash)
       return block && belowMadeAt(blocks, block)
     }
+  if (record.testnet.blocks === 'duties')
+    return hash => {
+      const block = blocks.known.get(hash)
+      // The next epoch begins then at the earliest, whichever slots are empty.
+      return block && block.madeAt + checkpointInterval * record.testnet.blockIntervalMs
+    }
   const next = new Map<string, number>()
   for (const { hash, height, madeAt } of blocks.known.values()) {
     // Where every block is a checkpoint, as with other clients, the votes may be for the block itself.

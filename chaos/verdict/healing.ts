@@ -4,6 +4,8 @@ import type { TestnetFacts } from '../../api/run.ts'
 import { cutUnder } from '../connectivity.ts'
 import { firstStable, highestHead, isOneHead, type SampleRound } from '../convergence.ts'
 import { type Observations, partitions, type RunRound } from './observations.ts'
+import type { EventOf } from './rounds.ts'
+import { distance } from './slots.ts'
 
 /** More time than this without one head is a relapse; forks of the last blocks and late answers end sooner. */
 const RELAPSE_MS = 5_000
@@ -40,8 +42,12 @@ export function healedRounds(observations: Observations, reorgs = deepReorgTimes
 }
 
 /** Returns when nodes reverted more blocks than ordinary forks explain, in order. One head before that was not the last word. */
-function deepReorgTimes({ events }: Observations): number[] {
-  const deep = events('reorg').filter(({ event }) => event.depth >= DEEP_FORK_BLOCKS)
+function deepReorgTimes(observations: Observations): number[] {
+  // Two branches share the slots, so each has fewer blocks.
+  const isDeep = ({ depth, from, ancestor }: EventOf<'reorg'>): boolean =>
+    depth >= DEEP_FORK_BLOCKS ||
+    (observations.record.testnet.blocks === 'duties' && depth > 1 && distance(observations, from, ancestor) >= DEEP_FORK_BLOCKS)
+  const deep = observations.events('reorg').filter(({ event }) => isDeep(event))
   return deep.map(({ event }) => event.at).sort((a, b) => a - b)
 }
 

@@ -6,10 +6,11 @@ import { byteText, percentText, plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { Reachability, TimeSpan } from '../connectivity.ts'
 import type { Observations } from './observations.ts'
-import { heaviestUser } from './phase-figures.ts'
+import { emptySlotsIn, heaviestUser } from './phase-figures.ts'
 import { poissonCeiling, poissonFloor } from './poisson.ts'
 import { type Silence, silencesIn } from './silences.ts'
-import { MISSED_TURNS } from './validators.ts'
+import { MISSED_TURNS } from './producers.ts'
+import { distanceText, whoMissed } from './slots.ts'
 import { IMPOSSIBLE } from './wording.ts'
 
 /** So close to the start or end of a fault it is not known whether its targets ran. */
@@ -66,10 +67,14 @@ const limitChecks: { readonly [Name in keyof Limits]: (limit: Limits[Name], judg
       answer.holds === false && isBlind ? { holds: null, text: `${answer.text}, but events are missing` } : answer,
     ]
   },
-  finalityLag: (limit, { phase: { finalityLag }, silences }) => [
-    doubted(inRange(finalityLag, limit, 'finality lag', blockText), dependsOnMore(finalityLag, limit) ? silences : []),
+  finalityLag: (limit, { phase: { finalityLag }, silences, observations: { record } }) => [
+    doubted(inRange(finalityLag, limit, 'finality lag', lag => distanceText(record.testnet, lag)), dependsOnMore(finalityLag, limit) ? silences : []),
   ],
-  missedSlots: (limit, { phase }) => [inRange(phase.missedSlots, limit, 'missed slots', String)],
+  missedSlots: (limit, { phase, observations, spans }) => {
+    const { holds, text } = inRange(phase.missedSlots, limit, 'missed slots', String)
+    const who = whoMissed(emptySlotsIn(observations, spans) ?? [])
+    return [{ holds, text: `${text}${who && ` (${who})`}` }]
+  },
   transactionsPerSecond: (limit, { phase }) => [
     inRange(phase.transactionsPerSecond, limit, 'transactions a second', rate => String(Number(rate.toFixed(1)))),
   ],

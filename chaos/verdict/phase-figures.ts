@@ -2,8 +2,8 @@
 import type { NodeUsageFigures, PhaseFigures } from '../../api/verdict.ts'
 import { nearestRank } from '../../foundation/statistics.ts'
 import type { TimeSpan } from '../connectivity.ts'
-import { REPORTED_MS } from './block-history.ts'
 import type { Observations } from './observations.ts'
+import { distance, type EmptySlot, emptySlots } from './slots.ts'
 
 const isIn = (spans: readonly TimeSpan[], at: number): boolean => spans.some(({ from, to }) => at >= from && at < to)
 const lengthOfSpans = (spans: readonly TimeSpan[]): number => spans.reduce((sum, { from, to }) => sum + to - from, 0)
@@ -22,32 +22,21 @@ export function longestPauseIn({ blocks }: Observations, spans: readonly TimeSpa
 }
 
 /** Returns the largest distance between a node's head and its newest final block. A node that syncs has old ones, and is left out. */
-export function finalityLagIn({ rounds }: Observations, spans: readonly TimeSpan[]): number | null {
-  const lags = rounds
+export function finalityLagIn(observations: Observations, spans: readonly TimeSpan[]): number | null {
+  const lags = observations.rounds
     .filter(({ at, digests }) => isIn(spans, at) && digests.size > 0)
     .map(({ digests }) => {
       const all = [...digests.values()]
       const highestFinal = Math.max(...all.map(({ finalized }) => finalized.height))
       const following = all.filter(({ head }) => head.height >= highestFinal)
-      return Math.max(0, ...following.map(({ head, finalized }) => head.height - finalized.height))
+      return Math.max(0, ...following.map(({ head, finalized }) => distance(observations, head, finalized)))
     })
   return largest(lags)
 }
 
 /** Returns the slots that have no block on the final chain; null for a chain without slots. */
-export function missedSlotsIn(observations: Observations, spans: readonly TimeSpan[]): number | null {
-  const { blocks, record, ended } = observations
-  const { blockIntervalMs } = record.testnet
-  if (record.testnet.blocks !== 'slots') return null
-  const made = [...observations.finalChain.values()].flatMap(hash => blocks.known.get(hash)?.madeAt ?? []).reverse()
-  // The blocks of the last moments may not have been reported yet.
-  const times = [...made, Math.max(made.at(-1) ?? 0, ended - REPORTED_MS)]
-  const missed = made.flatMap((at, index) => {
-    const empty = Math.max(0, Math.round((times[index + 1]! - at) / blockIntervalMs) - 1)
-    return Array.from({ length: empty }, (_, slot) => at + (slot + 1) * blockIntervalMs)
-  })
-  return made.length > 0 ? missed.filter(at => isIn(spans, at)).length : null
-}
+export const emptySlotsIn = (observations: Observations, spans: readonly TimeSpan[]): EmptySlot[] | null =>
+  emptySlots(observations)?.filter(({ at }) => isIn(spans, at)) ?? null
 
 /** Returns the rate of transactions in blocks of the final chain; null when no block of the run had any. */
 export function transactionRateIn(observations: Observations, spans: readonly TimeSpan[]): number | null {

@@ -10,7 +10,7 @@ import {
   finalityLagIn,
   inclusionIn,
   longestPauseIn,
-  missedSlotsIn,
+  emptySlotsIn,
   transactionRateIn,
   usageIn,
 } from './phase-figures.ts'
@@ -79,7 +79,7 @@ export function phaseOf(
     producers: producersIn(observations, spans),
     longestPauseMs: longestPauseIn(observations, spans),
     finalityLag: hasFinality(observations) ? finalityLagIn(observations, spans) : null,
-    missedSlots: missedSlotsIn(observations, spans),
+    missedSlots: emptySlotsIn(observations, spans)?.length ?? null,
     transactionsPerSecond: transactionRateIn(observations, spans),
     inclusion: inclusionIn(observations, spans),
     usage: usageIn(observations, spans),
@@ -119,10 +119,13 @@ const lagOf = (round: RunRound, nodes: readonly string[]): number | undefined =>
  */
 function finalizedIn(observations: Observations, spans: readonly TimeSpan[]): number | null {
   const { rounds, record } = observations
+  const { blocks, blockIntervalMs, checkpointInterval } = record.testnet
+  // Votes count at the end of their epoch, or of the next one.
+  const countedMs = blocks === 'duties' ? 2 * checkpointInterval * blockIntervalMs : 0
   const grown = spans.flatMap(({ from, to }) => {
     const inside = rounds.filter(({ at, digests }) => at >= from && at < to && digests.size > 0)
     const isFromInside = blocksFinalizedIn(observations, { from, to }).some(made => made === true)
-    const start = from === observations.began || isFromInside ? from : from + inFlightMs(record.testnet.blockIntervalMs)
+    const start = from === observations.began || isFromInside ? from : from + countedMs + inFlightMs(blockIntervalMs)
     const counted = inside.filter(({ at }) => at >= start)
     if (counted.length < 2) return []
     const earlier = rounds.filter(({ at, digests }) => at < from && digests.size > 0)

@@ -14,6 +14,10 @@ export interface IdleProducers {
   readonly chance: number
 }
 
+/** A validator can miss a turn on a healthy network, but not so many in a row. */
+export const MISSED_TURNS = 3
+/** The same for turns in which it proposed, but lost a fork. Those come in runs. */
+export const LEFT_OUT_TURNS = 9
 /** With more than this many turns since its last block, a validator may just have stopped. */
 export const USUAL_TURNS = 1.5
 /** Under one leader, fewer than this share of the blocks have another producer than their parent. */

@@ -9,18 +9,15 @@ import { highestHead } from '../convergence.ts'
 import { sumOfWeights } from '../quorum.ts'
 import { settleMs } from '../run-length.ts'
 import { type BlockFacts, REPORTED_MS } from './block-history.ts'
+import { doingDuties, unreportedDuties } from './duties.ts'
 import { healedRound } from './healing.ts'
 import type { Observations } from './observations.ts'
-import { rejectedProducers, USUAL_TURNS } from './producers.ts'
+import { LEFT_OUT_TURNS, MISSED_TURNS, rejectedProducers, USUAL_TURNS } from './producers.ts'
 import type { Answer } from './splits.ts'
 import { finding, IMPOSSIBLE, moment } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('validators', 'Validators at work')
 
-/** A validator can miss a turn on a healthy network, but not so many in a row. */
-export const MISSED_TURNS = 3
-/** The same for turns in which it proposed, but lost a fork. Those come in runs. */
-const LEFT_OUT_TURNS = 9
 /** Nodes see a block with the first two thirds of its signatures, so a validator that signs may be missing in a few. */
 const UNSIGNED_BLOCKS = 12
 /** A validator that was missing in more than this share of the blocks before the faults may only be slow. */
@@ -45,9 +42,9 @@ export function checkValidators(observations: Observations): Finding | undefined
   if (!faults) return undefined
   const healedAt = healedRound(observations)?.at
   const working =
-    healedAt === undefined ? [] : [proposing, accepted, signing].flatMap(ask => ask(observations, healedAt))
+    healedAt === undefined ? [] : [proposing, accepted, signing, duties].flatMap(ask => ask(observations, healedAt))
   const answers = [...setChanges(observations), ...working]
-  const unproven = healedAt === undefined ? [] : unprovenWork(observations, healedAt)
+  const unproven = healedAt === undefined ? [] : [...unprovenWork(observations, healedAt), ...unreportedDuties(observations)]
   if (answers.length + unproven.length === 0 && testnet.validators === 'fixed' && !hasRotation(testnet))
     return undefined
   const limit = `each signs and proposes again${(experiment.heal.validators ?? usualRules).leave === 'forbidden' ? '; none leaves the set' : ''}`
@@ -101,6 +98,9 @@ const dueValidators = ({ nodes, expected, newcomers }: Observations, since: numb
   nodes.filter(
     ({ name, weight }) => weight > 0 && expected.includes(name) && (newcomers.get(name)?.followsAt ?? 0) <= since,
   )
+
+const duties = (observations: Observations, since: number): Answer[] =>
+  doingDuties(observations, dueValidators(observations, since), since)
 
 /** The blocks of the final chain that were made since that time and under the last validator set, lowest first. */
 function blocksSince(observations: Observations, since: number) {

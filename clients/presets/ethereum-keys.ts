@@ -1,6 +1,8 @@
 // The accounts of Hardhat; Anvil has the first ten. Everybody knows their keys.
 
-/** Of the mnemonic `test test test test test test test test test test test junk`, at m/44'/60'/0'/0/INDEX. */
+export const DEVELOPER_MNEMONIC = 'test test test test test test test test test test test junk'
+
+/** The first keys of that mnemonic. */
 export const developerKeys: readonly string[] = [
   '0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80',
   '0x59c6995e998f97a5a0044966f0945389dc9e86dae88c7a8412f4603b6b78690d',

@@ -3,10 +3,13 @@ import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { addr, Transaction } from 'micro-eth-signer'
+import type { Account } from '../../api/access.ts'
+import { MAX_GENESIS_ACCOUNTS } from '../../api/genesis-limits.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
 import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
 import type { ClientNode } from './client.ts'
 import { systemContracts } from './ethereum-contracts.ts'
-import { developerKeys } from './ethereum-keys.ts'
+import { DEVELOPER_MNEMONIC, developerKeys } from './ethereum-keys.ts'
 
 export const CHAIN_ID = 7_777
 /** As on mainnet. */
@@ -35,8 +38,28 @@ const blobSchedule = {
 
 const canaryKey = (index: number): Uint8Array => sha256(utf8ToBytes(`canary ${index}`))
 
+/** Addresses by key. Deriving one takes a millisecond, and each node of a testnet needs them all. */
+const addresses = new Map<string, string>()
+
+export function addressOf(key: Uint8Array): string {
+  const address = addresses.getOrInsertComputed(bytesToHex(key), () => addr.fromPrivateKey(key))
+  dropOldest(addresses, MAX_GENESIS_ACCOUNTS)
+  return address
+}
+
+const keyBytes = (key: string): Uint8Array => hexToBytes(key.replace(/^0x/, ''))
+
+export const developerAccounts = (): Account[] =>
+  developerKeys.map((privateKey, index) => ({
+    address: addressOf(keyBytes(privateKey)),
+    privateKey,
+    mnemonic: DEVELOPER_MNEMONIC,
+    hdPath: `m/44'/60'/0'/0/${index}`,
+  }))
+
 export function ethereumGenesis(chain: ClientNode['chain']) {
-  const funded = [...developerKeys, ...Array.from({ length: CANARY_ACCOUNTS }, (_, index) => canaryKey(index))]
+  const canaries = Array.from({ length: CANARY_ACCOUNTS }, (_, index) => canaryKey(index))
+  const funded = [...[...developerKeys, ...chain.loadKeys].map(keyBytes), ...canaries]
   return {
     config: {
       chainId: CHAIN_ID,
@@ -50,7 +73,7 @@ export function ethereumGenesis(chain: ClientNode['chain']) {
     timestamp: quantity(Math.floor(chain.genesisTime / 1_000)),
     alloc: Object.fromEntries([
       ...Object.entries(systemContracts).map(([address, code]) => [address, { balance: '0x0', nonce: '0x1', code }]),
-      ...funded.map(key => [addr.fromPrivateKey(key), { balance: quantity(BALANCE_WEI) }]),
+      ...funded.map(key => [addressOf(key), { balance: quantity(BALANCE_WEI) }]),
     ]),
   }
 }
@@ -67,23 +90,21 @@ export const enodeId = (publicKey: string): string =>
 export const feeRecipient = (publicKey: string): string =>
   `0x${bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ADDRESS_BYTES))}`
 
-/** What the companion signs once it knows the next nonce of the account: see `signCanary`. */
+/** What the companion signs once it knows the next nonce of the account: see `signTransfer`. */
 export const canaryText = (runAt: number, index: number): string => `canary ${index} of run ${runAt}`
 const CANARY = /^canary (\d{1,3}) of run \d{1,16}$/
 
-/** The account whose transaction this is; undefined for the bytes of a transaction that is signed already. */
-export function canarySender(bytes: Uint8Array): { readonly address: string; readonly key: Uint8Array } | undefined {
+/** Returns the key of the account whose transaction this is; undefined for the bytes of a transaction that is signed already. */
+export function canarySender(bytes: Uint8Array): Uint8Array | undefined {
   const index = CANARY.exec(Buffer.from(bytes).toString('latin1'))?.[1]
-  if (index === undefined) return undefined
-  const key = canaryKey(Number(index))
-  return { address: addr.fromPrivateKey(key), key }
+  return index === undefined ? undefined : canaryKey(Number(index))
 }
 
-/** A signed transaction to the account itself that contains the text. */
-export const signCanary = (bytes: Uint8Array, key: Uint8Array, nonce: number): string =>
+/** A signed transaction to the account itself that contains the bytes. */
+export const signTransfer = (bytes: Uint8Array, key: Uint8Array, nonce: number): string =>
   Transaction.prepare({
     chainId: BigInt(CHAIN_ID),
-    to: addr.fromPrivateKey(key),
+    to: addressOf(key),
     value: 0n,
     nonce: BigInt(nonce),
     maxFeePerGas: MAX_FEE_WEI,

@@ -1,5 +1,5 @@
 // Turns what happens in the node into events (for people and the chaos runner), log lines and metrics.
-import { UNSEEN } from '../../api/observation.ts'
+import { UNSEEN, type ValidatorReports } from '../../api/observation.ts'
 import type { BlockRecord, Checkpoint, Equivocation, Reorg } from '../chain/index.ts'
 import type { PeerInfo, Topic, ValidationResult } from '../port/stack.ts'
 import type { ImportOutcome } from '../validation/importer.ts'

@@ -1,7 +1,7 @@
 // What tests that ask geth itself share.
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import type { ExecutionConfig } from '../../api/execution-config.ts'
-import { canarySender, canaryText, signCanary } from '../../clients/presets/ethereum.ts'
+import { canarySender, canaryText, signTransfer } from '../../clients/presets/ethereum.ts'
 
 /** From the canary account of this index, without a timeout, because it cannot be sent twice. Returns the id that geth gives it. */
 export async function sendEthereumTransaction(
@@ -10,8 +10,8 @@ export async function sendEthereumTransaction(
   nonce: number,
   dataBytes = 0,
 ): Promise<string> {
-  const { key } = canarySender(utf8ToBytes(canaryText(0, account)))!
-  const params = [signCanary(new Uint8Array(dataBytes), key, nonce)]
+  const key = canarySender(utf8ToBytes(canaryText(0, account)))!
+  const params = [signTransfer(new Uint8Array(dataBytes), key, nonce)]
   const response = await fetch(`http://${client.host}:${client.api}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },

@@ -17,7 +17,8 @@ export function checkSigning(observations: Observations): Finding | undefined {
   const earlier = new Set<string>()
   const proofs = events('equivocation').filter(({ event: { at, producer, height } }) => {
     if (at < began) earlier.add(`${producer} ${height}`)
-    return honest.has(producer) && !earlier.has(`${producer} ${height}`)
+    // A key that is not known to belong to a node is honest too, unless there are attackers.
+    return (honest.has(producer) || !record.testnet.attackers?.length) && !earlier.has(`${producer} ${height}`)
   })
   const { finality, reportsDoubleSigning } = record.testnet
   if (proofs.length === 0 && !reportsDoubleSigning)
@@ -27,7 +28,7 @@ export function checkSigning(observations: Observations): Finding | undefined {
     const witnesses = listed([...new Set(its.map(({ node }) => node))])
     return {
       at,
-      text: `${honest.get(producer)} signed twice at height ${height}; ${witnesses} had the proof ${moment(observations, at)}`,
+      text: `${honest.get(producer) ?? producer} signed twice at height ${height}; ${witnesses} had the proof ${moment(observations, at)}`,
     }
   })
   const [first, ...later] = earliestFirst(offences).map(({ text }) => text)

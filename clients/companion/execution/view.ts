@@ -2,9 +2,10 @@
 import { z } from 'zod'
 import { HttpError } from '../../../node/http/errors.ts'
 import type { NodeReader, Submission, TransactionView } from '../../../node/http/view.ts'
-import { canarySender, signCanary } from '../../presets/ethereum.ts'
+import { canarySender, signTransfer } from '../../presets/ethereum.ts'
 import type { EngineWatch } from './engine-watch.ts'
-import { EthereumError, type EthereumRpc, ethereumHash, ethereumNumber } from './ethereum-rpc.ts'
+import { type EthereumRpc, ethereumNumber } from './ethereum-rpc.ts'
+import { nextNonce, sendSigned } from './load.ts'
 
 const receiptSchema = z.object({ blockNumber: ethereumNumber })
 
@@ -47,13 +48,6 @@ async function findTransaction(rpc: EthereumRpc, node: NodeReader, id: string): 
 
 /** `bytes`: a signed transaction of Ethereum, or the text of a canary. */
 async function submit(rpc: EthereumRpc, bytes: Uint8Array): Promise<Submission> {
-  const canary = canarySender(bytes)
-  try {
-    const nonce = canary && (await rpc.ask(ethereumNumber, 'eth_getTransactionCount', canary.address, 'pending'))
-    const signed = canary ? signCanary(bytes, canary.key, nonce!) : `0x${Buffer.from(bytes).toString('hex')}`
-    return { kind: 'accepted', id: await rpc.ask(ethereumHash, 'eth_sendRawTransaction', signed) }
-  } catch (error) {
-    if (!(error instanceof EthereumError)) throw error
-    return { kind: 'refused', reason: error.message }
-  }
+  const key = canarySender(bytes)
+  return await sendSigned(rpc, key ? signTransfer(bytes, key, await nextNonce(rpc, key)) : `0x${bytes.toHex()}`)
 }
