@@ -36,7 +36,7 @@ export const usualPorts = {
   cometbft: { p2p: 26_656, api: 26_657, metrics: 26_660 },
   btcd: { p2p: 18_555, api: 18_556 },
   bitcoind: { p2p: 18_444, api: 18_443 },
-  geth: { p2p: 30_303, api: 8_545, engine: 8_551 },
+  geth: { p2p: 30_303, api: 8_545, websocket: 8_546, engine: 8_551, metrics: 6_060 },
   exec: { p2p: 17_450, api: 17_451 },
 } as const satisfies Record<ClientName | 'exec', Readonly<Record<string, number>>>
 

@@ -24,7 +24,7 @@ import { FullView } from './observe/full-view.ts'
 import { Lateness } from './observe/lateness.ts'
 import type { Log } from './observe/log.ts'
 import { measure } from './observe/measure.ts'
-import { createMetrics } from './observe/metrics.ts'
+import { createMetrics, type Metrics } from './observe/metrics.ts'
 import { Observer } from './observe/observer.ts'
 import { PartitionWatch } from './observe/partition-watch.ts'
 import { measureStore } from './observe/store-sizes.ts'
@@ -141,6 +141,10 @@ export class Node {
   /** Its link rows, once it has started. */
   get links(): LinkRows {
     return this.#parts!.links
+  }
+
+  get metrics(): Metrics {
+    return this.#context.metrics
   }
 
   /** Applies a changed roster: other nodes, or other links between regions. */

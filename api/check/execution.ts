@@ -15,7 +15,7 @@ const unfitRoles: Readonly<Record<Role, string | null>> = {
   attacker: "attackers test Trellis' own nodes only",
   bootstrap: 'execution clients have fixed peers, so their nodes discover none',
   light: 'a light node has no payloads to execute',
-  load: "blocks contain transactions of Ethereum, and a load node sends Trellis' own",
+  load: null,
 }
 
 export function checkExecution({ spec }: Testnet): RuleViolation[] {

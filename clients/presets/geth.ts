@@ -4,7 +4,7 @@ import { bytesToHex } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
 import { usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, GoPreset } from './client.ts'
-import { CHAIN_ID, canaryText, enodeId, ethereumGenesis, GAS_LIMIT, nodeKey } from './ethereum.ts'
+import { CHAIN_ID, canaryText, developerAccounts, enodeId, ethereumGenesis, GAS_LIMIT, nodeKey } from './ethereum.ts'
 
 /** Blocks that some nodes missed. */
 const CATCH_UP_MS = 30_000
@@ -18,20 +18,26 @@ const keepAllStates = ['--state.scheme', 'hash', '--gcmode', 'archive']
 
 const VERSION = 'v1.17.11'
 
-export const geth: GoPreset<'engine'> = {
+export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   name: 'geth',
   makesBlocks: false,
   program: 'geth',
   module: { path: 'github.com/ethereum/go-ethereum/cmd/geth', version: VERSION, takes: '4 minutes' },
   image: `ethereum/client-go:${VERSION}`,
   ports: usualPorts.geth,
-  endpoints: { rpc: 'http://{host}:{port.api}' },
+  // Not the engine port: whoever has it chooses the chain.
+  endpoints: {
+    rpc: 'http://{host}:{port.api}',
+    websocket: 'ws://{host}:{port.websocket}',
+    metrics: 'http://{host}:{port.metrics}/debug/metrics/prometheus',
+  },
   chainId: String(CHAIN_ID),
+  accounts: async () => developerAccounts(),
   peerId: enodeId,
   canary: async (runAt, index) => new TextEncoder().encode(canaryText(runAt, index)),
   healMs: cutMs => CATCH_UP_MS + (cutMs < SILENT_MS ? 0 : REDIAL_MS),
   launch: node => {
-    const { host, api, engine } = node.listen
+    const { host, api, websocket, engine, metrics } = node.listen
     return {
       args: [
         ...['--config', `${node.home}/config.toml`, '--datadir', `${node.home}/data`],
@@ -39,6 +45,10 @@ export const geth: GoPreset<'engine'> = {
         ...keepAllStates,
         ...['--nodekeyhex', bytesToHex(nodeKey(node.keys.network.publicKey))],
         ...['--http', '--http.addr', host, '--http.port', `${api}`, '--http.api', 'eth,net,web3,admin,txpool,testing'],
+        // In a pod, applications reach it by a name, which geth refuses by default.
+        ...(host === '0.0.0.0' ? ['--http.vhosts', '*'] : []),
+        ...['--ws', '--ws.addr', host, '--ws.port', `${websocket}`, '--ws.api', 'eth,net,web3,txpool'],
+        ...['--metrics', '--metrics.addr', host, '--metrics.port', `${metrics}`],
         ...['--authrpc.addr', host, '--authrpc.port', `${engine}`, '--miner.gaslimit', `${GAS_LIMIT}`],
       ],
       files: { 'config.toml': config(node), 'genesis.json': ethereumGenesis(node.chain) },

@@ -6,14 +6,17 @@ import type { CompanionRoster } from '../../../api/companion-config.ts'
 import type { ExecutionConfig } from '../../../api/execution-config.ts'
 import { WIPE_FILE } from '../../../api/wipe.ts'
 import { linkTransport } from '../../../node/faults/transport.ts'
+import type { NodeReader } from '../../../node/http/view.ts'
 import { Node } from '../../../node/node.ts'
 import type { Log } from '../../../node/observe/log.ts'
 import { Wire } from '../../../node/tls/wire.ts'
 import { type ClientEnd, ClientProcess, type ClientProcessParts } from '../client-process.ts'
+import { runLoad } from '../load.ts'
 import { ClientRelays } from '../relays.ts'
 import { Engine } from './engine.ts'
 import { EngineWatch } from './engine-watch.ts'
 import { EthereumRpc } from './ethereum-rpc.ts'
+import { ethereumLoad } from './load.ts'
 import { PatientRpc } from './patient-rpc.ts'
 import { KeptRefusal } from './refusal.ts'
 import { executionView } from './view.ts'
@@ -29,10 +32,13 @@ export class ExecutionNode {
   readonly #parts: ExecutionNodeParts
   readonly #stopped = new AbortController()
   readonly #client: ClientProcess
+  readonly #rpc: EthereumRpc
   readonly #refusal: KeptRefusal
   readonly #watch: EngineWatch
   readonly #node: Node
   #nodes: ExecutionConfig['nodes']
+  /** The view of the node without its client, once it has started. */
+  #own: NodeReader | undefined
   #relays: ClientRelays | undefined
 
   constructor(parts: ExecutionNodeParts) {
@@ -41,6 +47,7 @@ export class ExecutionNode {
     const { client, clientDir } = config
     this.#nodes = config.nodes
     const rpc = new EthereumRpc({ client, dataDir: clientDir })
+    this.#rpc = rpc
     const patient = new PatientRpc(rpc, this.#stopped.signal, reason => onEnd({ wasRunning: true, reason }))
     const engine = new Engine(patient, reason => this.#refusal.keep(reason))
     this.#client = new ClientProcess({ ...parts, config: { client, dataDir: clientDir } })
@@ -52,7 +59,10 @@ export class ExecutionNode {
     }
     this.#node = new Node(config, log, {
       port: engine,
-      view: own => executionView(own, { rpc, watch: this.#watch, failure }),
+      view: own => {
+        this.#own = own
+        return executionView(own, { rpc, watch: this.#watch, failure })
+      },
     })
   }
 
@@ -68,6 +78,17 @@ export class ExecutionNode {
     await relays.start()
     // Before its first fork choice, a client ignores the transactions of its peers.
     void this.#watch.run(() => relays.open(), this.#stopped.signal)
+    this.#startLoad(this.#own!)
+  }
+
+  #startLoad(own: NodeReader): void {
+    const { config, log } = this.#parts
+    const { load } = config.client
+    if (!load) return
+    const sender = ethereumLoad(this.#rpc, load)
+    const isReady = (): boolean => this.#watch.answers && own.ready()
+    const recent = () => own.status().recent
+    void runLoad({ load, sender, isReady, recent, metrics: this.#node.metrics, log }, this.#stopped.signal)
   }
 
   updateRoster(roster: CompanionRoster): void {
