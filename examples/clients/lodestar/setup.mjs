@@ -7,7 +7,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 const START_SECONDS = 60
 const { blockIntervalMs, validators: nodes } = JSON.parse(readFileSync(process.argv[2]))
 const write = (file, value) => writeFileSync(file, JSON.stringify(value, null, 2))
-const atZero = (names, suffix) => Object.fromEntries(names.split(' ').map(name => [name + suffix, 0]))
+const atZero = (names, suffix, zero = 0) => Object.fromEntries(names.split(' ').map(name => [name + suffix, zero]))
 
 writeFileSync('jwt.hex', randomBytes(32).toString('hex'))
 const forks = atZero('homestead eip150 eip155 eip158 eip170 byzantium constantinople petersburg istanbul berlin london', 'Block')
@@ -29,9 +29,9 @@ const shared = {
   genesisTime: Math.round(Date.now() / 1000) + START_SECONDS,
   genesisEth1Hash: JSON.parse(hash),
   genesisValidators: nodes.reduce((sum, { weight }) => sum + weight, 0),
-  'params.SECONDS_PER_SLOT': blockIntervalMs / 1000,
-  'params.TERMINAL_TOTAL_DIFFICULTY': 0,
-  ...atZero('params.ALTAIR params.BELLATRIX params.CAPELLA', '_FORK_EPOCH'),
+  'params.SECONDS_PER_SLOT': String(blockIntervalMs / 1000),
+  'params.TERMINAL_TOTAL_DIFFICULTY': '0',
+  ...atZero('params.ALTAIR params.BELLATRIX params.CAPELLA', '_FORK_EPOCH', '0'),
 }
 // Each node has as many validators as its weight, in order. That is how Trellis knows whose slot it is.
 let next = 0
