@@ -66,6 +66,8 @@ export interface PhaseFigures {
   readonly longestPauseMs: number | null
   /** Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots. */
   readonly finalityLag: number | null
+  /** Present where that is in slots. */
+  readonly finalityLagUnit?: 'slot'
   /** Slots without a block on the final chain; null for chains without slots. */
   readonly missedSlots: number | null
   /** In the blocks of the final chain; null when no block of the run had transactions. */

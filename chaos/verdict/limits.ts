@@ -10,7 +10,7 @@ import { emptySlotsIn, heaviestUser } from './phase-figures.ts'
 import { poissonCeiling, poissonFloor } from './poisson.ts'
 import { type Silence, silencesIn } from './silences.ts'
 import { MISSED_TURNS } from './producers.ts'
-import { distanceText, whoMissed } from './slots.ts'
+import { whoMissed } from './slots.ts'
 import { IMPOSSIBLE } from './wording.ts'
 
 /** So close to the start or end of a fault it is not known whether its targets ran. */
@@ -67,8 +67,8 @@ const limitChecks: { readonly [Name in keyof Limits]: (limit: Limits[Name], judg
       answer.holds === false && isBlind ? { holds: null, text: `${answer.text}, but events are missing` } : answer,
     ]
   },
-  finalityLag: (limit, { phase: { finalityLag }, silences, observations: { record } }) => [
-    doubted(inRange(finalityLag, limit, 'finality lag', lag => distanceText(record.testnet, lag)), dependsOnMore(finalityLag, limit) ? silences : []),
+  finalityLag: (limit, { phase: { finalityLag, finalityLagUnit = 'block' }, silences }) => [
+    doubted(inRange(finalityLag, limit, 'finality lag', lag => plural(lag, finalityLagUnit)), dependsOnMore(finalityLag, limit) ? silences : []),
   ],
   missedSlots: (limit, { phase, observations, spans }) => {
     const { holds, text } = inRange(phase.missedSlots, limit, 'missed slots', String)

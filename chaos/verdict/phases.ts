@@ -79,6 +79,7 @@ export function phaseOf(
     producers: producersIn(observations, spans),
     longestPauseMs: longestPauseIn(observations, spans),
     finalityLag: hasFinality(observations) ? finalityLagIn(observations, spans) : null,
+    ...(observations.record.testnet.blocks === 'duties' && { finalityLagUnit: 'slot' }),
     missedSlots: emptySlotsIn(observations, spans)?.length ?? null,
     transactionsPerSecond: transactionRateIn(observations, spans),
     inclusion: inclusionIn(observations, spans),

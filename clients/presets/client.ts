@@ -13,6 +13,8 @@ export interface ClientNode<Port extends string = never> {
   readonly name: string
   /** Absolute path of the folder in which the client keeps everything. */
   readonly home: string
+  /** Where applications reach it: in a cluster, the name of its pod. */
+  readonly hostName: string
   readonly chain: {
     readonly id: string
     /** Milliseconds since the epoch. */

@@ -5,8 +5,9 @@ import { cometbft } from './cometbft.ts'
 import { clients } from './index.ts'
 
 const key = (digit: string) => ({ seed: digit.repeat(64), publicKey: digit.repeat(64) })
-const node = (name: string, isValidator: boolean): ClientNode<'engine' | 'metrics' | 'grpc' | 'rest'> => ({
+const node = (name: string, isValidator: boolean): ClientNode<'engine' | 'metrics' | 'grpc' | 'rest' | 'websocket'> => ({
   name,
+  hostName: name,
   home: `/data/${name}`,
   chain: {
     loadKeys: [],

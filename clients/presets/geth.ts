@@ -45,8 +45,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
         ...keepAllStates,
         ...['--nodekeyhex', bytesToHex(nodeKey(node.keys.network.publicKey))],
         ...['--http', '--http.addr', host, '--http.port', `${api}`, '--http.api', 'eth,net,web3,admin,txpool,testing'],
-        // In a pod, applications reach it by a name, which geth refuses by default.
-        ...(host === '0.0.0.0' ? ['--http.vhosts', '*'] : []),
+        ...['--http.vhosts', `localhost,${node.hostName}`],
         ...['--ws', '--ws.addr', host, '--ws.port', `${websocket}`, '--ws.api', 'eth,net,web3,txpool'],
         ...['--metrics', '--metrics.addr', host, '--metrics.port', `${metrics}`],
         ...['--authrpc.addr', host, '--authrpc.port', `${engine}`, '--miner.gaslimit', `${GAS_LIMIT}`],

@@ -17,6 +17,7 @@ spec:
         exec:
           api: beacon
           ports: { p2p: 9000, api: 9596, rpc: 8545, engine: 8551 }
+          endpoints: { beacon: 'http://{host}:{port.api}', rpc: 'http://{host}:{port.rpc}', engine: '' }
           startTimeout: 2m
           setup: [[node, ./lodestar/setup.mjs, '{genesis}']]
           prepare: [[geth, --datadir, execution, init, execution.json]]

@@ -108,6 +108,7 @@ export function companionConfigs(
         : dialled(expanded, node).map(peer => ({ peer, host: clientHost, port: ports[relayTo(peer)]! }))
     const place: ClientNode = {
       name,
+      hostName: host,
       home: dataDirOf(name),
       chain,
       keys: {

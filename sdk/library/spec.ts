@@ -74,7 +74,7 @@ export interface TestnetDocument {
        */
       finality?: {
         /**
-         * Number of blocks from one checkpoint to the next. Default: `8`. From 1 to 1024.
+         * Number of blocks from one checkpoint to the next. With `api: beacon`, the slots of an epoch. Default: `8`. From 1 to 1024.
          */
         checkpointInterval?: number
         /**
@@ -134,19 +134,19 @@ export interface TestnetDocument {
        */
       promises?: {
         /**
-         * Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin, `unknown` for exec.
+         * Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin, `duties` with `api: beacon`, `unknown` for exec.
          */
-        blocks?: 'lottery' | 'turns' | 'slots' | 'unknown'
+        blocks?: 'lottery' | 'turns' | 'slots' | 'duties' | 'unknown'
         /**
          * With `false` the chain produces blocks only for transactions, so an experiment sends some during the whole run. Default: `true`.
          */
         emptyBlocks?: boolean
         /**
-         * How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `reported` for exec.
+         * How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec.
          */
         finality?: 'checkpoints' | 'instant' | 'reported' | 'none'
         /**
-         * Largest usual distance between the head and the newest final block, in blocks. For `finality: checkpoints` or `reported` only. Default: measured before the faults. From 0 to 100000.
+         * Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. For `finality: checkpoints` or `reported` only. Default: three epochs with `blocks: duties`, otherwise measured before the faults. From 0 to 100000.
          */
         finalityDistance?: number
         /**
@@ -1416,7 +1416,7 @@ export interface ExperimentDocument {
           atMost: string
         }
         /**
-         * Largest distance between the head of a node and its newest final block, in blocks.
+         * Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots.
          */
         finalityLag?: {
           /**
@@ -1425,7 +1425,7 @@ export interface ExperimentDocument {
           atMost: number
         }
         /**
-         * Number of slots without a block, on a chain that promises `blocks: slots`.
+         * Number of slots without a block, on a chain that promises `blocks: slots` or `duties`.
          */
         missedSlots?: {
           /**
@@ -1569,7 +1569,7 @@ export interface ExperimentDocument {
         atMost: string
       }
       /**
-       * Largest distance between the head of a node and its newest final block, in blocks.
+       * Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots.
        */
       finalityLag?: {
         /**
@@ -1578,7 +1578,7 @@ export interface ExperimentDocument {
         atMost: number
       }
       /**
-       * Number of slots without a block, on a chain that promises `blocks: slots`.
+       * Number of slots without a block, on a chain that promises `blocks: slots` or `duties`.
        */
       missedSlots?: {
         /**
@@ -1770,7 +1770,7 @@ export interface ExperimentDocument {
         atMost: string
       }
       /**
-       * Largest distance between the head of a node and its newest final block, in blocks.
+       * Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots.
        */
       finalityLag?: {
         /**
@@ -1779,7 +1779,7 @@ export interface ExperimentDocument {
         atMost: number
       }
       /**
-       * Number of slots without a block, on a chain that promises `blocks: slots`.
+       * Number of slots without a block, on a chain that promises `blocks: slots` or `duties`.
        */
       missedSlots?: {
         /**

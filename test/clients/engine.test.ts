@@ -20,7 +20,7 @@ import { expand } from '../../operator/testnet/expand.ts'
 import { programsOf } from '../../sdk/local/programs.ts'
 import { until } from '../cluster/until.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
-import { sendEthereumTransaction } from './geth.ts'
+import { EMPTY_BLOB_HASH, sendBlobAndWithdrawal, sendEthereumTransaction } from './geth.ts'
 import { clientYaml, hasClient } from './testnet.ts'
 
 const wait = { withinMs: 60_000 }
@@ -86,6 +86,18 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     await append(second)
     expect(engine.transactionIds(first)).toHaveLength(2)
     expect([first, second].flatMap(engine.transactionIds).sort()).toEqual(sent.sort())
+  })
+
+  test('a payload carries the hashes of its blobs, and the requests of its block', async () => {
+    const [blobs, withdrawal] = await sendBlobAndWithdrawal(node)
+    const payload = await until('both are in a payload', wait, async () => {
+      const built = await build()
+      return engine.transactionIds(built).length === 2 && built
+    })
+    expect(engine.transactionIds(payload).sort()).toEqual([blobs, withdrawal].sort())
+    expect(decodePayload(payload)).toMatchObject({ blobHashes: [EMPTY_BLOB_HASH], executionRequests: [expect.any(String)] })
+    expect(engine.transactionIds(await build('1', payload.length - 1))).not.toContain(blobs)
+    await append(payload)
   })
 
   test('reports a payload with a wrong hash or on another parent', async () => {

@@ -1,17 +1,47 @@
 // What tests that ask geth itself share.
 import { utf8ToBytes } from '@noble/hashes/utils.js'
+import { commitmentToVersionedHash, concat, fromRlp, type Hex, parseGwei, slice, toHex, toRlp } from 'viem'
+import { privateKeyToAccount } from 'viem/accounts'
 import type { ExecutionConfig } from '../../api/execution-config.ts'
-import { canarySender, canaryText, signTransfer } from '../../clients/presets/ethereum.ts'
+import { developerKeys } from '../../clients/presets/ethereum-keys.ts'
+import { CHAIN_ID, canarySender, canaryText, signTransfer } from '../../clients/presets/ethereum.ts'
 
 /** From the canary account of this index, without a timeout, because it cannot be sent twice. Returns the id that geth gives it. */
 export async function sendEthereumTransaction(
-  { client }: ExecutionConfig,
+  node: ExecutionConfig,
   account: number,
   nonce: number,
   dataBytes = 0,
 ): Promise<string> {
   const key = canarySender(utf8ToBytes(canaryText(0, account)))!
-  const params = [signTransfer(new Uint8Array(dataBytes), key, nonce)]
+  return await sendSigned(node, signTransfer(new Uint8Array(dataBytes), key, nonce))
+}
+
+/** The commitment of a blob of zeros, and each of its proofs. */
+const INFINITY = `0xc0${'00'.repeat(47)}` as const
+export const EMPTY_BLOB_HASH = commitmentToVersionedHash({ commitment: INFINITY })
+
+/** Sends a transaction with a blob, and one that asks the beacon chain for a withdrawal (EIP-7002). Returns their ids. */
+export async function sendBlobAndWithdrawal(node: ExecutionConfig): Promise<string[]> {
+  const [first, second] = developerKeys.map(key => privateKeyToAccount(key as Hex))
+  const fields = { chainId: CHAIN_ID, gas: 500_000n, maxFeePerGas: parseGwei('10'), maxPriorityFeePerGas: parseGwei('1') }
+  const signed = await first!.signTransaction({
+    ...fields,
+    to: first!.address,
+    maxFeePerBlobGas: parseGwei('1'),
+    blobVersionedHashes: [EMPTY_BLOB_HASH],
+  })
+  // As it travels since Osaka (EIP-7594).
+  const sidecar = ['0x01', [toHex(new Uint8Array(131_072))], [INFINITY], Array<Hex>(128).fill(INFINITY)] as const
+  const withdrawal = { to: '0x00000961Ef480Eb55e80D19ad83579A64c007002', value: 1n, data: toHex(new Uint8Array(56)) } as const
+  return [
+    await sendSigned(node, concat(['0x03', toRlp([fromRlp(slice(signed, 1)), ...sidecar])])),
+    await sendSigned(node, await second!.signTransaction({ ...fields, ...withdrawal })),
+  ]
+}
+
+async function sendSigned({ client }: ExecutionConfig, signed: string): Promise<string> {
+  const params = [signed]
   const response = await fetch(`http://${client.host}:${client.api}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },

@@ -667,7 +667,7 @@ spec:
                             required:
                               - atMost
                           finalityLag:
-                            description: Largest distance between the head of a node and its newest final block, in blocks.
+                            description: "Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots."
                             type: object
                             properties:
                               atMost:
@@ -678,7 +678,7 @@ spec:
                             required:
                               - atMost
                           missedSlots:
-                            description: "Number of slots without a block, on a chain that promises `blocks: slots`."
+                            description: "Number of slots without a block, on a chain that promises `blocks: slots` or `duties`."
                             type: object
                             properties:
                               atMost:
@@ -885,7 +885,7 @@ spec:
                       required:
                         - atMost
                     finalityLag:
-                      description: Largest distance between the head of a node and its newest final block, in blocks.
+                      description: "Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots."
                       type: object
                       properties:
                         atMost:
@@ -896,7 +896,7 @@ spec:
                       required:
                         - atMost
                     missedSlots:
-                      description: "Number of slots without a block, on a chain that promises `blocks: slots`."
+                      description: "Number of slots without a block, on a chain that promises `blocks: slots` or `duties`."
                       type: object
                       properties:
                         atMost:
@@ -1174,7 +1174,7 @@ spec:
                       required:
                         - atMost
                     finalityLag:
-                      description: Largest distance between the head of a node and its newest final block, in blocks.
+                      description: "Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots."
                       type: object
                       properties:
                         atMost:
@@ -1185,7 +1185,7 @@ spec:
                       required:
                         - atMost
                     missedSlots:
-                      description: "Number of slots without a block, on a chain that promises `blocks: slots`."
+                      description: "Number of slots without a block, on a chain that promises `blocks: slots` or `duties`."
                       type: object
                       properties:
                         atMost:

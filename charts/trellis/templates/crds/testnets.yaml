@@ -159,7 +159,7 @@ spec:
                       properties:
                         checkpointInterval:
                           default: 8
-                          description: "Number of blocks from one checkpoint to the next. Default: `8`. From 1 to 1024."
+                          description: "Number of blocks from one checkpoint to the next. With `api: beacon`, the slots of an epoch. Default: `8`. From 1 to 1024."
                           type: integer
                           minimum: 1
                           maximum: 1024
@@ -245,8 +245,9 @@ spec:
                             - lottery
                             - turns
                             - slots
+                            - duties
                             - unknown
-                          description: "Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin, `unknown` for exec."
+                          description: "Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin, `duties` with `api: beacon`, `unknown` for exec."
                         emptyBlocks:
                           type: boolean
                           description: "With `false` the chain produces blocks only for transactions, so an experiment sends some during the whole run. Default: `true`."
@@ -257,9 +258,9 @@ spec:
                             - instant
                             - reported
                             - none
-                          description: "How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `reported` for exec."
+                          description: "How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec."
                         finalityDistance:
-                          description: "Largest usual distance between the head and the newest final block, in blocks. For `finality: checkpoints` or `reported` only. Default: measured before the faults. From 0 to 100000."
+                          description: "Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. For `finality: checkpoints` or `reported` only. Default: three epochs with `blocks: duties`, otherwise measured before the faults. From 0 to 100000."
                           type: integer
                           minimum: 0
                           maximum: 100000
