@@ -83,7 +83,8 @@ export const promisesOfProtocol: Readonly<Record<Protocol | StandardApi, ChainPr
 export const isFinalByVotes = (kind: FinalityKind): boolean => kind === 'checkpoints' || kind === 'instant'
 
 /** Whether each block has a fixed time, which passes if its proposer is missing. */
-export const hasSlots = ({ blocks }: Pick<ChainPromises, 'blocks'>): boolean => blocks === 'slots' || blocks === 'duties'
+export const hasSlots = ({ blocks }: Pick<ChainPromises, 'blocks'>): boolean =>
+  blocks === 'slots' || blocks === 'duties'
 
 /** Whether validators produce in a rotation, so that a missing block is certain and not chance. */
 export const hasRotation = ({ blocks }: Pick<ChainPromises, 'blocks'>): boolean =>

@@ -87,7 +87,8 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
       .filter(path => valueAt({ spec }, path) !== undefined)
       .map(path => violation(path))
   const { blockInterval, finality } = spec.chain
-  const hasEpochs = spec.chain.promises?.blocks === 'duties' || spec.groups.some(({ client }) => client?.exec?.api === 'beacon')
+  const hasEpochs =
+    spec.chain.promises?.blocks === 'duties' || spec.groups.some(({ client }) => client?.exec?.api === 'beacon')
   const shortest = blockIntervals[protocol]
   return [
     ...(shortest === null || milliseconds(blockInterval) >= shortest.leastMs
@@ -101,7 +102,9 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
         ]),
     // Clients have their own rules of finality. Only the length of an epoch has to be written down.
     ...(['checkpointInterval', 'quorum'] as const).flatMap(field =>
-      finality[field] === usualFinality[field] || (field === 'checkpointInterval' && hasEpochs) ? [] : [violation(['spec', 'chain', 'finality', field])],
+      finality[field] === usualFinality[field] || (field === 'checkpointInterval' && hasEpochs)
+        ? []
+        : [violation(['spec', 'chain', 'finality', field])],
     ),
     ...checkPromises(spec, protocol),
     ...checkTransactionSource(spec),

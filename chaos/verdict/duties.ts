@@ -67,7 +67,12 @@ function voting(observations: Observations, due: readonly RunNode[], healedAt: n
   const silent = due.flatMap(({ name, validator = '' }): Answer[] => {
     const epochs = later.length - 1 - later.findLastIndex(({ absent }) => !absent!.includes(validator))
     if (epochs === 0) return []
-    return [[epochs >= ABSENT_EPOCHS ? false : null, `the chain has no vote of ${name} from the last ${plural(epochs, 'epoch')}`]]
+    return [
+      [
+        epochs >= ABSENT_EPOCHS ? false : null,
+        `the chain has no vote of ${name} from the last ${plural(epochs, 'epoch')}`,
+      ],
+    ]
   })
   return silent.length > 0 ? silent : [[true, shareText(last)]]
 }

@@ -11,7 +11,6 @@ import { expectedBlocks, RARE } from './baseline.ts'
 import { CLOCK_MS, madeAfter } from './block-history.ts'
 import { overload } from './conditions.ts'
 import { lastParticipationText } from './duties.ts'
-import { distance, distanceText } from './slots.ts'
 import { whySilent } from './exits.ts'
 import { heightAt, relapseMs } from './healing.ts'
 import { chainGroups } from './main-chain.ts'
@@ -22,6 +21,7 @@ import { idleProducers } from './producers.ts'
 import { usualPeers } from './reconnected.ts'
 import { unexpectedRestarts } from './restarts.ts'
 import { GONE_MS, GONE_ROUNDS } from './silences.ts'
+import { distance, distanceText } from './slots.ts'
 import { type Answer, splits } from './splits.ts'
 import { finding, IMPOSSIBLE } from './wording.ts'
 
@@ -164,7 +164,12 @@ function working({ after, record }: Observations, last: RunRound): Answer[] {
     if (problem === undefined) return []
     const workedAt = (after.findLast(({ digests }) => digests.has(name) && !digests.get(name)!.problem) ?? after[0]!).at
     const ms = last.at - workedAt
-    return [[ms >= relapseMs(record.testnet.blockIntervalMs) ? false : null, `${name} has not worked for ${span(ms)}: ${problem}`]]
+    return [
+      [
+        ms >= relapseMs(record.testnet.blockIntervalMs) ? false : null,
+        `${name} has not worked for ${span(ms)}: ${problem}`,
+      ],
+    ]
   })
 }
 

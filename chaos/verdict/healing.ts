@@ -46,7 +46,9 @@ function deepReorgTimes(observations: Observations): number[] {
   // Two branches share the slots, so each has fewer blocks.
   const isDeep = ({ depth, from, ancestor }: EventOf<'reorg'>): boolean =>
     depth >= DEEP_FORK_BLOCKS ||
-    (observations.record.testnet.blocks === 'duties' && depth > 1 && distance(observations, from, ancestor) >= DEEP_FORK_BLOCKS)
+    (observations.record.testnet.blocks === 'duties' &&
+      depth > 1 &&
+      distance(observations, from, ancestor) >= DEEP_FORK_BLOCKS)
   const deep = observations.events('reorg').filter(({ event }) => isDeep(event))
   return deep.map(({ event }) => event.at).sort((a, b) => a - b)
 }

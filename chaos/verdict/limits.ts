@@ -8,8 +8,8 @@ import type { Reachability, TimeSpan } from '../connectivity.ts'
 import type { Observations } from './observations.ts'
 import { emptySlotsIn, heaviestUser } from './phase-figures.ts'
 import { poissonCeiling, poissonFloor } from './poisson.ts'
-import { type Silence, silencesIn } from './silences.ts'
 import { MISSED_TURNS } from './producers.ts'
+import { type Silence, silencesIn } from './silences.ts'
 import { whoMissed } from './slots.ts'
 import { IMPOSSIBLE } from './wording.ts'
 
@@ -68,7 +68,10 @@ const limitChecks: { readonly [Name in keyof Limits]: (limit: Limits[Name], judg
     ]
   },
   finalityLag: (limit, { phase: { finalityLag, finalityLagUnit = 'block' }, silences }) => [
-    doubted(inRange(finalityLag, limit, 'finality lag', lag => plural(lag, finalityLagUnit)), dependsOnMore(finalityLag, limit) ? silences : []),
+    doubted(
+      inRange(finalityLag, limit, 'finality lag', lag => plural(lag, finalityLagUnit)),
+      dependsOnMore(finalityLag, limit) ? silences : [],
+    ),
   ],
   missedSlots: (limit, { phase, observations, spans }) => {
     const { holds, text } = inRange(phase.missedSlots, limit, 'missed slots', String)

@@ -7,10 +7,10 @@ import { madeAfter } from './block-history.ts'
 import { heightAt } from './healing.ts'
 import type { Observations, RunRound, Window } from './observations.ts'
 import {
+  emptySlotsIn,
   finalityLagIn,
   inclusionIn,
   longestPauseIn,
-  emptySlotsIn,
   transactionRateIn,
   usageIn,
 } from './phase-figures.ts'

@@ -11,13 +11,19 @@ export const decimal = z
   .regex(/^\d{1,15}$/)
   .transform(Number)
 
-export const withData = <S extends z.ZodType>(data: S) => z.object({ data, execution_optimistic: z.boolean().nullish() })
+export const withData = <S extends z.ZodType>(data: S) =>
+  z.object({ data, execution_optimistic: z.boolean().nullish() })
 
 export const headerSchema = withData(
   z.object({
     root: prefixedHash,
     header: z.object({
-      message: z.object({ slot: decimal, proposer_index: decimal, parent_root: prefixedHash, state_root: prefixedHash }),
+      message: z.object({
+        slot: decimal,
+        proposer_index: decimal,
+        parent_root: prefixedHash,
+        state_root: prefixedHash,
+      }),
     }),
   }),
 )

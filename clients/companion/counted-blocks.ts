@@ -30,7 +30,13 @@ export class CountedBlocks {
     this.#file = join(folder, 'counted-blocks.txt')
     const text = existsSync(this.#file) ? readFileSync(this.#file, 'utf8') : ''
     for (const [, height, slot, proposer, hash, parent] of text.matchAll(LINE))
-      this.#keep({ height: Number(height), slot: Number(slot), proposer: Number(proposer), hash: hash!, parent: parent! })
+      this.#keep({
+        height: Number(height),
+        slot: Number(slot),
+        proposer: Number(proposer),
+        hash: hash!,
+        parent: parent!,
+      })
   }
 
   get(hash: string): CountedBlock | undefined {

@@ -22,6 +22,7 @@ export const bitcoind: Preset = {
   ports: usualPorts.bitcoind,
   endpoints: { rpc: 'http://trellis:{password}@{host}:{port.api}' },
   chainId: 'regtest',
+  accounts: async () => (await import('./bitcoin-blocks.ts')).fundedAccounts('regtest'),
   peerId: btcd.peerId,
   canary: btcd.canary,
   healMs: () => CATCH_UP_MS + HANDSHAKE_MS,

@@ -46,7 +46,11 @@ export class Observer {
     const delayMs = receivedAt - record.timestamp
     const { hash, parent, height, producer, unsigned, missed, participation } = record
     const fields = { hash, parent, height, producer, receivedAt, delayMs, transactions, from }
-    const reports = { ...(unsigned && { unsigned }), ...(missed && { missed }), ...(participation && { participation }) }
+    const reports = {
+      ...(unsigned && { unsigned }),
+      ...(missed && { missed }),
+      ...(participation && { participation }),
+    }
     this.events.emit({ kind: 'block', ...fields, ...reports })
     const source = from === 'self' ? 'self' : from.startsWith('sync:') ? 'sync' : 'gossip'
     this.#metrics.get('trellis_node_blocks_imported_total').inc({ source })

@@ -15,7 +15,10 @@ export function genesisOf(testnet: Testnet, validators: Genesis['validators'], f
     blockIntervalMs: Math.round(milliseconds(blockInterval)),
     ...(protocolOf(testnet.spec) === 'trellis'
       ? { checkpointInterval: finality.checkpointInterval, quorum: fractionParts(finality.quorum) }
-      : { checkpointInterval: chainPromises(testnet).blocks === 'duties' ? finality.checkpointInterval : 1, quorum: { numerator: 2, denominator: 3 } }),
+      : {
+          checkpointInterval: chainPromises(testnet).blocks === 'duties' ? finality.checkpointInterval : 1,
+          quorum: { numerator: 2, denominator: 3 },
+        }),
     maxBlockBytes: byteCount(maxBlockBytes),
     validators,
     accounts: [...genesis.accounts, ...funded.map(address => ({ address, balance: genesis.balance }))],

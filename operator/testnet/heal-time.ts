@@ -26,7 +26,10 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   const retransmitMs = mayDropPackets ? Math.min(longestMs(values.faults, ['partition']), MAX_RETRANSMIT_MS) : 0
   const silentMs = longestMs(values.faults, ['partition', 'kill', 'pause'])
   const hasSeeds = testnet.spec.groups.some(({ role }) => role === 'bootstrap')
-  const { blockInterval, finality: { checkpointInterval } } = testnet.spec.chain
+  const {
+    blockInterval,
+    finality: { checkpointInterval },
+  } = testnet.spec.chain
   const votingMs = blocks === 'duties' ? UNDECIDED_EPOCHS * checkpointInterval * milliseconds(blockInterval) : 0
   const needs = clients.map(client => client.healMs(silentMs, hasSeeds) + retransmitMs + votingMs)
   return { ...values, heal: { ...values.heal, withinMs: Math.max(values.heal.withinMs, ...needs) } }

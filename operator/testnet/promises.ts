@@ -18,7 +18,12 @@ export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
   const api = settings.find(({ exec }) => exec?.api)?.exec?.api
   // What the API of a preset reports, the file's own query may not.
   const source = api ?? (spec.groups.some(({ client }) => hasOwnQuery(client?.exec)) ? 'exec' : protocol)
-  const promises: ChainPromises = Object.assign({}, promisesOfProtocol[source], ...settings.map(implied), spec.chain.promises)
+  const promises: ChainPromises = Object.assign(
+    {},
+    promisesOfProtocol[source],
+    ...settings.map(implied),
+    spec.chain.promises,
+  )
   if (promises.blocks !== 'duties' || promises.finality !== 'checkpoints') return promises
   return { finalityDistance: FINALITY_EPOCHS * spec.chain.finality.checkpointInterval, ...promises }
 }

@@ -94,7 +94,9 @@ describe.skipIf(!(await hasClient('geth')))('two validators with geth and a load
     const finalReceipts = (client: typeof side) =>
       vi.waitFor(async () => {
         const { number } = await client.getBlock({ blockTag: 'finalized' })
-        const receipts = await Promise.all(apart.map(({ transactionHash: hash }) => client.getTransactionReceipt({ hash })))
+        const receipts = await Promise.all(
+          apart.map(({ transactionHash: hash }) => client.getTransactionReceipt({ hash })),
+        )
         for (const { blockNumber } of receipts) expect(blockNumber).toBeLessThanOrEqual(number)
         return receipts
       }, patiently)
@@ -112,7 +114,11 @@ describe.skipIf(!(await hasClient('geth')))('two validators with geth and a load
 
   test('the CREATE2 factory deploys it at the address that it has on mainnet', async () => {
     const client = clientOf(net.nodes[0]!, 2)
-    const hash = await client.sendTransaction({ to: CREATE2_FACTORY, data: concat([zeroHash, contract.bytecode]), chain: null })
+    const hash = await client.sendTransaction({
+      to: CREATE2_FACTORY,
+      data: concat([zeroHash, contract.bytecode]),
+      chain: null,
+    })
     await client.waitForTransactionReceipt({ hash })
     const address = getCreate2Address({ from: CREATE2_FACTORY, salt: zeroHash, bytecode: contract.bytecode })
     await expect.poll(() => client.getCode({ address }), patiently).toMatch(/^0x60/)

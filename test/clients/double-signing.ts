@@ -13,10 +13,13 @@ const rootOf = (byte: number): string => hex(new Uint8Array(32).fill(byte))
 type Value = string | { readonly [field: string]: Value }
 
 function hashTreeRoot(value: Value): Uint8Array {
-  if (typeof value === 'string') return value.startsWith('0x') ? bytesOf(value.padEnd(66, '0')) : numberToBytesLE(BigInt(value), 32)
+  if (typeof value === 'string')
+    return value.startsWith('0x') ? bytesOf(value.padEnd(66, '0')) : numberToBytesLE(BigInt(value), 32)
   const leaves = Object.values(value).map(hashTreeRoot)
   const node = (from: number, width: number): Uint8Array =>
-    width === 1 ? (leaves[from] ?? new Uint8Array(32)) : sha256(concatBytes(node(from, width / 2), node(from + width / 2, width / 2)))
+    width === 1
+      ? (leaves[from] ?? new Uint8Array(32))
+      : sha256(concatBytes(node(from, width / 2), node(from + width / 2, width / 2)))
   return node(0, 2 ** Math.ceil(Math.log2(leaves.length)))
 }
 
@@ -36,7 +39,13 @@ export async function proveDoubleSigning(api: string, proposer: number, attester
     return hex(Signature.toBytes(sign(point, numberToBytesBE(key, 32))))
   }
   const header = (body: number) => {
-    const message = { slot: '1', proposer_index: `${proposer}`, parent_root: rootOf(0), state_root: rootOf(0), body_root: rootOf(body) }
+    const message = {
+      slot: '1',
+      proposer_index: `${proposer}`,
+      parent_root: rootOf(0),
+      state_root: rootOf(0),
+      body_root: rootOf(body),
+    }
     return { message, signature: sign(proposer, 'proposer', message) }
   }
   const vote = (block: number) => {

@@ -95,7 +95,10 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
       return engine.transactionIds(built).length === 2 && built
     })
     expect(engine.transactionIds(payload).sort()).toEqual([blobs, withdrawal].sort())
-    expect(decodePayload(payload)).toMatchObject({ blobHashes: [EMPTY_BLOB_HASH], executionRequests: [expect.any(String)] })
+    expect(decodePayload(payload)).toMatchObject({
+      blobHashes: [EMPTY_BLOB_HASH],
+      executionRequests: [expect.any(String)],
+    })
     expect(engine.transactionIds(await build('1', payload.length - 1))).not.toContain(blobs)
     await append(payload)
   })

@@ -3,8 +3,8 @@ import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { commitmentToVersionedHash, concat, fromRlp, type Hex, parseGwei, slice, toHex, toRlp } from 'viem'
 import { privateKeyToAccount } from 'viem/accounts'
 import type { ExecutionConfig } from '../../api/execution-config.ts'
-import { developerKeys } from '../../clients/presets/ethereum-keys.ts'
 import { CHAIN_ID, canarySender, canaryText, signTransfer } from '../../clients/presets/ethereum.ts'
+import { developerKeys } from '../../clients/presets/ethereum-keys.ts'
 
 /** From the canary account of this index, without a timeout, because it cannot be sent twice. Returns the id that geth gives it. */
 export async function sendEthereumTransaction(
@@ -24,7 +24,12 @@ export const EMPTY_BLOB_HASH = commitmentToVersionedHash({ commitment: INFINITY 
 /** Sends a transaction with a blob, and one that asks the beacon chain for a withdrawal (EIP-7002). Returns their ids. */
 export async function sendBlobAndWithdrawal(node: ExecutionConfig): Promise<string[]> {
   const [first, second] = developerKeys.map(key => privateKeyToAccount(key as Hex))
-  const fields = { chainId: CHAIN_ID, gas: 500_000n, maxFeePerGas: parseGwei('10'), maxPriorityFeePerGas: parseGwei('1') }
+  const fields = {
+    chainId: CHAIN_ID,
+    gas: 500_000n,
+    maxFeePerGas: parseGwei('10'),
+    maxPriorityFeePerGas: parseGwei('1'),
+  }
   const signed = await first!.signTransaction({
     ...fields,
     to: first!.address,
@@ -33,7 +38,11 @@ export async function sendBlobAndWithdrawal(node: ExecutionConfig): Promise<stri
   })
   // As it travels since Osaka (EIP-7594).
   const sidecar = ['0x01', [toHex(new Uint8Array(131_072))], [INFINITY], Array<Hex>(128).fill(INFINITY)] as const
-  const withdrawal = { to: '0x00000961Ef480Eb55e80D19ad83579A64c007002', value: 1n, data: toHex(new Uint8Array(56)) } as const
+  const withdrawal = {
+    to: '0x00000961Ef480Eb55e80D19ad83579A64c007002',
+    value: 1n,
+    data: toHex(new Uint8Array(56)),
+  } as const
   return [
     await sendSigned(node, concat(['0x03', toRlp([fromRlp(slice(signed, 1)), ...sidecar])])),
     await sendSigned(node, await second!.signTransaction({ ...fields, ...withdrawal })),

@@ -12,6 +12,10 @@ const recordOf = (name: string) =>
 
 test.each([
   ['cometbft-halves', 'one head on all nodes after 18.3 s; not measured: history, state'],
+  [
+    'lodestar-halves',
+    'one head on all nodes after 6.4 s; not measured: durability, state, double signing, transactions',
+  ],
   ['btcd-halves', 'one head on all nodes after 3.8 s; not measured: finality, history, state'],
 ])('the recorded run %s passes', (name, reason) => {
   expect(judge(recordOf(name))).toMatchObject({ result: 'passed', fidelity: 'kernel', reason })

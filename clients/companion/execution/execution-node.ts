@@ -12,6 +12,7 @@ import type { Log } from '../../../node/observe/log.ts'
 import { Wire } from '../../../node/tls/wire.ts'
 import { type ClientEnd, ClientProcess, type ClientProcessParts } from '../client-process.ts'
 import { runLoad } from '../load.ts'
+import { EndpointPorts } from '../ports.ts'
 import { ClientRelays } from '../relays.ts'
 import { Engine } from './engine.ts'
 import { EngineWatch } from './engine-watch.ts'
@@ -35,6 +36,7 @@ export class ExecutionNode {
   readonly #rpc: EthereumRpc
   readonly #refusal: KeptRefusal
   readonly #watch: EngineWatch
+  readonly #ports: EndpointPorts
   readonly #node: Node
   #nodes: ExecutionConfig['nodes']
   /** The view of the node without its client, once it has started. */
@@ -53,6 +55,7 @@ export class ExecutionNode {
     this.#client = new ClientProcess({ ...parts, config: { client, dataDir: clientDir } })
     this.#refusal = new KeptRefusal(clientDir)
     this.#watch = new EngineWatch(patient, engine, client.startTimeoutMs)
+    this.#ports = new EndpointPorts(config)
     const failure = (): string | undefined => {
       const reason = this.#refusal.reason ?? this.#watch.failure
       return reason && `${client.name} ${reason}`
@@ -61,7 +64,7 @@ export class ExecutionNode {
       port: engine,
       view: own => {
         this.#own = own
-        return executionView(own, { rpc, watch: this.#watch, failure })
+        return executionView(own, { rpc, watch: this.#watch, ports: this.#ports, failure })
       },
     })
   }
@@ -72,6 +75,7 @@ export class ExecutionNode {
     this.#passOnWipe()
     const wiped = await this.#client.start()
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
+    void this.#ports.watch(() => this.#watch.answers, this.#stopped.signal)
     await this.#node.start()
     const relays = this.#createRelays()
     this.#relays = relays

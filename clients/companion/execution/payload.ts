@@ -54,6 +54,4 @@ export function decodePayload(payload: Payload): ExecutionPayload | undefined {
 
 /** 64 hex digits each, without `0x`. */
 export const payloadTransactionIds = (payload: Payload): string[] =>
-  (decodePayload(payload)?.transactions ?? []).map(signed =>
-    bytesToHex(keccak_256(bytesOf(signed))),
-  )
+  (decodePayload(payload)?.transactions ?? []).map(signed => bytesToHex(keccak_256(bytesOf(signed))))

@@ -10,7 +10,10 @@ const write = (file, value) => writeFileSync(file, JSON.stringify(value, null, 2
 const atZero = (names, suffix, zero = 0) => Object.fromEntries(names.split(' ').map(name => [name + suffix, zero]))
 
 writeFileSync('jwt.hex', randomBytes(32).toString('hex'))
-const forks = atZero('homestead eip150 eip155 eip158 eip170 byzantium constantinople petersburg istanbul berlin london', 'Block')
+const forks = atZero(
+  'homestead eip150 eip155 eip158 eip170 byzantium constantinople petersburg istanbul berlin london',
+  'Block',
+)
 write('execution.json', {
   config: { chainId: 1337, ...forks, terminalTotalDifficulty: 0, shanghaiTime: 0 },
   difficulty: '0x0',
