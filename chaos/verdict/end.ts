@@ -11,7 +11,7 @@ import { expectedBlocks, RARE } from './baseline.ts'
 import { CLOCK_MS, madeAfter } from './block-history.ts'
 import { overload } from './conditions.ts'
 import { lastParticipationText } from './duties.ts'
-import { whySilent } from './exits.ts'
+import { problemTexts, whySilent } from './exits.ts'
 import { heightAt, relapseMs } from './healing.ts'
 import { chainGroups } from './main-chain.ts'
 import type { Observations, RunRound } from './observations.ts'
@@ -53,13 +53,19 @@ export function checkEnd(observations: Observations): Finding {
   const answers = [
     watched(observations, last),
     answering(observations, last),
-    ...working(observations, last),
     ...reporting(observations, last),
     ...joined(observations),
     ...(record.experiment.expect === 'apart'
       ? sidesApart(observations, last, finalizing)
       : oneChain(observations, last, finalizing)),
   ]
+  // A client's own words explain a failure. Alone they only keep the run from passing, because the problem may pass.
+  const hasFailed = answers.some(([holds]) => holds === false)
+  answers.push(
+    ...problemTexts(last)
+      .slice(0, 3)
+      .map((text): Answer => [hasFailed ? false : null, text]),
+  )
   const evidence = answers.map(([, text]) => text)
   const figures = { watchedMs: Math.round(ended - faults.to), silentNodes: last.silent.length }
   const of = (wanted: false | null): string[] => answers.flatMap(([holds, text]) => (holds === wanted ? [text] : []))
@@ -155,22 +161,6 @@ function answering(observations: Observations, last: RunRound): Answer {
     .map(node => whySilent(observations, node, since(node)))
     .filter(text => text !== undefined)
   return [gone ? false : null, `${listed(texts, 3)}${why ? `: ${why}` : ''}`]
-}
-
-/** Clients that answer, but say that they do not work. One may follow the chain without validating it. */
-function working({ after, record }: Observations, last: RunRound): Answer[] {
-  return last.views.flatMap(({ name }): Answer[] => {
-    const { problem } = last.digests.get(name)!
-    if (problem === undefined) return []
-    const workedAt = (after.findLast(({ digests }) => digests.has(name) && !digests.get(name)!.problem) ?? after[0]!).at
-    const ms = last.at - workedAt
-    return [
-      [
-        ms >= relapseMs(record.testnet.blockIntervalMs) ? false : null,
-        `${name} has not worked for ${span(ms)}: ${problem}`,
-      ],
-    ]
-  })
 }
 
 /** Nodes that answer, but whose events have stopped. A restart or a broken stream explains a gap, not a silence until the end. */

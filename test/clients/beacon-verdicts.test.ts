@@ -140,13 +140,10 @@ test('one head counts from the last reorg over five slots, although it reverts f
   expect(tookMs(36)).toBeGreaterThanOrEqual(30_000)
 })
 
-test.each([
-  [60_000, 'failed'],
-  [5_000, 'inconclusive'],
-])('a node whose head is optimistic for the last %i ms makes the run %s', (ms, result) => {
-  const optimistic: Change = ({ samples }) => {
+test('a run does not pass while the head of a node is optimistic', () => {
+  const { result, reason } = judgeWith(({ samples }) => {
     for (const { node, at, status } of samples)
-      if (status && node === 'validator-1' && at > recorded.ended - ms) status.problem = 'its head is optimistic'
-  }
-  expect(judgeWith(optimistic)).toMatchObject({ result, reason: expect.stringContaining('its head is optimistic') })
+      if (status && node === 'validator-1' && at > healedAt) status.problem = 'its head is optimistic'
+  })
+  expect([result, reason]).toEqual(['inconclusive', expect.stringContaining('validator-1: "its head is optimistic"')])
 })
