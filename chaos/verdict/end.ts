@@ -10,6 +10,7 @@ import { settledChains } from './apart.ts'
 import { expectedBlocks, RARE } from './baseline.ts'
 import { CLOCK_MS, madeAfter } from './block-history.ts'
 import { overload } from './conditions.ts'
+import { lastParticipationText } from './duties.ts'
 import { problemTexts, whySilent } from './exits.ts'
 import { heightAt, relapseMs } from './healing.ts'
 import { chainGroups } from './main-chain.ts'
@@ -20,6 +21,7 @@ import { idleProducers } from './producers.ts'
 import { usualPeers } from './reconnected.ts'
 import { unexpectedRestarts } from './restarts.ts'
 import { GONE_MS, GONE_ROUNDS } from './silences.ts'
+import { distance, distanceText } from './slots.ts'
 import { type Answer, splits } from './splits.ts'
 import { finding, IMPOSSIBLE } from './wording.ts'
 
@@ -317,13 +319,15 @@ function finalized(observations: Observations, last: RunRound): Answer {
   const [unusual, stopped] = [enough + FORKED_BLOCKS, 2 * enough + FORKED_BLOCKS]
   const late = names.filter(name => isNew(name) !== true)
   if (late.length === 0) {
-    const behind = highest - Math.min(...names.map(name => finalizedBy(name).height))
+    const { head } = last.digests.get(last.views.find(view => view.height === highest)!.name)!
+    const behind = Math.max(...names.map(name => distance(observations, head, finalizedBy(name))))
     const astray = finalizedOffChain(last)
     if (behind < stopped && astray.length > 0)
       return [null, `the finalized block of ${listed(astray, 3)} is not on the chain`]
     if (behind < unusual) return [true, `blocks produced since the heal are finalized on all nodes`]
     // Forks can delay finality by a checkpoint or two.
-    return [behind < stopped ? null : false, `finality is ${plural(behind, 'block')} behind the chain`]
+    const text = `finality is ${distanceText(record.testnet, behind)} behind the chain`
+    return [behind < stopped ? null : false, text + lastParticipationText(observations)]
   }
   const isNone = late.length === names.length
   const text = isNone
@@ -334,7 +338,7 @@ function finalized(observations: Observations, last: RunRound): Answer {
   const most = Math.max(...late.map(name => highest - Math.max(height, newcomers.get(name)?.height ?? 0)))
   // A block made at the time of the heal may be old or new, until the chain is far beyond it.
   const isLate = late.some(name => isNew(name) === false) ? most >= enough : most > stopped
-  return [isLate ? false : null, text]
+  return [isLate ? false : null, text + lastParticipationText(observations)]
 }
 
 /** Whether finality stands still and cannot resume: by whatever rules, votes of half of the weight cannot finalize safely. */

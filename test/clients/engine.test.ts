@@ -20,7 +20,7 @@ import { expand } from '../../operator/testnet/expand.ts'
 import { programsOf } from '../../sdk/local/programs.ts'
 import { until } from '../cluster/until.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
-import { sendEthereumTransaction } from './geth.ts'
+import { EMPTY_BLOB_HASH, sendBlobAndWithdrawal, sendEthereumTransaction } from './geth.ts'
 import { clientYaml, hasClient } from './testnet.ts'
 
 const wait = { withinMs: 60_000 }
@@ -88,6 +88,21 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     expect([first, second].flatMap(engine.transactionIds).sort()).toEqual(sent.sort())
   })
 
+  test('a payload carries the hashes of its blobs, and the requests of its block', async () => {
+    const [blobs, withdrawal] = await sendBlobAndWithdrawal(node)
+    const payload = await until('both are in a payload', wait, async () => {
+      const built = await build()
+      return engine.transactionIds(built).length === 2 && built
+    })
+    expect(engine.transactionIds(payload).sort()).toEqual([blobs, withdrawal].sort())
+    expect(decodePayload(payload)).toMatchObject({
+      blobHashes: [EMPTY_BLOB_HASH],
+      executionRequests: [expect.any(String)],
+    })
+    expect(engine.transactionIds(await build('1', payload.length - 1))).not.toContain(blobs)
+    await append(payload)
+  })
+
   test('reports a payload with a wrong hash or on another parent', async () => {
     const good = await build()
     const changed = encodePayload({ ...decodePayload(good)!, blockHash: `0x${'1'.repeat(64)}` })
@@ -105,7 +120,7 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     expect(watch.failure).toContain('answers testing_buildBlockV1 with an error: ')
     await append(own)
     await engine.choose({ head, justified: other, finalized: other })
-    expect(refusals.splice(0)).toEqual([expect.stringContaining('answers engine_forkchoiceUpdatedV2 with an error: ')])
+    expect(refusals.splice(0)).toEqual([expect.stringContaining('answers engine_forkchoiceUpdatedV3 with an error: ')])
     await append(await build())
     expect(watch.failure).toBeUndefined()
   })
