@@ -15,6 +15,9 @@ const command = z.array(z.string()).min(1)
 const env = z.record(z.string(), z.string())
 const publicKey = z.string().length(64)
 
+/** In a PID namespace, this variable of a companion has the pid under which the machine and the supervisor know the node. */
+export const NODE_PID_VARIABLE = 'TRELLIS_NODE_PID'
+
 const roster = {
   ...rosterSchema.shape,
   /** Every node of the testnet, this one included. */
@@ -92,6 +95,8 @@ const clientSchema = z.strictObject({
   load: loadSchema.extend({ index: z.int().min(0) }).optional(),
   /** Of its API. */
   password: z.string().optional(),
+  /** Whether it connects to its peers without relays, in a network namespace of its own. */
+  direct: z.boolean().optional(),
   /** The peers that the client dials, each at a relay of the companion. The other peers dial it. */
   dials: z.array(z.strictObject({ peer: name, host: z.string(), port })).max(MAX_ROSTER),
 })

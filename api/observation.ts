@@ -41,7 +41,8 @@ export interface NodeStatus {
   /** The main chain's last blocks, newest first, at most 64: two nodes agree at the newest height they both list. */
   readonly recent: readonly BlockRef[]
   readonly sync: { readonly state: 'idle' | 'syncing'; readonly target: number }
-  readonly peers: { readonly inbound: number; readonly outbound: number }
+  /** Absent when they are unknown: a client that reports none may have peers over UDP. */
+  readonly peers?: { readonly inbound: number; readonly outbound: number }
   /** Mesh size by topic. */
   readonly mesh: Readonly<Record<string, number>>
   readonly pool: { readonly count: number; readonly bytes: number }
@@ -218,4 +219,6 @@ export interface FaultStatus {
   readonly id: string
   readonly endsAt: number
   readonly links: readonly LinkCounters[]
+  /** Why the row has not done what it says for all of its time; its counters then prove nothing. */
+  readonly failure?: string
 }

@@ -43,7 +43,7 @@ const nodeStatusSchema = z.object({
   finalized: ref,
   recent: z.array(ref).max(MAX_RECENT),
   sync: z.object({ state: z.enum(['idle', 'syncing']), target: count }),
-  peers: z.object({ inbound: count, outbound: count }),
+  peers: z.object({ inbound: count, outbound: count }).optional(),
   mesh: z.record(text, count).transform(mesh => Object.fromEntries(Object.entries(mesh).slice(0, MAX_TOPICS))),
   pool: z.object({ count, bytes: count }),
   reorgs: z.object({ count, deepest: count }),

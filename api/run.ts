@@ -79,7 +79,8 @@ export const digestSchema = z.object({
   finalized: ref,
   /** Hashes of the main chain, head first; absent when the head is unchanged since the node's previous sample. */
   recent: z.array(hash).max(MAX_RECENT).optional(),
-  peers: z.int().min(0),
+  /** Absent when they are unknown. */
+  peers: z.int().min(0).optional(),
   mesh: z.record(z.string().max(253), z.int().min(0)),
   pool: z.int().min(0),
   reorgs: z.object({ count: z.int().min(0), deepest: z.int().min(0) }),

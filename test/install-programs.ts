@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { goClients } from '../clients/presets/index.ts'
 import { goProgram } from '../foundation/go-tool.ts'
 import { canInstall, install } from '../tools/debian-packages.ts'
+import { missingPackages } from './agent/tools.ts'
 import { lodestarProgram } from './clients/lodestar.ts'
 import { NEWEST_COMETBFT } from './clients/testnet.ts'
 import { kubeBinaries } from './cluster/kube-binary.ts'
@@ -20,6 +21,8 @@ const isInstalled = {
   'python3-venv': spawnSync('python3', ['-c', 'import ensurepip']).status === 0,
 }
 const packages = Object.entries(isInstalled).flatMap(([name, isThere]) => (isThere ? [] : [name]))
+// Without them, clients would get relays in some tests and namespaces in others.
+packages.push(...missingPackages())
 if (packages.length > 0 && canInstall()) {
   log(`apt-get install ${packages.join(' ')}`)
   await install(packages).catch((error: Error) => report({ missing: error.message }))

@@ -127,6 +127,7 @@ await bundle({
   },
 })
 await bundleInParts('companion')
+await bundleInParts('network')
 // The simulator runs the same nodes, with other modules below them.
 const simulated = standIns('sim/stand-ins', {
   'classic-level': 'level',

@@ -5,6 +5,7 @@ export const bundleSources = {
   'signature-worker': ['node/validation/signature-worker.ts'],
   execution: ['clients/companion/execution/main.ts'],
   companion: ['clients/companion/main.ts'],
+  network: ['operator/local/network/main.ts'],
   operator: ['operator/kubernetes/main.ts'],
   runner: ['operator/kubernetes/runner/main.ts'],
   agent: ['chaos/agent/main.ts'],

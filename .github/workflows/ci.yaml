@@ -51,6 +51,8 @@ jobs:
           restore-keys: tools-
       - name: Let git read the checkout of another user
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Let ordinary users create namespaces
+        run: echo 0 > /proc/sys/kernel/apparmor_restrict_unprivileged_userns
       - name: Run the gate
         if: env.IS_FULL == 'false'
         run: bash .ci/run

@@ -13,7 +13,7 @@ const unfitRoles: Readonly<Record<Role, string | null>> = {
   miner: null,
   full: null,
   attacker: "attackers test Trellis' own nodes only",
-  bootstrap: 'execution clients have fixed peers, so their nodes discover none',
+  bootstrap: null,
   light: 'a light node has no payloads to execute',
   load: null,
 }
@@ -47,6 +47,12 @@ export function checkExecution({ spec }: Testnet): RuleViolation[] {
       atKey: true,
       message: `does not apply: ${execution} keeps the accounts`,
       fix: 'write `client: { files: { genesis.json: { alloc: ... } } }` in every group',
+    })
+  if (spec.groups.some(({ role }) => role === 'bootstrap') && spec.network.topology.shape !== 'discovered')
+    violations.push({
+      path: ['spec', 'network', 'topology'],
+      message: `does not apply with boot nodes: ${execution} chooses its peers`,
+      fix: 'remove it, or the group with `role: bootstrap`',
     })
   return [...violations, ...spec.groups.flatMap((group, index) => checkGroup(group, index, execution))]
 }

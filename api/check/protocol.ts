@@ -21,7 +21,7 @@ const foreignRoles: Readonly<Record<ForeignProtocol, readonly Role[]>> = {
   bitcoin: ['miner', 'full', 'load'],
   exec: ['miner', 'full', 'load'],
 }
-const WHY_NO_SEEDS = ': its clients get fixed peers, because discovered ones would bypass the faults'
+const WHY_NO_SEEDS = ': its clients start with a list of peers'
 
 /** The shortest time between blocks, and why not less; null where only the client knows. */
 const blockIntervals: Readonly<Record<ForeignProtocol, { readonly leastMs: number; readonly why: string } | null>> = {

@@ -40,8 +40,10 @@ export interface AgentOptions {
   /** Longest lease. */
   readonly maxLeaseMs: number
   readonly stateFile: string
-  /** Name of the network namespace in which it acts; that of this process when absent. */
+  /** The file of the network namespace in which it acts; that of this process when absent. */
   readonly namespace?: string
+  /** What the kernel supports, when that is known; otherwise the agent tries it. */
+  readonly primitives?: readonly Primitive[]
   readonly log: (message: string, fields?: Readonly<Record<string, unknown>>) => void
 }
 
@@ -78,7 +80,7 @@ export class Agent {
     const agent = new Agent(options, leases, numbering)
     await agent.#rules.takeUp()
     await agent.#exclusively(() => agent.#sync())
-    agent.#primitives = await tryPrimitives(agent.#run)
+    agent.#primitives = options.primitives ?? (await tryPrimitives(agent.#run))
     return agent
   }
 

@@ -19,30 +19,34 @@ export class KernelRefused extends Error {
 /** Characters kept of an error message. */
 const MAX_REASON_LENGTH = 500
 
-/** Where `ip netns` keeps network namespaces by name. */
-export const NAMESPACE_FOLDER = '/var/run/netns'
-
-/** The command that runs `command` in a network namespace, with the same pid. Unlike `ip netns exec`, it keeps all mounts. */
-export const inNamespace = (namespace: string | undefined, command: readonly string[]): readonly string[] =>
-  namespace === undefined ? command : ['nsenter', `--net=${NAMESPACE_FOLDER}/${namespace}`, ...command]
+/** Where the tools are looked for. The PATH of an ordinary user often lacks their folders. */
+export const toolPath = (): string => `${process.env.PATH ?? ''}:/usr/sbin:/sbin`
 
 /** Returns the tool's output. @throws KernelRefused with the first lines of its error message */
 export type RunTool = (tool: Tool, args: readonly string[], input?: string) => Promise<string>
 
-/** Runs tools in the network namespace of this name; without one, in that of this process. */
+/** Runs tools in the network namespace that is mounted on this file; without one, in that of this process. */
 export const toolsIn =
   (namespace?: string): RunTool =>
   (tool, args, input = '') =>
     run(namespace, tool, args, input)
 
+/** Runs commands of `ip`, up to the first that fails. @throws KernelRefused */
+export const runIp = (namespace: string | undefined, commands: readonly string[]): Promise<string> =>
+  run(namespace, 'ip', ['-batch', '-'], `${commands.join('\n')}\n`)
+
 async function run(namespace: string | undefined, tool: Tool, args: readonly string[], input: string): Promise<string> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   const refuse = (reason: string, missing?: boolean): void => reject(new KernelRefused(tool, args, reason, missing))
-  const [program = tool, ...words] = inNamespace(namespace, [tool, ...args])
+  const [program = tool, ...words] = [
+    ...(namespace === undefined ? [] : ['nsenter', `--net=${namespace}`]),
+    tool,
+    ...args,
+  ]
   const child = spawn(program, words, {
     timeout: COMMAND_TIMEOUT_MS,
     killSignal: 'SIGKILL',
-    env: { PATH: `${process.env.PATH ?? ''}:/usr/sbin:/sbin`, LC_ALL: 'C' },
+    env: { PATH: toolPath(), LC_ALL: 'C' },
   })
   const out = collect(child.stdout, () => child.kill('SIGKILL'))
   const complaint = collect(child.stderr, () => child.kill('SIGKILL'))

@@ -19,7 +19,7 @@ export type PrimitiveName = (typeof primitiveNames)[number]
 export interface Primitive {
   readonly name: PrimitiveName
   readonly present: boolean
-  /** The error of the kernel or its tool when it is not present. */
+  /** The error of the kernel or its tool when the trial failed. */
   readonly reason?: string
 }
 
@@ -75,6 +75,12 @@ export async function tryPrimitives(run: RunTool = toolsIn()): Promise<Primitive
   await removeDevices(run)
   return primitiveNames.flatMap(name => results.get(name) ?? [])
 }
+
+export const isNetem = ({ name }: Primitive): boolean => name.startsWith('netem')
+
+/** Counts netem as present, for a testnet whose delay line does the same (operator/local/network/). */
+export const withDelayLine = (primitives: readonly Primitive[]): Primitive[] =>
+  primitives.map(primitive => (isNetem(primitive) ? { ...primitive, present: true } : primitive))
 
 /** Also before a preflight, because one that was killed leaves its devices behind. */
 const removeDevices = (run: RunTool): Promise<unknown> => run('ip', ['link', 'del', devices[0]]).catch(() => {})

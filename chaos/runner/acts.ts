@@ -69,9 +69,10 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
       const peers = target.testnet.nodes.map(({ name, host, peerId }) => ({ name, host, peerId }))
       const rows = rowsOf(compiled, peers, id, 0)
       const item = (node: string, endsAt: number) => ({ ...rows.get(node)!, endsAt })
-      return leasedActuator([...rows.keys()], target.links, item, context, (node, status) =>
-        addCounters(window, node, status),
-      )
+      return leasedActuator([...rows.keys()], target.links, item, context, (node, status) => {
+        addCounters(window, node, status)
+        if (status.failure !== undefined) window.failures.push({ node, message: status.failure })
+      })
     }
     case 'attack': {
       const { strategy, tactic, requestsPerSecond } = action

@@ -173,7 +173,7 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       clock: now,
       lagMs,
       recent: recentHashes(status),
-      peers: peers.inbound + peers.outbound,
+      ...(peers && { peers: peers.inbound + peers.outbound }),
       pool: pool.count,
     })
   } catch {

@@ -20,9 +20,12 @@ export function partitionEffect(observations: Observations, window: Window): Fau
   const leaked = links.reduce((sum, { leakedBytes }) => sum + leakedBytes, 0)
   const crossed = crossings(observations, window)
   const met = meeting(observations, window)
+  // The kernel drops what relays hold.
+  const isDropped = observations.record.injector === 'kernel'
+  const stopped = `${held} bytes ${isDropped ? 'blocked' : 'held'}`
   const lines = [
     `in force for ${span(window.to - window.from)} at ${listed(record.targets)}`,
-    `${held} bytes held, ${leaked} leaked`,
+    isDropped ? stopped : `${stopped}, ${leaked} leaked`,
     ...crossed.map(({ node, block }) => `block ${block.height} of ${block.maker} reached ${node} across the cut`),
     ...(met ? [met] : []),
   ]
@@ -34,7 +37,7 @@ export function partitionEffect(observations: Observations, window: Window): Fau
   if (crossed.length > 0)
     return result(false, `${plural(new Set(crossed.map(({ block }) => block.hash)).size, 'block')} crossed the cut`)
   if (held === 0) return result(false, 'it blocked no traffic')
-  return result(true, `${held} bytes held, nothing crossed`)
+  return result(true, `${stopped}, nothing crossed`)
 }
 
 /** Blocks made while the partition was in force that reached a node without a path from their makers. */

@@ -241,7 +241,7 @@ function together(observations: Observations, last: RunRound): Answer {
 function lostPeersText(observations: Observations, { digests }: RunRound): string {
   const texts = [...digests].flatMap(([name, { peers }]) => {
     const usual = usualPeers(observations, name)
-    return peers < usual / 2 ? [`${name} has ${peers} of ${plural(usual, 'peer')} left`] : []
+    return peers !== undefined && peers < usual / 2 ? [`${name} has ${peers} of ${plural(usual, 'peer')} left`] : []
   })
   return texts.length > 0 ? ` (${listed(texts, 2)})` : ''
 }
@@ -260,7 +260,10 @@ function connected(observations: Observations, last: RunRound): Answer[] {
     const before = after.findLast(round => peersOf(round, name) >= most / 2) ?? after[0]!
     return height <= highestHead(before) + MAX_LAG_BLOCKS
   })
-  const text = (name: string): string => `${name} has ${plural(peersOf(last, name), 'peer')} left, and no new blocks`
+  const text = (name: string): string => {
+    const peers = last.digests.get(name)?.peers
+    return `${name} has ${peers === undefined ? 'no known peer' : plural(peers, 'peer')} left, and no new blocks`
+  }
   return cutOff.length > 0 ? [[null, listed(cutOff.map(text), 3)]] : []
 }
 

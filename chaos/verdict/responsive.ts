@@ -93,7 +93,7 @@ function findStalls(observations: Observations): Hang[] {
   const stalls: Hang[] = []
   for (const node of expected.filter(name => behind.some(names => names.includes(name)))) {
     const peers = Math.max(1, usualPeers(observations, node))
-    let stall: { readonly state: string; readonly from: number; to: number } | undefined
+    let stall: { readonly state: string; readonly from: number; to: number; hadPeers: boolean } | undefined
     for (const [index, { digests, answeredAt }] of rounds.entries()) {
       const [digest, at] = [digests.get(node), answeredAt.get(node)]
       // The node may have moved, or the whole machine may have stood still.
@@ -106,12 +106,15 @@ function findStalls(observations: Observations): Hang[] {
       if (stall && stall.state !== state) {
         const ms = stall.to - stall.from
         const text = `${node} answered but took no new block for ${span(ms)}, beginning ${moment(observations, stall.from)}`
-        if (ms >= relapseMs(record.testnet.blockIntervalMs)) stalls.push({ at: stall.from, ms, text, isCertain })
+        if (ms >= relapseMs(record.testnet.blockIntervalMs))
+          stalls.push({ at: stall.from, ms, text, isCertain: isCertain && stall.hadPeers })
         stall = undefined
       }
       const isStalled = behind[index]!.includes(node) && finalChain.get(head.height) === head.hash
-      if (digest.peers < peers) stall = undefined
-      else if (isStalled) stall = { state, from: stall?.from ?? at, to: at }
+      // With unknown peers, it may only have waited for a connection.
+      const hadPeers = digest.peers !== undefined && stall?.hadPeers !== false
+      if (digest.peers !== undefined && digest.peers < peers) stall = undefined
+      else if (isStalled) stall = { state, from: stall?.from ?? at, to: at, hadPeers }
     }
   }
   return stalls

@@ -74,7 +74,7 @@ export function finding(id: FindingId, title: string) {
 }
 
 export const fidelityLines: Readonly<Record<Verdict['fidelity'], string>> = {
-  kernel: 'fidelity: kernel (its rules dropped and delayed packets)',
+  kernel: 'fidelity: kernel (faults on links act on real packets)',
   userspace: 'fidelity: userspace (the nodes or their companions held and delayed bytes, below encryption)',
   simulated: 'fidelity: simulated (the code of the nodes in virtual time)',
 }

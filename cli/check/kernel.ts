@@ -1,9 +1,11 @@
-// Which link faults this kernel supports (chaos/agent/preflight.ts), tried in a new network namespace, so that the machine's
-// network is not touched.
+// How clients of other projects connect here, and which link faults this kernel supports (chaos/agent/preflight.ts). It is tried in
+// new namespaces, so that the machine's network is not touched.
 import { execFile } from 'node:child_process'
 import { resolve } from 'node:path'
 import { promisify } from 'node:util'
-import type { Primitive } from '../../chaos/agent/preflight.ts'
+import { runIp } from '../../chaos/agent/kernel.ts'
+import { type Primitive, tryPrimitives, withDelayLine } from '../../chaos/agent/preflight.ts'
+import { findObstacle, inNewNamespaces, OPT_OUT } from '../../operator/local/network/support.ts'
 import { type CheckRow, ok, without } from './row.ts'
 
 const execute = promisify(execFile)
@@ -23,41 +25,36 @@ const uses: Readonly<Record<string, string>> = {
 }
 
 export async function kernelRows(): Promise<CheckRow[]> {
-  if (process.platform !== 'linux')
+  const obstacle = await findObstacle()
+  if (obstacle)
     return [
-      without(
-        'namespaces',
-        `this is ${process.platform}`,
-        'injecting faults through the kernel needs Linux; here the nodes inject them',
-      ),
+      without('clients', `connect through TCP relays: ${obstacle.reason}`, `for real packets and UDP, ${obstacle.fix}`),
     ]
-  const asRoot = process.getuid?.() === 0
-  const entry = resolve(process.argv[1] ?? '')
-  const args = [...(asRoot ? [] : ['--map-root-user']), '--net', process.execPath, entry, TRIAL]
+  const direct = ok('clients', `connect directly, in namespaces; ${OPT_OUT} in a testnet chooses relays`)
+  const [program = '', ...args] = [...inNewNamespaces(), process.execPath, resolve(process.argv[1] ?? ''), TRIAL]
   try {
-    const { stdout } = await execute('unshare', args, { timeout: TRY_WITHIN_MS })
-    const found = JSON.parse(stdout) as Primitive[]
-    return [ok('namespaces', 'network namespaces can be created'), ...primitiveRows(found)]
+    const { stdout } = await execute(program, args, { timeout: TRY_WITHIN_MS })
+    return [direct, ...primitiveRows(JSON.parse(stdout) as Primitive[])]
   } catch (error) {
     const { stderr, message } = error as { stderr?: string; message: string }
-    const why = (stderr || message).trim().split('\n')[0] ?? ''
-    return [
-      without(
-        'namespaces',
-        why,
-        'faults through the kernel cannot be tried; in a cluster each net agent tries its own kernel',
-      ),
-    ]
+    return [direct, without('faults', (stderr || message).trim().split('\n')[0] ?? '', 'run the check again')]
   }
+}
+
+/** Runs in the new namespaces. Where the kernel lacks netem, the delay line needs VXLAN. */
+export async function tryKernel(): Promise<Primitive[]> {
+  const primitives = await tryPrimitives()
+  const hasTunnels = await runIp(undefined, ['link add type vxlan id 1 dstport 4789']).then(
+    () => true,
+    () => false,
+  )
+  return hasTunnels ? withDelayLine(primitives) : primitives
 }
 
 /** Pure. */
 export const primitiveRows = (primitives: readonly Primitive[]): CheckRow[] =>
   primitives.map(({ name, present, reason = '' }) => {
     const use = uses[name] ?? 'some faults'
-    if (present) return ok(name, `for ${use}`)
-    const fix = reason.includes('not installed')
-      ? `install it (nftables, iproute2) for ${use}`
-      : `the kernel cannot inject ${use}; the nodes can do it themselves (\`injector: auto\`)`
-    return without(name, reason, fix)
+    if (present) return ok(name, reason ? `missing, so a process of Trellis makes ${use}` : `for ${use}`)
+    return without(name, reason, `the kernel cannot inject ${use}; relays can, with ${OPT_OUT} in the testnet`)
   })

@@ -38,12 +38,12 @@ test('a missing kernel primitive is no failure, and its row says what needs it',
   const rows = primitiveRows([
     { name: 'timed-sets', present: true },
     { name: 'netem', present: false, reason: 'qdisc kind is unknown' },
-    { name: 'htb', present: false, reason: 'tc: not installed' },
+    { name: 'netem-jitter', present: true, reason: 'qdisc kind is unknown' },
   ])
   expect(rows).toMatchObject([
     { state: 'ok' },
     { state: 'without', found: 'qdisc kind is unknown', fix: expect.stringContaining('latency') },
-    { state: 'without', fix: expect.stringContaining('install it') },
+    { state: 'ok', found: 'missing, so a process of Trellis makes jitter' },
   ])
   expect(isFit(rows)).toBe(true)
 })

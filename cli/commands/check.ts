@@ -1,7 +1,7 @@
 // trellis check: whether this machine or a cluster can run testnets, and how to fix what is missing.
 import type { Command } from 'commander'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
-import { kernelRows, TRIAL } from '../check/kernel.ts'
+import { kernelRows, TRIAL, tryKernel } from '../check/kernel.ts'
 import { machineFacts, machineRows } from '../check/machine.ts'
 import { type CheckRow, isFit } from '../check/row.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
@@ -26,8 +26,7 @@ export function addCheck(program: Command, terminal: Terminal, setExit: SetExit)
     .addOption(outputOption(['table', 'json', 'yaml']))
     .action((options: CheckOptions) => check(options, terminal, setExit))
   program.command(TRIAL, { hidden: true }).action(async () => {
-    const { tryPrimitives } = await import('../../chaos/agent/preflight.ts')
-    terminal.out(JSON.stringify(await tryPrimitives()))
+    terminal.out(JSON.stringify(await tryKernel()))
   })
 }
 

@@ -79,7 +79,7 @@ export function momentOf(record: RunRecord, at: number): RunMoment[] {
     const sample = record.samples.findLast(({ node, at }) => node === name && at <= until)
     const sampledAt = sample ? sample.at - startOf(record) : null
     if (!sample?.status) return { node: name, sampledAt, height: null, head: null, finalized: null, peers: null }
-    const { head, finalized, peers } = sample.status
+    const { head, finalized, peers = null } = sample.status
     return {
       node: name,
       sampledAt,

@@ -119,7 +119,7 @@ export function beaconApi({ config, peerAt }: StandardApiParts): ChainApi {
     async peers() {
       const { data } = await ask(peersSchema, 'v1/node/peers?state=connected')
       return data.map(({ peer_id, last_seen_p2p_address: address, direction }) => ({
-        id: peerAt(Number(/\/tcp\/(\d+)/.exec(address)?.[1])) ?? peer_id,
+        id: peerAt(address) ?? peer_id,
         address,
         direction,
       }))

@@ -78,7 +78,7 @@ export function bitcoinApi(parts: ChainApiParts): ChainApi {
     const { firstPeers = 0 } = config.nodes.find(({ name }) => name === config.name) ?? {}
     for (
       let ms = 0;
-      ms < PEERS_WITHIN_MS && connections().length < firstPeers && !signal.aborted;
+      ms < PEERS_WITHIN_MS && (connections()?.length ?? 0) < firstPeers && !signal.aborted;
       ms += START_RETRY_MS
     ) {
       const best = await rpc.best().catch(() => undefined)
@@ -113,7 +113,7 @@ export function bitcoinApi(parts: ChainApiParts): ChainApi {
     async peers() {
       const peers = await rpc.ask(peersSchema, 'getpeerinfo')
       return peers.map(({ addr, inbound }) => ({
-        id: peerAt(Number(addr.split(':').at(-1))) ?? addr,
+        id: peerAt(addr) ?? addr,
         address: addr,
         direction: inbound ? 'inbound' : 'outbound',
       }))

@@ -55,7 +55,8 @@ export interface ChainApi {
   transactions(block: Pick<ClientBlock, 'hash' | 'height'>): Promise<readonly string[]>
   /** The validators of the newest block that was read; absent where the client does not say. */
   validators?(): ValidatorSet | undefined
-  peers(): Promise<readonly ClientPeer[]>
+  /** Undefined when they are unknown. */
+  peers(): Promise<readonly ClientPeer[] | undefined>
   pool(): Promise<{ readonly count: number; readonly bytes: number }>
   submit(bytes: Uint8Array): Promise<Submission>
   /** Returns the sender of this node's share of `spec.load`; absent where the client takes no load. */
@@ -77,8 +78,8 @@ export interface ChainApiParts {
   readonly log: Log
   /** Ends the client and starts it again. */
   readonly restart: () => Promise<void>
-  /** The identity of the peer at the other end of a connection of the client, by the port that the client sees; undefined when unknown. */
-  readonly peerAt: (port: number) => string | undefined
-  /** Connections that the companions carry. */
-  readonly connections: () => readonly ClientPeer[]
+  /** The identity of the peer at an address that the client reports, as `host:port` or a multiaddress; undefined when unknown. */
+  readonly peerAt: (address: string) => string | undefined
+  /** The connections that the companion sees, one for each peer; undefined when it cannot see them. */
+  readonly connections: () => readonly ClientPeer[] | undefined
 }

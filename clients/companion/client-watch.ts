@@ -74,7 +74,8 @@ export class ClientWatch {
   #failedLooks = 0
   #peersAt = 0
   #isDue = false
-  #peers = new Map<string, Peer>()
+  /** Undefined while they are unknown. */
+  #peers: Map<string, Peer> | undefined = new Map()
   /** The newest blocks of the main chain, newest first. */
   #chain: readonly ClientBlock[] = []
   /** Hashes of reported blocks. A client that returns to a branch that it had left does not import its blocks again. */
@@ -130,8 +131,9 @@ export class ClientWatch {
     return this.#parts.observer.reorgs
   }
 
-  get peers(): readonly Peer[] {
-    return [...this.#peers.values()]
+  /** Undefined when they are unknown. */
+  get peers(): readonly Peer[] | undefined {
+    return this.#peers && [...this.#peers.values()]
   }
 
   /** Age of the head in milliseconds. 0 for clients that report their blocks, because each one causes a look, until one is overdue. */
@@ -228,7 +230,7 @@ export class ClientWatch {
   #arePeersDue(): boolean {
     const { api, connections, now } = this.#parts
     const carried = connections()
-    const agree = carried.length === this.#peers.size && carried.every(({ id }) => this.#peers.has(id))
+    const agree = carried?.length === this.#peers?.size && carried?.every(({ id }) => this.#peers?.has(id))
     return !api.reportsBlocks || !agree || now() - this.#peersAt >= PEERS_EVERY_MS
   }
 
@@ -370,12 +372,12 @@ export class ClientWatch {
 
   #comparePeers(found: Awaited<ReturnType<ChainApi['peers']>>): void {
     const { observer, nameOf, now } = this.#parts
-    const before = this.#peers
+    const before = this.#peers ?? new Map<string, Peer>()
     this.#peersAt = now()
-    this.#peers = new Map(found.map(peer => [peer.id, before.get(peer.id) ?? { ...peer, connectedAt: now() }]))
+    this.#peers = found && new Map(found.map(peer => [peer.id, before.get(peer.id) ?? { ...peer, connectedAt: now() }]))
     for (const peer of before.values())
-      if (!this.#peers.has(peer.id)) observer.peer('disconnected', peer, nameOf(peer.id), 'no longer listed')
-    for (const peer of this.#peers.values())
+      if (!this.#peers?.has(peer.id)) observer.peer('disconnected', peer, nameOf(peer.id), 'no longer listed')
+    for (const peer of this.#peers?.values() ?? [])
       if (!before.has(peer.id)) observer.peer('connected', peer, nameOf(peer.id), '')
   }
 }

@@ -28,7 +28,7 @@ const VALIDATORS_PER_REQUEST = 100
 /** The hash of an empty list. */
 const NO_EVIDENCE = createHash('sha256').digest('hex')
 
-export function cometbftApi({ config }: ChainApiParts): ChainApi {
+export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   const { genesis, genesisHash } = config
   const { host, api: port } = config.client
   const url = `http://${host}:${port}`
@@ -132,7 +132,8 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
     async peers() {
       const { peers } = await ask('net_info')
       return peers.map(({ node_info, is_outbound, remote_ip }) => ({
-        id: node_info.id,
+        // Over libp2p a node has another identity.
+        id: peerAt(remote_ip) ?? node_info.id,
         address: remote_ip,
         direction: is_outbound ? 'outbound' : 'inbound',
       }))

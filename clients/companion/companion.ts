@@ -1,4 +1,4 @@
-// The companion of one node: runs its client, carries the client's connections, and serves the ports of a node for it, so that
+// The companion of one node: runs its client, watches or carries its connections, and serves the ports of a node for it, so that
 // everything that reads or breaks nodes works with other clients too.
 import type { CompanionConfig, CompanionRoster } from '../../api/companion-config.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
@@ -21,6 +21,8 @@ import { Wire } from '../../node/tls/wire.ts'
 import type { ChainApi } from './chain-api.ts'
 import { ClientProcess, type ClientProcessParts } from './client-process.ts'
 import { ClientWatch } from './client-watch.ts'
+import type { ClientConnections } from './connections.ts'
+import { DirectConnections } from './direct.ts'
 import { runLoad } from './load.ts'
 import type { ChainApiFactory } from './load-api.ts'
 import { EndpointPorts } from './ports.ts'
@@ -48,9 +50,9 @@ export class Companion {
   readonly #client: ClientProcess
   readonly #watch: ClientWatch
   readonly #problem: ClientProblem
+  readonly #connections: ClientConnections
   readonly #ports: EndpointPorts
   readonly #view: ClientView
-  readonly #relays: ClientRelays
   readonly #stopped = new AbortController()
   readonly #servers: RunningServer[] = []
   #nodes: CompanionConfig['nodes']
@@ -67,12 +69,6 @@ export class Companion {
       standing: standingLinks(config, config),
       onRow: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
     })
-    const transports = linkTransport(this.#links)
-    const wire = new Wire({
-      listen,
-      wrapTransport: factory => transports.wrap(factory),
-      onIdentified: (connection, peer) => transports.identify(connection, peer),
-    })
     this.#client = new ClientProcess({
       ...parts,
       write: output => {
@@ -80,23 +76,18 @@ export class Companion {
         this.#problem.read(output)
       },
     })
-    this.#relays = new ClientRelays({
-      config,
-      wire,
-      nodeNamed: name => this.#nodes.find(node => node.name === name && name !== config.name),
-      onChange: () => this.#api.reportsBlocks && this.#watch.hurry(),
-    })
+    this.#connections = config.client.direct ? new DirectConnections(config) : this.#createRelays()
     this.#api = parts.createApi({
       config,
       log,
       restart: () => this.#client.restart(),
-      peerAt: port => this.#relays.peerAt(port),
-      connections: () => this.#relays.connections,
+      peerAt: address => this.#connections.peerAt(address),
+      connections: () => this.#connections.connections,
     })
     this.#watch = new ClientWatch({
       api: this.#api,
       observer: this.#observer,
-      connections: () => this.#relays.connections,
+      connections: () => this.#connections.connections,
       now: Date.now,
       startTimeoutMs: config.client.startTimeoutMs,
       nameOf: peer => this.#nameOf(peer),
@@ -111,7 +102,7 @@ export class Companion {
       ports: this.#ports,
       startedAt: this.#startedAt,
       lagMs: () => this.#lateness.worstMs,
-      dialFailure: () => this.#relays.dialFailure,
+      dialFailure: () => this.#connections.dialFailure,
       nameOf: peer => this.#nameOf(peer),
     })
     this.#metrics.onScrape(() => this.#measure())
@@ -119,7 +110,7 @@ export class Companion {
 
   /** @throws the system's error for a port */
   async start(): Promise<void> {
-    await this.#relays.start()
+    await this.#connections.start()
     // The client first: it spends most of its start waiting, and the servers are loaded meanwhile.
     await Promise.all([this.#startClient(), this.#serve()])
   }
@@ -130,7 +121,7 @@ export class Companion {
     const wiped = await this.#client.start()
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
     void this.#watch.start().then(() => {
-      this.#relays.open()
+      this.#connections.open()
       // Not earlier, because the node is ready then: btcd first gets its starting blocks, and another start.
       void this.#ports.watch(() => this.#watch.hasAnswered, this.#stopped.signal)
       this.#startLoad()
@@ -158,11 +149,27 @@ export class Companion {
     this.#stopped.abort()
     this.#watch.stop()
     await this.#client.stop()
-    await this.#relays.stop()
+    await this.#connections.stop()
     await Promise.all(this.#servers.map(server => server.close()))
     this.#links.stop()
     this.#lateness.stop()
     this.#metrics.stop()
+  }
+
+  #createRelays(): ClientRelays {
+    const { config } = this.#parts
+    const transports = linkTransport(this.#links)
+    const wire = new Wire({
+      listen: config.listen,
+      wrapTransport: factory => transports.wrap(factory),
+      onIdentified: (connection, peer) => transports.identify(connection, peer),
+    })
+    return new ClientRelays({
+      config,
+      wire,
+      nodeNamed: name => this.#nodes.find(node => node.name === name && name !== config.name),
+      onChange: () => this.#api.reportsBlocks && this.#watch.hurry(),
+    })
   }
 
   #nameOf(peer: string): string {
@@ -244,6 +251,8 @@ export class Companion {
     metrics.get('trellis_node_branch_tips').set(1)
     metrics.get('trellis_node_pool_transactions').set(pool.count)
     metrics.get('trellis_node_pool_bytes').set(pool.bytes)
+    metrics.get('trellis_node_peers').reset()
+    if (!peers) return
     for (const direction of ['inbound', 'outbound'] as const)
       metrics
         .get('trellis_node_peers')

@@ -101,8 +101,8 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
       }))
 
   /** The peer that a name, an identity or the address of a connection means. */
-  function peerOf(text: string, carried: readonly ClientPeer[]): ClientPeer {
-    const id = nodes.find(({ name }) => name === text)?.peerId ?? peerAt(Number(text.split(':').at(-1))) ?? text
+  function peerOf(text: string, carried: readonly ClientPeer[] = []): ClientPeer {
+    const id = nodes.find(({ name }) => name === text)?.peerId ?? peerAt(text) ?? text
     return carried.find(peer => peer.id === id) ?? { id, address: text, direction: 'outbound' }
   }
 

@@ -1,4 +1,4 @@
-// Carries the connections between clients, so that link rows apply to them without root. A client dials a relay on its own
+// Carries the connections between clients, so that link rows apply to them without namespaces. A client dials a relay on its own
 // host. The relay connects to the companion of the peer, which connects to the peer's client:
 //
 //   client -> relay =(link rows of both nodes)=> companion of the peer -> client
@@ -10,6 +10,7 @@ import { readExactly } from '../../foundation/read-exactly.ts'
 import { hostComponent } from '../../node/stacks/addresses.ts'
 import type { RawConnection, Wire } from '../../node/tls/wire.ts'
 import type { ClientPeer } from './chain-api.ts'
+import type { ClientConnections } from './connections.ts'
 
 /** The first bytes of a connection between companions are the name of the one that dialled, filled up with zeros. */
 const GREETING_BYTES = 80
@@ -29,7 +30,7 @@ export interface RelaysParts {
   readonly onChange: () => void
 }
 
-export class ClientRelays {
+export class ClientRelays implements ClientConnections {
   readonly #parts: RelaysParts
   readonly #servers: Server[] = []
   readonly #open = new Set<Duplex>()
@@ -45,7 +46,6 @@ export class ClientRelays {
     this.#parts = parts
   }
 
-  /** @throws the system's error for a port */
   async start(): Promise<void> {
     const { config, wire, nodeNamed } = this.#parts
     await wire.listen(connection => void this.#accept(connection))
@@ -61,17 +61,15 @@ export class ClientRelays {
     }
   }
 
-  /** Lets connections through; until then they wait. */
   open(): void {
     this.#opened.resolve()
   }
 
-  /** The peer behind a connection of the client: at the port that the client dialled, or from which it was dialled. */
-  peerAt(port: number): string | undefined {
-    return this.#peerAt.get(port)
+  /** Only the port counts: the one that the client dialled, or from which it was dialled. */
+  peerAt(address: string): string | undefined {
+    return this.#peerAt.get(Number(/(?::|\/tcp\/)(\d+)(?:\/|$)/.exec(address)?.[1]))
   }
 
-  /** Why the client has no connections, as far as the relays know. */
   get dialFailure(): string | undefined {
     const isIdle = !this.#hasDialled && this.#servers.length > 0
     return this.#acceptFailure ?? (isIdle ? 'its client has not dialled any of its peers yet' : this.#dialFailure)

@@ -79,7 +79,7 @@ export function substrateApi({ config: { client, genesisHash }, connections }: S
     // Only unsafe methods name the peers. A connection alone makes no peer: the other node may have another chain.
     async peers() {
       const { peers } = await ask(healthSchema, 'system_health')
-      return connections().slice(0, peers)
+      return peers === 0 ? [] : connections()?.slice(0, peers)
     },
   }
 }

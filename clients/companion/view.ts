@@ -5,6 +5,7 @@ import { HttpError } from '../../node/http/errors.ts'
 import type { BlockDetail, BlockView, NodeReader, Submission, TransactionView } from '../../node/http/view.ts'
 import type { ChainApi, ClientBlock } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
+import { nodePid } from './node-pid.ts'
 import type { EndpointPorts } from './ports.ts'
 import type { ClientProblem } from './problem.ts'
 
@@ -47,8 +48,8 @@ export class ClientView implements NodeReader {
     if (watch.silence !== undefined) throw new HttpError('busy', `${config.client.name}: ${watch.silence}`)
     const { name, testnet, role, group, region, peerId, client, genesisHash: genesis } = config
     const { peers } = watch
-    const inbound = peers.filter(({ direction }) => direction === 'inbound').length
-    const dialFailure = peers.length === 0 ? this.#parts.dialFailure() : undefined
+    const inbound = peers?.filter(({ direction }) => direction === 'inbound').length ?? 0
+    const dialFailure = peers?.length === 0 ? this.#parts.dialFailure() : undefined
     const head = this.#head()
     const orGenesis = (block: BlockRef | undefined): BlockRef => (block ? refOf(block) : { hash: genesis, height: 0 })
     const finalized = orGenesis(watch.finalized)
@@ -65,7 +66,7 @@ export class ClientView implements NodeReader {
       version: watch.version,
       stack: client.name,
       peerId,
-      pid: process.pid,
+      pid: nodePid,
       startedAt,
       now: Date.now(),
       genesis,
@@ -74,7 +75,7 @@ export class ClientView implements NodeReader {
       finalized,
       recent: watch.recent,
       sync: { state: 'idle', target: head.height },
-      peers: { inbound, outbound: peers.length - inbound },
+      ...(peers && { peers: { inbound, outbound: peers.length - inbound } }),
       mesh: {},
       pool: watch.pool,
       reorgs: watch.reorgs,
@@ -92,8 +93,10 @@ export class ClientView implements NodeReader {
     }
   }
 
+  /** @throws HttpError when they are unknown */
   peers(): PeerStatus[] {
     const { watch, nameOf } = this.#parts
+    if (!watch.peers) throw new HttpError('refused', 'the client reports no peers, and those over UDP cannot be seen')
     return watch.peers.map(peer => ({ ...peer, name: nameOf(peer.id), score: 0, latencyMs: null, head: null }))
   }
 

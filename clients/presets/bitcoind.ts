@@ -39,7 +39,8 @@ export const bitcoind: Preset = {
 /** Only what differs from the defaults. Addresses count only with the name of the chain before them. */
 function config(node: ClientNode) {
   const { host, p2p, api } = node.listen
-  const own = ['127.0.0.0/8', host]
+  // In namespaces, peers and forwarded requests come from its subnet.
+  const own = ['127.0.0.0/8', `${host}/24`]
   return {
     listen: 1,
     'regtest.bind': `${host}:${p2p}`,
@@ -48,7 +49,7 @@ function config(node: ClientNode) {
     listenonion: 0,
     natpmp: 0,
     maxconnections: MAX_ROSTER,
-    // Never banned: through the companions all peers have the same address.
+    // Never banned: through relays all peers have the same address.
     whitelist: own,
     // The starting blocks are old, and a node with an old head relays nothing.
     maxtipage: CENTURY_SECONDS,

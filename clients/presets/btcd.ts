@@ -71,8 +71,8 @@ const config = ({ home, listen: { host, p2p, api }, peers, chain }: ClientNode, 
   connect: peers.map(peer => `${peer.host}:${peer.port}`),
   nodnsseed: 1,
   maxpeers: MAX_ROSTER,
-  // Never banned: through the companions all peers have the same address.
-  whitelist: ['127.0.0.0/8', host],
+  // Never banned: through relays all peers have the same address. In namespaces they are in its subnet.
+  whitelist: ['127.0.0.0/8', `${host}/24`],
   // It waits 10 s before it passes on transactions.
   trickleinterval: '100ms',
   blockmaxsize: Math.min(BLOCK_BYTES.most, Math.max(BLOCK_BYTES.least, chain.maxBlockBytes)),

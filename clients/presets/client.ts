@@ -28,6 +28,8 @@ export interface ClientNode<Port extends string = never> {
   }
   readonly keys: { readonly network: KeyPair; readonly validator?: KeyPair }
   readonly listen: { readonly host: string } & ClientPorts<Port>
+  /** Only in namespaces: the host at which other programs of the machine reach the same ports. */
+  readonly outerHost?: string
   /** Only in a testnet with seeds: their names, and the `host:port` at which all others reach this node. */
   readonly discovery?: { readonly seeds: readonly string[]; readonly announce: string }
   /** Peers to dial. Each pair of peers has one that dials; with `discovery` these are all other nodes. */
@@ -38,6 +40,8 @@ export interface ClientNode<Port extends string = never> {
     readonly port: number
     /** Its other ports by name, which only a direct connection reaches. */
     readonly ports?: Readonly<Record<string, number>>
+    /** Only where the port `p2p` is also UDP. */
+    readonly libp2pId?: string
   }[]
 }
 
@@ -105,6 +109,8 @@ export interface Client<Port extends string = never> {
   readonly chainId?: string
   /** Returns the accounts that its genesis funds for applications. `parameters` is empty while no node answers. */
   accounts?(chain: Pick<ClientNode['chain'], 'id'>, parameters: ChainParameters): Promise<readonly Account[]>
+  /** Whether it uses UDP on its port `p2p` with these settings, for a transport or for discovery. */
+  readonly peersOverUdp?: (settings: ClientSettings, hasSeeds: boolean) => boolean
   /** The identity of a node with this network key, as the client and its peers write it. */
   peerId(publicKey: string): string
   launch(node: ClientNode<Port>): Launch

@@ -35,6 +35,11 @@ function backoff(ms: number): number {
   return ms > 0 ? wait : 0
 }
 
+/** From v0.40 on, this replaces its own transport by QUIC. */
+interface Libp2pSwitch {
+  readonly p2p?: { readonly libp2p?: { readonly enabled?: unknown } }
+}
+
 const VERSION = 'v0.38.26'
 
 export const cometbft: GoPreset<'metrics'> = {
@@ -57,6 +62,10 @@ export const cometbft: GoPreset<'metrics'> = {
     CATCH_UP_MS +
     (hasSeeds ? CRAWL_MS : 0) +
     (cutMs < SILENT_MS ? 0 : DIAL_MS + backoff(cutMs - SILENT_MS - QUICK_DIALS * DIALS_APART_MS)),
+  peersOverUdp: ({ files }) => {
+    const config = files['config/config.toml']
+    return typeof config === 'object' && (config as Libp2pSwitch).p2p?.libp2p?.enabled === true
+  },
   promises: ({ args, files }) => {
     const config = files['config/config.toml'] ?? ''
     const settings = [...args, typeof config === 'string' ? config : JSON.stringify(config)].join(' ')
@@ -85,6 +94,7 @@ const config = ({ name, listen: { host, p2p, api, metrics }, peers, discovery, c
   p2p: {
     laddr: `tcp://${host}:${p2p}`,
     ...peering({ name, peers }, discovery),
+    ...libp2pPeering(peers),
     addr_book_strict: false,
     allow_duplicate_ip: true,
     // Persistent peers count as well.
@@ -100,6 +110,13 @@ function peering({ name, peers }: Pick<ClientNode, 'name' | 'peers'>, discovery:
   const { seeds, announce: external_address } = discovery
   if (seeds.includes(name)) return { external_address, seed_mode: true, persistent_peers: addressesOf(peers) }
   return { external_address, seeds: addressesOf(peers.filter(peer => seeds.includes(peer.name))) }
+}
+
+function libp2pPeering(peers: ClientNode['peers']): Fields {
+  const known = peers.flatMap(({ libp2pId: id, host, port }) =>
+    id ? [{ id, host: `${host}:${port}`, persistent: true }] : [],
+  )
+  return known.length > 0 ? { libp2p: { bootstrap_peers: known } } : {}
 }
 
 const addressesOf = (peers: ClientNode['peers']): string =>

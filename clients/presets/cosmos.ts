@@ -31,6 +31,7 @@ export const cosmos: GoPreset<Port> = {
   endpoints: { ...cometbft.endpoints, grpc: 'http://{host}:{port.grpc}', rest: 'http://{host}:{port.rest}' },
   accounts: async (_, { prefix }) => (prefix ? (await import('./cosmos-accounts.ts')).userAccounts(prefix) : []),
   peer: cometbft.peer!,
+  peersOverUdp: cometbft.peersOverUdp!,
   peerId: cometbft.peerId,
   // The companion signs a transfer for it, because only a node knows the sequence and the fee.
   canary: async (runAt, index) => utf8ToBytes(`trellis-${runAt}-${index}`),
@@ -68,7 +69,11 @@ function setupInput({
 const hashOf = (value: unknown): string => sha256(utf8ToBytes(JSON.stringify(value))).toHex()
 
 /** What differs from the files that the program's `init` writes. */
-function settingsOf({ listen }: ClientNode<Port>, chainId: string, { proxy_app: _, ...config }: Fields) {
+function settingsOf(
+  { listen, outerHost = listen.host }: ClientNode<Port>,
+  chainId: string,
+  { proxy_app: _, ...config }: Fields,
+) {
   const { host, api, grpc, rest } = listen
   return {
     // The defaults of pprof and gRPC-web are ports on localhost, which only one node can have.
@@ -80,6 +85,6 @@ function settingsOf({ listen }: ClientNode<Port>, chainId: string, { proxy_app: 
       'grpc-web': { enable: false },
     },
     // With `--home` of a node, the program's own commands need no other flags.
-    'config/client.toml': { 'chain-id': chainId, 'keyring-backend': 'test', node: `tcp://${host}:${api}` },
+    'config/client.toml': { 'chain-id': chainId, 'keyring-backend': 'test', node: `tcp://${outerHost}:${api}` },
   }
 }

@@ -35,13 +35,15 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   accounts: async () => developerAccounts(),
   peerId: enodeId,
   canary: async (runAt, index) => new TextEncoder().encode(canaryText(runAt, index)),
+  peersOverUdp: (_, hasSeeds) => hasSeeds,
   healMs: cutMs => CATCH_UP_MS + (cutMs < SILENT_MS ? 0 : REDIAL_MS),
   launch: node => {
     const { host, api, websocket, engine, metrics } = node.listen
     return {
       args: [
         ...['--config', `${node.home}/config.toml`, '--datadir', `${node.home}/data`],
-        ...['--networkid', `${CHAIN_ID}`, '--syncmode', 'full', '--nodiscover', '--nat', 'none', '--ipcdisable'],
+        ...['--networkid', `${CHAIN_ID}`, '--syncmode', 'full', '--ipcdisable'],
+        ...discoveryArgs(node),
         ...keepAllStates,
         ...['--nodekeyhex', bytesToHex(nodeKey(node.keys.network.publicKey))],
         ...['--http', '--http.addr', host, '--http.port', `${api}`, '--http.api', 'eth,net,web3,admin,txpool,testing'],
@@ -59,12 +61,21 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   },
 }
 
-const config = ({ listen: { host, p2p }, peers }: ClientNode) => ({
+const enodeOf = ({ peerId, host, port }: ClientNode['peers'][number]): string => `enode://${peerId}@${host}:${port}`
+
+/** With seeds it knows only those, and finds its peers over UDP. */
+function discoveryArgs({ discovery, peers, listen }: ClientNode): string[] {
+  if (!discovery) return ['--nodiscover', '--nat', 'none']
+  const seeds = peers.filter(({ name }) => discovery.seeds.includes(name))
+  return ['--bootnodes', seeds.map(enodeOf).join(','), '--discovery.dns', '', '--nat', `extip:${listen.host}`]
+}
+
+const config = ({ listen: { host, p2p }, peers, discovery }: ClientNode) => ({
   Node: {
     P2P: {
       ListenAddr: `${host}:${p2p}`,
       MaxPeers: MAX_ROSTER,
-      StaticNodes: peers.map(peer => `enode://${peer.peerId}@${peer.host}:${peer.port}`),
+      StaticNodes: discovery ? [] : peers.map(enodeOf),
     },
   },
 })

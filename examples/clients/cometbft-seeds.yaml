@@ -1,4 +1,4 @@
-# Four CometBFT validators that know only a seed, and find each other through it. Needs root, or a cluster:
+# Four CometBFT validators that know only a seed, and find each other through it. Needs Linux, or a cluster:
 #   trellis fetch cometbft
 #   trellis up examples/clients/cometbft-seeds.yaml
 apiVersion: trellis.dev/v1alpha1

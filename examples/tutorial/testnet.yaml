@@ -8,7 +8,7 @@ spec:
     protocol: exec
     blockInterval: 1s
     promises: { blocks: slots, finality: none, survivesCrash: nothing }
-  chaos: { kernel: false }   # the same faults with and without root
+  chaos: { kernel: false }   # the same faults on every system
   groups:
     - name: validator
       role: validator

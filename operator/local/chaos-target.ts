@@ -1,53 +1,52 @@
 // The chaos runner's ChaosTarget for a testnet of this machine.
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import type { Experiment } from '../../api/experiment-values.ts'
-import { runsClients, type Testnet } from '../../api/testnet.ts'
+import type { Testnet } from '../../api/testnet.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import type { ChaosTarget } from '../../chaos/runner/target.ts'
-import { whyUnsupported } from '../agents/injector.ts'
+import { rowsNeeded, whyUnsupported } from '../agents/injector.ts'
 import { canarySource } from '../testnet/canary.ts'
 import { expand } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
 import { controlNode } from './control-client.ts'
+import { runLinks } from './network/run-links.ts'
 import { otherArguments } from './other-arguments.ts'
 import { isAlive } from './process-identity.ts'
-import { readRecord, type TestnetRecord } from './record.ts'
+import { hasNamespaces, readRecord, type TestnetRecord } from './record.ts'
 import { nodeConfigFile, readJson } from './state-folder.ts'
 
 export interface LocalTarget {
   readonly target: ChaosTarget
-  /** Why the kernel does not inject the faults between clients of other projects. */
-  readonly reasons: readonly string[]
-  /** To be called after the run. */
-  readonly stop: () => void
+  /** For the user: where faults are less real than they could be. */
+  readonly note?: string
 }
 
 /** `record`: the record in the testnet's `folder`. Throws PreflightFailed when no injector can make the faults. */
 export async function chaosTarget(folder: string, record: TestnetRecord, experiment: Experiment): Promise<LocalTarget> {
   const target = userspaceTarget(folder, record)
-  if (!runsClients((record.testnet as Testnet).spec)) return { target, reasons: [], stop: () => {} }
-  // Loaded late, because other commands do not need the agent.
-  const { kernelLinks } = await import('./kernel-links.ts')
-  const { choice, links, stop } = await kernelLinks(folder, record, experiment, target.testnet)
-  const unsupported = whyUnsupported(experiment, choice)
-  if (unsupported !== undefined) {
-    stop()
-    throw new PreflightFailed([unsupported])
+  if (hasNamespaces(record)) {
+    const { links, usesDelayLine } = await runLinks(folder, experiment, target.testnet)
+    const note = 'this kernel has no netem, so a process of Trellis delays the packets'
+    return { target: { ...target, fidelity: 'kernel', links }, ...(usesDelayLine && { note }) }
   }
-  const { fidelity, reasons } = choice
-  return { target: fidelity === 'kernel' ? { ...target, fidelity, links } : target, reasons, stop }
+  const { whyNoNamespaces: why } = record
+  if (why === undefined) return { target }
+  const unsupported = whyUnsupported(experiment, { fidelity: 'userspace', reasons: [why] })
+  if (unsupported !== undefined) throw new PreflightFailed([unsupported])
+  const mayUseKernel = experiment.injector === 'auto' && rowsNeeded(experiment, target.testnet).size > 0
+  return { target, ...(mayUseKernel && { note: `faults are not injected by the kernel: ${why}` }) }
 }
 
 function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
   // Safe, because `up` of the same version wrote it from a checked document.
   const expanded = expand(record.testnet as Testnet)
-  const hosts = new Map(record.nodes.map(node => [node.name, node.address.host]))
-  const nodes = record.nodes.map(({ name, address, namespace }) => ({
+  const hosts = new Map(record.nodes.map(node => [node.name, (node.inside ?? node.address).host]))
+  const nodes = record.nodes.map(({ name, address, inside }) => ({
     name,
     statusUrl: `http://${address.host}:${address.http}`,
     adminUrl: `http://${address.host}:${address.admin}`,
-    ...(namespace !== undefined && { adminToken: adminTokenOf(folder, name) }),
+    ...(inside && { adminToken: adminTokenOf(folder, name) }),
   }))
   const { links, clocks } = nodeFaultStores(nodes)
   // The given record may be from before a wait for another experiment.

@@ -2,6 +2,7 @@
 import { z } from 'zod'
 import type { ProcessAct } from '../../chaos/runner/target.ts'
 import { LocalError } from './errors.ts'
+import type { LinkCalls } from './network/protocol.ts'
 import type { TestnetRecord } from './record.ts'
 import { controlFile, readJson } from './state-folder.ts'
 import type { ActionOptions, NodeAction } from './supervised-node.ts'
@@ -38,6 +39,16 @@ export async function controlNode(
     ...(byHand && { byHand: 'true' }),
   })
   return (await ask(folder, 'POST', `/nodes/${encodeURIComponent(node)}/${action}?${query}`, build)) as ProcessAct
+}
+
+/** Passes a call to the network process of the testnet. Throws LocalError, `refused` when that could not do it. */
+export async function askNetwork<Call extends keyof LinkCalls>(
+  folder: string,
+  call: Call,
+  request: Parameters<LinkCalls[Call]>[0],
+): Promise<Awaited<ReturnType<LinkCalls[Call]>>> {
+  const answer = await ask(folder, 'POST', `/links/${call}`, request)
+  return (answer as { result: Awaited<ReturnType<LinkCalls[Call]>> }).result
 }
 
 async function ask(folder: string, method: string, path: string, content?: object): Promise<unknown> {

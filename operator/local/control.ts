@@ -5,12 +5,15 @@ import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http
 import { boundedText } from '../../foundation/bounded-text.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import type { LocalError } from './errors.ts'
+import type { Namespaces } from './network/namespaces.ts'
+import { linkCalls } from './network/protocol.ts'
 import { otherBuildSchema } from './other-build.ts'
 import { controlFile, writeFileWhole } from './state-folder.ts'
 import { type NodeAction, nodeActions } from './supervised-node.ts'
 import type { Supervisor } from './supervisor.ts'
 
-const MAX_CONNECTIONS = 64
+/** A run sends the rows of all nodes at the same time. */
+const MAX_CONNECTIONS = 1_024
 const MAX_BODY_BYTES = 1_024 * 1_024
 
 /**
@@ -20,12 +23,18 @@ const MAX_BODY_BYTES = 1_024 * 1_024
  *   POST /stop                                      ends it and keeps its data; the answer does not wait for that
  *   POST /nodes/NODE/ACTION?until=TIME&wipe=true&byHand=true    one of `nodeActions`; the answer is {"pid"}, what it ended or stopped.
  *                                                   The body of a restart may be an `OtherBuild`
+ *   POST /links/CALL                                one of `LinkCalls`, where the testnet has namespaces; the answer is {"result"}
  */
-export async function serveControl(folder: string, supervisor: Supervisor, onStop: () => void): Promise<RunningServer> {
+export async function serveControl(
+  folder: string,
+  supervisor: Supervisor,
+  onStop: () => void,
+  network?: Namespaces,
+): Promise<RunningServer> {
   const token = randomBytes(32).toString('hex')
   const handler: RequestListener = (request, response) => {
     if (!isAllowed(request, token)) return answer(response, 401, { error: 'token missing or wrong' })
-    void route(request, response, supervisor, onStop)
+    void route(request, response, supervisor, onStop, network)
   }
   // No idle timeout: the answer is sent when the action is done, and each action has its own time limit.
   const limits = { maxConnections: MAX_CONNECTIONS, idleTimeoutMs: 0 }
@@ -39,6 +48,7 @@ async function route(
   response: ServerResponse,
   supervisor: Supervisor,
   onStop: () => void,
+  network: Namespaces | undefined,
 ): Promise<void> {
   const url = new URL(request.url ?? '/', 'http://control')
   const [kind, name, action, ...rest] = url.pathname.split('/').slice(1).map(decodeURIComponentSafe)
@@ -62,6 +72,15 @@ async function route(
     } catch (error) {
       const { message, fix } = error as Partial<LocalError>
       return answer(response, 409, { error: message, fix })
+    }
+  }
+  const call = linkCalls.find(known => known === name)
+  if (request.method === 'POST' && kind === 'links' && call && network) {
+    try {
+      const body = await boundedText({ body: request }, MAX_BODY_BYTES)
+      return answer(response, 200, { result: await network.call(call, JSON.parse(body)) })
+    } catch (error) {
+      return answer(response, 409, { error: (error as Error).message })
     }
   }
   answer(response, 404, { error: `no ${request.method} ${url.pathname} here` })

@@ -11,6 +11,7 @@ export type LocalErrorCode =
   | 'ambiguous'
   | 'unreadable-state'
   | 'no-addresses'
+  | 'no-network'
   | 'disk-full'
   | 'no-permission'
   | 'node-failed'

@@ -3,8 +3,8 @@ import { presetAlone } from '../../api/protocols.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { expand } from '../testnet/expand.ts'
 import { processConfigs } from '../testnet/process-configs.ts'
+import { placesOf } from './places.ts'
 import type { TestnetRecord } from './record.ts'
-import { nodeDataFolder } from './state-folder.ts'
 
 /** Returns all arguments of each client by node, with those of its preset and with placeholders filled in. */
 export function otherArguments(
@@ -20,8 +20,7 @@ export function otherArguments(
     return { ...group, client: { ...client, ...change } }
   })
   const configs = processConfigs(expand({ ...testnet, spec: { ...testnet.spec, groups } }), {
-    addresses: new Map(record.nodes.map(({ name, address }) => [name, address])),
-    dataDirOf: node => nodeDataFolder(folder, node),
+    ...placesOf(folder, record),
     commandOf: (_, command) => [...command],
   })
   return new Map(configs.flatMap(config => ('client' in config ? [[config.name, config.client.command.slice(1)]] : [])))

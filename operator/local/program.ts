@@ -44,7 +44,17 @@ export function nodeProgram(
   const name = spec ? bundleOf(spec) : 'node'
   if (name === 'node' && env.TRELLIS_NODE_PROGRAM)
     return [process.execPath, ...nodeFlags, resolve(env.TRELLIS_NODE_PROGRAM)]
-  const script = basename(here) === 'dist' ? join(here, `${name}.js`) : join(packageFolder(here), sources[name])
+  return [process.execPath, ...flagsOfBundle(name), scriptOf(name, sources[name], here)]
+}
+
+/** Program and arguments of the network process of a testnet with namespaces. */
+export const networkProgram = (): string[] => [
+  process.execPath,
+  scriptOf('network', 'operator/local/network/main.ts', import.meta.dirname),
+]
+
+function scriptOf(bundle: string, source: string, here: string): string {
+  const script = basename(here) === 'dist' ? join(here, `${bundle}.js`) : join(packageFolder(here), source)
   if (!existsSync(script)) throw new LocalError('node-failed', `${script} is missing`, 'run `npm run build`')
-  return [process.execPath, ...flagsOfBundle(name), script]
+  return script
 }

@@ -3,31 +3,23 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { joinTimeOf } from '../../api/join-time.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
-import { runsClients, type Testnet } from '../../api/testnet.ts'
+import type { Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { identities } from '../identities.ts'
 import { clientPorts } from '../testnet/companion-config.ts'
 import { expand } from '../testnet/expand.ts'
 import { processConfigs } from '../testnet/process-configs.ts'
-import { seedNodesOf } from '../testnet/seeds.ts'
 import type { ExpandedTestnet, NodeSpec } from '../testnet/spec.ts'
 import { withAddressLock } from './address-lock.ts'
 import { planAddresses } from './addresses.ts'
 import { downAdvice } from './advice.ts'
 import { fromSystemError, LocalError } from './errors.ts'
-import { createNamespaces, removeNamespaces } from './namespaces.ts'
+import { chooseNetwork } from './network/choice.ts'
+import { placesOf } from './places.ts'
 import { identityOf } from './process-identity.ts'
 import { type NodeAddress, type TestnetRecord, writeRecord } from './record.ts'
 import { setUp } from './setup.ts'
-import {
-  claimFolder,
-  discardUnused,
-  keepFromNowOn,
-  makeRoot,
-  nodeConfigFile,
-  nodeDataFolder,
-  testnetFolder,
-} from './state-folder.ts'
+import { claimFolder, discardUnused, keepFromNowOn, makeRoot, nodeConfigFile, testnetFolder } from './state-folder.ts'
 import { endOrphans, leaveStopped } from './stop-testnet.ts'
 import { findTestnet, type LocalTestnet, listTestnets } from './testnets.ts'
 
@@ -69,6 +61,7 @@ export async function provision(
   }
   const expanded = expand(testnet, { derive: identities() })
   for (const node of expanded.nodes) for (const program of programsOf(node)) clientCommand(node, [program])
+  const { direct, place } = await chooseNetwork(testnet, expanded, progress)
   makeRoot(root)
   const before = usable(root, testnet)
   if (before?.standing === 'dead') await endOrphans(before, progress)
@@ -80,40 +73,19 @@ export async function provision(
     if (resumed) keepFromNowOn(folder)
     const record = await orAsBefore(folder, kept, async () => {
       const names = expanded.nodes.map(node => node.name)
-      const addresses = await planAddresses(names, folder, usedHosts(root, name), { portsOf: clientPorts(expanded) })
-      const chosen = recordOf(testnet, expanded, addresses, file, program, kept)
+      const addresses = await planAddresses(names, folder, usedHosts(root, name), {
+        portsOf: clientPorts(expanded, direct),
+      })
+      const chosen = place(recordOf(testnet, expanded, addresses, file, program, kept))
       writeRecord(folder, chosen)
       return chosen
     })
     return { resumed, kept, record }
   })
   return await orAsBefore(folder, kept, async () => {
-    const placed = runsClients(testnet.spec) ? await withNamespaces(folder, testnet, record) : record
-    if (placed.whyNoNamespaces !== undefined && seedNodesOf(expanded).length > 0)
-      throw new LocalError(
-        'no-addresses',
-        `${file} has seeds, which need a network namespace for each node: ${placed.whyNoNamespaces}`,
-        'run it as root or in a cluster, or remove the group with `role: bootstrap`',
-      )
-    if (placed !== record) writeRecord(folder, placed)
-    await setUp(writeConfigs(folder, expanded, placed, clientCommand), signal)
-    return { folder, record: placed, resumed }
+    await setUp(writeConfigs(folder, expanded, record, clientCommand), signal)
+    return { folder, record, resumed }
   })
-}
-
-/** Moves the nodes from loopback into network namespaces, or records why they stay. */
-async function withNamespaces(folder: string, { spec }: Testnet, record: TestnetRecord): Promise<TestnetRecord> {
-  // A supervisor that was killed leaves them.
-  await removeNamespaces(folder)
-  if (spec.chaos?.kernel === false) return { ...record, whyNoNamespaces: 'the Testnet says `chaos.kernel: false`' }
-  const names = record.nodes.map(({ name }) => name)
-  const created = await createNamespaces(folder, names)
-  if ('whyNot' in created) return { ...record, whyNoNamespaces: created.whyNot }
-  const nodes = record.nodes.map(node => {
-    const { namespace, host } = created.nodes.get(node.name)!
-    return { ...node, namespace, address: { ...node.address, host } }
-  })
-  return { ...record, nodes }
 }
 
 /** Runs `work`. If it fails, restores the claimed folder: with the record of kept data, or by removing it. */
@@ -121,7 +93,6 @@ async function orAsBefore<T>(folder: string, kept: TestnetRecord | undefined, wo
   try {
     return await work()
   } catch (error) {
-    await removeNamespaces(folder)
     if (kept) leaveStopped(folder, kept)
     else discardUnused(folder)
     throw fromSystemError(error, folder)
@@ -203,14 +174,13 @@ function recordOf(
 function writeConfigs(
   folder: string,
   expanded: ExpandedTestnet,
-  { nodes }: TestnetRecord,
+  record: TestnetRecord,
   commandOf: ProvisionOptions['clientCommand'],
 ): ReturnType<typeof processConfigs> {
-  const addresses = new Map(nodes.map(node => [node.name, node.address]))
+  const places = placesOf(folder, record)
   // Outside loopback, an administration port needs a token.
-  const access = nodes.some(({ namespace }) => namespace) ? { adminToken: randomBytes(32).toString('hex') } : {}
-  const dataDirOf = (node: string): string => nodeDataFolder(folder, node)
-  const configs = processConfigs(expanded, { addresses, dataDirOf, commandOf })
+  const access = places.direct ? { adminToken: randomBytes(32).toString('hex') } : {}
+  const configs = processConfigs(expanded, { ...places, commandOf })
   for (const config of configs) {
     mkdirSync(config.dataDir, { recursive: true, mode: 0o700 })
     writeFileSync(nodeConfigFile(folder, config.name), JSON.stringify({ ...config, ...access }), { mode: 0o600 })

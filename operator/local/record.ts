@@ -1,6 +1,7 @@
 // testnet.json: the record of a local testnet, written by its supervisor and read by all other commands.
 import { z } from 'zod'
 import { type JoinTime, joinTimeSchema } from '../../api/join-time.ts'
+import { linkSchema } from '../../api/link.ts'
 import { exitSchema } from '../../api/node-exit.ts'
 import { LocalError } from './errors.ts'
 import { readJson, recordFile, writeFileWhole } from './state-folder.ts'
@@ -53,8 +54,11 @@ const node = z.object({
   region: z.string(),
   peerId: z.string(),
   address,
-  /** Name of its network namespace; absent when it runs in that of the machine. */
-  namespace: z.string().optional(),
+  /**
+   * Present when it runs in the namespaces of its testnet (network/). `host`: at which it listens and its peers reach it. The ports
+   * of `address` lead to the same ports there, and these also over UDP.
+   */
+  inside: z.object({ host: z.string(), udpPorts: z.array(z.int()) }).optional(),
   state: z.enum(nodeStates),
   process: process.nullable(),
   /** Restarts by the supervisor, on request or after a crash. */
@@ -96,12 +100,16 @@ const record = z.object({
   reason: z.string().optional(),
   /** Program and first arguments of a node process. */
   program: z.array(z.string()).min(1),
-  /** Why clients of other projects have no network namespaces. */
+  /** Why clients of other projects connect through relays. */
   whyNoNamespaces: z.string().optional(),
+  /** The permanent links, where the nodes have namespaces and so do not apply them themselves. */
+  regionLinks: z.array(z.object({ from: z.string(), to: z.string(), link: linkSchema })).optional(),
   supervisor: process.nullable(),
   nodes: z.array(node).max(MAX_RECORDED_NODES),
 })
 export type TestnetRecord = z.infer<typeof record>
+
+export const hasNamespaces = ({ nodes }: Pick<TestnetRecord, 'nodes'>): boolean => nodes.some(({ inside }) => inside)
 
 /** The record in a folder; undefined when there is none. Throws LocalError when it is invalid. */
 export function readRecord(folder: string): TestnetRecord | undefined {

@@ -6,7 +6,7 @@
 //   <root>/<testnet>/prometheus-targets.json  addresses of its metrics, for Prometheus (targets-file.ts)
 //   <root>/<testnet>/supervisor.log     output of a detached supervisor
 //   <root>/<testnet>/unused             exists until a node is ready for the first time
-//   <root>/<testnet>/nodes/<node>/      config.json, data/, node.log, agent.json (kernel-links.ts)
+//   <root>/<testnet>/nodes/<node>/      config.json, data/, node.log; with namespaces agent.json and netns (network/)
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'

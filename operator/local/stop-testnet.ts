@@ -5,7 +5,6 @@ import { pause } from '../../foundation/pause.ts'
 import { askStop } from './control-client.ts'
 import { killDaemons } from './daemons.ts'
 import { LocalError } from './errors.ts'
-import { removeNamespaces } from './namespaces.ts'
 import { findByArgument, isAlive, signalGroup, signalProcess } from './process-identity.ts'
 import { type ProcessRef, readRecord, type TestnetRecord, writeRecord } from './record.ts'
 import { nodeFolder } from './state-folder.ts'
@@ -18,7 +17,7 @@ const SUPERVISOR_GRACE_MS = STOP_GRACE_MS + 5_000
 const POLL_MS = 25
 
 /**
- * Resolves when no process or network namespace of the testnet is left, with the number of nodes that had lost their supervisor. Throws
+ * Resolves when no process of the testnet is left, with the number of nodes that had lost their supervisor. Throws
  * LocalError.
  */
 export async function stopTestnet(testnet: LocalTestnet, progress: (text: string) => void): Promise<number> {
@@ -38,7 +37,6 @@ export async function stopTestnet(testnet: LocalTestnet, progress: (text: string
     }
   }
   const orphans = await endOrphans(testnet, progress)
-  await removeNamespaces(folder)
   const record = readRecord(folder)
   if (record) leaveStopped(folder, record)
   return orphans

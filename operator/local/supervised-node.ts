@@ -7,13 +7,13 @@ import { joinText } from '../../api/join-time.ts'
 import { lastWords } from '../../api/log-line.ts'
 import { explainExit } from '../../api/node-exit.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
-import { inNamespace } from '../../chaos/agent/kernel.ts'
 import type { ProcessAct } from '../../chaos/runner/target.ts'
 import { pause } from '../../foundation/pause.ts'
 import { alarmAt } from './alarm.ts'
 import { daemonMark, killDaemons } from './daemons.ts'
 import { fromSystemError } from './errors.ts'
 import { boundLog, tailLog } from './log-file.ts'
+import type { Namespaces } from './network/namespaces.ts'
 import { type OtherBuild, otherBuild } from './other-build.ts'
 import { identityOf, killGroupOf, signalGroup } from './process-identity.ts'
 import { companionEnvironment, nodeEnvironment } from './program.ts'
@@ -51,6 +51,8 @@ export interface SupervisedNodeOptions {
   readonly folder: string
   readonly program: readonly string[]
   readonly record: NodeRecord
+  /** Absent where nodes run in the namespaces of the machine. */
+  readonly network?: Namespaces | undefined
   readonly onChange: () => void
   readonly random: () => number
 }
@@ -95,7 +97,7 @@ export class SupervisedNode {
     this.#record = { ...this.#record, joins: undefined }
     clearTimeout(this.#timer)
     if (this.#child !== undefined) return
-    const { folder } = this.#options
+    const { folder, network } = this.#options
     const name = this.#record.name
     const log = nodeLogFile(folder, name)
     let fd: number | undefined
@@ -104,10 +106,11 @@ export class SupervisedNode {
       boundLog(log)
       fd = openSync(log, 'a', 0o600)
       this.#logStart = fstatSync(fd).size
-      const [command = '', ...args] = inNamespace(this.#record.namespace, this.#launch())
+      const [cwd, launch] = [nodeFolder(folder, name), this.#launch()]
+      const [command = '', ...args] = network?.enter(this.#record, cwd, launch) ?? launch
       // In a new session, so that Ctrl-C in the terminal reaches only the supervisor, which then ends the nodes in order.
       const child = spawn(command, args, {
-        cwd: nodeFolder(folder, name),
+        cwd,
         env: {
           ...nodeEnvironment(process.env),
           ...(this.#record.address.client && { ...companionEnvironment, ...daemonMark(nodeFolder(folder, name)) }),

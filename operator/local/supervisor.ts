@@ -6,6 +6,7 @@ import { listed } from '../../foundation/listed.ts'
 import { downAdvice, needsWipe } from './advice.ts'
 import { LocalError } from './errors.ts'
 import { tailLog } from './log-file.ts'
+import type { Namespaces } from './network/namespaces.ts'
 import { identityOf } from './process-identity.ts'
 import { cannotRun, type NodeRecord, type TestnetRecord, writeRecord } from './record.ts'
 import { keepFromNowOn, nodeLogFile } from './state-folder.ts'
@@ -25,6 +26,7 @@ const MAX_STATES = 5
 export interface SupervisorOptions {
   readonly folder: string
   readonly record: TestnetRecord
+  readonly network?: Namespaces | undefined
   readonly random: () => number
   /** Called after every change of a node. */
   readonly onChange?: (record: TestnetRecord) => void
@@ -55,6 +57,7 @@ export class Supervisor {
           folder: options.folder,
           program: options.record.program,
           record,
+          network: options.network,
           random: options.random,
           onChange: () => this.#changed(),
         }),

@@ -5,6 +5,8 @@ import { type CompanionConfig, companionConfigSchema } from '../../api/companion
 import type { ClientNode, ClientPorts } from '../../clients/presets/client.ts'
 import { chainDocument } from '../../clients/presets/exec.ts'
 import { clientConfig, setupNodeOf } from './client-config.ts'
+import { udpPortsOf } from './direct.ts'
+import { peerIdOf } from './identity.ts'
 import { rosterOf } from './node-config.ts'
 import { Placeholders, secp256k1Of } from './placeholders.ts'
 import { discoveryAddress, seedNodesOf } from './seeds.ts'
@@ -15,6 +17,8 @@ interface CompanionAddresses {
   readonly host: string
   /** Where its client listens, when that differs. */
   readonly clientHost?: string
+  /** Where programs outside of the testnet reach its client, when that differs from where it listens. */
+  readonly outerHost?: string
   readonly p2p: number
   readonly http: number
   readonly admin: number
@@ -29,12 +33,16 @@ export const FROM_RELAYS = 'from relays'
 export const FROM_RELAYS_PORT = FIRST_RELAY_PORT - 1
 
 /** The ports that each client needs besides those of its companion, with the numbers at which its users expect them. */
-export function clientPorts(expanded: ExpandedTestnet): (node: string) => Record<string, number> | undefined {
+export function clientPorts(
+  expanded: ExpandedTestnet,
+  direct = false,
+): (node: string) => Record<string, number> | undefined {
   const byName = new Map(expanded.nodes.map(node => [node.name, node]))
   const isFixed = seedNodesOf(expanded).length === 0
   return name => {
     const node = byName.get(name)
     if (!node?.client) return undefined
+    if (direct) return { ...node.client.client.ports }
     const relays = (isFixed ? dialled(expanded, node) : []).map((peer, index) => [
       relayTo(peer),
       FIRST_RELAY_PORT + index,
@@ -55,6 +63,8 @@ function dialled({ nodes }: Pick<ExpandedTestnet, 'nodes'>, node: NodeSpec): str
 }
 
 export interface CompanionPlaces {
+  /** Whether clients connect to each other without relays. The kernel then applies the links between regions. */
+  readonly direct?: boolean
   readonly addresses: ReadonlyMap<string, CompanionAddresses>
   /** Absolute path of a node's data folder. */
   readonly dataDirOf: (node: string) => string
@@ -64,7 +74,7 @@ export interface CompanionPlaces {
 
 export function companionConfigs(
   expanded: ExpandedTestnet,
-  { addresses, dataDirOf, commandOf }: CompanionPlaces,
+  { addresses, dataDirOf, commandOf, direct = false }: CompanionPlaces,
 ): CompanionConfig[] {
   const { name: testnet, genesis, nodes } = expanded
   const addressOf = (name: string): CompanionAddresses => addresses.get(name)!
@@ -93,7 +103,8 @@ export function companionConfigs(
   }
   const totalWeight = genesis.validators.reduce((sum, { weight }) => sum + weight, 0)
   const seeds = seedNodesOf(expanded)
-  const toAll = nodes.map(({ name }) => ({ peer: name, ...discoveryAddress(name) }))
+  const directly = (peer: string) => ({ peer, host: addressOf(peer).host, port: addressOf(peer).client!.p2p! })
+  const toAll = nodes.map(({ name }) => (direct ? directly(name) : { peer: name, ...discoveryAddress(name) }))
   const portsOf = ({ name, client }: NodeSpec) =>
     Object.fromEntries(
       Object.keys(client!.client.ports).map(port => [port, addressOf(name).client![port]!]),
@@ -101,11 +112,14 @@ export function companionConfigs(
   const placed = nodes.map((node, index) => {
     const { name, keys, validator } = node
     const { client, publicKey } = node.client!
-    const { host, clientHost = host, client: ports = {} } = addressOf(name)
+    const { host, clientHost = host, outerHost, client: ports = {} } = addressOf(name)
     const dials =
       seeds.length > 0
         ? toAll.toSpliced(index, 1)
-        : dialled(expanded, node).map(peer => ({ peer, host: clientHost, port: ports[relayTo(peer)]! }))
+        : dialled(expanded, node).map(peer =>
+            direct ? directly(peer) : { peer, host: clientHost, port: ports[relayTo(peer)]! },
+          )
+    const isOverUdp = udpPortsOf(node.client!, seeds.length > 0).includes('p2p')
     const place: ClientNode = {
       name,
       hostName: host,
@@ -115,10 +129,12 @@ export function companionConfigs(
         network: { seed: keys.network, publicKey },
         ...(keys.validator && validator && { validator: { seed: keys.validator, publicKey: validator } }),
       },
+      ...(outerHost !== undefined && { outerHost }),
       listen: { ...portsOf(node), host: clientHost },
       peers: dials.map(({ peer, ...relay }) => {
         const other = nodes.find(({ name }) => name === peer)!
-        return { name: peer, peerId: other.peerId, ...relay, ports: portsOf(other) }
+        const libp2p = isOverUdp && { libp2pId: peerIdOf(other.client!.publicKey) }
+        return { name: peer, peerId: other.peerId, ...relay, ports: portsOf(other), ...libp2p }
       }),
       ...(seeds.length > 0 && { discovery: { seeds, announce: `${toAll[index]!.host}:${toAll[index]!.port}` } }),
     }
@@ -148,7 +164,11 @@ export function companionConfigs(
       genesisHash: genesisText === undefined ? launch.genesis : bytesToHex(sha256(utf8ToBytes(genesisText))),
       dataDir: dataDirOf(name),
       listen: { host, p2p, http, admin },
-      client: { ...config, dials, ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }) },
+      client: {
+        ...config,
+        ...(direct ? { direct, dials: [] } : { dials }),
+        ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }),
+      },
       ...(!client.makesBlocks &&
         validator && {
           makes: { producer: validator, everyMs: (genesis.blockIntervalMs * totalWeight) / node.weight },

@@ -175,10 +175,17 @@ const noAnswer = (silent: readonly string[]): ConditionState => ({
   reason: silent.length === 0 ? 'no node answers' : `no answer from ${listed(silent)}`,
 })
 
-/** Every node answers and has peers. */
+/** Every node answers, and none is known to be without peers. */
 function connection({ present, silent }: NetworkAnswers): ConditionState {
   if (silent.length > 0 || present.length === 0) return noAnswer(silent)
-  const alone = present.filter(({ peers }) => peers.inbound + peers.outbound === 0)
+  const alone = present.filter(({ peers }) => peers && peers.inbound + peers.outbound === 0)
+  const unknown = present.flatMap(({ name, peers }) => (peers ? [] : [name]))
+  if (alone.length === 0 && unknown.length > 0)
+    return {
+      holds: true,
+      code: 'PeersUnknown',
+      reason: `every node answers; the peers of ${listed(unknown)} are unknown`,
+    }
   if (alone.length === 0 || present.length === 1)
     return { holds: true, code: 'AllConnected', reason: 'every node has peers' }
   const why = whyAlone(alone, present)
@@ -187,7 +194,7 @@ function connection({ present, silent }: NetworkAnswers): ConditionState {
 
 /** A clause to append; empty when the answers show no cause. */
 function whyAlone(alone: readonly StatusExcerpt[], present: readonly StatusExcerpt[]): string {
-  const usual = present.find(({ peers }) => peers.inbound + peers.outbound > 0) ?? present[0]!
+  const usual = present.find(({ peers }) => peers && peers.inbound + peers.outbound > 0) ?? present[0]!
   const other = alone.find(({ genesis }) => genesis !== usual.genesis)
   if (other) return `; the genesis of ${other.name} differs from that of ${usual.name}`
   const failed = alone.find(({ dialFailure }) => dialFailure !== undefined)

@@ -17,8 +17,8 @@ export function executionConfigs(expanded: ExpandedTestnet, places: CompanionPla
     { ...places, dataDirOf: node => `${dataDirOf(node)}/execution` },
   )
   const nodes = expanded.nodes.map(({ name, peerId }) => {
-    const { host, client } = addresses.get(name)!
-    return { name, peerId, host, p2p: client![FROM_RELAYS]! }
+    const { host, p2p, client } = addresses.get(name)!
+    return { name, peerId, host, p2p: client![FROM_RELAYS] ?? p2p }
   })
   return nodeConfigs(expanded, addresses, dataDirOf).map((config, index) => {
     const { client, dataDir } = companions[index]!

@@ -6,7 +6,8 @@ import { executionConfigs } from './execution-config.ts'
 import { nodeConfigs } from './node-config.ts'
 import type { ExpandedTestnet } from './spec.ts'
 
-export function processConfigs(expanded: ExpandedTestnet, places: CompanionPlaces): (NodeConfig | CompanionConfig)[] {
+export function processConfigs(testnet: ExpandedTestnet, places: CompanionPlaces): (NodeConfig | CompanionConfig)[] {
+  const expanded = places.direct ? { ...testnet, links: [] } : testnet
   if (expanded.protocol !== 'trellis') return companionConfigs(expanded, places)
   if (expanded.genesis.execution) return executionConfigs(expanded, places)
   return nodeConfigs(expanded, places.addresses, places.dataDirOf)

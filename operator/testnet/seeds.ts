@@ -1,5 +1,5 @@
-// Clients that discover their peers pass addresses on. So an address must lead every node to its own relay for the same peer, also
-// after the testnet was scaled. It is a loopback address, which needs a network namespace for each node (ADR 25). Pure.
+// Clients that discover their peers pass addresses on. So in pods an address must lead every node to its own relay for the same peer, also
+// after the testnet was scaled. It is a loopback address, which every pod has for itself (ADR 25). Pure.
 import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import type { ExpandedTestnet } from './spec.ts'

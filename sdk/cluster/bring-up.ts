@@ -4,7 +4,7 @@ import { API_VERSION } from '../../api/metadata.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import { ApiError, ConnectionError } from '../../operator/kubernetes/runtime/api-error.ts'
 import { objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
-import { testnets } from '../../operator/kubernetes/testnet/stored-testnet.ts'
+import { checkStored, testnets } from '../../operator/kubernetes/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
 import type { TestnetFile } from '../documents.ts'
 import { InterruptedError, UsageError } from '../errors.ts'
@@ -36,6 +36,9 @@ export async function applyTestnet(
   readonly before: StoredTestnet | undefined
   readonly applied: ApplyResult
 }> {
+  // The operator would only say it in the status.
+  const [problem] = checkStored({ metadata, spec } as StoredTestnet).problems ?? []
+  if (problem !== undefined) throw new UsageError(problem, 'nothing was applied')
   await assertNamespace(cluster, signal)
   const before = await findClusterTestnet(cluster, metadata.name, signal)
   if (before?.metadata.deletionTimestamp)

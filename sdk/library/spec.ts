@@ -1045,7 +1045,7 @@ export interface TestnetDocument {
      */
     chaos?: {
       /**
-       * Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects get network namespaces if Trellis runs as root on Linux. Default: `false` on Kubernetes, `true` on one machine.
+       * Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects run in namespaces and connect to each other directly, where Linux allows that; with `false` they connect through relays and can reach the internet. Default: `false` on Kubernetes, `true` on one machine.
        */
       kernel?: boolean
     }
@@ -1878,7 +1878,7 @@ export interface ExperimentDocument {
       }
     }
     /**
-     * What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their companions, which hold back and delay bytes. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`.
+     * What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their companions, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`.
      */
     injector?: 'auto' | 'kernel' | 'userspace'
     /**

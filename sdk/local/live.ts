@@ -50,7 +50,7 @@ function browserAccess(root: string): BrowserAccess {
     transports: testnet => {
       const config = firstConfig(root, testnet)
       // A network namespace has a loopback of its own.
-      const isReachable = nodesOf(testnet).every(({ namespace }) => namespace === undefined)
+      const isReachable = nodesOf(testnet).every(({ inside }) => inside === undefined)
       return config && isReachable ? browserTransports[config.network.stack] : []
     },
     listen: async (testnet, node, transport, signal) => {

@@ -94,8 +94,8 @@ export async function runOn(
     everyMs: READ_SCRIPT_MS,
     resolve,
   }
-  const { target, reasons, stop } = await chaosTarget(folder, record, script ? withAnyCut(values) : values)
-  if (reasons.length > 0) progress.line(`faults are not injected by the kernel: ${reasons.join('; ')}`)
+  const { target, note } = await chaosTarget(folder, record, script ? withAnyCut(values) : values)
+  if (note !== undefined) progress.line(note)
   const length = runLength(values, compile(values, target.testnet.nodes), target.testnet)
   const writer = new ProgressWriter(folder, experiment.metadata.name, length, target.fidelity)
   let result: RunResult | undefined
@@ -114,7 +114,6 @@ export async function runOn(
     })
     return result
   } finally {
-    stop()
     writer.close(result?.verdict, signal.aborted)
   }
 }

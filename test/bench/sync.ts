@@ -19,7 +19,7 @@ export async function syncSeconds(chain: PreparedChain, peers: number): Promise<
     }
     await network.start(...servers)
     await until('the servers know each other', 20_000, async () =>
-      (await network.statuses(servers)).every(({ peers: { inbound, outbound } }) => inbound + outbound === peers - 1),
+      (await network.statuses(servers)).every(({ peers: own }) => own && own.inbound + own.outbound === peers - 1),
     )
     await network.start('full-0')
     await until(

@@ -1,121 +1,273 @@
-// Clients in network namespaces: the kernel applies the faults, and nothing is left afterwards.
-// @module-tag full
+// An ordinary user's clients in the namespaces of their testnet: real packets under faults, and nothing left afterwards.
 // @module-tag judging
-// @module-tag long
-import { spawn } from 'node:child_process'
+import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import type { Link } from '../../api/link.ts'
+import type { FaultStatus } from '../../api/observation.ts'
+import { readNodeStatus } from '../../api/read-node.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import { inNamespace, toolsIn } from '../../chaos/agent/kernel.ts'
-import { readRecord, type TestnetRecord } from '../../operator/local/record.ts'
-import installTools from '../agent/tools.setup.ts'
-import { whyNot } from '../agent/tools.ts'
-import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
+import { askNetwork, controlNode } from '../../operator/local/control-client.ts'
+import { findByArgument, identityOf } from '../../operator/local/process-identity.ts'
+import { type NodeRecord, readRecord, type TestnetRecord } from '../../operator/local/record.ts'
+import { experimentYaml } from '../local/command-line.ts'
 import { until } from '../support/network.ts'
-import { clientYaml, hasClient, processesOf, skipped } from './testnet.ts'
+import { ordinaryUser, type UserCommandLine } from './ordinary-user.ts'
+import { hasNamespaces, processesOf } from './testnet.ts'
 
-await installTools()
-const reason = whyNot()
-const canRun = (reason === undefined || skipped(reason)) && (await hasClient('cometbft'))
+const canRun = await hasNamespaces()
+const WITHIN_MS = 60_000
+const full = { tags: 'full' }
 
-const validators = (count: number): string =>
-  clientYaml('cometbft', 'net', `    - { name: validator, role: miner, count: ${count} }`, {})
-const halves = experimentYaml('net', '{ name: cut, duration: 10s, partition: { shape: halves } }')
+const udpYaml = (
+  { checkout }: UserCommandLine,
+  more = '',
+  [a, b] = ['', ''],
+): string => `apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata: { name: net }
+spec:
+  chain: { protocol: exec, blockInterval: 500ms }
+  ${more}
+  groups:
+    - name: a
+      role: miner
+      ${a}
+      client: &udp
+        exec:
+          command: [node, ${checkout}/test/fixtures/udp-chain.ts, '{name}', '{host}', '{port.p2p}', '{port.api}', '{peers}', '2']
+          status: [curl, -sf, 'http://{host}:{port.api}/status/{from}']
+          ports: { p2p: 9000/udp }
+          startTimeout: 60s
+    - { name: b, role: miner, client: *udp, ${b} }
+`
 
-/** The namespaces of the testnet, and the machine's addresses in its subnet. */
-async function networkOf({ nodes: [first] }: TestnetRecord): Promise<string[]> {
-  const run = toolsIn()
-  const prefix = first!.namespace!.replace(`-${first!.name}`, '')
-  const namespaces = (await run('ip', ['netns', 'list'])).split('\n').filter(line => line.startsWith(prefix))
-  const addresses = await run('ip', ['-brief', 'address', 'show', 'to', `${first!.address.host}/24`])
-  return [...namespaces, ...addresses.split('\n').filter(Boolean)]
+let cli: UserCommandLine
+const folder = (): string => join(cli.home, 'net')
+const record = (): TestnetRecord => readRecord(folder())!
+const nodes = () => record().nodes as [NodeRecord, NodeRecord]
+
+/** Calls a route of the first node's client, from outside of the namespaces. */
+async function ask<T>(...words: (string | number)[]): Promise<T> {
+  const { host, client } = nodes()[0].address
+  return (await (await fetch(`http://${host}:${client!.api}/${words.join('/')}`)).json()) as T
+}
+const ping = (count: number, bytes: number, withinMs = WITHIN_MS) =>
+  ask<number[]>('ping', nodes()[1].inside!.host, count, bytes, withinMs)
+
+const statusOf = async ({ address: { host, http } }: NodeRecord) =>
+  readNodeStatus(await (await fetch(`http://${host}:${http}/status`)).text())
+
+/** Puts a row on the link from the first node to the second. */
+function put(link: Partial<Link>, endsAt = Date.now() + 10 * WITHIN_MS): Promise<void> {
+  const [from, { name, peerId, inside }] = nodes()
+  const peers = [{ name, peerId, host: inside!.host }]
+  const row = { id: 'row', endsAt, classes: [{ direction: 'out' as const, link: { drop: false, ...link }, peers }] }
+  return askNetwork(folder(), 'put', { node: from.name, row })
+}
+const begin = () => askNetwork(folder(), 'begin', { nodes: [] })
+const end = (): Promise<FaultStatus> => askNetwork(folder(), 'end', { node: nodes()[0].name, id: 'row' })
+
+async function under<T>(link: Partial<Link>, measure: () => Promise<T>): Promise<T> {
+  await begin()
+  await put(link)
+  const measured = await measure()
+  expect((await end()).failure).toBeUndefined()
+  return measured
 }
 
-async function passedVerdict(cli: CommandLine, experiment: string): Promise<Verdict> {
-  const run = await cli.run('chaos', 'run', cli.file('experiment.yaml', experiment), '-o', 'json')
-  expect(run.code, run.stdout + run.stderr).toBe(0)
-  return JSON.parse(run.stdout) as Verdict
+/** `unshare`, which holds the namespaces, the first process in them, and the network process. */
+function holders(): number[] {
+  const childrenOf = (pid: number) =>
+    readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').map(Number)
+  const named = findByArgument(argument => argument === 'trellis-network').map(({ pid }) => pid)
+  const unshare = childrenOf(record().supervisor!.pid).find(pid => named.includes(pid))!
+  const [init] = childrenOf(unshare)
+  return [unshare, init!, childrenOf(init!)[0]!]
 }
 
-const hasGeth = canRun && (await hasClient('geth'))
+const nothingLeft = (pids: readonly number[]) =>
+  expect.poll(() => [...processesOf(cli.home), ...pids.filter(identityOf)], { timeout: WITHIN_MS }).toEqual([])
 
-describe.skipIf(!canRun).concurrent('with root', () => {
-  test.skipIf(!hasGeth)('geth heals after the kernel dropped the packets', async ({ onTestFinished }) => {
-    const cli = commandLine()
-    onTestFinished(() => cli.remove())
-    await cli.up(clientYaml('geth', 'net', '    - { name: validator, role: miner, count: 2 }', {}))
-    expect(await passedVerdict(cli, `${halves}  heal: { within: 90s }\n`)).toMatchObject({ fidelity: 'kernel' })
-  })
-
-  test('validators find each other through a seed, and the companions cut these connections too', async ({
-    onTestFinished,
-  }) => {
-    const cli = commandLine()
-    onTestFinished(() => cli.remove())
-    await cli.up(`${validators(2)}    - { name: seed, role: bootstrap }\n`)
-    const { host, http } = readRecord(join(cli.home, 'net'))!.nodes[0]!.address
-    const peers = async (): Promise<string> => (await fetch(`http://${host}:${http}/v1/peers`)).text()
-    await until('the validators are peers', 150_000, async () => (await peers()).includes('validator-1'), 500)
-    const cut =
-      '{ name: cut, duration: 10s, select: { names: [validator-0] }, partition: { shape: isolate }, during: { finality: stalls } }'
-    await passedVerdict(cli, `${experimentYaml('net', cut)}  injector: userspace\n  steadyState: { within: 180s }\n`)
-  })
-})
-
-describe.skipIf(!canRun)('CometBFT with root', () => {
-  let cli: CommandLine
-  const record = (): TestnetRecord => readRecord(join(cli.home, 'net'))!
-  const verdictOf = (experiment: string): Promise<Verdict> => passedVerdict(cli, experiment)
+describe.skipIf(!canRun)('a program that talks over UDP and reports no peers', () => {
   beforeAll(async () => {
-    cli = commandLine()
-    await cli.up(validators(4))
+    cli = ordinaryUser()
+    await cli.up(udpYaml(cli))
   })
   afterAll(() => cli.remove())
 
-  test('heals after the kernel dropped the packets between its halves', async () => {
-    const verdict = await verdictOf(`${halves}  heal: { within: 90s }\n`)
-    expect(verdict).toMatchObject({ result: 'passed', fidelity: 'kernel' })
-    for (const { namespace } of record().nodes) expect(await toolsIn(namespace)('nft', ['list', 'tables'])).toBe('')
+  test('runs as its user, and answers other programs of the machine over TCP and UDP', async () => {
+    expect(await ask('user')).toBe(cli.uid)
+    const { host, client } = nodes()[0].address
+    const socket = createSocket('udp4')
+    socket.send(Buffer.from([0, 7]), client!.p2p, host)
+    expect((await once(socket, 'message'))[0]).toEqual(Buffer.from([0, 7]))
+    socket.close()
+    expect((await cli.run('check')).stdout).toMatch(/clients .* connect directly/)
   })
 
-  test('the companions can still inject faults', async () => {
-    const verdict = await verdictOf(`${halves}  heal: { within: 90s }\n  injector: userspace\n`)
-    expect(verdict).toMatchObject({ result: 'passed', fidelity: 'userspace' })
+  test('is ready, and its peers are unknown instead of none', async () => {
+    const [node] = nodes()
+    expect(node.state).toBe('ready')
+    const status = await statusOf(node)
+    expect(status.peers).toBeUndefined()
+    // The verdict compares it with the process that a fault has hit.
+    expect(status.pid).toBe(node.process!.pid)
+    const { stdout } = await cli.run('status', 'net')
+    expect(stdout).toContain('the peers of a-0, b-0 are unknown')
   })
 
-  test('`down` leaves no namespace, device or process after the supervisor was killed', async () => {
-    const before = record()
-    // Four nodes, the bridge and the uplink.
-    expect(await networkOf(before)).toHaveLength(6)
-    // Like a daemon that a client started, it belongs to no process group of a node.
-    const [program, ...args] = inNamespace(before.nodes[0]!.namespace, ['sh', '-c', 'echo; exec sleep 600'])
-    const stray = spawn(program!, args)
-    const ended = once(stray, 'exit')
-    await once(stray.stdout, 'data')
-    process.kill(before.supervisor!.pid, 'SIGKILL')
-    expect(await cli.run('down', 'net')).toMatchObject({ code: 0 })
-    expect(await networkOf(before)).toEqual([])
-    expect(processesOf(cli.home)).toEqual([])
-    expect(await ended).toEqual([null, 'SIGKILL'])
+  test('gets no datagram across a cut, and gets them late under latency', async () => {
+    expect(await under({ drop: true }, () => ping(20, 100, 1_000))).toEqual([])
+    // The larger ones are fragmented.
+    for (const bytes of [101, 4_000]) {
+      const times = await under({ delayMs: 200 }, () => ping(20, bytes))
+      expect(times).toHaveLength(20)
+      expect(Math.min(...times)).toBeGreaterThanOrEqual(200)
+    }
   })
 
-  test('a supervisor that is stopped removes the namespaces itself', async () => {
-    await cli.up(validators(1))
-    const before = record()
-    process.kill(before.supervisor!.pid, 'SIGTERM')
-    await expect.poll(() => processesOf(cli.home).length === 0 && record().phase, { timeout: 60_000 }).toBe('stopped')
-    expect(await networkOf(before)).toEqual([])
+  test('loses datagrams, and gets them no faster than the bandwidth', full, async () => {
+    for (const link of [{ loss: 0.5 }, { corruption: 0.5 }]) {
+      // Eight standard deviations.
+      const { length } = await under(link, () => ping(400, 1_000, 5_000))
+      expect(length).toBeGreaterThan(120)
+      expect(length).toBeLessThan(280)
+    }
+    const times = await under({ rate: 100_000, delayMs: 100 }, () => ping(25, 1_000))
+    expect(Math.max(...times)).toBeGreaterThan(300)
+  })
+
+  test('gets all bytes of a TCP stream through a delay with jitter', full, async () => {
+    const [, other] = nodes()
+    const reverse = async () => {
+      const { host, client } = other.address
+      return await (await fetch(`http://${host}:${client!.api}/download/${nodes()[0].inside!.host}/1000000`)).json()
+    }
+    expect(await under({ delayMs: 20, jitterMs: 1 }, reverse)).toBe(1_000_000)
+  })
+
+  test('rules that came late, or were renewed late, do not count as a fault', async () => {
+    await begin()
+    await expect(put({ drop: true }, Date.now() - 1)).rejects.toThrow(/would have ended|after their end/)
+    expect((await end()).failure).toBeDefined()
+    await begin()
+    let endsAt = 0
+    const putBriefly = (): Promise<boolean> => {
+      endsAt = Date.now() + 2_000
+      return put({ drop: true }, endsAt).then(
+        () => true,
+        () => false,
+      )
+    }
+    await until('the rules are installed', WITHIN_MS, putBriefly)
+    await until('the lease has ended', WITHIN_MS, async () => Date.now() > endsAt)
+    await put({ drop: true })
+    expect((await end()).failure).toMatch(/without its rules for/)
+  })
+
+  test('the delay line counts what it drops', full, async ({ skip }) => {
+    skip(!(await begin()).hasDelayLine, 'this kernel has netem')
+    await put({ delayMs: 60_000 })
+    await ping(1_500, 60_000, 0)
+    expect((await end()).failure).toMatch(/the delay line was overloaded and dropped \d+ packets/)
+  })
+
+  test('refuses `injector: userspace` with the fix', async () => {
+    const experiment = `${experimentYaml('net', '{ name: cut, duration: 5s, partition: { shape: halves } }')}  injector: userspace\n`
+    const { code, stderr } = await cli.run('chaos', 'run', cli.file('userspace.yaml', experiment))
+    expect(stderr).toContain('`chaos: { kernel: false }`')
+    expect(code).toBe(3)
+  })
+
+  test('is restarted when it dies after a pause', full, async () => {
+    const [{ name, process: before }] = nodes()
+    await controlNode(folder(), name, 'pause')
+    await controlNode(folder(), name, 'resume')
+    const own = findByArgument(argument => argument === join(folder(), 'nodes', name, 'config.json'))
+    process.kill(own.find(({ pid }) => pid !== before!.pid)!.pid, 'SIGKILL')
+    await expect.poll(() => nodes()[0], { timeout: WITHIN_MS }).toMatchObject({ state: 'ready', restarts: 1 })
+    expect(nodes()[0].exits).toMatchObject([{ reason: expect.stringContaining('SIGKILL') }])
+  })
+
+  test('no process outlives a supervisor that is killed, not even a daemon or a paused node', async () => {
+    const pids = holders()
+    await ask('daemon')
+    await expect
+      .poll(() => findByArgument(argument => argument.startsWith(cli.home) && argument.endsWith('/daemon')))
+      .toHaveLength(1)
+    await controlNode(folder(), nodes()[1].name, 'pause')
+    process.kill(record().supervisor!.pid, 'SIGKILL')
+    await nothingLeft(pids)
+  })
+})
+
+describe.skipIf(!canRun)('a new testnet for each test', () => {
+  beforeAll(() => {
+    cli = ordinaryUser()
+  })
+  afterAll(() => cli.remove())
+
+  test('with relays, `up` says that the client needs UDP, and nothing starts', async () => {
+    const { code, stderr } = await cli.run('up', cli.file('relays.yaml', udpYaml(cli, 'chaos: { kernel: false }')))
+    expect(stderr).toMatch(/group a needs UDP on its port p2p.*`chaos: { kernel: false }`; remove that line/s)
+    expect(code).toBe(3)
+    expect(existsSync(folder())).toBe(false)
+  })
+
+  test.each([0, 1, 2])('no process outlives holder %i of the namespaces', full, async index => {
+    await cli.up(udpYaml(cli))
+    const pids = [...holders(), record().supervisor!.pid]
+    await ask('daemon')
+    process.kill(pids[index]!, 'SIGKILL')
+    await nothingLeft(pids)
+    expect(record().phase).toBe('stopped')
+    expect(readFileSync(join(folder(), 'supervisor.log'), 'utf8')).toContain('the network process of net is gone')
     await cli.run('down', 'net')
   })
 
-  test('without the capability, as in a container, nodes stay on loopback and the command says why', async () => {
-    const file = cli.file('two.yaml', validators(2))
-    const up = await cli.shell(`setpriv --bounding-set -net_admin trellis up ${file} --detach`).ended
-    expect(up.code, up.stderr).toBe(0)
-    expect(record().nodes[0]!.address.host).toMatch(/^127\./)
-    const run = await cli.run('chaos', 'run', cli.file('kernel.yaml', `${halves}  injector: kernel\n`))
-    expect(run.stderr).toMatch(/`injector: kernel` is not possible: .*network namespaces cannot be set up/)
-    expect(run.code).toBe(3)
+  test('regions delay the packets between them', full, async () => {
+    const regions =
+      'network: { regions: [{ name: east }, { name: west }], links: [{ from: east, to: west, delay: 150ms }] }'
+    await cli.up(udpYaml(cli, regions, ['region: east', 'region: west']))
+    expect(Math.min(...(await ping(5, 100)))).toBeGreaterThanOrEqual(300)
+    expect(Math.min(...(await under({ delayMs: 100 }, () => ping(5, 100))))).toBeGreaterThanOrEqual(400)
+    expect(Math.min(...(await ping(5, 100)))).toBeGreaterThanOrEqual(300)
+    await cli.run('down', 'net')
+  })
+
+  describe('verdicts', full, () => {
+    beforeAll(() => cli.up(udpYaml(cli)))
+    const cut = (duration: string) =>
+      cli.file(
+        'cut.yaml',
+        `${experimentYaml('net', `{ name: cut, duration: ${duration}, partition: { shape: halves } }`)}`,
+      )
+    const findingOf = (stdout: string, id: string) =>
+      (JSON.parse(stdout) as Verdict).findings.find(each => each.id === id)!
+
+    test('a partition passes, with bytes blocked and peers unknown', async () => {
+      const { stdout, stderr } = await cli.run('chaos', 'run', cut('5s'), '-o', 'json')
+      expect(JSON.parse(stdout), stderr).toMatchObject({ result: 'passed', fidelity: 'kernel' })
+      expect(findingOf(stdout, 'effect').value).toMatch(/^\d+ bytes blocked, nothing crossed$/)
+      expect(findingOf(stdout, 'reconnected')).toMatchObject({
+        passed: null,
+        value: expect.stringContaining('are unknown'),
+      })
+    })
+
+    test('a run whose rules lapsed in the middle of the fault does not pass', async () => {
+      const run = cli.start(['chaos', 'run', cut('20s'), '-o', 'json'])
+      const isCut = async () => (await ping(1, 100, 1_000)).length === 0
+      await until('the cut begins', 2 * WITHIN_MS, isCut)
+      const { pid } = JSON.parse(readFileSync(join(folder(), 'experiment.json'), 'utf8')) as { pid: number }
+      process.kill(pid, 'SIGSTOP')
+      await until('the lease ends', WITHIN_MS, async () => !(await isCut())).finally(() => process.kill(pid, 'SIGCONT'))
+      const { stdout } = await run.ended
+      expect(JSON.parse(stdout)).toMatchObject({ result: 'inconclusive' })
+      expect(findingOf(stdout, 'effect').evidence.join()).toContain('the kernel was without its rules')
+    })
   })
 })

@@ -10,9 +10,11 @@ import type { ClientName, ClientSettings } from '../../api/protocols.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { clients } from '../../clients/presets/index.ts'
 import { goProgram } from '../../foundation/go-tool.ts'
+import { findObstacle } from '../../operator/local/network/support.ts'
 import { findByArgument } from '../../operator/local/process-identity.ts'
 import { findInPath } from '../../sdk/shell-line.ts'
 import { cachedPackages } from '../../tools/debian-packages.ts'
+import installTools from '../agent/tools.setup.ts'
 
 /** The version that runs beside the pinned one in a testnet of two versions. */
 export const NEWEST_COMETBFT = 'v0.40.1'
@@ -52,6 +54,13 @@ async function hasBitcoind(): Promise<boolean> {
   bitcoind = { preset: 'bitcoind', command, env, args: ['-vbparams=mweb:0:0'] }
   const { status, stderr } = spawnSync(command, ['-version'], { env, encoding: 'utf8' })
   return status === 0 || skipped(`litecoind does not run: ${stderr}`)
+}
+
+/** Installs the tools of the kernel if necessary. False, with the reason in the log, where clients get no namespaces. */
+export async function hasNamespaces(): Promise<boolean> {
+  await installTools()
+  const obstacle = await findObstacle()
+  return obstacle === undefined || skipped(obstacle.reason)
 }
 
 /** Logs the reason. */

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { standIn, temporaryRoot } from './testnet-folder.ts'
 
-const launcher = resolve(import.meta.dirname, '../../bin/trellis')
+const trellis = resolve(import.meta.dirname, '../../bin/trellis')
 
 /** Environment for `commandLine`: testnets run the node itself instead of the stand-in. */
 export const realNodes: NodeJS.ProcessEnv = { TRELLIS_NODE_PROGRAM: undefined }
@@ -43,7 +43,7 @@ export interface CommandLine {
   remove(): Promise<void>
 }
 
-export function commandLine(env: NodeJS.ProcessEnv = {}): CommandLine {
+export function commandLine(env: NodeJS.ProcessEnv = {}, launcher = trellis): CommandLine {
   const { root, remove } = temporaryRoot()
   const home = join(root, 'state')
   const folder = join(root, 'files')

@@ -288,7 +288,7 @@ export const describeStatuses = (statuses: readonly NodeStatus[]): string =>
   statuses
     .map(
       ({ name, head, finalized, peers, sync }) =>
-        `${name}: height ${head.height} ${head.hash.slice(0, 8)} finalized ${finalized.height} peers ${peers.inbound}+${peers.outbound} ${sync.state} ${sync.target}`,
+        `${name}: height ${head.height} ${head.hash.slice(0, 8)} finalized ${finalized.height} peers ${peers?.inbound}+${peers?.outbound} ${sync.state} ${sync.target}`,
     )
     .join('\n')
 

@@ -11,6 +11,11 @@ export interface AllowedSkip {
 /** The only tests that may skip in the gate and in the full tier. */
 export const allowedSkips: readonly AllowedSkip[] = [
   {
+    path: 'test/clients/namespaces.test.ts',
+    name: 'a program that talks over UDP and reports no peers > the delay line counts what it drops',
+    reason: 'a kernel with netem needs no delay line',
+  },
+  {
     path: 'test/cluster/cases/chaos-library.test.ts',
     name: 'the library passes in pods',
     reason: 'its nine experiments take ten minutes; TRELLIS_CHAOS=all runs them',

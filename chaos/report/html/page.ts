@@ -24,7 +24,7 @@ import {
 } from './sections.ts'
 
 const fidelities: Readonly<Record<Verdict['fidelity'], string>> = {
-  kernel: 'kernel: its rules dropped and delayed packets',
+  kernel: 'kernel: faults on links act on real packets',
   userspace: 'userspace: the nodes or their companions held and delayed bytes, below encryption',
   simulated: 'simulated: the code of the nodes in virtual time',
 }

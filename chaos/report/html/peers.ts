@@ -41,6 +41,6 @@ export function connectionsAcross(observations: Observations): Point[] | null {
 /** The median over the nodes that answered. */
 export const peersPerNode = ({ rounds }: Observations): Point[] =>
   rounds.flatMap(({ at, digests }) => {
-    const value = median([...digests.values()].map(({ peers }) => peers))
+    const value = median([...digests.values()].flatMap(({ peers }) => peers ?? []))
     return value === undefined ? [] : [{ at, value }]
   })

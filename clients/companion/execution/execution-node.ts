@@ -1,5 +1,5 @@
 // A node of Trellis' own chain that is also the companion of an execution client: it runs the client, is its consensus layer, and
-// carries its connections under the node's link rows.
+// without namespaces carries its connections under the node's link rows.
 import { cpSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CompanionRoster } from '../../../api/companion-config.ts'
@@ -11,6 +11,8 @@ import { Node } from '../../../node/node.ts'
 import type { Log } from '../../../node/observe/log.ts'
 import { Wire } from '../../../node/tls/wire.ts'
 import { type ClientEnd, ClientProcess, type ClientProcessParts } from '../client-process.ts'
+import type { ClientConnections } from '../connections.ts'
+import { DirectConnections } from '../direct.ts'
 import { runLoad } from '../load.ts'
 import { EndpointPorts } from '../ports.ts'
 import { ClientRelays } from '../relays.ts'
@@ -39,9 +41,9 @@ export class ExecutionNode {
   readonly #ports: EndpointPorts
   readonly #node: Node
   #nodes: ExecutionConfig['nodes']
+  #connections: ClientConnections | undefined
   /** The view of the node without its client, once it has started. */
   #own: NodeReader | undefined
-  #relays: ClientRelays | undefined
 
   constructor(parts: ExecutionNodeParts) {
     this.#parts = parts
@@ -77,11 +79,11 @@ export class ExecutionNode {
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
     void this.#ports.watch(() => this.#watch.answers, this.#stopped.signal)
     await this.#node.start()
-    const relays = this.#createRelays()
-    this.#relays = relays
-    await relays.start()
+    const connections = config.client.direct ? new DirectConnections(config) : this.#createRelays()
+    this.#connections = connections
+    await connections.start()
     // Before its first fork choice, a client ignores the transactions of its peers.
-    void this.#watch.run(() => relays.open(), this.#stopped.signal)
+    void this.#watch.run(() => connections.open(), this.#stopped.signal)
     this.#startLoad(this.#own!)
   }
 
@@ -102,7 +104,7 @@ export class ExecutionNode {
 
   /** The node first: its last imports need the client. */
   async stop(): Promise<void> {
-    await this.#relays?.stop()
+    await this.#connections?.stop()
     await this.#node.stop()
     this.#stopped.abort()
     await this.#client.stop()

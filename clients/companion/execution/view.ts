@@ -1,8 +1,10 @@
 // What a node with an execution client shows over HTTP: its own chain and peers, with the client's transactions and health.
+
 import { z } from 'zod'
 import { HttpError } from '../../../node/http/errors.ts'
 import type { NodeReader, Submission, TransactionView } from '../../../node/http/view.ts'
 import { canarySender, signTransfer } from '../../presets/ethereum.ts'
+import { nodePid } from '../node-pid.ts'
 import type { EndpointPorts } from '../ports.ts'
 import type { EngineWatch } from './engine-watch.ts'
 import { type EthereumRpc, ethereumNumber } from './ethereum-rpc.ts'
@@ -29,6 +31,7 @@ export const executionView = (node: NodeReader, { rpc, watch, ports, failure }: 
     const { state: _, ...status } = node.status()
     return {
       ...status,
+      pid: nodePid,
       pool: { count: watch.pooled, bytes: 0 },
       ...(watch.state && { state: watch.state }),
       ...(ports.closed.length > 0 && { closedPorts: ports.closed }),

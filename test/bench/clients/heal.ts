@@ -33,7 +33,8 @@ export const healRows: Bench = async options => {
   for (const client of [...clientNames, 'exec'] as const)
     for (const injector of injectorsOf(client, options)) {
       const cases = casesOf(client, injector, options)
-      if (cases.length > 0 && (await hasClient(client))) networks.push({ yaml: fourValidators(client), cases })
+      if (cases.length > 0 && (await hasClient(client)))
+        networks.push({ yaml: fourValidators(client, { kernel: injector === 'kernel' }), cases })
     }
   for (const stack of stacks) {
     const cases = casesOf(stack, 'userspace', options)
@@ -65,7 +66,7 @@ interface HealCase {
 function injectorsOf(client: string, { only }: BenchOptions): HealCase['injector'][] {
   const isSelection = !only.test('')
   if (isSelection || client === 'cometbft') return ['kernel', 'userspace']
-  return [process.getuid?.() === 0 ? 'kernel' : 'userspace']
+  return [process.platform === 'linux' ? 'kernel' : 'userspace']
 }
 
 const casesOf = (network: string, injector: HealCase['injector'], options: BenchOptions): HealCase[] =>
@@ -88,7 +89,7 @@ const measure = (
   withTestnet(yaml, async ({ cli, record }) => {
     const rows: Row[] = []
     for (const each of cases) {
-      if (each.injector === 'kernel' && record.nodes[0]!.namespace === undefined) {
+      if (each.injector === 'kernel' && !record.nodes[0]!.inside) {
         say(`${each.name}: skipped: ${record.whyNoNamespaces ?? 'its nodes have no network namespaces'}`)
         continue
       }

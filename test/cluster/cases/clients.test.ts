@@ -43,7 +43,7 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
   test('produces blocks, and reports them as our own nodes do', async () => {
     const status = await testnet.until('it has dialled all validators', 60_000, async () => {
       const status = await testnet.nodeStatus('full-0')
-      return status.peers.outbound === 4 && status
+      return status.peers?.outbound === 4 && status
     })
     expect(status).toMatchObject({ stack: 'cometbft', version: module.version.slice(1) })
     expect(status.head.height).toBeGreaterThan(0)

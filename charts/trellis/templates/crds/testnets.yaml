@@ -1330,7 +1330,7 @@ spec:
                   type: object
                   properties:
                     kernel:
-                      description: "Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects get network namespaces if Trellis runs as root on Linux. Default: `false` on Kubernetes, `true` on one machine."
+                      description: "Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects run in namespaces and connect to each other directly, where Linux allows that; with `false` they connect through relays and can reach the internet. Default: `false` on Kubernetes, `true` on one machine."
                       type: boolean
                 suspend:
                   default: false

@@ -1,0 +1,16 @@
+// How a client is connected to its peers: directly in the namespaces of a testnet (direct.ts), or through relays (relays.ts).
+import type { ClientPeer } from './chain-api.ts'
+
+export interface ClientConnections {
+  /** @throws the system's error for a port */
+  start(): Promise<void>
+  /** Lets the peers reach the client; until then they wait. */
+  open(): void
+  /** The identity of the peer at an address that the client reports, as `host:port` or a multiaddress. */
+  peerAt(address: string): string | undefined
+  /** One for each peer. Undefined when they cannot be seen from outside of the client. */
+  readonly connections: readonly ClientPeer[] | undefined
+  /** Why the client has no connections, as far as that is known. */
+  readonly dialFailure: string | undefined
+  stop(): Promise<void>
+}

@@ -1,0 +1,71 @@
+// The connections of a client that has a network namespace of its own. The companion does not carry them: it reads them from the
+// kernel's tables of sockets.
+import { createSocket } from 'node:dgram'
+import { existsSync, readFileSync } from 'node:fs'
+import type { CompanionConfig } from '../../api/companion-config.ts'
+import type { ClientPeer } from './chain-api.ts'
+import type { ClientConnections } from './connections.ts'
+import { parseSockets, type SocketEntry } from './socket-table.ts'
+
+/** The kernel walks through the sockets of all namespaces to write a table. */
+const READ_EVERY_MS = 500
+
+type Sockets = Readonly<Record<'tcp' | 'udp', readonly SocketEntry[]>>
+
+const socketsOf = (protocol: keyof Sockets): SocketEntry[] =>
+  [`/proc/net/${protocol}`, `/proc/net/${protocol}6`]
+    .filter(existsSync)
+    .flatMap(file => parseSockets(readFileSync(file, 'utf8')))
+
+export class DirectConnections implements ClientConnections {
+  readonly #config
+  readonly #peerIds: ReadonlyMap<string, string>
+  #read: { readonly at: number; readonly sockets: Sockets } | undefined
+
+  constructor(config: Pick<CompanionConfig, 'name' | 'client' | 'nodes'> & { listen: { p2p: number } }) {
+    this.#config = config
+    const others = config.nodes.filter(({ name }) => name !== config.name)
+    this.#peerIds = new Map(others.map(({ host, peerId }) => [host, peerId]))
+  }
+
+  async start(): Promise<void> {}
+
+  /** The rules of the namespace wait for this datagram (`gateRules` in operator/local/network/plan.ts). */
+  open(): void {
+    const socket = createSocket('udp4')
+    socket.send('', this.#config.listen.p2p, '127.0.0.1', () => socket.close())
+  }
+
+  peerAt(address: string): string | undefined {
+    return this.#peerIds.get(/\d+(\.\d+){3}/.exec(address)?.[0] ?? '')
+  }
+
+  /** Those over TCP. Without any, a client that has a UDP socket may still have peers. */
+  get connections(): readonly ClientPeer[] | undefined {
+    const { tcp, udp } = this.#sockets()
+    const listening = new Set(tcp.flatMap(({ state, localPort }) => (state === 'listening' ? [localPort] : [])))
+    const peers = new Map<string, ClientPeer>()
+    for (const { state, localPort, remoteHost: address } of tcp) {
+      const id = this.#peerIds.get(address)
+      if (id !== undefined && state === 'established')
+        peers.set(id, { id, address, direction: listening.has(localPort) ? 'inbound' : 'outbound' })
+    }
+    return peers.size === 0 && udp.length > 0 ? undefined : [...peers.values()]
+  }
+
+  get dialFailure(): string | undefined {
+    const { host, p2p } = this.#config.client
+    const { tcp, udp } = this.#sockets()
+    const listens = [...tcp, ...udp].some(({ localPort }) => localPort === p2p)
+    return listens ? undefined : `its client does not listen for peers on ${host}:${p2p}`
+  }
+
+  async stop(): Promise<void> {}
+
+  #sockets(): Sockets {
+    const at = performance.now()
+    if (!this.#read || at - this.#read.at >= READ_EVERY_MS)
+      this.#read = { at, sockets: { tcp: socketsOf('tcp'), udp: socketsOf('udp') } }
+    return this.#read.sockets
+  }
+}

@@ -1,0 +1,49 @@
+// The network process of a testnet, which the supervisor starts in new namespaces and in the testnet's folder. It builds the
+// network, forwards the ports of the nodes and applies link rows. When it ends, the kernel kills all nodes.
+import { execFile } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { promisify } from 'node:util'
+import { runIp } from '../../../chaos/agent/kernel.ts'
+import { forward } from './forward.ts'
+import type { Links } from './links.ts'
+import { gatewayCommands, HUB_NAMESPACE, hubCommands, namespaceOf, nodeCommands } from './plan.ts'
+import type { NetworkAnswer, NetworkCalls, NetworkRequest } from './protocol.ts'
+
+let testnet: Parameters<NetworkCalls['build']>[0]
+let started: Promise<Links> | undefined
+
+/** Loaded on demand: a testnet without regions starts sooner, and many never get a fault. */
+function links(): Promise<Links> {
+  started ??= import('./links.ts').then(({ Links }) => Links.start(testnet))
+  return started
+}
+
+async function createNamespace(file: string): Promise<void> {
+  writeFileSync(file, '')
+  await promisify(execFile)('unshare', [`--net=${file}`, 'true'])
+}
+
+const calls: NetworkCalls = {
+  async build(request) {
+    testnet = request
+    const names = testnet.nodes.map(({ name }) => name)
+    await Promise.all([HUB_NAMESPACE, ...names.map(namespaceOf)].map(createNamespace))
+    await runIp(undefined, gatewayCommands(names))
+    await runIp(HUB_NAMESPACE, hubCommands(names))
+    for (const [index, name] of names.entries()) await runIp(namespaceOf(name), nodeCommands(index, names.length))
+    if (testnet.regionLinks) await links()
+  },
+  forward: async (to, socket) => forward(socket, to),
+  begin: async request => (await links()).begin(request),
+  put: async request => (await links()).put(request),
+  end: async request => (await links()).end(request),
+}
+
+process.on('disconnect', () => process.exit())
+process.on('message', ({ id, call, request }: NetworkRequest, socket) => {
+  const answer = (rest: Omit<NetworkAnswer, 'id'>): void => void process.send?.({ id, ...rest })
+  calls[call](request as never, socket).then(
+    result => answer({ result }),
+    (error: Error) => answer({ error: error.message }),
+  )
+})

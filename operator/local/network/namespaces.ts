@@ -1,0 +1,121 @@
+// The supervisor's end of a testnet's network: starts the network process in new namespaces, and puts nodes into them.
+import { type ChildProcess, type SendHandle, spawn } from 'node:child_process'
+import { createSocket } from 'node:dgram'
+import { once } from 'node:events'
+import { createServer } from 'node:net'
+import { NODE_PID_VARIABLE } from '../../../api/companion-config.ts'
+import { toolPath } from '../../../chaos/agent/kernel.ts'
+import { LocalError } from '../errors.ts'
+import { networkProgram } from '../program.ts'
+import type { NodeRecord, TestnetRecord } from '../record.ts'
+import { gateRules, namespaceOf } from './plan.ts'
+import type { NetworkAnswer, NetworkCalls } from './protocol.ts'
+import { asUser, inNewNamespaces, needsUserNamespace, OPT_OUT, withParent } from './support.ts'
+
+/** The kernel ends a PID namespace only when all its processes were reaped, which the init of a container may never do. */
+const END_WITHIN_MS = 2_000
+const MAX_SAID_CHARS = 500
+
+/** The first process of the namespace is a shell, because it reaps the orphans of clients and Node does not. */
+const INIT = '"$@"; exit'
+
+/**
+ * Stands for a node outside of the PID namespace, which only its children enter: it passes on SIGTERM, and ends as the node ends.
+ * nsenter's own way to do that stays stopped after a pause. Arguments: folder, PATH of the tools, rules of the gate, command.
+ */
+const NODE_PARENT = `cd "$1" && PATH=$2 nft "$3" || exit; shift 3
+trap 'kill $!; wait $!; exit' TERM
+${NODE_PID_VARIABLE}=$$ "$@" &
+wait $! 2>/dev/null; code=$?
+[ $code -le 128 ] || { trap - TERM; kill -$((code - 128)) $$; }
+exit $code`
+
+export class Namespaces {
+  readonly #child: ChildProcess
+  readonly #waiting = new Map<number, (answer: Omit<NetworkAnswer, 'id'>) => void>()
+  #calls = 0
+  /** Resolves with the reason when the network process has ended, and all nodes with it. */
+  readonly ended: Promise<string>
+
+  constructor(folder: string, warn: (message: string) => void) {
+    const [program = '', ...args] = [...inNewNamespaces(), 'sh', '-c', INIT, 'trellis-network', ...networkProgram()]
+    const env = { ...process.env, PATH: toolPath() }
+    // In a new session, so that Ctrl-C reaches only the supervisor.
+    const child = spawn(program, args, { cwd: folder, env, detached: true, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] })
+    this.#child = child
+    let said = ''
+    child.stderr!.on('data', (chunk: Buffer) => {
+      said = String(chunk).trim().slice(0, MAX_SAID_CHARS)
+      warn(said)
+    })
+    child.on('message', (answer: NetworkAnswer) => this.#waiting.get(answer.id)?.(answer))
+    this.ended = new Promise(resolve => {
+      child.on('error', error => child.pid === undefined && resolve(error.message))
+      child.once('exit', (code, signal) => resolve(signal ? `ended by ${signal}` : said || `exit code ${code}`))
+    })
+    void this.ended.then(error => {
+      for (const answer of this.#waiting.values()) answer({ error })
+    })
+  }
+
+  /** Builds the network, and forwards each port of each node from its address on this machine. Throws LocalError. */
+  async build({ name, nodes, regionLinks }: TestnetRecord): Promise<void> {
+    try {
+      await this.call('build', { nodes, ...(regionLinks && { regionLinks }) })
+      await Promise.all(nodes.map(node => this.#forwardPorts(node)))
+    } catch (error) {
+      throw new LocalError(
+        'no-network',
+        `the network of ${name} cannot be set up: ${(error as Error).message}`,
+        `write ${OPT_OUT} in its spec to run it without namespaces, through relays`,
+      )
+    }
+  }
+
+  async #forwardPorts({ address: { host, client = {}, ...own }, inside }: NodeRecord): Promise<void> {
+    const pass = async (socket: SendHandle & { close(): unknown }, port: number): Promise<void> => {
+      try {
+        await once(socket as NodeJS.EventEmitter, 'listening')
+        await this.call('forward', { host: inside!.host, port }, socket)
+      } finally {
+        socket.close()
+      }
+    }
+    const tcp = new Set([...Object.values(own), ...Object.values(client)].flatMap(port => port ?? []))
+    for (const port of tcp) await pass(createServer(early => early.destroy()).listen(port, host), port)
+    for (const port of inside!.udpPorts) await pass(createSocket('udp4').bind(port, host), port)
+  }
+
+  /** @throws Error with the reason that the network process gives */
+  async call(call: keyof NetworkCalls, request: unknown, socket?: SendHandle): Promise<unknown> {
+    const id = this.#calls++
+    const { result, error } = await new Promise<Omit<NetworkAnswer, 'id'>>(resolve => {
+      this.#waiting.set(id, resolve)
+      this.#child.send({ id, call, request }, socket, failed => failed && this.ended.then(error => resolve({ error })))
+    })
+    this.#waiting.delete(id)
+    if (error !== undefined) throw new Error(error)
+    return result
+  }
+
+  /** Returns the command that runs `command` as this node, in the folder `cwd`. */
+  enter({ name, address }: NodeRecord, cwd: string, command: readonly string[]): string[] {
+    const holder = `/proc/${this.#child.pid}`
+    return [
+      ...['nsenter', '--no-fork', `--pid=${holder}/ns/pid_for_children`, `--mount=${holder}/ns/mnt`],
+      `--net=${holder}/cwd/${namespaceOf(name)}`,
+      ...(needsUserNamespace() ? [`--user=${holder}/ns/user`, '--preserve-credentials'] : []),
+      ...[...withParent, 'sh', '-c', NODE_PARENT, 'trellis-node', cwd, toolPath(), gateRules(address.p2p)],
+      ...asUser(),
+      ...command,
+    ]
+  }
+
+  /** Resolves when the network process and all others in its namespaces have ended. */
+  async stop(): Promise<void> {
+    if (this.#child.connected) this.#child.disconnect()
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), END_WITHIN_MS)
+    await this.ended
+    clearTimeout(timer)
+  }
+}

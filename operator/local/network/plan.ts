@@ -1,0 +1,85 @@
+// The addresses of a testnet's network, and the commands that build it. Pure. Paths are relative to the testnet's folder.
+
+/** Every testnet has the same private subnet. geth's discovery would ignore addresses of the range for tests, 198.18.0.0/15. */
+export const hostAt = (index: number): string => `10.99.0.${index + 1}`
+/** The network process, from which forwarded connections come. */
+const GATEWAY = '10.99.0.254'
+/** The two ends of the tunnel between the hub and the delay line. */
+export const LINE = { host: '10.99.1.1', hub: '10.99.1.2', port: 4_789, device: 'line' } as const
+
+/** Empty files on which the namespaces are mounted, visible only inside. */
+export const HUB_NAMESPACE = './hub.netns'
+export const namespaceOf = (node: string): string => `./nodes/${node}/netns`
+
+export const portAt = (index: number): string => `port${index + 1}`
+/** A locally administered address. */
+const macAt = (index: number): string => `02:00:00:00:00:${(index + 1).toString(16).padStart(2, '0')}`
+
+/** For `ip` in the namespace of the network process. */
+export const gatewayCommands = (nodes: readonly string[]): string[] => [
+  `link add gateway type veth peer name uplink netns ${HUB_NAMESPACE}`,
+  `address add ${GATEWAY}/24 dev gateway`,
+  'link set gateway up',
+  ...nodes.map(
+    (node, index) =>
+      `link add ${portAt(index)} netns ${HUB_NAMESPACE} type veth peer name eth0 address ${macAt(index)} netns ${namespaceOf(node)}`,
+  ),
+]
+
+export const hubCommands = (nodes: readonly string[]): string[] => [
+  'link add bridge0 up type bridge mcast_snooping 0',
+  ...['uplink', ...nodes.map((_, index) => portAt(index))].map(port => `link set dev ${port} master bridge0 up`),
+]
+
+/**
+ * For one of `count` nodes. It has no IPv6 address, which would bypass the rules of faults. Its neighbours are permanent, because
+ * the kernel learns only 1,024 for all namespaces together (`gc_thresh3`), which 33 nodes exceed.
+ */
+export const nodeCommands = (index: number, count: number): string[] => [
+  `address add ${hostAt(index)}/24 dev eth0`,
+  'link set eth0 addrgenmode none',
+  'link set eth0 up',
+  'link set lo up',
+  'route add 224.0.0.0/4 dev eth0',
+  ...Array.from({ length: count }, (_, other) => other)
+    .filter(other => other !== index)
+    .map(other => `neighbour add ${hostAt(other)} lladdr ${macAt(other)} dev eth0 nud permanent`),
+]
+
+/** The tunnel of the delay line. `gso_max_segs` makes the kernel split large packets into those of the wire before they enter it. */
+export const lineCommands = {
+  gateway: [
+    `link add tunnel mtu 1600 type veth peer name tunnel mtu 1600 netns ${HUB_NAMESPACE}`,
+    `address add ${LINE.host}/30 dev tunnel`,
+    'link set tunnel up',
+  ],
+  hub: [
+    `address add ${LINE.hub}/30 dev tunnel`,
+    'link set tunnel up',
+    `link add ${LINE.device} gso_max_segs 1 type vxlan id 1 remote ${LINE.host} dstport ${LINE.port} nolearning`,
+    `link set ${LINE.device} master bridge0`,
+    `link set ${LINE.device} type bridge_slave learning off flood off`,
+    `link set ${LINE.device} up`,
+  ],
+} as const
+
+/**
+ * Rules for `nft` that keep the packets of peers from a starting client, until its companion sends a datagram to its own `p2p`
+ * port (clients/companion/direct.ts). Peers can connect meanwhile, and TCP sends their first bytes again. Traffic of that port
+ * passes, because it belongs to a node of Trellis.
+ */
+export const gateRules = (p2p: number): string => `add table ip trellis_gate
+delete table ip trellis_gate
+table ip trellis_gate {
+  set open { type ipv4_addr; flags dynamic; size 8; }
+  chain in {
+    type filter hook input priority filter; policy drop;
+    iif lo udp dport ${p2p} add @open { ip daddr & 0.0.0.0 } drop
+    ip daddr & 0.0.0.0 @open accept
+    iif lo accept
+    ip saddr ${GATEWAY} accept
+    tcp flags & (syn | rst) != 0 accept
+    tcp dport ${p2p} accept
+    tcp sport ${p2p} accept
+  }
+}`

@@ -1,0 +1,15 @@
+// Where the nodes of a testnet on this machine listen and keep their data, as their configurations say it.
+import type { CompanionPlaces } from '../testnet/companion-config.ts'
+import { hasNamespaces, type TestnetRecord } from './record.ts'
+import { nodeDataFolder } from './state-folder.ts'
+
+export const placesOf = (folder: string, { nodes }: TestnetRecord): Omit<CompanionPlaces, 'commandOf'> => ({
+  addresses: new Map(
+    nodes.map(({ name, address, inside }) => [
+      name,
+      inside ? { ...address, host: inside.host, outerHost: address.host } : address,
+    ]),
+  ),
+  dataDirOf: node => nodeDataFolder(folder, node),
+  direct: hasNamespaces({ nodes }),
+})
