@@ -10,6 +10,7 @@ import { settledChains } from './apart.ts'
 import { expectedBlocks, RARE } from './baseline.ts'
 import { CLOCK_MS, madeAfter } from './block-history.ts'
 import { overload } from './conditions.ts'
+import { lastParticipationText } from './duties.ts'
 import { problemTexts, whySilent } from './exits.ts'
 import { heightAt, relapseMs } from './healing.ts'
 import { chainGroups } from './main-chain.ts'
@@ -20,6 +21,7 @@ import { idleProducers } from './producers.ts'
 import { usualPeers } from './reconnected.ts'
 import { unexpectedRestarts } from './restarts.ts'
 import { GONE_MS, GONE_ROUNDS } from './silences.ts'
+import { distance, distanceText } from './slots.ts'
 import { type Answer, splits } from './splits.ts'
 import { finding, IMPOSSIBLE } from './wording.ts'
 
@@ -239,7 +241,7 @@ function together(observations: Observations, last: RunRound): Answer {
 function lostPeersText(observations: Observations, { digests }: RunRound): string {
   const texts = [...digests].flatMap(([name, { peers }]) => {
     const usual = usualPeers(observations, name)
-    return peers < usual / 2 ? [`${name} has ${peers} of ${plural(usual, 'peer')} left`] : []
+    return peers !== undefined && peers < usual / 2 ? [`${name} has ${peers} of ${plural(usual, 'peer')} left`] : []
   })
   return texts.length > 0 ? ` (${listed(texts, 2)})` : ''
 }
@@ -258,7 +260,10 @@ function connected(observations: Observations, last: RunRound): Answer[] {
     const before = after.findLast(round => peersOf(round, name) >= most / 2) ?? after[0]!
     return height <= highestHead(before) + MAX_LAG_BLOCKS
   })
-  const text = (name: string): string => `${name} has ${plural(peersOf(last, name), 'peer')} left, and no new blocks`
+  const text = (name: string): string => {
+    const peers = last.digests.get(name)?.peers
+    return `${name} has ${peers === undefined ? 'no known peer' : plural(peers, 'peer')} left, and no new blocks`
+  }
   return cutOff.length > 0 ? [[null, listed(cutOff.map(text), 3)]] : []
 }
 
@@ -317,13 +322,15 @@ function finalized(observations: Observations, last: RunRound): Answer {
   const [unusual, stopped] = [enough + FORKED_BLOCKS, 2 * enough + FORKED_BLOCKS]
   const late = names.filter(name => isNew(name) !== true)
   if (late.length === 0) {
-    const behind = highest - Math.min(...names.map(name => finalizedBy(name).height))
+    const { head } = last.digests.get(last.views.find(view => view.height === highest)!.name)!
+    const behind = Math.max(...names.map(name => distance(observations, head, finalizedBy(name))))
     const astray = finalizedOffChain(last)
     if (behind < stopped && astray.length > 0)
       return [null, `the finalized block of ${listed(astray, 3)} is not on the chain`]
     if (behind < unusual) return [true, `blocks produced since the heal are finalized on all nodes`]
     // Forks can delay finality by a checkpoint or two.
-    return [behind < stopped ? null : false, `finality is ${plural(behind, 'block')} behind the chain`]
+    const text = `finality is ${distanceText(record.testnet, behind)} behind the chain`
+    return [behind < stopped ? null : false, text + lastParticipationText(observations)]
   }
   const isNone = late.length === names.length
   const text = isNone
@@ -334,7 +341,7 @@ function finalized(observations: Observations, last: RunRound): Answer {
   const most = Math.max(...late.map(name => highest - Math.max(height, newcomers.get(name)?.height ?? 0)))
   // A block made at the time of the heal may be old or new, until the chain is far beyond it.
   const isLate = late.some(name => isNew(name) === false) ? most >= enough : most > stopped
-  return [isLate ? false : null, text]
+  return [isLate ? false : null, text + lastParticipationText(observations)]
 }
 
 /** Whether finality stands still and cannot resume: by whatever rules, votes of half of the weight cannot finalize safely. */

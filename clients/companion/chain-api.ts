@@ -2,7 +2,7 @@
 // the client does not answer in time or answers with an error.
 import type { ChainParameters } from '../../api/access.ts'
 import type { CompanionConfig } from '../../api/companion-config.ts'
-import type { BlockRef, PeerStatus, ValidatorSet } from '../../api/observation.ts'
+import type { BlockRef, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
 import type { Submission, TransactionView } from '../../node/http/view.ts'
 import type { Log } from '../../node/observe/log.ts'
 import type { Load, LoadSender } from './load.ts'
@@ -24,7 +24,7 @@ interface ClientHead {
   readonly parameters?: ChainParameters
 }
 
-export interface ClientBlock {
+export interface ClientBlock extends ValidatorReports {
   readonly hash: string
   readonly parent: string
   readonly height: number
@@ -35,8 +35,6 @@ export interface ClientBlock {
   /** Public key of the validator that proposed it, hex; empty when it is not one of the testnet. */
   readonly producer: string
   readonly transactionCount: number
-  /** Public keys of the validators that did not sign it; absent when that is not known. */
-  readonly unsigned?: readonly string[]
   /** Proofs in the block that a validator signed twice at a height. */
   readonly equivocations?: readonly { readonly producer: string; readonly height: number }[]
 }
@@ -57,7 +55,8 @@ export interface ChainApi {
   transactions(block: Pick<ClientBlock, 'hash' | 'height'>): Promise<readonly string[]>
   /** The validators of the newest block that was read; absent where the client does not say. */
   validators?(): ValidatorSet | undefined
-  peers(): Promise<readonly ClientPeer[]>
+  /** Undefined when they are unknown. */
+  peers(): Promise<readonly ClientPeer[] | undefined>
   pool(): Promise<{ readonly count: number; readonly bytes: number }>
   submit(bytes: Uint8Array): Promise<Submission>
   /** Returns the sender of this node's share of `spec.load`; absent where the client takes no load. */
@@ -79,8 +78,8 @@ export interface ChainApiParts {
   readonly log: Log
   /** Ends the client and starts it again. */
   readonly restart: () => Promise<void>
-  /** The identity of the peer at the other end of a connection of the client, by the port that the client sees; undefined when unknown. */
-  readonly peerAt: (port: number) => string | undefined
-  /** Connections that the companions carry. */
-  readonly connections: () => readonly ClientPeer[]
+  /** The identity of the peer at an address that the client reports, as `host:port` or a multiaddress; undefined when unknown. */
+  readonly peerAt: (address: string) => string | undefined
+  /** The connections that the companion sees, one for each peer; undefined when it cannot see them. */
+  readonly connections: () => readonly ClientPeer[] | undefined
 }

@@ -3,47 +3,80 @@ import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { addr, Transaction } from 'micro-eth-signer'
+import type { Account } from '../../api/access.ts'
+import { MAX_GENESIS_ACCOUNTS } from '../../api/genesis-limits.ts'
 import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { ClientNode } from './client.ts'
+import { systemContracts } from './ethereum-contracts.ts'
+import { DEVELOPER_MNEMONIC, developerKeys } from './ethereum-keys.ts'
 
 export const CHAIN_ID = 7_777
-const BALANCE_WEI = 10n ** 24n
-/** Of each byte of a transaction, at most. */
-const GAS_PER_BYTE = 16
+/** As on mainnet. */
+export const GAS_LIMIT = 60_000_000
+/** 10,000 ether, as in Anvil and Hardhat. */
+const BALANCE_WEI = 10n ** 22n
+/** Of each byte of a transaction, at most (EIP-7623). */
+const GAS_PER_BYTE = 40
 const TRANSFER_GAS = 21_000
 const ADDRESS_BYTES = 20
 /** The base fee of an empty testnet falls from 1 gwei. */
 const MAX_FEE_WEI = 100n * 10n ** 9n
 
-/** Forks that are active from the first block on. Later ones would need other engine calls. */
-const forks = [
-  ...['homestead', 'eip150', 'eip155', 'eip158', 'byzantium', 'constantinople', 'petersburg', 'istanbul'],
+/** All forks of mainnet are active from the first block on. Later ones need other engine calls. */
+const blockForks = [
+  ...['homestead', 'eip150', 'eip155', 'eip158', 'eip170', 'byzantium', 'constantinople', 'petersburg', 'istanbul'],
   ...['muirGlacier', 'berlin', 'london', 'arrowGlacier', 'grayGlacier', 'mergeNetsplit'],
 ]
+const timeForks = ['shanghai', 'cancun', 'prague', 'osaka', 'bpo1', 'bpo2']
+const blobSchedule = {
+  cancun: { target: 3, max: 6, baseFeeUpdateFraction: 3_338_477 },
+  prague: { target: 6, max: 9, baseFeeUpdateFraction: 5_007_716 },
+  bpo1: { target: 10, max: 15, baseFeeUpdateFraction: 8_346_193 },
+  bpo2: { target: 14, max: 21, baseFeeUpdateFraction: 11_684_671 },
+}
 
 const canaryKey = (index: number): Uint8Array => sha256(utf8ToBytes(`canary ${index}`))
 
-/** Room for `maxBlockBytes` of transaction data. */
-export const gasLimit = ({ maxBlockBytes }: Pick<ClientNode['chain'], 'maxBlockBytes'>): number =>
-  TRANSFER_GAS + GAS_PER_BYTE * maxBlockBytes
+/** Addresses by key. Deriving one takes a millisecond, and each node of a testnet needs them all. */
+const addresses = new Map<string, string>()
 
-export const ethereumGenesis = (chain: ClientNode['chain']) => ({
-  config: {
-    chainId: CHAIN_ID,
-    ...Object.fromEntries(forks.map(name => [`${name}Block`, 0])),
-    terminalTotalDifficulty: 0,
-    shanghaiTime: 0,
-  },
-  difficulty: '0x0',
-  gasLimit: quantity(gasLimit(chain)),
-  timestamp: quantity(Math.floor(chain.genesisTime / 1_000)),
-  alloc: Object.fromEntries(
-    Array.from({ length: CANARY_ACCOUNTS }, (_, index) => [
-      addr.fromPrivateKey(canaryKey(index)),
-      { balance: quantity(BALANCE_WEI) },
+export function addressOf(key: Uint8Array): string {
+  const address = addresses.getOrInsertComputed(bytesToHex(key), () => addr.fromPrivateKey(key))
+  dropOldest(addresses, MAX_GENESIS_ACCOUNTS)
+  return address
+}
+
+const keyBytes = (key: string): Uint8Array => hexToBytes(key.replace(/^0x/, ''))
+
+export const developerAccounts = (): Account[] =>
+  developerKeys.map((privateKey, index) => ({
+    address: addressOf(keyBytes(privateKey)),
+    privateKey,
+    mnemonic: DEVELOPER_MNEMONIC,
+    hdPath: `m/44'/60'/0'/0/${index}`,
+  }))
+
+export function ethereumGenesis(chain: ClientNode['chain']) {
+  const canaries = Array.from({ length: CANARY_ACCOUNTS }, (_, index) => canaryKey(index))
+  const funded = [...[...developerKeys, ...chain.loadKeys].map(keyBytes), ...canaries]
+  return {
+    config: {
+      chainId: CHAIN_ID,
+      ...Object.fromEntries(blockForks.map(name => [`${name}Block`, 0])),
+      terminalTotalDifficulty: 0,
+      ...Object.fromEntries(timeForks.map(name => [`${name}Time`, 0])),
+      blobSchedule,
+    },
+    difficulty: '0x0',
+    gasLimit: quantity(GAS_LIMIT),
+    timestamp: quantity(Math.floor(chain.genesisTime / 1_000)),
+    alloc: Object.fromEntries([
+      ...Object.entries(systemContracts).map(([address, code]) => [address, { balance: '0x0', nonce: '0x1', code }]),
+      ...funded.map(key => [addressOf(key), { balance: quantity(BALANCE_WEI) }]),
     ]),
-  ),
-})
+  }
+}
 
 export const quantity = (value: number | bigint): string => `0x${value.toString(16)}`
 
@@ -57,23 +90,21 @@ export const enodeId = (publicKey: string): string =>
 export const feeRecipient = (publicKey: string): string =>
   `0x${bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ADDRESS_BYTES))}`
 
-/** What the companion signs once it knows the next nonce of the account: see `signCanary`. */
+/** What the companion signs once it knows the next nonce of the account: see `signTransfer`. */
 export const canaryText = (runAt: number, index: number): string => `canary ${index} of run ${runAt}`
 const CANARY = /^canary (\d{1,3}) of run \d{1,16}$/
 
-/** The account whose transaction this is; undefined for the bytes of a transaction that is signed already. */
-export function canarySender(bytes: Uint8Array): { readonly address: string; readonly key: Uint8Array } | undefined {
+/** Returns the key of the account whose transaction this is; undefined for the bytes of a transaction that is signed already. */
+export function canarySender(bytes: Uint8Array): Uint8Array | undefined {
   const index = CANARY.exec(Buffer.from(bytes).toString('latin1'))?.[1]
-  if (index === undefined) return undefined
-  const key = canaryKey(Number(index))
-  return { address: addr.fromPrivateKey(key), key }
+  return index === undefined ? undefined : canaryKey(Number(index))
 }
 
-/** A signed transaction to the account itself that contains the text. */
-export const signCanary = (bytes: Uint8Array, key: Uint8Array, nonce: number): string =>
+/** A signed transaction to the account itself that contains the bytes. */
+export const signTransfer = (bytes: Uint8Array, key: Uint8Array, nonce: number): string =>
   Transaction.prepare({
     chainId: BigInt(CHAIN_ID),
-    to: addr.fromPrivateKey(key),
+    to: addressOf(key),
     value: 0n,
     nonce: BigInt(nonce),
     maxFeePerGas: MAX_FEE_WEI,

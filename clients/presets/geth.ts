@@ -4,7 +4,7 @@ import { bytesToHex } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
 import { usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, GoPreset } from './client.ts'
-import { CHAIN_ID, canaryText, enodeId, ethereumGenesis, gasLimit, nodeKey } from './ethereum.ts'
+import { CHAIN_ID, canaryText, developerAccounts, enodeId, ethereumGenesis, GAS_LIMIT, nodeKey } from './ethereum.ts'
 
 /** Blocks that some nodes missed. */
 const CATCH_UP_MS = 30_000
@@ -18,28 +18,39 @@ const keepAllStates = ['--state.scheme', 'hash', '--gcmode', 'archive']
 
 const VERSION = 'v1.17.11'
 
-export const geth: GoPreset<'engine'> = {
+export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   name: 'geth',
   makesBlocks: false,
   program: 'geth',
   module: { path: 'github.com/ethereum/go-ethereum/cmd/geth', version: VERSION, takes: '4 minutes' },
   image: `ethereum/client-go:${VERSION}`,
   ports: usualPorts.geth,
-  endpoints: { rpc: 'http://{host}:{port.api}' },
+  // Not the engine port: whoever has it chooses the chain.
+  endpoints: {
+    rpc: 'http://{host}:{port.api}',
+    websocket: 'ws://{host}:{port.websocket}',
+    metrics: 'http://{host}:{port.metrics}/debug/metrics/prometheus',
+  },
   chainId: String(CHAIN_ID),
+  accounts: async () => developerAccounts(),
   peerId: enodeId,
   canary: async (runAt, index) => new TextEncoder().encode(canaryText(runAt, index)),
+  peersOverUdp: (_, hasSeeds) => hasSeeds,
   healMs: cutMs => CATCH_UP_MS + (cutMs < SILENT_MS ? 0 : REDIAL_MS),
   launch: node => {
-    const { host, api, engine } = node.listen
+    const { host, api, websocket, engine, metrics } = node.listen
     return {
       args: [
         ...['--config', `${node.home}/config.toml`, '--datadir', `${node.home}/data`],
-        ...['--networkid', `${CHAIN_ID}`, '--syncmode', 'full', '--nodiscover', '--nat', 'none', '--ipcdisable'],
+        ...['--networkid', `${CHAIN_ID}`, '--syncmode', 'full', '--ipcdisable'],
+        ...discoveryArgs(node),
         ...keepAllStates,
         ...['--nodekeyhex', bytesToHex(nodeKey(node.keys.network.publicKey))],
         ...['--http', '--http.addr', host, '--http.port', `${api}`, '--http.api', 'eth,net,web3,admin,txpool,testing'],
-        ...['--authrpc.addr', host, '--authrpc.port', `${engine}`, '--miner.gaslimit', `${gasLimit(node.chain)}`],
+        ...['--http.vhosts', `localhost,${node.hostName}`],
+        ...['--ws', '--ws.addr', host, '--ws.port', `${websocket}`, '--ws.api', 'eth,net,web3,txpool'],
+        ...['--metrics', '--metrics.addr', host, '--metrics.port', `${metrics}`],
+        ...['--authrpc.addr', host, '--authrpc.port', `${engine}`, '--miner.gaslimit', `${GAS_LIMIT}`],
       ],
       files: { 'config.toml': config(node), 'genesis.json': ethereumGenesis(node.chain) },
       genesis: 'genesis.json',
@@ -50,12 +61,21 @@ export const geth: GoPreset<'engine'> = {
   },
 }
 
-const config = ({ listen: { host, p2p }, peers }: ClientNode) => ({
+const enodeOf = ({ peerId, host, port }: ClientNode['peers'][number]): string => `enode://${peerId}@${host}:${port}`
+
+/** With seeds it knows only those, and finds its peers over UDP. */
+function discoveryArgs({ discovery, peers, listen }: ClientNode): string[] {
+  if (!discovery) return ['--nodiscover', '--nat', 'none']
+  const seeds = peers.filter(({ name }) => discovery.seeds.includes(name))
+  return ['--bootnodes', seeds.map(enodeOf).join(','), '--discovery.dns', '', '--nat', `extip:${listen.host}`]
+}
+
+const config = ({ listen: { host, p2p }, peers, discovery }: ClientNode) => ({
   Node: {
     P2P: {
       ListenAddr: `${host}:${p2p}`,
       MaxPeers: MAX_ROSTER,
-      StaticNodes: peers.map(peer => `enode://${peer.peerId}@${peer.host}:${peer.port}`),
+      StaticNodes: discovery ? [] : peers.map(enodeOf),
     },
   },
 })

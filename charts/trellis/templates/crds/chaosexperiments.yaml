@@ -667,7 +667,7 @@ spec:
                             required:
                               - atMost
                           finalityLag:
-                            description: Largest distance between the head of a node and its newest final block, in blocks.
+                            description: "Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots."
                             type: object
                             properties:
                               atMost:
@@ -678,7 +678,7 @@ spec:
                             required:
                               - atMost
                           missedSlots:
-                            description: "Number of slots without a block, on a chain that promises `blocks: slots`."
+                            description: "Number of slots without a block, on a chain that promises `blocks: slots` or `duties`."
                             type: object
                             properties:
                               atMost:
@@ -885,7 +885,7 @@ spec:
                       required:
                         - atMost
                     finalityLag:
-                      description: Largest distance between the head of a node and its newest final block, in blocks.
+                      description: "Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots."
                       type: object
                       properties:
                         atMost:
@@ -896,7 +896,7 @@ spec:
                       required:
                         - atMost
                     missedSlots:
-                      description: "Number of slots without a block, on a chain that promises `blocks: slots`."
+                      description: "Number of slots without a block, on a chain that promises `blocks: slots` or `duties`."
                       type: object
                       properties:
                         atMost:
@@ -1174,7 +1174,7 @@ spec:
                       required:
                         - atMost
                     finalityLag:
-                      description: Largest distance between the head of a node and its newest final block, in blocks.
+                      description: "Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots."
                       type: object
                       properties:
                         atMost:
@@ -1185,7 +1185,7 @@ spec:
                       required:
                         - atMost
                     missedSlots:
-                      description: "Number of slots without a block, on a chain that promises `blocks: slots`."
+                      description: "Number of slots without a block, on a chain that promises `blocks: slots` or `duties`."
                       type: object
                       properties:
                         atMost:
@@ -1287,7 +1287,7 @@ spec:
                         - atMost
                 injector:
                   default: auto
-                  description: "What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their companions, which hold back and delay bytes. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`."
+                  description: "What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their companions, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`."
                   type: string
                   enum:
                     - auto
