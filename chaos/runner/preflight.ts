@@ -28,7 +28,7 @@ const RETRY_MS = 250
  */
 export async function preflight(session: Session): Promise<void> {
   const { signal, now } = session
-  const deadline = now() + STARTING_MS
+  const deadline = now() + Math.max(STARTING_MS, session.target.startsWithinMs ?? 0)
   for (;;) {
     const { problems, awaited, mayPass } = await inspect(session)
     if (problems.length === 0 || signal.aborted) return

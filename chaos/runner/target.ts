@@ -28,6 +28,8 @@ export interface ChaosTarget {
   /** Absent when the target has no access to the processes. */
   readonly lifecycle?: Lifecycle | undefined
   readonly canaries?: CanarySource | undefined
+  /** How long a node may need to start, where the testnet's file allows more than usual. */
+  readonly startsWithinMs?: number
   /** Whether the nodes are processes, whose memory, CPU time and disk space can be measured. */
   readonly reportsUsage?: boolean
   /** Changes of the testnet since the start of the run that the experiment did not make. Absent when it cannot change. */

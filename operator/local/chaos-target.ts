@@ -9,6 +9,7 @@ import { rowsNeeded, whyUnsupported } from '../agents/injector.ts'
 import { canarySource } from '../testnet/canary.ts'
 import { expand } from '../testnet/expand.ts'
 import { testnetFacts } from '../testnet/facts.ts'
+import { longestStartMs } from '../testnet/start-timeout.ts'
 import { controlNode } from './control-client.ts'
 import { runLinks } from './network/run-links.ts'
 import { otherArguments } from './other-arguments.ts'
@@ -79,6 +80,7 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
       },
     },
     canaries: canarySource(expanded),
+    startsWithinMs: longestStartMs(expanded),
     changes: async () => restartedSince(begun, readRecord(folder)),
     exits: () =>
       (readRecord(folder)?.nodes ?? []).flatMap(({ name, exits = [] }) => exits.map(exit => ({ node: name, ...exit }))),

@@ -18,6 +18,7 @@ import {
 } from '../../agents/injector.ts'
 import { canarySource } from '../../testnet/canary.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
+import { longestStartMs } from '../../testnet/start-timeout.ts'
 import { AGENT_PORT, OWN_IMAGE_ANNOTATION, ports } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import type { Api } from '../runtime/api.ts'
@@ -134,6 +135,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     ...(expanded.protocol === 'trellis' && { clocks: heldUntil(holders.clocks, endsBy) }),
     lifecycle: doneUntil(lifecycle, endsBy, Date.now),
     canaries: canarySource(expanded),
+    startsWithinMs: longestStartMs(expanded),
     changes: async changesSignal =>
       changesSince(begun, await api.get(testnets, { namespace, name: facts.name }, changesSignal)),
     exits: () => pods.exits.all,
