@@ -20,7 +20,7 @@ export function addEnv(program: Command, terminal: Terminal): void {
     .action((name: string | undefined, options: EnvOptions) =>
       withDriver(options, terminal, async driver => {
         const { value: access, notes } = await driver.access(name)
-        const { testnet, chainId, parameters, accounts, nodes } = access
+        const { testnet, chainId, accounts, nodes } = access
         if (nodes.every(({ state }) => state === 'stopped'))
           throw new UsageError(`no node of ${testnet} runs`, 'start it with `trellis up FILE`', 'not-ready')
         const node = options.node === undefined ? defaultNode(access) : nodes.find(({ name }) => name === options.node)
@@ -29,6 +29,8 @@ export function addEnv(program: Command, terminal: Terminal): void {
           const fix = `did you mean ${nearestOf(options.node ?? '', names) ?? names[0]}?`
           throw new UsageError(`${testnet} has no node ${options.node}`, fix, 'not-found')
         }
+        // Some differ between nodes, such as their folders.
+        const { chainId: _, ...parameters } = node.parameters ?? access.parameters
         const document = {
           testnet,
           chainId,
@@ -38,7 +40,11 @@ export function addEnv(program: Command, terminal: Terminal): void {
           accounts,
           nodes: Object.fromEntries(nodes.map(({ name, endpoints }) => [name, endpoints])),
         }
-        terminal.out(options.output ? encode(document, options.output).trimEnd() : exportLines(access, node).join('\n'))
+        terminal.out(
+          options.output
+            ? encode(document, options.output).trimEnd()
+            : exportLines({ ...access, parameters }, node).join('\n'),
+        )
         for (const note of notes) terminal.err(note)
       }),
     )

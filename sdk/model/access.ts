@@ -25,7 +25,7 @@ export async function testnetAccess(
   const nodes: TestnetAccess['nodes'][number][] = []
   for (const row of rows) nodes.push({ ...row, endpoints: nodeEndpoints(testnet, row, await portsOf(row)) })
   const client = groupClient(testnet, { group: testnet.spec.groups[0]!.name })
-  const reported = rows.find(row => row.parameters)?.parameters ?? {}
+  const reported = defaultNode({ nodes })?.parameters ?? rows.find(row => row.parameters)?.parameters ?? {}
   const { chainId = client?.chainId ?? name, ...parameters } = reported
   const accounts = client ? ((await client.accounts?.({ id: name }, reported)) ?? []) : ownAccounts(testnet)
   return {
@@ -41,7 +41,7 @@ export const withoutAccess = (testnet: string, { value, notes }: WithNotes<reado
 })
 
 /** Returns the node that applications use when they name none: the first that is ready. Seeds serve peers, and attackers lie. */
-export function defaultNode({ nodes }: TestnetAccess): TestnetAccess['nodes'][number] | undefined {
+export function defaultNode({ nodes }: Pick<TestnetAccess, 'nodes'>): TestnetAccess['nodes'][number] | undefined {
   const ready = nodes.filter(({ state }) => state === 'ready')
   return ready.find(({ role }) => role === 'full' || role === 'miner') ?? ready[0] ?? nodes[0]
 }

@@ -31,9 +31,9 @@ const test = base.extend<{ cli: CommandLine }>({
   },
 })
 
-/** One node with the name `a-0`. */
+/** One node with the name `a-0`, in a namespace where the machine allows it. */
 const single = (client: ClientName | 'exec', settings = settingsOf(client), more = ''): string =>
-  clientYaml(client, 'net', `    - { name: a, role: miner, client: ${settings} }`) + more
+  clientYaml(client, 'net', `    - { name: a, role: miner, client: ${settings} }`, {}) + more
 
 interface Env {
   readonly chainId: string
@@ -101,8 +101,7 @@ for (const [client, chainId] of [['btcd', 'simnet'] as const, ['bitcoind', 'regt
     `${client} has coins for applications, and its load continues after a restart`,
     { tags: 'full' },
     async ({ cli }) => {
-      const group = `    - { name: a, role: miner, client: ${settingsOf(client)} }`
-      await cli.up(`${clientYaml(client, 'net', group, {})}  load: { rate: 20, accounts: 4 }\n`)
+      await cli.up(single(client, settingsOf(client), '  load: { rate: 20, accounts: 4 }\n'))
       const env = await envOf(cli)
       expect(env.chainId).toBe(chainId)
       const call = async (method: string, ...params: unknown[]) => {
@@ -191,7 +190,9 @@ describe('any program', { tags: 'full' }, () => {
   test('avoids a port that is taken at the start, and names one that is taken later', async ({ cli }) => {
     await using before = createServer().listen({ host: '0.0.0.0', port: 21_451 })
     await once(before, 'listening')
-    await cli.up(single('exec', example({ ports: { api: 21_451 } })))
+    // Without a namespace, in which no other program could take a port.
+    const group = `    - { name: a, role: miner, client: ${example({ ports: { api: 21_451 } })} }`
+    await cli.up(clientYaml('exec', 'net', group))
     const { endpoints } = await envOf(cli)
     const { hostname: host, port } = new URL(endpoints.rpc!)
     expect(port).not.toBe('21451')
