@@ -12,10 +12,11 @@ import type { Verdict } from '../../api/verdict.ts'
 import { askNetwork, controlNode } from '../../operator/local/control-client.ts'
 import { findByArgument, identityOf } from '../../operator/local/process-identity.ts'
 import { type NodeRecord, readRecord, type TestnetRecord } from '../../operator/local/record.ts'
+import { repositoryRoot } from '../../tools/ci/test-files.ts'
 import { experimentYaml } from '../local/command-line.ts'
 import { until } from '../support/network.ts'
 import { ordinaryUser, type UserCommandLine } from './ordinary-user.ts'
-import { hasNamespaces, processesOf } from './testnet.ts'
+import { clientYaml, hasNamespaces, processesOf, settingsOf } from './testnet.ts'
 
 const canRun = await hasNamespaces()
 const WITHIN_MS = 60_000
@@ -226,6 +227,27 @@ describe.skipIf(!canRun)('a new testnet for each test', () => {
     expect(record().phase).toBe('stopped')
     expect(readFileSync(join(folder(), 'supervisor.log'), 'utf8')).toContain('the network process of net is gone')
     await cli.run('down', 'net')
+  })
+
+  test('the peers of a program that reports none are its TCP connections', full, async () => {
+    const client = settingsOf('exec').replaceAll(repositoryRoot, cli.checkout)
+    await cli.up(clientYaml('exec', 'net', `    - { name: a, role: miner, count: 2, client: ${client} }`, {}))
+    const peers = () => Promise.all(nodes().map(async node => (await statusOf(node)).peers))
+    await expect.poll(peers, { timeout: WITHIN_MS }).toEqual([
+      { inbound: 1, outbound: 0 },
+      { inbound: 0, outbound: 1 },
+    ])
+    await cli.run('down', 'net')
+  })
+
+  test('`up` says how to do without namespaces when a client does not start in them', full, async () => {
+    const yaml = udpYaml(cli)
+      .replace(/command: .*/, 'command: [sleep, "600"]')
+      .replace('60s', '1s')
+    const { code, stderr } = await cli.run('up', cli.file('silent.yaml', yaml), '--detach')
+    expect(stderr).toContain('`chaos: { kernel: false }` in the spec turns that off')
+    expect(code).toBe(3)
+    expect(processesOf(cli.home)).toEqual([])
   })
 
   test('regions delay the packets between them', full, async () => {

@@ -18,6 +18,8 @@ import type { LinkCalls, LinkSupport } from './protocol.ts'
 /** Links between regions have a lease like all rules, which is renewed long before it ends. */
 const REGIONS = { id: 'regions', leaseMs: 3_600_000, renewMs: 600_000 }
 
+const REPORT_DROPS_MS = 10_000
+
 type Testnet = Pick<TestnetRecord, 'nodes' | 'regionLinks'>
 
 /** A row of the present run. */
@@ -65,6 +67,7 @@ export class Links implements LinkCalls {
     if (!testnet.regionLinks) return links
     await links.#putRegions()
     setInterval(() => links.#putRegions().catch(error => console.error(String(error))), REGIONS.renewMs)
+    if (line) reportDrops(line)
     return links
   }
 
@@ -104,8 +107,7 @@ export class Links implements LinkCalls {
     const gapMs = Math.max(row.gapMs, Date.now() - row.endsAt)
     if (gapMs > 0) return `the kernel was without its rules for ${span(gapMs)}, because they were not renewed in time`
     const dropped = (this.#line?.dropped ?? 0) - row.droppedBefore
-    if (dropped === 0) return undefined
-    return `the delay line was overloaded and dropped ${plural(dropped, 'packet')}; use less load, or a kernel with netem`
+    return dropped > 0 ? overloadText(dropped) : undefined
   }
 
   #nameOf(id: string): string {
@@ -153,6 +155,19 @@ export class Links implements LinkCalls {
     return agent
   }
 }
+
+/** Links between regions have no verdict that would tell. The supervisor logs it. */
+function reportDrops(line: DelayLine): void {
+  let reported = 0
+  setInterval(() => {
+    const { dropped } = line
+    if (dropped > reported) console.error(overloadText(dropped - reported))
+    reported = dropped
+  }, REPORT_DROPS_MS)
+}
+
+const overloadText = (dropped: number): string =>
+  `the delay line was overloaded and dropped ${plural(dropped, 'packet')}; use less load, or a kernel with netem`
 
 /** The properties that the delay line applies, and the others. The kernel's rules count the packets of both. */
 function split({ delayMs = 0, jitterMs = 0, correlation = 0, reordering = 0, corruption = 0, ...kernel }: Link) {

@@ -64,11 +64,12 @@ export class Namespaces {
       await this.call('build', { nodes, ...(regionLinks && { regionLinks }) })
       await Promise.all(nodes.map(node => this.#forwardPorts(node)))
     } catch (error) {
-      throw new LocalError(
-        'no-network',
-        `the network of ${name} cannot be set up: ${(error as Error).message}`,
-        `write ${OPT_OUT} in its spec to run it without namespaces, through relays`,
-      )
+      const { message, code } = error as NodeJS.ErrnoException
+      const fix =
+        code === 'EADDRINUSE'
+          ? 'end the program that has this port, or choose another one in `client.exec.ports`'
+          : `write ${OPT_OUT} in its spec to run it without namespaces, through relays`
+      throw new LocalError('no-network', `the network of ${name} cannot be set up: ${message}`, fix)
     }
   }
 
