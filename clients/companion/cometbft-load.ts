@@ -19,7 +19,7 @@ const answersSchema = z.union([z.array(answerSchema), answerSchema.transform(ans
 
 export const transactionId = (transaction: Uint8Array): string => createHash('sha256').update(transaction).digest('hex')
 
-/** Sends up to BROADCAST_BATCH transactions in one request. @throws Error when the client does not answer */
+/** Sends the transactions in one request, so at most as many as the node's batch size. @throws Error when the client does not answer */
 export async function broadcast(url: string, transactions: readonly Uint8Array[]): Promise<Submission[]> {
   const calls = transactions.map((tx, id) => ({
     jsonrpc: '2.0',

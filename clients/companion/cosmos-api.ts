@@ -3,10 +3,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { RecentMap } from '../../foundation/bounded-map.ts'
+import { TRANSFERS_PER_REQUEST } from '../presets/cosmos.ts'
 import { type ChainFacts, canaryKey, FACTS_FILE } from '../presets/cosmos-accounts.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { cometbftApi } from './cometbft-api.ts'
-import { BROADCAST_BATCH } from './cometbft-load.ts'
 import { askCometbft } from './cometbft-rpc.ts'
 import { CosmosWallet } from './cosmos-wallet.ts'
 
@@ -89,7 +89,7 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
           accounts.map(index => keys[index]!),
           (count++).toString(36).padEnd(payloadBytes, '.'),
         )
-      return { batch: BROADCAST_BATCH, send, results: readResults }
+      return { batch: TRANSFERS_PER_REQUEST, send, results: readResults }
     },
   }
 }

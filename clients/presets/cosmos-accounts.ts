@@ -1,8 +1,7 @@
 // The accounts that the genesis of a Cosmos SDK chain funds. All their keys are public.
 import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { ripemd160 } from '@noble/hashes/legacy.js'
-import { pbkdf2 } from '@noble/hashes/pbkdf2.js'
-import { sha256, sha512 } from '@noble/hashes/sha2.js'
+import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { bech32 } from '@scure/base'
 import { HDKey } from '@scure/bip32'
@@ -10,6 +9,9 @@ import type { Account } from '../../api/access.ts'
 
 /** The words that test tools of many chains use. */
 export const MNEMONIC = 'test test test test test test test test test test test junk'
+/** Its seed by BIP 39, which would take a tenth of a second at every start. */
+const SEED =
+  '9dfc3c64c2f8bede1533b6a79f8570e5943e0b8fd1cf77107adf7b72cef42185d564a3aee24cab43f80e3c4538087d70fc824eabbad596a23c97b6ee8322ccc0'
 /** The path that `keys add --recover` and CosmJS take by default, without the index. */
 const USER_PATH = "m/44'/118'/0'/0"
 const USER_ACCOUNTS = 10
@@ -36,14 +38,16 @@ export const canaryKey = (index: number): Uint8Array => sha256(utf8ToBytes(`trel
 /** The account that receives all of Trellis' transfers. */
 export const RECIPIENT_KEY = sha256(utf8ToBytes('trellis recipient'))
 
-/** Returns the accounts for applications. */
-export function userAccounts(prefix: string): Account[] {
-  // BIP 39, "From mnemonic to seed".
-  const seed = pbkdf2(sha512, MNEMONIC, 'mnemonic', { c: 2_048, dkLen: 64 })
-  const parent = HDKey.fromMasterSeed(seed).derive(USER_PATH)
-  return Array.from({ length: USER_ACCOUNTS }, (_, index) => {
-    const { privateKey, publicKey } = parent.deriveChild(index)
-    const address = addressOf(publicKey!, prefix)
-    return { address, privateKey: privateKey!.toHex(), mnemonic: MNEMONIC, hdPath: `${USER_PATH}/${index}` }
-  })
+/** Returns the keys of the accounts for applications. */
+export function userKeys(): HDKey[] {
+  const parent = HDKey.fromMasterSeed(Uint8Array.fromHex(SEED)).derive(USER_PATH)
+  return Array.from({ length: USER_ACCOUNTS }, (_, index) => parent.deriveChild(index))
 }
+
+export const userAccounts = (prefix: string): Account[] =>
+  userKeys().map(({ publicKey, privateKey, index }) => ({
+    address: addressOf(publicKey!, prefix),
+    privateKey: privateKey!.toHex(),
+    mnemonic: MNEMONIC,
+    hdPath: `${USER_PATH}/${index}`,
+  }))

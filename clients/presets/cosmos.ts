@@ -17,6 +17,8 @@ export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'l
   readonly settings: CosmosSettings
 }
 
+/** A request costs the companion as much as twenty signatures. */
+export const TRANSFERS_PER_REQUEST = 64
 /** Outside `data`, so that a wipe can delete that folder, whatever databases the application keeps in it. */
 const LAST_SIGNATURE = 'config/priv_validator_state.json'
 
@@ -76,7 +78,10 @@ function settingsOf(
   const { host, api, grpc, rest } = listen
   return {
     // The defaults of pprof and gRPC-web are ports on localhost, which only one node can have.
-    'config/config.toml': mergeLayers(config, { priv_validator_state_file: LAST_SIGNATURE, rpc: { pprof_laddr: '' } }),
+    'config/config.toml': mergeLayers(config, {
+      priv_validator_state_file: LAST_SIGNATURE,
+      rpc: { pprof_laddr: '', max_request_batch_size: TRANSFERS_PER_REQUEST },
+    }),
     'config/app.toml': {
       log_no_color: true,
       api: { enable: true, address: `tcp://${host}:${rest}` },

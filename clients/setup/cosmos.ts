@@ -16,7 +16,7 @@ import {
   MNEMONIC,
   publicKeyOf,
   RECIPIENT_KEY,
-  userAccounts,
+  userKeys,
 } from '../presets/cosmos-accounts.ts'
 import { CHANGES_FIELD, changedGenesis, type Genesis, gasPriceOf, withAccounts } from './cosmos-genesis.ts'
 import { SetupError } from './error.ts'
@@ -40,7 +40,12 @@ export const setUpCosmos: Recipe = async parts => {
   const path = (file: string): string => join(parts.folder, file)
   const write = (file: string, value: unknown): void => writeFileSync(path(file), JSON.stringify(value, null, 1))
 
-  const genesis = changedGenesis(await init(parts, input.chainId), { ...input, fields: settings.genesis ?? {} })
+  const initial = init(parts, input.chainId)
+  // While the program runs.
+  const canaryKeys = Array.from({ length: CANARY_ACCOUNTS }, (_, index) => canaryKey(index))
+  const ownKeys = [RECIPIENT_KEY, ...canaryKeys, ...loadKeys.map(key => Uint8Array.fromHex(key))]
+  const publicKeys = [...userKeys().map(({ publicKey }) => publicKey!), ...ownKeys.map(publicKeyOf)]
+  const genesis = changedGenesis(await initial, { ...input, fields: settings.genesis ?? {} })
   const appConfig = readFileSync(path(APP_FILE), 'utf8')
   const minimumPrices = settings.gasPrice ?? MINIMUM_PRICES.exec(appConfig)?.[1] ?? ''
   const gasPrice = settings.gasPrice ?? gasPriceOf(genesis, minimumPrices)
@@ -53,13 +58,7 @@ export const setUpCosmos: Recipe = async parts => {
   const prefix = operators[0]!.slice(0, operators[0]!.lastIndexOf('1'))
   const feeDenom = COIN.exec(gasPrice ?? '')?.[2] ?? denom
   const denoms: ChainFacts['denoms'] = feeDenom === denom ? [denom] : [denom, feeDenom]
-  const canaryKeys = Array.from({ length: CANARY_ACCOUNTS }, (_, index) => canaryKey(index))
-  const ownKeys = [RECIPIENT_KEY, ...canaryKeys, ...loadKeys.map(key => Uint8Array.fromHex(key))]
-  const addresses = [
-    ...operators,
-    ...userAccounts(prefix).map(({ address }) => address),
-    ...ownKeys.map(key => addressOf(publicKeyOf(key), prefix)),
-  ]
+  const addresses = [...operators, ...publicKeys.map(key => addressOf(key, prefix))]
   const funded = withAccounts(genesis, addresses, denoms, BigInt(settings.stake) * BALANCE_STAKES)
   write(GENESIS_FILE, funded)
   funded.app_state.genutil.gen_txs = await forEach(validators, each => signGentx(parts, each, funded, gasPrice))

@@ -1,4 +1,5 @@
 // A testnet for one measurement, started with the command as users do.
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseDocument } from 'yaml'
 import type { ClientName } from '../../../api/protocols.ts'
@@ -33,4 +34,11 @@ export function fourValidators(client: ClientName | 'exec', chaos: Testnet['spec
   const document = parseDocument(clientYaml(client, BENCH_TESTNET, groups, chaos))
   document.setIn(['spec', 'chain', 'blockInterval'], '1s')
   return String(document)
+}
+
+/** Returns the process id of a node's companion. In a namespace, the node's process is a shell that waits for it. */
+export function companionPid({ process }: TestnetRecord['nodes'][number]): number {
+  const { pid } = process!
+  const isShell = readFileSync(`/proc/${pid}/comm`, 'utf8') === 'sh\n'
+  return isShell ? Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10) : pid
 }
