@@ -240,7 +240,8 @@ export class SupervisedNode {
     if (until === undefined) return
     this.#noUndo = alarmAt(until, () => void this.act(action))
     const { process } = this.#record
-    if (action === 'resume' && process) this.#noWake = wakeAt(process.pid, until)
+    // In namespaces the node ends with its supervisor.
+    if (action === 'resume' && process && !this.#options.network) this.#noWake = wakeAt(process.pid, until)
   }
 
   #callOff(): void {

@@ -10,6 +10,7 @@ import type { FaultStatus } from '../../api/observation.ts'
 import { readNodeStatus } from '../../api/read-node.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { askNetwork, controlNode } from '../../operator/local/control-client.ts'
+import { tryInNamespaces } from '../../operator/local/network/support.ts'
 import { findByArgument, identityOf } from '../../operator/local/process-identity.ts'
 import { type NodeRecord, readRecord, type TestnetRecord } from '../../operator/local/record.ts'
 import { repositoryRoot } from '../../tools/ci/test-files.ts'
@@ -79,10 +80,11 @@ async function under<T>(link: Partial<Link>, measure: () => Promise<T>): Promise
   return measured
 }
 
+const childrenOf = (pid: number): number[] =>
+  readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').map(Number)
+
 /** `unshare`, which holds the namespaces, the first process in them, and the network process. */
 function holders(): number[] {
-  const childrenOf = (pid: number) =>
-    readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').map(Number)
   const named = findByArgument(argument => argument === 'trellis-network').map(({ pid }) => pid)
   const unshare = childrenOf(record().supervisor!.pid).find(pid => named.includes(pid))!
   const [init] = childrenOf(unshare)
@@ -199,10 +201,16 @@ describe.skipIf(!canRun)('a program that talks over UDP and reports no peers', (
     await expect
       .poll(() => findByArgument(argument => argument.startsWith(cli.home) && argument.endsWith('/daemon')))
       .toHaveLength(1)
-    await controlNode(folder(), nodes()[1].name, 'pause')
-    process.kill(record().supervisor!.pid, 'SIGKILL')
+    await controlNode(folder(), nodes()[1].name, 'pause', { until: Date.now() + 10 * WITHIN_MS })
+    const { pid } = record().supervisor!
+    pids.push(...childrenOf(pid))
+    process.kill(pid, 'SIGKILL')
     await nothingLeft(pids)
   })
+})
+
+test.skipIf(!canRun)('a trial of namespaces that hangs is ended', async () => {
+  await expect(tryInNamespaces(['sleep', '600'], 500)).rejects.toThrow('not done within 0.5 s')
 })
 
 describe.skipIf(!canRun)('a new testnet for each test', () => {

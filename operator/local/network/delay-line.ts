@@ -16,7 +16,7 @@ const SOCKETS = 16
 const BUFFER_BYTES = 8 * 1_024 * 1_024
 const TABLE = 'netdev trellis_line'
 
-/** Links by pair of hosts (frames.ts), until `endsAt`, milliseconds since the epoch. */
+/** Links by pair of hosts (frames.ts), until `endsAt`: milliseconds since the epoch, or Infinity. */
 export interface LineRow {
   readonly links: ReadonlyMap<string, Link>
   readonly endsAt: number
@@ -64,6 +64,18 @@ export class DelayLine {
     return line
   }
 
+  /** Whether the kernel has what `start` needs. To be called in a network namespace that ends afterwards. */
+  static async isPossible(): Promise<boolean> {
+    const rule = `table ${TABLE} { chain in { type filter hook ingress device lo priority filter; fwd to lo; }; }\n`
+    try {
+      await runIp(undefined, [`link add type vxlan id 1 dstport ${LINE.port}`])
+      await toolsIn()('nft', ['-c', '-f', '-'], rule)
+      return true
+    } catch {
+      return false
+    }
+  }
+
   /** Packets that were lost so far because they came faster than this process could take them. */
   get dropped(): number {
     const sockets = readFileSync('/proc/net/udp', 'utf8').trim().split('\n').slice(1)
@@ -93,7 +105,7 @@ export class DelayLine {
     clearTimeout(this.#endTimer)
     const next = Math.min(...this.#rows.values().map(({ endsAt }) => endsAt))
     // If the rule cannot be changed, packets pass without delay.
-    if (this.#rows.size > 0)
+    if (Number.isFinite(next))
       this.#endTimer = setTimeout(() => this.set('', undefined).catch(() => {}), next - Date.now())
     const pairs = [...links.keys()].join(', ')
     if (pairs === this.#steered) return

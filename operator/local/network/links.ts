@@ -124,7 +124,9 @@ export class Links implements LinkCalls {
       const { line } = split(link)
       return direction === 'in' || isOpen(line) ? [] : peers.map(({ host }) => [pair(from, host), line] as const)
     })
-    if (links.length > 0) await this.#line?.set(`${node} ${name}`, { links: new Map(links), endsAt })
+    // The line goes by the wall clock, which passes the end of any lease while a laptop sleeps.
+    const until = name === REGIONS.id ? Number.POSITIVE_INFINITY : endsAt
+    if (links.length > 0) await this.#line?.set(`${node} ${name}`, { links: new Map(links), endsAt: until })
   }
 
   async #putRegions(): Promise<void> {

@@ -1,7 +1,7 @@
 // The network process of a testnet, which the supervisor starts in new namespaces and in the testnet's folder. It builds the
 // network, forwards the ports of the nodes and applies link rows. When it ends, the kernel kills all nodes.
 import { execFile } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { runIp } from '../../../chaos/agent/kernel.ts'
 import { forward } from './forward.ts'
@@ -30,7 +30,9 @@ const calls: NetworkCalls = {
     await Promise.all([HUB_NAMESPACE, ...names.map(namespaceOf)].map(createNamespace))
     await runIp(undefined, gatewayCommands(names))
     await runIp(HUB_NAMESPACE, hubCommands(names))
-    for (const [index, name] of names.entries()) await runIp(namespaceOf(name), nodeCommands(index, names.length))
+    const hasIpv6 = existsSync('/proc/net/if_inet6')
+    for (const [index, name] of names.entries())
+      await runIp(namespaceOf(name), nodeCommands(index, names.length, hasIpv6))
     if (testnet.regionLinks) await links()
   },
   forward: async (to, socket) => forward(socket, to),

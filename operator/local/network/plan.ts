@@ -35,9 +35,9 @@ export const hubCommands = (nodes: readonly string[]): string[] => [
  * For one of `count` nodes. It has no IPv6 address, which would bypass the rules of faults. Its neighbours are permanent, because
  * the kernel learns only 1,024 for all namespaces together (`gc_thresh3`), which 33 nodes exceed.
  */
-export const nodeCommands = (index: number, count: number): string[] => [
+export const nodeCommands = (index: number, count: number, hasIpv6: boolean): string[] => [
   `address add ${hostAt(index)}/24 dev eth0`,
-  'link set eth0 addrgenmode none',
+  ...(hasIpv6 ? ['link set eth0 addrgenmode none'] : []),
   'link set eth0 up',
   'link set lo up',
   'route add 224.0.0.0/4 dev eth0',

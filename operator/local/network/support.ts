@@ -30,6 +30,28 @@ export const inNewNamespaces = (): string[] => [
   ...['--net', '--pid', '--kill-child', '--mount-proc', '--propagation', 'slave'],
 ]
 
+/**
+ * Runs a command in new namespaces, which end with it, and resolves with its output.
+ * @throws Error with the first line of its complaint, or when it takes too long
+ */
+export async function tryInNamespaces(command: readonly string[], withinMs = TRY_WITHIN_MS): Promise<string> {
+  const [program = '', ...args] = [...inNewNamespaces(), ...command]
+  // unshare ignores SIGTERM.
+  const options = {
+    timeout: withinMs,
+    killSignal: 'SIGKILL',
+    env: { ...process.env, PATH: toolPath(), LC_ALL: 'C' },
+  } as const
+  try {
+    return (await promisify(execFile)(program, args, options)).stdout
+  } catch (error) {
+    const { stderr, killed } = error as { stderr?: string; killed?: boolean }
+    throw new Error(
+      killed ? `not done within ${withinMs / 1_000} s` : stderr?.trim().split('\n')[0] || 'no reason given',
+    )
+  }
+}
+
 /** Inside, runs the command that follows with the user's own ids again, so that it finds its home and cannot change the network. */
 export const asUser = (): string[] =>
   needsUserNamespace() ? ['unshare', `--map-user=${process.geteuid?.()}`, `--map-group=${process.getegid?.()}`] : []
@@ -62,14 +84,11 @@ export async function findObstacle(): Promise<Obstacle | undefined> {
       fix: `install ${[...new Set(missing.map(([, name]) => name))].join(' and ')}`,
     }
   const trial = 'ip link add type bridge && ip link add type veth && nft "$0" && exec "$@"'
-  const [program = '', ...args] = [...inNewNamespaces(), 'sh', '-c', trial, gateRules(1), ...asUser(), 'true']
   try {
-    await promisify(execFile)(program, args, { timeout: TRY_WITHIN_MS, env: { PATH: toolPath(), LC_ALL: 'C' } })
+    await tryInNamespaces(['sh', '-c', trial, gateRules(1), ...asUser(), 'true'])
     return undefined
   } catch (error) {
-    const { stderr, killed } = error as { stderr?: string; killed?: boolean }
-    const said = killed ? `not done within ${TRY_WITHIN_MS / 1_000} s` : stderr?.trim().split('\n')[0]
-    return { reason: `namespaces cannot be set up (${said || 'no reason given'})`, fix: fixOfRefusal() }
+    return { reason: `namespaces cannot be set up (${(error as Error).message})`, fix: fixOfRefusal() }
   }
 }
 

@@ -9,7 +9,7 @@ import { exampled, loadCounts, testnetYaml } from '../../clients/cosmos.ts'
 import { until } from '../../support/network.ts'
 import { cpuSeconds } from '../process-usage.ts'
 import { against, type Bench, median } from '../row.ts'
-import { BENCH_TESTNET, fourValidators, withTestnet } from './running.ts'
+import { BENCH_TESTNET, companionPid, fourValidators, withTestnet } from './running.ts'
 
 const WITHIN_MS = 120_000
 const POLL_MS = 100
@@ -78,8 +78,8 @@ const loadRows: Bench = ({ long }) => {
     const read = async () => ({
       at: performance.now() / 1_000,
       succeeded: (await loadCounts(`http://${sender!.address.host}:${sender!.address.http}`)).succeeded,
-      sender: await cpuSeconds(sender!.process!.pid),
-      validator: await cpuSeconds(validator!.process!.pid),
+      sender: await cpuSeconds(companionPid(sender!)),
+      validator: await cpuSeconds(companionPid(validator!)),
     })
     await delay(WARM_UP_MS)
     const before = await read()

@@ -6,7 +6,7 @@ import { clientYaml, hasClient } from '../../clients/testnet.ts'
 import { until } from '../../support/network.ts'
 import { cpuSeconds, memory, proportionalMiB } from '../process-usage.ts'
 import { against, type Bench, median } from '../row.ts'
-import { BENCH_TESTNET, fourValidators, withTestnet } from './running.ts'
+import { BENCH_TESTNET, companionPid, fourValidators, withTestnet } from './running.ts'
 
 const MB_PER_MIB = 1.048576
 const WARM_UP_MS = 30_000
@@ -18,7 +18,7 @@ export const companionRows: Bench = async ({ long }) => {
   if (!(await hasClient('cometbft'))) return []
   return await withTestnet(fourValidators('cometbft'), async ({ record: { nodes } }) => {
     const mean = async (of: (pid: number) => Promise<number>): Promise<number> =>
-      (await Promise.all(nodes.map(({ process }) => of(process!.pid)))).reduce((sum, each) => sum + each) / nodes.length
+      (await Promise.all(nodes.map(node => of(companionPid(node))))).reduce((sum, each) => sum + each) / nodes.length
     const megabytes = async (name: string, mebibytes: (pid: number) => Promise<number>) => ({
       name: `companion: memory, ${name}`,
       value: MB_PER_MIB * (await mean(mebibytes)),

@@ -1,9 +1,10 @@
 // A testnet for one measurement, started with the command as users do.
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseDocument } from 'yaml'
 import type { ClientName } from '../../../api/protocols.ts'
 import type { Testnet } from '../../../api/testnet.ts'
-import { readRecord, type TestnetRecord } from '../../../operator/local/record.ts'
+import { type NodeRecord, readRecord, type TestnetRecord } from '../../../operator/local/record.ts'
 import { clientYaml, settingsOf } from '../../clients/testnet.ts'
 import { type CommandLine, commandLine, realNodes } from '../../local/command-line.ts'
 
@@ -25,6 +26,12 @@ export async function withTestnet<T>(yaml: string, use: (testnet: BenchTestnet) 
   } finally {
     await cli.remove()
   }
+}
+
+/** In namespaces, the process of the record is a shell whose only child is the companion. */
+export function companionPid({ process, inside }: NodeRecord): number {
+  const { pid } = process!
+  return inside ? Number(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8')) : pid
 }
 
 /** Four validators of a client, with a block a second. */
