@@ -2,7 +2,7 @@
 // what the preset would do.
 import { z } from 'zod'
 import { nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
-import { duration } from './units.ts'
+import { duration, milliseconds } from './units.ts'
 
 /** The Beacon API of Ethereum's consensus clients, and the JSON-RPC of Substrate. */
 export const standardApis = ['beacon', 'substrate'] as const
@@ -80,7 +80,7 @@ export const execSettings = z.strictObject({
     .record(shortName, z.string().max(512))
     .optional()
     .describe(
-      'The URLs that applications use, by name, with `{host}` and `{port.NAME}`; an empty text removes one. Prometheus scrapes `metrics`. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` (docs/applications.md).',
+      'The URLs that applications use, by name, with `{host}` and `{port.NAME}`; an empty text removes one. Prometheus scrapes `metrics`. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` that neither peers nor `listens` name (docs/applications.md).',
     ),
   accounts: z
     .array(
@@ -141,6 +141,12 @@ export const execSettings = z.strictObject({
     .describe("The paths in the node's folder that a wipe deletes. Default: those of the preset, or everything."),
 })
 export type ExecSettings = z.infer<typeof execSettings>
+
+/** Returns the time until a client's first answer, and for each command of `setup` and `prepare`. */
+export const timeoutsOf = ({ startTimeout }: ExecSettings = {}) => ({
+  startTimeoutMs: startTimeout ? milliseconds(startTimeout) : USUAL_START_TIMEOUT_MS,
+  commandTimeoutMs: startTimeout ? milliseconds(startTimeout) : USUAL_COMMAND_TIMEOUT_MS,
+})
 
 /** Whether the file, and not a preset, says how the client is queried. */
 export const hasOwnQuery = (exec: ExecSettings = {}): boolean => Boolean(exec.status ?? exec.watch ?? exec.api)

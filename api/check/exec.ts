@@ -9,6 +9,8 @@ type Spec = Testnet['spec']
 
 /** When a port is taken, Trellis moves all ports up by as much as 10,000. */
 const PORTS = { least: 1_024, most: 50_000 }
+/** The status of a node lists no more (api/read-node.ts). */
+const MAX_PORTS = 64
 /** Those of a companion and its relays. */
 const isReserved = (port: number): boolean => (port >= 17_400 && port < 17_410) || (port >= 17_499 && port < 18_000)
 
@@ -96,6 +98,8 @@ function portsOf(client: ClientSettings, spec: Spec): [string, ReturnType<typeof
 
 function checkPorts(client: ClientSettings, spec: Spec): RuleViolation[] {
   const ports = portsOf(client, spec)
+  if (ports.length > MAX_PORTS)
+    return [{ path: ['exec', 'ports'], message: `gives the client more than ${MAX_PORTS} ports`, fix: 'remove some' }]
   return ports.flatMap(([name, { number, isUdp }]) => {
     if (client.exec?.ports?.[name] === undefined) return []
     const [same] = ports.find(([other, port]) => other !== name && port.number === number && port.isUdp === isUdp) ?? []

@@ -6,7 +6,7 @@ export function checkPeers({ spec }: Testnet): RuleViolation[] {
   const { groups } = spec
   const isDiscovered = topologyOf(spec).shape === 'discovered' || groups.some(({ role }) => role === 'bootstrap')
   const listable = groups.filter(({ role }) => role !== 'light').map(({ name }) => name)
-  return groups.flatMap((group, index) => {
+  const violations = groups.flatMap((group, index) => {
     const { peers, role } = group
     if (!peers) return []
     const violation = (message: string, fix: string) => [{ path: ['spec', 'groups', index, 'peers'], message, fix }]
@@ -26,6 +26,20 @@ export function checkPeers({ spec }: Testnet): RuleViolation[] {
     return apart
       ? violation(`leaves group \`${group.name}\` without a path to ${apart}`, 'list a group that connects them')
       : []
+  })
+  return violations.length > 0 || !groups.some(({ peers }) => peers) ? violations : checkUnlisted(groups)
+}
+
+/** The topology connects the groups without `peers`. Light nodes, and nodes that join later, need one that runs from the start. */
+function checkUnlisted(groups: readonly TestnetGroup[]): RuleViolation[] {
+  const relaying = groups.filter(({ role }) => role !== 'light')
+  const hasOpenGroup = relaying.some(({ peers, joins }) => !peers && !joins)
+  return groups.flatMap((group, index) => {
+    const isLight = group.role === 'light'
+    if (hasOpenGroup || group.peers || !(isLight || unreachedFrom(group, relaying))) return []
+    const message = 'has no peers, because all groups that run from the start list theirs'
+    const fix = isLight ? 'remove `peers` from a group that serves light nodes' : 'give it `peers`'
+    return [{ path: ['spec', 'groups', index], message, fix }]
   })
 }
 

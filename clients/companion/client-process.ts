@@ -10,6 +10,8 @@ import { isOpen, whyPortIsTaken } from './ports.ts'
 const STOP_WITHIN_MS = 3_000
 /** The end of the client's output that is kept to say why it ended: enough for a panic with its stack. */
 const MAX_TAIL_CHARS = 32_768
+/** The output of a failed process is read for so long, although a program that it started keeps it open. */
+const LAST_WORDS_MS = 1_000
 const CONNECT_EVERY_MS = 100
 
 export interface ClientEnd {
@@ -135,6 +137,9 @@ export class ClientProcess {
       child.once('error', error => {
         if (child.pid === undefined)
           resolve({ wasRunning: false, reason: `${subject}cannot be started: ${error.message}`, code: null })
+      })
+      child.once('exit', code => {
+        if (code !== 0) setTimeout(() => child.stdio.map(stream => stream?.destroy()), LAST_WORDS_MS).unref()
       })
       // `close` instead of `exit`, so that its last words have arrived.
       child.once('close', (code, by) => {

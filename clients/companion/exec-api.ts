@@ -12,6 +12,7 @@ import { allSucceeded } from './load.ts'
 /** Blocks, and ids of transactions in them, that are remembered. */
 const KEPT_BLOCKS = 2_000
 const KEPT_TRANSACTIONS = 100_000
+const MAX_PROBLEM_CHARS = 1_024
 
 const height = z.int().min(0)
 const hash = z
@@ -119,7 +120,7 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
         height,
         version,
         ...(finalized && { finalized }),
-        ...(problem && { problem }),
+        ...(problem && { problem: problem.slice(0, MAX_PROBLEM_CHARS) }),
         ...(chainId && { parameters: { chainId } }),
       }
       if (height === 0 || !hash) return always

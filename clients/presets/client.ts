@@ -71,7 +71,7 @@ export interface Launch {
    * among `files` whose fields change the file that the recipe made.
    */
   readonly setup?: { readonly name: string; readonly input: unknown; readonly changes?: readonly string[] }
-  /** Commands, program first, that run before the first start and again after a wipe. */
+  /** The arguments of each run of the client's program before the first start and again after a wipe. */
   readonly prepare?: readonly (readonly string[])[]
 }
 
@@ -80,14 +80,12 @@ export interface Client<Port extends string = never> {
   readonly name: ClientName | 'exec'
   /** Whether validators make blocks by themselves. Otherwise their companions do. */
   readonly makesBlocks: boolean
-  /** Whether another program may contain another application, with transactions of its own. */
-  readonly hasApplications?: true
+  /** Whether these settings may run another application than the preset's, with transactions of its own. */
+  readonly hasOtherApplication?: (settings: ClientSettings) => boolean
   /** Whether files are made once for all nodes, by `Launch.setup` or `exec.setup`. */
   readonly hasSetup?: true
   /** Its program: a name in PATH, or a path relative to the testnet's file. */
   readonly program: string
-  /** That of the preset, where the file gives the whole command. */
-  readonly usualProgram?: string
   /** Programs of its other commands, in the same form. */
   readonly otherPrograms?: readonly string[]
   /** The image with the program that its makers publish; absent where a testnet in a cluster has to name one. */

@@ -45,7 +45,9 @@ const VERSION = 'v0.38.26'
 export const cometbft: GoPreset<'metrics'> = {
   name: 'cometbft',
   makesBlocks: true,
-  hasApplications: true,
+  hasOtherApplication: settings =>
+    Boolean(settings.command ?? settings.exec?.command) ||
+    (settings.exec?.processes !== undefined && JSON.stringify(settings).includes('proxy_app')),
   program: 'cometbft',
   module: { path: 'github.com/cometbft/cometbft/cmd/cometbft', version: VERSION, takes: '1 minute' },
   image: `cometbft/cometbft:${VERSION}`,

@@ -21,7 +21,7 @@ export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'l
 const LAST_SIGNATURE = 'config/priv_validator_state.json'
 
 // Every application knows bank transfers, and its state changes in each block, so it has empty blocks whatever its settings say.
-const { hasApplications: _, promises: __, image: ___, ...consensus } = cometbft
+const { hasOtherApplication: _, promises: __, image: ___, ...consensus } = cometbft
 
 export const cosmos: GoPreset<Port> = {
   ...consensus,

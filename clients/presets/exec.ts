@@ -29,7 +29,7 @@ export const anyProgram: Client = {
 /** Returns the client with the program, ports, timers and transactions that the file gives it. */
 export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   if (!exec) return base
-  const { canary: presetCanary, hasApplications, ...rest } = base
+  const { canary: presetCanary, hasOtherApplication, ...rest } = base
   const ports = Object.entries(exec.ports ?? {}).map(([name, port]) => ({ name, ...parsePort(port) }))
   const udp = [
     ...(base.udp ?? []).filter(name => exec.ports?.[name] === undefined),
@@ -48,7 +48,9 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   const peerTexts = [exec.peer, ...(exec.processes ?? []).map(({ peer }) => peer)].flatMap(text => text ?? [])
   const peerPorts = placeholdersIn(peerTexts).flatMap(name => /^port\.(?!p2p$)(.+)/.exec(name)?.[1] ?? [])
   const { accounts, endpoints: given = {} } = exec
-  const spoken = [...Object.keys(base.ports), ...udp, ...peerPorts, ...Object.values(given).flatMap(portsIn)]
+  // Through these the processes of a node control each other, as through an engine port or that of a signer.
+  const inner = exec.processes?.flatMap(({ listens }) => listens ?? []) ?? []
+  const spoken = [...Object.keys(base.ports), ...udp, ...peerPorts, ...inner, ...Object.values(given).flatMap(portsIn)]
   const further = ports.flatMap(({ name }) => (spoken.includes(name) ? [] : [[name, usualEndpoint(name)] as const]))
   const usual = Object.entries(base.endpoints).filter(([, url]) => !portsIn(url).some(port => udp.includes(port)))
   const endpoints = { ...Object.fromEntries([...usual, ...further]), ...given }
@@ -57,10 +59,9 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   return {
     ...rest,
     ...(canary && { canary }),
-    ...(hasApplications && !exec.submit && { hasApplications }),
+    ...(hasOtherApplication && !exec.submit && { hasOtherApplication }),
     ...(exec.setup && { hasSetup: true }),
     program: exec.command?.[0] ?? base.program,
-    usualProgram: base.program,
     otherPrograms: commands.flatMap(command => command?.[0] ?? []),
     ports: { ...base.ports, ...Object.fromEntries(ports.map(({ name, number }) => [name, number])) },
     udp,

@@ -55,7 +55,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
       files: { 'config.toml': config(node), 'genesis.json': ethereumGenesis(node.chain) },
       genesis: 'genesis.json',
       initial: {},
-      prepare: [['geth', '--datadir', `${node.home}/data`, ...keepAllStates, 'init', `${node.home}/genesis.json`]],
+      prepare: [['--datadir', `${node.home}/data`, ...keepAllStates, 'init', `${node.home}/genesis.json`]],
       chainData: ['data'],
     }
   },

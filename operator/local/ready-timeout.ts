@@ -1,6 +1,5 @@
-import { USUAL_START_TIMEOUT_MS } from '../../api/exec.ts'
+import { timeoutsOf, USUAL_START_TIMEOUT_MS } from '../../api/exec.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import { milliseconds } from '../../api/units.ts'
 
 /** For a companion to start, and to say why its client did not. */
 const REPORT_MS = 5_000
@@ -8,9 +7,9 @@ const REPORT_MS = 5_000
 /** Returns how long all nodes of a testnet may take to be ready: it grows with their number, as they share the machine's cores. */
 export function readyTimeoutMs({ spec: { groups } }: Testnet): number {
   const startsMs = groups.map(({ client }) => {
-    const { startTimeout, prepare = [], processes = [] } = client?.exec ?? {}
-    const steps = 1 + prepare.length + processes.filter(({ listens }) => listens).length
-    return startTimeout ? steps * milliseconds(startTimeout) : 0
+    const { prepare = [], processes = [] } = client?.exec ?? {}
+    const { startTimeoutMs, commandTimeoutMs } = timeoutsOf(client?.exec)
+    return prepare.length * commandTimeoutMs + (1 + processes.filter(({ listens }) => listens).length) * startTimeoutMs
   })
   return (
     Math.max(USUAL_START_TIMEOUT_MS, ...startsMs) +

@@ -47,12 +47,7 @@ export const canarySource = (expanded: ExpandedTestnet): CanarySource | undefine
 /** Undefined where a client takes none, or another program than the preset's may have an application that does not know them. */
 function clientCanaries({ nodes }: ExpandedTestnet): CanarySource | undefined {
   const [first] = nodes
-  if (
-    !first?.client ||
-    nodes.some(
-      ({ client }) => client?.client.hasApplications && (client.settings.command ?? client.settings.exec?.command),
-    )
-  )
+  if (!first?.client || nodes.some(({ client }) => client?.client.hasOtherApplication?.(client.settings)))
     return undefined
   const { canary } = first.client.client
   if (!canary || nodes.some(({ client }) => !client?.client.canary)) return undefined

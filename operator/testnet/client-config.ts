@@ -1,9 +1,8 @@
 // What a companion runs and writes for one node: the launch of its preset, with the changes of the testnet's file. Pure.
 import type { ClientConfig, SetupSteps } from '../../api/companion-config.ts'
 import { mergeLayers } from '../../api/config-layers.ts'
-import { USUAL_COMMAND_TIMEOUT_MS, USUAL_START_TIMEOUT_MS } from '../../api/exec.ts'
+import { timeoutsOf } from '../../api/exec.ts'
 import { fill, placeholdersIn } from '../../api/placeholders.ts'
-import { milliseconds } from '../../api/units.ts'
 import type { ClientNode, Fields, Launch } from '../../clients/presets/client.ts'
 import { endpointPorts } from '../../clients/presets/endpoints.ts'
 import { CHAIN_FILE } from '../../clients/presets/exec.ts'
@@ -40,14 +39,15 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const { peer = client.peer ?? '{host}:{port}', setup: _, processes = [], ...written } = settings.exec ?? {}
   const values = parts.placeholders.of(place, peer)
   const { exec, args, env, files: changes } = fill({ ...settings, exec: written }, values)
-  const absolute = absoluteFor(node, parts)
+  const absolute = (command: readonly string[]): string[] => parts.commandOf(node, command)
+  const program = programOf(node)
   const { host, ...ports } = place.listen
-  const { status, watch, submit, startTimeout } = exec
+  const { status, watch, submit } = exec
   const namesChainFile = launch.genesis === CHAIN_FILE || placeholdersIn([JSON.stringify(settings)]).includes('genesis')
   const presetChanges = Object.fromEntries((launch.setup?.changes ?? []).map(path => [path, launch.files[path]]))
   return {
     name: client.name,
-    command: absolute(exec.command ?? [client.program, ...launch.args, ...args]),
+    command: absolute(exec.command ?? [program, ...launch.args, ...args]),
     processes: processes.map(({ peer: ownPeer = peer, ...process }) => {
       const { command, ...rest } = fill(process, parts.placeholders.of(place, ownPeer))
       return { ...rest, command: absolute(command) }
@@ -56,7 +56,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     files: fileTexts({ ...launch.files, ...(namesChainFile && { [CHAIN_FILE]: parts.chainDocument() }) }, changes),
     initial: fileTexts(launch.initial),
     chainData: [...(exec.chainData ?? launch.chainData)],
-    prepare: (exec.prepare ?? launch.prepare ?? []).map(absolute),
+    prepare: (exec.prepare ?? launch.prepare?.map(args => [program, ...args]) ?? []).map(absolute),
     ...(parts.setupNode !== undefined && {
       setup: {
         node: parts.setupNode,
@@ -64,8 +64,7 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
         ...(node.name === parts.setupNode && { steps: stepsOf(placed, parts) }),
       },
     }),
-    startTimeoutMs: startTimeout ? milliseconds(startTimeout) : USUAL_START_TIMEOUT_MS,
-    commandTimeoutMs: startTimeout ? milliseconds(startTimeout) : USUAL_COMMAND_TIMEOUT_MS,
+    ...timeoutsOf(exec),
     ...(status && { status: absolute(status) }),
     ...(watch && { watch: absolute(watch) }),
     ...(exec.api && { speaks: exec.api }),
@@ -80,19 +79,12 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   }
 }
 
-/** The commands of a preset name its usual program, and run the group's. */
-const absoluteFor =
-  (node: NodeSpec, { commandOf }: TestnetParts) =>
-  ([program = '', ...args]: readonly string[]): string[] => {
-    const { client, settings } = node.client!
-    const isOwn = program === (client.usualProgram ?? client.program)
-    return commandOf(node, [isOwn ? (settings.command ?? client.program) : program, ...args])
-  }
+/** Returns the program that runs the commands of a node's preset. */
+const programOf = ({ client }: NodeSpec): string => client!.settings.command ?? client!.client.program
 
 function stepsOf({ node, place, launch }: PlacedClient, parts: TestnetParts): SetupSteps {
-  const { client, settings } = node.client!
-  const absolute = absoluteFor(node, parts)
-  const commands = fill(settings.exec?.setup ?? [], { chain: place.chain.id })
+  const absolute = (command: readonly string[]): string[] => parts.commandOf(node, command)
+  const commands = fill(node.client!.settings.exec?.setup ?? [], { chain: place.chain.id })
   const documents: Readonly<Record<string, () => unknown>> = {
     genesis: parts.chainDocument,
     nodes: () => parts.placeholders.all(),
@@ -100,7 +92,7 @@ function stepsOf({ node, place, launch }: PlacedClient, parts: TestnetParts): Se
   const named = placeholdersIn(commands.flat()).filter(name => name in documents)
   return {
     ...(launch.setup && {
-      recipe: { name: launch.setup.name, input: launch.setup.input, program: absolute([client.program])[0]! },
+      recipe: { name: launch.setup.name, input: launch.setup.input, program: absolute([programOf(node)])[0]! },
     }),
     commands: commands.map(absolute),
     inputs: Object.fromEntries(named.map(name => [name, fileText('.json', documents[name]!() as Fields)])),

@@ -52,12 +52,16 @@ export function clientPorts(
   }
 }
 
-/** The peers that a node dials. Of each pair, that is the one that lists the other's group, or else the later one. */
+/**
+ * The peers that a node dials. Of each pair, that is the one that joins the running testnet, because the other would by then dial only
+ * rarely; or else the one that lists the other's group; or else the later one.
+ */
 function dialled({ nodes }: Pick<ExpandedTestnet, 'nodes'>, node: NodeSpec): string[] {
   const order = new Map(nodes.map(({ name }, index) => [name, index]))
   const lists = (a: NodeSpec, b: NodeSpec): boolean => a.peerGroups?.includes(b.group) === true
   return node.network.static.filter(name => {
     const peer = nodes[order.get(name)!]!
+    if (!node.joins !== !peer.joins) return Boolean(node.joins)
     return lists(node, peer) === lists(peer, node) ? order.get(name)! < order.get(node.name)! : lists(node, peer)
   })
 }

@@ -26,12 +26,14 @@ const identities: Readonly<Record<Identity, (node: NodeSpec, publicKey: string) 
 /** The values of the nodes of one testnet. */
 export class Placeholders {
   readonly #nodes: ReadonlyMap<string, NodeSpec>
+  readonly #groups: ReadonlySet<string>
   readonly #validators: readonly string[]
   /** By node and form: every peer of a node asks for them. */
   readonly #identities = new Map<string, string>()
 
   constructor(nodes: readonly NodeSpec[], { validators }: ClientNode['chain']) {
     this.#nodes = new Map(nodes.map(node => [node.name, node]))
+    this.#groups = new Set(nodes.map(({ group }) => group))
     this.#validators = validators.map(({ name }) => name)
   }
 
@@ -55,7 +57,8 @@ export class Placeholders {
     }
     return key => {
       if (key === 'peers') return written()
-      if (key.startsWith('peers.')) return written(key.slice('peers.'.length))
+      if (key.startsWith('peers.') && this.#groups.has(key.slice('peers.'.length)))
+        return written(key.slice('peers.'.length))
       return Object.hasOwn(place, key) ? place[key] : this.#value(name, key)
     }
   }

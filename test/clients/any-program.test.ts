@@ -91,6 +91,10 @@ test.concurrent.for([
     'ended with exit code 2: no such module; correct `client.exec.setup`',
   ],
   [{ setup: [sh('sh -c "sleep 600; : {home}"; :')], startTimeout: '1s' }, 'did not end within 1 s; raise'],
+  [
+    { prepare: [sh('(sleep 600; : {home}) & echo no genesis >&2; exit 5')], startTimeout: '20s' },
+    'exit code 5: no genesis',
+  ],
   [{ prepare: [sh('sleep 600; : {home}')], startTimeout: '2s' }, 'did not end within 2 s; raise'],
   [
     { processes: [{ name: 'signer', command: ['sleep', '600'], listens: 'api' }], startTimeout: '2s' },
