@@ -8,6 +8,8 @@ import { installDefinitions } from './definitions.ts'
 const tier = inject('apiTier')
 const testnets = '/apis/trellis.dev/v1alpha1/namespaces/default/testnets'
 
+const namesLike = (pattern: RegExp): string[] => bad.map(({ name }) => name).filter(name => pattern.test(name))
+
 /** What the API server takes although the parser does not, and why that is right. */
 const taken: Readonly<Record<string, string>> = {
   'a status': 'objects of a cluster have one; the server ignores it where it is not its place',
@@ -25,12 +27,14 @@ const taken: Readonly<Record<string, string>> = {
   'a correlation of no jitter': 'it changes nothing; the operator says it in a condition',
   'transactions that no block has room for':
     'its rules cannot compare sizes such as 64KiB; the operator says it in a condition',
+  ...Object.fromEntries(namesLike(/^peers: /).map(name => [name, 'the operator says it in a condition'])),
   ...Object.fromEntries(
     [
       'a client of another project for our own chain',
       'an unknown client',
       'a client of another protocol',
-      'commands for a client that has a preset',
+      ...namesLike(/^a preset whose exec\./),
+      'two different setups',
       'a file outside the data of a node',
     ].map(name => [
       name,
