@@ -98,7 +98,7 @@ export function companionConfigs(
     blockIntervalMs: genesis.blockIntervalMs,
     maxBlockBytes: genesis.maxBlockBytes,
     validators: genesis.validators.map(each => ({ ...each, name: byKey.get(each.publicKey) ?? '' })),
-    loadKeys: senders.flatMap(({ load }) => load!.accounts),
+    loadKeys: genesis.accounts.slice(0, -expanded.canaries.length).map(({ address }) => address),
     cosmos: expanded.cosmos,
   }
   const totalWeight = genesis.validators.reduce((sum, { weight }) => sum + weight, 0)

@@ -55,6 +55,9 @@ export function expand(
     isIn.account(() => derive(seed, `load/${name}/0`).publicKey),
   )
   const sending = new Set(senders.map(({ name }) => name))
+  // Clients take the address in our genesis as their private key, so that their genesis follows from ours whichever nodes are left.
+  const loadKey = (name: string, index: number): string =>
+    derive(seed, `load/${name}/${index}`)[runsClients(spec) ? 'publicKey' : 'seed']
 
   const nodes = members.map(({ name, group, index, region, settings }): NodeSpec => {
     const network = derive(seed, `network/${name}`)
@@ -92,7 +95,7 @@ export function expand(
         bootstrap: first.bootstrap ? without(bootstrap, name, group.role) : [],
         static: peers,
       },
-      ...(sending.has(name) && { load: loadOf(load, senders.length, seed, name, derive) }),
+      ...(sending.has(name) && { load: loadOf(load, senders.length, index => loadKey(name, index)) }),
       ...(client && { client: { ...client, publicKey: network.publicKey } }),
       ...(group.reachable === false && { reachable: false }),
       ...(group.peers && { peerGroups: group.peers }),
@@ -228,14 +231,12 @@ function loadSenders(members: readonly Member[], spec: Testnet['spec']): Member[
 function loadOf(
   load: NonNullable<Testnet['spec']['load']>,
   nodes: number,
-  seed: string,
-  name: string,
-  derive: Derive,
+  keyOf: (account: number) => string,
 ): NonNullable<NodeSpec['load']> {
   return {
     rate: load.rate / nodes,
     payloadBytes: byteCount(load.payload),
-    accounts: Array.from({ length: load.accounts }, (_, index) => derive(seed, `load/${name}/${index}`).seed),
+    accounts: Array.from({ length: load.accounts }, (_, index) => keyOf(index)),
   }
 }
 

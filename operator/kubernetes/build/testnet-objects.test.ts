@@ -4,9 +4,11 @@ import { describe, expect, test } from 'vitest'
 import { stringify } from 'yaml'
 import { companionConfigSchema } from '../../../api/companion-config.ts'
 import { mergeLayers, splitLayers } from '../../../api/config-layers.ts'
-import { executionConfigSchema } from '../../../api/execution-config.ts'
+import { type ExecutionConfig, executionConfigSchema } from '../../../api/execution-config.ts'
 import { parseResources } from '../../../api/kinds.ts'
 import { type NodeConfig, nodeConfigSchema } from '../../../api/node-config.ts'
+import type { Testnet } from '../../../api/testnet.ts'
+import { addressOf } from '../../../clients/presets/ethereum.ts'
 import { expand } from '../../testnet/expand.ts'
 import { operatorConfigSchema } from '../config.ts'
 import type { NetworkPolicy, StatefulSet } from '../runtime/resource.ts'
@@ -159,6 +161,22 @@ describe('the objects of a testnet', () => {
       expect(JSON.stringify(open)).not.toContain(secret)
     const policy = JSON.stringify(open.find(({ object }) => object.kind === 'NetworkPolicy'))
     expect(policy).toMatch(new RegExp(`"ingress".*"port":${nodes[0]!.p2p}.*"egress".*"port":${nodes[0]!.p2p}`))
+  })
+
+  test("keep geth's genesis when a sender of the load is removed", () => {
+    const yaml = (count: number) =>
+      small(
+        `{ name: m, role: miner, count: ${count} }`,
+        'chain: { execution: geth, blockInterval: 1s }, load: { rate: 1, accounts: 2 }',
+      )
+    const first = inputOf(yaml(2))
+    const [smaller] = parseResources(yaml(1), 'test.yaml')
+    const expanded = expand(smaller!.value as Testnet, { genesis: first.expanded.genesis })
+    const [before, after] = [first, inputOf(yaml(1), { expanded })].map(
+      input => (podConfigs(input).find(({ name }) => name.endsWith('m-0')) as ExecutionConfig).client,
+    )
+    expect(after!.files['genesis.json']).toBe(before!.files['genesis.json'])
+    expect(after!.files['genesis.json']).toContain(addressOf(Uint8Array.fromHex(after!.load!.accounts[0]!)))
   })
 
   test('do not grow in number with the nodes of a group', () => {
