@@ -43,8 +43,8 @@ export const cosmos: GoPreset<Port> = {
       args: ['start', '--home', node.home],
       files: { ...files, ...settings },
       setup: { name: 'cosmos', input, changes: Object.keys(settings) },
-      // Without names and load, which change when a testnet is scaled.
-      genesis: hashOf({ ...input, loadKeys: [], validators: input.validators.map(each => ({ ...each, name: '' })) }),
+      // Without names, which change when a testnet is scaled.
+      genesis: hashOf({ ...input, validators: input.validators.map(each => ({ ...each, name: '' })) }),
       initial: { ...(node.keys.validator && { [LAST_SIGNATURE]: { height: '0', round: 0, step: 0 } }) },
       // CosmWasm keeps its contracts beside the databases.
       chainData: ['data', 'wasm'],
@@ -68,22 +68,28 @@ function setupInput({
 const hashOf = (value: unknown): string => sha256(utf8ToBytes(JSON.stringify(value))).toHex()
 
 /** What differs from the files that the program's `init` writes. */
-function settingsOf(
-  { listen, outerHost = listen.host }: ClientNode<Port>,
-  chainId: string,
-  { proxy_app: _, ...config }: Fields,
-) {
+function settingsOf({ listen, outerHost }: ClientNode<Port>, chainId: string, { proxy_app: _, ...config }: Fields) {
   const { host, api, grpc, rest } = listen
-  return {
+  // The REST server of SDK 0.47 looks for gRPC on 127.0.0.1. A node with a namespace of its own can have that address too.
+  const grpcHost = outerHost === undefined ? host : '0.0.0.0'
+  const own = {
+    priv_validator_state_file: LAST_SIGNATURE,
     // The defaults of pprof and gRPC-web are ports on localhost, which only one node can have.
-    'config/config.toml': mergeLayers(config, { priv_validator_state_file: LAST_SIGNATURE, rpc: { pprof_laddr: '' } }),
+    rpc: { pprof_laddr: '' },
+    // A program may turn these off to save space. Only they tell whether a transfer succeeded.
+    tx_index: { indexer: 'kv' },
+    storage: { discard_abci_responses: false },
+  }
+  return {
+    // A program may name the seeds of its public network.
+    'config/config.toml': mergeLayers({ p2p: { seeds: '' } }, config, own),
     'config/app.toml': {
       log_no_color: true,
       api: { enable: true, address: `tcp://${host}:${rest}` },
-      grpc: { enable: true, address: `${host}:${grpc}` },
+      grpc: { enable: true, address: `${grpcHost}:${grpc}` },
       'grpc-web': { enable: false },
     },
     // With `--home` of a node, the program's own commands need no other flags.
-    'config/client.toml': { 'chain-id': chainId, 'keyring-backend': 'test', node: `tcp://${outerHost}:${api}` },
+    'config/client.toml': { 'chain-id': chainId, 'keyring-backend': 'test', node: `tcp://${outerHost ?? host}:${api}` },
   }
 }
