@@ -29,9 +29,14 @@ export function lastParticipationText(observations: Observations): string {
 }
 
 /** Returns what the record does not show of the validators' work, because no client reported it. */
-export function unreportedDuties(observations: Observations): string[] {
+export function unreportedDuties(observations: Observations, healedAt: number): string[] {
   if (observations.record.testnet.blocks !== 'duties') return []
-  return participations(observations).some(({ absent }) => absent) ? [] : ['it is not known which validators vote']
+  // So many may be the last slots of one validator.
+  const unowned = emptySlots(observations)?.filter(({ at, node }) => at >= healedAt && node === undefined).length ?? 0
+  return [
+    ...(participations(observations).some(({ absent }) => absent) ? [] : ['it is not known which validators vote']),
+    ...(unowned >= MISSED_TURNS ? [`it is not known who missed ${plural(unowned, 'slot')}`] : []),
+  ]
 }
 
 /** `due`: the validators that should work since the heal. */

@@ -45,7 +45,7 @@ export function checkValidators(observations: Observations): Finding | undefined
     healedAt === undefined ? [] : [proposing, accepted, signing, duties].flatMap(ask => ask(observations, healedAt))
   const answers = [...setChanges(observations), ...working]
   const unproven =
-    healedAt === undefined ? [] : [...unprovenWork(observations, healedAt), ...unreportedDuties(observations)]
+    healedAt === undefined ? [] : [...unprovenWork(observations, healedAt), ...unreportedDuties(observations, healedAt)]
   if (answers.length + unproven.length === 0 && testnet.validators === 'fixed' && !hasRotation(testnet))
     return undefined
   const limit = `each signs and proposes again${(experiment.heal.validators ?? usualRules).leave === 'forbidden' ? '; none leaves the set' : ''}`

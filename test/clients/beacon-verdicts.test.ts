@@ -103,6 +103,14 @@ test.each([
   })
 })
 
+test('empty slots whose proposers no client names are not taken for harmless', () => {
+  const unnamed = eachBlock(event => delete event.missed)
+  expect(judgeWith(missesSlots('validator-1', 3), unnamed).finding('validators')).toMatchObject({
+    passed: null,
+    value: expect.stringContaining('it is not known who missed 3 slots'),
+  })
+})
+
 test('a validator that chance gave no slot for a while is not blamed', () => {
   const unlucky = eachBlock(event => {
     if (event.at > recorded.ended - 30_000) event.producer = keyOf('validator-0')
