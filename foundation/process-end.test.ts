@@ -26,6 +26,7 @@ test.each([
     ': TypeError: no head',
   ],
   ['an error above the usage', 1, 'Error: unknown flag\nUsage:\n  chaind start\n', ': Error: unknown flag'],
+  ['a line in colours', 1, '\u001b[31mERR\u001b[0m no space left\n', ': ERR no space left'],
   ['the last line without an error', 1, 'started\nno space left\n', ': no space left'],
   ['the last line after a clean end', 0, 'error: a peer left\nhalting\n', ': halting'],
   ['nothing of a silent program', 1, '', ''],

@@ -2,6 +2,7 @@ const MAX_WORDS_CHARS = 300
 /** An error further from the end is probably not why the process ended. */
 const MAX_LINES_AFTER_ERROR = 60
 
+const COLOUR = /\p{Cc}\[[\d;]*m/gu
 /** Go and Rust write the reason above the stack; Rust on the line after the place. */
 const PANIC = /^(?:panic: |fatal error: ).*|^thread '.*panicked at (?:.*:\r?\n)?.*/m
 const ERROR = /^(?:\w*error|fatal)(?: \[\w+\])?:/i
@@ -9,7 +10,8 @@ const ERROR = /^(?:\w*error|fatal)(?: \[\w+\])?:/i
 const TRACE = /^(?:\s+at |\s*[}\]]?\s*$|Node\.js v\d)/
 
 /** Says how a process ended, and quotes its panic, or else its last error, or else the last line that it wrote. */
-export function endText(code: number | null, signal: string | null, written: string): string {
+export function endText(code: number | null, signal: string | null, output: string): string {
+  const written = output.replaceAll(COLOUR, '')
   const how = signal ? `was ended by ${signal}` : `ended with exit code ${code}`
   const lines = written.split('\n').filter(line => !TRACE.test(line))
   const error = PANIC.exec(written)?.[0] ?? lines.slice(-MAX_LINES_AFTER_ERROR).findLast(line => ERROR.test(line))
