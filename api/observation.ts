@@ -57,7 +57,7 @@ export interface NodeStatus {
   readonly dialFailure?: string
   /** Why the node can no longer store data; it is inactive until it is restarted. Absent while it can. */
   readonly storeFailure?: string
-  /** Why a client that runs and answers does not work. The node is then not ready. */
+  /** Why a client that runs and answers does not work. The node is then not ready. See also CONSENSUS_FAILURE. */
   readonly problem?: string
   /** Names of the ports of a client's endpoints at which nothing listens. */
   readonly closedPorts?: readonly string[]
@@ -222,3 +222,6 @@ export interface FaultStatus {
   /** Why the row has not done what it says for all of its time; its counters then prove nothing. */
   readonly failure?: string
 }
+
+/** The start of a `problem` that is a crash, although the process lives on. */
+export const CONSENSUS_FAILURE = 'consensus failure: '

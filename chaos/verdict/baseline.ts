@@ -8,7 +8,7 @@ import { highestHead } from '../convergence.ts'
 import { actsOnProcesses } from '../matrix.ts'
 import { intervalWith, sumOfWeights } from '../quorum.ts'
 import { PROVING_BLOCKS } from '../run-length.ts'
-import { unexpectedExits } from './exits.ts'
+import { hiddenFailures, unexpectedExits } from './exits.ts'
 import { healedRound } from './healing.ts'
 import type { Observations, RunRound } from './observations.ts'
 import { poissonFloor } from './poisson.ts'
@@ -49,6 +49,8 @@ export function checkBaseline(observations: Observations): Finding {
       figures: { restarts: restarts.length },
       evidence: restarts,
     })
+  const failures = hiddenFailures(observations)
+  if (failures[0]) return measured(false, { value: failures[0], limit, evidence: failures })
   if (!faults || !healed) return unmeasured('the network did not heal, so there is nothing to compare', { limit })
   if (before.length === 0)
     return unmeasured('no samples from before the faults, so there is nothing to compare', { limit })

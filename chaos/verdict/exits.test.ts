@@ -60,6 +60,8 @@ const ends =
     run.exits = [...(run.exits ?? []), ...nodes.map(node => ({ node, at, code, reason }))]
   }
 const halts = ends(names, HALTED_AT, 0)
+const givesUp = (nodes: string[], words: string): RecordChange =>
+  samplesOf(19_000, HALTED_AT, nodes, status => Object.assign(status, { problem: `consensus failure: ${words}` }))
 
 test.each<[string, RecordChange]>([
   ['ends with code 0', all(upgrade(), halts)],
@@ -86,6 +88,23 @@ test('a client that says at the end that it does not work keeps the run from pas
   })
 })
 
+test.each([
+  [HALT, false],
+  [HALT - 1, true],
+])('an old release that ends unseen, and starts again with block %i, has crashed: %s', (height, hasCrashed) => {
+  const again = samplesOf(19_500, HALTED_AT, ['b'], status => {
+    const head = { ...status.head, height }
+    Object.assign(status, { pid: 500, startedAt: 19_000, startedWith: { head, finalized: status.finalized } })
+  })
+  const change = all(upgrade({ pid: 500 }), ends(['b'], 17_500, 0), ends(['a', 'c', 'd'], HALTED_AT, 0), again)
+  expect(finding('baseline', change).value.includes('unexpectedly')).toBe(hasCrashed)
+})
+
+test('a halt that leaves the process running is no crash', () => {
+  const change = all(upgrade({ pid: 101 }), givesUp(names, 'UPGRADE "v2" NEEDED at height: 19'))
+  expect(finding('baseline', change).value).not.toContain('consensus failure')
+})
+
 test('an upgrade says where the chain stopped and went on', () => {
   expect(finding('effect', all(upgrade(), halts)).value).toContain('the chain stopped at height 19 and went on at 20')
 })
@@ -95,6 +114,11 @@ test.each<[string, string, RecordChange]>([
     'a crash at the halt height',
     'a ended with exit code 2: panic: no block 19',
     all(upgrade(), ends(['a'], HALTED_AT, 2, 'panic: no block 19'), ends(['b', 'c', 'd'], HALTED_AT, 0)),
+  ],
+  [
+    'a consensus failure that the swap ends',
+    'b reported "consensus failure: nil pointer"',
+    all(upgrade(), halts, givesUp(['b'], 'nil pointer')),
   ],
   [
     'a crash before the halt',

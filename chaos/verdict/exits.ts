@@ -1,4 +1,5 @@
 // Processes that ended by themselves: at the halt height of an upgrade, which is planned, or for any other reason.
+import { CONSENSUS_FAILURE } from '../../api/observation.ts'
 import type { NodeExit, RunNode } from '../../api/run.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -11,13 +12,14 @@ import { moment } from './wording.ts'
 const SEEN_WITHIN_MS = 1_500
 /** A release that has reached its halt height ends within this time. */
 const ENDS_WITHIN_MS = 1_000
+const HALT_WORDS = /\b(halt|upgrade)/i
 
 /** Returns how many blocks a node may add between its last sample and its end, also when they come fast by chance. */
 export const unseenBlocks = (blockIntervalMs: number): number => 2 + Math.ceil((2 * SEEN_WITHIN_MS) / blockIntervalMs)
 
 /** Tells a planned halt from a crash. A chain of the Cosmos SDK halts with a panic: `UPGRADE "v2" NEEDED at height: 30`. */
 export const isPlannedHalt = (reason: string, height: number): boolean =>
-  /\b(halt|upgrade)/i.test(reason) && reason.split(/\W+/).includes(String(height))
+  HALT_WORDS.test(reason) && reason.split(/\W+/).includes(String(height))
 
 export const isPlannedEnd = ({ code, reason }: NodeExit, height: number): boolean =>
   code === 0 || (code !== null && isPlannedHalt(reason, height))
@@ -54,7 +56,11 @@ export function haltsOf({ rounds, nodes, record: run }: Observations, { compiled
       isOfAll &&
       reached >= Math.max(highestUntil(from), height - unseenBlocks(blockIntervalMs)) &&
       (resumed?.digests.get(node)?.head.height ?? height) >= height - 1
-    return reached >= height || endedUnseen ? [{ node, from: exit.at, to: swappedAt }] : []
+    // The same, when the driver has started the old release again before the swap.
+    const again = rounds.find(({ digests }) => (digests.get(node)?.startedAt ?? 0) > exit.at)?.digests.get(node)
+    const hadBlock =
+      reached >= height - unseenBlocks(blockIntervalMs) && (again?.startedWith?.head.height ?? 0) >= height
+    return reached >= height || endedUnseen || hadBlock ? [{ node, from: exit.at, to: swappedAt }] : []
   })
 }
 
@@ -75,6 +81,24 @@ export function unexpectedExits(observations: Observations): NodeExit[] {
   const halts = allHalts(observations)
   const { exits = [] } = observations.record
   return exits.filter(({ node, at }) => !isHalted(halts, node, at)).sort((a, b) => a.at - b.at)
+}
+
+/** Quotes the consensus failures of processes that others have replaced since, so that the end of the run does not show them. */
+export function hiddenFailures(observations: Observations): string[] {
+  const { names, rounds, windows } = observations
+  const swaps = windows.flatMap(({ compiled, record }) =>
+    compiled.fault.action.kind === 'replace' ? (record.hits ?? []) : [],
+  )
+  return names.flatMap(node => {
+    const last = rounds.findLast(({ digests }) => digests.has(node))?.digests.get(node)
+    for (const { at, digests } of rounds) {
+      const { problem = '', startedAt = 0 } = digests.get(node) ?? {}
+      if (!problem.startsWith(CONSENSUS_FAILURE) || startedAt === last!.startedAt) continue
+      const isHalt = HALT_WORDS.test(problem) && swaps.some(swap => swap.node === node && startedAt < swap.at)
+      if (!isHalt) return [`${moment(observations, at)}, ${node} reported "${problem}"`]
+    }
+    return []
+  })
 }
 
 /** Writes `at 12:00:41 UTC, 1.2 s after the last fault, miner-0 ended with exit code 2: panic: wrong app hash`. */

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { stripVTControlCharacters } from 'node:util'
 import { WebSocket } from 'ws'
-import type { ValidatorSet } from '../../api/observation.ts'
+import { CONSENSUS_FAILURE, type ValidatorSet } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
 import { HttpError } from '../../node/http/errors.ts'
 import type { TransactionView } from '../../node/http/view.ts'
@@ -194,7 +194,7 @@ const GIVEN_UP = /CONSENSUS FAILURE|Error in validation.*wrong Block\.Header\.(A
 function consensusFailureIn(line: string): string | undefined {
   if (!GIVEN_UP.test(line)) return undefined
   const [, quoted, word] = /\berr"?[=:](?:"((?:[^"\\]|\\.)*)|(\S+))/.exec(stripVTControlCharacters(line)) ?? []
-  return `consensus failure: ${quoted ?? word ?? 'see its log'}`
+  return `${CONSENSUS_FAILURE}${quoted ?? word ?? 'see its log'}`
 }
 
 /** Subscribes to new blocks, and again whenever the connection ends. */

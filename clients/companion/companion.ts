@@ -73,7 +73,8 @@ export class Companion {
       ...parts,
       write: output => {
         parts.write(output)
-        this.#problem.read(output)
+        // What fails in a client that is being stopped is no problem.
+        if (!this.#stopped.signal.aborted) this.#problem.read(output)
       },
     })
     this.#connections = config.client.direct ? new DirectConnections(config) : this.#createRelays()
