@@ -7,12 +7,9 @@ import type { Report } from '../../chaos/agent/protocol.ts'
 import type { FaultStore } from '../../chaos/runner/target.ts'
 import type { AgentClient } from './agent-client.ts'
 
-/** An agent, over HTTP or in this process. */
-export type AgentCalls = Pick<AgentClient, 'put' | 'report' | 'end'>
-
 export interface AgentLinksOptions {
   /** The client of the node's agent. @throws when the node has none */
-  readonly clientOf: (node: string) => AgentCalls
+  readonly clientOf: (node: string) => Pick<AgentClient, 'put' | 'report' | 'end'>
   /** Identifies the run: the uid of its experiment. */
   readonly run: string
   /** Ids of all rows that the run may put. */
