@@ -13,7 +13,7 @@ spec:
   chain: { protocol: cometbft }
   groups: [{ name: full, role: full, count: ${count} }, { name: validator, role: miner }, { name: seed, role: bootstrap }]`
   const expanded = expand(parseDocuments(yaml, 'net.yaml', [testnetKind])[0]!.value)
-  const ports = { p2p: 1, http: 2, admin: 3, client: { p2p: 4, api: 5 } }
+  const ports = { p2p: 1, http: 2, admin: 3, client: { p2p: 4, api: 5, metrics: 6 } }
   const addresses = new Map(expanded.nodes.map(({ name }) => [name, { host: name, ...ports }]))
   return companionConfigs(expanded, { addresses, dataDirOf: () => '/data', commandOf: (_, words) => [...words] }).at(
     -1,
