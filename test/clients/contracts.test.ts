@@ -55,7 +55,6 @@ describe.skipIf(!(await hasClient('geth')))('two validators with geth and a load
       metadata: { name: 'contracts' },
       spec: {
         chain: { execution: 'geth', finality: { checkpointInterval: 4 } },
-        chaos: { kernel: false },
         load: { rate: 4, accounts: 2 },
         groups: [{ name: 'validator', role: 'validator', count: 2 }],
       },

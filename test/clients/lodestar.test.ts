@@ -1,12 +1,14 @@
 // The example with real Lodestar and geth. Its slots follow the clock, so it finalizes only on a machine that is fairly quiet.
 // @module-tag full
 // @module-tag alone
+import { renameSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Endpoints } from '../../api/access.ts'
 import type { FindingId, Verdict } from '../../api/verdict.ts'
 import { clients } from '../../clients/presets/index.ts'
 import { goProgram } from '../../foundation/go-tool.ts'
+import { nodeDataFolder, testnetFolder } from '../../operator/local/state-folder.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { proveDoubleSigning } from './double-signing.ts'
 import { lodestarProgram } from './lodestar.ts'
@@ -64,6 +66,22 @@ describe.skipIf(folders.includes(false))('two nodes with Lodestar and geth', { t
       'validator-0 signed twice',
       'validator-1 signed twice',
     ])
+  })
+
+  test('a node whose geth has lost its chain is optimistic, and status says so', async () => {
+    const says = async (...command: string[]): Promise<string> => {
+      const { stdout, stderr } = await cli.run(...command)
+      return stdout + stderr
+    }
+    await expect.poll(() => says('status', 'lodestar'), patiently).toMatch(/one head, height \d\d/)
+    // Without its marker the node prepares geth again, and geth has no peers from which it could sync.
+    const data = nodeDataFolder(testnetFolder(cli.home, 'lodestar'), 'validator-1')
+    renameSync(join(data, 'execution'), join(data, 'lost'))
+    rmSync(join(data, '.prepared'))
+    await says('restart', 'lodestar', 'validator-1')
+    await expect
+      .poll(() => says('status', 'lodestar'), patiently)
+      .toContain('not working: validator-1; its head is optimistic')
   })
 
   test('no process is left after `down`', async () => {
