@@ -53,8 +53,13 @@ describe.skipIf(!(await exampled()))('the example', () => {
     const run = await runExperiment(cli, example('cosmos/jail'))
     expect(run.result, run.reason).toBe('passed')
     expect(run.finding('validators').value).toMatch(/validator-3 left the validator set at height \d+/)
-    await operate(await jsonOf(cli, 'env', 'jail'), 'tx', 'slashing', 'unjail', '--from', 'validator-3')
-    await until('it is in the set again', WITHIN_MS, async () => (await weightsOn('jail', 'validator-0')).length === 4)
+    const env = await jsonOf<ChainEnvironment>(cli, 'env', 'jail')
+    // The transaction fails until the minute in jail is over.
+    const unjail = async (): Promise<boolean> => {
+      await operate(env, 'tx', 'slashing', 'unjail', '--from', 'validator-3')
+      return (await weightsOn('jail', 'validator-0')).length === 4
+    }
+    await until('it is in the set again', WITHIN_MS, unjail, 3_000)
     // It has lost one percent.
     expect(await weightsOn('jail', 'validator-0')).toEqual([99, 100, 100, 100])
   })
@@ -81,5 +86,11 @@ describe.skipIf(!(await exampled()))('the example', () => {
     expect(run.finding('end').value).toMatch(/drifting-0: "consensus failure.*wrong Block.Header.AppHash/)
     // The others print the same words about the blocks that it proposes.
     expect((await statusOf('drift', 'validator-0')).problem).toBeUndefined()
+
+    await cli.run('restart', 'drift', 'drifting-0', '--wipe')
+    await until('it cannot sync beyond that height, and says why', WITHIN_MS, async () => {
+      const status = await statusOf('drift', 'drifting-0').catch(() => undefined)
+      return status?.head.height === 30 && status.problem?.includes('failure: wrong Block.Header.AppHash') === true
+    })
   })
 })
