@@ -96,12 +96,15 @@ export function beaconApi({ config, peerAt }: StandardApiParts): ChainApi {
       await examine(await countUpTo(data, onAnswer), onAnswer)
       head = known.get(data.root)
       const final = known.get(checkpoints.data.finalized.root)
-      const problem = mismatchOf(facts, genesis) ?? refusalOf(syncing.data, execution_optimistic === true)
+      const problem =
+        mismatchOf(facts, genesis) ?? (syncing.data.el_offline ? 'its execution client is offline' : undefined)
+      const lag = lagOf(syncing.data, execution_optimistic === true)
       return {
         version: facts.version,
         height: head?.height ?? 0,
         ...(head && { hash: head.hash }),
         ...(final && { finalized: { hash: final.hash, height: final.height } }),
+        ...(lag !== undefined && problem === undefined && { problem: lag, isCatchingUp: true }),
         ...(problem !== undefined && { problem }),
       }
     },
@@ -152,8 +155,7 @@ function mismatchOf({ slotMs, slotsPerEpoch }: BeaconFacts, genesis: Genesis): s
 }
 
 /** In these states a beacon node gives its validators no duties. */
-function refusalOf(syncing: z.infer<typeof syncingSchema>['data'], isOptimistic: boolean): string | undefined {
-  if (syncing.el_offline) return 'its execution client is offline'
+function lagOf(syncing: z.infer<typeof syncingSchema>['data'], isOptimistic: boolean): string | undefined {
   if (isOptimistic) return 'its head is optimistic: its execution client has not validated it'
   return syncing.is_syncing ? `it is syncing, ${plural(syncing.sync_distance, 'slot')} behind` : undefined
 }

@@ -20,6 +20,8 @@ interface ClientHead {
   readonly state?: { readonly height: number; readonly root: string; readonly hash?: string }
   /** Why it does not work although it answers. The node is then not ready; its figures still count for the verdict. */
   readonly problem?: string
+  /** The problem ends when it has caught up, however long that takes, so a command that waits for the node goes on waiting. */
+  readonly isCatchingUp?: true
   /** For applications: `trellis env` prints them. At most 16. */
   readonly parameters?: ChainParameters
 }

@@ -85,7 +85,7 @@ export class ClientWatch {
   finalized: BlockRef | undefined
   state: NodeStatus['state']
   parameters: NodeStatus['parameters']
-  /** What the client says is wrong, and since when it has reported any problem. */
+  /** What the client says is wrong, and since when it has reported any problem besides catching up. */
   problem: { readonly text: string; readonly since: number } | undefined
   /** What the client had at its first answer; a block is absent where that is the genesis. */
   startedWith: Readonly<Record<'head' | 'finalized', BlockRef | undefined>> | undefined
@@ -197,12 +197,15 @@ export class ClientWatch {
 
   async #look(): Promise<void> {
     const { api, now } = this.#parts
-    const { hash, height, version, finalized, state, problem, parameters } = await api.head(() => this.#heard())
+    const { hash, height, version, finalized, state, problem, isCatchingUp, parameters } = await api.head(() =>
+      this.#heard(),
+    )
     const headAt = now()
     this.#heard()
     this.version = version
     this.parameters = parameters
-    this.problem = problem === undefined ? undefined : { text: problem, since: this.problem?.since ?? headAt }
+    const since = isCatchingUp ? headAt : (this.problem?.since ?? headAt)
+    this.problem = problem === undefined ? undefined : { text: problem, since }
     const head = hash === undefined ? undefined : { hash, height }
     this.startedWith ??= { head, finalized }
     this.#firstAnswer.resolve()

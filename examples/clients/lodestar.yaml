@@ -26,7 +26,7 @@ spec:
               listens: engine
               command: [
                 geth, --datadir, execution, --syncmode, full, --nodiscover, --nat, none, --port, '0', --ipcdisable,
-                --http, --http.addr, '{host}', --http.port, '{port.rpc}',
+                --http, --http.addr, '{host}', --http.port, '{port.rpc}', --http.api, 'eth,net,web3,debug',
                 --authrpc.addr, '{host}', --authrpc.port, '{port.engine}', --authrpc.jwtsecret, jwt.hex,
               ]
             - name: dial

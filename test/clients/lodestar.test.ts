@@ -1,14 +1,13 @@
 // The example with real Lodestar and geth. Its slots follow the clock, so it finalizes only on a machine that is fairly quiet.
 // @module-tag full
 // @module-tag alone
-import { renameSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Endpoints } from '../../api/access.ts'
 import type { FindingId, Verdict } from '../../api/verdict.ts'
+import { callRpc } from '../../clients/companion/json-rpc.ts'
 import { clients } from '../../clients/presets/index.ts'
 import { goProgram } from '../../foundation/go-tool.ts'
-import { nodeDataFolder, testnetFolder } from '../../operator/local/state-folder.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { proveDoubleSigning } from './double-signing.ts'
 import { lodestarProgram } from './lodestar.ts'
@@ -30,6 +29,11 @@ describe.skipIf(folders.includes(false))('two nodes with Lodestar and geth', { t
   }, 600_000)
   afterAll(() => cli.remove())
 
+  const callGeth = (method: string, ...params: unknown[]) =>
+    callRpc(endpoints.rpc!, { jsonrpc: '2.0', method, params }, { withinMs: 60_000, maxBytes: 1_000_000 }) as Promise<{
+      number: string
+    } | null>
+
   test('heal after a partition, and finality returns in both layers', async () => {
     const run = await cli.run('chaos', 'run', example('lodestar-halves'), '-v', '-o', 'json')
     const { result, reason, findings, phases } = JSON.parse(run.stdout) as Verdict
@@ -40,15 +44,7 @@ describe.skipIf(folders.includes(false))('two nodes with Lodestar and geth', { t
     expect(phases.find(({ name }) => name === 'during')!.producers).toHaveLength(2)
 
     // Each beacon block carries one block of geth, so their heights are the same.
-    const body = '{"jsonrpc":"2.0","id":1,"method":"eth_getBlockByNumber","params":["finalized",false]}'
-    const finalizedByGeth = async (): Promise<number> => {
-      const answer = await fetch(endpoints.rpc!, {
-        method: 'POST',
-        headers: { 'content-type': 'application/json' },
-        body,
-      })
-      return Number(((await answer.json()) as { result: { number: string } }).result.number)
-    }
+    const finalizedByGeth = async () => Number((await callGeth('eth_getBlockByNumber', 'finalized', false))?.number)
     await expect.poll(finalizedByGeth, patiently).toBeGreaterThanOrEqual(find('finality').figures.highestFinalized!)
     expect(Object.keys(endpoints).sort()).toEqual(['beacon', 'rpc', 'trellis'])
   })
@@ -74,14 +70,11 @@ describe.skipIf(folders.includes(false))('two nodes with Lodestar and geth', { t
       return stdout + stderr
     }
     await expect.poll(() => says('status', 'lodestar'), patiently).toMatch(/one head, height \d\d/)
-    // Without its marker the node prepares geth again, and geth has no peers from which it could sync.
-    const data = nodeDataFolder(testnetFolder(cli.home, 'lodestar'), 'validator-1')
-    renameSync(join(data, 'execution'), join(data, 'lost'))
-    rmSync(join(data, '.prepared'))
-    await says('restart', 'lodestar', 'validator-1')
+    // It has no peers from which it could sync.
+    await callGeth('debug_setHead', '0x1')
     await expect
       .poll(() => says('status', 'lodestar'), patiently)
-      .toContain('not working: validator-1; its head is optimistic')
+      .toContain('not working: validator-0; its head is optimistic')
   })
 
   test('no process is left after `down`', async () => {

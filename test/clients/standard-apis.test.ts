@@ -116,6 +116,7 @@ test.each([
 ])('a beacon node that answers %s with %s has a problem', async (usual, answer, problem) => {
   const { head } = await lookAtBeacon(json => json.replaceAll(usual, answer))
   expect(head).toMatchObject({ height: 111, problem: expect.stringContaining(problem) })
+  expect(head.isCatchingUp === true).toBe(/optimistic|syncing/.test(problem))
 })
 
 test('Substrate has a head, a finalized block, and blocks with the times of their states', async () => {
