@@ -13,7 +13,7 @@ import { DEVELOPER_MNEMONIC, developerKeys } from './ethereum-keys.ts'
 
 export const CHAIN_ID = 7_777
 /** As on mainnet. */
-export const GAS_LIMIT = 60_000_000
+export const BLOCK_GAS_LIMIT = 60_000_000
 /** 10,000 ether, as in Anvil and Hardhat. */
 const BALANCE_WEI = 10n ** 22n
 /** Of each byte of a transaction, at most (EIP-7623). */
@@ -41,7 +41,7 @@ const canaryKey = (index: number): Uint8Array => sha256(utf8ToBytes(`canary ${in
 /** Addresses by key. Deriving one takes a millisecond, and each node of a testnet needs them all. */
 const addresses = new Map<string, string>()
 
-export function addressOf(key: Uint8Array): string {
+export function ethereumAddress(key: Uint8Array): string {
   const address = addresses.getOrInsertComputed(bytesToHex(key), () => addr.fromPrivateKey(key))
   dropOldest(addresses, MAX_GENESIS_ACCOUNTS)
   return address
@@ -51,7 +51,7 @@ const keyBytes = (key: string): Uint8Array => hexToBytes(key.replace(/^0x/, ''))
 
 export const developerAccounts = (): Account[] =>
   developerKeys.map((privateKey, index) => ({
-    address: addressOf(keyBytes(privateKey)),
+    address: ethereumAddress(keyBytes(privateKey)),
     privateKey,
     mnemonic: DEVELOPER_MNEMONIC,
     hdPath: `m/44'/60'/0'/0/${index}`,
@@ -69,11 +69,11 @@ export function ethereumGenesis(chain: ClientNode['chain']) {
       blobSchedule,
     },
     difficulty: '0x0',
-    gasLimit: quantity(GAS_LIMIT),
+    gasLimit: quantity(BLOCK_GAS_LIMIT),
     timestamp: quantity(Math.floor(chain.genesisTime / 1_000)),
     alloc: Object.fromEntries([
       ...Object.entries(systemContracts).map(([address, code]) => [address, { balance: '0x0', nonce: '0x1', code }]),
-      ...funded.map(key => [addressOf(key), { balance: quantity(BALANCE_WEI) }]),
+      ...funded.map(key => [ethereumAddress(key), { balance: quantity(BALANCE_WEI) }]),
     ]),
   }
 }
@@ -90,7 +90,7 @@ export const enodeId = (publicKey: string): string =>
 export const feeRecipient = (publicKey: string): string =>
   `0x${bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ADDRESS_BYTES))}`
 
-/** What the companion signs once it knows the next nonce of the account: see `signTransfer`. */
+/** What the companion signs once it knows the next nonce of the account: see `signToSelf`. */
 export const canaryText = (runAt: number, index: number): string => `canary ${index} of run ${runAt}`
 const CANARY = /^canary (\d{1,3}) of run \d{1,16}$/
 
@@ -101,10 +101,10 @@ export function canarySender(bytes: Uint8Array): Uint8Array | undefined {
 }
 
 /** A signed transaction to the account itself that contains the bytes. */
-export const signTransfer = (bytes: Uint8Array, key: Uint8Array, nonce: number): string =>
+export const signToSelf = (bytes: Uint8Array, key: Uint8Array, nonce: number): string =>
   Transaction.prepare({
     chainId: BigInt(CHAIN_ID),
-    to: addressOf(key),
+    to: ethereumAddress(key),
     value: 0n,
     nonce: BigInt(nonce),
     maxFeePerGas: MAX_FEE_WEI,

@@ -4,7 +4,15 @@ import { bytesToHex } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
 import { usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, GoPreset } from './client.ts'
-import { CHAIN_ID, canaryText, developerAccounts, enodeId, ethereumGenesis, GAS_LIMIT, nodeKey } from './ethereum.ts'
+import {
+  BLOCK_GAS_LIMIT,
+  CHAIN_ID,
+  canaryText,
+  developerAccounts,
+  enodeId,
+  ethereumGenesis,
+  nodeKey,
+} from './ethereum.ts'
 
 /** Blocks that some nodes missed. */
 const CATCH_UP_MS = 30_000
@@ -50,7 +58,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
         ...['--http.vhosts', `localhost,${node.hostName}`],
         ...['--ws', '--ws.addr', host, '--ws.port', `${websocket}`, '--ws.api', 'eth,net,web3,txpool'],
         ...['--metrics', '--metrics.addr', host, '--metrics.port', `${metrics}`],
-        ...['--authrpc.addr', host, '--authrpc.port', `${engine}`, '--miner.gaslimit', `${GAS_LIMIT}`],
+        ...['--authrpc.addr', host, '--authrpc.port', `${engine}`, '--miner.gaslimit', `${BLOCK_GAS_LIMIT}`],
       ],
       files: { 'config.toml': config(node), 'genesis.json': ethereumGenesis(node.chain) },
       genesis: 'genesis.json',

@@ -3,7 +3,7 @@ import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { commitmentToVersionedHash, concat, fromRlp, type Hex, parseGwei, slice, toHex, toRlp } from 'viem'
 import { privateKeyToAccount } from 'viem/accounts'
 import type { ExecutionConfig } from '../../api/execution-config.ts'
-import { CHAIN_ID, canarySender, canaryText, signTransfer } from '../../clients/presets/ethereum.ts'
+import { CHAIN_ID, canarySender, canaryText, signToSelf } from '../../clients/presets/ethereum.ts'
 import { developerKeys } from '../../clients/presets/ethereum-keys.ts'
 
 /** From the canary account of this index, without a timeout, because it cannot be sent twice. Returns the id that geth gives it. */
@@ -14,7 +14,7 @@ export async function sendEthereumTransaction(
   dataBytes = 0,
 ): Promise<string> {
   const key = canarySender(utf8ToBytes(canaryText(0, account)))!
-  return await sendSigned(node, signTransfer(new Uint8Array(dataBytes), key, nonce))
+  return await sendSigned(node, signToSelf(new Uint8Array(dataBytes), key, nonce))
 }
 
 /** The commitment of a blob of zeros, and each of its proofs. */

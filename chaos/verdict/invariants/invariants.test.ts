@@ -515,14 +515,12 @@ describe('no double signing', () => {
     ['none, from clients that may not report one', null, 'does not promise', promises({ reportsDoubleSigning: false })],
     ['one from them', false, 'a signed twice', all(proof('key-a', 41_000), promises({ reportsDoubleSigning: false }))],
     [
-      'against an attacker',
-      true,
-      'no node',
-      all(proof('key-attacker', 41_000), run => {
-        run.testnet.attackers = ['attacker']
-      }),
+      'against a beacon validator of no known node',
+      false,
+      'validator 7 signed twice',
+      all(proof('validator 7', 41_000), promises({ blocks: 'duties' })),
     ],
-    ['against a key of no known node', false, 'validator 7 signed twice', proof('validator 7', 41_000)],
+    ['against an attacker', true, 'no node', proof('key-attacker', 41_000)],
     ['from an earlier run, found again', true, 'no node', all(proof('key-a', 500), proof('key-a', 41_000))],
   ])
   test('names the earliest proof against each validator, in the order of time', () => {

@@ -17,8 +17,8 @@ export function checkSigning(observations: Observations): Finding | undefined {
   const earlier = new Set<string>()
   const proofs = events('equivocation').filter(({ event: { at, producer, height } }) => {
     if (at < began) earlier.add(`${producer} ${height}`)
-    // A key that is not known to belong to a node is honest too, unless there are attackers.
-    return (honest.has(producer) || !record.testnet.attackers?.length) && !earlier.has(`${producer} ${height}`)
+    // A beacon node may not know which node has a validator, but all of them belong to the testnet.
+    return (honest.has(producer) || record.testnet.blocks === 'duties') && !earlier.has(`${producer} ${height}`)
   })
   const { finality, reportsDoubleSigning } = record.testnet
   if (proofs.length === 0 && !reportsDoubleSigning)

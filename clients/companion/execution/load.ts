@@ -1,7 +1,7 @@
 // The load of an execution client: each account sends transactions to itself.
 import { z } from 'zod'
 import type { Submission } from '../../../node/http/view.ts'
-import { addressOf, signTransfer } from '../../presets/ethereum.ts'
+import { ethereumAddress, signToSelf } from '../../presets/ethereum.ts'
 import type { Load, LoadSender } from '../load.ts'
 import { EthereumError, type EthereumRpc, ethereumHash, ethereumNumber } from './ethereum-rpc.ts'
 
@@ -22,7 +22,7 @@ export async function sendSigned(rpc: EthereumRpc, signed: string): Promise<Subm
 
 /** Returns the nonce of the next transaction of the account with this key. */
 export const nextNonce = (rpc: EthereumRpc, key: Uint8Array): Promise<number> =>
-  rpc.ask(ethereumNumber, 'eth_getTransactionCount', addressOf(key), 'pending')
+  rpc.ask(ethereumNumber, 'eth_getTransactionCount', ethereumAddress(key), 'pending')
 
 export function ethereumLoad(rpc: EthereumRpc, { accounts, payloadBytes }: Load): LoadSender {
   const data = new Uint8Array(payloadBytes).fill(1)
@@ -33,7 +33,7 @@ export function ethereumLoad(rpc: EthereumRpc, { accounts, payloadBytes }: Load)
     const key = Uint8Array.fromHex(accounts[account]!)
     const nonce = nonces.get(account) ?? (await nextNonce(rpc, key))
     nonces.delete(account)
-    const answer = await sendSigned(rpc, signTransfer(data, key, nonce))
+    const answer = await sendSigned(rpc, signToSelf(data, key, nonce))
     if (answer.kind === 'accepted' && (nonce + 1) % NONCE_EVERY !== 0) nonces.set(account, nonce + 1)
     return answer
   }

@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import { HttpError } from '../../../node/http/errors.ts'
 import type { NodeReader, Submission, TransactionView } from '../../../node/http/view.ts'
-import { canarySender, signTransfer } from '../../presets/ethereum.ts'
+import { canarySender, signToSelf } from '../../presets/ethereum.ts'
 import { nodePid } from '../node-pid.ts'
 import type { EndpointPorts } from '../ports.ts'
 import type { EngineWatch } from './engine-watch.ts'
@@ -59,5 +59,5 @@ async function findTransaction(rpc: EthereumRpc, node: NodeReader, id: string): 
 /** `bytes`: a signed transaction of Ethereum, or the text of a canary. */
 async function submit(rpc: EthereumRpc, bytes: Uint8Array): Promise<Submission> {
   const key = canarySender(bytes)
-  return await sendSigned(rpc, key ? signTransfer(bytes, key, await nextNonce(rpc, key)) : `0x${bytes.toHex()}`)
+  return await sendSigned(rpc, key ? signToSelf(bytes, key, await nextNonce(rpc, key)) : `0x${bytes.toHex()}`)
 }
