@@ -1,7 +1,7 @@
 // What an application needs to use a testnet: the URLs of its nodes, and accounts with funds (docs/applications.md).
 
 /** An account that has funds from the start, and that Trellis itself never spends from. */
-export interface Account {
+export interface ApplicationAccount {
   readonly address: string
   /** As the chain's own tools import it: hex, or WIF for Bitcoin. */
   readonly privateKey: string

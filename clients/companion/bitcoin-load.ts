@@ -2,13 +2,16 @@
 // same in every run, so after a restart or a reorg the sender finds its place by asking which of them the client knows.
 import { LOAD_COINS, type LoadCoin, loadCoin, spendLoadCoin } from '../presets/bitcoin-blocks.ts'
 import type { ChainApi } from './chain-api.ts'
-import { allSucceeded, type Load, type LoadSender } from './load.ts'
+import { allSucceeded, type ClientLoad, type LoadSender } from './load.ts'
 
 const COINS_PER_NODE = 32
 /** The search tries transactions so far ahead, the longest step first. */
 const STEPS = [256, 16, 1]
 
-export function bitcoinLoad(api: Pick<ChainApi, 'submit' | 'transaction' | 'transactions'>, load: Load): LoadSender {
+export function bitcoinLoad(
+  api: Pick<ChainApi, 'submit' | 'transaction' | 'transactions'>,
+  load: ClientLoad,
+): LoadSender {
   const coins = new Map<number, LoadCoin>()
   const exists = async ({ id }: LoadCoin): Promise<boolean> => (await api.transaction(id)) !== undefined
 

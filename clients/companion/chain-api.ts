@@ -5,7 +5,7 @@ import type { CompanionConfig } from '../../api/companion-config.ts'
 import type { BlockRef, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
 import type { Submission, TransactionView } from '../../node/http/view.ts'
 import type { Log } from '../../node/observe/log.ts'
-import type { Load, LoadSender } from './load.ts'
+import type { ClientLoad, LoadSender } from './load.ts'
 
 interface ClientHead {
   /** 64 lowercase hex digits; absent before the first block. */
@@ -62,7 +62,7 @@ export interface ChainApi {
   pool(): Promise<{ readonly count: number; readonly bytes: number }>
   submit(bytes: Uint8Array): Promise<Submission>
   /** Returns the sender of this node's share of `spec.load`; absent where the client takes no load. */
-  load?(load: Load): LoadSender
+  load?(load: ClientLoad): LoadSender
   /** Returns what is wrong when this line of the client's output says that it has stopped working. */
   problemIn?(line: string): string | undefined
   /** undefined when the client does not know it. */

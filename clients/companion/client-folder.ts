@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { ConfigError } from '../../node/config.ts'
-import { ARCHIVE_FILE, type Archive, readArchive } from '../setup/archive.ts'
+import { ARCHIVE_FILE, readSetupArchive, type SetupArchive } from '../setup/archive.ts'
 
 /** Exists once the commands that prepare the client have run. */
 const PREPARED = '.prepared'
@@ -43,14 +43,14 @@ export class ClientFolder {
    */
   async writeFiles(): Promise<void> {
     const { dataDir, client } = this.#config
-    const archive = (client.setup && readArchive(dataDir)) ?? []
+    const archive = (client.setup && readSetupArchive(dataDir)) ?? []
     for (const [path, text] of Object.entries(client.files)) this.#write(path, text)
     for (const entry of archive)
       if (Object.hasOwn(client.files, entry.path) || !this.#has(entry.path)) await this.#unpack(entry)
     for (const [path, text] of Object.entries(client.initial)) if (!this.#has(path)) this.#write(path, text)
   }
 
-  async #unpack({ path, content, isProgram }: Archive[number]): Promise<void> {
+  async #unpack({ path, content, isProgram }: SetupArchive[number]): Promise<void> {
     if (content === undefined) return void mkdirSync(join(this.#config.dataDir, path), { recursive: true, mode: 0o700 })
     const change = this.#config.client.setup?.changes[path]
     const made = Buffer.from(content, 'base64')

@@ -4,7 +4,7 @@ import type { ClientConfig, CompanionConfig } from '../../api/companion-config.t
 import { pause } from '../../foundation/pause.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { ClientFolder } from './client-folder.ts'
-import { isOpen, whyPortIsTaken } from './ports.ts'
+import { isListening, whyPortIsTaken } from './ports.ts'
 
 /** Processes that have not ended so long after the first SIGTERM are killed; before the supervisor kills the companion. */
 const STOP_WITHIN_MS = 3_000
@@ -100,7 +100,7 @@ export class ClientProcess {
     const port = ports[listens]!
     for (const deadline = Date.now() + startTimeoutMs; Date.now() < deadline; await pause(CONNECT_EVERY_MS, signal)) {
       if (signal.aborted) return false
-      if (await isOpen(host, port)) return true
+      if (await isListening(host, port)) return true
     }
     const reason = `process ${name} ${tooSlow(`listen on ${host}:${port}`, startTimeoutMs)}`
     this.#parts.onEnd({ wasRunning: false, reason })

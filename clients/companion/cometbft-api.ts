@@ -8,7 +8,7 @@ import { HttpError } from '../../node/http/errors.ts'
 import type { TransactionView } from '../../node/http/view.ts'
 import { cometbft } from '../presets/cometbft.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
-import { BROADCAST_BATCH, broadcast, keyValueWrites, transactionId } from './cometbft-load.ts'
+import { BROADCAST_BATCH, broadcast, cometbftTransactionId, keyValueWrites } from './cometbft-load.ts'
 import { askCometbft, type CometbftMethod, limits } from './cometbft-rpc.ts'
 import { RpcError } from './json-rpc.ts'
 import type { LoadSender } from './load.ts'
@@ -78,7 +78,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
 
   async function readTransactions({ height }: { readonly height: number }): Promise<string[]> {
     const { block } = await ask('block', { height: String(height) })
-    return (block.data.txs ?? []).map(transactionId)
+    return (block.data.txs ?? []).map(cometbftTransactionId)
   }
 
   const readResults: LoadSender['results'] = async block => {
@@ -168,7 +168,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   /** @throws HttpError when the client cannot tell */
   async function isPending(id: string): Promise<boolean> {
     const { txs, total } = await ask('unconfirmed_txs', { limit: String(MAX_PENDING) })
-    if (txs?.some(tx => transactionId(tx) === id)) return true
+    if (txs?.some(tx => cometbftTransactionId(tx) === id)) return true
     if (total > MAX_PENDING)
       throw new HttpError('busy', `CometBFT lists only ${MAX_PENDING} of its ${total} pending transactions`)
     return false

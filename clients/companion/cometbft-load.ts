@@ -4,7 +4,7 @@ import { z } from 'zod'
 import type { Submission } from '../../node/http/view.ts'
 import { postJson } from './json-request.ts'
 import { RpcError, rpcAnswerSchema } from './json-rpc.ts'
-import type { Load } from './load.ts'
+import type { ClientLoad } from './load.ts'
 
 /** Calls in one request: the default of `rpc.max_request_batch_size`. */
 export const BROADCAST_BATCH = 10
@@ -17,7 +17,8 @@ const answerSchema = rpcAnswerSchema.extend({
 /** A batch of one call is answered as a single call. */
 const answersSchema = z.union([z.array(answerSchema), answerSchema.transform(answer => [answer])])
 
-export const transactionId = (transaction: Uint8Array): string => createHash('sha256').update(transaction).digest('hex')
+export const cometbftTransactionId = (transaction: Uint8Array): string =>
+  createHash('sha256').update(transaction).digest('hex')
 
 /** Sends the transactions in one request, so at most as many as the node's batch size. @throws Error when the client does not answer */
 export async function broadcast(url: string, transactions: readonly Uint8Array[]): Promise<Submission[]> {
@@ -29,7 +30,7 @@ export async function broadcast(url: string, transactions: readonly Uint8Array[]
   }))
   const answers = answersSchema.parse(await postJson(url, calls, limits))
   return transactions.map((transaction, index) => {
-    const id = transactionId(transaction)
+    const id = cometbftTransactionId(transaction)
     // An error of the whole request is its only answer.
     const { result, error } = answers.find(answer => answer.id === index) ?? answers[0] ?? {}
     if (result?.code === 0) return { kind: 'accepted', id }
@@ -44,7 +45,7 @@ export async function broadcast(url: string, transactions: readonly Uint8Array[]
 }
 
 /** Returns the maker of transactions for the key-value application. Each account writes one key, so the state does not grow. */
-export function keyValueWrites(node: string, { payloadBytes }: Load): (account: number) => Uint8Array {
+export function keyValueWrites(node: string, { payloadBytes }: ClientLoad): (account: number) => Uint8Array {
   const startedAt = Date.now()
   let count = 0
   return account => Buffer.from(`load-${node}-${account}=${`${startedAt}-${count++}`.padEnd(payloadBytes, '.')}`)

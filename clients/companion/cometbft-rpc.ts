@@ -23,7 +23,12 @@ const base64 = z.string().transform(text => Buffer.from(text, 'base64'))
 const schemas = {
   status: z.object({
     node_info: z.object({ version: z.string(), network: z.string() }),
-    sync_info: z.object({ latest_block_hash: hash, latest_block_height: count, earliest_block_height: count }),
+    sync_info: z.object({
+      latest_block_hash: hash,
+      latest_block_height: count,
+      earliest_block_height: count,
+      catching_up: z.boolean().optional(),
+    }),
   }),
   blockchain: z.object({
     block_metas: z.array(

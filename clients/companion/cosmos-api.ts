@@ -79,7 +79,10 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
     },
     async submit(bytes) {
       const [text, index] = CANARY.exec(Buffer.from(bytes).toString('latin1')) ?? []
-      return text ? (await transfer([canaryKey(Number(index)).toHex()], text))[0]! : await comet.submit(bytes)
+      if (!text) return await comet.submit(bytes)
+      // With an old state the node would accept a sequence that is used up, and the transfer would count as lost.
+      if ((await askCometbft(url, 'status')).sync_info.catching_up) return { kind: 'busy', reason: 'it is catching up' }
+      return (await transfer([canaryKey(Number(index)).toHex()], text))[0]!
     },
     load({ accounts: keys, payloadBytes }) {
       // The pool's cache refuses a transaction that it has dropped before, so no memo is used twice.

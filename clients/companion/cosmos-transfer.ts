@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import { secp256k1 } from '@noble/curves/secp256k1.js'
 
 /** The default of the SDK's own commands. A transfer with the longest memo uses less than half of it. */
-export const GAS_LIMIT = 200_000
+export const TRANSFER_GAS_LIMIT = 200_000
 const SIGN_MODE_DIRECT = 1
 
 export interface Coin {
@@ -27,12 +27,12 @@ export interface Transfer {
 }
 
 /** Returns the signed transaction. It reveals the private key, see `sign`. */
-export function signTransfer({ chainId, from, to, coin, fee, memo }: Transfer): Buffer {
+export function signBankTransfer({ chainId, from, to, coin, fee, memo }: Transfer): Buffer {
   const send = any('/cosmos.bank.v1beta1.MsgSend', text(1, from.address), text(2, to), encodeCoin(3, coin))
   const body = nested(1, nested(1, ...send), text(2, memo))
   const key = nested(1, ...any('/cosmos.crypto.secp256k1.PubKey', nested(1, from.publicKey)))
   const signer = nested(1, key, nested(2, nested(1, whole(1, SIGN_MODE_DIRECT))), whole(3, from.sequence))
-  const authInfo = nested(2, signer, nested(2, fee ? encodeCoin(1, fee) : NOTHING, whole(2, GAS_LIMIT)))
+  const authInfo = nested(2, signer, nested(2, fee ? encodeCoin(1, fee) : NOTHING, whole(2, TRANSFER_GAS_LIMIT)))
   const signDoc = Buffer.concat([body, authInfo, text(3, chainId), whole(4, from.number)])
   return Buffer.concat([body, authInfo, nested(3, sign(signDoc, from.privateKey))])
 }

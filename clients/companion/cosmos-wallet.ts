@@ -2,15 +2,15 @@
 // from restarts, partitions and lost answers.
 import { COIN } from '../../api/cosmos.ts'
 import type { Submission } from '../../node/http/view.ts'
-import { addressOf, type ChainFacts, publicKeyOf, RECIPIENT_KEY } from '../presets/cosmos-accounts.ts'
+import { bech32Address, type ChainFacts, cosmosPublicKey, RECIPIENT_KEY } from '../presets/cosmos-accounts.ts'
 import { broadcast } from './cometbft-load.ts'
 import { askCometbft } from './cometbft-rpc.ts'
 import {
   type Coin,
   decodeAccount,
   encodeAccountRequest,
-  GAS_LIMIT,
-  signTransfer,
+  signBankTransfer,
+  TRANSFER_GAS_LIMIT,
   type Transfer,
 } from './cosmos-transfer.ts'
 
@@ -30,9 +30,9 @@ export class CosmosWallet {
   constructor(url: string, facts: ChainFacts) {
     this.#url = url
     this.#facts = facts
-    this.#recipient = addressOf(publicKeyOf(RECIPIENT_KEY), facts.prefix)
+    this.#recipient = bech32Address(cosmosPublicKey(RECIPIENT_KEY), facts.prefix)
     const [, price, denom] = COIN.exec(facts.gasPrice ?? '') ?? []
-    if (denom) this.#fee = { amount: String(BigInt(Math.ceil(Number(price) * GAS_LIMIT))), denom }
+    if (denom) this.#fee = { amount: String(BigInt(Math.ceil(Number(price) * TRANSFER_GAS_LIMIT))), denom }
   }
 
   /** Sends one token from each of these private keys (hex) in one request. @throws Error when the node does not answer */
@@ -43,7 +43,7 @@ export class CosmosWallet {
     for (let [due, attempt] = [senders, 0]; due.length > 0 && attempt < MAX_ATTEMPTS; attempt++) {
       const { chainId, denoms } = this.#facts
       const same = { chainId, to: this.#recipient, coin: { amount: '1', denom: denoms[0] }, fee: this.#fee, memo }
-      const transactions = due.map(from => signTransfer({ ...same, from }))
+      const transactions = due.map(from => signBankTransfer({ ...same, from }))
       const sent = await broadcast(this.#url, transactions)
       due = due.filter((sender, index) => {
         answers.set(sender, sent[index]!)
@@ -69,8 +69,8 @@ export class CosmosWallet {
 
   async #lookUp(key: string): Promise<Sender> {
     const privateKey = Uint8Array.fromHex(key)
-    const publicKey = publicKeyOf(privateKey)
-    const address = addressOf(publicKey, this.#facts.prefix)
+    const publicKey = cosmosPublicKey(privateKey)
+    const address = bech32Address(publicKey, this.#facts.prefix)
     const query = { path: '/cosmos.auth.v1beta1.Query/AccountInfo', data: encodeAccountRequest(address).toHex() }
     const { code, log, value } = (await askCometbft(this.#url, 'abci_query', query)).response
     if (code !== 0 || !value) throw new Error(`the account ${address} cannot be read: ${log}`)

@@ -20,7 +20,7 @@ const READ_BLOCKS_EVERY_MS = 1_000
 const MAX_AWAITED = 100_000
 const WARN_EVERY_MS = 30_000
 
-export type Load = NonNullable<CompanionConfig['client']['load']>
+export type ClientLoad = NonNullable<CompanionConfig['client']['load']>
 
 export interface LoadSender {
   /** The number of its accounts. Default: all of the load. */
@@ -36,8 +36,8 @@ export interface LoadSender {
   results(block: BlockRef): Promise<readonly { readonly id: string; readonly succeeded: boolean }[]>
 }
 
-export interface LoadParts {
-  readonly load: Load
+export interface ClientLoadParts {
+  readonly load: ClientLoad
   readonly sender: LoadSender
   /** Whether the client can take transactions now. */
   readonly isReady: () => boolean
@@ -51,12 +51,12 @@ export interface LoadParts {
 export const allSucceeded = (ids: readonly string[]) => ids.map(id => ({ id, succeeded: true }))
 
 /** Resolves when the signal aborts. */
-export async function runLoad(parts: LoadParts, signal: AbortSignal): Promise<void> {
+export async function runLoad(parts: ClientLoadParts, signal: AbortSignal): Promise<void> {
   const awaited = new Set<string>()
   await Promise.all([keepSending(parts, awaited, signal), keepCounting(parts, awaited, signal)])
 }
 
-async function keepSending(parts: LoadParts, awaited: Set<string>, signal: AbortSignal): Promise<void> {
+async function keepSending(parts: ClientLoadParts, awaited: Set<string>, signal: AbortSignal): Promise<void> {
   const { load, sender, isReady, metrics, log } = parts
   const { accounts = load.accounts.length, batch = 1 } = sender
   const idle = Array.from({ length: accounts }, (_, index) => index)
@@ -104,7 +104,7 @@ async function keepSending(parts: LoadParts, awaited: Set<string>, signal: Abort
 }
 
 /** A transaction counts once, with the first block that contains it. */
-async function keepCounting({ sender, recent, metrics }: LoadParts, awaited: Set<string>, signal: AbortSignal) {
+async function keepCounting({ sender, recent, metrics }: ClientLoadParts, awaited: Set<string>, signal: AbortSignal) {
   for (let read = new Set<string>(); !signal.aborted; await pause(READ_BLOCKS_EVERY_MS, signal)) {
     const blocks = recent()
     read = read.intersection(new Set(blocks.map(({ hash }) => hash)))

@@ -16,7 +16,7 @@ const SOON_MS = 100
 const LATER_MS = 2_000
 
 /** Whether something accepts TCP connections there. */
-export async function isOpen(host: string, port: number): Promise<boolean> {
+export async function isListening(host: string, port: number): Promise<boolean> {
   const socket = connect({ host, port })
   return await once(socket, 'connect')
     .then(Boolean, () => false)
@@ -75,7 +75,7 @@ export class EndpointPorts {
     this.#waitsUntil = Date.now() + OPEN_WITHIN_MS
     while (this.#closed.size > 0 && !signal.aborted) {
       for (const name of this.#closed) {
-        if (!(await isOpen(host, ports[name]!))) continue
+        if (!(await isListening(host, ports[name]!))) continue
         await this.#share(ports[name]!, signal)
         this.#closed.delete(name)
       }

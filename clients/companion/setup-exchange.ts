@@ -7,7 +7,13 @@ import { requestText } from '../../foundation/http-request.ts'
 import { pause } from '../../foundation/pause.ts'
 import { ConfigError } from '../../node/config.ts'
 import type { Log } from '../../node/observe/log.ts'
-import { ARCHIVE_FILE, type Archive, MAX_ARCHIVE_BYTES, parseArchive, writeArchive } from '../setup/archive.ts'
+import {
+  ARCHIVE_FILE,
+  MAX_ARCHIVE_BYTES,
+  parseArchive,
+  type SetupArchive,
+  writeSetupArchive,
+} from '../setup/archive.ts'
 import { SetupError } from '../setup/error.ts'
 import { runSetup } from '../setup/run.ts'
 
@@ -37,7 +43,7 @@ export async function obtainSetup(config: CompanionConfig, log: Log, signal: Abo
       const archive =
         (await fromOthers(config, node, round, signal)) ??
         (steps && (await runSetup(steps, { ...client, below: dataDir, signal })))
-      if (archive) return writeArchive(dataDir, archive)
+      if (archive) return writeSetupArchive(dataDir, archive)
       await pause(ASK_EVERY_MS, signal)
     }
   } catch (error) {
@@ -52,7 +58,7 @@ function fromOthers(
   setupNode: string,
   round: number,
   signal: AbortSignal,
-): Promise<Archive | undefined> {
+): Promise<SetupArchive | undefined> {
   const others = nodes.filter(node => node.name !== name)
   const rounds = Math.ceil(others.length / MAX_ASKED)
   const asked = others.filter((node, index) => node.name === setupNode || index % rounds === round % rounds)

@@ -2,7 +2,7 @@
 import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { createBase58check } from '@scure/base'
 import { crypto, opcodes, script } from 'bitcoinjs-lib'
-import type { Account } from '../../api/access.ts'
+import type { ApplicationAccount } from '../../api/access.ts'
 
 const ACCOUNTS = 10
 /** The first byte of an address and of a private key, by chain. */
@@ -23,7 +23,7 @@ export const accountScripts = (): Uint8Array[] =>
   )
 
 /** `funding`: the id of the transaction whose first outputs have the `accountScripts`. */
-export function accountsOf(chain: keyof typeof versions, funding: string): Account[] {
+export function bitcoinAccounts(chain: keyof typeof versions, funding: string): ApplicationAccount[] {
   const { encode } = createBase58check(crypto.sha256)
   return keys().map(({ key, hash }, index) => ({
     address: encode(Uint8Array.of(versions[chain].address, ...hash)),

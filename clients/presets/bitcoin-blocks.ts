@@ -1,8 +1,8 @@
 // Blocks and transactions of the testnets of Bitcoin's rules (simnet, regtest): at first half of all hashes are enough work. Pure.
 import { Block, crypto, opcodes, script, Transaction } from 'bitcoinjs-lib'
-import type { Account } from '../../api/access.ts'
+import type { ApplicationAccount } from '../../api/access.ts'
 import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
-import { accountScripts, accountsOf } from './bitcoin-accounts.ts'
+import { accountScripts, bitcoinAccounts } from './bitcoin-accounts.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
 
 const GENESIS_SECONDS = 1_401_292_357
@@ -120,7 +120,8 @@ export function canaryTransaction(runAt: number, index: number): Uint8Array {
   return transaction.toBuffer()
 }
 
-export const fundedAccounts = (chain: 'simnet' | 'regtest'): Account[] => accountsOf(chain, startingCoinbase(2).id)
+export const fundedAccounts = (chain: 'simnet' | 'regtest'): ApplicationAccount[] =>
+  bitcoinAccounts(chain, startingCoinbase(2).id)
 
 /** An output that anybody can spend. `id`: of its transaction. `value`: in satoshi. */
 export interface LoadCoin {

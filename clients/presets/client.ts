@@ -1,6 +1,6 @@
 // What Trellis knows of a client of another project: its files, its command line and how its chain behaves. Pure; clients/companion/
 // runs the client.
-import type { Account, ChainParameters, Endpoints } from '../../api/access.ts'
+import type { ApplicationAccount, ChainParameters, Endpoints } from '../../api/access.ts'
 import type { CosmosSettings } from '../../api/cosmos.ts'
 import type { ChainPromises } from '../../api/promises.ts'
 import type { ClientName, ClientSettings } from '../../api/protocols.ts'
@@ -106,7 +106,7 @@ export interface Client<Port extends string = never> {
   /** The id of its chain, unless a node reports the parameter `chainId`. Default: the name of the testnet. */
   readonly chainId?: string
   /** Returns the accounts that its genesis funds for applications. `parameters` is empty while no node answers. */
-  accounts?(chain: Pick<ClientNode['chain'], 'id'>, parameters: ChainParameters): Promise<readonly Account[]>
+  accounts?(chain: Pick<ClientNode['chain'], 'id'>, parameters: ChainParameters): Promise<readonly ApplicationAccount[]>
   /** Whether it uses UDP on its port `p2p` with these settings, for a transport or for discovery. */
   readonly peersOverUdp?: (settings: ClientSettings, hasSeeds: boolean) => boolean
   /** The identity of a node with this network key, as the client and its peers write it. */

@@ -5,7 +5,7 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { bech32 } from '@scure/base'
 import { HDKey } from '@scure/bip32'
-import type { Account } from '../../api/access.ts'
+import type { ApplicationAccount } from '../../api/access.ts'
 
 /** The words that test tools of many chains use. */
 export const MNEMONIC = 'test test test test test test test test test test test junk'
@@ -29,9 +29,9 @@ export interface ChainFacts {
 export const FACTS_FILE = 'config/trellis.json'
 
 /** Returns the compressed public key. */
-export const publicKeyOf = (privateKey: Uint8Array): Uint8Array => secp256k1.getPublicKey(privateKey)
+export const cosmosPublicKey = (privateKey: Uint8Array): Uint8Array => secp256k1.getPublicKey(privateKey)
 
-export const addressOf = (publicKey: Uint8Array, prefix: string): string =>
+export const bech32Address = (publicKey: Uint8Array, prefix: string): string =>
   bech32.encodeFromBytes(prefix, ripemd160(sha256(publicKey)))
 
 export const canaryKey = (index: number): Uint8Array => sha256(utf8ToBytes(`trellis canary ${index}`))
@@ -44,9 +44,9 @@ export function userKeys(): HDKey[] {
   return Array.from({ length: USER_ACCOUNTS }, (_, index) => parent.deriveChild(index))
 }
 
-export const userAccounts = (prefix: string): Account[] =>
+export const userAccounts = (prefix: string): ApplicationAccount[] =>
   userKeys().map(({ publicKey, privateKey, index }) => ({
-    address: addressOf(publicKey!, prefix),
+    address: bech32Address(publicKey!, prefix),
     privateKey: privateKey!.toHex(),
     mnemonic: MNEMONIC,
     hdPath: `${USER_PATH}/${index}`,

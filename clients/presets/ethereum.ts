@@ -3,7 +3,7 @@ import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { addr, Transaction } from 'micro-eth-signer'
-import type { Account } from '../../api/access.ts'
+import type { ApplicationAccount } from '../../api/access.ts'
 import { MAX_GENESIS_ACCOUNTS } from '../../api/genesis-limits.ts'
 import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
@@ -41,7 +41,7 @@ const canaryKey = (index: number): Uint8Array => sha256(utf8ToBytes(`canary ${in
 /** Addresses by key. Deriving one takes a millisecond, and each node of a testnet needs them all. */
 const addresses = new Map<string, string>()
 
-export function addressOf(key: Uint8Array): string {
+export function ethereumAddress(key: Uint8Array): string {
   const address = addresses.getOrInsertComputed(bytesToHex(key), () => addr.fromPrivateKey(key))
   dropOldest(addresses, MAX_GENESIS_ACCOUNTS)
   return address
@@ -49,9 +49,9 @@ export function addressOf(key: Uint8Array): string {
 
 const keyBytes = (key: string): Uint8Array => hexToBytes(key.replace(/^0x/, ''))
 
-export const developerAccounts = (): Account[] =>
+export const developerAccounts = (): ApplicationAccount[] =>
   developerKeys.map((privateKey, index) => ({
-    address: addressOf(keyBytes(privateKey)),
+    address: ethereumAddress(keyBytes(privateKey)),
     privateKey,
     mnemonic: DEVELOPER_MNEMONIC,
     hdPath: `m/44'/60'/0'/0/${index}`,
@@ -73,7 +73,7 @@ export function ethereumGenesis(chain: ClientNode['chain']) {
     timestamp: quantity(Math.floor(chain.genesisTime / 1_000)),
     alloc: Object.fromEntries([
       ...Object.entries(systemContracts).map(([address, code]) => [address, { balance: '0x0', nonce: '0x1', code }]),
-      ...funded.map(key => [addressOf(key), { balance: quantity(BALANCE_WEI) }]),
+      ...funded.map(key => [ethereumAddress(key), { balance: quantity(BALANCE_WEI) }]),
     ]),
   }
 }
@@ -104,7 +104,7 @@ export function canarySender(bytes: Uint8Array): Uint8Array | undefined {
 export const signTransfer = (bytes: Uint8Array, key: Uint8Array, nonce: number): string =>
   Transaction.prepare({
     chainId: BigInt(CHAIN_ID),
-    to: addressOf(key),
+    to: ethereumAddress(key),
     value: 0n,
     nonce: BigInt(nonce),
     maxFeePerGas: MAX_FEE_WEI,

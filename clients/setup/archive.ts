@@ -21,17 +21,17 @@ const archiveSchema = z
     }),
   )
   .max(MAX_FILES)
-export type Archive = z.infer<typeof archiveSchema>
+export type SetupArchive = z.infer<typeof archiveSchema>
 
 /** Returns all that is below the folder, with the content of each link in its place. @throws SetupError when it is too much */
-export function pack(folder: string): Archive {
+export function pack(folder: string): SetupArchive {
   const tooMuch = new SetupError(
     `the setup made more than ${MAX_FILES} files or ${MAX_MEBIBYTES} MiB`,
     'let it delete what the nodes do not need, or make large files in `exec.prepare`',
   )
   const paths = readdirSync(folder)
   let bytes = 0
-  const archive: Archive = []
+  const archive: SetupArchive = []
   for (const path of paths) {
     const entry = statSync(join(folder, path), { throwIfNoEntry: false })
     bytes += entry?.isFile() ? entry.size : 0
@@ -46,16 +46,16 @@ export function pack(folder: string): Archive {
 }
 
 /** @throws SyntaxError or ZodError */
-export const parseArchive = (text: string): Archive => archiveSchema.parse(JSON.parse(text))
+export const parseArchive = (text: string): SetupArchive => archiveSchema.parse(JSON.parse(text))
 
 /** Returns the archive in a node's folder; undefined when it has none yet. */
-export function readArchive(dataDir: string): Archive | undefined {
+export function readSetupArchive(dataDir: string): SetupArchive | undefined {
   const file = join(dataDir, ARCHIVE_FILE)
   return existsSync(file) ? parseArchive(readFileSync(file, 'utf8')) : undefined
 }
 
 /** Writes it into a node's folder, whole or not at all. */
-export function writeArchive(dataDir: string, archive: Archive): void {
+export function writeSetupArchive(dataDir: string, archive: SetupArchive): void {
   const file = join(dataDir, ARCHIVE_FILE)
   mkdirSync(dataDir, { recursive: true, mode: 0o700 })
   writeFileSync(`${file}.new`, JSON.stringify(archive), { mode: 0o600 })

@@ -17,7 +17,7 @@ const genesisSchema = z.looseObject({
     genutil: z.looseObject({}),
   }),
 })
-export type Genesis = z.infer<typeof genesisSchema>
+export type CosmosGenesis = z.infer<typeof genesisSchema>
 
 export interface GenesisChanges {
   /** Milliseconds since the epoch. */
@@ -28,7 +28,7 @@ export interface GenesisChanges {
 }
 
 /** Returns the genesis with the changes. @throws SetupError that names the field, if the result is none that Trellis can use */
-export function changedGenesis(initial: ConfigLayer, { time, maxBlockBytes, fields }: GenesisChanges): Genesis {
+export function changedGenesis(initial: ConfigLayer, { time, maxBlockBytes, fields }: GenesisChanges): CosmosGenesis {
   const lacking = genesisSchema.safeParse(initial).error?.issues[0]
   if (lacking)
     throw new SetupError(
@@ -61,11 +61,11 @@ export function changedGenesis(initial: ConfigLayer, { time, maxBlockBytes, fiel
 
 /** Returns the genesis with these accounts after its own. Each gets this amount of every denomination. */
 export function withAccounts(
-  genesis: Genesis,
+  genesis: CosmosGenesis,
   addresses: readonly string[],
   denoms: readonly string[],
   amount: bigint,
-): Genesis {
+): CosmosGenesis {
   const { auth, bank } = genesis.app_state
   const coins = denoms.toSorted().map(denom => ({ denom, amount: String(amount) }))
   // The file may have given one of them a balance of its own, or made it a vesting account.
@@ -84,11 +84,11 @@ export function withAccounts(
     // Without a supply, the SDK adds up the balances.
     bank: { balances: [...bank.balances, ...balances], supply: [] },
   }
-  return mergeLayers(genesis, { app_state }) as Genesis
+  return mergeLayers(genesis, { app_state }) as CosmosGenesis
 }
 
 /** Returns the gas price that a fee module of the genesis demands, or else the first one of `minimum-gas-prices`. */
-export function gasPriceOf({ app_state: state }: Genesis, minimumGasPrices: string): string | undefined {
+export function gasPriceOf({ app_state: state }: CosmosGenesis, minimumGasPrices: string): string | undefined {
   const coinAt = (module: string, path: readonly (string | number)[], amount: string, denom: string): string =>
     [amount, denom].map(field => valueAt(state, [module, 'params', ...path, field])).join('')
   const prices = [

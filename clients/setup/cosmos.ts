@@ -9,16 +9,16 @@ import { COIN } from '../../api/cosmos.ts'
 import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
 import type { CosmosSetup } from '../presets/cosmos.ts'
 import {
-  addressOf,
+  bech32Address,
   type ChainFacts,
   canaryKey,
+  cosmosPublicKey,
   FACTS_FILE,
   MNEMONIC,
-  publicKeyOf,
   RECIPIENT_KEY,
   userKeys,
 } from '../presets/cosmos-accounts.ts'
-import { CHANGES_FIELD, changedGenesis, type Genesis, gasPriceOf, withAccounts } from './cosmos-genesis.ts'
+import { CHANGES_FIELD, type CosmosGenesis, changedGenesis, gasPriceOf, withAccounts } from './cosmos-genesis.ts'
 import { SetupError } from './error.ts'
 import type { Recipe, RecipeParts } from './recipe.ts'
 
@@ -44,7 +44,7 @@ export const setUpCosmos: Recipe = async parts => {
   // While the program runs.
   const canaryKeys = Array.from({ length: CANARY_ACCOUNTS }, (_, index) => canaryKey(index))
   const ownKeys = [RECIPIENT_KEY, ...canaryKeys, ...loadKeys.map(key => Uint8Array.fromHex(key))]
-  const publicKeys = [...userKeys().map(({ publicKey }) => publicKey!), ...ownKeys.map(publicKeyOf)]
+  const publicKeys = [...userKeys().map(({ publicKey }) => publicKey!), ...ownKeys.map(cosmosPublicKey)]
   const genesis = changedGenesis(await initial, { ...input, fields: settings.genesis ?? {} })
   const appConfig = readFileSync(path(APP_FILE), 'utf8')
   const minimumPrices = settings.gasPrice ?? MINIMUM_PRICES.exec(appConfig)?.[1] ?? ''
@@ -58,7 +58,7 @@ export const setUpCosmos: Recipe = async parts => {
   const prefix = operators[0]!.slice(0, operators[0]!.lastIndexOf('1'))
   const feeDenom = COIN.exec(gasPrice ?? '')?.[2] ?? denom
   const denoms: ChainFacts['denoms'] = feeDenom === denom ? [denom] : [denom, feeDenom]
-  const addresses = [...operators, ...publicKeys.map(key => addressOf(key, prefix))]
+  const addresses = [...operators, ...publicKeys.map(key => bech32Address(key, prefix))]
   const funded = withAccounts(genesis, addresses, denoms, BigInt(settings.stake) * BALANCE_STAKES)
   write(GENESIS_FILE, funded)
   funded.app_state.genutil.gen_txs = await forEach(validators, each => signGentx(parts, each, funded, gasPrice))
@@ -104,7 +104,7 @@ const OTHER_COMMANDS = "if the program's commands differ from the SDK's, write i
 async function signGentx(
   { program, folder, run, input }: RecipeParts,
   { name, publicKey, weight }: Validator,
-  { chain_id, app_state }: Genesis,
+  { chain_id, app_state }: CosmosGenesis,
   gasPrice: string | undefined,
 ): Promise<unknown> {
   const { settings } = input as CosmosSetup

@@ -6,7 +6,7 @@ import type { ClientConfig, SetupSteps } from '../../api/companion-config.ts'
 import { USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
 import { fill } from '../../api/placeholders.ts'
 import { endText } from '../../foundation/process-end.ts'
-import { type Archive, pack } from './archive.ts'
+import { pack, type SetupArchive } from './archive.ts'
 import { SetupError } from './error.ts'
 import type { RecipeParts } from './recipe.ts'
 import { recipes } from './recipes.ts'
@@ -22,7 +22,7 @@ export interface SetupOptions extends Pick<ClientConfig, 'env' | 'commandTimeout
 }
 
 /** Resolves with the files that the steps made. Leaves no folder and no process. @throws SetupError */
-export async function runSetup({ recipe, commands, inputs }: SetupSteps, options: SetupOptions): Promise<Archive> {
+export async function runSetup({ recipe, commands, inputs }: SetupSteps, options: SetupOptions): Promise<SetupArchive> {
   const scratch = mkdtempSync(join(options.below, 'setup-'))
   try {
     const folder = join(scratch, 'home')

@@ -1,7 +1,7 @@
 // Runs the setup of a testnet's clients before any node starts, so that its errors need no wait.
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import type { NodeConfig } from '../../api/node-config.ts'
-import { readArchive, writeArchive } from '../../clients/setup/archive.ts'
+import { readSetupArchive, writeSetupArchive } from '../../clients/setup/archive.ts'
 import { SetupError } from '../../clients/setup/error.ts'
 import { runSetup } from '../../clients/setup/run.ts'
 import { LocalError } from './errors.ts'
@@ -13,8 +13,8 @@ export async function setUp(configs: readonly (NodeConfig | CompanionConfig)[], 
   const { client, dataDir } = maker
   try {
     const archive =
-      readArchive(dataDir) ?? (await runSetup(client.setup!.steps!, { ...client, below: dataDir, signal }))
-    for (const config of configs) writeArchive(config.dataDir, archive)
+      readSetupArchive(dataDir) ?? (await runSetup(client.setup!.steps!, { ...client, below: dataDir, signal }))
+    for (const config of configs) writeSetupArchive(config.dataDir, archive)
   } catch (error) {
     if (signal?.aborted) throw new LocalError('interrupted', 'interrupted during the setup', 'run it again')
     throw error instanceof SetupError ? new LocalError('node-failed', error.message, error.fix) : error

@@ -20,6 +20,7 @@ test.each([
   ['partitions without a gap count as one', cometbft, held(cut('30s', '30s'), cut('30s')), 58],
   ['partitions with a gap do not', cometbft, held(cut('30s'), cut('30s', '60s')), 30],
   ['dropped packets wait for a retransmission', cometbft, { faults: [cut('30s')] }, 30 + 30],
+  ['also after heavy loss', cometbft, { faults: [{ name: 'a', duration: '40s', loss: { percent: '90%' } }] }, 30 + 40],
   ['which comes after two minutes at the latest', cometbft, { faults: [cut('10m')] }, 787 + 120],
   ['the experiment says', cometbft, { faults: [cut('10m')], heal: { within: '40s' } }, 40],
 ])('time to heal: %s', (_, testnet, spec, seconds) => {

@@ -22,8 +22,10 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   if (document.spec.heal.within !== undefined) return values
   const clients = testnet.spec.groups.flatMap(group => clientOf(testnet, group)?.client ?? [])
   const mayDropPackets = values.injector !== 'userspace' && testnet.spec.chaos?.kernel !== false
-  // TCP doubles its wait after each retransmission, so the next one comes at most as late again as the partition lasted.
-  const retransmitMs = mayDropPackets ? Math.min(longestMs(values.faults, ['partition']), MAX_RETRANSMIT_MS) : 0
+  // TCP doubles its wait after each retransmission, so the next one comes at most as late again as packets were lost.
+  const retransmitMs = mayDropPackets
+    ? Math.min(longestMs(values.faults, ['partition', 'loss', 'corruption']), MAX_RETRANSMIT_MS)
+    : 0
   const silentMs = longestMs(values.faults, ['partition', 'kill', 'pause'])
   const hasSeeds = testnet.spec.groups.some(({ role }) => role === 'bootstrap')
   const {

@@ -14,7 +14,7 @@ import type {
   TestnetInput,
 } from './types.ts'
 
-export type { Account, ChainParameters } from '../../api/access.ts'
+export type { ApplicationAccount as Account, ChainParameters } from '../../api/access.ts'
 export type { Finding } from '../../api/verdict.ts'
 export { type ErrorCode, TrellisError } from './error.ts'
 export type { ExperimentDocument, TestnetDocument } from './spec.ts'

@@ -1,5 +1,5 @@
 // The public types of the library.
-import type { Account, ChainParameters } from '../../api/access.ts'
+import type { ApplicationAccount, ChainParameters } from '../../api/access.ts'
 import type { RunRecord } from '../../api/run.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { ExperimentDocument, TestnetDocument } from './spec.ts'
@@ -136,7 +136,7 @@ export interface RunningTestnet extends AsyncDisposable {
   /** What else the client reports of its chain, such as `denom` of a Cosmos SDK chain. */
   readonly parameters: ChainParameters
   /** Accounts with funds, for your own transactions. Empty where the chain has none, as CometBFT's key-value application. */
-  readonly accounts: readonly Account[]
+  readonly accounts: readonly ApplicationAccount[]
   readonly nodes: readonly NodeHandle[]
   /** Returns the node with this name. @throws TrellisError `not-found` */
   node(name: string): NodeHandle

@@ -1,5 +1,5 @@
 // What applications need to use a testnet: `up`, `nodes`, `env` and the library show it (docs/applications.md).
-import type { Account, ChainParameters, Endpoints } from '../../api/access.ts'
+import type { ApplicationAccount, ChainParameters, Endpoints } from '../../api/access.ts'
 import { APPLICATION_ACCOUNTS, CANARY_ACCOUNTS, seedOf, type Testnet } from '../../api/testnet.ts'
 import { listed } from '../../foundation/listed.ts'
 import { groupClient, type NodePorts, nodeEndpoints } from '../../operator/testnet/endpoints.ts'
@@ -12,7 +12,7 @@ export interface TestnetAccess {
   readonly chainId: string
   /** Further facts of the chain, such as its denomination. */
   readonly parameters: ChainParameters
-  readonly accounts: readonly Account[]
+  readonly accounts: readonly ApplicationAccount[]
   readonly nodes: readonly (NodeRow & { readonly endpoints: Endpoints })[]
 }
 
@@ -46,7 +46,7 @@ export function defaultNode({ nodes }: Pick<TestnetAccess, 'nodes'>): TestnetAcc
   return ready.find(({ role }) => role === 'full' || role === 'miner') ?? ready[0] ?? nodes[0]
 }
 
-const ownAccounts = (testnet: Testnet): Account[] =>
+const ownAccounts = (testnet: Testnet): ApplicationAccount[] =>
   Array.from({ length: APPLICATION_ACCOUNTS }, (_, index) => {
     const { publicKey, seed } = derive(seedOf(testnet), `canary/${CANARY_ACCOUNTS - APPLICATION_ACCOUNTS + index}`)
     return { address: publicKey, privateKey: seed }

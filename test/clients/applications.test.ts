@@ -9,7 +9,7 @@ import { address, crypto, opcodes, script, Transaction } from 'bitcoinjs-lib'
 import { test as base, describe, expect } from 'vitest'
 import { WebSocket } from 'ws'
 import { $ } from 'zx'
-import type { Account, Endpoints } from '../../api/access.ts'
+import type { ApplicationAccount, Endpoints } from '../../api/access.ts'
 import type { ClientName } from '../../api/protocols.ts'
 import { controlNode } from '../../operator/local/control-client.ts'
 import { readRecord } from '../../operator/local/record.ts'
@@ -38,7 +38,7 @@ const single = (client: ClientName | 'exec', settings = settingsOf(client), more
 interface Env {
   readonly chainId: string
   readonly endpoints: Endpoints
-  readonly accounts: readonly Account[]
+  readonly accounts: readonly ApplicationAccount[]
 }
 const envOf = async (cli: CommandLine): Promise<Env> => JSON.parse((await cli.run('env', '-o', 'json')).stdout)
 
@@ -123,7 +123,7 @@ for (const [client, chainId] of [['btcd', 'simnet'] as const, ['bitcoind', 'regt
   )
 
 /** A signed transaction that returns the coin of the account to it, in hex. */
-function spending({ address: own, privateKey, outpoint = '' }: Account): string {
+function spending({ address: own, privateKey, outpoint = '' }: ApplicationAccount): string {
   const key = createBase58check(crypto.sha256).decode(privateKey).slice(1, 33)
   const { OP_DUP, OP_HASH160, OP_EQUALVERIFY, OP_CHECKSIG } = opcodes
   const lock = script.compile([OP_DUP!, OP_HASH160!, address.fromBase58Check(own).hash, OP_EQUALVERIFY!, OP_CHECKSIG!])

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { stringify } from 'yaml'
-import type { Account, ChainParameters, Endpoints } from '../../api/access.ts'
+import type { ApplicationAccount, ChainParameters, Endpoints } from '../../api/access.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import type { FindingId, Verdict } from '../../api/verdict.ts'
@@ -54,7 +54,7 @@ export interface ChainEnvironment {
   readonly chainId: string
   readonly parameters: ChainParameters
   readonly endpoints: Endpoints
-  readonly accounts: readonly Account[]
+  readonly accounts: readonly ApplicationAccount[]
 }
 
 /** Runs a command of the example application with the operators' keys, as docs/cosmos.md does, and returns what it printed. */

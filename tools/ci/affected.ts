@@ -101,6 +101,8 @@ function findDependencies(file: string, text: string, below: ReadonlyMap<string,
   const code = withoutComments(text).replace(/^(im|ex)port type [^']*?from '.*$/gm, '')
   const strings = code.matchAll(/(from |import |=== )?['"`]([\w./-]+)(?=['"`]|\$\{)/g)
   return [...strings].flatMap(([, keyword, name]): Dependency[] => {
+    // Outside of the tests this is a word, such as the name of a keyring.
+    if (name === 'test' && !isTestCode(file)) return []
     // What follows `===` is compared, not opened, and is no relative import either.
     if (keyword) return name!.startsWith('.') ? [{ path: join(dirname(file), name!), isCertain: true }] : []
     const places = /\w/.test(name!) ? [join(dirname(file), name!), name!.replace(/^(\.?\.?\/)+/, '')] : []

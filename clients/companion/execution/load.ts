@@ -1,8 +1,8 @@
 // The load of an execution client: each account sends transactions to itself.
 import { z } from 'zod'
 import type { Submission } from '../../../node/http/view.ts'
-import { addressOf, signTransfer } from '../../presets/ethereum.ts'
-import type { Load, LoadSender } from '../load.ts'
+import { ethereumAddress, signTransfer } from '../../presets/ethereum.ts'
+import type { ClientLoad, LoadSender } from '../load.ts'
 import { EthereumError, type EthereumRpc, ethereumHash, ethereumNumber } from './ethereum-rpc.ts'
 
 /** After so many transactions an account asks for its nonce again. A pool that has lost one would keep all later ones waiting. */
@@ -22,9 +22,9 @@ export async function sendSigned(rpc: EthereumRpc, signed: string): Promise<Subm
 
 /** Returns the nonce of the next transaction of the account with this key. */
 export const nextNonce = (rpc: EthereumRpc, key: Uint8Array): Promise<number> =>
-  rpc.ask(ethereumNumber, 'eth_getTransactionCount', addressOf(key), 'pending')
+  rpc.ask(ethereumNumber, 'eth_getTransactionCount', ethereumAddress(key), 'pending')
 
-export function ethereumLoad(rpc: EthereumRpc, { accounts, payloadBytes }: Load): LoadSender {
+export function ethereumLoad(rpc: EthereumRpc, { accounts, payloadBytes }: ClientLoad): LoadSender {
   const data = new Uint8Array(payloadBytes).fill(1)
   /** By account; absent when the client has to be asked. */
   const nonces = new Map<number, number>()

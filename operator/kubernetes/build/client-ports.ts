@@ -9,13 +9,13 @@ const METRICS_PORT = 'metrics'
 export const METRICS_PATH_ANNOTATION = 'trellis.dev/metrics-path'
 const takenNames: readonly string[] = [...Object.keys(ports), 'net-agent', METRICS_PORT]
 
-export interface ClientPorts {
+export interface PodClientPorts {
   readonly ports: readonly { readonly name: string; readonly containerPort: number }[]
   /** Absent when the client has no metrics of its own. */
   readonly metrics?: { readonly port: number; readonly path: string }
 }
 
-export function clientPortsOf(spec: BuildInput['spec'], group: Group['spec']): ClientPorts {
+export function clientPortsOf(spec: BuildInput['spec'], group: Group['spec']): PodClientPorts {
   const client = clientOf({ spec }, group)?.client
   if (!client) return { ports: [] }
   const open = endpointPorts(client)

@@ -2,7 +2,7 @@
 import { runsClients } from '../../../api/testnet.ts'
 import { digest } from '../runtime/drift.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
-import { type ClientPorts, clientPortsOf, METRICS_PATH_ANNOTATION } from './client-ports.ts'
+import { clientPortsOf, METRICS_PATH_ANNOTATION, type PodClientPorts } from './client-ports.ts'
 import { companion, type PodCompanion } from './companion.ts'
 import { ADMIN_FILE, GROUP_FILE, TESTNET_FILE } from './configuration.ts'
 import type { BuildInput, Group } from './input.ts'
@@ -144,7 +144,7 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
 function container(
   { image, resources }: Workload,
   imagePullPolicy: string,
-  ofClient: ClientPorts,
+  ofClient: PodClientPorts,
   client?: PodCompanion['container'],
 ): PodSpec['containers'][number] {
   // Kubernetes updates a mounted directory while the pod runs, but not a single mounted file. Nodes read the roster again.

@@ -8,7 +8,7 @@ import { type ExecutionConfig, executionConfigSchema } from '../../../api/execut
 import { parseResources } from '../../../api/kinds.ts'
 import { type NodeConfig, nodeConfigSchema } from '../../../api/node-config.ts'
 import type { Testnet } from '../../../api/testnet.ts'
-import { addressOf } from '../../../clients/presets/ethereum.ts'
+import { ethereumAddress } from '../../../clients/presets/ethereum.ts'
 import { expand } from '../../testnet/expand.ts'
 import { operatorConfigSchema } from '../config.ts'
 import type { NetworkPolicy, StatefulSet } from '../runtime/resource.ts'
@@ -176,7 +176,7 @@ describe('the objects of a testnet', () => {
       input => (podConfigs(input).find(({ name }) => name.endsWith('m-0')) as ExecutionConfig).client,
     )
     expect(after!.files['genesis.json']).toBe(before!.files['genesis.json'])
-    expect(after!.files['genesis.json']).toContain(addressOf(Uint8Array.fromHex(after!.load!.accounts[0]!)))
+    expect(after!.files['genesis.json']).toContain(ethereumAddress(Uint8Array.fromHex(after!.load!.accounts[0]!)))
   })
 
   test('do not grow in number with the nodes of a group', () => {
