@@ -24,8 +24,11 @@ const sources = {
   execution: 'clients/companion/execution/main.ts',
 }
 
-export const flagsOfBundle = (name: keyof typeof sources): readonly string[] =>
-  name === 'companion' ? companionFlags : nodeFlags
+type ProgramSpec = Pick<Testnet['spec'], 'chain' | 'load'>
+
+/** Under load a companion makes many objects, and with a small heap it spent a quarter of its time collecting them. */
+export const flagsOf = (spec: ProgramSpec | undefined): readonly string[] =>
+  spec && bundleOf(spec) === 'companion' && !spec.load ? companionFlags : nodeFlags
 
 export function bundleOf(spec: Pick<Testnet['spec'], 'chain'>): keyof typeof sources {
   if (protocolOf(spec) !== 'trellis') return 'companion'
@@ -38,13 +41,13 @@ export function bundleOf(spec: Pick<Testnet['spec'], 'chain'>): keyof typeof sou
  */
 export function nodeProgram(
   env: NodeJS.ProcessEnv,
-  spec?: Pick<Testnet['spec'], 'chain'>,
+  spec?: ProgramSpec,
   here: string = import.meta.dirname,
 ): string[] {
   const name = spec ? bundleOf(spec) : 'node'
   if (name === 'node' && env.TRELLIS_NODE_PROGRAM)
     return [process.execPath, ...nodeFlags, resolve(env.TRELLIS_NODE_PROGRAM)]
-  return [process.execPath, ...flagsOfBundle(name), scriptOf(name, sources[name], here)]
+  return [process.execPath, ...flagsOf(spec), scriptOf(name, sources[name], here)]
 }
 
 /** Program and arguments of the network process of a testnet with namespaces. */

@@ -1,7 +1,7 @@
 // The companion of a client in a pod. It runs in the client's image, which may contain nothing but the client: an init container
 // copies the companion there, with Node.js and its libraries (clients/companion/install.ts).
 import type { Testnet } from '../../../api/testnet.ts'
-import { bundleOf, flagsOfBundle, nodeEnvironment } from '../../local/program.ts'
+import { bundleOf, flagsOf, nodeEnvironment } from '../../local/program.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
 import { withoutRights } from './security.ts'
@@ -38,7 +38,7 @@ export const companion = (spec: Testnet['spec'], { nodes }: Pick<OperatorConfig,
       `${FOLDER}/loader`,
       ...['--library-path', `${FOLDER}/lib`],
       `${FOLDER}/node`,
-      ...flagsOfBundle(bundleOf(spec)),
+      ...flagsOf(spec),
       `${FOLDER}/${bundleOf(spec)}.js`,
     ],
     env: Object.entries(nodeEnvironment(spec.chain.execution ? withOurLibc : {})).map(([name, value]) => ({
