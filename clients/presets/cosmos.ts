@@ -91,7 +91,7 @@ function settingsOf({ listen, outerHost }: ClientNode<Port>, chainId: string, { 
       grpc: { enable: true, address: `${grpcHost}:${grpc}` },
       'grpc-web': { enable: false },
     },
-    // With `--home` of a node, the program's own commands need no other flags.
+    // With `--home` of a node, the commands of most programs need no other flags.
     'config/client.toml': { 'chain-id': chainId, 'keyring-backend': 'test', node: `tcp://${outerHost ?? host}:${api}` },
   }
 }

@@ -39,11 +39,7 @@ export function bundleOf(spec: Pick<Testnet['spec'], 'chain'>): keyof typeof sou
  * Program and first arguments of a node process, or of a companion. TRELLIS_NODE_PROGRAM names another script, for nodes under
  * test.
  */
-export function nodeProgram(
-  env: NodeJS.ProcessEnv,
-  spec?: ProgramSpec,
-  here: string = import.meta.dirname,
-): string[] {
+export function nodeProgram(env: NodeJS.ProcessEnv, spec?: ProgramSpec, here: string = import.meta.dirname): string[] {
   const name = spec ? bundleOf(spec) : 'node'
   if (name === 'node' && env.TRELLIS_NODE_PROGRAM)
     return [process.execPath, ...nodeFlags, resolve(env.TRELLIS_NODE_PROGRAM)]

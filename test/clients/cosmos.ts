@@ -58,8 +58,12 @@ export interface ChainEnvironment {
 }
 
 /** Runs a command of the example application with the operators' keys, as docs/cosmos.md does, and returns what it printed. */
-export async function operate({ parameters, endpoints }: ChainEnvironment, ...args: string[]): Promise<string> {
-  const more = ['--home', parameters.nodeHome!, ...(args[0] === 'tx' ? ['--node', endpoints.rpc!, '--yes'] : [])]
+export async function operate(
+  { chainId, parameters, endpoints }: ChainEnvironment,
+  ...args: string[]
+): Promise<string> {
+  const send = ['--chain-id', chainId, '--node', endpoints.rpc!, '--gas-prices', parameters.gasPrice!, '--yes']
+  const more = ['--home', parameters.nodeHome!, '--keyring-backend', 'test', ...(args[0] === 'tx' ? send : [])]
   return (await promisify(execFile)((await exampled())!, [...args, ...more])).stdout.trim()
 }
 

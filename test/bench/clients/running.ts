@@ -41,10 +41,3 @@ export function fourValidators(client: ClientName | 'exec', chaos: Testnet['spec
   document.setIn(['spec', 'chain', 'blockInterval'], '1s')
   return String(document)
 }
-
-/** Returns the process id of a node's companion. In a namespace, the node's process is a shell that waits for it. */
-export function companionPid({ process }: TestnetRecord['nodes'][number]): number {
-  const { pid } = process!
-  const isShell = readFileSync(`/proc/${pid}/comm`, 'utf8') === 'sh\n'
-  return isShell ? Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10) : pid
-}
