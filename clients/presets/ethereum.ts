@@ -3,7 +3,7 @@ import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { addr, Transaction } from 'micro-eth-signer'
-import type { Account } from '../../api/access.ts'
+import type { ApplicationAccount } from '../../api/access.ts'
 import { MAX_GENESIS_ACCOUNTS } from '../../api/genesis-limits.ts'
 import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
@@ -49,7 +49,7 @@ export function ethereumAddress(key: Uint8Array): string {
 
 const keyBytes = (key: string): Uint8Array => hexToBytes(key.replace(/^0x/, ''))
 
-export const developerAccounts = (): Account[] =>
+export const developerAccounts = (): ApplicationAccount[] =>
   developerKeys.map((privateKey, index) => ({
     address: ethereumAddress(keyBytes(privateKey)),
     privateKey,

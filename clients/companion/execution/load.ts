@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import type { Submission } from '../../../node/http/view.ts'
 import { ethereumAddress, signToSelf } from '../../presets/ethereum.ts'
-import type { Load, LoadSender } from '../load.ts'
+import type { ClientLoad, LoadSender } from '../load.ts'
 import { EthereumError, type EthereumRpc, ethereumHash, ethereumNumber } from './ethereum-rpc.ts'
 
 /** After so many transactions an account asks for its nonce again. A pool that has lost one would keep all later ones waiting. */
@@ -24,7 +24,7 @@ export async function sendSigned(rpc: EthereumRpc, signed: string): Promise<Subm
 export const nextNonce = (rpc: EthereumRpc, key: Uint8Array): Promise<number> =>
   rpc.ask(ethereumNumber, 'eth_getTransactionCount', ethereumAddress(key), 'pending')
 
-export function ethereumLoad(rpc: EthereumRpc, { accounts, payloadBytes }: Load): LoadSender {
+export function ethereumLoad(rpc: EthereumRpc, { accounts, payloadBytes }: ClientLoad): LoadSender {
   const data = new Uint8Array(payloadBytes).fill(1)
   /** By account; absent when the client has to be asked. */
   const nonces = new Map<number, number>()
