@@ -1,4 +1,4 @@
-# All nodes halt at height 30, and go on with the next release.
+# All nodes halt at height 30, and go on with the next release. For a cluster, see docs/cosmos.md.
 #   trellis up examples/cosmos/upgrade.yaml --detach
 #   trellis chaos run examples/cosmos/upgrade.yaml
 apiVersion: trellis.dev/v1alpha1

@@ -41,9 +41,12 @@ const halves = { partition: { shape: 'halves' } }
 describe.skipIf(tier.missing !== undefined)('the kinds', () => {
   beforeAll(() => installDefinitions(tier.address!))
 
-  test.each(documents)('%s holds what the server takes, or lacks the image of its client', async (_file, document) => {
+  test.each(documents)('%s holds what the server takes, or lacks the image of its client', async (file, document) => {
     const { status, body } = await create(document, document.kind)
-    const lacksImage = ['bitcoin', 'exec'].includes(document.spec.chain?.protocol ?? '')
+    // A cluster replaces images, and that example replaces arguments.
+    if (file === 'cosmos/upgrade.yaml' && document.kind === 'ChaosExperiment')
+      return expect(body.message).toContain('works on one machine only')
+    const lacksImage = ['bitcoin', 'cosmos', 'exec'].includes(document.spec.chain?.protocol ?? '')
     expect(status, body.message).toBe(lacksImage ? 422 : 201)
     if (!lacksImage) return
     expect(body.message).toContain('needs an image with the client')
