@@ -78,6 +78,8 @@ async function init({ program, folder, run }: RecipeParts, chainId: string): Pro
     )
   await run([program, 'init', 'setup', '--chain-id', chainId, '--home', folder], '', INIT_WITHIN_MS).catch(error => {
     if (!(error instanceof SetupError)) throw error
+    if (error.message.includes('error while loading shared libraries'))
+      throw new SetupError(error.message, 'install that library, or name its folder in LD_LIBRARY_PATH')
     throw refusal(error.message.includes('did not end') ? `${error.message} (${error.fix})` : error.message)
   })
   const missing = [GENESIS_FILE, APP_FILE].find(file => !existsSync(join(folder, file)))
@@ -121,7 +123,7 @@ async function signGentx(
     .catch(error => (/unknown (command|flag)/.test(error.message) ? run([program, ...words]) : Promise.reject(error)))
     .catch(error => {
       if (!(error instanceof SetupError)) throw error
-      const reason = /(?:failed to validate genesis state|panic): (.*)/.exec(error.message)?.[1]
+      const reason = /(?:failed to validate genesis state|panic): (.*)/.exec(withoutLogQuotes(error.message))?.[1]
       if (!reason || !settings.genesis) throw new SetupError(error.message, OTHER_COMMANDS)
       throw new SetupError(`${basename(program)} rejects the genesis: ${reason}`, `correct \`${CHANGES_FIELD}\``)
     })
@@ -129,6 +131,10 @@ async function signGentx(
   rmSync(file)
   return transaction
 }
+
+/** Removes the quotes of a log field `err="..."` at the end of the text, and the escapes inside it. */
+const withoutLogQuotes = (text: string): string =>
+  text.replace(/\berr="(.*)"$/, (_, quoted: string) => quoted.replaceAll(/\\(["\\])/g, '$1'))
 
 /** Runs one step on each core. After a failure it starts no more, and rejects when those that run have ended. */
 async function forEach<Result>(

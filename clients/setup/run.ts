@@ -50,7 +50,8 @@ function runCommand(
   cwd: string,
   { env, commandTimeoutMs, signal }: SetupOptions,
 ): ReturnType<RecipeParts['run']> {
-  const name = `the setup command \`${[basename(program), ...args].join(' ').slice(0, MAX_SHOWN_CHARS)}\``
+  const line = [basename(program), ...args].join(' ')
+  const name = `the setup command \`${line.length > MAX_SHOWN_CHARS ? `${line.slice(0, MAX_SHOWN_CHARS)}...` : line}\``
   signal?.throwIfAborted()
   // In a process group of its own, so that what it starts ends with it.
   const child = spawn(program, args, { cwd, env: { ...process.env, ...env }, detached: true })

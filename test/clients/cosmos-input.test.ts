@@ -24,6 +24,12 @@ test.each([
   ['does not know the arguments', 'ls', 'ended with exit code 2'],
 ])('names a program that %s', (_, command, why) => expectRefusal({ client: { command } }, why, ...NO_CHAIN))
 
+test('names a library that the program lacks', { tags: 'full' }, async () => {
+  const script = '#!/bin/sh\necho "error while loading shared libraries: libvm.so" >&2\nexit 127'
+  await cli.shell(`chmod +x ${cli.file('linked', script)}`).ended
+  await expectRefusal({ client: { command: './linked' } }, 'libvm.so', 'LD_LIBRARY_PATH')
+})
+
 test('ends a program that takes `init` for a start', { tags: 'full' }, async () => {
   await cli.shell(`chmod +x ${cli.file('daemon', '#!/bin/sh\nwhile sleep 1; do :; done')}`).ended
   await expectRefusal({ client: { command: './daemon' } }, 'did not end within 10 s', ...NO_CHAIN)
