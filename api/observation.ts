@@ -1,5 +1,6 @@
 // What a node reports: the types of GET /status, GET /v1/peers and the events of GET /v1/events. node/http produces them; the
 // local driver, the operator, the chaos runner and the dashboard read them.
+import type { ChainParameters } from './access.ts'
 
 /** In events: nobody saw the block arrive, and `receivedAt` is when the client was asked. */
 export const UNSEEN = 'unseen'
@@ -40,7 +41,8 @@ export interface NodeStatus {
   /** The main chain's last blocks, newest first, at most 64: two nodes agree at the newest height they both list. */
   readonly recent: readonly BlockRef[]
   readonly sync: { readonly state: 'idle' | 'syncing'; readonly target: number }
-  readonly peers: { readonly inbound: number; readonly outbound: number }
+  /** Absent when they are unknown: a client that reports none may have peers over UDP. */
+  readonly peers?: { readonly inbound: number; readonly outbound: number }
   /** Mesh size by topic. */
   readonly mesh: Readonly<Record<string, number>>
   readonly pool: { readonly count: number; readonly bytes: number }
@@ -55,6 +57,11 @@ export interface NodeStatus {
   readonly dialFailure?: string
   /** Why the node can no longer store data; it is inactive until it is restarted. Absent while it can. */
   readonly storeFailure?: string
+  /** Why a client that runs and answers does not work. The node is then not ready. See also CONSENSUS_FAILURE. */
+  readonly problem?: string
+  /** Names of the ports of a client's endpoints at which nothing listens. */
+  readonly closedPorts?: readonly string[]
+  readonly parameters?: ChainParameters
   /** The root of the state that the node has computed after a block, usually its head; absent when it reports none. */
   readonly state?: BlockRef & { readonly root: string }
   /** What a client had when it first answered, before its companion let it connect to peers. */
@@ -101,6 +108,32 @@ export interface PeerStatus {
   readonly reachable?: false
 }
 
+/** What a block shows of the work of validators, which are named by their public keys. What is not known is absent. */
+export interface ValidatorReports {
+  /** Those whose signature the node does not have for it, where blocks have such signatures. */
+  readonly unsigned?: readonly string[]
+  /** Of the empty slots between its parent and the block, those whose proposers the node knows. */
+  readonly missed?: readonly MissedSlot[]
+  /** Of an earlier epoch, for which this is the first block that can take no more votes. */
+  readonly participation?: Participation
+}
+
+export interface MissedSlot {
+  /** When it began, milliseconds since the epoch. */
+  readonly at: number
+  readonly producer: string
+}
+
+/** The votes for the checkpoint of an epoch that a chain contains. */
+export interface Participation {
+  readonly epoch: number
+  readonly beganAt: number
+  /** Of the stake, from 0 to 1. */
+  readonly share: number
+  /** The validators without any vote; absent when it is not known which node has which keys. */
+  readonly absent?: readonly string[]
+}
+
 /** One line of /v1/events and of the node's event log. `at` is the node's clock, milliseconds since the epoch. */
 export type NodeEvent = { readonly at: number } & (
   | {
@@ -114,7 +147,7 @@ export type NodeEvent = { readonly at: number } & (
    * A block was received at `receivedAt` and imported at `at`; `delayMs` is receipt minus the producer's timestamp, `from`
    * the peer that sent it, `self` or UNSEEN. A node may leave out `receivedAt`.
    */
-  | {
+  | ({
       readonly kind: 'block'
       readonly receivedAt?: number
       readonly hash: string
@@ -124,9 +157,7 @@ export type NodeEvent = { readonly at: number } & (
       readonly delayMs: number
       readonly transactions: number
       readonly from: string
-      /** Public keys of the validators whose signature the node does not have for it, where blocks have such signatures. */
-      readonly unsigned?: readonly string[]
-    }
+    } & ValidatorReports)
   | {
       readonly kind: 'reorg'
       readonly depth: number
@@ -188,4 +219,9 @@ export interface FaultStatus {
   readonly id: string
   readonly endsAt: number
   readonly links: readonly LinkCounters[]
+  /** Why the row has not done what it says for all of its time; its counters then prove nothing. */
+  readonly failure?: string
 }
+
+/** The start of a `problem` that is a crash, although the process lives on. */
+export const CONSENSUS_FAILURE = 'consensus failure: '

@@ -79,7 +79,8 @@ export const digestSchema = z.object({
   finalized: ref,
   /** Hashes of the main chain, head first; absent when the head is unchanged since the node's previous sample. */
   recent: z.array(hash).max(MAX_RECENT).optional(),
-  peers: z.int().min(0),
+  /** Absent when they are unknown. */
+  peers: z.int().min(0).optional(),
   mesh: z.record(z.string().max(253), z.int().min(0)),
   pool: z.int().min(0),
   reorgs: z.object({ count: z.int().min(0), deepest: z.int().min(0) }),
@@ -87,6 +88,8 @@ export const digestSchema = z.object({
   clock: millis.optional(),
   /** Largest delay of the event loop in the last seconds, milliseconds; absent when the node reports none. */
   lagMs: millis.optional(),
+  /** Why its client does not work although it answers. */
+  problem: message.optional(),
   /** Absent when the node reports none, and when it is as in the node's previous sample. */
   state: stateSchema.optional(),
   /** The same. */
@@ -148,8 +151,13 @@ const canarySchema = z.object({
   refused: message.optional(),
   /** Where it was when the last fault ended, according to the node that received it. */
   duringFault: z.enum(['included', 'pool', 'unknown']),
-  /** At the end, over all nodes that answered; `unknown` when none did. `missing`: in no block, and the pools cannot be read. */
-  fate: z.enum(['included', 'pool', 'lost', 'missing', 'doubled', 'refused', 'unknown']),
+  /**
+   * At the end, over all nodes that answered; `unknown` when none did. `missing`: in no block, and the pools cannot be read. `failed`:
+   * in a block, but its execution failed.
+   */
+  fate: z.enum(['included', 'pool', 'lost', 'missing', 'doubled', 'failed', 'refused', 'unknown']),
+  /** Why its execution failed. */
+  failure: message.optional(),
   blocks: z.array(ref).max(16),
 })
 

@@ -2,6 +2,7 @@
 // The schema keeps units as text and layers separate; operator/testnet turns a checked document into nodes.
 import { z } from 'zod'
 import { defencesSchema, MAX_IDENTITIES } from './attack.ts'
+import { cosmosSettings } from './cosmos.ts'
 import { RATE_MEANING } from './link.ts'
 import { documentHeader, leadingName, objectName } from './metadata.ts'
 import { places } from './places.ts'
@@ -22,6 +23,8 @@ export const MAX_STATIC_PEERS = 64
 const MAX_JOIN_HEIGHT = 1_000_000_000
 /** Funded accounts from which chaos experiments send canary transactions. */
 export const CANARY_ACCOUNTS = 64
+/** On our own chain the last of them are left to applications. */
+export const APPLICATION_ACCOUNTS = 8
 
 /** Short enough that a DNS label can hold it with the group's name, an index and a revision. */
 export const MAX_TESTNET_NAME = 30
@@ -42,7 +45,7 @@ const chain = z.strictObject({
     .enum(protocols)
     .optional()
     .describe(
-      "The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`.",
+      "The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `cosmos`: an application of the Cosmos SDK (docs/cosmos.md). `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`.",
     ),
   execution: z
     .enum(executionClients)
@@ -59,7 +62,7 @@ const chain = z.strictObject({
   blockInterval: duration({ min: '50ms', max: '1h' })
     .default('1s')
     .describe(
-      'Mean time between blocks. CometBFT needs at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has.',
+      'Mean time between blocks. CometBFT and Cosmos chains need at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has.',
     ),
   finality: z
     .strictObject({
@@ -68,7 +71,7 @@ const chain = z.strictObject({
         .min(1)
         .max(1_024)
         .default(8)
-        .describe('Number of blocks from one checkpoint to the next.'),
+        .describe('Number of blocks from one checkpoint to the next. With `api: beacon`, the slots of an epoch.'),
       quorum: fraction()
         .default('2/3')
         .describe(
@@ -89,7 +92,9 @@ const chain = z.strictObject({
         ),
       balance: amount
         .default(1_000_000_000)
-        .describe("Initial balance of each account that sends load or canary transactions on Trellis' own chain."),
+        .describe(
+          'Initial balance of each account that Trellis funds on its own chain: for load, canaries and applications.',
+        ),
       accounts: z
         .array(
           z.strictObject({
@@ -108,6 +113,7 @@ const chain = z.strictObject({
     })
     .prefault({})
     .describe('The first block, and the accounts that it funds.'),
+  cosmos: cosmosSettings.optional(),
   promises: promisesSpec.optional(),
   maxBlockBytes: bytes({ min: '1KiB', max: '4MiB' })
     .default('1MiB')
@@ -255,6 +261,14 @@ const group = z.strictObject({
     .describe(
       'With `false` the nodes are behind NAT: they can dial, and others connect to them only by hole punching (docs/nat.md). Default: `true`.',
     ),
+  peers: z
+    .array(groupName)
+    .min(1)
+    .max(64)
+    .optional()
+    .describe(
+      'The groups whose nodes these nodes dial, such as the sentries of validators. They then have no other peers, except those that list their group. Needs a static topology, which applies to the other groups. Default: the peers of the topology.',
+    ),
   image: image.optional().describe('On Kubernetes: the container image of this group. Default: `spec.image`.'),
   client: client.optional(),
   ...nodeSettings,
@@ -278,6 +292,8 @@ const load = z.strictObject({
   accounts: z.int().min(1).max(4_096).default(32).describe('Number of accounts from which each load node sends.'),
 })
 export const builtInLoad = load.parse({})
+/** Clients that share the load where no group has the role `load`. Each needs its accounts in the genesis. */
+export const MAX_DEFAULT_SENDERS = 16
 
 export const testnetSpecSchema = z.strictObject({
   seed: z
@@ -309,14 +325,16 @@ export const testnetSpecSchema = z.strictObject({
     .describe('The nodes, in groups that share a role and settings. At least one group must produce blocks.'),
   load: load
     .optional()
-    .describe("The transactions that the nodes of role `load` send on Trellis' own chain. Needs a group of that role."),
+    .describe(
+      `The transactions that the nodes of role \`load\` send. Trellis' own chain needs such a group. Among clients of other projects without one, the first ${MAX_DEFAULT_SENDERS} nodes send them (docs/applications.md).`,
+    ),
   chaos: z
     .strictObject({
       kernel: z
         .boolean()
         .optional()
         .describe(
-          'Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects get network namespaces if Trellis runs as root on Linux. Default: `false` on Kubernetes, `true` on one machine.',
+          'Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects run in namespaces and connect to each other directly, where Linux allows that; with `false` they connect through relays and can reach the internet. Default: `false` on Kubernetes, `true` on one machine.',
         ),
     })
     .optional()

@@ -24,7 +24,7 @@ import { FullView } from './observe/full-view.ts'
 import { Lateness } from './observe/lateness.ts'
 import type { Log } from './observe/log.ts'
 import { measure } from './observe/measure.ts'
-import { createMetrics } from './observe/metrics.ts'
+import { createMetrics, type Metrics } from './observe/metrics.ts'
 import { Observer } from './observe/observer.ts'
 import { PartitionWatch } from './observe/partition-watch.ts'
 import { measureStore } from './observe/store-sizes.ts'
@@ -141,6 +141,10 @@ export class Node {
   /** Its link rows, once it has started. */
   get links(): LinkRows {
     return this.#parts!.links
+  }
+
+  get metrics(): Metrics {
+    return this.#context.metrics
   }
 
   /** Applies a changed roster: other nodes, or other links between regions. */
@@ -292,7 +296,7 @@ export class Node {
     const view = this.#execution?.view(own) ?? own
     const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
     const events = { events: observer.events, startedAt: this.#startedAt, onClients }
-    const usage = () => measureUsage(process.pid, config.dataDir)
+    const usage = () => measureUsage([process.pid], config.dataDir)
     this.#servers.push(
       await startPublicServer({ host, port: http, view, sync: syncRequests(sync), usage, metrics, events, onDefect }),
     )

@@ -13,9 +13,9 @@ const unfitRoles: Readonly<Record<Role, string | null>> = {
   miner: null,
   full: null,
   attacker: "attackers test Trellis' own nodes only",
-  bootstrap: 'execution clients have fixed peers, so their nodes discover none',
+  bootstrap: null,
   light: 'a light node has no payloads to execute',
-  load: "blocks contain transactions of Ethereum, and a load node sends Trellis' own",
+  load: null,
 }
 
 export function checkExecution({ spec }: Testnet): RuleViolation[] {
@@ -48,6 +48,12 @@ export function checkExecution({ spec }: Testnet): RuleViolation[] {
       message: `does not apply: ${execution} keeps the accounts`,
       fix: 'write `client: { files: { genesis.json: { alloc: ... } } }` in every group',
     })
+  if (spec.groups.some(({ role }) => role === 'bootstrap') && spec.network.topology.shape !== 'discovered')
+    violations.push({
+      path: ['spec', 'network', 'topology'],
+      message: `does not apply with boot nodes: ${execution} chooses its peers`,
+      fix: 'remove it, or the group with `role: bootstrap`',
+    })
   return [...violations, ...spec.groups.flatMap((group, index) => checkGroup(group, index, execution))]
 }
 
@@ -59,7 +65,7 @@ function checkGroup({ role, client }: TestnetGroup, index: number, execution: st
       message: `\`${role}\` does not work with \`execution\`: ${unfitRoles[role]}`,
       fix: 'write `role: full`, or remove the group',
     })
-  const name = client?.exec ? 'exec' : (client?.preset ?? execution)
+  const name = client?.preset ?? execution
   if (name !== execution)
     violations.push({
       path: ['spec', 'groups', index, 'client'],

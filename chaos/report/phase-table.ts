@@ -39,8 +39,9 @@ export function phaseTable({ phases }: Pick<Verdict, 'phases'>, each: boolean): 
     ...optional('longest pause', ({ longestPauseMs }) => longestPauseMs, span),
     ...optional(
       'finality lag',
-      ({ finalityLag }) => finalityLag,
-      blocks => plural(blocks, 'block'),
+      ({ finalityLag, finalityLagUnit = 'block' }) =>
+        typeof finalityLag === 'number' ? plural(finalityLag, finalityLagUnit) : null,
+      String,
     ),
     ...optional('missed slots', ({ missedSlots }) => missedSlots, String),
     ...optional(

@@ -169,10 +169,11 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       state,
       validators,
       startedWith: status.startedWith,
+      ...(status.problem !== undefined && { problem: status.problem }),
       clock: now,
       lagMs,
       recent: recentHashes(status),
-      peers: peers.inbound + peers.outbound,
+      ...(peers && { peers: peers.inbound + peers.outbound }),
       pool: pool.count,
     })
   } catch {

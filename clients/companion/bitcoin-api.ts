@@ -6,6 +6,7 @@ import { pause } from '../../foundation/pause.ts'
 import type { Submission, TransactionView } from '../../node/http/view.ts'
 import { markOf, STARTING_HEIGHT } from '../presets/bitcoin-blocks.ts'
 import { type BitcoinDialect, bitcoinHash as hash } from './bitcoin-dialect.ts'
+import { bitcoinLoad } from './bitcoin-load.ts'
 import { bitcoindDialect } from './bitcoind-dialect.ts'
 import { btcdDialect } from './btcd-dialect.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
@@ -77,7 +78,7 @@ export function bitcoinApi(parts: ChainApiParts): ChainApi {
     const { firstPeers = 0 } = config.nodes.find(({ name }) => name === config.name) ?? {}
     for (
       let ms = 0;
-      ms < PEERS_WITHIN_MS && connections().length < firstPeers && !signal.aborted;
+      ms < PEERS_WITHIN_MS && (connections()?.length ?? 0) < firstPeers && !signal.aborted;
       ms += START_RETRY_MS
     ) {
       const best = await rpc.best().catch(() => undefined)
@@ -112,7 +113,7 @@ export function bitcoinApi(parts: ChainApiParts): ChainApi {
     async peers() {
       const peers = await rpc.ask(peersSchema, 'getpeerinfo')
       return peers.map(({ addr, inbound }) => ({
-        id: peerAt(Number(addr.split(':').at(-1))) ?? addr,
+        id: peerAt(addr) ?? addr,
         address: addr,
         direction: inbound ? 'inbound' : 'outbound',
       }))
@@ -134,6 +135,9 @@ export function bitcoinApi(parts: ChainApiParts): ChainApi {
           ? { kind: 'known', id }
           : { kind: 'refused', id, reason: error.message }
       }
+    },
+    load(load) {
+      return bitcoinLoad(this, load)
     },
     async transaction(id): Promise<TransactionView | undefined> {
       try {

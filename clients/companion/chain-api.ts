@@ -1,9 +1,11 @@
 // The interface between the companion and a client: what the companion asks, whatever the protocol. Every call rejects when
 // the client does not answer in time or answers with an error.
+import type { ChainParameters } from '../../api/access.ts'
 import type { CompanionConfig } from '../../api/companion-config.ts'
-import type { BlockRef, PeerStatus, ValidatorSet } from '../../api/observation.ts'
+import type { BlockRef, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
 import type { Submission, TransactionView } from '../../node/http/view.ts'
 import type { Log } from '../../node/observe/log.ts'
+import type { ClientLoad, LoadSender } from './load.ts'
 
 interface ClientHead {
   /** 64 lowercase hex digits; absent before the first block. */
@@ -16,9 +18,15 @@ interface ClientHead {
   readonly finalized?: BlockRef
   /** The root of the state after the block of this height. Without `hash`, that block cannot be replaced. */
   readonly state?: { readonly height: number; readonly root: string; readonly hash?: string }
+  /** Why it does not work although it answers. The node is then not ready; its figures still count for the verdict. */
+  readonly problem?: string
+  /** The problem ends when it has caught up, however long that takes, so a command that waits for the node goes on waiting. */
+  readonly isCatchingUp?: true
+  /** For applications: `trellis env` prints them. At most 16. */
+  readonly parameters?: ChainParameters
 }
 
-export interface ClientBlock {
+export interface ClientBlock extends ValidatorReports {
   readonly hash: string
   readonly parent: string
   readonly height: number
@@ -29,8 +37,6 @@ export interface ClientBlock {
   /** Public key of the validator that proposed it, hex; empty when it is not one of the testnet. */
   readonly producer: string
   readonly transactionCount: number
-  /** Public keys of the validators that did not sign it; absent when that is not known. */
-  readonly unsigned?: readonly string[]
   /** Proofs in the block that a validator signed twice at a height. */
   readonly equivocations?: readonly { readonly producer: string; readonly height: number }[]
 }
@@ -51,9 +57,14 @@ export interface ChainApi {
   transactions(block: Pick<ClientBlock, 'hash' | 'height'>): Promise<readonly string[]>
   /** The validators of the newest block that was read; absent where the client does not say. */
   validators?(): ValidatorSet | undefined
-  peers(): Promise<readonly ClientPeer[]>
+  /** Undefined when they are unknown. */
+  peers(): Promise<readonly ClientPeer[] | undefined>
   pool(): Promise<{ readonly count: number; readonly bytes: number }>
   submit(bytes: Uint8Array): Promise<Submission>
+  /** Returns the sender of this node's share of `spec.load`; absent where the client takes no load. */
+  load?(load: ClientLoad): LoadSender
+  /** Returns what is wrong when this line of the client's output says that it has stopped working. */
+  problemIn?(line: string): string | undefined
   /** undefined when the client does not know it. */
   transaction(id: string): Promise<TransactionView | undefined>
   /**
@@ -69,8 +80,8 @@ export interface ChainApiParts {
   readonly log: Log
   /** Ends the client and starts it again. */
   readonly restart: () => Promise<void>
-  /** The identity of the peer at the other end of a connection of the client, by the port that the client sees; undefined when unknown. */
-  readonly peerAt: (port: number) => string | undefined
-  /** Connections that the companions carry. */
-  readonly connections: () => readonly ClientPeer[]
+  /** The identity of the peer at an address that the client reports, as `host:port` or a multiaddress; undefined when unknown. */
+  readonly peerAt: (address: string) => string | undefined
+  /** The connections that the companion sees, one for each peer; undefined when it cannot see them. */
+  readonly connections: () => readonly ClientPeer[] | undefined
 }

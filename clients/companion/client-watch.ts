@@ -33,13 +33,13 @@ const MAX_FAILED_LOOKS = 3
 const SILENT_AFTER_MS = 4_000
 /** ... and as unable to run after this, which is longer than the delays of a busy machine. */
 const FAILED_AFTER_MS = 15_000
-/** The time until the first answer: a client starts within seconds, on a busy machine within tens of seconds. */
-const START_WITHIN_MS = 25_000
 
 export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   readonly api: ChainApi
   readonly observer: Observer
   readonly now: () => number
+  /** The time until its first answer. */
+  readonly startTimeoutMs: number
   /** Name of the node with this identity; empty when it is not one of the testnet. */
   readonly nameOf: (peerId: string) => string
 }
@@ -74,7 +74,8 @@ export class ClientWatch {
   #failedLooks = 0
   #peersAt = 0
   #isDue = false
-  #peers = new Map<string, Peer>()
+  /** Undefined while they are unknown. */
+  #peers: Map<string, Peer> | undefined = new Map()
   /** The newest blocks of the main chain, newest first. */
   #chain: readonly ClientBlock[] = []
   /** Hashes of reported blocks. A client that returns to a branch that it had left does not import its blocks again. */
@@ -83,6 +84,9 @@ export class ClientWatch {
   /** The newest final block; undefined before there is one. */
   finalized: BlockRef | undefined
   state: NodeStatus['state']
+  parameters: NodeStatus['parameters']
+  /** What the client says is wrong, and since when it has reported any problem besides catching up. */
+  problem: { readonly text: string; readonly since: number } | undefined
   /** What the client had at its first answer; a block is absent where that is the genesis. */
   startedWith: Readonly<Record<'head' | 'finalized', BlockRef | undefined>> | undefined
   pool: { readonly count: number; readonly bytes: number } = { count: 0, bytes: 0 }
@@ -127,8 +131,9 @@ export class ClientWatch {
     return this.#parts.observer.reorgs
   }
 
-  get peers(): readonly Peer[] {
-    return [...this.#peers.values()]
+  /** Undefined when they are unknown. */
+  get peers(): readonly Peer[] | undefined {
+    return this.#peers && [...this.#peers.values()]
   }
 
   /** Age of the head in milliseconds. 0 for clients that report their blocks, because each one causes a look, until one is overdue. */
@@ -153,7 +158,7 @@ export class ClientWatch {
 
   /** The same, when it has lasted for too long. */
   get failure(): string | undefined {
-    const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + START_WITHIN_MS
+    const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + this.#parts.startTimeoutMs
     const failsAt = this.#answeredAt === undefined ? startEndsAt : this.#answeredAt + FAILED_AFTER_MS
     return this.#parts.now() < failsAt ? undefined : this.silence
   }
@@ -192,10 +197,15 @@ export class ClientWatch {
 
   async #look(): Promise<void> {
     const { api, now } = this.#parts
-    const { hash, height, version, finalized, state } = await api.head(() => this.#heard())
+    const { hash, height, version, finalized, state, problem, isCatchingUp, parameters } = await api.head(() =>
+      this.#heard(),
+    )
     const headAt = now()
     this.#heard()
     this.version = version
+    this.parameters = parameters
+    const since = isCatchingUp ? headAt : (this.problem?.since ?? headAt)
+    this.problem = problem === undefined ? undefined : { text: problem, since }
     const head = hash === undefined ? undefined : { hash, height }
     this.startedWith ??= { head, finalized }
     this.#firstAnswer.resolve()
@@ -223,7 +233,7 @@ export class ClientWatch {
   #arePeersDue(): boolean {
     const { api, connections, now } = this.#parts
     const carried = connections()
-    const agree = carried.length === this.#peers.size && carried.every(({ id }) => this.#peers.has(id))
+    const agree = carried?.length === this.#peers?.size && carried?.every(({ id }) => this.#peers?.has(id))
     return !api.reportsBlocks || !agree || now() - this.#peersAt >= PEERS_EVERY_MS
   }
 
@@ -365,12 +375,12 @@ export class ClientWatch {
 
   #comparePeers(found: Awaited<ReturnType<ChainApi['peers']>>): void {
     const { observer, nameOf, now } = this.#parts
-    const before = this.#peers
+    const before = this.#peers ?? new Map<string, Peer>()
     this.#peersAt = now()
-    this.#peers = new Map(found.map(peer => [peer.id, before.get(peer.id) ?? { ...peer, connectedAt: now() }]))
+    this.#peers = found && new Map(found.map(peer => [peer.id, before.get(peer.id) ?? { ...peer, connectedAt: now() }]))
     for (const peer of before.values())
-      if (!this.#peers.has(peer.id)) observer.peer('disconnected', peer, nameOf(peer.id), 'no longer listed')
-    for (const peer of this.#peers.values())
+      if (!this.#peers?.has(peer.id)) observer.peer('disconnected', peer, nameOf(peer.id), 'no longer listed')
+    for (const peer of this.#peers?.values() ?? [])
       if (!before.has(peer.id)) observer.peer('connected', peer, nameOf(peer.id), '')
   }
 }

@@ -1,16 +1,18 @@
 // Asks a CometBFT node over its JSON-RPC port.
 import { createHash } from 'node:crypto'
+import { stripVTControlCharacters } from 'node:util'
 import { WebSocket } from 'ws'
-import { z } from 'zod'
-import type { ValidatorSet } from '../../api/observation.ts'
+import { CONSENSUS_FAILURE, type ValidatorSet } from '../../api/observation.ts'
 import { pause } from '../../foundation/pause.ts'
 import { HttpError } from '../../node/http/errors.ts'
-import type { Submission, TransactionView } from '../../node/http/view.ts'
+import type { TransactionView } from '../../node/http/view.ts'
 import { cometbft } from '../presets/cometbft.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
-import { callRpc, RpcError } from './json-rpc.ts'
+import { BROADCAST_BATCH, broadcast, cometbftTransactionId, keyValueWrites } from './cometbft-load.ts'
+import { askCometbft, type CometbftMethod, limits } from './cometbft-rpc.ts'
+import { RpcError } from './json-rpc.ts'
+import type { LoadSender } from './load.ts'
 
-const limits = { withinMs: 3_000, maxBytes: 64 * 1_024 * 1_024 }
 /** Blocks that `blockchain` returns at most. */
 const BLOCKS_PER_REQUEST = 20
 /** Transactions that `unconfirmed_txs` returns at most. */
@@ -26,87 +28,7 @@ const VALIDATORS_PER_REQUEST = 100
 /** The hash of an empty list. */
 const NO_EVIDENCE = createHash('sha256').digest('hex')
 
-/** Whole numbers are texts. */
-const count = z
-  .string()
-  .regex(/^\d{1,15}$/)
-  .transform(Number)
-const hash = z
-  .string()
-  .regex(/^([0-9A-F]{64})?$/)
-  .transform(text => text.toLowerCase())
-const time = z.string().transform((text, context) => {
-  const at = Date.parse(text)
-  if (Number.isNaN(at)) context.addIssue('is not a time')
-  return at
-})
-const base64 = z.string().transform(text => Buffer.from(text, 'base64'))
-
-const schemas = {
-  status: z.object({
-    node_info: z.object({ version: z.string() }),
-    sync_info: z.object({ latest_block_hash: hash, latest_block_height: count, earliest_block_height: count }),
-  }),
-  blockchain: z.object({
-    block_metas: z.array(
-      z.object({
-        block_id: z.object({ hash }),
-        header: z.object({
-          height: count,
-          time,
-          last_block_id: z.object({ hash }),
-          proposer_address: z.string(),
-          validators_hash: hash,
-          evidence_hash: hash,
-        }),
-        num_txs: count,
-      }),
-    ),
-  }),
-  commit: z.object({
-    signed_header: z.object({
-      commit: z.object({
-        signatures: z.array(z.object({ block_id_flag: z.int(), timestamp: time, validator_address: z.string() })),
-      }),
-    }),
-  }),
-  block: z.object({
-    block: z.object({
-      data: z.object({ txs: z.array(base64).nullable() }),
-      evidence: z.object({
-        // The other kind, an attack on a light client, has no votes.
-        evidence: z
-          .array(
-            z.object({
-              value: z.object({ vote_a: z.object({ height: count, validator_address: z.string() }).optional() }),
-            }),
-          )
-          .nullable(),
-      }),
-    }),
-  }),
-  // The application leaves out what is zero or empty.
-  abci_info: z.object({
-    response: z.object({ last_block_height: count.optional(), last_block_app_hash: base64.optional() }),
-  }),
-  validators: z.object({
-    total: count,
-    validators: z.array(z.object({ address: z.string(), voting_power: z.string().regex(/^\d+$/).transform(Number) })),
-  }),
-  net_info: z.object({
-    peers: z.array(
-      z.object({ node_info: z.object({ id: z.string() }), is_outbound: z.boolean(), remote_ip: z.string() }),
-    ),
-  }),
-  num_unconfirmed_txs: z.object({ total: count, total_bytes: count }),
-  unconfirmed_txs: z.object({ total: count, txs: z.array(base64).nullable() }),
-  broadcast_tx_sync: z.object({ code: z.int(), log: z.string(), hash }),
-  tx: z.object({ height: count }),
-}
-type Method = keyof typeof schemas
-type Answer<M extends Method> = z.infer<(typeof schemas)[M]>
-
-export function cometbftApi({ config }: ChainApiParts): ChainApi {
+export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   const { genesis, genesisHash } = config
   const { host, api: port } = config.client
   const url = `http://${host}:${port}`
@@ -116,9 +38,7 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
     genesis.validators.map(({ publicKey }) => [cometbft.peerId(publicKey).toUpperCase(), publicKey]),
   )
 
-  async function ask<M extends Method>(method: M, params: Readonly<Record<string, unknown>> = {}): Promise<Answer<M>> {
-    return schemas[method].parse(await callRpc(url, { jsonrpc: '2.0', method, params }, limits)) as Answer<M>
-  }
+  const ask = <M extends CometbftMethod>(method: M, params?: object) => askCometbft(url, method, params)
 
   /** A validator that joined with a key of its own is named by its address. */
   const keyOf = (address: string): string => byAddress.get(address) ?? address
@@ -156,6 +76,18 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
     )
   }
 
+  async function readTransactions({ height }: { readonly height: number }): Promise<string[]> {
+    const { block } = await ask('block', { height: String(height) })
+    return (block.data.txs ?? []).map(cometbftTransactionId)
+  }
+
+  const readResults: LoadSender['results'] = async block => {
+    const ids = await readTransactions(block)
+    if (ids.length === 0) return []
+    const { txs_results: results } = await ask('block_results', { height: String(block.height) })
+    return ids.map((id, index) => ({ id, succeeded: results?.[index]?.code === 0 }))
+  }
+
   return {
     reportsBlocks: true,
     async head() {
@@ -163,13 +95,13 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
       const { latest_block_hash, latest_block_height, earliest_block_height } = sync_info
       oldest = Math.max(1, earliest_block_height)
       const [hash, height] = [latest_block_hash, latest_block_height]
-      const { version } = node_info
-      if (!hash) return { height, version }
+      const about = { version: node_info.version, parameters: { chainId: node_info.network } }
+      if (!hash) return { height, ...about }
       if (state?.height !== height) {
         const { last_block_height: executed = 0, last_block_app_hash: root } = (await ask('abci_info')).response
         state = root && { height: executed, root: root.toString('hex') }
       }
-      return { hash, height, version, finalized: { hash, height }, ...(state && { state }) }
+      return { hash, height, ...about, finalized: { hash, height }, ...(state && { state }) }
     },
     validators: () => known?.set,
     async blocks(from, to) {
@@ -196,14 +128,12 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
       }
       return blocks
     },
-    async transactions({ height }) {
-      const { block } = await ask('block', { height: String(height) })
-      return (block.data.txs ?? []).map(idOf)
-    },
+    transactions: readTransactions,
     async peers() {
       const { peers } = await ask('net_info')
       return peers.map(({ node_info, is_outbound, remote_ip }) => ({
-        id: node_info.id,
+        // Over libp2p a node has another identity.
+        id: peerAt(remote_ip) ?? node_info.id,
         address: remote_ip,
         direction: is_outbound ? 'outbound' : 'inbound',
       }))
@@ -212,20 +142,12 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
       const { total, total_bytes } = await ask('num_unconfirmed_txs')
       return { count: total, bytes: total_bytes }
     },
-    async submit(bytes): Promise<Submission> {
-      try {
-        const { code, log, hash } = await ask('broadcast_tx_sync', { tx: Buffer.from(bytes).toString('base64') })
-        return code === 0
-          ? { kind: 'accepted', id: hash }
-          : { kind: 'refused', id: hash, reason: `the application answered code ${code}${log && `: ${log}`}` }
-      } catch (error) {
-        // Sent before, through this node or another.
-        if (error instanceof RpcError && error.message.includes('tx already exists in cache'))
-          return { kind: 'known', id: idOf(bytes) }
-        if (error instanceof RpcError) return { kind: 'refused', reason: error.message }
-        throw error
-      }
+    submit: async bytes => (await broadcast(url, [bytes]))[0]!,
+    load(load) {
+      const next = keyValueWrites(config.name, load)
+      return { batch: BROADCAST_BATCH, send: accounts => broadcast(url, accounts.map(next)), results: readResults }
     },
+    problemIn: consensusFailureIn,
     async transaction(id): Promise<TransactionView | undefined> {
       let height = await heightOf(id)
       if (height === undefined) {
@@ -246,7 +168,7 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
   /** @throws HttpError when the client cannot tell */
   async function isPending(id: string): Promise<boolean> {
     const { txs, total } = await ask('unconfirmed_txs', { limit: String(MAX_PENDING) })
-    if (txs?.some(tx => idOf(tx) === id)) return true
+    if (txs?.some(tx => cometbftTransactionId(tx) === id)) return true
     if (total > MAX_PENDING)
       throw new HttpError('busy', `CometBFT lists only ${MAX_PENDING} of its ${total} pending transactions`)
     return false
@@ -262,7 +184,18 @@ export function cometbftApi({ config }: ChainApiParts): ChainApi {
   }
 }
 
-const idOf = (transaction: Uint8Array): string => createHash('sha256').update(transaction).digest('hex')
+/**
+ * Block sync checks the signatures first, so a block with other results is the chain's. The same words about a proposal are no
+ * failure, because its proposer may be the one with another state.
+ */
+const GIVEN_UP = /CONSENSUS FAILURE|Error in validation.*wrong Block\.Header\.(AppHash|LastResultsHash)/
+
+/** After such a line the process lives on and answers, but commits no more blocks. Logs are plain text, or JSON. */
+function consensusFailureIn(line: string): string | undefined {
+  if (!GIVEN_UP.test(line)) return undefined
+  const [, quoted, word] = /\berr"?[=:](?:"((?:[^"\\]|\\.)*)|(\S+))/.exec(stripVTControlCharacters(line)) ?? []
+  return `${CONSENSUS_FAILURE}${quoted ?? word ?? 'see its log'}`
+}
 
 /** Subscribes to new blocks, and again whenever the connection ends. */
 async function follow(url: string, onBlock: () => void, signal: AbortSignal): Promise<void> {

@@ -1,4 +1,4 @@
-// The companion of one node: runs its client, carries the client's connections, and serves the ports of a node for it, so that
+// The companion of one node: runs its client, watches or carries its connections, and serves the ports of a node for it, so that
 // everything that reads or breaks nodes works with other clients too.
 import type { CompanionConfig, CompanionRoster } from '../../api/companion-config.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
@@ -21,7 +21,12 @@ import { Wire } from '../../node/tls/wire.ts'
 import type { ChainApi } from './chain-api.ts'
 import { ClientProcess, type ClientProcessParts } from './client-process.ts'
 import { ClientWatch } from './client-watch.ts'
+import type { ClientConnections } from './connections.ts'
+import { DirectConnections } from './direct.ts'
+import { runLoad } from './load.ts'
 import type { ChainApiFactory } from './load-api.ts'
+import { EndpointPorts } from './ports.ts'
+import { ClientProblem } from './problem.ts'
 import { ClientRelays } from './relays.ts'
 import { ClientView } from './view.ts'
 
@@ -44,7 +49,11 @@ export class Companion {
   readonly #api: ChainApi
   readonly #client: ClientProcess
   readonly #watch: ClientWatch
-  readonly #relays: ClientRelays
+  readonly #problem: ClientProblem
+  readonly #connections: ClientConnections
+  readonly #ports: EndpointPorts
+  readonly #view: ClientView
+  readonly #stopped = new AbortController()
   readonly #servers: RunningServer[] = []
   #nodes: CompanionConfig['nodes']
 
@@ -60,31 +69,41 @@ export class Companion {
       standing: standingLinks(config, config),
       onRow: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
     })
-    const transports = linkTransport(this.#links)
-    const wire = new Wire({
-      listen,
-      wrapTransport: factory => transports.wrap(factory),
-      onIdentified: (connection, peer) => transports.identify(connection, peer),
+    this.#client = new ClientProcess({
+      ...parts,
+      write: output => {
+        parts.write(output)
+        // What fails in a client that is being stopped is no problem.
+        if (!this.#stopped.signal.aborted) this.#problem.read(output)
+      },
     })
-    this.#client = new ClientProcess(parts)
-    this.#relays = new ClientRelays({
-      config,
-      wire,
-      nodeNamed: name => this.#nodes.find(node => node.name === name && name !== config.name),
-      onChange: () => this.#api.reportsBlocks && this.#watch.hurry(),
-    })
+    this.#connections = config.client.direct ? new DirectConnections(config) : this.#createRelays()
     this.#api = parts.createApi({
       config,
       log,
       restart: () => this.#client.restart(),
-      peerAt: port => this.#relays.peerAt(port),
-      connections: () => this.#relays.connections,
+      peerAt: address => this.#connections.peerAt(address),
+      connections: () => this.#connections.connections,
     })
     this.#watch = new ClientWatch({
       api: this.#api,
       observer: this.#observer,
-      connections: () => this.#relays.connections,
+      connections: () => this.#connections.connections,
       now: Date.now,
+      startTimeoutMs: config.client.startTimeoutMs,
+      nameOf: peer => this.#nameOf(peer),
+    })
+    this.#problem = new ClientProblem(this.#api, this.#watch)
+    this.#ports = new EndpointPorts(config)
+    this.#view = new ClientView({
+      config,
+      api: this.#api,
+      watch: this.#watch,
+      problem: this.#problem,
+      ports: this.#ports,
+      startedAt: this.#startedAt,
+      lagMs: () => this.#lateness.worstMs,
+      dialFailure: () => this.#connections.dialFailure,
       nameOf: peer => this.#nameOf(peer),
     })
     this.#metrics.onScrape(() => this.#measure())
@@ -92,16 +111,32 @@ export class Companion {
 
   /** @throws the system's error for a port */
   async start(): Promise<void> {
-    await this.#relays.start()
+    await this.#connections.start()
     // The client first: it spends most of its start waiting, and the servers are loaded meanwhile.
     await Promise.all([this.#startClient(), this.#serve()])
   }
 
   async #startClient(): Promise<void> {
     const { config, log } = this.#parts
+    if (config.client.setup) await (await import('./setup-exchange.ts')).obtainSetup(config, log, this.#stopped.signal)
     const wiped = await this.#client.start()
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
-    void this.#watch.start().then(() => this.#relays.open())
+    void this.#watch.start().then(() => {
+      this.#connections.open()
+      // Not earlier, because the node is ready then: btcd first gets its starting blocks, and another start.
+      void this.#ports.watch(() => this.#watch.hasAnswered, this.#stopped.signal)
+      this.#startLoad()
+    })
+  }
+
+  #startLoad(): void {
+    const { config, log } = this.#parts
+    const { load } = config.client
+    const sender = load && this.#api.load?.(load)
+    if (!load || !sender) return
+    const isReady = (): boolean => this.#view.ready()
+    const recent = () => this.#watch.recent
+    void runLoad({ load, sender, isReady, recent, metrics: this.#metrics, log }, this.#stopped.signal)
   }
 
   /** Takes over other nodes, whose clients may then connect, and other links between regions. */
@@ -112,13 +147,30 @@ export class Companion {
   }
 
   async stop(): Promise<void> {
+    this.#stopped.abort()
     this.#watch.stop()
     await this.#client.stop()
-    await this.#relays.stop()
+    await this.#connections.stop()
     await Promise.all(this.#servers.map(server => server.close()))
     this.#links.stop()
     this.#lateness.stop()
     this.#metrics.stop()
+  }
+
+  #createRelays(): ClientRelays {
+    const { config } = this.#parts
+    const transports = linkTransport(this.#links)
+    const wire = new Wire({
+      listen: config.listen,
+      wrapTransport: factory => transports.wrap(factory),
+      onIdentified: (connection, peer) => transports.identify(connection, peer),
+    })
+    return new ClientRelays({
+      config,
+      wire,
+      nodeNamed: name => this.#nodes.find(node => node.name === name && name !== config.name),
+      onChange: () => this.#api.reportsBlocks && this.#watch.hurry(),
+    })
   }
 
   #nameOf(peer: string): string {
@@ -133,19 +185,12 @@ export class Companion {
     const onDefect = (error: unknown, path: string): void => log.error('http', { path, error: String(error) })
     const { adminToken: token } = config
     const access = { host, port: admin, ...(token !== undefined && { token }) }
-    this.#servers.push(await startAdminServer({ ...access, control: this.#control(), onDefect }))
-    const view = new ClientView({
-      config,
-      api: this.#api,
-      watch: this.#watch,
-      startedAt: this.#startedAt,
-      lagMs: () => this.#lateness.worstMs,
-      dialFailure: () => this.#relays.dialFailure,
-      nameOf: peer => this.#nameOf(peer),
-    })
+    const routes = config.client.setup && (await import('./setup-exchange.ts')).setupRoutes(config.dataDir)
+    this.#servers.push(await startAdminServer({ ...access, control: this.#control(), routes, onDefect }))
+    const view = this.#view
     const onClients = (count: number): void => this.#metrics.get('trellis_node_event_clients').set(count)
     const events = { events: this.#observer.events, startedAt: this.#startedAt, onClients }
-    const usage = () => measureUsage(this.#client.pid, config.dataDir)
+    const usage = () => measureUsage(this.#client.pids, config.dataDir)
     this.#servers.push(
       await startPublicServer({ host, port: http, view, usage, metrics: this.#metrics, events, onDefect }),
     )
@@ -207,6 +252,8 @@ export class Companion {
     metrics.get('trellis_node_branch_tips').set(1)
     metrics.get('trellis_node_pool_transactions').set(pool.count)
     metrics.get('trellis_node_pool_bytes').set(pool.bytes)
+    metrics.get('trellis_node_peers').reset()
+    if (!peers) return
     for (const direction of ['inbound', 'outbound'] as const)
       metrics
         .get('trellis_node_peers')

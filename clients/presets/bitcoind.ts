@@ -1,5 +1,6 @@
 // Bitcoin Core (bitcoincore.org), and forks with its options and API: full nodes on a regtest chain.
 import { MAX_ROSTER } from '../../api/node-config.ts'
+import { usualPorts } from '../../api/protocols.ts'
 import { btcd, rpcPassword } from './btcd.ts'
 import type { ClientNode, Preset } from './client.ts'
 
@@ -18,7 +19,10 @@ export const bitcoind: Preset = {
   name: 'bitcoind',
   makesBlocks: false,
   program: 'bitcoind',
-  ports: { p2p: 18_444, api: 18_443 },
+  ports: usualPorts.bitcoind,
+  endpoints: { rpc: 'http://trellis:{password}@{host}:{port.api}' },
+  chainId: 'regtest',
+  accounts: async () => (await import('./bitcoin-blocks.ts')).fundedAccounts('regtest'),
   peerId: btcd.peerId,
   canary: btcd.canary,
   healMs: () => CATCH_UP_MS + HANDSHAKE_MS,
@@ -35,7 +39,8 @@ export const bitcoind: Preset = {
 /** Only what differs from the defaults. Addresses count only with the name of the chain before them. */
 function config(node: ClientNode) {
   const { host, p2p, api } = node.listen
-  const own = ['127.0.0.0/8', host]
+  // In namespaces, peers and forwarded requests come from its subnet.
+  const own = ['127.0.0.0/8', `${host}/24`]
   return {
     listen: 1,
     'regtest.bind': `${host}:${p2p}`,
@@ -44,7 +49,7 @@ function config(node: ClientNode) {
     listenonion: 0,
     natpmp: 0,
     maxconnections: MAX_ROSTER,
-    // Never banned: through the companions all peers have the same address.
+    // Never banned: through relays all peers have the same address.
     whitelist: own,
     // The starting blocks are old, and a node with an old head relays nothing.
     maxtipage: CENTURY_SECONDS,
@@ -52,7 +57,8 @@ function config(node: ClientNode) {
     txindex: 1,
     'regtest.rpcbind': host,
     'regtest.rpcport': api,
-    rpcallowip: own,
+    // Applications call from outside of its namespace, with the password.
+    rpcallowip: '0.0.0.0/0',
     rpcuser: 'trellis',
     rpcpassword: rpcPassword(node),
   }

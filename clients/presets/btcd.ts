@@ -1,8 +1,8 @@
 // btcd (github.com/btcsuite/btcd): full nodes of Bitcoin on a simnet chain. On regtest btcd forgets its chain at every start.
-import { sha256 } from '@noble/hashes/sha2.js'
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
+import { usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, GoPreset } from './client.ts'
+import { apiPassword } from './endpoints.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
 
 const CONFIG = 'btcd.conf'
@@ -26,14 +26,20 @@ function backoff(ms: number): number {
   return wait
 }
 
-export const rpcPassword = ({ keys }: ClientNode): string => bytesToHex(sha256(utf8ToBytes(`api ${keys.network.seed}`)))
+export const rpcPassword = ({ keys }: ClientNode): string => apiPassword(keys.network.seed)
 
 export const btcd: GoPreset = {
   name: 'btcd',
   makesBlocks: false,
   program: 'btcd',
   module: { path: 'github.com/btcsuite/btcd', version: 'v0.26.2', takes: '1 minute' },
-  ports: { p2p: 18_555, api: 18_556 },
+  ports: usualPorts.btcd,
+  endpoints: {
+    rpc: 'https://trellis:{password}@{host}:{port.api}',
+    websocket: 'wss://trellis:{password}@{host}:{port.api}/ws',
+  },
+  chainId: 'simnet',
+  accounts: async () => (await import('./bitcoin-blocks.ts')).fundedAccounts('simnet'),
   // Bitcoin's nodes have no identities: the companions know which connection leads where.
   peerId: publicKey => publicKey,
   canary: async (runAt, index) => {
@@ -65,8 +71,8 @@ const config = ({ home, listen: { host, p2p, api }, peers, chain }: ClientNode, 
   connect: peers.map(peer => `${peer.host}:${peer.port}`),
   nodnsseed: 1,
   maxpeers: MAX_ROSTER,
-  // Never banned: through the companions all peers have the same address.
-  whitelist: ['127.0.0.0/8', host],
+  // Never banned: through relays all peers have the same address. In namespaces they are in its subnet.
+  whitelist: ['127.0.0.0/8', `${host}/24`],
   // It waits 10 s before it passes on transactions.
   trickleinterval: '100ms',
   blockmaxsize: Math.min(BLOCK_BYTES.most, Math.max(BLOCK_BYTES.least, chain.maxBlockBytes)),

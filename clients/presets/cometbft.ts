@@ -2,6 +2,7 @@
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
+import { usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, Fields, GoPreset, KeyPair } from './client.ts'
 
 /** Identities are the first 20 bytes of the hash of a public key. */
@@ -34,22 +35,39 @@ function backoff(ms: number): number {
   return ms > 0 ? wait : 0
 }
 
+/** From v0.40 on, this replaces its own transport by QUIC. */
+interface Libp2pSwitch {
+  readonly p2p?: { readonly libp2p?: { readonly enabled?: unknown } }
+}
+
 const VERSION = 'v0.38.26'
 
-export const cometbft: GoPreset = {
+export const cometbft: GoPreset<'metrics'> = {
   name: 'cometbft',
   makesBlocks: true,
-  hasApplications: true,
+  hasOtherApplication: settings =>
+    Boolean(settings.command ?? settings.exec?.command) ||
+    (settings.exec?.processes !== undefined && JSON.stringify(settings).includes('proxy_app')),
   program: 'cometbft',
   module: { path: 'github.com/cometbft/cometbft/cmd/cometbft', version: VERSION, takes: '1 minute' },
   image: `cometbft/cometbft:${VERSION}`,
-  ports: { p2p: 26_656, api: 26_657 },
+  ports: usualPorts.cometbft,
+  peer: '{id}@{host}:{port}',
+  endpoints: {
+    rpc: 'http://{host}:{port.api}',
+    websocket: 'ws://{host}:{port.api}/websocket',
+    metrics: 'http://{host}:{port.metrics}/metrics',
+  },
   peerId: publicKey => bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ID_BYTES)),
   canary: async (runAt, index) => utf8ToBytes(`trellis-${runAt}-${index}=1`),
   healMs: (cutMs, hasSeeds) =>
     CATCH_UP_MS +
     (hasSeeds ? CRAWL_MS : 0) +
     (cutMs < SILENT_MS ? 0 : DIAL_MS + backoff(cutMs - SILENT_MS - QUICK_DIALS * DIALS_APART_MS)),
+  peersOverUdp: ({ files }) => {
+    const config = files['config/config.toml']
+    return typeof config === 'object' && (config as Libp2pSwitch).p2p?.libp2p?.enabled === true
+  },
   promises: ({ args, files }) => {
     const config = files['config/config.toml'] ?? ''
     const settings = [...args, typeof config === 'string' ? config : JSON.stringify(config)].join(' ')
@@ -71,18 +89,20 @@ export const cometbft: GoPreset = {
 }
 
 /** Only what differs from CometBFT's defaults. */
-const config = ({ name, listen: { host, p2p, api }, peers, discovery, chain }: ClientNode) => ({
+const config = ({ name, listen: { host, p2p, api, metrics }, peers, discovery, chain }: ClientNode<'metrics'>) => ({
   moniker: name,
   proxy_app: 'kvstore',
   rpc: { laddr: `tcp://${host}:${api}` },
   p2p: {
     laddr: `tcp://${host}:${p2p}`,
     ...peering({ name, peers }, discovery),
+    ...libp2pPeering(peers),
     addr_book_strict: false,
     allow_duplicate_ip: true,
     // Persistent peers count as well.
     max_num_inbound_peers: MAX_ROSTER,
   },
+  instrumentation: { prometheus: true, prometheus_listen_addr: `${host}:${metrics}` },
   consensus: { timeout_commit: `${Math.max(1, chain.blockIntervalMs - VOTING_MS)}ms` },
 })
 
@@ -92,6 +112,13 @@ function peering({ name, peers }: Pick<ClientNode, 'name' | 'peers'>, discovery:
   const { seeds, announce: external_address } = discovery
   if (seeds.includes(name)) return { external_address, seed_mode: true, persistent_peers: addressesOf(peers) }
   return { external_address, seeds: addressesOf(peers.filter(peer => seeds.includes(peer.name))) }
+}
+
+function libp2pPeering(peers: ClientNode['peers']): Fields {
+  const known = peers.flatMap(({ libp2pId: id, host, port }) =>
+    id ? [{ id, host: `${host}:${port}`, persistent: true }] : [],
+  )
+  return known.length > 0 ? { libp2p: { bootstrap_peers: known } } : {}
 }
 
 const addressesOf = (peers: ClientNode['peers']): string =>

@@ -42,6 +42,8 @@ export interface AccountView {
 export type TransactionView = { readonly id: string } & (
   | { readonly state: 'pending' }
   | { readonly state: 'included'; readonly block: string; readonly height: number; readonly finalized: boolean }
+  /** In a block of a client, but without effect. */
+  | { readonly state: 'failed'; readonly block: string; readonly height: number; readonly reason: string }
 )
 
 /** GET /v1/equivocations: two signed objects of one producer of which at most one may exist. */
@@ -69,6 +71,8 @@ export interface NodeReader {
   ready(): boolean
   /** Why the store has failed; undefined while it works. Only a restart can change it back. */
   storeFailure(): string | undefined
+  /** Why its client has stopped working. Unlike a failed store, this is no reason to restart the node. */
+  problem?(): string | undefined
   status(): NodeStatus
   peers(): readonly PeerStatus[]
   /** Main-chain blocks of heights `from` .. `from + limit - 1`, lowest first; fewer where the chain ends. */

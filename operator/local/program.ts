@@ -1,8 +1,9 @@
 // The program of node processes, and of companions where the nodes are clients of other projects: the bundle for a bundled
 // command, the source for a command that runs from source. So nodes are always from the same build as the command.
 import { existsSync } from 'node:fs'
-import { basename, dirname, join, resolve } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { protocolOf, type Testnet } from '../../api/testnet.ts'
+import { packageFolder } from '../../foundation/package-folder.ts'
 import { LocalError } from './errors.ts'
 
 /** Node.js flags for a node process. Its young generation has 2 x 2 MiB until node/heap-policy.ts lets it grow. */
@@ -23,8 +24,11 @@ const sources = {
   execution: 'clients/companion/execution/main.ts',
 }
 
-export const flagsOfBundle = (name: keyof typeof sources): readonly string[] =>
-  name === 'companion' ? companionFlags : nodeFlags
+type ProgramSpec = Pick<Testnet['spec'], 'chain' | 'load'>
+
+/** Under load a companion makes many objects, and with a small heap it spent a quarter of its time collecting them. */
+export const flagsOf = (spec: ProgramSpec | undefined): readonly string[] =>
+  spec && bundleOf(spec) === 'companion' && !spec.load ? companionFlags : nodeFlags
 
 export function bundleOf(spec: Pick<Testnet['spec'], 'chain'>): keyof typeof sources {
   if (protocolOf(spec) !== 'trellis') return 'companion'
@@ -35,23 +39,21 @@ export function bundleOf(spec: Pick<Testnet['spec'], 'chain'>): keyof typeof sou
  * Program and first arguments of a node process, or of a companion. TRELLIS_NODE_PROGRAM names another script, for nodes under
  * test.
  */
-export function nodeProgram(
-  env: NodeJS.ProcessEnv,
-  spec?: Pick<Testnet['spec'], 'chain'>,
-  here: string = import.meta.dirname,
-): string[] {
+export function nodeProgram(env: NodeJS.ProcessEnv, spec?: ProgramSpec, here: string = import.meta.dirname): string[] {
   const name = spec ? bundleOf(spec) : 'node'
   if (name === 'node' && env.TRELLIS_NODE_PROGRAM)
     return [process.execPath, ...nodeFlags, resolve(env.TRELLIS_NODE_PROGRAM)]
-  const script = basename(here) === 'dist' ? join(here, `${name}.js`) : join(packageFolder(here), sources[name])
-  if (!existsSync(script)) throw new LocalError('node-failed', `${script} is missing`, 'run `npm run build`')
-  return [process.execPath, ...flagsOfBundle(name), script]
+  return [process.execPath, ...flagsOf(spec), scriptOf(name, sources[name], here)]
 }
 
-/** The folder of Trellis: the nearest parent with a package.json. */
-export function packageFolder(here: string = import.meta.dirname): string {
-  for (let folder = here; folder !== dirname(folder); folder = dirname(folder)) {
-    if (existsSync(join(folder, 'package.json'))) return folder
-  }
-  return here
+/** Program and arguments of the network process of a testnet with namespaces. */
+export const networkProgram = (): string[] => [
+  process.execPath,
+  scriptOf('network', 'operator/local/network/main.ts', import.meta.dirname),
+]
+
+function scriptOf(bundle: string, source: string, here: string): string {
+  const script = basename(here) === 'dist' ? join(here, `${bundle}.js`) : join(packageFolder(here), source)
+  if (!existsSync(script)) throw new LocalError('node-failed', `${script} is missing`, 'run `npm run build`')
+  return script
 }

@@ -15,6 +15,8 @@ export type ReportedView = Pick<
   | 'meshes'
   | 'sync'
   | 'startedAt'
+  | 'closedPorts'
+  | 'parameters'
 >
 
 /** What of a view the node says itself, wherever it runs; nothing when it says nothing. */
@@ -22,8 +24,8 @@ export const reportedView = (status: NodeStatus | undefined): ReportedView => ({
   height: status?.head.height ?? null,
   head: status?.head.hash ?? null,
   finalized: status?.finalized.height ?? null,
-  inbound: status?.peers.inbound ?? null,
-  outbound: status?.peers.outbound ?? null,
+  inbound: status?.peers?.inbound ?? null,
+  outbound: status?.peers?.outbound ?? null,
   ...(status?.nat && { reachable: false }),
   pool: status?.pool.count ?? null,
   reorgs: status?.reorgs.count ?? null,
@@ -31,4 +33,6 @@ export const reportedView = (status: NodeStatus | undefined): ReportedView => ({
   meshes: status?.mesh ?? null,
   sync: status?.sync ?? null,
   startedAt: status?.startedAt ?? null,
+  ...(status?.closedPorts && { closedPorts: status.closedPorts }),
+  ...(status?.parameters && { parameters: status.parameters }),
 })

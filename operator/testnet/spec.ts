@@ -1,6 +1,7 @@
 // The expanded form of a Testnet: all properties of its nodes that do not depend on where they run. Plain JSON.
 
 import type { Defences } from '../../api/attack.ts'
+import type { CosmosSettings } from '../../api/cosmos.ts'
 import type { Link } from '../../api/link.ts'
 import type { Genesis, NodeConfig } from '../../api/node-config.ts'
 import type { ChainPromises } from '../../api/promises.ts'
@@ -48,6 +49,8 @@ export interface NodeSpec {
   }
   /** Present for nodes behind NAT. */
   readonly reachable?: false
+  /** The groups that it dials, where its own group lists them. */
+  readonly peerGroups?: readonly string[]
   /** Absent for nodes that do not join later. */
   readonly joins?: NonNullable<TestnetGroup['joins']>
 }
@@ -71,6 +74,7 @@ export interface ExpandedTestnet {
   readonly protocol: Protocol
   readonly promises: ChainPromises
   readonly genesis: Genesis
+  readonly cosmos?: CosmosSettings
   readonly defences?: Defences
   readonly regions: readonly string[]
   /** Without unrestricted links. */

@@ -54,9 +54,9 @@ export interface TestnetDocument {
      */
     chain?: {
       /**
-       * The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`.
+       * The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `cosmos`: an application of the Cosmos SDK (docs/cosmos.md). `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`.
        */
-      protocol?: 'trellis' | 'cometbft' | 'bitcoin' | 'exec'
+      protocol?: 'trellis' | 'cometbft' | 'cosmos' | 'bitcoin' | 'exec'
       /**
        * Every node runs this Ethereum execution client, with Trellis' own chain as its consensus layer (docs/clients.md). Default: none.
        */
@@ -66,7 +66,7 @@ export interface TestnetDocument {
        */
       consensus?: 'chain' | 'dag'
       /**
-       * Mean time between blocks. CometBFT needs at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has. Default: `1s`. A duration, from `50ms` to `1h`.
+       * Mean time between blocks. CometBFT and Cosmos chains need at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has. Default: `1s`. A duration, from `50ms` to `1h`.
        */
       blockInterval?: string
       /**
@@ -74,7 +74,7 @@ export interface TestnetDocument {
        */
       finality?: {
         /**
-         * Number of blocks from one checkpoint to the next. Default: `8`. From 1 to 1024.
+         * Number of blocks from one checkpoint to the next. With `api: beacon`, the slots of an epoch. Default: `8`. From 1 to 1024.
          */
         checkpointInterval?: number
         /**
@@ -91,7 +91,7 @@ export interface TestnetDocument {
          */
         time?: string
         /**
-         * Initial balance of each account that sends load or canary transactions on Trellis' own chain. Default: `1000000000`. At least 0.
+         * Initial balance of each account that Trellis funds on its own chain: for load, canaries and applications. Default: `1000000000`. At least 0.
          */
         balance?: number
         /**
@@ -111,31 +111,50 @@ export interface TestnetDocument {
         }[]
       }
       /**
+       * Settings of `protocol: cosmos` (docs/cosmos.md).
+       */
+      cosmos?: {
+        /**
+         * Fields to change in the genesis.json that the program's `init` writes, such as `app_state.slashing.params`. Objects are merged, and lists are replaced. Default: none.
+         */
+        genesis?: {
+          [k: string]: unknown
+        }
+        /**
+         * The gas price that the nodes demand and Trellis' transfers pay. All accounts get funds in its denomination. Default: that of the genesis or of the program's app.toml, if there is one. A price, such as `0.025uatom`. At most 256 characters.
+         */
+        gasPrice?: string
+        /**
+         * The tokens that a validator bonds for each unit of its `weight`. By default the SDK then gives it that weight as its voting power. Every account gets a billion times as many. Raise it for a chain that needs more tokens for one unit of power. Default: `1000000`. An amount in quotes, such as `"1000000"`. At most 40 characters.
+         */
+        stake?: string
+      }
+      /**
        * What the chain of another project's clients guarantees, and therefore what a verdict demands of it (docs/verdict.md). Trellis' own chain refuses it.
        */
       promises?: {
         /**
-         * Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `unknown`: nothing is promised. Default: `turns` for cometbft, `lottery` for bitcoin, `unknown` for exec.
+         * Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin, `duties` with `api: beacon`, `unknown` for exec.
          */
-        blocks?: 'lottery' | 'turns' | 'slots' | 'unknown'
+        blocks?: 'lottery' | 'turns' | 'slots' | 'duties' | 'unknown'
         /**
          * With `false` the chain produces blocks only for transactions, so an experiment sends some during the whole run. Default: `true`.
          */
         emptyBlocks?: boolean
         /**
-         * How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft, `none` for bitcoin, `reported` for exec.
+         * How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec.
          */
         finality?: 'checkpoints' | 'instant' | 'reported' | 'none'
         /**
-         * Largest usual distance between the head and the newest final block, in blocks. For `finality: checkpoints` or `reported` only. Default: measured before the faults. From 0 to 100000.
+         * Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. For `finality: checkpoints` or `reported` only. Default: three epochs with `blocks: duties`, otherwise measured before the faults. From 0 to 100000.
          */
         finalityDistance?: number
         /**
-         * `fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. Default: `changing` for cometbft, otherwise `fixed`.
+         * `fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. Default: `changing` for cometbft and cosmos, otherwise `fixed`.
          */
         validators?: 'fixed' | 'changing'
         /**
-         * With `true` the clients report every proof that a validator signed twice, so a run without a proof shows that none did. A reported proof always fails a run. Default: `true` for cometbft, otherwise `false`.
+         * With `true` the clients report every proof that a validator signed twice, so a run without a proof shows that none did. A reported proof always fails a run. Default: `true` for cometbft and cosmos, otherwise `false`.
          */
         reportsDoubleSigning?: boolean
         /**
@@ -582,6 +601,13 @@ export interface TestnetDocument {
        */
       reachable?: boolean
       /**
+       * The groups whose nodes these nodes dial, such as the sentries of validators. They then have no other peers, except those that list their group. Needs a static topology, which applies to the other groups. Default: the peers of the topology. From 1 to 64 items.
+       *
+       * @minItems 1
+       * @maxItems 64
+       */
+      peers?: string[]
+      /**
        * On Kubernetes: the container image of this group. Default: `spec.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
        */
       image?: string
@@ -590,55 +616,132 @@ export interface TestnetDocument {
        */
       client?:
         | 'cometbft'
+        | 'cosmos'
         | 'btcd'
         | 'bitcoind'
         | 'geth'
         | {
             /**
-             * A client that Trellis knows; the other fields adjust it. Default: `cometbft` for that protocol, `btcd` for bitcoin, or the client in `chain.execution`.
+             * A client that Trellis knows; the other fields adjust it. Default: `cometbft` and `cosmos` for those protocols, `btcd` for bitcoin, or the client in `chain.execution`.
              */
-            preset?: 'cometbft' | 'btcd' | 'bitcoind' | 'geth'
+            preset?: 'cometbft' | 'cosmos' | 'btcd' | 'bitcoind' | 'geth'
             /**
-             * How to start and query any other program. `protocol: exec` requires it. Not with `preset`, `command` or `args`.
+             * How to start and query the program. `protocol: exec` requires it. With a preset, each field replaces that part of the preset (docs/any-program.md).
              */
             exec?: {
               /**
-               * The program and its arguments. It runs in the node's folder and must stay in the foreground until it gets SIGTERM. A word that begins with `./` or `../` is a path relative to this file. All commands may contain `{name}`, `{home}`, `{host}`, `{port.p2p}`, `{port.api}`, `{key}`, `{validator.key}`, `{genesis}`, `{peers}`. From 1 to 64 items.
+               * The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets SIGTERM. A word that begins with `./` or `../` is a path relative to this file. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.index}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{peers}`, `{peers.GROUP}`, `{port.NAME}`. From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
                */
-              command: string[]
+              command?: string[]
               /**
-               * Commands that run in order before the first start, and again after a wipe. At most 16 items.
+               * Further processes of the node, such as an execution client or a signer. They start in order before `command`. When one of them ends, the node ends. At most 8 items.
+               *
+               * @maxItems 8
+               */
+              processes?: {
+                /**
+                 * The name of the process in errors, and before its lines in the node's log. At most 15 characters.
+                 */
+                name: string
+                /**
+                 * The program and its arguments, as in `exec.command`. From 1 to 64 items.
+                 *
+                 * @minItems 1
+                 * @maxItems 64
+                 */
+                command: string[]
+                /**
+                 * Environment variables besides those of `client.env`.
+                 */
+                env?: {
+                  [k: string]: string
+                }
+                /**
+                 * How each peer is written in `{peers}` of this process. Default: as in `exec.peer`. At most 4096 characters.
+                 */
+                peer?: string
+                /**
+                 * The name of a TCP port. The next process starts once this one accepts connections there. Default: the next one starts immediately. At most 15 characters.
+                 */
+                listens?: string
+              }[]
+              /**
+               * Ports by name, from 1024 to 50000: a number for TCP, or a text such as `9000/udp`. Commands get them as `{port.NAME}`, because Trellis may move them. Default: those of the preset, or `p2p: 17450` and `api: 17451`.
+               */
+              ports?: {
+                [k: string]: number | string
+              }
+              /**
+               * The URLs that applications use, by name, with `{host}` and `{port.NAME}`; an empty text removes one. Prometheus scrapes `metrics`. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` that neither peers nor `listens` name (docs/applications.md).
+               */
+              endpoints?: {
+                [k: string]: string
+              }
+              /**
+               * The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. Default: the preset's. At most 64 items.
+               *
+               * @maxItems 64
+               */
+              accounts?: {
+                /**
+                 * The address of the account. At most 4096 characters.
+                 */
+                address: string
+                /**
+                 * Its private key, as the chain's tools import it. At most 4096 characters.
+                 */
+                privateKey: string
+              }[]
+              /**
+               * Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain `{home}`, `{chain}`, `{genesis}`, `{nodes}`. At most 16 items.
+               *
+               * @maxItems 16
+               */
+              setup?: string[][]
+              /**
+               * Commands that run in order in each node before its first start, and again after a wipe. At most 16 items.
                *
                * @maxItems 16
                */
               prepare?: string[][]
               /**
-               * The command that prints the client's head as JSON, with its blocks from height `{from}` on (docs/clients.md). It runs about every second and must finish within 3s. Either this or `api` is required. From 1 to 64 items.
+               * How long the client may take from its start to its first answer, and each command of `setup` and `prepare` to end. Default: `25s` for the answer, `5m` for a command. A duration, from `1s` to `1h`.
+               */
+              startTimeout?: string
+              /**
+               * The command that prints the client's head as JSON, with its blocks from height `{from}` on (docs/any-program.md). It runs about every second and must finish within 3s. Without a preset, one of `status`, `watch` and `api` is required. From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
                */
               status?: string[]
               /**
-               * The standard API that the client serves at `{host}:{port.api}`: Ethereum's Beacon API or Substrate's JSON-RPC. Not with `status` or `submit`.
+               * Like `status`, but the command keeps running: for each line with a height on its standard input, it prints the JSON as one line. From 1 to 64 items.
+               *
+               * @minItems 1
+               * @maxItems 64
+               */
+              watch?: string[]
+              /**
+               * The standard API that the client serves at `{host}:{port.api}`: Ethereum's Beacon API or Substrate's JSON-RPC. Not with `status`, `watch` or `submit`.
                */
               api?: 'beacon' | 'substrate'
               /**
-               * The command that sends the text `{transaction}` as a transaction and prints its id. Without it, verdicts do not measure transactions. From 1 to 64 items.
+               * The command that sends the text `{transaction}` as a transaction and prints its id. Default: the preset's transactions. Without any, verdicts do not measure transactions. From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
                */
               submit?: string[]
               /**
-               * How each peer is written in `{peers}`. It may contain `{name}`, `{id}`, `{id.libp2p}`, `{host}`, `{port}`. Default: `{host}:{port}`. At most 4096 characters.
+               * How each peer is written in `{peers}`. It may contain `{name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{host}`, `{port}`, `{port.NAME}`. Default: `{host}:{port}`, with CometBFT `{id}@{host}:{port}`. At most 4096 characters.
                */
               peer?: string
               /**
-               * The paths in the node's folder that a wipe deletes. Default: everything. From 1 to 64 items.
+               * The paths in the node's folder that a wipe deletes. Default: those of the preset, or everything. From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
@@ -654,7 +757,7 @@ export interface TestnetDocument {
              */
             image?: string
             /**
-             * Further arguments, after the preset's. At most 64 items.
+             * Further arguments, after the preset's. They, `env` and `files` may contain the placeholders of `exec.command`. At most 64 items.
              *
              * @maxItems 64
              */
@@ -666,7 +769,7 @@ export interface TestnetDocument {
               [k: string]: string
             }
             /**
-             * Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset.
+             * Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset or of the setup.
              */
             files?: {
               [k: string]:
@@ -921,7 +1024,7 @@ export interface TestnetDocument {
       }[]
     }[]
     /**
-     * The transactions that the nodes of role `load` send on Trellis' own chain. Needs a group of that role.
+     * The transactions that the nodes of role `load` send. Trellis' own chain needs such a group. Among clients of other projects without one, the first 16 nodes send them (docs/applications.md).
      */
     load?: {
       /**
@@ -942,7 +1045,7 @@ export interface TestnetDocument {
      */
     chaos?: {
       /**
-       * Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects get network namespaces if Trellis runs as root on Linux. Default: `false` on Kubernetes, `true` on one machine.
+       * Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects run in namespaces and connect to each other directly, where Linux allows that; with `false` they connect through relays and can reach the internet. Default: `false` on Kubernetes, `true` on one machine.
        */
       kernel?: boolean
     }
@@ -1334,7 +1437,7 @@ export interface ExperimentDocument {
           atMost: string
         }
         /**
-         * Largest distance between the head of a node and its newest final block, in blocks.
+         * Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots.
          */
         finalityLag?: {
           /**
@@ -1343,7 +1446,7 @@ export interface ExperimentDocument {
           atMost: number
         }
         /**
-         * Number of slots without a block, on a chain that promises `blocks: slots`.
+         * Number of slots without a block, on a chain that promises `blocks: slots` or `duties`.
          */
         missedSlots?: {
           /**
@@ -1487,7 +1590,7 @@ export interface ExperimentDocument {
         atMost: string
       }
       /**
-       * Largest distance between the head of a node and its newest final block, in blocks.
+       * Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots.
        */
       finalityLag?: {
         /**
@@ -1496,7 +1599,7 @@ export interface ExperimentDocument {
         atMost: number
       }
       /**
-       * Number of slots without a block, on a chain that promises `blocks: slots`.
+       * Number of slots without a block, on a chain that promises `blocks: slots` or `duties`.
        */
       missedSlots?: {
         /**
@@ -1688,7 +1791,7 @@ export interface ExperimentDocument {
         atMost: string
       }
       /**
-       * Largest distance between the head of a node and its newest final block, in blocks.
+       * Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots.
        */
       finalityLag?: {
         /**
@@ -1697,7 +1800,7 @@ export interface ExperimentDocument {
         atMost: number
       }
       /**
-       * Number of slots without a block, on a chain that promises `blocks: slots`.
+       * Number of slots without a block, on a chain that promises `blocks: slots` or `duties`.
        */
       missedSlots?: {
         /**
@@ -1775,7 +1878,7 @@ export interface ExperimentDocument {
       }
     }
     /**
-     * What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their companions, which hold back and delay bytes. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`.
+     * What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their companions, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`.
      */
     injector?: 'auto' | 'kernel' | 'userspace'
     /**

@@ -76,7 +76,8 @@ export class SimulatedRun implements Simulation {
       chance,
       nodes,
       pairs: testnet.pairs.map(([a, b]) => [byName.get(a)!, byName.get(b)!]),
-      schedule: testnet.schedule ?? (facts.blocks === 'unknown' ? 'lottery' : facts.blocks),
+      schedule:
+        testnet.schedule ?? (facts.blocks === 'unknown' || facts.blocks === 'duties' ? 'lottery' : facts.blocks),
       blockIntervalMs: facts.blockIntervalMs,
       latencyMs: chance.is(0.8) ? 40 : 150,
       keepsOneWay: chance.is(0.5),

@@ -3,6 +3,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
 import { testnetKind } from '../../api/check/testnet.ts'
+import { USUAL_START_TIMEOUT_MS } from '../../api/exec.ts'
 import type { ExecutionConfig } from '../../api/execution-config.ts'
 import { parseDocuments } from '../../api/parse.ts'
 import { ClientProcess } from '../../clients/companion/client-process.ts'
@@ -19,7 +20,7 @@ import { expand } from '../../operator/testnet/expand.ts'
 import { programsOf } from '../../sdk/local/programs.ts'
 import { until } from '../cluster/until.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
-import { sendEthereumTransaction } from './geth.ts'
+import { EMPTY_BLOB_HASH, sendBlobAndWithdrawal, sendEthereumTransaction } from './geth.ts'
 import { clientYaml, hasClient } from './testnet.ts'
 
 const wait = { withinMs: 60_000 }
@@ -87,6 +88,21 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
     expect([first, second].flatMap(engine.transactionIds).sort()).toEqual(sent.sort())
   })
 
+  test('a payload carries the hashes of its blobs, and the requests of its block', async () => {
+    const [blobs, withdrawal] = await sendBlobAndWithdrawal(node)
+    const payload = await until('both are in a payload', wait, async () => {
+      const built = await build()
+      return engine.transactionIds(built).length === 2 && built
+    })
+    expect(engine.transactionIds(payload).sort()).toEqual([blobs, withdrawal].sort())
+    expect(decodePayload(payload)).toMatchObject({
+      blobHashes: [EMPTY_BLOB_HASH],
+      executionRequests: [expect.any(String)],
+    })
+    expect(engine.transactionIds(await build('1', payload.length - 1))).not.toContain(blobs)
+    await append(payload)
+  })
+
   test('reports a payload with a wrong hash or on another parent', async () => {
     const good = await build()
     const changed = encodePayload({ ...decodePayload(good)!, blockHash: `0x${'1'.repeat(64)}` })
@@ -98,13 +114,13 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
 
   test('reports the errors that geth answers with, and goes on', async () => {
     const [own, other] = [await build(), await build('2')]
-    const watch = new EngineWatch(rpc, engine)
+    const watch = new EngineWatch(rpc, engine, USUAL_START_TIMEOUT_MS)
     const onUnknownParent = { parent: other, producer: '1'.repeat(64), timestamp: 0, maxBytes: 1_000_000 }
     expect(await engine.build(onUnknownParent)).toBeUndefined()
     expect(watch.failure).toContain('answers testing_buildBlockV1 with an error: ')
     await append(own)
     await engine.choose({ head, justified: other, finalized: other })
-    expect(refusals.splice(0)).toEqual([expect.stringContaining('answers engine_forkchoiceUpdatedV2 with an error: ')])
+    expect(refusals.splice(0)).toEqual([expect.stringContaining('answers engine_forkchoiceUpdatedV3 with an error: ')])
     await append(await build())
     expect(watch.failure).toBeUndefined()
   })
@@ -125,7 +141,7 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
   })
 
   test('is reported while it shows a head that the node did not choose', async () => {
-    const watch = new EngineWatch(rpc, engine)
+    const watch = new EngineWatch(rpc, engine, USUAL_START_TIMEOUT_MS)
     void watch.run(() => {}, stopped.signal)
     const [own, other] = [head, await build()]
     const stranger = new Engine(rpc, reason => expect.fail(reason))

@@ -6,13 +6,20 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { gunzipSync } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
-import type { StandardApi } from '../../api/protocols.ts'
+import type { StandardApi } from '../../api/exec.ts'
+import type { Genesis } from '../../api/node-config.ts'
 import { beaconApi } from '../../clients/companion/beacon-api.ts'
 import type { StandardApiParts } from '../../clients/companion/standard-api.ts'
 import { substrateApi } from '../../clients/companion/substrate-api.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 
 const genesisHash = 'a'.repeat(64)
+/** What the companion reads of it. */
+const genesis = {
+  blockIntervalMs: 3_000,
+  checkpointInterval: 8,
+  validators: ['a', 'b'].map(publicKey => ({ publicKey, weight: 16 })),
+} as Genesis
 
 /** `change` edits the JSON of the record, which has the answers by the body or path of their request. */
 async function replay(api: StandardApi, change = (json: string) => json): Promise<StandardApiParts> {
@@ -26,56 +33,90 @@ async function replay(api: StandardApi, change = (json: string) => json): Promis
   const client = { host: '127.0.0.1', api: (server.address() as AddressInfo).port }
   const { root: dataDir, remove } = temporaryRoot()
   onTestFinished(remove)
-  return { config: { genesisHash, client, dataDir }, peerAt: port => `behind ${port}`, connections: () => [] }
+  return { config: { genesis, genesisHash, client, dataDir }, peerAt: port => `behind ${port}`, connections: () => [] }
 }
 
+/** The record ends at height 111 in slot 131, a minute after the node `b` was killed. */
+async function lookAtBeacon(change?: (json: string) => string, chain: Partial<Genesis> = {}) {
+  const parts = await replay('beacon', change)
+  const api = beaconApi({ ...parts, config: { ...parts.config, genesis: { ...genesis, ...chain } } })
+  const head = await api.head()
+  return { api, head, blocks: await api.blocks(1, head.height) }
+}
+const slotAt = (slot: number): number => 1_798_430_759_000 + 3_000 * slot
+
 test('beacon blocks have consecutive heights although slots are empty, and the times of their slots', async () => {
-  const api = beaconApi(await replay('beacon'))
-  const { hash, height, finalized } = await api.head()
-  expect([height, finalized]).toEqual([28, undefined])
-  const blocks = await api.blocks(1, height)
+  const { api, head, blocks } = await lookAtBeacon()
+  expect(head).toEqual({
+    version: 'Lodestar/v1.5.1/2115aa7',
+    height: 111,
+    hash: blocks[110]!.hash,
+    finalized: { hash: blocks[81]!.hash, height: 82 },
+  })
   expect(blocks.map(({ parent }) => parent)).toEqual([genesisHash, ...blocks.slice(0, -1).map(block => block.hash)])
-  // Slot 61.
-  expect(blocks[27]).toMatchObject({ hash, timestamp: 1_798_187_820_000 })
-  expect(await api.peers()).toMatchObject([{ id: 'behind 17500', direction: 'outbound' }])
+  expect(blocks[110]).toMatchObject({ timestamp: slotAt(131), producer: 'a' })
+  expect(await api.peers()).toMatchObject([{ id: expect.stringMatching(/^behind .*17500/), direction: 'outbound' }])
+})
+
+test('beacon blocks say who missed a slot, who did not vote, and who was slashed', async () => {
+  const { blocks } = await lookAtBeacon()
+  // The client no longer served the proposers of earlier epochs.
+  expect(blocks.flatMap(({ missed = [] }) => missed)).toEqual([{ at: slotAt(129), producer: 'b' }])
+  expect(blocks[89]!.participation).toEqual({ epoch: 10, beganAt: slotAt(80), share: 1, absent: [] })
+  expect(blocks[103]!.participation).toEqual({ epoch: 13, beganAt: slotAt(104), share: 0.5, absent: ['b'] })
+  expect(blocks.flatMap(({ equivocations = [] }) => equivocations)).toEqual([
+    { producer: 'a', height: 95 },
+    { producer: 'b', height: 95 },
+  ])
+})
+
+test('votes are absent, and not complete, when a beacon node serves no states', async () => {
+  const { head, blocks } = await lookAtBeacon(json => json.replaceAll('/debug/', '/other/'))
+  expect(head.height).toBe(111)
+  expect(blocks.filter(block => 'participation' in block || 'unsigned' in block)).toEqual([])
+})
+
+test('no node is blamed when the weights do not add up to the validators', async () => {
+  const { blocks } = await lookAtBeacon(undefined, {
+    validators: genesis.validators.map(each => ({ ...each, weight: 1 })),
+  })
+  expect(blocks.filter(({ producer, missed }) => producer !== '' || missed)).toEqual([])
+  expect(blocks[103]!.participation).toStrictEqual({ epoch: 13, beganAt: slotAt(104), share: 0.5 })
+  expect(blocks[94]!.equivocations!.map(({ producer }) => producer)).toEqual(['validator 3', 'validator 20'])
 })
 
 test('a restarted companion does not count the blocks again, also after a crash cut its file off', async () => {
   const parts = await replay('beacon')
-  let requests = 0
   const [before, after] = [beaconApi(parts), beaconApi(parts)]
-  const head = await before.head(() => requests++)
-  expect(requests).toBe(28)
-  appendFileSync(`${parts.config.dataDir}/counted-blocks.txt`, `\n29 1 ${head.hash} 12`)
-  expect(await after.head(() => requests++)).toEqual(head)
-  expect(requests).toBe(28)
-  expect(await after.blocks(1, 28)).toEqual(await before.blocks(1, 28))
+  const head = await before.head()
+  appendFileSync(`${parts.config.dataDir}/counted-blocks.txt`, `\n112 132 1 ${head.hash} 12`)
+  expect(await after.head(() => expect.unreachable('it counts again'))).toEqual(head)
+  expect(await before.blocks(1, 111)).toMatchObject([...(await after.blocks(1, 111))])
 })
 
 test('an old beacon block is read again by its slot', async () => {
   const other = 'b'.repeat(64)
-  // The record has the header of slot 61 as that of the head.
   const withSlot = (json: string): string => {
     const answers = JSON.parse(json)
     const { data } = answers['/eth/v1/beacon/headers/head']
-    return JSON.stringify({ ...answers, '/eth/v1/beacon/headers/61': { data: { ...data, root: `0x${other}` } } })
+    return JSON.stringify({ ...answers, '/eth/v1/beacon/headers/131': { data: { ...data, root: `0x${other}` } } })
   }
-  const api = beaconApi(await replay('beacon', withSlot))
-  await api.head()
-  const [below, newest] = await api.blocks(27, 28)
+  const { api, blocks } = await lookAtBeacon(withSlot)
+  const [below, newest] = blocks.slice(-2)
   expect(await api.reread!(newest!)).toEqual({ ...newest, hash: other })
   await expect(api.reread!(below!)).rejects.toThrow('not found')
 })
 
-test('a finalized checkpoint gets the height of its block', async () => {
-  const hash = '2582baad4d55ebb584a600c87697a7978f4c957358d15d030d3c9d0fd773ddfe'
-  const api = beaconApi(await replay('beacon', json => json.replace(/(?<="finalized":\{[^}]*"0x)0{64}/, hash)))
-  expect((await api.head()).finalized).toEqual({ hash, height: 27 })
-})
-
-test('an optimistic head is no answer', async () => {
-  const api = beaconApi(await replay('beacon', json => json.replaceAll('optimistic":false', 'optimistic":true')))
-  await expect(api.head()).rejects.toThrow('has not validated its head')
+test.each([
+  ['_optimistic":false', '_optimistic":true', 'its head is optimistic'],
+  ['"0","is_syncing":false', '"9","is_syncing":true', 'it is syncing, 9 slots behind'],
+  ['"is_syncing"', '"el_offline":true,"is_syncing"', 'its execution client is offline'],
+  ['"SECONDS_PER_SLOT":"3"', '"SECONDS_PER_SLOT":"12"', 'write `blockInterval: 12s`'],
+  ['"SLOTS_PER_EPOCH":"8"', '"SLOTS_PER_EPOCH":"32"', 'write `finality: { checkpointInterval: 32 }`'],
+])('a beacon node that answers %s with %s has a problem', async (usual, answer, problem) => {
+  const { head } = await lookAtBeacon(json => json.replaceAll(usual, answer))
+  expect(head).toMatchObject({ height: 111, problem: expect.stringContaining(problem) })
+  expect(head.isCatchingUp === true).toBe(/optimistic|syncing/.test(problem))
 })
 
 test('Substrate has a head, a finalized block, and blocks with the times of their states', async () => {

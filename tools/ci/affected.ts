@@ -37,7 +37,7 @@ const onRequest: readonly (readonly [part: RegExp, words: RegExp])[] = [
   [/^(web\/|cli\/open\/|node\/browsers\/dial)/, /(\[|run\()'open'|--open|servePage/],
   [/^(tui\/|sdk\/watch\/)/, /(\[|run\()'open'|--open|servePage|['` ]watch['`; ]/],
   [/^sim\//, /--simulated|'replay'|Simulator/],
-  [/^clients\/companion\//, /\b(protocol|execution): [a-z$'"]|chainFieldOf|examples\/clients|'clients\//],
+  [/^clients\/companion\//, /\b(protocol|execution): [a-z$'"]|chainFieldOf|exampled|examples\/clients|'clients\//],
   [
     /^(operator\/kubernetes\/|sdk\/cluster\/|cli\/(install\/|.*cluster\.ts)|charts\/)/,
     /kube|--context|'(un)?install'/i,
@@ -101,6 +101,8 @@ function findDependencies(file: string, text: string, below: ReadonlyMap<string,
   const code = withoutComments(text).replace(/^(im|ex)port type [^']*?from '.*$/gm, '')
   const strings = code.matchAll(/(from |import |=== )?['"`]([\w./-]+)(?=['"`]|\$\{)/g)
   return [...strings].flatMap(([, keyword, name]): Dependency[] => {
+    // Outside of the tests this is a word, such as the name of a keyring.
+    if (name === 'test' && !isTestCode(file)) return []
     // What follows `===` is compared, not opened, and is no relative import either.
     if (keyword) return name!.startsWith('.') ? [{ path: join(dirname(file), name!), isCertain: true }] : []
     const places = /\w/.test(name!) ? [join(dirname(file), name!), name!.replace(/^(\.?\.?\/)+/, '')] : []

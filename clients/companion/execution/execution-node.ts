@@ -1,19 +1,25 @@
 // A node of Trellis' own chain that is also the companion of an execution client: it runs the client, is its consensus layer, and
-// carries its connections under the node's link rows.
+// without namespaces carries its connections under the node's link rows.
 import { cpSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CompanionRoster } from '../../../api/companion-config.ts'
 import type { ExecutionConfig } from '../../../api/execution-config.ts'
 import { WIPE_FILE } from '../../../api/wipe.ts'
 import { linkTransport } from '../../../node/faults/transport.ts'
+import type { NodeReader } from '../../../node/http/view.ts'
 import { Node } from '../../../node/node.ts'
 import type { Log } from '../../../node/observe/log.ts'
 import { Wire } from '../../../node/tls/wire.ts'
 import { type ClientEnd, ClientProcess, type ClientProcessParts } from '../client-process.ts'
+import type { ClientConnections } from '../connections.ts'
+import { DirectConnections } from '../direct.ts'
+import { runLoad } from '../load.ts'
+import { EndpointPorts } from '../ports.ts'
 import { ClientRelays } from '../relays.ts'
 import { Engine } from './engine.ts'
 import { EngineWatch } from './engine-watch.ts'
 import { EthereumRpc } from './ethereum-rpc.ts'
+import { ethereumLoad } from './load.ts'
 import { PatientRpc } from './patient-rpc.ts'
 import { KeptRefusal } from './refusal.ts'
 import { executionView } from './view.ts'
@@ -29,11 +35,15 @@ export class ExecutionNode {
   readonly #parts: ExecutionNodeParts
   readonly #stopped = new AbortController()
   readonly #client: ClientProcess
+  readonly #rpc: EthereumRpc
   readonly #refusal: KeptRefusal
   readonly #watch: EngineWatch
+  readonly #ports: EndpointPorts
   readonly #node: Node
   #nodes: ExecutionConfig['nodes']
-  #relays: ClientRelays | undefined
+  #connections: ClientConnections | undefined
+  /** The view of the node without its client, once it has started. */
+  #own: NodeReader | undefined
 
   constructor(parts: ExecutionNodeParts) {
     this.#parts = parts
@@ -41,18 +51,23 @@ export class ExecutionNode {
     const { client, clientDir } = config
     this.#nodes = config.nodes
     const rpc = new EthereumRpc({ client, dataDir: clientDir })
+    this.#rpc = rpc
     const patient = new PatientRpc(rpc, this.#stopped.signal, reason => onEnd({ wasRunning: true, reason }))
     const engine = new Engine(patient, reason => this.#refusal.keep(reason))
     this.#client = new ClientProcess({ ...parts, config: { client, dataDir: clientDir } })
     this.#refusal = new KeptRefusal(clientDir)
-    this.#watch = new EngineWatch(patient, engine)
+    this.#watch = new EngineWatch(patient, engine, client.startTimeoutMs)
+    this.#ports = new EndpointPorts(config)
     const failure = (): string | undefined => {
       const reason = this.#refusal.reason ?? this.#watch.failure
       return reason && `${client.name} ${reason}`
     }
     this.#node = new Node(config, log, {
       port: engine,
-      view: own => executionView(own, { rpc, watch: this.#watch, failure }),
+      view: own => {
+        this.#own = own
+        return executionView(own, { rpc, watch: this.#watch, ports: this.#ports, failure })
+      },
     })
   }
 
@@ -62,12 +77,24 @@ export class ExecutionNode {
     this.#passOnWipe()
     const wiped = await this.#client.start()
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
+    void this.#ports.watch(() => this.#watch.answers, this.#stopped.signal)
     await this.#node.start()
-    const relays = this.#createRelays()
-    this.#relays = relays
-    await relays.start()
+    const connections = config.client.direct ? new DirectConnections(config) : this.#createRelays()
+    this.#connections = connections
+    await connections.start()
     // Before its first fork choice, a client ignores the transactions of its peers.
-    void this.#watch.run(() => relays.open(), this.#stopped.signal)
+    void this.#watch.run(() => connections.open(), this.#stopped.signal)
+    this.#startLoad(this.#own!)
+  }
+
+  #startLoad(own: NodeReader): void {
+    const { config, log } = this.#parts
+    const { load } = config.client
+    if (!load) return
+    const sender = ethereumLoad(this.#rpc, load)
+    const isReady = (): boolean => this.#watch.answers && own.ready()
+    const recent = () => own.status().recent
+    void runLoad({ load, sender, isReady, recent, metrics: this.#node.metrics, log }, this.#stopped.signal)
   }
 
   updateRoster(roster: CompanionRoster): void {
@@ -77,7 +104,7 @@ export class ExecutionNode {
 
   /** The node first: its last imports need the client. */
   async stop(): Promise<void> {
-    await this.#relays?.stop()
+    await this.#connections?.stop()
     await this.#node.stop()
     this.#stopped.abort()
     await this.#client.stop()

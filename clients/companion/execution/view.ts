@@ -1,22 +1,27 @@
 // What a node with an execution client shows over HTTP: its own chain and peers, with the client's transactions and health.
+
 import { z } from 'zod'
 import { HttpError } from '../../../node/http/errors.ts'
 import type { NodeReader, Submission, TransactionView } from '../../../node/http/view.ts'
-import { canarySender, signCanary } from '../../presets/ethereum.ts'
+import { canarySender, signToSelf } from '../../presets/ethereum.ts'
+import { nodePid } from '../node-pid.ts'
+import type { EndpointPorts } from '../ports.ts'
 import type { EngineWatch } from './engine-watch.ts'
-import { EthereumError, type EthereumRpc, ethereumHash, ethereumNumber } from './ethereum-rpc.ts'
+import { type EthereumRpc, ethereumNumber } from './ethereum-rpc.ts'
+import { nextNonce, sendSigned } from './load.ts'
 
 const receiptSchema = z.object({ blockNumber: ethereumNumber })
 
 export interface ExecutionViewParts {
   readonly rpc: EthereumRpc
   readonly watch: Pick<EngineWatch, 'answers' | 'pooled' | 'state'>
+  readonly ports: Pick<EndpointPorts, 'closed' | 'isSettled'>
   /** What is wrong with the client. */
   readonly failure: () => string | undefined
 }
 
-export const executionView = (node: NodeReader, { rpc, watch, failure }: ExecutionViewParts): NodeReader => ({
-  ready: () => node.ready() && watch.answers,
+export const executionView = (node: NodeReader, { rpc, watch, ports, failure }: ExecutionViewParts): NodeReader => ({
+  ready: () => node.ready() && watch.answers && ports.isSettled,
   storeFailure: () => node.storeFailure() ?? failure(),
   // Without its client the node has no status, so that no verdict rests on the consensus layer alone.
   status() {
@@ -24,7 +29,13 @@ export const executionView = (node: NodeReader, { rpc, watch, failure }: Executi
     if (reason !== undefined) throw new HttpError('busy', reason)
     // The accounts of the node itself never change.
     const { state: _, ...status } = node.status()
-    return { ...status, pool: { count: watch.pooled, bytes: 0 }, ...(watch.state && { state: watch.state }) }
+    return {
+      ...status,
+      pid: nodePid,
+      pool: { count: watch.pooled, bytes: 0 },
+      ...(watch.state && { state: watch.state }),
+      ...(ports.closed.length > 0 && { closedPorts: ports.closed }),
+    }
   },
   peers: () => node.peers(),
   blocks: (from, limit) => node.blocks(from, limit),
@@ -47,13 +58,6 @@ async function findTransaction(rpc: EthereumRpc, node: NodeReader, id: string): 
 
 /** `bytes`: a signed transaction of Ethereum, or the text of a canary. */
 async function submit(rpc: EthereumRpc, bytes: Uint8Array): Promise<Submission> {
-  const canary = canarySender(bytes)
-  try {
-    const nonce = canary && (await rpc.ask(ethereumNumber, 'eth_getTransactionCount', canary.address, 'pending'))
-    const signed = canary ? signCanary(bytes, canary.key, nonce!) : `0x${Buffer.from(bytes).toString('hex')}`
-    return { kind: 'accepted', id: await rpc.ask(ethereumHash, 'eth_sendRawTransaction', signed) }
-  } catch (error) {
-    if (!(error instanceof EthereumError)) throw error
-    return { kind: 'refused', reason: error.message }
-  }
+  const key = canarySender(bytes)
+  return await sendSigned(rpc, key ? signToSelf(bytes, key, await nextNonce(rpc, key)) : `0x${bytes.toHex()}`)
 }

@@ -1,14 +1,14 @@
 // CometBFT and geth in pods, in images that contain nothing but the client: they are cut, killed and judged as our own nodes are.
 // @module-tag full
-import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { $ } from 'zx'
 import { clients } from '../../../clients/presets/index.ts'
-import { type FoundTool, goProgram } from '../../../foundation/go-tool.ts'
-import { writeImage } from '../../../tools/image-archive.ts'
+import { goProgram } from '../../../foundation/go-tool.ts'
+import { METRICS_PATH_ANNOTATION } from '../../../operator/kubernetes/build/client-ports.ts'
+import { attach } from '../../../sdk/library/index.ts'
 import { installed } from '../chart.ts'
-import { loadImages } from '../cluster-components.ts'
+import { loadClient } from '../client-image.ts'
+import { inNetworkOf, nodePid } from '../cluster-nodes.ts'
 import { Experiments, example } from '../experiments.ts'
 import { type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { given, notOurMachines } from '../under-test.ts'
@@ -29,7 +29,12 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
     await loadClient(found, name, IMAGE)
     space = await TestNamespace.create('clients', 'privileged')
     const { spec } = await example('clients/cometbft')
-    testnet = await space.testnet('cometbft', [], { ...spec, image: IMAGE, chaos: { kernel: true } })
+    testnet = await space.testnet('cometbft', [], {
+      ...spec,
+      image: IMAGE,
+      load: { rate: 10 },
+      chaos: { kernel: true },
+    })
     chaos = new Experiments(testnet)
     await testnet.untilReady(120_000)
   })
@@ -38,11 +43,31 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
   test('produces blocks, and reports them as our own nodes do', async () => {
     const status = await testnet.until('it has dialled all validators', 60_000, async () => {
       const status = await testnet.nodeStatus('full-0')
-      return status.peers.outbound === 4 && status
+      return status.peers?.outbound === 4 && status
     })
     expect(status).toMatchObject({ stack: 'cometbft', version: module.version.slice(1) })
     expect(status.head.height).toBeGreaterThan(0)
     expect((await testnet.status()).nodes).toMatchObject({ desired: 5, ready: 5 })
+  })
+
+  test('serves its endpoints to other pods and to the library, and its metrics where the PodMonitor looks', async () => {
+    const { metadata, spec, status } = (await testnet.pods()).find(({ metadata }) => metadata.name.endsWith('full-0'))!
+    const port = (wanted: string) => spec!.containers[0]!.ports!.find(({ name }) => name === wanted)!.containerPort
+    const inCluster = inNetworkOf(await nodePid(given.machines!, 'switch'))
+    const read = (name: string, path = '') =>
+      $`${inCluster} curl -sf ${`http://${status!.podIP}:${port(name)}${path}`}`.text()
+    expect(await read('api', '/status')).toContain('"moniker":"full-0"')
+    expect(await read('metrics', metadata.annotations![METRICS_PATH_ANNOTATION])).toContain('cometbft_consensus_height')
+    await testnet.until('its load is in blocks', 60_000, async () =>
+      (await read('http', '/metrics')).includes('result="succeeded"'),
+    )
+
+    await using net = await attach('cometbft', { cluster: { kubeconfig: given.kubeconfig, namespace: space.name } })
+    const { rpc, metrics } = net.node('full-0').endpoints
+    expect(await (await fetch(`${rpc}/status`)).json()).toMatchObject({
+      result: { node_info: { network: net.chainId } },
+    })
+    expect(await (await fetch(metrics!)).text()).toContain('cometbft_consensus_height')
   })
 
   test('heals after it was cut by the kernel, paused and killed without its data', async () => {
@@ -90,22 +115,3 @@ test.skipIf('missing' in geth)('nodes with geth heal in a cluster', async ({ onT
   const over = await chaos.untilOver('cut', 300_000)
   expect(over, JSON.stringify(over, null, 1)).toMatchObject({ phase: 'Passed', fidelity: 'kernel' })
 })
-
-/** Makes an image of the client alone, and brings it to every machine. */
-async function loadClient(found: FoundTool, name: string, reference: string): Promise<void> {
-  if ('missing' in found) return
-  const work = await mkdtemp(join(tmpdir(), 'trellis-client-'))
-  try {
-    const [folder, archive] = [join(work, 'root'), join(work, 'image.tar')]
-    await mkdir(join(folder, 'usr/bin'), { recursive: true })
-    await copyFile(found.program, join(folder, 'usr/bin', name))
-    // The published images are based on Alpine, which native packages recognize by this file.
-    await mkdir(join(folder, 'etc'))
-    await writeFile(join(folder, 'etc/alpine-release'), '')
-    await writeImage({ reference, folder, entrypoint: [`/usr/bin/${name}`] }, archive)
-    const machines = given.machines!
-    await Promise.all(machines.nodes.map(node => loadImages(machines, node.name, [archive])))
-  } finally {
-    await rm(work, { recursive: true, force: true })
-  }
-}

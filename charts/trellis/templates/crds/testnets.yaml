@@ -120,11 +120,12 @@ spec:
                   type: object
                   properties:
                     protocol:
-                      description: "The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`."
+                      description: "The chain that the nodes run. `trellis`: Trellis' own. `cometbft`, `bitcoin`: a client of that protocol. `cosmos`: an application of the Cosmos SDK (docs/cosmos.md). `exec`: any program that `client.exec` of the groups describes (docs/clients.md). Default: `trellis`."
                       type: string
                       enum:
                         - trellis
                         - cometbft
+                        - cosmos
                         - bitcoin
                         - exec
                     execution:
@@ -140,7 +141,7 @@ spec:
                         - dag
                     blockInterval:
                       default: 1s
-                      description: "Mean time between blocks. CometBFT needs at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has. Default: `1s`. A duration, from `50ms` to `1h`."
+                      description: "Mean time between blocks. CometBFT and Cosmos chains need at least 300ms, Bitcoin 200ms and geth 1s. With `protocol: exec`, write the interval that your chain has. Default: `1s`. A duration, from `50ms` to `1h`."
                       type: string
                       maxLength: 32
                       pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -158,7 +159,7 @@ spec:
                       properties:
                         checkpointInterval:
                           default: 8
-                          description: "Number of blocks from one checkpoint to the next. Default: `8`. From 1 to 1024."
+                          description: "Number of blocks from one checkpoint to the next. With `api: beacon`, the slots of an epoch. Default: `8`. From 1 to 1024."
                           type: integer
                           minimum: 1
                           maximum: 1024
@@ -188,7 +189,7 @@ spec:
                           pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
                         balance:
                           default: 1000000000
-                          description: "Initial balance of each account that sends load or canary transactions on Trellis' own chain. Default: `1000000000`. At least 0."
+                          description: "Initial balance of each account that Trellis funds on its own chain: for load, canaries and applications. Default: `1000000000`. At least 0."
                           type: integer
                           minimum: 0
                           maximum: 9007199254740991
@@ -216,6 +217,25 @@ spec:
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - address
+                    cosmos:
+                      type: object
+                      properties:
+                        genesis:
+                          type: object
+                          description: "Fields to change in the genesis.json that the program's `init` writes, such as `app_state.slashing.params`. Objects are merged, and lists are replaced. Default: none."
+                          x-kubernetes-preserve-unknown-fields: true
+                        gasPrice:
+                          description: "The gas price that the nodes demand and Trellis' transfers pay. All accounts get funds in its denomination. Default: that of the genesis or of the program's app.toml, if there is one. A price, such as `0.025uatom`. At most 256 characters."
+                          type: string
+                          maxLength: 256
+                          pattern: ^([0-9]+(?:\.[0-9]+)?)([a-zA-Z][a-zA-Z0-9/:._-]{2,127})$
+                        stake:
+                          default: "1000000"
+                          description: 'The tokens that a validator bonds for each unit of its `weight`. By default the SDK then gives it that weight as its voting power. Every account gets a billion times as many. Raise it for a chain that needs more tokens for one unit of power. Default: `1000000`. An amount in quotes, such as `"1000000"`. At most 40 characters.'
+                          type: string
+                          maxLength: 40
+                          pattern: ^[1-9][0-9]*$
+                      description: "Settings of `protocol: cosmos` (docs/cosmos.md)."
                     promises:
                       type: object
                       properties:
@@ -225,8 +245,9 @@ spec:
                             - lottery
                             - turns
                             - slots
+                            - duties
                             - unknown
-                          description: "Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `unknown`: nothing is promised. Default: `turns` for cometbft, `lottery` for bitcoin, `unknown` for exec."
+                          description: "Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin, `duties` with `api: beacon`, `unknown` for exec."
                         emptyBlocks:
                           type: boolean
                           description: "With `false` the chain produces blocks only for transactions, so an experiment sends some during the whole run. Default: `true`."
@@ -237,9 +258,9 @@ spec:
                             - instant
                             - reported
                             - none
-                          description: "How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft, `none` for bitcoin, `reported` for exec."
+                          description: "How blocks become final. `checkpoints`: later, with the votes of two thirds of the weight. `instant`: immediately, with the votes of more than two thirds. `reported`: by rules that only the clients know, if at all. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec."
                         finalityDistance:
-                          description: "Largest usual distance between the head and the newest final block, in blocks. For `finality: checkpoints` or `reported` only. Default: measured before the faults. From 0 to 100000."
+                          description: "Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. For `finality: checkpoints` or `reported` only. Default: three epochs with `blocks: duties`, otherwise measured before the faults. From 0 to 100000."
                           type: integer
                           minimum: 0
                           maximum: 100000
@@ -248,9 +269,9 @@ spec:
                           enum:
                             - fixed
                             - changing
-                          description: "`fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. Default: `changing` for cometbft, otherwise `fixed`."
+                          description: "`fixed`: the validators and their weights are those of the groups. `changing`: they are read from the chain. Default: `changing` for cometbft and cosmos, otherwise `fixed`."
                         reportsDoubleSigning:
-                          description: "With `true` the clients report every proof that a validator signed twice, so a run without a proof shows that none did. A reported proof always fails a run. Default: `true` for cometbft, otherwise `false`."
+                          description: "With `true` the clients report every proof that a validator signed twice, so a run without a proof shows that none did. A reported proof always fails a run. Default: `true` for cometbft and cosmos, otherwise `false`."
                           type: boolean
                         survivesCrash:
                           type: string
@@ -882,6 +903,17 @@ spec:
                       reachable:
                         description: "With `false` the nodes are behind NAT: they can dial, and others connect to them only by hole punching (docs/nat.md). Default: `true`."
                         type: boolean
+                      peers:
+                        description: "The groups whose nodes these nodes dial, such as the sentries of validators. They then have no other peers, except those that list their group. Needs a static topology, which applies to the other groups. Default: the peers of the topology. From 1 to 64 items."
+                        minItems: 1
+                        maxItems: 64
+                        type: array
+                        items:
+                          type: string
+                          minLength: 1
+                          maxLength: 20
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        x-kubernetes-list-type: atomic
                       image:
                         description: "On Kubernetes: the container image of this group. Default: `spec.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
                         type: string
@@ -1267,7 +1299,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 load:
-                  description: The transactions that the nodes of role `load` send on Trellis' own chain. Needs a group of that role.
+                  description: The transactions that the nodes of role `load` send. Trellis' own chain needs such a group. Among clients of other projects without one, the first 16 nodes send them (docs/applications.md).
                   type: object
                   properties:
                     rate:
@@ -1298,7 +1330,7 @@ spec:
                   type: object
                   properties:
                     kernel:
-                      description: "Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects get network namespaces if Trellis runs as root on Linux. Default: `false` on Kubernetes, `true` on one machine."
+                      description: "Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects run in namespaces and connect to each other directly, where Linux allows that; with `false` they connect through relays and can reach the internet. Default: `false` on Kubernetes, `true` on one machine."
                       type: boolean
                 suspend:
                   default: false
@@ -1432,7 +1464,7 @@ spec:
                 - rule: (self.groups.filter(g, g.role == 'load').map(g, g.count).sum() * self.?load.?accounts.orValue(32) + 64) * self.chain.genesis.balance + self.chain.genesis.accounts.map(a, a.balance).sum() <= 9007199254740991
                   message: "the balances of all accounts add up to more than 9007199254740991: lower the balances"
                   fieldPath: .chain.genesis
-                - rule: "!has(self.load) || self.groups.exists(g, g.role == 'load')"
+                - rule: "!has(self.load) || self.chain.?protocol.orValue('trellis') != 'trellis' || has(self.chain.execution) || self.groups.exists(g, g.role == 'load')"
                   message: "no group sends the load: add a group of role load"
                   fieldPath: .load
                 - rule: "!(self.chain.?protocol.orValue('trellis') != 'trellis') || self.chain.protocol in ['cometbft'] || has(self.image) || self.groups.all(group, has(group.image))"

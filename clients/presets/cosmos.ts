@@ -1,0 +1,97 @@
+// Any application of the Cosmos SDK: CometBFT's preset, with a genesis that the application makes (clients/setup/cosmos.ts).
+import { sha256 } from '@noble/hashes/sha2.js'
+import { utf8ToBytes } from '@noble/hashes/utils.js'
+import { mergeLayers } from '../../api/config-layers.ts'
+import { type CosmosSettings, cosmosSettings } from '../../api/cosmos.ts'
+import { usualPorts } from '../../api/protocols.ts'
+import type { ClientNode, Fields, GoPreset } from './client.ts'
+import { cometbft } from './cometbft.ts'
+
+type Port = 'metrics' | 'grpc' | 'rest'
+
+/** The input of the setup. */
+export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'loadKeys' | 'maxBlockBytes'> {
+  readonly chainId: string
+  /** Milliseconds since the epoch. */
+  readonly time: number
+  readonly settings: CosmosSettings
+}
+
+/** A request costs the companion as much as twenty signatures. */
+export const TRANSFERS_PER_REQUEST = 64
+/** Outside `data`, so that a wipe can delete that folder, whatever databases the application keeps in it. */
+const LAST_SIGNATURE = 'config/priv_validator_state.json'
+
+// Every application knows bank transfers, and its state changes in each block, so it has empty blocks whatever its settings say.
+const { hasOtherApplication: _, promises: __, image: ___, ...consensus } = cometbft
+
+export const cosmos: GoPreset<Port> = {
+  ...consensus,
+  name: 'cosmos',
+  hasSetup: true,
+  program: 'exampled',
+  // The version is that of the SDK and the start of the sources' hash, which a test checks.
+  module: { path: './examples/cosmos/exampled', version: 'v0.55.0-f7985821', takes: '5 minutes' },
+  ports: usualPorts.cosmos,
+  endpoints: { ...cometbft.endpoints, grpc: 'http://{host}:{port.grpc}', rest: 'http://{host}:{port.rest}' },
+  accounts: async (_, { prefix }) => (prefix ? (await import('./cosmos-accounts.ts')).userAccounts(prefix) : []),
+  // The companion signs a transfer for it, because only a node knows the sequence and the fee.
+  canary: async (runAt, index) => utf8ToBytes(`trellis-${runAt}-${index}`),
+  launch(node) {
+    const input = setupInput(node.chain)
+    const { 'config/genesis.json': _, ...files } = cometbft.launch(node).files
+    const settings = settingsOf(node, input.chainId, files['config/config.toml']!)
+    return {
+      args: ['start', '--home', node.home],
+      files: { ...files, ...settings },
+      setup: { name: 'cosmos', input, changes: Object.keys(settings) },
+      // Without names, which change when a testnet is scaled.
+      genesis: hashOf({ ...input, validators: input.validators.map(each => ({ ...each, name: '' })) }),
+      initial: { ...(node.keys.validator && { [LAST_SIGNATURE]: { height: '0', round: 0, step: 0 } }) },
+      // CosmWasm keeps its contracts beside the databases.
+      chainData: ['data', 'wasm'],
+    }
+  },
+}
+
+function setupInput({
+  id,
+  genesisTime,
+  validators,
+  loadKeys,
+  maxBlockBytes,
+  cosmos,
+}: ClientNode['chain']): CosmosSetup {
+  const settings = cosmos ?? cosmosSettings.parse({})
+  const chainId = String(settings.genesis?.chain_id ?? id)
+  return { chainId, time: genesisTime, validators, loadKeys, maxBlockBytes, settings }
+}
+
+const hashOf = (value: unknown): string => sha256(utf8ToBytes(JSON.stringify(value))).toHex()
+
+/** What differs from the files that the program's `init` writes. */
+function settingsOf({ listen, outerHost }: ClientNode<Port>, chainId: string, { proxy_app: _, ...config }: Fields) {
+  const { host, api, grpc, rest } = listen
+  // The REST server of SDK 0.47 looks for gRPC on 127.0.0.1. A node with a namespace of its own can have that address too.
+  const grpcHost = outerHost === undefined ? host : '0.0.0.0'
+  const own = {
+    priv_validator_state_file: LAST_SIGNATURE,
+    // The defaults of pprof and gRPC-web are ports on localhost, which only one node can have.
+    rpc: { pprof_laddr: '', max_request_batch_size: TRANSFERS_PER_REQUEST },
+    // A program may turn these off to save space. Only they tell whether a transfer succeeded.
+    tx_index: { indexer: 'kv' },
+    storage: { discard_abci_responses: false },
+  }
+  return {
+    // A program may name the seeds of its public network.
+    'config/config.toml': mergeLayers({ p2p: { seeds: '' } }, config, own),
+    'config/app.toml': {
+      log_no_color: true,
+      api: { enable: true, address: `tcp://${host}:${rest}` },
+      grpc: { enable: true, address: `${grpcHost}:${grpc}` },
+      'grpc-web': { enable: false },
+    },
+    // With `--home` of a node, the commands of most programs need no other flags.
+    'config/client.toml': { 'chain-id': chainId, 'keyring-backend': 'test', node: `tcp://${outerHost ?? host}:${api}` },
+  }
+}

@@ -1,0 +1,84 @@
+// The example with real Lodestar and geth. Its slots follow the clock, so it finalizes only on a machine that is fairly quiet.
+// @module-tag full
+// @module-tag alone
+import { dirname, join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import type { Endpoints } from '../../api/access.ts'
+import type { FindingId, Verdict } from '../../api/verdict.ts'
+import { callRpc } from '../../clients/companion/json-rpc.ts'
+import { clients } from '../../clients/presets/index.ts'
+import { goProgram } from '../../foundation/go-tool.ts'
+import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
+import { proveDoubleSigning } from './double-signing.ts'
+import { lodestarProgram } from './lodestar.ts'
+import { processesOf, skipped } from './testnet.ts'
+
+const example = (name: string): string => join(import.meta.dirname, `../../examples/clients/${name}.yaml`)
+const found = [await lodestarProgram(console.log), await goProgram('geth', clients.geth.module, console.log)]
+const folders = found.map(each => ('program' in each ? dirname(each.program) : skipped(each.missing)))
+const patiently = { interval: 1_000, timeout: 330_000 }
+
+describe.skipIf(folders.includes(false))('two nodes with Lodestar and geth', { timeout: 900_000 }, () => {
+  let cli: CommandLine
+  let endpoints: Endpoints
+  beforeAll(async () => {
+    cli = commandLine({ PATH: [...folders, process.env.PATH].join(':') })
+    const { code, stderr } = await cli.run('up', example('lodestar'), '--detach')
+    expect(code, stderr).toBe(0)
+    endpoints = JSON.parse((await cli.run('env', '-o', 'json')).stdout).endpoints
+  }, 600_000)
+  afterAll(() => cli.remove())
+
+  const callGeth = (method: string, ...params: unknown[]) =>
+    callRpc(endpoints.rpc!, { jsonrpc: '2.0', method, params }, { withinMs: 60_000, maxBytes: 1_000_000 }) as Promise<{
+      number: string
+    } | null>
+
+  test('heal after a partition, and finality returns in both layers', async () => {
+    const run = await cli.run('chaos', 'run', example('lodestar-halves'), '-v', '-o', 'json')
+    const { result, reason, findings, phases } = JSON.parse(run.stdout) as Verdict
+    expect(result, `${reason}\n${run.stdout}`).toBe('passed')
+    const find = (id: FindingId) => findings.find(finding => finding.id === id)!
+    expect(find('end').evidence).toContain('blocks produced since the heal are finalized on all nodes')
+    expect(find('validators')).toMatchObject({ passed: true, value: expect.stringContaining('of the stake voted') })
+    expect(phases.find(({ name }) => name === 'during')!.producers).toHaveLength(2)
+
+    // Each beacon block carries one block of geth, so their heights are the same.
+    const finalizedByGeth = async () => Number((await callGeth('eth_getBlockByNumber', 'finalized', false))?.number)
+    await expect.poll(finalizedByGeth, patiently).toBeGreaterThanOrEqual(find('finality').figures.highestFinalized!)
+    expect(Object.keys(endpoints).sort()).toEqual(['beacon', 'rpc', 'trellis'])
+  })
+
+  test('a slashing fails a run, and names the node of the validator', async () => {
+    const experiment = `${experimentYaml('lodestar', '{ name: slow, duration: 24s, latency: { delay: 10ms } }')}
+  steadyState: { within: 5m }`
+    const run = cli.start(['chaos', 'run', cli.file('slow.yaml', experiment), '-v', '-o', 'json'])
+    await expect.poll(() => run.output().stderr, patiently).toMatch(/^fault/m)
+    await proveDoubleSigning(endpoints.beacon!, 15, 16)
+    const { result, findings } = JSON.parse((await run.ended).stdout) as Verdict
+    const { value, evidence } = findings.find(({ id }) => id === 'signing')!
+    expect(result).toBe('failed')
+    expect([value, ...evidence].map(text => text.split(' at ')[0]).sort()).toEqual([
+      'validator-0 signed twice',
+      'validator-1 signed twice',
+    ])
+  })
+
+  test('a node whose geth has lost its chain is optimistic, and status says so', async () => {
+    const says = async (...command: string[]): Promise<string> => {
+      const { stdout, stderr } = await cli.run(...command)
+      return stdout + stderr
+    }
+    await expect.poll(() => says('status', 'lodestar'), patiently).toMatch(/one head, height \d\d/)
+    // It has no peers from which it could sync.
+    await callGeth('debug_setHead', '0x1')
+    await expect
+      .poll(() => says('status', 'lodestar'), patiently)
+      .toContain('not working: validator-0; its head is optimistic')
+  })
+
+  test('no process is left after `down`', async () => {
+    expect(await cli.run('down', 'lodestar')).toMatchObject({ code: 0 })
+    expect(processesOf(cli.home)).toEqual([])
+  })
+})
