@@ -19,11 +19,11 @@ test('every line of the catalogue is exposed, with the node’s labels', async (
 })
 
 test('every metric of the catalogue is set somewhere', async () => {
-  const node = join(import.meta.dirname, '..')
-  const files = (await readdir(node, { recursive: true })).filter(
-    file => file.endsWith('.ts') && !file.endsWith('.test.ts'),
-  )
-  const sources = await Promise.all(files.map(file => readFile(join(node, file), 'utf8')))
+  // Companions serve the same catalogue.
+  const folders = ['..', '../../clients/companion'].map(path => join(import.meta.dirname, path))
+  const entries = await Promise.all(folders.map(folder => readdir(folder, { recursive: true, withFileTypes: true })))
+  const files = entries.flat().filter(({ name }) => name.endsWith('.ts') && !name.endsWith('.test.ts'))
+  const sources = await Promise.all(files.map(({ parentPath, name }) => readFile(join(parentPath, name), 'utf8')))
   const all = sources.join('\n')
   expect(Object.keys(nodeMetrics).filter(name => !all.includes(`'${name}'`))).toEqual([])
 })

@@ -85,7 +85,7 @@ test('a node whose client does not work is unable, and the condition says why', 
   cluster.pods.set('t-m-1', inState(cluster.pods.get('t-m-1')!, { running: {} }))
   const before = cluster.world()
   const answer = before.rounds.latest.get('m-1')!
-  const broken = { ...answer, status: { ...answer.status!, problem: 'consensus failure' } }
+  const broken = { ...answer, status: { ...answer.status!, testnet: 't', name: 'm-1', problem: 'consensus failure' } }
   const world = { ...before, rounds: { ...before.rounds, latest: new Map([...before.rounds.latest, ['m-1', broken]]) } }
   const view = cluster.planner.nodeViews(world, cluster.now).find(({ name }) => name === 'm-1')
   expect(view).toMatchObject({ state: 'unable', reason: expect.stringContaining('does not work: consensus failure') })
