@@ -1,5 +1,8 @@
 // What an application needs to use a testnet: the URLs of its nodes, and accounts with funds (docs/applications.md).
 
+/** The words that test tools of many chains use. */
+export const DEVELOPER_MNEMONIC = 'test test test test test test test test test test test junk'
+
 /** An account that has funds from the start, and that Trellis itself never spends from. */
 export interface ApplicationAccount {
   readonly address: string

@@ -2,6 +2,9 @@
 // local driver, the operator, the chaos runner and the dashboard read them.
 import type { ChainParameters } from './access.ts'
 
+/** The most ports of a client, and so of `closedPorts`. */
+export const MAX_CLIENT_PORTS = 64
+
 /** In events: nobody saw the block arrive, and `receivedAt` is when the client was asked. */
 export const UNSEEN = 'unseen'
 

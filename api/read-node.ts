@@ -2,12 +2,18 @@
 // size is bounded. Unknown fields are dropped, but events keep theirs: a newer node may report more. Log lines: log-line.ts.
 import { z } from 'zod'
 import { tryParseJson } from '../foundation/json.ts'
-import type { FaultStatus, NodeEvent, NodeEventKind, NodeStatus, PeerStatus } from './observation.ts'
+import {
+  type FaultStatus,
+  MAX_CLIENT_PORTS,
+  type NodeEvent,
+  type NodeEventKind,
+  type NodeStatus,
+  type PeerStatus,
+} from './observation.ts'
 
 const MAX_RECENT = 1_024
 /** Topics of a mesh that are kept. */
 const MAX_TOPICS = 16
-const MAX_PORTS = 64
 const MAX_PARAMETERS = 16
 const MAX_PEERS = 2_000
 
@@ -53,7 +59,7 @@ const nodeStatusSchema = z.object({
   dialFailure: failure.optional(),
   storeFailure: failure.optional(),
   problem: failure.optional(),
-  closedPorts: z.array(text).max(MAX_PORTS).optional(),
+  closedPorts: z.array(text).max(MAX_CLIENT_PORTS).optional(),
   parameters: z
     .record(text, text)
     .transform(all => Object.fromEntries(Object.entries(all).slice(0, MAX_PARAMETERS)))

@@ -1,6 +1,7 @@
 // Rules of `client.exec`, with and without a preset.
 import type { Path, RuleViolation } from '../errors.ts'
 import { type ExecSettings, hasOwnQuery, parsePort } from '../exec.ts'
+import { MAX_CLIENT_PORTS } from '../observation.ts'
 import { nodePlaceholders, peerPlaceholders, placeholdersIn, setupPlaceholders } from '../placeholders.ts'
 import { type ClientSettings, clientNameOf, usualPorts } from '../protocols.ts'
 import type { Testnet } from '../testnet.ts'
@@ -9,8 +10,6 @@ type Spec = Testnet['spec']
 
 /** When a port is taken, Trellis moves all ports up by as much as 10,000. */
 const PORTS = { least: 1_024, most: 50_000 }
-/** The status of a node lists no more (api/read-node.ts). */
-const MAX_PORTS = 64
 /** Those of a companion and its relays. */
 const isReserved = (port: number): boolean => (port >= 17_400 && port < 17_410) || (port >= 17_499 && port < 18_000)
 
@@ -96,10 +95,15 @@ function portsOf(client: ClientSettings, spec: Spec): [string, ReturnType<typeof
   return Object.entries(ports).map(([name, port]) => [name, parsePort(port)])
 }
 
+const tcpPortsOf = (client: ClientSettings, spec: Spec): string[] =>
+  portsOf(client, spec).flatMap(([name, { isUdp }]) => (isUdp ? [] : [name]))
+
 function checkPorts(client: ClientSettings, spec: Spec): RuleViolation[] {
   const ports = portsOf(client, spec)
-  if (ports.length > MAX_PORTS)
-    return [{ path: ['exec', 'ports'], message: `gives the client more than ${MAX_PORTS} ports`, fix: 'remove some' }]
+  if (ports.length > MAX_CLIENT_PORTS)
+    return [
+      { path: ['exec', 'ports'], message: `gives the client more than ${MAX_CLIENT_PORTS} ports`, fix: 'remove some' },
+    ]
   return ports.flatMap(([name, { number, isUdp }]) => {
     if (client.exec?.ports?.[name] === undefined) return []
     const [same] = ports.find(([other, port]) => other !== name && port.number === number && port.isUdp === isUdp) ?? []
@@ -118,7 +122,7 @@ function checkPorts(client: ClientSettings, spec: Spec): RuleViolation[] {
 }
 
 function checkProcesses(client: ClientSettings, spec: Spec): RuleViolation[] {
-  const tcp = portsOf(client, spec).flatMap(([name, { isUdp }]) => (isUdp ? [] : [name]))
+  const tcp = tcpPortsOf(client, spec)
   return (client.exec?.processes ?? []).flatMap(({ name, listens }, index, all) => [
     ...when(
       all.slice(0, index).some(other => other.name === name),
@@ -146,8 +150,7 @@ function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] 
   const { exec = {} } = client
   const ofNode = placeholdersOf(client, spec)
   const ofPeer = [...peerPlaceholders, ...portPlaceholders(client, spec)]
-  const tcp = portsOf(client, spec).flatMap(([name, { isUdp }]) => (isUdp ? [] : [`port.${name}`]))
-  const ofUrl = ['host', 'password', ...tcp]
+  const ofUrl = ['host', 'password', ...tcpPortsOf(client, spec).map(name => `port.${name}`)]
   const check = (path: Path, texts: readonly (string | undefined)[] = [], known: readonly string[] = ofNode) =>
     placeholdersIn(texts.flatMap(text => text ?? []))
       .filter(name => !known.includes(name))

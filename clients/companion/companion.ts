@@ -7,7 +7,6 @@ import type { RunningServer } from '../../foundation/http-listener.ts'
 import { SkewRefused, steadyNow } from '../../node/clock.ts'
 import { LinkRows } from '../../node/faults/link-rows.ts'
 import { standingLinks } from '../../node/faults/standing.ts'
-import { linkTransport } from '../../node/faults/transport.ts'
 import { HttpError } from '../../node/http/errors.ts'
 import type { NodeControl } from '../../node/http/view.ts'
 import { ownProcess } from '../../node/lifecycle/own-process.ts'
@@ -17,7 +16,6 @@ import { measureLinks } from '../../node/observe/measure.ts'
 import { createMetrics } from '../../node/observe/metrics.ts'
 import { Observer } from '../../node/observe/observer.ts'
 import { measureUsage } from '../../node/observe/usage.ts'
-import { Wire } from '../../node/tls/wire.ts'
 import type { ChainApi } from './chain-api.ts'
 import { ClientProcess, type ClientProcessParts } from './client-process.ts'
 import { ClientWatch } from './client-watch.ts'
@@ -159,16 +157,11 @@ export class Companion {
 
   #createRelays(): ClientRelays {
     const { config } = this.#parts
-    const transports = linkTransport(this.#links)
-    const wire = new Wire({
-      listen: config.listen,
-      wrapTransport: factory => transports.wrap(factory),
-      onIdentified: (connection, peer) => transports.identify(connection, peer),
-    })
     return new ClientRelays({
       config,
-      wire,
-      nodeNamed: name => this.#nodes.find(node => node.name === name && name !== config.name),
+      nodes: () => this.#nodes,
+      listen: config.listen,
+      links: this.#links,
       onChange: () => this.#api.reportsBlocks && this.#watch.hurry(),
     })
   }

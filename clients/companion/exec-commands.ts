@@ -83,26 +83,28 @@ export function commandRunner(place: Place): (command: readonly string[]) => Pro
  */
 export function lineRunner(place: Place, command: readonly string[]): (line: string) => Promise<string> {
   let running: Started | undefined
-  let onPrint = (): void => {}
+  /** Of the last line. */
+  let answer = Promise.withResolvers<string>()
   let queue: Promise<unknown> = Promise.resolve()
+
+  function launch(): Started {
+    const started = start(place, command, () => {
+      const end = started.printed.indexOf('\n')
+      if (running === started && end >= 0) answer.resolve(started.printed.slice(0, end))
+    })
+    void started.ended.then(({ error }) => {
+      if (running !== started) return
+      running = undefined
+      answer.reject(error)
+    })
+    return started
+  }
 
   async function ask(line: string): Promise<string> {
     const ms = running ? ANSWER_WITHIN_MS : FIRST_ANSWER_WITHIN_MS
-    const answer = Promise.withResolvers<string>()
-    const started = running ?? start(place, command, () => onPrint())
-    if (started !== running)
-      void started.ended.then(({ error }) => {
-        if (running === started) fail(error)
-      })
-    running = started
-    fail = error => {
-      running = undefined
-      answer.reject(error)
-    }
-    onPrint = () => {
-      const end = started.printed.indexOf('\n')
-      if (end >= 0) answer.resolve(started.printed.slice(0, end))
-    }
+    answer = Promise.withResolvers()
+    running ??= launch()
+    const started = running
     try {
       if (started.printed.slice(started.printed.indexOf('\n') + 1).trim() !== '')
         throw new Error(`${started.name} printed more than one line for a height; write other output to standard error`)
@@ -117,11 +119,10 @@ export function lineRunner(place: Place, command: readonly string[]): (line: str
       throw error
     }
   }
-  let fail: (error: Error) => void = () => {}
 
   return line => {
-    const answer = queue.then(() => ask(line))
-    queue = answer.catch(() => {})
-    return answer
+    const asked = queue.then(() => ask(line))
+    queue = asked.catch(() => {})
+    return asked
   }
 }

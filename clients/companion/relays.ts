@@ -7,8 +7,10 @@ import { connect, createServer, type Server, type Socket } from 'node:net'
 import { type Duplex, PassThrough, pipeline } from 'node:stream'
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import { readExactly } from '../../foundation/read-exactly.ts'
+import type { LinkRows } from '../../node/faults/link-rows.ts'
+import { linkTransport } from '../../node/faults/transport.ts'
 import { hostComponent } from '../../node/stacks/addresses.ts'
-import type { RawConnection, Wire } from '../../node/tls/wire.ts'
+import { type RawConnection, Wire } from '../../node/tls/wire.ts'
 import type { ClientPeer } from './chain-api.ts'
 import type { ClientConnections } from './connections.ts'
 
@@ -23,15 +25,18 @@ type PeerNode = CompanionConfig['nodes'][number]
 
 export interface RelaysParts {
   readonly config: Pick<CompanionConfig, 'name' | 'client'>
-  /** Undefined when the testnet has no such node. */
-  readonly nodeNamed: (name: string) => PeerNode | undefined
-  readonly wire: Wire
+  /** Returns the nodes that the testnet has now. */
+  readonly nodes: () => readonly PeerNode[]
+  /** Where the companions of peers connect. */
+  readonly listen: { readonly host: string; readonly p2p: number }
+  readonly links: LinkRows
   /** Called when a connection of clients was opened or closed. */
   readonly onChange: () => void
 }
 
 export class ClientRelays implements ClientConnections {
   readonly #parts: RelaysParts
+  readonly #wire: Wire
   readonly #servers: Server[] = []
   readonly #open = new Set<Duplex>()
   readonly #connections = new Set<ClientPeer>()
@@ -44,13 +49,19 @@ export class ClientRelays implements ClientConnections {
 
   constructor(parts: RelaysParts) {
     this.#parts = parts
+    const transports = linkTransport(parts.links)
+    this.#wire = new Wire({
+      listen: parts.listen,
+      wrapTransport: factory => transports.wrap(factory),
+      onIdentified: (connection, peer) => transports.identify(connection, peer),
+    })
   }
 
   async start(): Promise<void> {
-    const { config, wire, nodeNamed } = this.#parts
-    await wire.listen(connection => void this.#accept(connection))
+    const { config } = this.#parts
+    await this.#wire.listen(connection => void this.#accept(connection))
     for (const { peer, host, port } of config.client.dials) {
-      const node = nodeNamed(peer)
+      const node = this.#peerNamed(peer)
       if (!node) continue
       const server = createServer({ noDelay: true }, socket => void this.#dial(socket, node))
       server.maxConnections = MAX_CONNECTIONS
@@ -84,7 +95,12 @@ export class ClientRelays implements ClientConnections {
   async stop(): Promise<void> {
     for (const server of this.#servers) server.close()
     for (const stream of this.#open) stream.destroy()
-    await this.#parts.wire.close()
+    await this.#wire.close()
+  }
+
+  #peerNamed(name: string): PeerNode | undefined {
+    const { config, nodes } = this.#parts
+    return name === config.name ? undefined : nodes().find(node => node.name === name)
   }
 
   /** The client dials a peer. */
@@ -112,7 +128,7 @@ export class ClientRelays implements ClientConnections {
   /** Connects to the companion of a peer. */
   async #greet({ peerId, host, p2p }: PeerNode, text: string, signal: AbortSignal): Promise<Duplex> {
     await this.#opened.promise
-    const connection = await this.#parts.wire.dial(`${hostComponent(host)}/tcp/${p2p}`, signal)
+    const connection = await this.#wire.dial(`${hostComponent(host)}/tcp/${p2p}`, signal)
     connection.identify(peerId)
     const greeting = Buffer.alloc(GREETING_BYTES)
     greeting.write(text)
@@ -122,9 +138,9 @@ export class ClientRelays implements ClientConnections {
 
   /** The companion of a peer passes on a connection of its client. */
   async #accept({ stream, identify }: RawConnection): Promise<void> {
-    const { config, nodeNamed } = this.#parts
+    const { config } = this.#parts
     stream.on('error', () => {})
-    const peer = nodeNamed((await greetingOf(stream)) ?? '')
+    const peer = this.#peerNamed((await greetingOf(stream)) ?? '')
     if (!peer) return void stream.destroy()
     identify(peer.peerId)
     await this.#opened.promise

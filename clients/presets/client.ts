@@ -92,7 +92,7 @@ export interface Client<Port extends string = never> {
   readonly image?: string
   /** The ports at which its users expect it. */
   readonly ports: ClientPorts<Port>
-  /** The names of those that are UDP. */
+  /** The names of those that the file marks as UDP. A preset has `peersOverUdp` instead. */
   readonly udp?: readonly string[]
   /** The names of those besides `p2p` at which it dials its peers. Relays carry neither these nor UDP. */
   readonly peerPorts?: readonly string[]
@@ -106,7 +106,7 @@ export interface Client<Port extends string = never> {
   /** The id of its chain, unless a node reports the parameter `chainId`. Default: the name of the testnet. */
   readonly chainId?: string
   /** Returns the accounts that its genesis funds for applications. `parameters` is empty while no node answers. */
-  accounts?(chain: Pick<ClientNode['chain'], 'id'>, parameters: ChainParameters): Promise<readonly ApplicationAccount[]>
+  accounts?(parameters: ChainParameters): Promise<readonly ApplicationAccount[]>
   /** Whether it uses UDP on its port `p2p` with these settings, for a transport or for discovery. */
   readonly peersOverUdp?: (settings: ClientSettings, hasSeeds: boolean) => boolean
   /** The identity of a node with this network key, as the client and its peers write it. */

@@ -5,11 +5,9 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { bech32 } from '@scure/base'
 import { HDKey } from '@scure/bip32'
-import type { ApplicationAccount } from '../../api/access.ts'
+import { type ApplicationAccount, DEVELOPER_MNEMONIC } from '../../api/access.ts'
 
-/** The words that test tools of many chains use. */
-export const MNEMONIC = 'test test test test test test test test test test test junk'
-/** Its seed by BIP 39, which would take a tenth of a second at every start. */
+/** The seed of DEVELOPER_MNEMONIC by BIP 39, which would take a tenth of a second at every start. */
 const SEED =
   '9dfc3c64c2f8bede1533b6a79f8570e5943e0b8fd1cf77107adf7b72cef42185d564a3aee24cab43f80e3c4538087d70fc824eabbad596a23c97b6ee8322ccc0'
 /** The path that `keys add --recover` and CosmJS take by default, without the index. */
@@ -48,6 +46,6 @@ export const userAccounts = (prefix: string): ApplicationAccount[] =>
   userKeys().map(({ publicKey, privateKey, index }) => ({
     address: bech32Address(publicKey!, prefix),
     privateKey: privateKey!.toHex(),
-    mnemonic: MNEMONIC,
+    mnemonic: DEVELOPER_MNEMONIC,
     hdPath: `${USER_PATH}/${index}`,
   }))

@@ -6,6 +6,7 @@ import { type CosmosSettings, cosmosSettings } from '../../api/cosmos.ts'
 import { usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, Fields, GoPreset } from './client.ts'
 import { cometbft } from './cometbft.ts'
+import { textCanary } from './exec.ts'
 
 type Port = 'metrics' | 'grpc' | 'rest'
 
@@ -34,9 +35,9 @@ export const cosmos: GoPreset<Port> = {
   module: { path: './examples/cosmos/exampled', version: 'v0.55.0-f7985821', takes: '5 minutes' },
   ports: usualPorts.cosmos,
   endpoints: { ...cometbft.endpoints, grpc: 'http://{host}:{port.grpc}', rest: 'http://{host}:{port.rest}' },
-  accounts: async (_, { prefix }) => (prefix ? (await import('./cosmos-accounts.ts')).userAccounts(prefix) : []),
+  accounts: async ({ prefix }) => (prefix ? (await import('./cosmos-accounts.ts')).userAccounts(prefix) : []),
   // The companion signs a transfer for it, because only a node knows the sequence and the fee.
-  canary: async (runAt, index) => utf8ToBytes(`trellis-${runAt}-${index}`),
+  canary: textCanary,
   launch(node) {
     const input = setupInput(node.chain)
     const { 'config/genesis.json': _, ...files } = cometbft.launch(node).files

@@ -1,8 +1,6 @@
 // The accounts of Hardhat; Anvil has the first ten. Everybody knows their keys.
 
-export const DEVELOPER_MNEMONIC = 'test test test test test test test test test test test junk'
-
-/** The first keys of that mnemonic. */
+/** The first keys of DEVELOPER_MNEMONIC. */
 export const developerKeys: readonly string[] = [
   '0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80',
   '0x59c6995e998f97a5a0044966f0945389dc9e86dae88c7a8412f4603b6b78690d',

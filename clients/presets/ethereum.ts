@@ -3,13 +3,13 @@ import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { addr, Transaction } from 'micro-eth-signer'
-import type { ApplicationAccount } from '../../api/access.ts'
+import { type ApplicationAccount, DEVELOPER_MNEMONIC } from '../../api/access.ts'
 import { MAX_GENESIS_ACCOUNTS } from '../../api/genesis-limits.ts'
 import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { ClientNode } from './client.ts'
 import { systemContracts } from './ethereum-contracts.ts'
-import { DEVELOPER_MNEMONIC, developerKeys } from './ethereum-keys.ts'
+import { developerKeys } from './ethereum-keys.ts'
 
 export const CHAIN_ID = 7_777
 /** As on mainnet. */

@@ -1,7 +1,6 @@
 // A preset is a filled-in `exec`: the testnet's file changes any part of it, or fills in the empty one (docs/any-program.md).
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { type ExecSettings, hasOwnQuery, parsePort } from '../../api/exec.ts'
-import { placeholdersIn } from '../../api/placeholders.ts'
 import { usualPorts } from '../../api/protocols.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { Client, ClientNode } from './client.ts'
@@ -31,10 +30,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   if (!exec) return base
   const { canary: presetCanary, hasOtherApplication, ...rest } = base
   const ports = Object.entries(exec.ports ?? {}).map(([name, port]) => ({ name, ...parsePort(port) }))
-  const udp = [
-    ...(base.udp ?? []).filter(name => exec.ports?.[name] === undefined),
-    ...ports.flatMap(({ name, isUdp }) => (isUdp ? [name] : [])),
-  ]
+  const udp = ports.flatMap(({ name, isUdp }) => (isUdp ? [name] : []))
   const startMs = exec.startTimeout ? milliseconds(exec.startTimeout) : 0
   const sideCommands = exec.processes?.map(({ command }) => command) ?? []
   const commands = [
@@ -46,7 +42,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     exec.submit,
   ]
   const peerTexts = [exec.peer, ...(exec.processes ?? []).map(({ peer }) => peer)].flatMap(text => text ?? [])
-  const peerPorts = placeholdersIn(peerTexts).flatMap(name => /^port\.(?!p2p$)(.+)/.exec(name)?.[1] ?? [])
+  const peerPorts = peerTexts.flatMap(portsIn).filter(name => name !== 'p2p')
   const { accounts, endpoints: given = {} } = exec
   // Through these the processes of a node control each other, as through an engine port or that of a signer.
   const inner = exec.processes?.flatMap(({ listens }) => listens ?? []) ?? []
@@ -72,7 +68,9 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   }
 }
 
-const textCanary = async (runAt: number, index: number): Promise<Uint8Array> => utf8ToBytes(`trellis-${runAt}-${index}`)
+/** A canary that is plain text, from which a command or a companion makes the transaction. */
+export const textCanary = async (runAt: number, index: number): Promise<Uint8Array> =>
+  utf8ToBytes(`trellis-${runAt}-${index}`)
 
 /** Returns the content of `CHAIN_FILE`. `secp256k1Of` gives the compressed public key that belongs to an ed25519 one. */
 export const chainDocument = (chain: ClientNode['chain'], secp256k1Of: (publicKey: string) => string) => ({

@@ -33,7 +33,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   module: { path: 'github.com/ethereum/go-ethereum/cmd/geth', version: VERSION, takes: '4 minutes' },
   image: `ethereum/client-go:${VERSION}`,
   ports: usualPorts.geth,
-  // Not the engine port: whoever has it chooses the chain.
+  // The engine port is left out, because its caller chooses the chain.
   endpoints: {
     rpc: 'http://{host}:{port.api}',
     websocket: 'ws://{host}:{port.websocket}',

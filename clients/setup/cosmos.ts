@@ -4,6 +4,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { basename, join } from 'node:path'
 import pLimit from 'p-limit'
+import { DEVELOPER_MNEMONIC } from '../../api/access.ts'
 import type { ConfigLayer } from '../../api/config-layers.ts'
 import { COIN } from '../../api/cosmos.ts'
 import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
@@ -14,7 +15,6 @@ import {
   canaryKey,
   cosmosPublicKey,
   FACTS_FILE,
-  MNEMONIC,
   RECIPIENT_KEY,
   userKeys,
 } from '../presets/cosmos-accounts.ts'
@@ -94,7 +94,7 @@ async function init({ program, folder, run }: RecipeParts, chainId: string): Pro
 /** Returns its address. The operators have the mnemonic's second account, so that they share no key with applications. */
 async function addOperatorKey({ program, folder, run }: RecipeParts, { name }: Validator, index: number) {
   const key = ['keys', 'add', name, '--recover', '--account', '1', '--index', String(index), '--output', 'json']
-  const { stdout, stderr } = await run([program, ...key, ...KEYRING, '--home', folder], `${MNEMONIC}\n`)
+  const { stdout, stderr } = await run([program, ...key, ...KEYRING, '--home', folder], `${DEVELOPER_MNEMONIC}\n`)
   const address = /"address": ?"([^"]+1[a-z0-9]+)"/.exec(stdout + stderr)?.[1]
   if (address) return address
   throw new SetupError(`\`${basename(program)} keys add --output json\` printed no address`, OTHER_COMMANDS)

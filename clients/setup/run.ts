@@ -6,6 +6,7 @@ import type { ClientConfig, SetupSteps } from '../../api/companion-config.ts'
 import { USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
 import { fill } from '../../api/placeholders.ts'
 import { endText } from '../../foundation/process-end.ts'
+import { sendSignal } from '../../foundation/signals.ts'
 import { pack, type SetupArchive } from './archive.ts'
 import { SetupError } from './error.ts'
 import type { RecipeParts } from './recipe.ts'
@@ -55,13 +56,7 @@ function runCommand(
   signal?.throwIfAborted()
   // In a process group of its own, so that what it starts ends with it.
   const child = spawn(program, args, { cwd, env: { ...process.env, ...env }, detached: true })
-  const endGroup = (): void => {
-    try {
-      if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL')
-    } catch {
-      // All have ended.
-    }
-  }
+  const endGroup = (): void => void (child.pid !== undefined && sendSignal(-child.pid, 'SIGKILL'))
   const printed = { stdout: '', stderr: '' }
   for (const stream of ['stdout', 'stderr'] as const)
     child[stream].setEncoding('utf8').on('data', text => {

@@ -6,7 +6,6 @@ import type { ClientNode, ClientPorts } from '../../clients/presets/client.ts'
 import { chainDocument } from '../../clients/presets/exec.ts'
 import { clientConfig, setupNodeOf } from './client-config.ts'
 import { udpPortsOf } from './direct.ts'
-import { peerIdOf } from './identity.ts'
 import { rosterOf } from './node-config.ts'
 import { Placeholders, secp256k1Of } from './placeholders.ts'
 import { discoveryAddress, seedNodesOf } from './seeds.ts'
@@ -113,6 +112,10 @@ export function companionConfigs(
     Object.fromEntries(
       Object.keys(client!.client.ports).map(port => [port, addressOf(name).client![port]!]),
     ) as ClientPorts
+  const asPeers = new Map(
+    nodes.map(node => [node.name, { name: node.name, peerId: node.peerId, ports: portsOf(node) }]),
+  )
+  const placeholders = new Placeholders(nodes, chain)
   const placed = nodes.map((node, index) => {
     const { name, keys, validator } = node
     const { client, publicKey } = node.client!
@@ -135,18 +138,18 @@ export function companionConfigs(
       },
       ...(outerHost !== undefined && { outerHost }),
       listen: { ...portsOf(node), host: clientHost },
-      peers: dials.map(({ peer, ...relay }) => {
-        const other = nodes.find(({ name }) => name === peer)!
-        const libp2p = isOverUdp && { libp2pId: peerIdOf(other.client!.publicKey) }
-        return { name: peer, peerId: other.peerId, ...relay, ports: portsOf(other), ...libp2p }
-      }),
+      peers: dials.map(({ peer, ...relay }) => ({
+        ...asPeers.get(peer)!,
+        ...relay,
+        ...(isOverUdp && { libp2pId: placeholders.identity(peer, 'id.libp2p') }),
+      })),
       ...(seeds.length > 0 && { discovery: { seeds, announce: `${toAll[index]!.host}:${toAll[index]!.port}` } }),
     }
     return { node, dials, place, launch: client.launch(place) }
   })
   let document: ReturnType<typeof chainDocument> | undefined
   const parts = {
-    placeholders: new Placeholders(nodes, chain),
+    placeholders,
     chainDocument: () => (document ??= chainDocument(chain, secp256k1Of)),
     setupNode: setupNodeOf(placed),
     commandOf,

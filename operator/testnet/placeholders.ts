@@ -67,19 +67,22 @@ export class Placeholders {
   all(): Record<string, unknown>[] {
     return [...this.#nodes.values()].map(node => ({
       ...Object.fromEntries(Object.entries(this.#own(node)).map(([key, value]) => [key, value()])),
-      ...Object.fromEntries(identityPlaceholders.map(key => [key, this.#value(node.name, key)])),
+      ...Object.fromEntries(identityPlaceholders.map(key => [key, this.identity(node.name, key)])),
       group: node.group,
       weight: node.weight,
     }))
   }
 
-  #value(name: string, key: string): string | undefined {
+  /** Returns the identity of a node in this form. */
+  identity(name: string, form: Identity): string {
     const node = this.#nodes.get(name)!
-    const own: Readonly<Record<string, () => string>> = this.#own(node)
-    if (!Object.hasOwn(identities, key)) return Object.hasOwn(own, key) ? own[key]!() : undefined
-    const id = this.#identities.get(`${name} ${key}`) ?? identities[key as Identity](node, node.client!.publicKey)
-    this.#identities.set(`${name} ${key}`, id)
-    return id
+    return this.#identities.getOrInsertComputed(`${name} ${form}`, () => identities[form](node, node.client!.publicKey))
+  }
+
+  #value(name: string, key: string): string | undefined {
+    if (Object.hasOwn(identities, key)) return this.identity(name, key as Identity)
+    const own: Readonly<Record<string, () => string>> = this.#own(this.#nodes.get(name)!)
+    return Object.hasOwn(own, key) ? own[key]!() : undefined
   }
 
   #own({ name, index, keys, validator, client }: NodeSpec) {

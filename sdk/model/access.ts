@@ -27,7 +27,7 @@ export async function testnetAccess(
   const client = groupClient(testnet, { group: testnet.spec.groups[0]!.name })
   const reported = defaultNode({ nodes })?.parameters ?? rows.find(row => row.parameters)?.parameters ?? {}
   const { chainId = client?.chainId ?? name, ...parameters } = reported
-  const accounts = client ? ((await client.accounts?.({ id: name }, reported)) ?? []) : ownAccounts(testnet)
+  const accounts = client ? ((await client.accounts?.(reported)) ?? []) : ownAccounts(testnet)
   return {
     value: { testnet: name, chainId, parameters, accounts, nodes },
     notes: [...notes, ...closedPortNotes(rows)],

@@ -5,11 +5,9 @@ import { join } from 'node:path'
 import type { CompanionRoster } from '../../../api/companion-config.ts'
 import type { ExecutionConfig } from '../../../api/execution-config.ts'
 import { WIPE_FILE } from '../../../api/wipe.ts'
-import { linkTransport } from '../../../node/faults/transport.ts'
 import type { NodeReader } from '../../../node/http/view.ts'
 import { Node } from '../../../node/node.ts'
 import type { Log } from '../../../node/observe/log.ts'
-import { Wire } from '../../../node/tls/wire.ts'
 import { type ClientEnd, ClientProcess, type ClientProcessParts } from '../client-process.ts'
 import type { ClientConnections } from '../connections.ts'
 import { DirectConnections } from '../direct.ts'
@@ -121,14 +119,8 @@ export class ExecutionNode {
 
   #createRelays(): ClientRelays {
     const { config } = this.#parts
-    const find = (name: string) => this.#nodes.find(node => node.name === name)
-    const transports = linkTransport(this.#node.links)
-    const wire = new Wire({
-      listen: { host: config.listen.host, p2p: find(config.name)!.p2p },
-      wrapTransport: factory => transports.wrap(factory),
-      onIdentified: (connection, peer) => transports.identify(connection, peer),
-    })
-    const nodeNamed = (name: string) => (name === config.name ? undefined : find(name))
-    return new ClientRelays({ config, wire, nodeNamed, onChange: () => {} })
+    const { p2p } = this.#nodes.find(({ name }) => name === config.name)!
+    const listen = { host: config.listen.host, p2p }
+    return new ClientRelays({ config, nodes: () => this.#nodes, listen, links: this.#node.links, onChange: () => {} })
   }
 }

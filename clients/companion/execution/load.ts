@@ -1,7 +1,7 @@
 // The load of an execution client: each account sends transactions to itself.
 import { z } from 'zod'
 import type { Submission } from '../../../node/http/view.ts'
-import { ethereumAddress, signToSelf } from '../../presets/ethereum.ts'
+import { ethereumAddress, quantity, signToSelf } from '../../presets/ethereum.ts'
 import type { ClientLoad, LoadSender } from '../load.ts'
 import { EthereumError, type EthereumRpc, ethereumHash, ethereumNumber } from './ethereum-rpc.ts'
 
@@ -42,7 +42,7 @@ export function ethereumLoad(rpc: EthereumRpc, { accounts, payloadBytes }: Clien
     send: from => Promise.all(from.map(send)),
     // A payload has the height of the block that carries it, but another hash.
     results: async ({ height }) =>
-      (await rpc.ask(receiptsSchema, 'eth_getBlockReceipts', `0x${height.toString(16)}`)).map(
+      (await rpc.ask(receiptsSchema, 'eth_getBlockReceipts', quantity(height))).map(
         ({ transactionHash: id, status }) => ({ id, succeeded: status === 1 }),
       ),
   }
