@@ -337,14 +337,19 @@ export function replacementsOf({ record, compiled }: Observations): Map<string, 
   return replacements
 }
 
-/** Whether a fault ended the node's process after this time. */
+/**
+ * Whether a fault ended the process that the node had at this time. A process can outlive the driver's answer, as in a pod that
+ * is being deleted, so it counts as running until the next one has started.
+ */
 export const wasEndedSince = ({ record, compiled }: Observations, node: string, time: number): boolean =>
   record.windows.some(window => {
     const action = compiled.get(window.fault)?.fault.action
     if (!action || !endsProcesses(action)) return false
-    const lastOf = ({ at, until }: { readonly at: number; readonly until: number | null }): number =>
-      action.kind === 'replace' ? (until ?? at) : at
-    return hitsOf(window).some(hit => hit.node === node && lastOf(hit) >= time)
+    return hitsOf(window).some(hit => {
+      if (hit.node !== node) return false
+      const askedAt = action.kind === 'replace' ? (hit.until ?? hit.at) : hit.at
+      return Math.max(askedAt, startedAgain(record, node, askedAt - STARTED_MS) ?? 0) >= time
+    })
   })
 
 /** Whether a fault may have deleted the node's data between these times: a wipe, or the end of a pod without a volume. */

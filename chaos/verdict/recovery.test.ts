@@ -456,6 +456,8 @@ describe('accepted transactions are included', () => {
   const restart = all(action('restart', ['a']), run => {
     Object.assign(run.windows[0]!, { targets: ['a'], hits: [{ node: 'a', at: 30_000, until: 31_000 }] })
   })
+  const startsAgain = (startedAt: number): RecordChange =>
+    samplesOf(startedAt + 1_000, Infinity, ['a'], status => Object.assign(status, { startedAt }))
   const weightless: RecordChange = run => void Object.assign(run.testnet.nodes[0]!, { weight: 0 })
   testCases('canaries', [
     ['all wait', false, '0 of 4 included, 4 in the pool', fate('pool')],
@@ -510,7 +512,19 @@ describe('accepted transactions are included', () => {
     ['one is in no block, and has time left', null, 'those sent to a still wait', all(first('missing'), short)],
     ['its node was restarted', true, '1 lost (1 with a node that', all(first('missing'), short, restart, unlimited)],
     ['a restart before its sending is no excuse', false, '1 lost', all(first('lost', 35_000), restart, unlimited)],
-    ['nor is a pause that ends', false, '1 lost', all(first('lost'), action('pause', ['a']), unlimited)],
+    [
+      'unless the old process still ran and took it',
+      true,
+      '1 lost (1 with a node that',
+      all(first('lost', 35_000), restart, startsAgain(37_000), unlimited),
+    ],
+    [
+      'the new process has no excuse',
+      false,
+      '1 lost,',
+      all(first('lost', 38_000), restart, startsAgain(37_000), unlimited),
+    ],
+    ['a pause that ends is no excuse', false, '1 lost', all(first('lost'), action('pause', ['a']), unlimited)],
     ['that excuses no other node', false, '4 lost (1 with', all(fate('lost'), restart, unlimited)],
     ['an unclear one', null, '1 unclear', all(first('unknown'), unlimited)],
     ['it may be lost', true, '3 of 4 included', all(first('unknown'), heal({ lostTransactions: 1 }))],
