@@ -20,3 +20,30 @@ export type Endpoints = Readonly<Record<string, string>>
 
 /** What only a running client knows of its chain, such as `chainId`, `denom` or `prefix`. */
 export type ChainParameters = Readonly<Record<string, string>>
+
+/** What is the same at all nodes of a testnet. */
+export interface ChainAccess {
+  readonly testnet: string
+  readonly chainId: string
+  /** Further facts of the chain, such as its denomination. */
+  readonly parameters: ChainParameters
+  readonly accounts: readonly ApplicationAccount[]
+}
+
+/** Returns the values as environment variables. The words `validator-0 ` and `hdPath` become TRELLIS_VALIDATOR_0_HD_PATH. */
+export const toVariables = (prefix: string, values: object, suffix = ''): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(values).map(([name, value]) => [
+      `TRELLIS_${`${prefix}${name}${suffix}`.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]/g, '_').toUpperCase()}`,
+      String(value),
+    ]),
+  )
+
+/** Returns the environment of an application that uses these endpoints. */
+export const accessVariables = (chain: ChainAccess, endpoints: Endpoints): Record<string, string> => ({
+  ...toVariables('', { testnet: chain.testnet }),
+  // With a prefix, so that a client cannot set a variable that Trellis reads, such as TRELLIS_HOME.
+  ...toVariables('chain ', { id: chain.chainId, ...chain.parameters }),
+  ...toVariables('', endpoints, ' url'),
+  ...Object.assign({}, ...chain.accounts.map((account, index) => toVariables(`account ${index} `, account))),
+})

@@ -91,6 +91,14 @@ const clientSchema = z.strictObject({
   /** The names of those that are UDP, and of those that applications use. */
   udp: z.array(z.string()).default([]),
   endpointPorts: z.array(z.string()).default([]),
+  /** In a pod, callers of these ports cannot use the closed methods. `tls`: files below `dataDir`. */
+  filter: z
+    .strictObject({
+      ports: z.array(z.string()),
+      closedMethods: z.array(z.string()),
+      tls: z.strictObject({ certificate: z.string(), key: z.string() }).optional(),
+    })
+    .optional(),
   /** `index`: its position among the nodes that send. */
   load: loadSchema.extend({ index: z.int().min(0) }).optional(),
   /** Of its API. */

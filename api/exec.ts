@@ -82,6 +82,13 @@ export const execSettings = z.strictObject({
     .describe(
       'The URLs that applications use, by name, with `{host}` and `{port.NAME}`; an empty text removes one. Prometheus scrapes `metrics`. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` that neither peers nor `listens` name (docs/applications.md).',
     ),
+  closedMethods: z
+    .array(z.string().min(1).max(128))
+    .max(128)
+    .optional()
+    .describe(
+      "On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. With this field those ports carry only JSON-RPC, and the program must listen on `{host}`. Default: the preset's (docs/platform.md), or no filter.",
+    ),
   accounts: z
     .array(
       z.strictObject({

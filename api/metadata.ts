@@ -19,6 +19,13 @@ export const objectName = (maxChars: number, example: string) =>
 export const leadingName = (maxChars: number, example: string) =>
   name(maxChars, example, /^[a-z]([-a-z0-9]*[a-z0-9])?$/, 'lowercase letters, digits and dashes, a letter first')
 
+/** A DNS subdomain (RFC 1123): a host, or the name of most objects of Kubernetes. */
+export const subdomainName = (example: string) =>
+  name(253, example, /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/, 'lowercase letters, digits, dashes and dots')
+
+export const labelsSchema = z.record(z.string().max(317), z.string().max(63))
+export const annotationsSchema = z.record(z.string().max(317), z.string().max(4_096))
+
 /** Returns the fields that begin a document of this kind. `name` needs a description. */
 export const documentHeader = <Kind extends string>(kind: Kind, name: z.ZodString) => ({
   apiVersion: z.literal(API_VERSION).describe('Version of the format of this document.'),
@@ -31,14 +38,8 @@ export const documentHeader = <Kind extends string>(kind: Kind, name: z.ZodStrin
         .describe(
           'Kubernetes namespace. A testnet on one machine refuses it. Default: the namespace of the command or its context.',
         ),
-      labels: z
-        .record(z.string().max(317), z.string().max(63))
-        .optional()
-        .describe('Kubernetes labels, for your own use.'),
-      annotations: z
-        .record(z.string().max(317), z.string().max(4_096))
-        .optional()
-        .describe('Kubernetes annotations, for your own use.'),
+      labels: labelsSchema.optional().describe('Kubernetes labels, for your own use.'),
+      annotations: annotationsSchema.optional().describe('Kubernetes annotations, for your own use.'),
     })
     .describe('Name, namespace, labels and annotations, as in any Kubernetes object.'),
 })

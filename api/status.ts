@@ -8,6 +8,7 @@ import { MAX_GROUPS, MAX_NODES } from './testnet.ts'
 
 /** Head groups listed, the largest first; `headCount` counts all. */
 export const MAX_LISTED_HEADS = 16
+export const MAX_EXTERNAL_ADDRESSES = 24
 const height = z.int().min(0)
 const count = z.int().min(0).max(MAX_NODES)
 const observedGeneration = z.int().min(0).optional().describe('The `metadata.generation` that this status describes.')
@@ -27,10 +28,31 @@ export const testnetStatusSchema = z
       .optional()
       .describe('Node counts of the whole testnet.'),
     groups: z
-      .array(z.strictObject({ name: z.string().max(63).describe('Name of the group.'), ...nodeCounts }))
+      .array(
+        z.strictObject({
+          name: z.string().max(63).describe('Name of the group.'),
+          ...nodeCounts,
+          endpoints: z
+            .record(z.string(), z.string().max(1_024))
+            .optional()
+            .describe("With `expose`: the URLs of the group's Service by name, without passwords."),
+          externalAddresses: z
+            .array(z.string().max(253))
+            .max(MAX_EXTERNAL_ADDRESSES)
+            .optional()
+            .describe('The addresses of its load balancer, and the hosts of its Ingress and HTTPRoutes.'),
+          secret: z
+            .string()
+            .max(253)
+            .optional()
+            .describe(
+              'The Secret with its URLs, the chain id and funded keys. It is created when the first node answers.',
+            ),
+        }),
+      )
       .max(MAX_GROUPS)
       .optional()
-      .describe('Node counts of each group.'),
+      .describe('Node counts and addresses of each group.'),
     height: z
       .strictObject({
         min: height.describe('Height of the lowest head.'),

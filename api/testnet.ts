@@ -3,9 +3,11 @@
 import { z } from 'zod'
 import { defencesSchema, MAX_IDENTITIES } from './attack.ts'
 import { cosmosSettings } from './cosmos.ts'
+import { exposeSchema } from './expose.ts'
 import { RATE_MEANING } from './link.ts'
 import { documentHeader, leadingName, objectName } from './metadata.ts'
 import { places } from './places.ts'
+import { podSchema, runnerPodSchema } from './pod-options.ts'
 import { image, podSettings } from './pod-settings.ts'
 import { promisesSpec } from './promises.ts'
 import { client, executionClients, type Protocol, protocols } from './protocols.ts'
@@ -224,6 +226,12 @@ const joins = z.strictObject({
     .describe('The group starts this long after the Testnet was created, or after `trellis up` on one machine.'),
 })
 
+const pod = podSchema
+  .optional()
+  .describe(
+    "On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs.",
+  )
+
 const group = z.strictObject({
   name: groupName.describe('Name of the group. Its nodes are called NAME-0, NAME-1 and so on.'),
   role: z
@@ -273,6 +281,8 @@ const group = z.strictObject({
   client: client.optional(),
   ...nodeSettings,
   ...podSettings,
+  pod,
+  expose: exposeSchema.optional(),
   network: nodeNetwork
     .optional()
     .describe('Network settings of this group. They override `spec.network`, field by field.'),
@@ -313,7 +323,7 @@ export const testnetSpecSchema = z.strictObject({
     ),
   network: network.prefault({}).describe('How the nodes are connected, and what the links between them are like.'),
   defaults: z
-    .strictObject({ ...nodeSettings, ...podSettings })
+    .strictObject({ ...nodeSettings, ...podSettings, pod })
     .prefault({})
     .describe(
       'Settings of all nodes. A group overrides them field by field, and its `overrides` do so for single nodes.',
@@ -335,6 +345,11 @@ export const testnetSpecSchema = z.strictObject({
         .optional()
         .describe(
           'Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects run in namespaces and connect to each other directly, where Linux allows that; with `false` they connect through relays and can reach the internet. Default: `false` on Kubernetes, `true` on one machine.',
+        ),
+      runnerPod: runnerPodSchema
+        .optional()
+        .describe(
+          "On Kubernetes: the placement, labels and annotations of the pods that run experiments on this testnet. Default: `runner.pod` of the operator's chart, and then `spec.defaults.pod` (docs/platform.md).",
         ),
     })
     .optional()

@@ -13,6 +13,7 @@ import { checkJoins } from './joins.ts'
 import { checkLight } from './light.ts'
 import { checkNetwork } from './network.ts'
 import { checkPeers } from './peers.ts'
+import { checkPlatform } from './platform.ts'
 import { checkProtocol } from './protocol.ts'
 import { checkReachable } from './reachable.ts'
 import { checkStack } from './stack.ts'
@@ -35,6 +36,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkCosmos(testnet),
     ...checkExec(testnet),
     ...checkExecution(testnet),
+    ...checkPlatform(testnet),
   ]
 }
 
@@ -42,6 +44,7 @@ const NOT_YET = 'it is not part of this version: remove it'
 const WHOLE_TESTNET = 'it is set once for the whole testnet, under `spec.load`; nodes of role load share it'
 
 const IN_LAYERS = 'write it in `spec.defaults` or in a group'
+const IN_GROUP = 'write it in the group that applications use'
 const SAME_IN_GROUP = 'it is the same for all nodes of a group: put this node into a separate group'
 
 /** The fix by path; `*` stands for any one part, `=x` at the end for a value instead of a field. */
@@ -61,12 +64,20 @@ const hints: readonly (readonly [pattern: string, fix: string])[] = [
   ['spec.groups.*.config', 'write the settings themselves: `logLevel`, `websocket`, `network`'],
   ['spec.resources', IN_LAYERS],
   ['spec.storage', IN_LAYERS],
+  ['spec.pod', IN_LAYERS],
+  ['spec.expose', IN_GROUP],
+  ['spec.defaults.expose', IN_GROUP],
+  [
+    'spec.chaos.runnerPod.serviceAccountName',
+    "a runner has its own account; only the operator's chart can name another",
+  ],
   ['spec.defaults.image', 'write the image of all groups in `spec.image`'],
   ['spec.defaults.reachable', 'some nodes must stay reachable: write it in the groups that are behind NAT'],
   ['spec.groups.*.overrides.*.reachable', SAME_IN_GROUP],
   ['spec.groups.*.overrides.*.image', SAME_IN_GROUP],
   ['spec.groups.*.overrides.*.resources', SAME_IN_GROUP],
   ['spec.groups.*.overrides.*.storage', SAME_IN_GROUP],
+  ['spec.groups.*.overrides.*.pod', SAME_IN_GROUP],
 ]
 
 function hint(path: Path, value: unknown): string | undefined {

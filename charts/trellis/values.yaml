@@ -48,12 +48,20 @@ nodes:
       memory: 192Mi
     limits:
       memory: 512Mi
+  # -- `labels`, `annotations`, `nodeSelector`, `tolerations`, `affinity`, `topologySpreadConstraints`, `priorityClassName` and
+  # `serviceAccountName` of the nodes' pods (docs/platform.md). Changing it restarts the nodes of every testnet, one after the other.
+  pod: {}
+  # -- Names of the service accounts that a Testnet may give its nodes. Whoever can write a Testnet can act as these accounts.
+  serviceAccounts: []
   # -- Pods that may scrape the metrics of nodes, by the labels of their namespace and their own; none when empty. For example
   # `{ namespace: { kubernetes.io/metadata.name: monitoring }, pod: { app.kubernetes.io/name: prometheus } }`.
   scraper: {}
 
 # The runner of a ChaosExperiment: a Job in the namespace of the testnet, with the operator's image and `nodes.imagePullSecrets`.
 runner:
+  # -- As `nodes.pod`. With `serviceAccountName`, which must exist in each namespace, that account gets the rights of a runner; otherwise
+  # each run has an account of its own.
+  pod: {}
   resources:
     requests:
       cpu: 100m

@@ -1,7 +1,6 @@
 // trellis up FILE --context: applies a Testnet to a cluster and waits until it is ready. The testnet keeps running when the
 // command ends or is interrupted.
 
-import { USES_LABEL } from '../../operator/kubernetes/build/names.ts'
 import { applyTestnet, CLUSTER_READY_MS, waitReady } from '../../sdk/cluster/bring-up.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { clusterDriver } from '../../sdk/cluster/driver.ts'
@@ -9,7 +8,7 @@ import { readTestnetFile } from '../../sdk/documents.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
-import { accessLines } from '../views/access.ts'
+import { accessLines, exposureLines } from '../views/access.ts'
 import { nodeTable } from '../views/nodes.ts'
 
 interface UpInClusterOptions {
@@ -52,10 +51,7 @@ export async function upInCluster(
     progress.clear()
     terminal.out(nodeTable(access.nodes, { wide: false, columns: terminal.columns, paint: terminal.paint }))
     const suspended = (ready.spec as { suspend?: unknown }).suspend === true
-    const usage = [
-      ...accessLines(access, cluster.command(`env ${name}`)),
-      `these URLs work in pods of this namespace that have the label ${USES_LABEL}=${name}`,
-    ]
+    const usage = [...accessLines(access, cluster.command(`env ${name}`)), ...exposureLines(ready)]
     for (const line of [...(suspended ? [] : usage), ...notes]) terminal.err(line)
     terminal.err(`${name} ${suspended ? 'is suspended' : 'runs'}; ${next}`)
     return where

@@ -1,5 +1,6 @@
 // The endpoints, chain id and funded accounts of a testnet: for people, and as variables for a shell.
-import type { Endpoints } from '../../api/access.ts'
+import { accessVariables, toVariables } from '../../api/access.ts'
+import type { TestnetStatus } from '../../api/status.ts'
 import { defaultNode, type TestnetAccess } from '../../sdk/model/access.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
 
@@ -22,23 +23,23 @@ export function accessLines(access: TestnetAccess, envCommand: string): string[]
   ]
 }
 
-/** `validator-0` is VALIDATOR_0, and `hdPath` is HD_PATH. */
-const variableName = (words: string): string =>
-  `TRELLIS_${words.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]/g, '_').toUpperCase()}`
+/** How the pods of a cluster reach the testnet. */
+export function exposureLines({ status }: { readonly status?: TestnetStatus }): string[] {
+  const lines = (status?.groups ?? []).flatMap(({ name, endpoints, secret }) =>
+    endpoints
+      ? `pods reach group ${name} at ${Object.values(endpoints).join(', ')}${secret ? `; the Secret ${secret} has their environment` : ''}`
+      : [],
+  )
+  return lines.length > 0
+    ? lines
+    : ['these URLs are closed to other pods until a group has `expose: {}` (docs/platform.md)']
+}
 
 /** Lines for a POSIX shell. `node` gives the endpoints that have no node in their names. */
 export function exportLines(access: TestnetAccess, node: TestnetAccess['nodes'][number]): string[] {
-  const prefixed = (prefix: string, values: object) =>
-    Object.entries(values).map(([name, value]) => [`${prefix}${name}`, String(value)] as const)
-  const urls = (prefix: string, endpoints: Endpoints) =>
-    prefixed(prefix, endpoints).map(([name, url]) => [`${name} url`, url] as const)
   const variables = [
-    ...prefixed('', { testnet: access.testnet, node: node.name }),
-    // With a prefix, so that a client cannot set a variable that Trellis reads, such as TRELLIS_HOME.
-    ...prefixed('chain ', { id: access.chainId, ...access.parameters }),
-    ...urls('', node.endpoints),
-    ...access.accounts.flatMap((account, index) => prefixed(`account ${index} `, account)),
-    ...access.nodes.flatMap(({ name, endpoints }) => urls(`${name} `, endpoints)),
+    { ...toVariables('', { testnet: access.testnet, node: node.name }), ...accessVariables(access, node.endpoints) },
+    ...access.nodes.map(({ name, endpoints }) => toVariables(`${name} `, endpoints, ' url')),
   ]
-  return variables.map(([name, value]) => `export ${variableName(name)}=${shellLine(value)}`)
+  return variables.flatMap(Object.entries).map(([name, value]) => `export ${name}=${shellLine(value)}`)
 }

@@ -122,7 +122,9 @@ export class Companion {
     void this.#watch.start().then(() => {
       this.#connections.open()
       // Not earlier, because the node is ready then: btcd first gets its starting blocks, and another start.
-      void this.#ports.watch(() => this.#watch.hasAnswered, this.#stopped.signal)
+      this.#ports
+        .watch(() => this.#watch.hasAnswered, this.#stopped.signal)
+        .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
       this.#startLoad()
     })
   }

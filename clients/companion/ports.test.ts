@@ -29,3 +29,18 @@ test.for(['127.0.0.1', '0.0.0.0'])('in a pod, other pods reach a client that lis
   expect([ports.closed, ports.isSettled]).toEqual([[], true])
   expect(await (await fetch(`http://${address}:${port}`)).text()).toBe('the client')
 })
+
+test('in a pod, a client with closed methods must not listen on all addresses', async () => {
+  const client = createServer()
+  await once(client.listen({ host: '0.0.0.0', port: 0 }), 'listening')
+  onTestFinished(() => void client.close())
+  const { port } = client.address() as AddressInfo
+  const filter = { ports: ['api'], closedMethods: ['stop'] }
+  const config = {
+    listen: { host: '0.0.0.0' },
+    client: { host: '127.0.0.1', ports: { api: port }, endpointPorts: ['api'], filter },
+  }
+  const watching = new EndpointPorts(config as unknown as CompanionConfig).watch(() => true, new AbortController().signal)
+  if (address === '127.0.0.1') await expect(watching).resolves.toBeUndefined()
+  else await expect(watching).rejects.toThrow('listens on all addresses at its port `api`')
+})

@@ -2,8 +2,9 @@
 // before the start, and that those of the endpoints are open after it.
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import { connect, createServer } from 'node:net'
+import { connect, createServer, type Server } from 'node:net'
 import { networkInterfaces } from 'node:os'
+import { join } from 'node:path'
 import type { ClientConfig, CompanionConfig } from '../../api/companion-config.ts'
 import { forwardConnections } from '../../foundation/forward-connections.ts'
 import { pause } from '../../foundation/pause.ts'
@@ -50,11 +51,11 @@ export async function whyPortIsTaken(
 
 /** Knows which ports of the endpoints are open. In a pod, where the client listens on loopback, it opens them to other pods. */
 export class EndpointPorts {
-  readonly #config: Pick<CompanionConfig, 'client' | 'listen'>
+  readonly #config: Pick<CompanionConfig, 'client' | 'listen' | 'dataDir'>
   readonly #closed: Set<string>
   #waitsUntil = Number.POSITIVE_INFINITY
 
-  constructor(config: Pick<CompanionConfig, 'client' | 'listen'>) {
+  constructor(config: Pick<CompanionConfig, 'client' | 'listen' | 'dataDir'>) {
     this.#config = config
     this.#closed = new Set(config.client.endpointPorts)
   }
@@ -68,7 +69,10 @@ export class EndpointPorts {
     return this.#closed.size === 0 || Date.now() >= this.#waitsUntil
   }
 
-  /** Resolves when all are open, or the signal aborts. The time of the ports begins when `hasAnswered` holds. */
+  /**
+   * Resolves when all are open, or the signal aborts. The time of the ports begins when `hasAnswered` holds.
+   * @throws Error when closed methods cannot be kept from other pods
+   */
   async watch(hasAnswered: () => boolean, signal: AbortSignal): Promise<void> {
     const { host, ports } = this.#config.client
     while (!hasAnswered() && !signal.aborted) await pause(SOON_MS / 2, signal)
@@ -76,22 +80,41 @@ export class EndpointPorts {
     while (this.#closed.size > 0 && !signal.aborted) {
       for (const name of this.#closed) {
         if (!(await isListening(host, ports[name]!))) continue
-        await this.#share(ports[name]!, signal)
+        await this.#share(name, signal)
         this.#closed.delete(name)
       }
       await pause(this.isSettled ? LATER_MS : SOON_MS, signal)
     }
   }
 
-  async #share(port: number, signal: AbortSignal): Promise<void> {
+  async #share(name: string, signal: AbortSignal): Promise<void> {
     const { client, listen } = this.#config
     if (listen.host !== '0.0.0.0' || client.host !== '127.0.0.1') return
+    const port = client.ports[name]!
+    const filter = client.filter?.ports.includes(name) ? client.filter : undefined
     const addresses = Object.values(networkInterfaces()).flatMap((all = []) => all.filter(({ internal }) => !internal))
     for (const { address } of addresses) {
-      const server = createServer().listen({ host: address, port, signal })
-      forwardConnections(server, { host: client.host, port })
+      const server = await this.#proxy(port, filter)
+      server.on('error', () => {}).listen({ host: address, port, signal })
       // It fails where the client itself listens on all addresses.
-      await once(server, 'listening').catch(() => {})
+      await once(server, 'listening').catch((error: NodeJS.ErrnoException) => {
+        if (error.code !== 'EADDRINUSE' || !filter?.closedMethods.length) return
+        throw new Error(
+          `listens on all addresses at its port \`${name}\`, where other pods could call its closed methods; make it listen on {host}, or set \`client.exec.closedMethods: []\``,
+        )
+      })
     }
+  }
+
+  async #proxy(port: number, filter: ClientConfig['filter']): Promise<Server> {
+    const { client, dataDir } = this.#config
+    if (!filter) {
+      const server = createServer()
+      forwardConnections(server, { host: client.host, port })
+      return server
+    }
+    const { closedMethods, tls: files } = filter
+    const tls = files && { certificate: join(dataDir, files.certificate), key: join(dataDir, files.key) }
+    return (await import('./method-filter.ts')).createMethodFilter({ host: client.host, port, closedMethods, tls })
   }
 }

@@ -1,7 +1,7 @@
 // Bitcoin Core (bitcoincore.org), and forks with its options and API: full nodes on a regtest chain.
 import { MAX_ROSTER } from '../../api/node-config.ts'
 import { usualPorts } from '../../api/protocols.ts'
-import { btcd, rpcPassword } from './btcd.ts'
+import { btcd, closedMethods } from './btcd.ts'
 import type { ClientNode, Preset } from './client.ts'
 
 const CONFIG = 'bitcoin.conf'
@@ -21,6 +21,7 @@ export const bitcoind: Preset = {
   program: 'bitcoind',
   ports: usualPorts.bitcoind,
   endpoints: { rpc: 'http://trellis:{password}@{host}:{port.api}' },
+  closedMethods,
   chainId: 'regtest',
   accounts: async () => (await import('./bitcoin-blocks.ts')).fundedAccounts('regtest'),
   peerId: btcd.peerId,
@@ -32,7 +33,7 @@ export const bitcoind: Preset = {
     genesis: REGTEST_GENESIS,
     initial: {},
     chainData: ['regtest'],
-    password: rpcPassword(node),
+    password: node.password,
   }),
 }
 
@@ -60,6 +61,6 @@ function config(node: ClientNode) {
     // Applications call from outside of its namespace, with the password.
     rpcallowip: '0.0.0.0/0',
     rpcuser: 'trellis',
-    rpcpassword: rpcPassword(node),
+    rpcpassword: node.password,
   }
 }

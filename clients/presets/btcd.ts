@@ -2,7 +2,6 @@
 import { MAX_ROSTER } from '../../api/node-config.ts'
 import { usualPorts } from '../../api/protocols.ts'
 import type { ClientNode, GoPreset } from './client.ts'
-import { apiPassword } from './endpoints.ts'
 import { SIMNET_GENESIS } from './simnet.ts'
 
 const CONFIG = 'btcd.conf'
@@ -26,7 +25,17 @@ function backoff(ms: number): number {
   return wait
 }
 
-export const rpcPassword = ({ keys }: ClientNode): string => apiPassword(keys.network.seed)
+/** Of btcd and Bitcoin Core: those that stop a node, change its peers, its clock or its choice of blocks, or use its files. */
+export const closedMethods = [
+  ...['stop', 'debuglevel', 'logging', 'setmocktime', 'mockscheduler', 'echoipc'],
+  ...['node', 'addnode', 'disconnectnode', 'addconnection', 'addpeeraddress', 'sendmsgtopeer'],
+  ...['setban', 'clearbanned', 'setnetworkactive'],
+  ...['generate*', 'setgenerate', 'submitblock', 'submitheader', 'prioritisetransaction'],
+  ...['invalidateblock', 'reconsiderblock', 'preciousblock', 'pruneblockchain'],
+  ...['dumptxoutset', 'loadtxoutset', 'savemempool', 'importmempool'],
+  ...['dumpwallet', 'backupwallet', 'importwallet', 'restorewallet'],
+]
+const tls = { certificate: 'rpc.cert', key: 'rpc.key' }
 
 export const btcd: GoPreset = {
   name: 'btcd',
@@ -38,6 +47,7 @@ export const btcd: GoPreset = {
     rpc: 'https://trellis:{password}@{host}:{port.api}',
     websocket: 'wss://trellis:{password}@{host}:{port.api}/ws',
   },
+  closedMethods,
   chainId: 'simnet',
   accounts: async () => (await import('./bitcoin-blocks.ts')).fundedAccounts('simnet'),
   // Bitcoin's nodes have no identities: the companions know which connection leads where.
@@ -48,21 +58,19 @@ export const btcd: GoPreset = {
     return canaryTransaction(runAt, index)
   },
   healMs: cutMs => CATCH_UP_MS + backoff(cutMs - STALL_MS),
-  launch: node => {
-    const password = rpcPassword(node)
-    return {
-      args: [`--configfile=${node.home}/${CONFIG}`],
-      files: { [CONFIG]: config(node, password) },
-      genesis: SIMNET_GENESIS,
-      initial: {},
-      chainData: ['data'],
-      password,
-    }
-  },
+  launch: node => ({
+    args: [`--configfile=${node.home}/${CONFIG}`],
+    files: { [CONFIG]: config(node) },
+    genesis: SIMNET_GENESIS,
+    initial: {},
+    chainData: ['data'],
+    password: node.password,
+    tls,
+  }),
 }
 
 /** Only what differs from btcd's defaults. */
-const config = ({ home, listen: { host, p2p, api }, peers, chain }: ClientNode, password: string) => ({
+const config = ({ home, listen: { host, p2p, api }, peers, chain, password }: ClientNode) => ({
   simnet: 1,
   datadir: `${home}/data`,
   logdir: `${home}/logs`,
@@ -82,6 +90,6 @@ const config = ({ home, listen: { host, p2p, api }, peers, chain }: ClientNode, 
   rpclisten: `${host}:${api}`,
   rpcuser: 'trellis',
   rpcpass: password,
-  rpccert: `${home}/rpc.cert`,
-  rpckey: `${home}/rpc.key`,
+  rpccert: `${home}/${tls.certificate}`,
+  rpckey: `${home}/${tls.key}`,
 })

@@ -13,8 +13,8 @@ export interface ClientNode<Port extends string = never> {
   readonly name: string
   /** Absolute path of the folder in which the client keeps everything. */
   readonly home: string
-  /** Where applications reach it: in a cluster, the name of its pod. */
-  readonly hostName: string
+  /** Of its API, where the client demands one. */
+  readonly password: string
   readonly chain: {
     readonly id: string
     /** Milliseconds since the epoch. */
@@ -66,6 +66,8 @@ export interface Launch {
   readonly chainData: readonly string[]
   /** Of the client's API, where it needs one. */
   readonly password?: string
+  /** The files with which it serves its API over TLS. */
+  readonly tls?: { readonly certificate: string; readonly key: string }
   /**
    * Makes files once for all nodes: the name of a recipe in clients/setup/recipes.ts, and its input as JSON. `changes`: the paths
    * among `files` whose fields change the file that the recipe made.
@@ -103,6 +105,8 @@ export interface Client<Port extends string = never> {
    * are open to other pods, and a URL is not published while nothing listens at its port.
    */
   readonly endpoints: Endpoints
+  /** The JSON-RPC methods that other pods may not call at `rpc` and `websocket`: names, or prefixes that end with `*`. */
+  readonly closedMethods?: readonly string[]
   /** The id of its chain, unless a node reports the parameter `chainId`. Default: the name of the testnet. */
   readonly chainId?: string
   /** Returns the accounts that its genesis funds for applications. `parameters` is empty while no node answers. */

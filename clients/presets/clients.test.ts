@@ -10,7 +10,7 @@ const node = (
   isValidator: boolean,
 ): ClientNode<'engine' | 'metrics' | 'grpc' | 'rest' | 'websocket'> => ({
   name,
-  hostName: name,
+  password: 'a-password',
   home: `/data/${name}`,
   chain: {
     loadKeys: [],

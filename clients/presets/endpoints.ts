@@ -4,8 +4,8 @@ import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { placeholdersIn } from '../../api/placeholders.ts'
 import type { Client } from './client.ts'
 
-/** The password of a node's API, where the client demands one: `{password}` in its URLs. */
-export const apiPassword = (networkSeed: string): string => bytesToHex(sha256(utf8ToBytes(`api ${networkSeed}`)))
+/** Returns `{password}` of the URLs of a client that demands one. All nodes have the same, because they may share a Service. */
+export const apiPassword = (testnetSeed: string): string => bytesToHex(sha256(utf8ToBytes(`api ${testnetSeed}`)))
 
 /** Returns the names of the ports in a template. */
 export const portsIn = (template: string): string[] =>

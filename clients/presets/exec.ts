@@ -43,7 +43,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   ]
   const peerTexts = [exec.peer, ...(exec.processes ?? []).map(({ peer }) => peer)].flatMap(text => text ?? [])
   const peerPorts = peerTexts.flatMap(portsIn).filter(name => name !== 'p2p')
-  const { accounts, endpoints: given = {} } = exec
+  const { accounts, closedMethods, endpoints: given = {} } = exec
   // Through these the processes of a node control each other, as through an engine port or that of a signer.
   const inner = exec.processes?.flatMap(({ listens }) => listens ?? []) ?? []
   const spoken = [...Object.keys(base.ports), ...udp, ...peerPorts, ...inner, ...Object.values(given).flatMap(portsIn)]
@@ -63,6 +63,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     udp,
     peerPorts,
     endpoints: Object.fromEntries(Object.entries(endpoints).filter(([, url]) => url !== '')),
+    ...(closedMethods && { closedMethods }),
     ...(accounts && { accounts: async () => accounts }),
     healMs: (cutMs, hasSeeds) => base.healMs(cutMs, hasSeeds) + startMs,
   }

@@ -39,6 +39,8 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
     websocket: 'ws://{host}:{port.websocket}',
     metrics: 'http://{host}:{port.metrics}/debug/metrics/prometheus',
   },
+  // Its node needs `testing`, which can also commit blocks. The others are served only if the file's arguments ask for them.
+  closedMethods: ['testing_*', 'admin_*', 'debug_*', 'miner_*', 'engine_*', 'personal_*'],
   chainId: String(CHAIN_ID),
   accounts: async () => developerAccounts(),
   peerId: enodeId,
@@ -54,8 +56,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
         ...discoveryArgs(node),
         ...keepAllStates,
         ...['--nodekeyhex', bytesToHex(nodeKey(node.keys.network.publicKey))],
-        ...['--http', '--http.addr', host, '--http.port', `${api}`, '--http.api', 'eth,net,web3,admin,txpool,testing'],
-        ...['--http.vhosts', `localhost,${node.hostName}`],
+        ...['--http', '--http.addr', host, '--http.port', `${api}`, '--http.api', 'eth,net,web3,txpool,testing'],
         ...['--ws', '--ws.addr', host, '--ws.port', `${websocket}`, '--ws.api', 'eth,net,web3,txpool'],
         ...['--metrics', '--metrics.addr', host, '--metrics.port', `${metrics}`],
         ...['--authrpc.addr', host, '--authrpc.port', `${engine}`, '--miner.gaslimit', `${BLOCK_GAS_LIMIT}`],

@@ -1,5 +1,7 @@
 // The operator's configuration, which the chart writes and the operator reads once, when it starts.
 import { z } from 'zod'
+import { checkPod } from '../../api/check/platform.ts'
+import { podSchema } from '../../api/pod-options.ts'
 import { canonicalCpu, canonicalMemory, cpu, memory } from '../../api/quantity.ts'
 
 const name = z.string().min(1).max(253)
@@ -18,6 +20,11 @@ const resources = (usual: { readonly cpu: string; readonly memory: string; reado
       limits: z.strictObject({ memory: bytes.default(usual.memoryLimit) }).prefault({}),
     })
     .prefault({})
+
+const pod = podSchema.superRefine((options, context) => {
+  for (const { path, message, fix } of checkPod(options, []))
+    context.addIssue({ code: 'custom', path: [...path], message: `${message}: ${fix}` })
+})
 
 export const operatorConfigSchema = z.strictObject({
   /** Namespaces whose Testnets are served; all when empty. */
@@ -41,6 +48,9 @@ export const operatorConfigSchema = z.strictObject({
     imagePullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']).default('IfNotPresent'),
     imagePullSecrets: z.array(name).max(16).default([]),
     resources: resources({ cpu: '50m', memory: '192Mi', memoryLimit: '512Mi' }),
+    pod: pod.optional(),
+    /** The service accounts that a Testnet may name for its nodes. */
+    serviceAccounts: z.array(name).max(64).default([]),
     /** Adds annotations to the pods with the address of their metrics. */
     scrapeAnnotations: z.boolean().optional(),
   }),
@@ -54,6 +64,8 @@ export const operatorConfigSchema = z.strictObject({
       /** The role with a runner's rights, which the operator binds. A Role must exist in every served namespace. */
       role: z.strictObject({ kind: z.enum(['ClusterRole', 'Role']), name }),
       resources: resources({ cpu: '100m', memory: '192Mi', memoryLimit: '1Gi' }),
+      /** With `serviceAccountName`, runs share that account instead of each having its own. */
+      pod: pod.optional(),
       scrapeAnnotations: z.boolean().optional(),
     })
     .optional(),

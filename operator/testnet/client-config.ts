@@ -4,7 +4,7 @@ import { mergeLayers } from '../../api/config-layers.ts'
 import { timeoutsOf } from '../../api/exec.ts'
 import { fill, placeholdersIn } from '../../api/placeholders.ts'
 import type { ClientNode, Fields, Launch } from '../../clients/presets/client.ts'
-import { endpointPorts } from '../../clients/presets/endpoints.ts'
+import { endpointPorts, portsIn } from '../../clients/presets/endpoints.ts'
 import { CHAIN_FILE } from '../../clients/presets/exec.ts'
 import { fileText, fileTexts } from '../../clients/presets/files.ts'
 import type { Placeholders } from './placeholders.ts'
@@ -75,6 +75,13 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     ports: ports as Record<string, number>,
     udp: [...(client.udp ?? [])],
     endpointPorts: Object.keys(endpointPorts(client)),
+    ...(client.closedMethods && {
+      filter: {
+        ports: [client.endpoints.rpc, client.endpoints.websocket].flatMap(url => portsIn(url ?? '')),
+        closedMethods: [...client.closedMethods],
+        ...(launch.tls && { tls: launch.tls }),
+      },
+    }),
     ...(launch.password !== undefined && { password: launch.password }),
   }
 }

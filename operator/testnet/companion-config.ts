@@ -3,6 +3,7 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { type CompanionConfig, companionConfigSchema } from '../../api/companion-config.ts'
 import type { ClientNode, ClientPorts } from '../../clients/presets/client.ts'
+import { apiPassword } from '../../clients/presets/endpoints.ts'
 import { chainDocument } from '../../clients/presets/exec.ts'
 import { clientConfig, setupNodeOf } from './client-config.ts'
 import { udpPortsOf } from './direct.ts'
@@ -129,7 +130,7 @@ export function companionConfigs(
     const isOverUdp = udpPortsOf(node.client!, seeds.length > 0).includes('p2p')
     const place: ClientNode = {
       name,
-      hostName: host,
+      password: apiPassword(expanded.seed),
       home: dataDirOf(name),
       chain,
       keys: {

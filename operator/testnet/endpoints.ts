@@ -1,7 +1,7 @@
-// The URLs at which applications reach a node, wherever it runs. Pure.
-import type { Endpoints } from '../../api/access.ts'
+// The URLs at which applications reach a node, wherever it runs, and what they need to know of its chain. Pure.
+import type { ApplicationAccount, ChainAccess, ChainParameters, Endpoints } from '../../api/access.ts'
 import { fill } from '../../api/placeholders.ts'
-import { seedOf, type Testnet } from '../../api/testnet.ts'
+import { APPLICATION_ACCOUNTS, CANARY_ACCOUNTS, seedOf, type Testnet } from '../../api/testnet.ts'
 import { apiPassword, portsIn } from '../../clients/presets/endpoints.ts'
 import { clientOf } from './expand.ts'
 import { derive } from './identity.ts'
@@ -14,7 +14,6 @@ export interface NodePorts {
 }
 
 export interface EndpointNode {
-  readonly name: string
   readonly group: string
   readonly closedPorts?: readonly string[] | undefined
 }
@@ -32,10 +31,25 @@ export function nodeEndpoints(testnet: Testnet, node: EndpointNode, { host, http
   if (!templates) return { rpc: trellis, metrics: `${trellis}/metrics`, trellis }
   const values = {
     host,
-    password: apiPassword(derive(seedOf(testnet), `network/${node.name}`).seed),
+    password: apiPassword(seedOf(testnet)),
     ...Object.fromEntries(Object.entries(client).map(([name, port]) => [`port.${name}`, String(port)])),
   }
   const isOpen = (port: string): boolean => port in client && !node.closedPorts?.includes(port)
   const open = Object.entries(templates).filter(([, template]) => portsIn(template).every(isOpen))
   return { ...Object.fromEntries(open.map(([name, template]) => [name, fill(template, values)])), trellis }
 }
+
+/** Returns the id and the funded accounts of the chain. `reported`: the parameters in the status of a node; empty while none answers. */
+export async function chainAccess(testnet: Testnet, reported: ChainParameters): Promise<ChainAccess> {
+  const { name } = testnet.metadata
+  const client = groupClient(testnet, { group: testnet.spec.groups[0]!.name })
+  const { chainId = client?.chainId ?? name, ...parameters } = reported
+  const accounts = client ? ((await client.accounts?.(reported)) ?? []) : ownAccounts(testnet)
+  return { testnet: name, chainId, parameters, accounts }
+}
+
+const ownAccounts = (testnet: Testnet): ApplicationAccount[] =>
+  Array.from({ length: APPLICATION_ACCOUNTS }, (_, index) => {
+    const { publicKey, seed } = derive(seedOf(testnet), `canary/${CANARY_ACCOUNTS - APPLICATION_ACCOUNTS + index}`)
+    return { address: publicKey, privateKey: seed }
+  })

@@ -1,21 +1,13 @@
 // A testnet in a cluster as the operator sees it, from the objects that the caller may read. `plan` uses it, and the list of
 // nodes when the operator does not answer.
 import { TESTNET_LABEL } from '../../operator/kubernetes/build/names.ts'
-import { ApiError } from '../../operator/kubernetes/runtime/api-error.ts'
+import { ApiError, isNotFound } from '../../operator/kubernetes/runtime/api-error.ts'
 import { type ApiResource, type KubeObject, resources } from '../../operator/kubernetes/runtime/resource.ts'
-import { storedToken, worldKey } from '../../operator/kubernetes/testnet/observe.ts'
+import { applied, storedToken, worldKey } from '../../operator/kubernetes/testnet/observe.ts'
+import { routes } from '../../operator/kubernetes/testnet/stores.ts'
 import type { TestnetWorld, ValidTestnet } from '../../operator/kubernetes/testnet/world.ts'
 import type { Cluster } from './connect.ts'
 import { listAll } from './testnet-objects.ts'
-
-const applied: readonly ApiResource[] = [
-  resources.networkPolicies,
-  resources.services,
-  resources.podDisruptionBudgets,
-  resources.configMaps,
-  resources.secrets,
-  resources.statefulSets,
-]
 
 export interface ObservedWorld {
   readonly world: TestnetWorld
@@ -36,8 +28,10 @@ export async function observedWorld(
     try {
       return await listAll(cluster, kind, { namespace: cluster.namespace, labelSelector }, signal)
     } catch (error) {
+      // The cluster lacks the Gateway API.
+      if (isNotFound(error)) return []
       if (!(error instanceof ApiError) || error.status !== 403 || (parts === 'pods' && kind.kind === 'Pod')) throw error
-      hidden.push(kind.plural)
+      if (!routes.includes(kind) || testnet.spec.groups.some(({ expose }) => expose)) hidden.push(kind.plural)
       return []
     }
   }

@@ -9,7 +9,7 @@ import { type ConfigMap, type KubeObject, resources } from '../../operator/kuber
 import { awaitedGroups } from '../../operator/kubernetes/testnet/joining.ts'
 import { Planner } from '../../operator/kubernetes/testnet/plan.ts'
 import { checkStored, testnets } from '../../operator/kubernetes/testnet/stored-testnet.ts'
-import type { TestnetWorld } from '../../operator/kubernetes/testnet/world.ts'
+import type { TestnetWorld, ValidTestnet } from '../../operator/kubernetes/testnet/world.ts'
 import type { TestnetFile } from '../documents.ts'
 import { UsageError } from '../errors.ts'
 import { changesOf, type ObjectChange, shown } from '../model/object-changes.ts'
@@ -21,14 +21,19 @@ import { listAll } from './testnet-objects.ts'
 
 /** Key of the operator's ConfigMap that holds its configuration. */
 const CONFIG_FILE = 'config.json'
-const unknownConfig = operatorConfigSchema.parse({
-  namespace: 'unknown',
-  nodes: { image: 'unknown' },
-  operator: { pod: {} },
-})
+/** It allows the accounts that the testnet names. */
+const unknownConfig = ({ spec: { defaults, groups } }: ValidTestnet) =>
+  operatorConfigSchema.parse({
+    namespace: 'unknown',
+    nodes: {
+      image: 'unknown',
+      serviceAccounts: [...new Set([defaults, ...groups].flatMap(({ pod }) => pod?.serviceAccountName ?? []))],
+    },
+    operator: { pod: {} },
+  })
 
 /** Reasons of notices that follow from the file, not from the present state. */
-const lasting: ReadonlySet<string> = new Set(['AfterGenesis', 'TooLarge', 'NameTaken'])
+const lasting: ReadonlySet<string> = new Set(['AfterGenesis', 'Invalid', 'TooLarge', 'NameTaken'])
 
 export interface PlanAhead {
   readonly objects: readonly ObjectChange[]
@@ -53,7 +58,7 @@ export async function planAhead(
     return { objects: [own], notes: [`${unreadable(place)}; its changes are unknown`, ...waits] }
   const notes = config ? [] : [`${unreadable(place)}; the nodes' image and resources may differ`]
   const { world, hidden } = await observedWorld(cluster, valid, before ? 'all' : 'pods', signal)
-  const { apply, remove, notices } = new Planner(config ?? unknownConfig).plan(world, Date.now())
+  const { apply, remove, notices } = new Planner(config ?? unknownConfig(valid)).plan(world, Date.now())
   const awaited = joinsText(awaitedGroups(world, Date.now()))
   const storedOf = (plural: string, name: string): KubeObject | undefined => world.stored.get(`${plural}/${name}`)
   const applied = apply.map(({ resource: { plural, kind }, object }): ObjectChange => {

@@ -1,5 +1,8 @@
 // Generated from the schemas in api/ by `npm run generate`.
 
+export type AName = string
+export type AName1 = string
+
 /**
  * A blockchain test network, which runs on one machine or on Kubernetes.
  */
@@ -555,6 +558,78 @@ export interface TestnetDocument {
          */
         whenScaled?: 'Retain' | 'Delete'
       }
+      /**
+       * On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs.
+       */
+      pod?: {
+        /**
+         * Further labels. Those that Trellis and Kubernetes set are refused.
+         */
+        labels?: {
+          [k: string]: string
+        }
+        /**
+         * Further annotations. Those of `trellis.dev` are refused.
+         */
+        annotations?: {
+          [k: string]: string
+        }
+        /**
+         * Labels that the machine of a pod must have.
+         */
+        nodeSelector?: {
+          [k: string]: string
+        }
+        /**
+         * Taints of machines that the pods tolerate. At most 32 items.
+         *
+         * @maxItems 32
+         */
+        tolerations?: {
+          /**
+           * Key of the taint. Default: any key, with the operator `Exists`. At most 317 characters.
+           */
+          key?: string
+          /**
+           * `Exists` accepts any value. Default: `Equal`.
+           */
+          operator?: 'Equal' | 'Exists'
+          /**
+           * Value of the taint. At most 63 characters.
+           */
+          value?: string
+          /**
+           * Effect of the taint. Default: any.
+           */
+          effect?: 'NoSchedule' | 'PreferNoSchedule' | 'NoExecute'
+          /**
+           * With `NoExecute`: how long the pod stays on a tainted machine. Default: for ever.
+           */
+          tolerationSeconds?: number
+        }[]
+        /**
+         * As `spec.affinity` of a pod.
+         */
+        affinity?: {
+          [k: string]: unknown
+        }
+        /**
+         * As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items.
+         *
+         * @maxItems 8
+         */
+        topologySpreadConstraints?: {
+          [k: string]: unknown
+        }[]
+        /**
+         * The PriorityClass of the pods. A name, such as `testnets`. At most 253 characters.
+         */
+        priorityClassName?: string
+        /**
+         * The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `nodes.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters.
+         */
+        serviceAccountName?: string
+      }
     }
     /**
      * The nodes, in groups that share a role and settings. At least one group must produce blocks. From 1 to 64 items.
@@ -680,6 +755,12 @@ export interface TestnetDocument {
               endpoints?: {
                 [k: string]: string
               }
+              /**
+               * On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. With this field those ports carry only JSON-RPC, and the program must listen on `{host}`. Default: the preset's (docs/platform.md), or no filter. At most 128 items.
+               *
+               * @maxItems 128
+               */
+              closedMethods?: string[]
               /**
                * The accounts that your genesis funds, for `trellis env` and the library; those of the first group count. Default: the preset's. At most 64 items.
                *
@@ -842,6 +923,190 @@ export interface TestnetDocument {
          * What happens to the volumes of the nodes that a lower `count` removes. Default: `Delete`.
          */
         whenScaled?: 'Retain' | 'Delete'
+      }
+      /**
+       * On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs.
+       */
+      pod?: {
+        /**
+         * Further labels. Those that Trellis and Kubernetes set are refused.
+         */
+        labels?: {
+          [k: string]: string
+        }
+        /**
+         * Further annotations. Those of `trellis.dev` are refused.
+         */
+        annotations?: {
+          [k: string]: string
+        }
+        /**
+         * Labels that the machine of a pod must have.
+         */
+        nodeSelector?: {
+          [k: string]: string
+        }
+        /**
+         * Taints of machines that the pods tolerate. At most 32 items.
+         *
+         * @maxItems 32
+         */
+        tolerations?: {
+          /**
+           * Key of the taint. Default: any key, with the operator `Exists`. At most 317 characters.
+           */
+          key?: string
+          /**
+           * `Exists` accepts any value. Default: `Equal`.
+           */
+          operator?: 'Equal' | 'Exists'
+          /**
+           * Value of the taint. At most 63 characters.
+           */
+          value?: string
+          /**
+           * Effect of the taint. Default: any.
+           */
+          effect?: 'NoSchedule' | 'PreferNoSchedule' | 'NoExecute'
+          /**
+           * With `NoExecute`: how long the pod stays on a tainted machine. Default: for ever.
+           */
+          tolerationSeconds?: number
+        }[]
+        /**
+         * As `spec.affinity` of a pod.
+         */
+        affinity?: {
+          [k: string]: unknown
+        }
+        /**
+         * As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items.
+         *
+         * @maxItems 8
+         */
+        topologySpreadConstraints?: {
+          [k: string]: unknown
+        }[]
+        /**
+         * The PriorityClass of the pods. A name, such as `testnets`. At most 253 characters.
+         */
+        priorityClassName?: string
+        /**
+         * The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `nodes.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters.
+         */
+        serviceAccountName?: string
+      }
+      /**
+       * On Kubernetes: opens the endpoints of the nodes to applications. The group gets a Service `TESTNET-GROUP`, and a Secret `TESTNET-GROUP.env` with its URLs, the chain id and funded keys. `{}` is enough for the testnet's namespace (docs/platform.md). Default: closed.
+       */
+      expose?: {
+        /**
+         * Type of the Service. The latter two need an `ipBlock` in `from`. Default: `ClusterIP`.
+         */
+        type?: 'ClusterIP' | 'NodePort' | 'LoadBalancer'
+        /**
+         * Annotations of the Service.
+         */
+        annotations?: {
+          [k: string]: string
+        }
+        /**
+         * Who may connect, as in the rule of a NetworkPolicy. The `ipBlock`s are also the source ranges of a load balancer. Default: all pods of the namespace. From 1 to 32 items.
+         *
+         * @minItems 1
+         * @maxItems 32
+         */
+        from?: {
+          /**
+           * A label selector of pods, in the namespace of the testnet or in those of `namespaceSelector`.
+           */
+          podSelector?: {
+            [k: string]: unknown
+          }
+          /**
+           * A label selector of namespaces; `{}` selects all.
+           */
+          namespaceSelector?: {
+            [k: string]: unknown
+          }
+          /**
+           * Callers outside the cluster. Not with the selectors.
+           */
+          ipBlock?: {
+            /**
+             * The addresses that may connect. A range of addresses, such as `10.0.0.0/8`. At most 43 characters.
+             */
+            cidr: string
+            /**
+             * Those among them that may not. At most 16 items.
+             *
+             * @maxItems 16
+             */
+            except?: string[]
+          }
+        }[]
+        /**
+         * An Ingress to the Service. `from` must admit the pods of its controller.
+         */
+        ingress?: {
+          /**
+           * The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`.
+           */
+          hosts: {
+            [k: string]: AName
+          }
+          /**
+           * The IngressClass. Default: the cluster's default class. A name, such as `nginx`. At most 253 characters.
+           */
+          className?: string
+          /**
+           * The Secret with a certificate for the hosts. Default: no TLS. A name, such as `rpc-tls`. At most 253 characters.
+           */
+          tlsSecretName?: string
+          /**
+           * Annotations of the Ingress.
+           */
+          annotations?: {
+            [k: string]: string
+          }
+        }
+        /**
+         * An HTTPRoute of the Gateway API for each host. `from` must admit the Gateway's pods.
+         */
+        httpRoute?: {
+          /**
+           * The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`.
+           */
+          hosts: {
+            [k: string]: AName1
+          }
+          /**
+           * The Gateways that serve the routes. From 1 to 8 items.
+           *
+           * @minItems 1
+           * @maxItems 8
+           */
+          parentRefs: {
+            /**
+             * Name of the Gateway. A name, such as `public`. At most 253 characters.
+             */
+            name: string
+            /**
+             * Its namespace. Default: that of the testnet. A name, such as `gateways`. At most 63 characters.
+             */
+            namespace?: string
+            /**
+             * One of its listeners. Default: all. A name, such as `https`. At most 253 characters.
+             */
+            sectionName?: string
+          }[]
+          /**
+           * Annotations of the HTTPRoutes.
+           */
+          annotations?: {
+            [k: string]: string
+          }
+        }
       }
       /**
        * Network settings of this group. They override `spec.network`, field by field.
@@ -1048,6 +1313,74 @@ export interface TestnetDocument {
        * Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects run in namespaces and connect to each other directly, where Linux allows that; with `false` they connect through relays and can reach the internet. Default: `false` on Kubernetes, `true` on one machine.
        */
       kernel?: boolean
+      /**
+       * On Kubernetes: the placement, labels and annotations of the pods that run experiments on this testnet. Default: `runner.pod` of the operator's chart, and then `spec.defaults.pod` (docs/platform.md).
+       */
+      runnerPod?: {
+        /**
+         * Further labels. Those that Trellis and Kubernetes set are refused.
+         */
+        labels?: {
+          [k: string]: string
+        }
+        /**
+         * Further annotations. Those of `trellis.dev` are refused.
+         */
+        annotations?: {
+          [k: string]: string
+        }
+        /**
+         * Labels that the machine of a pod must have.
+         */
+        nodeSelector?: {
+          [k: string]: string
+        }
+        /**
+         * Taints of machines that the pods tolerate. At most 32 items.
+         *
+         * @maxItems 32
+         */
+        tolerations?: {
+          /**
+           * Key of the taint. Default: any key, with the operator `Exists`. At most 317 characters.
+           */
+          key?: string
+          /**
+           * `Exists` accepts any value. Default: `Equal`.
+           */
+          operator?: 'Equal' | 'Exists'
+          /**
+           * Value of the taint. At most 63 characters.
+           */
+          value?: string
+          /**
+           * Effect of the taint. Default: any.
+           */
+          effect?: 'NoSchedule' | 'PreferNoSchedule' | 'NoExecute'
+          /**
+           * With `NoExecute`: how long the pod stays on a tainted machine. Default: for ever.
+           */
+          tolerationSeconds?: number
+        }[]
+        /**
+         * As `spec.affinity` of a pod.
+         */
+        affinity?: {
+          [k: string]: unknown
+        }
+        /**
+         * As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items.
+         *
+         * @maxItems 8
+         */
+        topologySpreadConstraints?: {
+          [k: string]: unknown
+        }[]
+        /**
+         * The PriorityClass of the pods. A name, such as `testnets`. At most 253 characters.
+         */
+        priorityClassName?: string
+      }
     }
     /**
      * On Kubernetes: `true` stops all nodes and keeps their volumes, and `false` continues the same chain. `trellis up` on one machine refuses `true`; use `trellis down --keep-data` there. Default: `false`.

@@ -1,18 +1,12 @@
 // What applications need to use a testnet: `up`, `nodes`, `env` and the library show it (docs/applications.md).
-import type { ApplicationAccount, ChainParameters, Endpoints } from '../../api/access.ts'
-import { APPLICATION_ACCOUNTS, CANARY_ACCOUNTS, seedOf, type Testnet } from '../../api/testnet.ts'
+import type { ChainAccess, Endpoints } from '../../api/access.ts'
+import type { Testnet } from '../../api/testnet.ts'
 import { listed } from '../../foundation/listed.ts'
-import { groupClient, type NodePorts, nodeEndpoints } from '../../operator/testnet/endpoints.ts'
-import { derive } from '../../operator/testnet/identity.ts'
+import { chainAccess, type NodePorts, nodeEndpoints } from '../../operator/testnet/endpoints.ts'
 import type { NodeRow } from './node-rows.ts'
 import type { WithNotes } from './with-notes.ts'
 
-export interface TestnetAccess {
-  readonly testnet: string
-  readonly chainId: string
-  /** Further facts of the chain, such as its denomination. */
-  readonly parameters: ChainParameters
-  readonly accounts: readonly ApplicationAccount[]
+export interface TestnetAccess extends ChainAccess {
   readonly nodes: readonly (NodeRow & { readonly endpoints: Endpoints })[]
 }
 
@@ -21,15 +15,11 @@ export async function testnetAccess(
   { value: rows, notes }: WithNotes<readonly NodeRow[]>,
   portsOf: (node: NodeRow) => NodePorts | Promise<NodePorts>,
 ): Promise<WithNotes<TestnetAccess>> {
-  const { name } = testnet.metadata
   const nodes: TestnetAccess['nodes'][number][] = []
   for (const row of rows) nodes.push({ ...row, endpoints: nodeEndpoints(testnet, row, await portsOf(row)) })
-  const client = groupClient(testnet, { group: testnet.spec.groups[0]!.name })
   const reported = defaultNode({ nodes })?.parameters ?? rows.find(row => row.parameters)?.parameters ?? {}
-  const { chainId = client?.chainId ?? name, ...parameters } = reported
-  const accounts = client ? ((await client.accounts?.(reported)) ?? []) : ownAccounts(testnet)
   return {
-    value: { testnet: name, chainId, parameters, accounts, nodes },
+    value: { ...(await chainAccess(testnet, reported)), nodes },
     notes: [...notes, ...closedPortNotes(rows)],
   }
 }
@@ -45,12 +35,6 @@ export function defaultNode({ nodes }: Pick<TestnetAccess, 'nodes'>): TestnetAcc
   const ready = nodes.filter(({ state }) => state === 'ready')
   return ready.find(({ role }) => role === 'full' || role === 'miner') ?? ready[0] ?? nodes[0]
 }
-
-const ownAccounts = (testnet: Testnet): ApplicationAccount[] =>
-  Array.from({ length: APPLICATION_ACCOUNTS }, (_, index) => {
-    const { publicKey, seed } = derive(seedOf(testnet), `canary/${CANARY_ACCOUNTS - APPLICATION_ACCOUNTS + index}`)
-    return { address: publicKey, privateKey: seed }
-  })
 
 function closedPortNotes(rows: readonly NodeRow[]): string[] {
   const closed = rows.flatMap(({ name, state, closedPorts = [] }) =>

@@ -88,7 +88,7 @@ describe.skipIf(!canRun)('for an ordinary user', () => {
 
   test.skipIf(!hasGeth)('geths find each other through a boot node, and heal', async () => {
     const cli = userWith(programOf('geth'))
-    const groups = `    - { name: validator, role: miner, count: 2, client: &own { command: ./client } }
+    const groups = `    - { name: validator, role: miner, count: 2, client: &own { command: ./client, args: [--http.api, 'eth,net,web3,txpool,testing,admin'] } }
     - { name: boot, role: bootstrap, client: *own }`
     await cli.up(clientYaml('geth', 'net', groups, {}))
     const [first, second] = nodesOf(cli)

@@ -10,7 +10,7 @@ const first = ['cluster', 'quickstart', 'scrape', 'stacks', 'clients', 'library'
 // So that the calm phase does not end with one long file on an idle cluster.
 const longestCalm = ['chaos-control', 'images', 'causes', 'removal']
 const killing = ['scale', 'rollout', 'suspend', 'chaos-campaign']
-const last = ['chaos-changes', 'machines', 'deletion', 'namespaces', 'permissions']
+const last = ['platform', 'chaos-changes', 'machines', 'deletion', 'namespaces', 'permissions']
 
 const files = (names: readonly string[]): string[] => names.map(name => `cases/${name}.test.ts`)
 const order = [...first, ...killing, ...last]

@@ -65,7 +65,7 @@ function table(schema: FieldSchema, path: string): string {
 }
 
 function describeValue(field: FieldSchema): string {
-  if (field[ANY_VALUE]) return 'name or object'
+  if (field[ANY_VALUE] && field.properties) return 'name or object'
   if (field[RANGE]) return field[RANGE].unit
   if (field.enum) return field.enum.map(asCode).join(' ')
   if (field.anyOf) return field.anyOf.map(describeValue).join(' or ')

@@ -6,6 +6,11 @@
 {{- range .Values.nodes.imagePullSecrets }}
 {{- $_ := set $nodes "imagePullSecrets" (append $nodes.imagePullSecrets .name) }}
 {{- end }}
+{{- range $key := list "pod" "serviceAccounts" }}
+{{- with get $.Values.nodes $key }}
+{{- $_ := set $nodes $key . }}
+{{- end }}
+{{- end }}
 {{- $annotated := and .Values.scrapeAnnotations (not .Values.podMonitor.enabled) }}
 {{- if $annotated }}
 {{- $_ := set $nodes "scrapeAnnotations" true }}
@@ -33,6 +38,9 @@
   "resources" .Values.runner.resources) }}
 {{- if $annotated }}
 {{- $_ := set $config.runner "scrapeAnnotations" true }}
+{{- end }}
+{{- with .Values.runner.pod }}
+{{- $_ := set $config.runner "pod" . }}
 {{- end }}
 {{- with .Values.nodes.scraper }}
 {{- $_ := set $config "scraper" . }}

@@ -75,7 +75,9 @@ export class ExecutionNode {
     this.#passOnWipe()
     const wiped = await this.#client.start()
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
-    void this.#ports.watch(() => this.#watch.answers, this.#stopped.signal)
+    this.#ports
+      .watch(() => this.#watch.answers, this.#stopped.signal)
+      .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
     await this.#node.start()
     const connections = config.client.direct ? new DirectConnections(config) : this.#createRelays()
     this.#connections = connections

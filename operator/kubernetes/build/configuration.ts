@@ -79,7 +79,7 @@ export function configuration(input: BuildInput): Configuration {
 /** 64 hex digits, derived from the administration token, which gives access to the same nodes. */
 const agentKey = (adminToken: string): string => createHmac('sha256', adminToken).update('net agent').digest('hex')
 
-const secret = (metadata: Secret['metadata'], texts: Readonly<Record<string, string>>): Secret => ({
+export const secret = (metadata: Secret['metadata'], texts: Readonly<Record<string, string>>): Secret => ({
   apiVersion: 'v1',
   kind: 'Secret',
   metadata,

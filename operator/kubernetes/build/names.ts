@@ -4,8 +4,6 @@ import type { Role } from '../../../api/roles.ts'
 export const TESTNET_LABEL = 'trellis.dev/testnet'
 export const GROUP_LABEL = 'trellis.dev/group'
 export const ROLE_LABEL = 'trellis.dev/role'
-/** Label of an application's pod: the testnet whose endpoints it may reach. */
-export const USES_LABEL = 'trellis.dev/uses'
 
 /** Annotation of a pod whose image a fault has replaced: the image with which it was made. */
 export const OWN_IMAGE_ANNOTATION = 'trellis.dev/own-image'
@@ -23,8 +21,10 @@ export const scrapeAnnotations = (port: number): Record<string, string> => ({
   'prometheus.io/path': '/metrics',
 })
 
-/** The StatefulSet of a group, and its ConfigMap and Secret. At most 51 characters: a pod's name stays a DNS label. */
+/** The StatefulSet of a group, and its other objects. At most 51 characters: a pod's name stays a DNS label. */
 export const groupObject = (testnet: string, group: string): string => `${testnet}-${group}`
+/** The Secret for the applications of an exposed group. No group has a dot in its name. */
+export const environmentSecret = (testnet: string, group: string): string => `${groupObject(testnet, group)}.env`
 /** As a StatefulSet names its pods. */
 export const podName = (testnet: string, node: string): string => `${testnet}-${node}`
 // Two dashes: a group's name begins with a letter or a digit, so no group of this testnet can have this name.

@@ -13,7 +13,6 @@ import {
   ROLE_LABEL,
   testnetObject,
   testnetSelector,
-  USES_LABEL,
 } from './names.ts'
 import { wantsAgent } from './net-agent.ts'
 
@@ -42,7 +41,7 @@ export function nodesService(input: BuildInput): Service {
   }
 }
 
-/** One address for all ready bootstrap nodes, for clients outside of the testnet. */
+/** One address for all ready bootstrap nodes, for peers outside of the testnet, which need a network policy of their own. */
 export function bootstrapEntry(input: BuildInput): Service | undefined {
   const { expanded } = input
   if (!expanded.nodes.some(({ role }) => role === 'bootstrap')) return undefined
@@ -78,8 +77,8 @@ export function disruptionBudget(input: BuildInput): PodDisruptionBudget {
 const DNS_PORTS = [53, 5353]
 
 /**
- * Opens the p2p ports to peers, the endpoints to the pods of the namespace that have USES_LABEL, and the other ports to the operator,
- * the runners of experiments and the scraper only. Nodes reach their peers and DNS, also where the namespace denies all egress.
+ * Opens the p2p ports to peers, and the other ports to the operator, the runners of experiments and the scraper only; expose.ts
+ * admits applications. Nodes reach their peers and DNS, also where the namespace denies all egress.
  */
 export function networkPolicy(input: BuildInput): NetworkPolicy {
   const { spec, expanded, settings } = input
@@ -97,7 +96,6 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
   const agent = { protocol: 'TCP', port: AGENT_PORT }
   const clients = spec.groups.map(group => clientPortsOf(spec, group))
   const each = (numbers: readonly number[]) => [...new Set(numbers)].map(port => ({ protocol: 'TCP', port }))
-  const endpoints = each([ports.http, ...clients.flatMap(({ ports }) => ports.map(port => port.containerPort))])
   const metrics = each([ports.http, ...clients.flatMap(({ metrics }) => metrics?.port ?? [])])
   const runners = { podSelector: { matchLabels: { 'app.kubernetes.io/name': RUNNER_APP } } }
   return {
@@ -111,7 +109,6 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
         { from: [{ podSelector: selector }], ports: toPeers },
         { from: only(settings.operator), ports: open('http', 'admin') },
         { from: [runners], ports: [...open('http', 'admin'), agent] },
-        { from: [{ podSelector: { matchLabels: { [USES_LABEL]: expanded.name } } }], ports: endpoints },
         ...(settings.scraper
           ? [{ from: only(settings.scraper), ports: [...metrics, ...(wantsAgent(spec) ? [agent] : [])] }]
           : []),

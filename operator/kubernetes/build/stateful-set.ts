@@ -1,4 +1,5 @@
 // A group of nodes as a StatefulSet. Its pods start all at once and keep their names and data.
+import type { PodOptions } from '../../../api/pod-options.ts'
 import { runsClients } from '../../../api/testnet.ts'
 import { digest } from '../runtime/drift.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
@@ -18,6 +19,7 @@ import {
 } from './names.ts'
 import { netAgent } from './net-agent.ts'
 import { DATA_DIR } from './node-configs.ts'
+import { nodePodOptions, placement } from './pod-options.ts'
 import { groupRevision, REVISION_ANNOTATION, TEMPLATE_ANNOTATION } from './revision.ts'
 import { withoutRights } from './security.ts'
 import { type Workload, workloadOf } from './workload.ts'
@@ -40,14 +42,16 @@ export function statefulSet(input: BuildInput, group: Group): StatefulSet {
   const labels = groupLabels(expanded.name, group.name, group.role)
   const workload = workloadOf(spec, group.spec, settings)
   const { metrics } = clientPortsOf(spec, group.spec)
+  const pod = nodePodOptions(spec, group.spec, settings)
   const annotations = {
-    [REVISION_ANNOTATION]: groupRevision(spec, group.spec),
     ...(settings.nodes.scrapeAnnotations && scrapeAnnotations(ports.http)),
+    ...pod.annotations,
+    [REVISION_ANNOTATION]: groupRevision(spec, group.spec),
     ...(metrics && { [METRICS_PATH_ANNOTATION]: metrics.path }),
   }
   const template = {
-    metadata: { labels, annotations },
-    spec: podSpec(input, group, workload),
+    metadata: { labels: { ...pod.labels, ...labels }, annotations },
+    spec: podSpec(input, group, workload, pod),
   }
   return {
     apiVersion: 'apps/v1',
@@ -96,8 +100,9 @@ function claims(
   }
 }
 
-function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workload: Workload): PodSpec {
+function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workload: Workload, pod: PodOptions): PodSpec {
   const { nodes } = settings
+  const { serviceAccountName } = pod
   const name = groupObject(expanded.name, group.name)
   const agent = netAgent(spec, settings, ADMIN_VOLUME)
   const client = runsClients(spec) ? companion(spec, settings) : undefined
@@ -106,6 +111,8 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
     // A process that is the first of its namespace cannot be stopped or killed from inside.
     shareProcessNamespace: true,
     automountServiceAccountToken: false,
+    // Under its old name too: the API server would copy it there, and back when it is removed.
+    ...(serviceAccountName && { serviceAccountName, serviceAccount: serviceAccountName }),
     enableServiceLinks: false,
     terminationGracePeriodSeconds: GRACE_SECONDS,
     ...(nodes.imagePullSecrets.length > 0 && {
@@ -127,6 +134,7 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
         labelSelector: { matchLabels: testnetSelector(expanded.name) },
       },
     ],
+    ...placement(pod, groupSelector(expanded.name, group.name)),
     ...(initContainers.length > 0 && { initContainers }),
     containers: [container(workload, nodes.imagePullPolicy, clientPortsOf(spec, group.spec), client?.container)],
     volumes: [

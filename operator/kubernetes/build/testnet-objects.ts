@@ -2,7 +2,8 @@
 import { marked } from '../runtime/drift.ts'
 import { type ApiResource, type KubeObject, resources, type StatefulSet } from '../runtime/resource.ts'
 import { configuration } from './configuration.ts'
-import { type BuildInput, groupsOf } from './input.ts'
+import { exposeIngress, exposePolicy, exposeRoutes, exposeService } from './expose.ts'
+import { type BuildInput, type Group, groupsOf } from './input.ts'
 import { bootstrapEntry, disruptionBudget, networkPolicy, nodesService } from './network.ts'
 import { statefulSet } from './stateful-set.ts'
 
@@ -12,7 +13,7 @@ export interface WantedObject {
   readonly object: KubeObject & { apiVersion: string; kind: string }
 }
 
-/** 5 objects and 3 for each group, and one more with bootstrap nodes. @throws TooLargeError */
+/** 5 objects and 3 for each group, one more with bootstrap nodes, and those of `expose`. @throws TooLargeError */
 export function testnetObjects(input: BuildInput): WantedObject[] {
   const { testnet, groups } = configuration(input)
   const bootstrap = bootstrapEntry(input)
@@ -29,8 +30,22 @@ export function testnetObjects(input: BuildInput): WantedObject[] {
         want(resources.configMaps, config),
         want(resources.secrets, keys),
         want(resources.statefulSets, statefulSet(input, group)),
+        ...exposing(input, group),
       ]
     }),
+  ]
+}
+
+/** After the group's pods, which a refused route must not hold back. Its Secret needs a running node (testnet/exposure.ts). */
+function exposing(input: BuildInput, group: Group): WantedObject[] {
+  const { expose } = group.spec
+  if (!expose) return []
+  const { ingress, httpRoute } = expose
+  return [
+    want(resources.networkPolicies, exposePolicy(input, group, expose)),
+    want(resources.services, exposeService(input, group, expose)),
+    ...(ingress ? [want(resources.ingresses, exposeIngress(input, group, ingress))] : []),
+    ...(httpRoute ? exposeRoutes(input, group, httpRoute) : []).map(route => want(resources.httpRoutes, route)),
   ]
 }
 
@@ -42,7 +57,7 @@ export function withPartition(wanted: WantedObject, partition: number): WantedOb
   return want<StatefulSet>(resources.statefulSets, { ...set, spec: { ...spec!, updateStrategy } })
 }
 
-function want<T extends KubeObject>({ type: _, ...resource }: ApiResource<T>, object: T): WantedObject {
+export function want<T extends KubeObject>({ type: _, ...resource }: ApiResource<T>, object: T): WantedObject {
   const { apiVersion, kind } = resource
   return { resource, object: { ...marked(object), apiVersion, kind } }
 }

@@ -2,8 +2,11 @@
 // reports what a runner cannot: that it has not started, or has died.
 import { type EndPhase, type ExperimentStatus, endPhases } from '../../../api/status.ts'
 import { milliseconds } from '../../../api/units.ts'
+import { runnerPodOptions } from '../build/pod-options.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
+import { withRunnerPlace } from '../refused-place.ts'
 import { type ApiResource, type Job, type KubeObject, resources } from '../runtime/resource.ts'
+import { checkStored } from '../testnet/stored-testnet.ts'
 import type { Notice } from '../testnet/world.ts'
 import { GONE_WITHIN_MS, LAST_WORD_MS } from './deadlines.ts'
 import { type RunnerConfig, runnerObjects } from './runner-objects.ts'
@@ -124,12 +127,20 @@ function decideWaiting(experiment: ValidExperiment, { world, runner, busy, now }
     const message = 'the runner is starting'
     return {
       ...nothing({ ...pending(before, 'RunnerStarting', message), plan }),
-      create: runnerObjects({ experiment, plan, runner, now }),
+      create: runnerObjects({
+        experiment,
+        plan,
+        runner,
+        pod: runnerPodOptions(standing.testnet.spec, runner.pod),
+        now,
+      }),
       requeueAfterMs: REQUEUE_MS,
     }
   }
   return waitForTestnet(experiment, before, standing, now)
 }
+
+const specOf = ({ storedTestnet }: ChaosWorld) => storedTestnet && checkStored(storedTestnet).valid?.spec
 
 function waitForTestnet(
   { spec }: ValidExperiment,
@@ -162,10 +173,13 @@ function decideRunning(
     if (now >= endsBy) return nothing(inconclusive('DeadlineExceeded', late))
     if (!world.storedTestnet)
       return nothing(inconclusive('TestnetGone', `Testnet ${world.testnet} was deleted while the experiment ran`))
+    const spec = specOf(world)
     const refused = world.refusals.get(experiment.metadata.uid ?? '')
     return {
-      ...nothing(refused === undefined ? said : pending(said, 'RunnerRefused', refused)),
-      create: runnerObjects({ experiment, plan, runner, now }),
+      ...nothing(
+        refused === undefined ? said : pending(said, 'RunnerRefused', withRunnerPlace(refused, spec, runner.pod)),
+      ),
+      create: runnerObjects({ experiment, plan, runner, pod: runnerPodOptions(spec, runner.pod), now }),
       requeueAfterMs: REQUEUE_MS,
     }
   }
@@ -199,7 +213,8 @@ function decideRunning(
   const leftMs = endsBy + GONE_WITHIN_MS - now + 1
   if (said.phase !== 'Pending') return { ...nothing(said), requeueAfterMs: leftMs }
   const why = whyNotStarted(job, world.pods, world.warnings)
-  return { ...nothing(pending(said, why.reason, why.message)), requeueAfterMs: REQUEUE_MS }
+  const message = why.reason === 'RunnerRefused' ? withRunnerPlace(why.message, specOf(world), runner.pod) : why.message
+  return { ...nothing(pending(said, why.reason, message)), requeueAfterMs: REQUEUE_MS }
 }
 
 const nothing = (said: OperatorStatus): Decision => ({ said, create: [], remove: [] })

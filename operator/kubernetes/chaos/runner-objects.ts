@@ -1,7 +1,9 @@
 // The objects of a run, in the order in which they are created: the rights before the runner. Pure.
 
+import type { PodOptions } from '../../../api/pod-options.ts'
 import type { ExperimentStatus } from '../../../api/status.ts'
 import { scrapeAnnotations, testnetObject } from '../build/names.ts'
+import { placement } from '../build/pod-options.ts'
 import { withoutRights } from '../build/security.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import type { OperatorConfig } from '../config.ts'
@@ -38,6 +40,8 @@ export interface RunnerInput {
   readonly experiment: ValidExperiment
   readonly plan: NonNullable<ExperimentStatus['plan']>
   readonly runner: RunnerConfig
+  /** Of the chart and the testnet together. */
+  readonly pod: PodOptions
   /** Milliseconds since the epoch. Needed because a Job's deadline is relative to its start. */
   readonly now: number
 }
@@ -45,7 +49,7 @@ export interface RunnerInput {
 export function runnerObjects(input: RunnerInput): WantedObject[] {
   return [
     want(resources.networkPolicies, networkPolicy(input)),
-    want(resources.serviceAccounts, serviceAccount(input)),
+    ...(input.runner.pod?.serviceAccountName ? [] : [want(resources.serviceAccounts, serviceAccount(input))]),
     want(resources.roleBindings, roleBinding(input)),
     want(resources.jobs, job(input)),
   ]
@@ -86,22 +90,29 @@ const serviceAccount = (input: RunnerInput): ServiceAccount => ({
   automountServiceAccountToken: false,
 })
 
+/** Only the chart can name it, never a Testnet: the account gets the rights of a runner. */
+const accountName = ({ experiment, runner }: RunnerInput): string =>
+  runner.pod?.serviceAccountName ?? runnerObject(experiment.metadata.name)
+
 function roleBinding(input: RunnerInput): RoleBinding {
-  const { name, namespace } = metadata(input)
+  const { namespace } = metadata(input)
   return {
     apiVersion: 'rbac.authorization.k8s.io/v1',
     kind: 'RoleBinding',
     metadata: metadata(input),
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', ...input.runner.role },
-    subjects: [{ kind: 'ServiceAccount', name, namespace }],
+    subjects: [{ kind: 'ServiceAccount', name: accountName(input), namespace }],
   }
 }
 
 function job(input: RunnerInput): Job {
-  const { plan, now } = input
+  const { plan, pod, now } = input
   const leftSeconds = Math.max(1, Math.ceil((Date.parse(plan.endsBy) - now) / 1_000))
   const { labels, ...own } = metadata(input)
-  const annotations = input.runner.scrapeAnnotations && { annotations: scrapeAnnotations(RUNNER_METRICS_PORT) }
+  const annotations = {
+    ...pod.annotations,
+    ...(input.runner.scrapeAnnotations && scrapeAnnotations(RUNNER_METRICS_PORT)),
+  }
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
@@ -111,17 +122,22 @@ function job(input: RunnerInput): Job {
       activeDeadlineSeconds: leftSeconds,
       completions: 1,
       parallelism: 1,
-      template: { metadata: { labels, ...annotations }, spec: podSpec(input) },
+      template: {
+        metadata: { labels: { ...pod.labels, ...labels }, ...(Object.keys(annotations).length > 0 && { annotations }) },
+        spec: podSpec(input),
+      },
     },
   }
 }
 
-function podSpec({ experiment, runner }: RunnerInput): NonNullable<NonNullable<Job['spec']>['template']['spec']> {
+function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['template']['spec']> {
+  const { experiment, runner, pod } = input
   const { name, namespace = '', uid = '' } = experiment.metadata
+  const { tolerations = [], ...placed } = placement(pod, { [TARGET_LABEL]: experiment.spec.testnet })
   return {
     // The Job creates a new pod each time, which also works when the machine is lost.
     restartPolicy: 'Never',
-    serviceAccountName: runnerObject(name),
+    serviceAccountName: accountName(input),
     automountServiceAccountToken: true,
     enableServiceLinks: false,
     terminationGracePeriodSeconds: GRACE_SECONDS,
@@ -135,12 +151,17 @@ function podSpec({ experiment, runner }: RunnerInput): NonNullable<NonNullable<J
       fsGroup: RUNNER_USER,
       seccompProfile: { type: 'RuntimeDefault' },
     },
-    tolerations: UNREACHABLE.map(key => ({
-      key,
-      operator: 'Exists',
-      effect: 'NoExecute',
-      tolerationSeconds: LOST_AFTER_SECONDS,
-    })),
+    ...placed,
+    // Ours first, because Kubernetes takes the first that matches a taint.
+    tolerations: [
+      ...UNREACHABLE.map(key => ({
+        key,
+        operator: 'Exists',
+        effect: 'NoExecute',
+        tolerationSeconds: LOST_AFTER_SECONDS,
+      })),
+      ...tolerations,
+    ],
     containers: [
       {
         name: 'runner',

@@ -2,6 +2,7 @@
 import type {
   EventsV1Event,
   V1ConfigMap,
+  V1Ingress,
   V1Job,
   V1Lease,
   V1Namespace,
@@ -61,6 +62,11 @@ export type Secret = Json<V1Secret>
 export type Pod = Json<V1Pod>
 export type PodDisruptionBudget = Json<V1PodDisruptionBudget>
 export type NetworkPolicy = Json<V1NetworkPolicy>
+export type Ingress = Json<V1Ingress>
+/** Of the Gateway API, which a cluster may lack. */
+export interface HttpRoute extends KubeObject {
+  spec: { hostnames?: string[]; parentRefs?: readonly object[]; rules?: readonly object[] }
+}
 export type PersistentVolumeClaim = Json<V1PersistentVolumeClaim>
 export type Job = Json<V1Job>
 export type ServiceAccount = Json<V1ServiceAccount>
@@ -78,6 +84,8 @@ export const resources = {
   pods: resource<Pod>('v1', 'Pod', 'pods'),
   podDisruptionBudgets: resource<PodDisruptionBudget>('policy/v1', 'PodDisruptionBudget', 'poddisruptionbudgets'),
   networkPolicies: resource<NetworkPolicy>('networking.k8s.io/v1', 'NetworkPolicy', 'networkpolicies'),
+  ingresses: resource<Ingress>('networking.k8s.io/v1', 'Ingress', 'ingresses'),
+  httpRoutes: resource<HttpRoute>('gateway.networking.k8s.io/v1', 'HTTPRoute', 'httproutes'),
   persistentVolumeClaims: resource<PersistentVolumeClaim>('v1', 'PersistentVolumeClaim', 'persistentvolumeclaims'),
   jobs: resource<Job>('batch/v1', 'Job', 'jobs'),
   serviceAccounts: resource<ServiceAccount>('v1', 'ServiceAccount', 'serviceaccounts'),

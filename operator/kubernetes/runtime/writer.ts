@@ -63,7 +63,7 @@ export class Writer {
   /** Creates an object; fails when the name is taken. */
   async create<T extends KubeObject>(kind: ApiResource<T>, object: Intent<T>, signal: AbortSignal): Promise<T> {
     const path = collectionPath(kind, object.metadata.namespace)
-    const query = { fieldManager: this.#fieldManager }
+    const query = { fieldManager: this.#fieldManager, fieldValidation: 'Strict' }
     return (await this.#send({ method: 'POST', path, query, body: object, signal })) as unknown as T
   }
 

@@ -1,7 +1,7 @@
 // Applies and removes the objects of a plan, in its order. An object that fails does not keep unrelated groups waiting.
 import { GROUP_LABEL, testnetObject } from '../build/names.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
-import { ApiError, isConflict, NotLeaderError } from '../runtime/api-error.ts'
+import { ApiError, isConflict, isNotFound, NotLeaderError } from '../runtime/api-error.ts'
 import { matchesIntent } from '../runtime/drift.ts'
 import { type ApiResource, type KubeObject, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
@@ -40,6 +40,10 @@ export function isRefusal(error: unknown): error is ApiError {
   if (error.causes.some(({ reason }) => reason === 'NamespaceTerminating')) return false
   return refusals.has(error.status) || messages.some(message => error.message.includes(message))
 }
+
+/** The Gateway API is not installed. */
+const isUnknownKind = ({ plural }: ApiResource, error: unknown): error is ApiError =>
+  plural === resources.httpRoutes.plural && isNotFound(error)
 
 export interface ApplyContext {
   readonly writer: Writer
@@ -89,7 +93,7 @@ export async function applyPlan(
         continue
       }
     } catch (error) {
-      if (isRefusal(error)) refused.push({ wanted, error })
+      if (isRefusal(error) || isUnknownKind(resource, error)) refused.push({ wanted, error })
       else failed(error)
     }
     if (group !== undefined) held.add(group)

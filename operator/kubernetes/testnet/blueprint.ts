@@ -10,10 +10,12 @@ import { type Group, groupsOf } from '../build/input.ts'
 import { testnetObject } from '../build/names.ts'
 import { TEMPLATE_ANNOTATION } from '../build/revision.ts'
 import { testnetObjects, type WantedObject } from '../build/testnet-objects.ts'
+import { checkFit } from '../build/unfit-spec.ts'
 import { storageOf } from '../build/workload.ts'
 import type { OperatorConfig } from '../config.ts'
 import { controlledBy, isForeign } from '../runtime/owner.ts'
 import { type ConfigMap, resources } from '../runtime/resource.ts'
+import { problemLines } from '../stored-document.ts'
 import type { TestnetWorld } from './world.ts'
 
 /** Cached testnets (as many as stored-testnet.ts caches), and their nodes in all, at about 8 KB each. */
@@ -24,9 +26,9 @@ export interface Blueprint {
   readonly owner: ReturnType<typeof controlledBy>
   readonly expanded: ExpandedTestnet
   readonly groups: readonly BlueprintGroup[]
-  /** With all partitions at 0. Undefined when one is too large; `tooLarge` then names it and the fix. */
+  /** With all partitions at 0. Undefined when they cannot be made; `blocked` then says why. */
   readonly objects: readonly WantedObject[] | undefined
-  readonly tooLarge: string | undefined
+  readonly blocked: { readonly reason: 'Invalid' | 'TooLarge'; readonly message: string } | undefined
 }
 
 interface BlueprintGroup extends Group {
@@ -91,22 +93,26 @@ function draw(world: TestnetWorld, options: ExpandOptions, settings: OperatorCon
   const expanded = expand({ apiVersion: API_VERSION, kind, metadata: { name }, spec }, options)
   const input = { spec, expanded, namespace, owner, settings, adminToken: world.adminToken }
   let objects: WantedObject[] | undefined
-  let tooLarge: string | undefined
+  let blocked: Blueprint['blocked']
   try {
-    objects = testnetObjects(input)
+    const unfit = checkFit(spec, settings)
+    if (unfit.length > 0) blocked = { reason: 'Invalid', message: problemLines(unfit).join('; ') }
+    else objects = testnetObjects(input)
   } catch (error) {
     if (!(error instanceof TooLargeError)) throw error
-    tooLarge = error.message
+    blocked = { reason: 'TooLarge', message: error.message }
   }
   const templates = new Map(
-    objects?.map(({ object }) => [object.metadata.name, object.metadata.annotations?.[TEMPLATE_ANNOTATION]]),
+    objects
+      ?.filter(({ object }) => object.kind === resources.statefulSets.kind)
+      .map(({ object }) => [object.metadata.name, object.metadata.annotations?.[TEMPLATE_ANNOTATION]]),
   )
   const groups = groupsOf(input).map(group => ({
     ...group,
     template: templates.get(`${name}-${group.name}`) ?? '',
     keepsData: storageOf(spec, group.spec) !== undefined,
   }))
-  return { owner, expanded, groups, objects, tooLarge }
+  return { owner, expanded, groups, objects, blocked }
 }
 
 /** The stored text with the genesis of this testnet; undefined when nothing is stored yet. */

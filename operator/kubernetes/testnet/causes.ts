@@ -1,12 +1,13 @@
 // Finds out why nodes are not ready, from the state of pods, volumes and machines and from the cluster's warnings. There is
 // one function for each cause; it names the object, the problem and the fix. Pure.
 import { podName } from '../build/names.ts'
+import { refusedPlace } from '../refused-place.ts'
 import type { Event, PersistentVolumeClaim, Pod, StatefulSet } from '../runtime/resource.ts'
 import { containerProblem } from './container-problem.ts'
 import { failureText, missingPods } from './missing-pods.ts'
 import { type CauseReason, causeReasons, type PodProblem, type PodView, quote } from './pod-problem.ts'
 import { conditionOf, containersOf, isReady, isTerminating, madeAt } from './pods.ts'
-import type { ObjectRefusal, Rounds } from './world.ts'
+import type { ObjectRefusal, Rounds, ValidTestnet } from './world.ts'
 
 export interface Cause {
   readonly reason: CauseReason
@@ -17,6 +18,7 @@ export interface Cause {
 }
 
 export interface CauseInput {
+  readonly testnet?: ValidTestnet
   readonly statefulSets: readonly StatefulSet[]
   readonly pods: readonly Pod[]
   readonly claims: readonly PersistentVolumeClaim[]
@@ -33,7 +35,7 @@ const SYNCED_WITHIN_MS = 25_000
 /** All present causes, the most fundamental first. `now`: milliseconds since the epoch. */
 export function causesOf(input: CauseInput, now: number): Cause[] {
   const ofPods = [...findingsByPod(input, now)].map(([pod, finding]) => ({ object: `Pod ${pod}`, pods: 1, finding }))
-  const findings: ObjectProblem[] = [...refused(input.refusals), ...notMade(input, now), ...ofPods]
+  const findings: ObjectProblem[] = [...refused(input), ...notMade(input, now), ...ofPods]
   return causeReasons.flatMap(reason => {
     const same = findings.filter(({ finding }) => finding.reason === reason)
     const [first] = same
@@ -50,28 +52,48 @@ interface ObjectProblem {
   readonly finding: PodProblem
 }
 
-function refused(refusals: readonly ObjectRefusal[]): ObjectProblem[] {
-  return refusals.map(({ kind, name, message }) => ({ object: `${kind} ${name}`, pods: 0, finding: refusal(message) }))
+function refused({ refusals, testnet }: CauseInput): ObjectProblem[] {
+  return refusals.map(({ kind, name, status, message }) => {
+    const place = placeOf(testnet, kind, name, message)
+    return {
+      object: `${kind} ${name}`,
+      pods: 0,
+      finding: status === 404 ? noGatewayApi(place) : refusal(message, place),
+    }
+  })
 }
+
+/** The objects of a group are called TESTNET-GROUP, with a dot before any suffix. */
+const placeOf = (testnet: ValidTestnet | undefined, kind: string, name: string, message: string): string | undefined =>
+  testnet && refusedPlace(testnet.spec, name.slice(testnet.metadata.name.length + 1).split('.')[0]!, kind, message)
+
+const noGatewayApi = (place = '`expose.httpRoute`'): PodProblem => ({
+  reason: 'GatewayApiMissing',
+  what: 'this cluster does not have the Gateway API (gateway.networking.k8s.io/v1)',
+  fix: `Install its definitions, or remove ${place}`,
+})
 
 function notMade(input: CauseInput, now: number): ObjectProblem[] {
   return input.statefulSets.flatMap(set => {
     const missing = missingPods(set, input)
     if (!missing) return []
-    const finding = refusal(failureText(set, missing, now))
+    const text = failureText(set, missing, now)
+    const finding = refusal(text, placeOf(input.testnet, 'StatefulSet', set.metadata.name, text))
     return [{ object: `StatefulSet ${set.metadata.name}`, pods: missing.count, finding }]
   })
 }
 
-/** `message`: the API server's reason for refusing an object. */
-function refusal(message: string): PodProblem {
+/** `message`: the API server's reason for refusing an object. `place`: the field that it is about, if that is known. */
+function refusal(message: string, place: string | undefined): PodProblem {
   if (/exceeded quota/i.test(message))
     return {
       reason: 'QuotaExceeded',
       what: quote(message),
       fix: 'Raise the ResourceQuota of the namespace, or request less: a smaller count, smaller resources',
     }
-  return { reason: 'AdmissionRefused', what: quote(message), fix: fixes.find(([says]) => says.test(message))![1] }
+  const fix =
+    fixes.find(([says]) => says.test(message))?.[1] ?? `Change ${place ?? 'the Testnet'}, or the policy that refuses it`
+  return { reason: 'AdmissionRefused', what: quote(message), fix }
 }
 
 const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
@@ -85,7 +107,6 @@ const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
     'If you changed storage.className, set it back: the group has volumes, whose class cannot change',
   ],
   [/ cannot (create|patch|delete) resource /, 'Give the operator that permission: install the roles of its chart'],
-  [/^/, 'Change the Testnet, or the policy that refuses it'],
 ]
 
 /** The problem of each pod that is not ready and has a known cause. */
@@ -216,7 +237,10 @@ function unschedulable({ pod, now }: PodView): PodProblem | undefined {
   return {
     reason: 'Unschedulable',
     what: `no machine can run it: ${quote(message)}`,
-    fix: 'Add machines, or lower resources.requests or the count',
+    fix:
+      /Insufficient|Too many pods/.test(message) || !/taint|affinity|topology spread/.test(message)
+        ? 'Add machines, or lower resources.requests or the count'
+        : 'Add machines that fit, or change nodeSelector, tolerations, affinity or topologySpreadConstraints in `pod` of its group or of spec.defaults',
   }
 }
 

@@ -7,6 +7,7 @@ import { isForeign } from '../runtime/owner.ts'
 import { type ApiResource, type KubeObject, resources, type StatefulSet } from '../runtime/resource.ts'
 import type { Blueprint } from './blueprint.ts'
 import { waitsWithTemplates } from './experiment-hold.ts'
+import { environmentSecrets } from './exposure.ts'
 import { isRetryDue, withRetry } from './missing-pods.ts'
 import { podsOf } from './pods.ts'
 import type { Rollout } from './rollout.ts'
@@ -28,8 +29,11 @@ export function planChanges(
   awaited: { has(group: string): boolean },
   now: number,
 ): ObjectChanges {
-  const { objects, tooLarge, owner } = blueprint
-  if (!objects) return { apply: [], remove: [], blocked: { reason: 'TooLarge', message: tooLarge ?? '' } }
+  const { blocked, owner } = blueprint
+  if (!blueprint.objects) return { apply: [], remove: [], blocked }
+  const secrets = environmentSecrets(world, blueprint)
+  // Before the routes, so that a cluster that refuses those does not hold them back.
+  const objects = [...secrets.wanted, ...blueprint.objects]
   const testnet = world.testnet.metadata.name
   const foreign = objects.filter(wanted => {
     const stored = world.stored.get(keyOf(wanted.resource, wanted.object))
@@ -54,6 +58,7 @@ export function planChanges(
     return isSet && isRetryDue(stored, world, now) ? [withRetry(final, now)] : []
   })
   const wantedKeys = new Set(objects.map(({ resource, object }) => keyOf(resource, object)))
+  for (const name of secrets.names) wantedKeys.add(`${resources.secrets.plural}/${name}`)
   const remove = [...world.stored].flatMap(([key, object]) => {
     const resource = resourceOf(key)
     const isWanted = wantedKeys.has(key) && !outdated.some(set => set === object)

@@ -10,15 +10,16 @@ import type { ReconcileResult } from '../runtime/controller.ts'
 import type { EventRecorder } from '../runtime/events.ts'
 import { type ApiResource, type KubeObject, nameOf, type Pod } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
-import { applyPlan } from './apply.ts'
+import { applyPlan, isRefusal } from './apply.ts'
 import { HeldSpecs } from './experiment-hold.ts'
+import { ChainAccesses } from './exposure.ts'
 import { drawToken, observeTestnet, worldKey } from './observe.ts'
 import { earliest, invalidPlan, Planner } from './plan.ts'
 import { isUp } from './pods.ts'
 import { type NodePoller, type PollAssignment, type PollTimes, pollIntervalMs } from './poller.ts'
 import { Refusals } from './refusals.ts'
 import { StoredTestnets, testnets, withReadableTestnetStatus } from './stored-testnet.ts'
-import type { Stores } from './stores.ts'
+import { routes, type Stores } from './stores.ts'
 import type { ExperimentHold, Notice, StoredTestnet, TestnetPlan, TestnetWorld, ValidTestnet } from './world.ts'
 import { WriteMemory } from './write-memory.ts'
 
@@ -55,6 +56,7 @@ export class TestnetController {
   readonly #planner: Planner
   readonly #checked = new StoredTestnets()
   readonly #held = new HeldSpecs()
+  readonly #chains = new ChainAccesses()
   readonly #remembered = new Map<string, Memory>()
 
   constructor(parts: ControllerParts) {
@@ -201,14 +203,16 @@ export class TestnetController {
     of: Memory,
     signal: AbortSignal,
   ): Promise<{ world: TestnetWorld; plan: TestnetPlan }> {
-    const world = this.#observe(testnet, of, [])
+    const observed = this.#observe(testnet, of, [])
+    const chain = await this.#chains.of(observed)
+    const world = { ...observed, chain }
     const plan = this.#planner.plan(world, Date.now())
     const found = await this.#getUnlisted(
       plan.apply.filter(({ resource, object }) => !world.stored.has(worldKey(resource, object.metadata.name))),
       signal,
     )
     if (found.length === 0) return { world, plan }
-    const whole = this.#observe(testnet, of, found)
+    const whole = { ...this.#observe(testnet, of, found), chain }
     return { world: whole, plan: this.#planner.plan(whole, Date.now()) }
   }
 
@@ -221,7 +225,9 @@ export class TestnetController {
       try {
         return [{ resource, object: await this.#parts.api.get(resource, object.metadata, signal) }]
       } catch (error) {
-        if (isNotFound(error)) return []
+        // Roles from before `expose` lack the routes. The refusal of the apply then reaches the status.
+        if (isNotFound(error) || (isRefusal(error) && routes.some(({ plural }) => plural === resource.plural)))
+          return []
         throw error
       }
     })

@@ -7,7 +7,7 @@ import { isForeign } from '../runtime/owner.ts'
 import { type ApiResource, type Event, type KubeObject, type Pod, resources, type Secret } from '../runtime/resource.ts'
 import { eventTime } from './event-time.ts'
 import { testnets } from './stored-testnet.ts'
-import { BY_NAMESPACE, BY_TESTNET, regardable, type Stores, testnetKey } from './stores.ts'
+import { BY_NAMESPACE, BY_TESTNET, regardable, routes, type Stores, testnetKey } from './stores.ts'
 import type { ObjectRefusal, Rounds, TestnetWorld } from './world.ts'
 import type { WriteMemory } from './write-memory.ts'
 
@@ -18,14 +18,15 @@ const MAX_WARNINGS = 256
 const TOKEN_BYTES = 32
 
 /** Kinds of objects that a plan may apply. */
-const applied = [
+export const applied: readonly ApiResource[] = [
   resources.networkPolicies,
   resources.services,
   resources.podDisruptionBudgets,
   resources.configMaps,
   resources.secrets,
   resources.statefulSets,
-] as const
+  ...routes,
+]
 
 export const worldKey = (resource: ApiResource, name: string): string => `${resource.plural}/${name}`
 

@@ -12,6 +12,7 @@ import { type Blueprint, Blueprints } from './blueprint.ts'
 import { causesOf } from './causes.ts'
 import { type ObjectChanges, planChanges } from './changes.ts'
 import { waitsWithTemplates } from './experiment-hold.ts'
+import { addressesOf } from './exposure.ts'
 import { awaitedGroups, nextJoinMs } from './joining.ts'
 import { headViews, nodeViews } from './node-views.ts'
 import { afterGenesis, transitions } from './notices.ts'
@@ -57,7 +58,12 @@ export class Planner {
     const status = testnetStatus({
       generation: testnet.metadata.generation ?? 0,
       conditions,
-      groups: seen.groups.map(({ name, replicas, ready }) => ({ name, desired: replicas, ready })),
+      groups: seen.groups.map(({ name, replicas, ready }) => ({
+        name,
+        desired: replicas,
+        ready,
+        ...addressesOf(world, blueprint, name),
+      })),
       answered: seen.answers.asked ? seen.answers.latest : undefined,
       previous: testnet.status,
     })

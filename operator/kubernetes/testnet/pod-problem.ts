@@ -5,6 +5,7 @@ import type { PersistentVolumeClaim, Pod } from '../runtime/resource.ts'
 export const causeReasons = [
   'AdmissionRefused',
   'QuotaExceeded',
+  'GatewayApiMissing',
   'NodeLost',
   'VolumeNotBound',
   'Unschedulable',

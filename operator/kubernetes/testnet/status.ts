@@ -91,7 +91,7 @@ function matters({
     observedGeneration,
     conditions: conditions.map(({ type, status, reason, observedGeneration: of }) => [type, status, reason, of]),
     desired: nodes?.desired,
-    groups: groups.map(({ name, desired }) => [name, desired]),
+    groups: groups.map(({ ready: _, ...group }) => group),
     headCount,
     // The number of members matters only when the network is split: that of a single head changes with every lost answer.
     split: headCount > 1 ? heads.map(({ members }) => members) : [],

@@ -29,7 +29,7 @@ export interface Stores {
   readonly places: readonly (readonly AnyInformer[])[]
   /** Whether all required informers of the namespace have listed. No testnet in it is reconciled before. */
   hasListed(namespace: string): boolean
-  /** Informers that are only needed to find causes. */
+  /** Informers that are only needed to find causes, and those of routes. */
   readonly optional: readonly AnyInformer[]
   /** Undefined when this operator may not read the cluster's Nodes. */
   readonly nodes: Informer<KubeNode> | undefined
@@ -61,6 +61,9 @@ export const labelled = [
   resources.networkPolicies,
 ] as const
 
+/** These have the label too. No testnet waits for their informers, because a cluster may lack the kind. */
+export const routes: readonly ApiResource[] = [resources.ingresses, resources.httpRoutes]
+
 /** Index of labelled objects by `namespace/testnet`. */
 export const BY_TESTNET = 'testnet'
 /** Index of events by namespace. */
@@ -89,7 +92,9 @@ export function openStores(api: Api, options: StoresOptions): Stores {
       ...watchTimes,
       ...more,
       onNote: note => {
-        onNote(informer.name, resource, note)
+        // A cluster without the Gateway API is healthy. A Testnet that needs it says so in its status.
+        const isAbsent = routes.includes(resource) && note.kind === 'broke' && ['404', 'NotFound'].includes(note.reason)
+        if (!isAbsent) onNote(informer.name, resource, note)
         if (note.kind === 'broke') broken = true
         else if (broken || note.kind === 'listed') {
           broken = false
@@ -118,10 +123,10 @@ export function openStores(api: Api, options: StoresOptions): Stores {
         },
       }),
     )
-    for (const resource of labelled)
+    for (const resource of [...labelled, ...routes])
       keep(
         resource,
-        open(resource as ApiResource<KubeObject>, required, {
+        open(resource as ApiResource<KubeObject>, routes.includes(resource) ? optional : required, {
           selection: { namespace, labelSelector: TESTNET_LABEL },
           indexes: { [BY_TESTNET]: object => [testnetKey(object) ?? ''] },
           ...(resource === resources.pods && { trim: trimPod as (object: KubeObject) => KubeObject }),

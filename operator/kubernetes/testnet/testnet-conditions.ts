@@ -47,6 +47,8 @@ export function provisioned(of: Provision): ConditionContent {
     return cause?.reason === 'AdmissionRefused' || cause?.reason === 'QuotaExceeded'
       ? no(cause.reason, trouble ?? '')
       : no('Suspended', suspension(of))
+  // An object is refused. If that is a StatefulSet, its rollout never begins.
+  if (cause?.pods === 0) return no(cause.reason, trouble ?? '')
   if (rollout) {
     const progress = `${rollout.updated} of ${rollout.total} nodes have the new revision`
     if (!rollout.waitsFor) return no('RollingOut', progress)

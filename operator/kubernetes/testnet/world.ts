@@ -1,5 +1,6 @@
 // The input and the output of a reconciliation of a Testnet. `observe` makes the `World` from informer stores and the node
 // poller, the pure `planTestnet` makes a `Plan` of it, and `applyPlan` writes that.
+import type { ChainAccess } from '../../../api/access.ts'
 import type { TestnetStatus } from '../../../api/status.ts'
 import type { Testnet } from '../../../api/testnet.ts'
 import type { NodeAnswer } from '../../ask-node.ts'
@@ -58,6 +59,8 @@ export interface TestnetWorld {
   readonly lostMachines: ReadonlyMap<string, string>
   /** By node name of the testnet. */
   readonly rounds: Rounds
+  /** For the Secrets of exposed groups; absent while no node answers. */
+  readonly chain?: ChainAccess | undefined
   /** Bearer token of the administration ports: the stored one, or a new one. */
   readonly adminToken: string
   /** Objects of the last plan that the server refused. They are retried with backoff: leave them in `apply`. */

@@ -823,6 +823,86 @@ spec:
                             - Retain
                             - Delete
                       description: "On Kubernetes: a persistent volume for each node. Default: none, so a node's data is deleted with its pod."
+                    pod:
+                      description: "On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs."
+                      type: object
+                      properties:
+                        labels:
+                          description: Further labels. Those that Trellis and Kubernetes set are refused.
+                          type: object
+                          additionalProperties:
+                            type: string
+                            maxLength: 63
+                        annotations:
+                          description: Further annotations. Those of `trellis.dev` are refused.
+                          type: object
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        nodeSelector:
+                          description: Labels that the machine of a pod must have.
+                          type: object
+                          additionalProperties:
+                            type: string
+                            maxLength: 63
+                        tolerations:
+                          description: Taints of machines that the pods tolerate. At most 32 items.
+                          maxItems: 32
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              key:
+                                description: "Key of the taint. Default: any key, with the operator `Exists`. At most 317 characters."
+                                type: string
+                                maxLength: 317
+                              operator:
+                                description: "`Exists` accepts any value. Default: `Equal`."
+                                type: string
+                                enum:
+                                  - Equal
+                                  - Exists
+                              value:
+                                description: Value of the taint. At most 63 characters.
+                                type: string
+                                maxLength: 63
+                              effect:
+                                description: "Effect of the taint. Default: any."
+                                type: string
+                                enum:
+                                  - NoSchedule
+                                  - PreferNoSchedule
+                                  - NoExecute
+                              tolerationSeconds:
+                                description: "With `NoExecute`: how long the pod stays on a tainted machine. Default: for ever."
+                                type: integer
+                                minimum: -9007199254740991
+                                maximum: 9007199254740991
+                          x-kubernetes-list-type: atomic
+                        affinity:
+                          type: object
+                          description: As `spec.affinity` of a pod.
+                          x-kubernetes-preserve-unknown-fields: true
+                        topologySpreadConstraints:
+                          description: "As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items."
+                          maxItems: 8
+                          type: array
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        priorityClassName:
+                          description: The PriorityClass of the pods. A name, such as `testnets`. At most 253 characters.
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        serviceAccountName:
+                          description: "The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `nodes.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters."
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                   x-kubernetes-validations:
                     - rule: "(has(self.resources) && has(self.resources.requests) && has(self.resources.requests.cpu) ? quantity(string(self.resources.requests.cpu)) : quantity('0')).compareTo((has(self.resources) && has(self.resources.limits) && has(self.resources.limits.cpu) ? quantity(string(self.resources.limits.cpu)) : quantity('1E'))) <= 0"
                       message: "requests more cpu than its limit: lower requests.cpu, or raise limits.cpu"
@@ -1032,6 +1112,222 @@ spec:
                               - Retain
                               - Delete
                         description: "On Kubernetes: a persistent volume for each node. Default: none, so a node's data is deleted with its pod."
+                      pod:
+                        description: "On Kubernetes: the placement, labels and annotations of the pods (docs/platform.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs."
+                        type: object
+                        properties:
+                          labels:
+                            description: Further labels. Those that Trellis and Kubernetes set are refused.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              maxLength: 63
+                          annotations:
+                            description: Further annotations. Those of `trellis.dev` are refused.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              maxLength: 4096
+                          nodeSelector:
+                            description: Labels that the machine of a pod must have.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              maxLength: 63
+                          tolerations:
+                            description: Taints of machines that the pods tolerate. At most 32 items.
+                            maxItems: 32
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                key:
+                                  description: "Key of the taint. Default: any key, with the operator `Exists`. At most 317 characters."
+                                  type: string
+                                  maxLength: 317
+                                operator:
+                                  description: "`Exists` accepts any value. Default: `Equal`."
+                                  type: string
+                                  enum:
+                                    - Equal
+                                    - Exists
+                                value:
+                                  description: Value of the taint. At most 63 characters.
+                                  type: string
+                                  maxLength: 63
+                                effect:
+                                  description: "Effect of the taint. Default: any."
+                                  type: string
+                                  enum:
+                                    - NoSchedule
+                                    - PreferNoSchedule
+                                    - NoExecute
+                                tolerationSeconds:
+                                  description: "With `NoExecute`: how long the pod stays on a tainted machine. Default: for ever."
+                                  type: integer
+                                  minimum: -9007199254740991
+                                  maximum: 9007199254740991
+                            x-kubernetes-list-type: atomic
+                          affinity:
+                            type: object
+                            description: As `spec.affinity` of a pod.
+                            x-kubernetes-preserve-unknown-fields: true
+                          topologySpreadConstraints:
+                            description: "As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items."
+                            maxItems: 8
+                            type: array
+                            items:
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          priorityClassName:
+                            description: The PriorityClass of the pods. A name, such as `testnets`. At most 253 characters.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          serviceAccountName:
+                            description: "The ServiceAccount of the pods, whose token is not mounted. The operator's chart must allow it in `nodes.serviceAccounts`. Default: `default`. A name, such as `testnet-nodes`. At most 253 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      expose:
+                        type: object
+                        properties:
+                          type:
+                            description: "Type of the Service. The latter two need an `ipBlock` in `from`. Default: `ClusterIP`."
+                            type: string
+                            enum:
+                              - ClusterIP
+                              - NodePort
+                              - LoadBalancer
+                          annotations:
+                            description: Annotations of the Service.
+                            type: object
+                            additionalProperties:
+                              type: string
+                              maxLength: 4096
+                          from:
+                            description: "Who may connect, as in the rule of a NetworkPolicy. The `ipBlock`s are also the source ranges of a load balancer. Default: all pods of the namespace. From 1 to 32 items."
+                            minItems: 1
+                            maxItems: 32
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                podSelector:
+                                  type: object
+                                  description: A label selector of pods, in the namespace of the testnet or in those of `namespaceSelector`.
+                                  x-kubernetes-preserve-unknown-fields: true
+                                namespaceSelector:
+                                  type: object
+                                  description: A label selector of namespaces; `{}` selects all.
+                                  x-kubernetes-preserve-unknown-fields: true
+                                ipBlock:
+                                  description: Callers outside the cluster. Not with the selectors.
+                                  type: object
+                                  properties:
+                                    cidr:
+                                      type: string
+                                      maxLength: 43
+                                      pattern: ^[0-9a-fA-F.:]+\/\d{1,3}$
+                                      description: The addresses that may connect. A range of addresses, such as `10.0.0.0/8`. At most 43 characters.
+                                    except:
+                                      description: Those among them that may not. At most 16 items.
+                                      maxItems: 16
+                                      type: array
+                                      items:
+                                        type: string
+                                        maxLength: 43
+                                        pattern: ^[0-9a-fA-F.:]+\/\d{1,3}$
+                                      x-kubernetes-list-type: atomic
+                                  required:
+                                    - cidr
+                            x-kubernetes-list-type: atomic
+                          ingress:
+                            description: An Ingress to the Service. `from` must admit the pods of its controller.
+                            type: object
+                            properties:
+                              hosts:
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                description: "The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`."
+                              className:
+                                description: "The IngressClass. Default: the cluster's default class. A name, such as `nginx`. At most 253 characters."
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                                pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                              tlsSecretName:
+                                description: "The Secret with a certificate for the hosts. Default: no TLS. A name, such as `rpc-tls`. At most 253 characters."
+                                type: string
+                                minLength: 1
+                                maxLength: 253
+                                pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                              annotations:
+                                description: Annotations of the Ingress.
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 4096
+                            required:
+                              - hosts
+                          httpRoute:
+                            description: An HTTPRoute of the Gateway API for each host. `from` must admit the Gateway's pods.
+                            type: object
+                            properties:
+                              hosts:
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                description: "The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`."
+                              parentRefs:
+                                minItems: 1
+                                maxItems: 8
+                                type: array
+                                items:
+                                  type: object
+                                  properties:
+                                    name:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                      description: Name of the Gateway. A name, such as `public`. At most 253 characters.
+                                    namespace:
+                                      description: "Its namespace. Default: that of the testnet. A name, such as `gateways`. At most 63 characters."
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 63
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                    sectionName:
+                                      description: "One of its listeners. Default: all. A name, such as `https`. At most 253 characters."
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                  required:
+                                    - name
+                                description: The Gateways that serve the routes. From 1 to 8 items.
+                                x-kubernetes-list-type: atomic
+                              annotations:
+                                description: Annotations of the HTTPRoutes.
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 4096
+                            required:
+                              - hosts
+                              - parentRefs
+                        description: "On Kubernetes: opens the endpoints of the nodes to applications. The group gets a Service `TESTNET-GROUP`, and a Secret `TESTNET-GROUP.env` with its URLs, the chain id and funded keys. `{}` is enough for the testnet's namespace (docs/platform.md). Default: closed."
                       network:
                         description: Network settings of this group. They override `spec.network`, field by field.
                         type: object
@@ -1332,6 +1628,80 @@ spec:
                     kernel:
                       description: "Lets the kernel inject link faults. On Kubernetes every pod then gets a net agent with the capability NET_ADMIN, and the namespace needs the label `pod-security.kubernetes.io/enforce: privileged`. On one machine, clients of other projects run in namespaces and connect to each other directly, where Linux allows that; with `false` they connect through relays and can reach the internet. Default: `false` on Kubernetes, `true` on one machine."
                       type: boolean
+                    runnerPod:
+                      description: "On Kubernetes: the placement, labels and annotations of the pods that run experiments on this testnet. Default: `runner.pod` of the operator's chart, and then `spec.defaults.pod` (docs/platform.md)."
+                      type: object
+                      properties:
+                        labels:
+                          description: Further labels. Those that Trellis and Kubernetes set are refused.
+                          type: object
+                          additionalProperties:
+                            type: string
+                            maxLength: 63
+                        annotations:
+                          description: Further annotations. Those of `trellis.dev` are refused.
+                          type: object
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        nodeSelector:
+                          description: Labels that the machine of a pod must have.
+                          type: object
+                          additionalProperties:
+                            type: string
+                            maxLength: 63
+                        tolerations:
+                          description: Taints of machines that the pods tolerate. At most 32 items.
+                          maxItems: 32
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              key:
+                                description: "Key of the taint. Default: any key, with the operator `Exists`. At most 317 characters."
+                                type: string
+                                maxLength: 317
+                              operator:
+                                description: "`Exists` accepts any value. Default: `Equal`."
+                                type: string
+                                enum:
+                                  - Equal
+                                  - Exists
+                              value:
+                                description: Value of the taint. At most 63 characters.
+                                type: string
+                                maxLength: 63
+                              effect:
+                                description: "Effect of the taint. Default: any."
+                                type: string
+                                enum:
+                                  - NoSchedule
+                                  - PreferNoSchedule
+                                  - NoExecute
+                              tolerationSeconds:
+                                description: "With `NoExecute`: how long the pod stays on a tainted machine. Default: for ever."
+                                type: integer
+                                minimum: -9007199254740991
+                                maximum: 9007199254740991
+                          x-kubernetes-list-type: atomic
+                        affinity:
+                          type: object
+                          description: As `spec.affinity` of a pod.
+                          x-kubernetes-preserve-unknown-fields: true
+                        topologySpreadConstraints:
+                          description: "As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items."
+                          maxItems: 8
+                          type: array
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        priorityClassName:
+                          description: The PriorityClass of the pods. A name, such as `testnets`. At most 253 characters.
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                 suspend:
                   default: false
                   description: "On Kubernetes: `true` stops all nodes and keeps their volumes, and `false` continues the same chain. `trellis up` on one machine refuses `true`; use `trellis down --keep-data` there. Default: `false`."
@@ -1559,7 +1929,7 @@ spec:
                     - ready
                     - summary
                 groups:
-                  description: Node counts of each group. At most 64 items.
+                  description: Node counts and addresses of each group. At most 64 items.
                   maxItems: 64
                   type: array
                   items:
@@ -1579,6 +1949,24 @@ spec:
                         minimum: 0
                         maximum: 5000
                         description: Number of nodes that are ready. From 0 to 5000.
+                      endpoints:
+                        description: "With `expose`: the URLs of the group's Service by name, without passwords."
+                        type: object
+                        additionalProperties:
+                          type: string
+                          maxLength: 1024
+                      externalAddresses:
+                        description: The addresses of its load balancer, and the hosts of its Ingress and HTTPRoutes. At most 24 items.
+                        maxItems: 24
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 253
+                        x-kubernetes-list-type: atomic
+                      secret:
+                        description: The Secret with its URLs, the chain id and funded keys. It is created when the first node answers. At most 253 characters.
+                        type: string
+                        maxLength: 253
                     required:
                       - name
                       - desired

@@ -1,0 +1,51 @@
+// Decides whether a JSON-RPC message may reach a client. Pure.
+
+export type Screened =
+  | { readonly allowed: string; readonly refusal?: undefined }
+  | { readonly allowed?: undefined; readonly refusal: string }
+
+/** Error codes of JSON-RPC 2.0. */
+const INVALID_REQUEST = -32_600
+const METHOD_NOT_FOUND = -32_601
+
+const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown }
+/** An amount may have more digits than a double keeps. */
+const keepNumbers = (_: string, value: unknown, context?: { source?: string }): unknown =>
+  typeof value === 'number' ? rawJSON(context!.source!) : value
+
+interface Call {
+  readonly jsonrpc?: unknown
+  readonly id?: unknown
+  readonly method: string
+  readonly params?: unknown
+}
+
+const failure = (id: unknown, code: number, message: string) => ({
+  jsonrpc: '2.0',
+  id: id ?? null,
+  error: { code, message },
+})
+
+/**
+ * Returns the text for the client, or the answer for the caller. `closedMethods`: names, or prefixes that end with `*`. A batch with a
+ * closed method is refused as a whole. The text is written anew, because parsers disagree about repeated keys and their case.
+ */
+export function screenCalls(text: string, closedMethods: readonly string[]): Screened {
+  const isClosed = ({ method }: Call): boolean =>
+    closedMethods.some(name => (name.endsWith('*') ? method.startsWith(name.slice(0, -1)) : method === name))
+  try {
+    const message: unknown = JSON.parse(text, keepNumbers)
+    const calls = (Array.isArray(message) ? message : [message]).map(({ jsonrpc, id, method, params }: Call) => {
+      // Parsers written in C end a name at a control character.
+      if (typeof method !== 'string' || !/^[!-~]+$/.test(method)) throw new TypeError('no method')
+      return { jsonrpc, id, method, params }
+    })
+    const written = (parts: readonly object[]): string => JSON.stringify(Array.isArray(message) ? parts : parts[0])
+    const closed = calls.find(isClosed)
+    if (!closed) return { allowed: written(calls) }
+    const why = `the method ${closed.method} is closed to other pods (client.exec.closedMethods of the Testnet)`
+    return { refusal: written(calls.map(({ id }) => failure(id, METHOD_NOT_FOUND, why))) }
+  } catch {
+    return { refusal: JSON.stringify(failure(null, INVALID_REQUEST, 'expected a JSON-RPC request')) }
+  }
+}
