@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: e86f70d956e9b3574f1c42982bb7fb77
+    trellis.dev/intent: ccf9fd405f7a710701ce714b27a1dcf9
 spec:
   podSelector:
     matchLabels:
@@ -57,13 +57,6 @@ spec:
           port: 8081
         - protocol: TCP
           port: 7075
-    - from:
-        - podSelector:
-            matchLabels:
-              trellis.dev/uses: quickstart
-      ports:
-        - protocol: TCP
-          port: 8080
   egress:
     - to:
         - podSelector:

@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 4ecd6c8a344b672b6b9f4922d7066dea
+    trellis.dev/intent: ef541df9b1f22cbcb782b6753fab2216
 spec:
   podSelector:
     matchLabels:
@@ -57,13 +57,6 @@ spec:
           port: 8081
         - protocol: TCP
           port: 7075
-    - from:
-        - podSelector:
-            matchLabels:
-              trellis.dev/uses: static-ring
-      ports:
-        - protocol: TCP
-          port: 8080
   egress:
     - to:
         - podSelector:

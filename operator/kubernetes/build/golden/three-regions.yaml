@@ -16,7 +16,7 @@ metadata:
       uid: u-1
       controller: true
   annotations:
-    trellis.dev/intent: 4bf89f925ff250948f91019c2091aee7
+    trellis.dev/intent: 6bd406c6a9b859c7cc95e90507dee847
 spec:
   podSelector:
     matchLabels:
@@ -57,13 +57,6 @@ spec:
           port: 8081
         - protocol: TCP
           port: 7075
-    - from:
-        - podSelector:
-            matchLabels:
-              trellis.dev/uses: three-regions
-      ports:
-        - protocol: TCP
-          port: 8080
   egress:
     - to:
         - podSelector:
