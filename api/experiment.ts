@@ -226,7 +226,13 @@ export const experimentSpecSchema = z.strictObject({
     })
     .optional()
     .describe(
-      'On Kubernetes only: runs the experiment at these times, each time as a separate experiment with its own seed.',
+      'On Kubernetes only: runs the experiment at these times, each time as a separate experiment with its own seed. With a schedule, every field but `testnet` can be changed for the runs to come.',
+    ),
+  suspend: z
+    .boolean()
+    .optional()
+    .describe(
+      'With a `schedule`: `true` starts no more runs until it is `false` again. A run that has begun goes on, and the times that pass meanwhile are not made up for. Default: `false`.',
     ),
   repeat: z
     .int()
@@ -249,7 +255,7 @@ export const experimentSpecSchema = z.strictObject({
     .boolean()
     .default(false)
     .describe(
-      'On Kubernetes: set it to `true` to lift all faults immediately and end the run. This cannot be undone, and no other field can change. On one machine use `trellis chaos abort`.',
+      'On Kubernetes: set it to `true` to lift all faults immediately and end the run. This cannot be undone. Without a `schedule` no other field can change. On one machine use `trellis chaos abort`.',
     ),
 })
 

@@ -184,6 +184,14 @@ export const experimentStatusSchema = z
           .array(z.string().max(63))
           .max(101)
           .describe('Names of the finished runs that still exist, the newest first.'),
+        schedule: z
+          .strictObject({
+            cron: z.string().max(128).describe('As in `spec.schedule`.'),
+            timeZone: z.string().max(64).describe('As in `spec.schedule`.'),
+            since: time.describe('When it came into force. Scheduled times before that start no run.'),
+          })
+          .optional()
+          .describe('The schedule in force; absent while it is suspended or invalid.'),
         lastTime: time.optional().describe('The most recent scheduled time.'),
         nextTime: time.optional().describe('The next scheduled time.'),
       })

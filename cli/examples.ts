@@ -91,11 +91,24 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     example('trellis chaos replay run.json --from 10s --to 12s', 'two seconds of a run'),
     example('trellis chaos replay run.json --to reorg:2', 'everything up to the second reorg'),
     example('trellis chaos replay run.json --event reorg finalized', 'all reorgs and finalized blocks'),
+    example('trellis chaos replay nightly-12 -n default --event fault', 'the faults of a run in a cluster'),
   ],
-  'chaos judge': [example('trellis chaos judge run.json -v', 'with the evidence of passed checks')],
+  'chaos report': [
+    example('trellis chaos report nightly -n default', "last night's run of the schedule nightly, as nightly-N.html"),
+    example('trellis chaos report nightly-12 -n default --record run.json', 'an earlier run, and its record'),
+    example('trellis chaos report run.json --report report.html', 'from a file'),
+  ],
+  'chaos judge': [
+    example('trellis chaos judge run.json -v', 'with the evidence of passed checks'),
+    example(
+      'trellis chaos judge nightly -n default --junit out.xml',
+      'for CI: the last run of a schedule in a cluster',
+    ),
+  ],
   'chaos list': [
     example('trellis chaos list -w', 'keep updating'),
     example('trellis chaos list -n default -o name', 'the names of the experiments in a cluster'),
+    example('trellis chaos list nightly -n default', 'the runs of a schedule, with their heal times'),
   ],
   'chaos abort': [example('trellis chaos abort partition-halves', 'lift its faults immediately')],
   dump: [

@@ -13,7 +13,7 @@ const given = actionKinds.map(kind => `has(self.${kind})`)
 
 const optional = ['duration', 'seed', 'schedule', 'repeat', 'matrix']
 const fixed = Object.keys(experimentSpecSchema.shape)
-  .filter(name => name !== 'abort')
+  .filter(name => name !== 'abort' && name !== 'suspend')
   .map(name =>
     optional.includes(name)
       ? `has(self.${name}) == has(oldSelf.${name}) && (!has(self.${name}) || self.${name} == oldSelf.${name})`
@@ -119,8 +119,26 @@ const rules: readonly Rule[] = [
   },
   {
     path: 'spec',
-    rule: `[${fixed.join(', ')}].all(same, same)`,
+    rule: `(has(self.schedule) && has(oldSelf.schedule)) || [${fixed.join(', ')}].all(same, same)`,
     message: 'is immutable except for `abort`: create a new experiment for another run',
+  },
+  {
+    path: 'spec',
+    rule: '!has(oldSelf.schedule) || self.testnet == oldSelf.testnet',
+    message: 'a schedule stays with its testnet: create another schedule under another name',
+    fieldPath: '.testnet',
+  },
+  {
+    path: '',
+    rule: '!has(oldSelf.spec.schedule) || !has(oldSelf.status) || !has(oldSelf.status.endedAt) || self.spec.abort != oldSelf.spec.abort || self.spec == oldSelf.spec',
+    message: 'this schedule has ended, so a change would have no effect: create another schedule under another name',
+    fieldPath: '.spec',
+  },
+  {
+    path: 'spec',
+    rule: '!has(self.suspend) || !self.suspend || has(self.schedule)',
+    message: 'applies only to a schedule: remove it, or end the experiment with abort',
+    fieldPath: '.suspend',
   },
   {
     path: '',

@@ -100,7 +100,7 @@ export function testnetOfRun(testnet: Testnet, { assignments }: Pick<MatrixRun, 
 }
 
 /** Fields of the whole experiment, which a matrix cannot vary. */
-const fixedFields = ['testnet', 'matrix', 'schedule', 'repeat', 'keep', 'abort', 'whenBusy']
+const fixedFields = ['testnet', 'matrix', 'schedule', 'suspend', 'repeat', 'keep', 'abort', 'whenBusy']
 
 function checkMatrix(experiment: ChaosExperiment, matrix: Matrix): RuleViolation[] {
   const violations = checkSeries(experiment)
@@ -140,7 +140,7 @@ function runWith(
   assignments: readonly Assignment[],
   number: number,
 ): Variation<ChaosExperiment> {
-  const { matrix: _matrix, schedule: _schedule, repeat: _repeat, ...own } = spec
+  const { matrix: _matrix, schedule: _schedule, suspend: _suspend, repeat: _repeat, ...own } = spec
   const document: ChaosExperiment = {
     ...rest,
     metadata: { ...metadata, name: runName(metadata.name, number) },

@@ -11,6 +11,12 @@ export function checkSeries({ metadata: { name }, spec }: Pick<ChaosExperiment, 
       message: `has ${name.length} characters, and the names of its runs are longer`,
       fix: `choose a name of at most ${MAX_SERIES_NAME} characters`,
     })
+  if (spec.suspend && !spec.schedule)
+    violations.push({
+      path: ['spec', 'suspend'],
+      message: 'applies only to a schedule',
+      fix: 'remove it, or end the experiment with `abort`',
+    })
   if (!spec.schedule) return violations
   const { cron, timeZone } = spec.schedule
   const problem = problemOf(cron, timeZone)

@@ -36,7 +36,7 @@ export const rights: readonly Right[] = [
   ...right('delete', '', 'pods', '`restart`'),
   ...right('get', '', 'pods/log', '`logs`'),
   ...right('get create', '', 'pods/portforward', 'the endpoints of the library', 'they refuse connections'),
-  ...right('get', '', 'configmaps', 'the record of `chaos run`', 'the verdict has no evidence'),
+  ...right('get', '', 'configmaps', 'the record of `chaos run` and `chaos report`', 'there is no report'),
   ...right('get', '', 'pods/proxy', 'metrics in `dump`', 'the archive has none'),
   ...right('list', 'events.k8s.io', 'events', 'events in `dump`', 'the archive has none'),
 ]

@@ -1,6 +1,5 @@
 // trellis chaos run on this machine, on a running testnet or on one that is started for the run.
 import type { ChaosExperiment } from '../../api/experiment.ts'
-import { runJson } from '../../chaos/report/json.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
 import type { LocalTestnet } from '../../operator/local/testnets.ts'
 import { readExperiment } from '../../sdk/documents.ts'
@@ -13,7 +12,7 @@ import { stderrProgress } from '../progress.ts'
 import { runShown, warn } from '../run-experiment.ts'
 import type { Terminal } from '../terminal.ts'
 import { numbered, runMatrix, type TestnetRuns } from './chaos-matrix.ts'
-import { checkReports, type ReportOptions, report, reportComparison, writeReport } from './chaos-reports.ts'
+import { checkReports, type ReportOptions, report, reportComparison } from './chaos-reports.ts'
 
 export interface RunHereOptions extends ReportOptions {
   /** A file, or the name of a testnet; the one that the experiment names when absent. */
@@ -55,7 +54,6 @@ export async function runHere(
       setExit(exitCode.interrupted)
       return false
     }
-    if (options.record) writeReport(options.record, runJson(result.record))
     report(result, options, terminal, setExit)
     return true
   } finally {

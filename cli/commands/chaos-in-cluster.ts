@@ -46,14 +46,16 @@ export async function runInCluster(
     // One that runs already is only followed.
     if (options.replace || !(await findExperiment(cluster, name, interrupts.stop))) warn(runs, progress)
     checkReports(options)
-    const { experiment: stored, fresh } = await applyExperiment(
+    const { experiment: stored, applied } = await applyExperiment(
       cluster,
       document.written,
       options.replace === true,
       // The first interrupt must not leave an experiment behind that no command follows.
       interrupts.force,
     )
-    progress.line(`${name} ${fresh ? 'created' : 'is already running; following it'} ${cluster.place}`)
+    progress.line(
+      `${name} ${applied === 'unchanged' && !options.detach ? 'is already running; following it' : applied} ${cluster.place}`,
+    )
     if (options.detach)
       return terminal.err(
         `${cluster.command('chaos list')} shows its state, ${cluster.command(`chaos abort ${name}`)} ends it`,
@@ -71,7 +73,7 @@ export async function runInCluster(
       force: interrupts.force,
     })
     display.close()
-    await tellOutcome(over, document, { cluster, options, terminal, setExit, signal: interrupts.force })
+    await tellOutcome(over, experiment, { cluster, options, terminal, setExit, signal: interrupts.force })
   } finally {
     display.close()
     interrupts.release()
@@ -93,7 +95,7 @@ function assertFollowable(
   if (!matrix && (report !== undefined || record !== undefined))
     throw new UsageError(
       `${name} makes ${repeat} runs, but --report and --record write only one`,
-      'leave them out; each run is a separate experiment with its own record',
+      `leave them out; afterwards \`chaos report ${name}\` compares the runs, and \`chaos report ${name}-1\` shows the first`,
     )
 }
 

@@ -8,11 +8,15 @@ import { type ComparedRun, type Comparison, exitCodes, type Result, type Verdict
 import { compare } from '../../chaos/report/comparison.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
-import type { StoredExperiment } from '../../operator/kubernetes/chaos/stored-experiment.ts'
+import {
+  checkStoredExperiment,
+  documentOf,
+  type StoredExperiment,
+} from '../../operator/kubernetes/chaos/stored-experiment.ts'
 import { listRuns } from '../../sdk/cluster/chaos-experiments.ts'
 import { fetchRecord } from '../../sdk/cluster/chaos-record.ts'
+import { requireRecord } from '../../sdk/cluster/chaos-results.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
-import type { ExperimentFile } from '../../sdk/documents.ts'
 import { InterruptedError, UsageError } from '../../sdk/errors.ts'
 import { secondsOf } from '../../sdk/recorded-run.ts'
 import type { ExitCode, SetExit } from '../exit-codes.ts'
@@ -26,6 +30,7 @@ import {
   verdictWithoutRecord,
   writeReport,
 } from './chaos-reports.ts'
+import { warnIfCut } from './run-source.ts'
 
 /** Reasons of Inconclusive that mean that nothing began: usage or environment, as on this machine. */
 const refused = new Set([
@@ -47,51 +52,61 @@ export interface Telling {
 }
 
 /** Prints, writes reports, sets the exit code. @throws UsageError and InterruptedError when nothing was begun */
-export async function tellOutcome(over: StoredExperiment, document: ExperimentFile, telling: Telling): Promise<void> {
+export async function tellOutcome(
+  over: StoredExperiment,
+  experiment: ChaosExperiment,
+  telling: Telling,
+): Promise<void> {
   const { cluster, options, terminal, setExit, signal } = telling
   const { status = {} } = over
   const { name } = over.metadata
-  const comparison = await compareRuns(over, document, telling)
+  const comparison = experiment.spec.matrix && (await compareRuns(over, experiment, telling))
   if (comparison) return reportComparison(comparison, options, terminal, setExit)
-  const found = isSeries(document.parsed.value)
-    ? { none: 'each run has its own' }
-    : await fetchRecord(cluster, over, signal)
-  if ('record' in found) {
-    const { record } = found
-    const verdict = judge(record)
-    if (options.record) writeReport(options.record, runJson(record))
-    report({ record, verdict }, options, terminal, setExit)
-    const said = resultOf(status)
-    if (agrees(status, verdict)) return
-    terminal.err(
-      `the status says ${status.phase}, but the record was judged ${verdict.result}${whyOther(record)}; the worse result counts`,
-    )
-    return setExit(exitCodes[worst(said, verdict.result)] as ExitCode)
-  }
+  const found = isSeries(experiment) ? { none: 'each run has its own' } : await fetchRecord(cluster, over, signal)
+  if ('record' in found) return tellRecord(status, found.record, telling)
   if (status.phase === 'Aborted' && status.startedAt === undefined)
     throw new InterruptedError(`${name} was aborted before it began`, 'run it again with --replace')
   if (status.phase === 'Inconclusive' && refused.has(status.reason ?? ''))
     throw new UsageError(`${status.reason}: ${status.message}`, `fix that, and run it again with --replace`)
   for (const line of status.verdict ?? []) terminal.err(line)
-  reportVerdict(verdictOf(over, document.parsed.value), secondsOfStatus(status), options, terminal, setExit)
+  reportVerdict(verdictOf(over, experiment), secondsOfStatus(status), options, terminal, setExit)
   const missing = [options.report && '--report', options.record && '--record'].filter(Boolean)
   if (missing.length > 0)
     terminal.err(`no recorded run: ${found.none}; nothing was written for ${missing.join(' and ')}`)
 }
 
-/** The runs of a matrix, each judged by its record where it has one; undefined when there are none. */
+/** Does the same for an experiment that ended earlier, but only from records. @throws UsageError when there is none */
+export async function tellResult(over: StoredExperiment, telling: Telling): Promise<void> {
+  const { cluster, options, terminal, setExit, signal } = telling
+  const { valid } = checkStoredExperiment(over)
+  const comparison = valid && isSeries(valid) && (await compareRuns(over, documentOf(valid), telling))
+  if (comparison) reportComparison(comparison, options, terminal, setExit)
+  else tellRecord(over.status ?? {}, await requireRecord(cluster, over, signal), telling)
+}
+
+function tellRecord(status: ExperimentStatus, record: RunRecord, { options, terminal, setExit }: Telling): void {
+  const verdict = judge(record)
+  report({ record, verdict }, options, terminal, setExit)
+  warnIfCut(record, terminal)
+  if (agrees(status, verdict)) return
+  terminal.err(`the status says ${status.phase}, but the record was judged ${verdict.result}; the worse result counts`)
+  setExit(exitCodes[worst(resultOf(status), verdict.result)] as ExitCode)
+}
+
+/** The runs of a series, each judged by its record where it has one; undefined when there are none. */
 async function compareRuns(
   series: StoredExperiment,
-  { parsed: { value: experiment } }: ExperimentFile,
-  { cluster, options, signal }: Telling,
+  experiment: ChaosExperiment,
+  { cluster, options, terminal, signal }: Telling,
 ): Promise<Comparison | undefined> {
-  if (!experiment.spec.matrix) return undefined
   const variants = runsOf(experiment)
   const runs: ComparedRun[] = []
   for (const { number, run } of await listRuns(cluster, series, signal)) {
     const { assignments, experiment } = variants[(number - 1) % variants.length]!
     const found = await fetchRecord(cluster, run, signal)
     const isRecorded = 'record' in found
+    if (isRecorded) warnIfCut(found.record, terminal)
+    else terminal.err(`${run.metadata.name} is shown by its status; no recorded run: ${found.none}`)
     if (isRecorded && options.record) writeReport(numbered(options.record, number), runJson(found.record))
     runs.push({
       values: valuesOf(assignments),
@@ -121,9 +136,6 @@ function resultOf({ phase }: ExperimentStatus): Result {
 /** An aborted run may still have failed: conflicting finality always counts. */
 const agrees = (status: ExperimentStatus, { result }: Verdict): boolean =>
   status.phase === 'Aborted' ? result !== 'passed' : result === resultOf(status)
-
-const whyOther = ({ notes }: RunRecord): string =>
-  notes.some(note => note.startsWith('cut to fit')) ? ' (its middle was left out because it was too large)' : ''
 
 const secondsOfStatus = ({ startedAt, endedAt }: ExperimentStatus = {}): number =>
   startedAt && endedAt ? (Date.parse(endedAt) - Date.parse(startedAt)) / 1_000 : 0

@@ -1,14 +1,16 @@
-// trellis chaos replay RUN.json: what happened in a recorded run, and the state of each node at the end of that time.
+// trellis chaos replay RUN: what happened in a recorded run, and the state of each node at the end of that time.
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { type LogLine, readLogLine } from '../../api/log-line.ts'
 import { milliseconds } from '../../api/units.ts'
 import { plural } from '../../foundation/format.ts'
 import { UsageError } from '../../sdk/errors.ts'
-import { readOutput, readRun } from '../../sdk/recorded-run.ts'
+import { readOutput } from '../../sdk/recorded-run.ts'
 import { momentOf, type RunEntry, type RunMoment, runEntryKinds, timelineOf } from '../model/run-timeline.ts'
 import { ChoiceOption, encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 import { type Column, formatTable } from '../views/table.ts'
+import { addPlaceOptions, type PlaceOptions } from './place.ts'
+import { loadRun, RUN_ARGUMENT } from './run-source.ts'
 
 /** Such as the second reorg. */
 interface NthEntry {
@@ -17,7 +19,7 @@ interface NthEntry {
   readonly number: number
 }
 
-interface ReplayOptions {
+interface ReplayOptions extends PlaceOptions {
   /** Milliseconds since the start of the run. */
   readonly from: number
   readonly to: number | NthEntry
@@ -28,9 +30,9 @@ interface ReplayOptions {
 }
 
 export function addReplay(chaos: Command, terminal: Terminal): void {
-  chaos
-    .command('replay <run>')
-    .description('show the events of a recorded run, and the state of its nodes at a given time')
+  addPlaceOptions(chaos.command('replay <run>'))
+    .summary('show the events of a finished run')
+    .description(`Shows the events of a finished run, and the state of its nodes at a given time. ${RUN_ARGUMENT}`)
     .option('--from <time>', 'begin at this offset from the start of the run', time, 0)
     .addOption(
       new Option(
@@ -46,14 +48,15 @@ export function addReplay(chaos: Command, terminal: Terminal): void {
     )
     .option('--log <file>', 'also show the node logs that `chaos run --simulated --log` wrote')
     .addOption(outputOption(['table', 'json', 'yaml']))
-    .action((file: string, options: ReplayOptions) => replay(file, options, terminal))
+    .action((run: string, options: ReplayOptions) => replay(run, options, terminal))
 }
 
-function replay(file: string, { from, to, node, event, log, output }: ReplayOptions, terminal: Terminal): void {
+async function replay(run: string, options: ReplayOptions, terminal: Terminal): Promise<void> {
+  const { from, to, node, event, log, output } = options
   if (typeof to === 'number' && to < from) throw new UsageError('--to is before --from', 'swap them')
   if (event?.includes('log') && log === undefined)
     throw new UsageError('a record has no log lines', 'name the file of `chaos run --simulated --log` with --log')
-  const record = readRun(file)
+  const record = await loadRun(run, options, terminal)
   const names = record.testnet.nodes.map(({ name }) => name)
   const unknown = node?.find(name => !names.includes(name))
   if (unknown !== undefined)

@@ -1,11 +1,12 @@
-// The output of `chaos run` and `chaos judge`: the verdict on stdout, reports in files, and the exit code.
+// The output of `chaos run`, `judge` and `report`: the verdict on stdout, reports in files, and the exit code.
 import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs'
+import type { Command } from 'commander'
 import type { ChaosExperiment } from '../../api/experiment.ts'
 import { type Comparison, exitCodes, type Verdict } from '../../api/verdict.ts'
 import { comparisonText } from '../../chaos/report/comparison-text.ts'
 import { comparisonHtml } from '../../chaos/report/html/comparison-page.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
-import { verdictJson } from '../../chaos/report/json.ts'
+import { runJson, verdictJson } from '../../chaos/report/json.ts'
 import { runsJunit, verdictJunit } from '../../chaos/report/junit.ts'
 import type { LineOptions } from '../../chaos/report/lines.ts'
 import { verdictText } from '../../chaos/report/text.ts'
@@ -15,7 +16,7 @@ import { fromSystemError } from '../../operator/local/errors.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { secondsOf } from '../../sdk/recorded-run.ts'
 import type { ExitCode, SetExit } from '../exit-codes.ts'
-import { encode, type Format } from '../output.ts'
+import { encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 
 export interface ReportOptions {
@@ -27,12 +28,22 @@ export interface ReportOptions {
   readonly verbose?: boolean
 }
 
+export const addReportOptions = (command: Command): Command =>
+  command
+    .option('--report <file>', 'write a report as one HTML file')
+    .option('--report-json <file>', 'write the verdict as JSON')
+    .option('--junit <file>', 'write the verdict as JUnit XML')
+    .option('--record <file>', 'write the recorded run, for `trellis chaos judge` and `replay`')
+    .option('-v, --verbose', 'show the evidence of passed checks too')
+    .addOption(outputOption(['table', 'json', 'yaml']))
+
 export function report(
   { record, verdict }: RunResult,
   options: ReportOptions,
   terminal: Terminal,
   setExit: SetExit,
 ): void {
+  if (options.record) writeReport(options.record, runJson(record))
   if (options.report) writeReport(options.report, verdictHtml(record, verdict))
   reportVerdict(verdict, secondsOf(record.phases), options, terminal, setExit)
 }

@@ -9,7 +9,6 @@ import { MAX_INPUT_CHARS } from '../../api/parse.ts'
 import { seedOf, type Testnet } from '../../api/testnet.ts'
 import type { ComparedRun, Verdict } from '../../api/verdict.ts'
 import { compare, figureOf, valuesText } from '../../chaos/report/comparison.ts'
-import { runJson } from '../../chaos/report/json.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { resultWords } from '../../chaos/verdict/wording.ts'
@@ -30,7 +29,7 @@ import { RunDisplay } from '../run-display.ts'
 import { warn } from '../run-experiment.ts'
 import type { Terminal } from '../terminal.ts'
 import type { RunHereOptions } from './chaos-here.ts'
-import { checkReports, report, reportComparison, writeReport } from './chaos-reports.ts'
+import { checkReports, report, reportComparison } from './chaos-reports.ts'
 
 export interface SimulatedOptions extends RunHereOptions {
   /** The testnet's own seed when absent. */
@@ -93,7 +92,6 @@ export async function runSimulated(
   try {
     if (isSingle) {
       const result = await runOne(all[0]!, options.log, progress, terminal, interrupts)
-      if (options.record) writeReport(options.record, runJson(result.record))
       report(result, options, terminal, setExit)
       return
     }

@@ -13,7 +13,7 @@ import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
 import type { ExperimentFile } from '../documents.ts'
 import { UsageError } from '../errors.ts'
 import { clusterRow, type ExperimentRow } from '../model/experiment-rows.ts'
-import { COMMAND_FIELD_MANAGER } from './bring-up.ts'
+import { type ApplyResult, COMMAND_FIELD_MANAGER } from './bring-up.ts'
 import type { Cluster } from './connect.ts'
 import { assertInstalled, listAll } from './testnet-objects.ts'
 
@@ -112,7 +112,7 @@ export async function chooseExperiment(
 }
 
 /**
- * Creates it, or finds it running with the same spec: `fresh` says which. One that has ended is replaced or refused.
+ * Creates it, changes a schedule, or finds it running with the same spec. One that has ended is replaced or refused.
  * @throws UsageError, ApiError with the fields that are refused, ConnectionError
  */
 export async function applyExperiment(
@@ -120,7 +120,7 @@ export async function applyExperiment(
   { metadata, spec }: ExperimentFile['written'],
   replace: boolean,
   signal: AbortSignal,
-): Promise<{ readonly experiment: StoredExperiment; readonly fresh: boolean }> {
+): Promise<{ readonly experiment: StoredExperiment; readonly applied: ApplyResult }> {
   const { name } = metadata
   let before = await findExperiment(cluster, name, signal)
   if (before && (replace || before.metadata.deletionTimestamp)) {
@@ -130,7 +130,7 @@ export async function applyExperiment(
   if (before && isOver(before))
     throw new UsageError(
       `experiment ${name} ${cluster.place} has already ended: ${before.status?.phase}`,
-      `run it again with --replace, which deletes the old one and its record, or choose another name`,
+      `${cluster.command(`chaos report ${name}`)} fetches its report; to run it again, choose another name or add --replace, which deletes the old one and its record`,
     )
   const experiment = (await cluster.api.send({
     method: 'PATCH',
@@ -145,7 +145,11 @@ export async function applyExperiment(
     },
     signal,
   })) as unknown as StoredExperiment
-  return { experiment, fresh: before?.metadata.uid !== experiment.metadata.uid }
+  if (before?.metadata.uid !== experiment.metadata.uid) return { experiment, applied: 'created' }
+  return {
+    experiment,
+    applied: before?.metadata.generation === experiment.metadata.generation ? 'unchanged' : 'changed',
+  }
 }
 
 /** Makes it end and lift its faults; false when it no longer exists. @throws ApiError, ConnectionError */

@@ -10,12 +10,12 @@ import type { Cluster } from './connect.ts'
 
 const unpack = promisify<Buffer, { maxOutputLength: number }, Buffer>(gunzip)
 
-/** The record, or why there is none, to follow "no recorded run:". @throws ConnectionError, ApiError */
+/** Returns the record, or why there is none, to follow "no recorded run:". @throws ConnectionError, ApiError */
 export async function fetchRecord(
   { api }: Cluster,
   { metadata, status }: StoredExperiment,
   signal: AbortSignal,
-): Promise<{ readonly record: RunRecord } | { readonly none: string }> {
+): Promise<{ readonly record: RunRecord } | { readonly none: string; readonly isForbidden?: boolean }> {
   const name = status?.record
   if (name === undefined) return { none: 'the runner stored none' }
   let packed: string | undefined
@@ -26,7 +26,7 @@ export async function fetchRecord(
     packed = map.binaryData?.[RECORD_KEY]
   } catch (error) {
     if (!(error instanceof ApiError) || (error.status !== 404 && error.status !== 403)) throw error
-    return { none: error.status === 404 ? `ConfigMap ${name} was deleted` : `${error.message}` }
+    return error.status === 404 ? { none: `ConfigMap ${name} was deleted` } : { none: error.message, isForbidden: true }
   }
   if (packed === undefined) return { none: `ConfigMap ${name} has no ${RECORD_KEY}` }
   try {

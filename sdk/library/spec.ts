@@ -1886,7 +1886,7 @@ export interface ExperimentDocument {
      */
     whenBusy?: 'refuse' | 'queue'
     /**
-     * On Kubernetes only: runs the experiment at these times, each time as a separate experiment with its own seed.
+     * On Kubernetes only: runs the experiment at these times, each time as a separate experiment with its own seed. With a schedule, every field but `testnet` can be changed for the runs to come.
      */
     schedule?: {
       /**
@@ -1898,6 +1898,10 @@ export interface ExperimentDocument {
        */
       timeZone?: string
     }
+    /**
+     * With a `schedule`: `true` starts no more runs until it is `false` again. A run that has begun goes on, and the times that pass meanwhile are not made up for. Default: `false`.
+     */
+    suspend?: boolean
     /**
      * On Kubernetes only: the number of runs, one after the other. A `schedule` ends after this many, and a `matrix` runs each combination this often. Default: one run, or no end with a `schedule`. From 1 to 1000.
      */
@@ -1926,7 +1930,7 @@ export interface ExperimentDocument {
      */
     keep?: number
     /**
-     * On Kubernetes: set it to `true` to lift all faults immediately and end the run. This cannot be undone, and no other field can change. On one machine use `trellis chaos abort`. Default: `false`.
+     * On Kubernetes: set it to `true` to lift all faults immediately and end the run. This cannot be undone. Without a `schedule` no other field can change. On one machine use `trellis chaos abort`. Default: `false`.
      */
     abort?: boolean
   }

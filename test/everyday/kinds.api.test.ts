@@ -160,6 +160,40 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
     }
   })
 
+  test('a schedule can be changed and suspended until it has ended, but keeps its testnet', async () => {
+    const path = `${base}/chaosexperiments`
+    const create = (spec: object) =>
+      askApi(tier.address!, path, {
+        method: 'POST',
+        body: { ...experiment({ kill: {} }, spec), metadata: { name: 'to-edit' } },
+      })
+    const patch = async (body: object, part = '') => {
+      const options = { method: 'PATCH', contentType: 'application/merge-patch+json', body } as const
+      const answer = await askApi(tier.address!, `${path}/to-edit${part}`, options)
+      return answer.status === 200 ? 'changed' : answer.body.message
+    }
+    expect((await create({ suspend: true })).body.message).toContain('applies only to a schedule')
+    const made = await create({ schedule: { cron: '30 3 * * *' } })
+    expect(made.status, made.body.message).toBe(201)
+    try {
+      const faults = [{ name: 'other', duration: '5s', pause: {} }]
+      for (const spec of [
+        { schedule: { cron: '0 4 * * *' } },
+        { faults, keep: 30 },
+        { suspend: true },
+        { suspend: null },
+      ])
+        expect(await patch({ spec })).toBe('changed')
+      expect(await patch({ spec: { testnet: 'other' } })).toContain('a schedule stays with its testnet')
+      expect(await patch({ spec: { schedule: null } })).toContain('is immutable except for `abort`')
+      expect(await patch({ status: { phase: 'Passed', endedAt: new Date().toISOString() } }, '/status')).toBe('changed')
+      expect(await patch({ spec: { keep: 5 } })).toContain('this schedule has ended')
+      expect(await patch({ metadata: { labels: { team: 'a' } }, spec: { abort: true } })).toBe('changed')
+    } finally {
+      await askApi(tier.address!, `${path}/to-edit`, { method: 'DELETE' })
+    }
+  })
+
   test('kubectl get tn shows the state in one line', async () => {
     const { kubeconfig, binaries } = tier.address!
     const kubectl = $({ env: { ...process.env, KUBECONFIG: kubeconfig }, quiet: true })

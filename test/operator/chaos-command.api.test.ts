@@ -11,8 +11,9 @@ import { type RunRecord, runRecordSchema } from '../../api/run.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { recordObject } from '../../operator/kubernetes/chaos/names.ts'
 import { experiments } from '../../operator/kubernetes/chaos/stored-experiment.ts'
+import { withoutMiddle } from '../../operator/kubernetes/runner/cut-record.ts'
 import { controlledBy } from '../../operator/kubernetes/runtime/owner.ts'
-import { type ConfigMap, resources } from '../../operator/kubernetes/runtime/resource.ts'
+import { type ConfigMap, objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
 import { until } from '../cluster/until.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
 import { type CommandLine, commandLine, type Outcome, type Started } from '../local/command-line.ts'
@@ -36,7 +37,7 @@ beforeAll(async () => {
   if (tier.missing !== undefined) return
   const egress = await clusterEgress()
   closers.push(() => egress.close())
-  cluster = await simulatedCluster({ apiServerArgs: egress.apiServerArgs })
+  cluster = await simulatedCluster({ apiServerArgs: egress.apiServerArgs, users: [{ name: 'reader' }] })
   closers.push(() => cluster.down())
   namespace = await cluster.namespace()
   const system = await cluster.namespace()
@@ -161,7 +162,10 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     expect((await cli.run('chaos', 'judge', 'run.json')).code).toBe(0)
 
     const again = await inCluster('run', fileOf('cut'))
-    expect(again).toMatchObject({ code: 3, stderr: expect.stringMatching(/already ended: Passed; .*--replace/) })
+    expect(again).toMatchObject({
+      code: 3,
+      stderr: expect.stringMatching(/already ended: Passed; .*chaos report cut .*--replace/),
+    })
     const before = (await cut.stored())!.metadata.uid
     const replaced = await inCluster('run', fileOf('cut'), '--replace', '--detach')
     expect(replaced).toMatchObject({
@@ -199,6 +203,14 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     })
     expect(outcome.stderr).toContain('no recorded run: the runner stored none; nothing was written for --report')
     expect(cli.read('bare.xml')).toContain('failures="1"')
+
+    // The same by name, except that a result is never made up from the status.
+    expect((await inCluster('judge', 'torn')).code).toBe(2)
+    expect(await inCluster('report', 'bare')).toMatchObject({
+      code: 3,
+      stdout: '',
+      stderr: expect.stringMatching(/bare ended as Failed \(ExpectationsNotMet: two heads\).*the runner stored none/),
+    })
   })
 
   test('runs a matrix one run at a time and prints one table', async () => {
@@ -219,6 +231,69 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     expect(stdout).toContain('✘ Failed: sizes on net: 1 of 2 runs passed, 1 failed')
     expect(runRecordSchema.parse(JSON.parse(cli.read('sizes-1.json'))).experiment.name).toBe('sizes-1')
     expect(cli.read('sizes.xml').match(/<testsuite /g)).toHaveLength(2)
+    expect(await inCluster('judge', 'sizes')).toMatchObject({ code: 1, stdout })
+  })
+
+  test('gives a reader of one namespace the last run of a schedule that was changed', { tags: 'full' }, async () => {
+    const kubectl = (...args: string[]) =>
+      promisify(execFile)(join(cluster.tier.binaries, 'kubectl'), [
+        ...['--kubeconfig', cluster.tier.kubeconfig, '-n', namespace],
+        ...args,
+      ])
+    const allow = async (kind: string) => {
+      await kubectl('create', 'role', kind, '--verb=get,list', `--resource=${kind}`)
+      await kubectl('create', 'rolebinding', kind, `--role=${kind}`, '--user=reader')
+    }
+    const kubeconfig = cli.file('reader.yaml', cluster.tier.kubeconfigOf('reader'))
+    const asReader = (...args: string[]) => inCluster(...args, '--kubeconfig', kubeconfig)
+    const refusal = (pattern: RegExp) => ({ code: 3, stdout: '', stderr: expect.stringMatching(pattern) })
+    const apply = (seconds: number, suspend: boolean) => {
+      const spec = `schedule: { cron: '0 0 29 2 *' }
+  suspend: ${suspend}
+  faults: [{ name: cut, duration: ${seconds}s, partition: { shape: halves } }]`
+      return kubectl('apply', '-f', join(cli.folder, fileOf('leap', spec)))
+    }
+    const [schedule, first] = [handle('leap'), handle('leap-1')]
+    await apply(10, false)
+    await schedule.becomes('Pending', 'Scheduled')
+    expect(await asReader('report', 'leap')).toMatchObject(refusal(/cannot get resource "chaosexperiments"/))
+    await allow('chaosexperiments')
+    expect(await asReader('report', 'leap')).toMatchObject(refusal(/leap has no finished run .*next run at /))
+    expect(await asReader('judge', 'laep')).toMatchObject(refusal(/there is no experiment laep .*did you mean leap/))
+
+    // As if it had been in force for years, so that a run is due.
+    await cluster.api.send({
+      method: 'PATCH',
+      path: objectPath(experiments, schedule, 'status'),
+      contentType: 'application/merge-patch+json',
+      body: { status: { runs: { schedule: { since: '2020-01-01T00:00:00Z' } } } },
+      signal: never,
+    })
+    await first.runner()
+    await apply(20, true)
+    expect(await asReader('replay', 'leap-1')).toMatchObject(refusal(/leap-1 has not ended/))
+    expect((await first.stored())?.spec).toMatchObject({ abort: false, faults: [{ duration: '10s' }] })
+    const record = withoutMiddle(recordOf('leap-1'), 0.99)
+    await end(first, passed, record)
+    await schedule.becomes('Pending', 'Suspended')
+
+    expect(await asReader('report', 'leap')).toMatchObject(refusal(/leap-1 ended as Passed.*`get` configmaps/))
+    await allow('configmaps')
+    const report = await asReader('report', 'leap', '--record', 'leap.json')
+    expect(report).toMatchObject({ code: 0, stdout: expect.stringContaining('leap-1 on net') })
+    expect(report.stderr).toMatch(/last finished run of leap is leap-1.*was cut to fit.*report is in leap-1\.html/s)
+    expect(cli.read('leap-1.html')).toContain('<!doctype html>')
+    expect(runRecordSchema.parse(JSON.parse(cli.read('leap.json')))).toEqual(runRecordSchema.parse(record))
+    const replay = await asReader('replay', 'leap', '--event', 'fault')
+    expect(replay).toMatchObject({ code: 0, stdout: expect.stringMatching(/fault +cut begins/) })
+    expect((await asReader('list', 'leap')).stdout).toMatch(
+      /^leap-1 .* Passed +3 +6\.7s +█+\n\nheal time in 1 of 1 run: median 6\.7s.*\nleap: no run starts while/m,
+    )
+    await cluster.writer.delete(resources.configMaps, { namespace, name: recordObject('leap-1') }, {}, never)
+    expect(await asReader('judge', 'leap')).toMatchObject(refusal(/leap-1--record was deleted.*chaos list leap /))
+    expect(await cli.run('chaos', 'judge', 'leap')).toMatchObject(refusal(/there is no file leap.*--context/))
+    await schedule.remove()
+    await first.until('the runs are deleted with their schedule', async () => !(await first.stored()))
   })
 
   test('aborts on Ctrl-C, waits for the heal and judges the record', async () => {

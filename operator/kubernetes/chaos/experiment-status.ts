@@ -53,9 +53,9 @@ function conditionsOf(
     Omit<ObjectCondition, 'type' | 'observedGeneration' | 'lastTransitionTime'>
   > = {
     Accepted:
-      said.plan || said.runs
+      said.plan || (said.runs && said.reason !== 'Invalid')
         ? { status: 'True', reason: 'Planned', message: '' }
-        : { status: over ? 'False' : 'Unknown', reason, message },
+        : { status: over || said.reason === 'Invalid' ? 'False' : 'Unknown', reason, message },
     // While it runs the message changes with every step, so the condition has only the phase.
     Complete: over
       ? { status: 'True', reason, message }

@@ -5,8 +5,8 @@ import type { Pod } from '../runtime/resource.ts'
 import { GONE_WITHIN_MS } from './deadlines.ts'
 import { noticesOf, statusOf } from './experiment-status.ts'
 import { EXPERIMENT_LABEL } from './names.ts'
-import { afterwards, type Decision, decideRun, ended, isOver, isRunning, storedStatus } from './run.ts'
-import { decideSeries } from './series.ts'
+import { afterwards, type Decision, decideRun, isOver, isRunning, storedStatus } from './run.ts'
+import { decideInvalid, decideSeries } from './series.ts'
 import { checkStoredExperiment, type StoredExperiment, type ValidExperiment } from './stored-experiment.ts'
 import { whyNoMatrix } from './validate.ts'
 import type { ChaosPlan, ChaosWorld, ExperimentChanges } from './world.ts'
@@ -51,12 +51,7 @@ export function planChaos(world: ChaosWorld, { runner }: Settings, now: number):
     if (isSeries(valid)) {
       const isNew = valid.spec.matrix !== undefined && !valid.status?.runs?.made
       const never = isNew ? whyNoMatrix(valid, world.storedTestnet) : undefined
-      if (never)
-        return {
-          said: ended(storedStatus(valid), 'Inconclusive', never.reason, never.message, now),
-          create: [],
-          remove: [],
-        }
+      if (never) return decideInvalid(valid, never.reason, never.message, now)
       return decideSeries(valid, seriesByUid.get(uid)?.runs ?? [], world.refusals.get(uid), now)
     }
     const waits = !valid.metadata.deletionTimestamp
@@ -108,7 +103,7 @@ function invalid(experiment: StoredExperiment, problems: readonly string[], now:
   if (isOver(experiment) || isRunning(experiment) || experiment.metadata.deletionTimestamp)
     return { said, create: [], remove: [] }
   const message = `this operator does not understand the spec: ${problems.join('; ')}`
-  return { said: ended(said, 'Inconclusive', 'Invalid', message, now), create: [], remove: [] }
+  return decideInvalid(experiment, 'Invalid', message, now)
 }
 
 const isAborted = (series: StoredExperiment | undefined): boolean =>

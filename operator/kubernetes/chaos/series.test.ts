@@ -7,6 +7,7 @@ import { isOver } from './run.ts'
 import type { StoredExperiment } from './stored-experiment.ts'
 
 const MINUTE = 60_000
+const DAY_MINUTES = 24 * 60
 
 /** The experiments of a testnet over time. Each plan sees the results of the one before. */
 class Lab {
@@ -58,6 +59,23 @@ class Lab {
 
   get runs(): string[] {
     return this.experiments.slice(1).map(({ metadata }) => metadata.name)
+  }
+
+  /** Changes the spec of the series as the API server would, and lets the operator see it. */
+  edit(change: object): void {
+    const { metadata, spec } = this.series
+    const generation = (metadata.generation ?? 0) + 1
+    this.experiments[0] = {
+      ...this.series,
+      metadata: { ...metadata, generation },
+      spec: { ...(spec as object), ...change },
+    }
+    this.settle()
+  }
+
+  at(minutes: number): void {
+    this.now = T0 + minutes * MINUTE
+    this.settle()
   }
 
   end(phase: EndPhase): void {
@@ -242,5 +260,62 @@ describe('a schedule', () => {
     }
     expect(lab.made).toEqual(['nightly-1', 'nightly-2'])
     expect(lab.series.status).toMatchObject({ phase: 'Inconclusive', reason: 'NotAllPassed' })
+  })
+})
+
+describe('a schedule that is changed', () => {
+  const longer = [{ name: 'cut', duration: '20s', partition: { shape: 'halves' } }]
+
+  test('leaves its present run alone, makes the next one by the new spec, and keeps both', () => {
+    const lab = new Lab(daily)
+    lab.at(30)
+    const running = lab.experiments[1]
+    lab.edit({ faults: longer })
+    expect(lab.experiments[1]).toEqual(running)
+    lab.end('Passed')
+    lab.at(DAY_MINUTES + 30)
+    expect(lab.experiments.slice(1).map(({ spec }) => spec)).toMatchObject([
+      { faults: [{ duration: '10s' }] },
+      { faults: [{ duration: '20s' }] },
+    ])
+    expect(lab.series.status?.runs).toMatchObject({ made: 2, passed: 1 })
+  })
+
+  test('starts no run for a new time that has already passed', () => {
+    const lab = new Lab(daily)
+    lab.at(20)
+    lab.edit({ schedule: { cron: '10 12 * * *' } })
+    lab.at(31)
+    expect(lab.made).toEqual([])
+    expect(lab.series.status?.runs?.nextTime).toBe(iso(T0 + (DAY_MINUTES + 10) * MINUTE))
+    lab.at(DAY_MINUTES + 10)
+    expect(lab.made).toEqual(['nightly-1'])
+  })
+
+  test('in its faults only still makes the run that is due', () => {
+    const lab = new Lab(daily)
+    lab.settle()
+    lab.now = T0 + 31 * MINUTE
+    lab.edit({ faults: longer })
+    expect(lab.made).toEqual(['nightly-1'])
+  })
+
+  test.each([
+    ['Suspended', { suspend: true }, { suspend: false }],
+    ['Invalid', { schedule: { ...daily.schedule, timeZone: 'Europe/Berlim' } }, daily],
+  ])('starts no run while it is %s, and makes up for none afterwards', (reason, stop, resume) => {
+    const lab = new Lab({ ...daily, whenBusy: 'queue', matrix: [{ field: 'heal.maxReorgDepth', values: [3] }] })
+    lab.at(30)
+    lab.edit(stop)
+    expect(lab.experiments.filter(isOver)).toEqual([])
+    lab.end('Passed')
+    lab.at(5 * DAY_MINUTES)
+    expect(lab.series.status).toMatchObject({ phase: 'Pending', reason, runs: { nextTime: undefined } })
+    lab.edit(resume)
+    expect(lab.made).toEqual(['nightly-1'])
+    expect(lab.series.status).toMatchObject({ reason: 'Scheduled', runs: { made: 1, passed: 1 } })
+    lab.at(5 * DAY_MINUTES + 30)
+    expect(lab.runs).toEqual(['nightly-1', 'nightly-2'])
+    expect(lab.experiments[2]?.spec).not.toHaveProperty('suspend')
   })
 })

@@ -16,6 +16,7 @@ type Runs = NonNullable<ExperimentStatus['runs']>
 const none: Runs = { made: 0, passed: 0, failed: 0, inconclusive: 0, aborted: 0, counted: [] }
 const countOf = { Passed: 'passed', Failed: 'failed', Inconclusive: 'inconclusive', Aborted: 'aborted' } as const
 const MAX_SEED_CHARS = 128
+const SUSPENDED = 'no run starts while `spec.suspend` is true'
 
 /** `runs`: experiments that the series owns. `refused`: why the last one could not be created. */
 export function decideSeries(
@@ -32,7 +33,7 @@ export function decideSeries(
   const keep = Math.max(spec.keep, combinations)
   const newestFirst = [...runs].sort((a, b) => numberOf(series, b) - numberOf(series, a))
   const active = newestFirst.find(run => !isOver(run))
-  const counts = counted(said.runs ?? none, series, newestFirst)
+  const counts = { ...counted(said.runs ?? none, series, newestFirst), schedule: scheduleOf(series, now) }
   const settled: OperatorStatus = { ...said, runs: counts }
   // A run may be deleted only when the stored status has counted it.
   const old = newestFirst.filter(run => isOver(run) && said.runs?.counted.includes(run.metadata.name)).slice(keep)
@@ -48,7 +49,7 @@ export function decideSeries(
   const tidy = newestFirst.filter(isOver).length <= keep
   if (isLast && !active && tidy) return { said: sumUp(settled, counts, now), create: [], remove }
   const due = dueOf(series, counts, newestFirst[0], now)
-  const next = spec.schedule && !isLast ? nextTime(spec.schedule.cron, spec.schedule.timeZone, now) : undefined
+  const next = counts.schedule && !isLast ? nextTime(counts.schedule.cron, counts.schedule.timeZone, now) : undefined
   const requeueAfterMs = next === undefined ? undefined : next - now + 1
   // A scheduled time during a run is skipped or queued, as `whenBusy` says.
   const skip = due !== undefined && active !== undefined && spec.whenBusy === 'refuse'
@@ -61,7 +62,7 @@ export function decideSeries(
   const progress = { ...settled, runs: progressed }
   if (active) {
     const phase: ExperimentPhase = active.status?.phase ?? 'Pending'
-    const message = `${active.metadata.name} is running; ${summary(counts)}`
+    const message = `${active.metadata.name} is running; ${spec.suspend ? `${SUSPENDED}; ` : ''}${summary(counts)}`
     return { said: { ...progress, phase, reason: 'RunUnderWay', message }, create: [], remove, requeueAfterMs }
   }
   if (make) {
@@ -75,8 +76,35 @@ export function decideSeries(
       requeueAfterMs,
     }
   }
+  if (spec.suspend)
+    return { said: pending(progress, 'Suspended', `${SUSPENDED}; ${summary(counts)}`), create: [], remove }
   const when = next === undefined ? '' : `next run at ${stamp(next)}; `
   return { said: pending(progress, 'Scheduled', `${when}${summary(counts)}`), create: [], remove, requeueAfterMs }
+}
+
+/**
+ * Decides about an experiment that cannot run as it is written. A schedule waits for a correction, so that a typing error does
+ * not end it. Any other experiment ends.
+ */
+export function decideInvalid(experiment: StoredExperiment, reason: string, message: string, now: number): Decision {
+  const before = storedStatus(experiment)
+  const { schedule, abort } = (experiment.spec ?? {}) as { schedule?: unknown; abort?: unknown }
+  const runs = before.runs && { ...before.runs, schedule: undefined, nextTime: undefined }
+  const said =
+    schedule && !abort
+      ? pending({ ...before, runs }, 'Invalid', `${message}; no run starts until that is corrected`)
+      : ended(before, 'Inconclusive', reason, message, now)
+  return { said, create: [], remove: [] }
+}
+
+/** The schedule in force. One that was changed or resumed counts from now, so that it starts no run for a time in the past. */
+function scheduleOf({ metadata, spec, status }: ValidExperiment, now: number): Runs['schedule'] {
+  if (!spec.schedule || spec.suspend) return undefined
+  const { cron, timeZone } = spec.schedule
+  const before = status?.runs?.schedule
+  if (before?.cron === cron && before.timeZone === timeZone) return before
+  const created = metadata.generation === 1 ? Date.parse(metadata.creationTimestamp ?? '') : Number.NaN
+  return { cron, timeZone, since: stamp(created || now) }
 }
 
 /** The counts with the runs that have ended since. */
@@ -98,14 +126,15 @@ function counted(before: Runs, series: StoredExperiment, newestFirst: readonly S
 
 /** The scheduled time that is due; undefined when none is. If several were missed, the last one. */
 function dueOf(
-  { metadata, spec }: ValidExperiment,
-  { lastTime: last }: Runs,
+  { spec }: ValidExperiment,
+  { schedule, lastTime: last }: Runs,
   newest: StoredExperiment | undefined,
   now: number,
 ): number | undefined {
   if (!spec.schedule) return newest === undefined || isOver(newest) ? now : undefined
-  const since = Date.parse(last ?? metadata.creationTimestamp ?? '') || now
-  return lastTime(spec.schedule.cron, spec.schedule.timeZone, since, now)
+  if (!schedule) return undefined
+  const since = Math.max(Date.parse(last ?? '') || 0, Date.parse(schedule.since) || now)
+  return lastTime(schedule.cron, schedule.timeZone, since, now)
 }
 
 /** The run with this number. The combinations of a matrix take turns. */
@@ -114,7 +143,7 @@ function runOf(series: ValidExperiment, number: number): WantedObject {
   const { name, namespace = '' } = series.metadata
   const runs = runsOf(documentOf(series))
   const { assignments, experiment } = runs[(number - 1) % runs.length]!
-  const { schedule: _schedule, repeat: _repeat, keep: _keep, ...spec } = experiment.spec
+  const { schedule: _schedule, suspend: _suspend, repeat: _repeat, keep: _keep, ...spec } = experiment.spec
   const seed = spec.seed ?? name
   // Repeated runs get different seeds; the combinations of one round share a seed.
   const isOnce = series.spec.schedule === undefined && series.spec.repeat === undefined

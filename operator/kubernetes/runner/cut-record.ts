@@ -6,6 +6,10 @@ import type { RunRecord, Sample, StatusDigest } from '../../../api/run.ts'
 const KEEP = 0.7
 /** After so many attempts a millionth is left. */
 const MAX_ATTEMPTS = 40
+const CUT = 'cut to fit into its ConfigMap'
+
+/** Returns the note that says what was cut out of the record; undefined when it is whole. */
+export const cutNote = ({ notes }: RunRecord): string | undefined => notes.find(note => note.startsWith(CUT))
 
 /** The packed record, cut to at most `maxBytes`. @throws RangeError when it is larger even without samples */
 export async function cutRecord(
@@ -29,7 +33,7 @@ export function withoutMiddle(record: RunRecord, share: number): RunRecord {
   const events = cut(record.events, share)
   const [from, to] = [events.headEnd - 1, events.tailStart].map(index => record.events[index]?.event.at)
   const note =
-    `cut to fit into its ConfigMap: ${record.samples.length - samples.kept.length} of ${record.samples.length} samples ` +
+    `${CUT}: ${record.samples.length - samples.kept.length} of ${record.samples.length} samples ` +
     `and ${record.events.length - events.kept.length} of ${record.events.length} events are left out of the middle`
   return {
     ...record,

@@ -1301,7 +1301,7 @@ spec:
                     - refuse
                     - queue
                 schedule:
-                  description: "On Kubernetes only: runs the experiment at these times, each time as a separate experiment with its own seed."
+                  description: "On Kubernetes only: runs the experiment at these times, each time as a separate experiment with its own seed. With a schedule, every field but `testnet` can be changed for the runs to come."
                   type: object
                   properties:
                     cron:
@@ -1320,6 +1320,9 @@ spec:
                       maxLength: 64
                   required:
                     - cron
+                suspend:
+                  description: "With a `schedule`: `true` starts no more runs until it is `false` again. A run that has begun goes on, and the times that pass meanwhile are not made up for. Default: `false`."
+                  type: boolean
                 repeat:
                   description: "On Kubernetes only: the number of runs, one after the other. A `schedule` ends after this many, and a `matrix` runs each combination this often. Default: one run, or no end with a `schedule`. From 1 to 1000."
                   type: integer
@@ -1367,7 +1370,7 @@ spec:
                   maximum: 100
                 abort:
                   default: false
-                  description: "On Kubernetes: set it to `true` to lift all faults immediately and end the run. This cannot be undone, and no other field can change. On one machine use `trellis chaos abort`. Default: `false`."
+                  description: "On Kubernetes: set it to `true` to lift all faults immediately and end the run. This cannot be undone. Without a `schedule` no other field can change. On one machine use `trellis chaos abort`. Default: `false`."
                   type: boolean
               required:
                 - testnet
@@ -1380,8 +1383,14 @@ spec:
                 - rule: "self.faults.all(f, duration(has(f.at) ? f.at : '0s') + duration(has(f.duration) ? f.duration : '0s') <= duration(has(self.duration) ? self.duration : '24h'))"
                   message: "a fault ends after the run: end it earlier or raise spec.duration"
                   fieldPath: .faults
-                - rule: "[self.testnet == oldSelf.testnet, has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, self.during == oldSelf.during, self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.matrix) == has(oldSelf.matrix) && (!has(self.matrix) || self.matrix == oldSelf.matrix), self.keep == oldSelf.keep].all(same, same)"
+                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [self.testnet == oldSelf.testnet, has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, self.during == oldSelf.during, self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.matrix) == has(oldSelf.matrix) && (!has(self.matrix) || self.matrix == oldSelf.matrix), self.keep == oldSelf.keep].all(same, same)
                   message: "is immutable except for `abort`: create a new experiment for another run"
+                - rule: "!has(oldSelf.schedule) || self.testnet == oldSelf.testnet"
+                  message: "a schedule stays with its testnet: create another schedule under another name"
+                  fieldPath: .testnet
+                - rule: "!has(self.suspend) || !self.suspend || has(self.schedule)"
+                  message: "applies only to a schedule: remove it, or end the experiment with abort"
+                  fieldPath: .suspend
                 - rule: "!oldSelf.abort || self.abort"
                   message: "cannot be undone: the run has ended; create a new experiment"
                   fieldPath: .abort
@@ -1698,6 +1707,28 @@ spec:
                         maxLength: 63
                       description: Names of the finished runs that still exist, the newest first. At most 101 items.
                       x-kubernetes-list-type: atomic
+                    schedule:
+                      description: The schedule in force; absent while it is suspended or invalid.
+                      type: object
+                      properties:
+                        cron:
+                          type: string
+                          maxLength: 128
+                          description: As in `spec.schedule`. At most 128 characters.
+                        timeZone:
+                          type: string
+                          maxLength: 64
+                          description: As in `spec.schedule`. At most 64 characters.
+                        since:
+                          type: string
+                          maxLength: 64
+                          format: date-time
+                          pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
+                          description: When it came into force. Scheduled times before that start no run. At most 64 characters.
+                      required:
+                        - cron
+                        - timeZone
+                        - since
                     lastTime:
                       description: The most recent scheduled time. At most 64 characters.
                       type: string
@@ -1719,6 +1750,9 @@ spec:
                     - counted
               description: Progress and result of the experiment.
           x-kubernetes-validations:
+            - rule: "!has(oldSelf.spec.schedule) || !has(oldSelf.status) || !has(oldSelf.status.endedAt) || self.spec.abort != oldSelf.spec.abort || self.spec == oldSelf.spec"
+              message: "this schedule has ended, so a change would have no effect: create another schedule under another name"
+              fieldPath: .spec
             - rule: "!(has(self.spec.schedule) || has(self.spec.repeat) || has(self.spec.matrix)) || size(self.metadata.name) <= 44"
               message: with schedule, repeat or matrix a name has at most 44 characters, because its runs get longer names
               fieldPath: .metadata.name
