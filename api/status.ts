@@ -37,7 +37,9 @@ export const testnetStatusSchema = z
         max: height.describe('Height of the highest head.'),
       })
       .optional()
-      .describe('Block heights of the nodes that answer. While nothing else changes, they are updated every 30s.'),
+      .describe(
+        'Block heights of the nodes that answer. While nothing else changes, they are updated every 5s, and up to every 30s if the operator serves more than ten testnets.',
+      ),
     finalizedHeight: height.optional().describe('Highest block that any node has finalized.'),
     heads: z
       .array(

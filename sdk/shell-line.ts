@@ -7,6 +7,8 @@ import { UsageError } from './errors.ts'
 
 /** Lines of a failed command that its error quotes. */
 const QUOTED_LINES = 5
+/** These would push the message of an error out of the quote. */
+const stackFrame = /^\s+at \S/
 
 /** Quotes words where necessary, so that the line can be copied into a shell. */
 export const shellLine = (...words: readonly string[]): string =>
@@ -46,7 +48,9 @@ export async function runShellLine(line: string, { env, cwd, signal, onLine }: S
   signal.addEventListener('abort', stop)
   const errors: string[] = []
   createInterface(child.stderr).on('line', text => {
+    if (text.trim() === '' || stackFrame.test(text)) return
     errors.push(text)
+    if (errors.length > QUOTED_LINES) errors.shift()
     onLine(text)
   })
   let output = ''
@@ -57,8 +61,7 @@ export async function runShellLine(line: string, { env, cwd, signal, onLine }: S
     const code = await new Promise<number | null>((resolve, reject) => child.on('error', reject).on('close', resolve))
     signal.throwIfAborted()
     if (code === 0) return output
-    const said = errors.filter(text => text.trim()).slice(-QUOTED_LINES)
-    throw new UsageError(`\`${line}\` failed: ${said.join('\n') || `exit code ${code}`}`, 'fix that and run it again')
+    throw new UsageError(`\`${line}\` failed: ${errors.join('\n') || `exit code ${code}`}`, 'fix that and run it again')
   } finally {
     signal.removeEventListener('abort', stop)
   }

@@ -120,7 +120,7 @@ async function operatorRow(cluster: Cluster, env: NodeJS.ProcessEnv, signal: Abo
       without(
         'operator',
         `you may not use the read API of ${place}`,
-        "ask for the chart's role <release>-read-api; without it `nodes` shows less",
+        "`nodes` and `watch` then ask the nodes through port-forward; the chart's role <release>-read-api allows it for all namespaces",
       ),
     ]
   if (status === 404) return [missing('operator', `there is no Service ${place}`, installHint(cluster))]

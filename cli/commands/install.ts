@@ -52,6 +52,8 @@ async function install(options: InstallOptions, terminal: Terminal): Promise<voi
   await withHelm(options, terminal, async (cluster, progress, signal) => {
     const output = {
       print: terminal.out,
+      // Without a terminal the line would stay, and appear again when the step is done.
+      begin: (text: string) => terminal.live && progress.update(text),
       update: (text: string) => progress.update(text),
       done: (text: string) => progress.line(text),
     }

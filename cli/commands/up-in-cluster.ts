@@ -2,7 +2,7 @@
 // command ends or is interrupted.
 
 import { USES_LABEL } from '../../operator/kubernetes/build/names.ts'
-import { applyTestnet, CLUSTER_READY_MS, waitReady } from '../../sdk/cluster/bring-up.ts'
+import { applyTestnet, waitReady } from '../../sdk/cluster/bring-up.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { clusterDriver } from '../../sdk/cluster/driver.ts'
 import { readTestnetFile } from '../../sdk/documents.ts'
@@ -40,13 +40,7 @@ export async function upInCluster(
       terminal.err(next)
       return where
     }
-    const ready = await waitReady(
-      cluster,
-      testnet,
-      timeout ?? CLUSTER_READY_MS,
-      text => progress.update(text),
-      interrupts.stop,
-    )
+    const ready = await waitReady(cluster, testnet, timeout, text => progress.update(text), interrupts.stop)
     const driver = clusterDriver(cluster, { env: terminal.env })
     const { value: access, notes } = await driver.access(name)
     progress.clear()

@@ -5,6 +5,7 @@ import { tryParseJson } from '../../foundation/json.ts'
 import { ports, TESTNET_LABEL } from '../../operator/kubernetes/build/names.ts'
 import { experiments, testnetOf } from '../../operator/kubernetes/chaos/stored-experiment.ts'
 import { type ApiResource, objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
+import { checkStored } from '../../operator/kubernetes/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { clusterDriver } from '../../sdk/cluster/driver.ts'
@@ -15,6 +16,7 @@ import { fetchText } from '../../sdk/cluster/text.ts'
 import { clusterReport } from '../../sdk/model/cluster-report.ts'
 import type { Archive } from './archive.ts'
 import { chooseNodes } from './choose-nodes.ts'
+import { clientKeys } from './client-keys.ts'
 import { eventsAbout } from './events.ts'
 import { MAX_AT_ONCE, MAX_DUMPED_LOG_BYTES, MAX_DUMPED_NODES, MAX_OBJECTS } from './limits.ts'
 import { type Ask, addAnswers } from './node-answers.ts'
@@ -60,6 +62,8 @@ export async function dumpCluster(
   const labelSelector = `${TESTNET_LABEL}=${name}`
   const selection = { namespace: cluster.namespace, labelSelector }
   archive.redactor.learn(secretsIn(testnet))
+  const { valid } = checkStored(testnet)
+  if (valid) archive.redactor.learn(clientKeys(valid))
   const names = new Set<string>()
   for (const kind of kinds) {
     onProgress(`listing ${kind.plural}`)

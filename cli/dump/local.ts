@@ -2,6 +2,7 @@
 // dead nodes.
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import pLimit from 'p-limit'
+import type { Testnet } from '../../api/testnet.ts'
 import { type NodeRecord, readRecord, type TestnetRecord } from '../../operator/local/record.ts'
 import {
   controlFile,
@@ -18,6 +19,7 @@ import { nodeRows } from '../../sdk/model/node-rows.ts'
 import { summarize } from '../../sdk/model/testnet-summary.ts'
 import type { Archive } from './archive.ts'
 import { chooseNodes } from './choose-nodes.ts'
+import { clientKeys } from './client-keys.ts'
 import { DUMP_ANSWER_WITHIN_MS, MAX_AT_ONCE, MAX_DUMPED_LOG_BYTES, MAX_DUMPED_NODES, MAX_FILE_BYTES } from './limits.ts'
 import { type Ask, addAnswers, readUntilQuiet } from './node-answers.ts'
 import { secretsIn } from './redaction.ts'
@@ -38,6 +40,10 @@ export async function dumpLocal(
     attempt(archive, 'control.json', () => readJson(controlFile(folder))),
   )
   learn(archive, record)
+  if (record)
+    attempt(archive, 'the redaction of the keys of clients', () =>
+      archive.redactor.learn(clientKeys(record.testnet as Testnet)),
+    )
   for (const { name } of nodes) {
     const config = attempt(archive, `nodes/${name}/config.json`, () => readJson(nodeConfigFile(folder, name)))
     learn(archive, config)

@@ -35,6 +35,25 @@ test.each<[string, unknown, unknown]>([
   ['a Secret', { kind: 'Secret', data: { 'keys.json': base64 } }, { kind: 'Secret', data: { 'keys.json': REDACTED } }],
   ['a variable', { env: [{ name: 'API_TOKEN', value: 'x' }] }, { env: [{ name: 'API_TOKEN', value: REDACTED }] }],
   ['no other variable', { env: [{ name: 'LEVEL', value: 'x' }] }, { env: [{ name: 'LEVEL', value: 'x' }] }],
+  ['a variable of a client', { env: { SIGNER_KEY: 'x', A: 'x' } }, { env: { SIGNER_KEY: REDACTED, A: 'x' } }],
+  [
+    'the values of secret options',
+    ['node', '--private-key', 'x', '--rpc.password=y', '--pubkey', 'z', '--key', '{key}', '--no-key', '--port', '1'],
+    [
+      'node',
+      '--private-key',
+      REDACTED,
+      `--rpc.password=${REDACTED}`,
+      '--pubkey',
+      'z',
+      '--key',
+      '{key}',
+      '--no-key',
+      '--port',
+      '1',
+    ],
+  ],
+  ['options in a line for a shell', ['-c', 'run --mnemonic "a b c" -v'], ['-c', `run --mnemonic ${REDACTED} -v`]],
   ['fields that repeat the object', { metadata: { name: 'a', managedFields: [{}] } }, { metadata: { name: 'a' } }],
 ])('redacts %s', (_what, value, expected) => expect(new Redactor().value(value)).toEqual(expected))
 

@@ -7,10 +7,15 @@ const MIN_LITERAL_CHARS = 16
 /** Fields that are secret in every object. `seed`: all keys of a testnet derive from it. */
 const secretField =
   /^(seed|token|adminToken|bearerToken|password|passphrase|secret|secretKey|privateKey|authorization)$/i
-/** Fields below which every text is secret: a node's keys, and the accounts that a load node spends from. */
+/** Fields below which every text is secret: a node's keys, those of CometBFT, and the accounts that a load node spends from. */
 const secretBranch = (name: string, parent: string): boolean =>
-  name === 'keys' || (name === 'accounts' && parent === 'load')
-const secretVariable = /TOKEN|SECRET|PASSWORD|CREDENTIAL|PRIVATE_KEY/i
+  name === 'keys' || name === 'priv_key' || (name === 'accounts' && parent === 'load')
+const secretVariable = /TOKEN|SECRET|PASSWORD|CREDENTIAL|MNEMONIC|(?<!PUB|PUBLIC)_KEY$|PRIVATE_KEY/i
+/** Options of commands whose value is secret, such as `--private-key`. */
+const OPTION = '--?[\\w.-]{0,64}(?:(?<!pub|public[-_.]?)key|keyhex|secret|token|password|rpcpass|mnemonic)'
+const secretOption = new RegExp(`^${OPTION}$`, 'i')
+/** The same with its value in one text: `--key=VALUE`, or a line for a shell. A placeholder or an option is no value. */
+const optionWithValue = new RegExp(`(?<=(?:^|\\s)${OPTION}(?:=| ))(?:"[^"]*"|'[^']*'|[^\\s{-]\\S*)`, 'gi')
 /** Secrets that are recognized by their form. */
 const bearer = /\b(Bearer|Basic)[ \t]+[A-Za-z0-9._~+/=-]{8,}/gi
 const pem = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z0-9 ]*PRIVATE KEY-----|$)/g
@@ -70,7 +75,10 @@ export class Redactor {
 
 /** A copy with every secret text replaced by what `visit` gives for it. */
 function walk(value: unknown, name: string, parent: string, visit: Visit): unknown {
-  if (Array.isArray(value)) return value.map(item => walk(item, name, parent, visit))
+  if (Array.isArray(value))
+    return value.map((item, at) =>
+      typeof item === 'string' ? ofArgument(item, value[at - 1], visit) : walk(item, name, parent, visit),
+    )
   if (typeof value !== 'object' || value === null) return value
   const object = value as Record<string, unknown>
   const isSecret = object.kind === 'Secret'
@@ -79,7 +87,9 @@ function walk(value: unknown, name: string, parent: string, visit: Visit): unkno
     if (field === 'managedFields' || field === 'kubectl.kubernetes.io/last-applied-configuration') continue
     if (isSecret && (field === 'data' || field === 'stringData')) copy[field] = ofSecret(inner, field, visit)
     else if (secretBranch(field, name)) copy[field] = everyText(inner, visit)
-    else if (isText(inner) && (secretField.test(field) || isVariable(object, field))) copy[field] = visit(String(inner))
+    else if (isText(inner) && (secretField.test(field) || isVariable(object, field, name)))
+      copy[field] = visit(String(inner))
+    else if (name === 'files' && typeof inner === 'string') copy[field] = ofFile(inner, visit)
     else copy[field] = walk(inner, field, name, visit)
   }
   return copy
@@ -87,9 +97,22 @@ function walk(value: unknown, name: string, parent: string, visit: Visit): unkno
 
 const isText = (value: unknown): boolean => (typeof value === 'string' && value !== '') || typeof value === 'number'
 
-/** The `value` of an environment variable whose name says what it is. */
-const isVariable = (object: Record<string, unknown>, field: string): boolean =>
-  field === 'value' && typeof object.name === 'string' && secretVariable.test(object.name)
+/** An environment variable whose name says what it is: in the list of a container, or in the map of a client. */
+const isVariable = (object: Record<string, unknown>, field: string, name: string): boolean =>
+  field === 'value' && typeof object.name === 'string'
+    ? secretVariable.test(object.name)
+    : name === 'env' && secretVariable.test(field)
+
+function ofArgument(word: string, before: unknown, visit: Visit): unknown {
+  if (typeof before === 'string' && secretOption.test(before) && /^[^{-]/.test(word)) return visit(word)
+  return word.replace(optionWithValue, value => String(visit(value.replace(/^(["'])(.*)\1$/, '$2'))))
+}
+
+/** A client's file is text, and may be a JSON document with secret fields. */
+function ofFile(text: string, visit: Visit): string {
+  const document = tryParseJson(text)
+  return secretsIn(document).length === 0 ? text : JSON.stringify(walk(document, '', '', visit))
+}
 
 function everyText(value: unknown, visit: Visit): unknown {
   if (typeof value === 'string') return value === '' ? value : visit(value)

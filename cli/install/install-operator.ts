@@ -30,6 +30,8 @@ export interface InstallOptions extends PlaceOptions {
 export interface InstallOutput {
   /** Receives the commands of a dry run. */
   print(line: string): void
+  /** A step that begins; `done` follows with the same text. */
+  begin(text: string): void
   /** Text that changes. */
   update(text: string): void
   /** A step that is done. */
@@ -48,7 +50,7 @@ export async function installOperator(
   const shell = (text: string) => ({ env, signal, onLine: (line: string) => output.update(`${text}: ${line}`) })
   const run = async (line: string, text: string): Promise<void> => {
     if (dryRun) return output.print(line)
-    output.update(text)
+    output.begin(text)
     await runShellLine(line, shell(text))
     output.done(text)
   }

@@ -5,7 +5,7 @@ import type { Testnet } from '../../api/testnet.ts'
 const REPORT_MS = 5_000
 
 /** Returns how long all nodes of a testnet may take to be ready: it grows with their number, as they share the machine's cores. */
-export function readyTimeoutMs({ spec: { groups } }: Testnet): number {
+export function readyTimeoutMs({ spec: { groups } }: Pick<Testnet, 'spec'>): number {
   const startsMs = groups.map(({ client }) => {
     const { prepare = [], processes = [] } = client?.exec ?? {}
     const { startTimeoutMs, commandTimeoutMs } = timeoutsOf(client?.exec)

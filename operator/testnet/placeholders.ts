@@ -15,6 +15,10 @@ const secp256k1Key = (publicKey?: string): string => (publicKey ? bytesToHex(nod
 /** Its compressed public key, 66 hex digits. */
 export const secp256k1Of = (publicKey: string): string => bytesToHex(secp256k1.getPublicKey(nodeKey(publicKey)))
 
+/** Returns the private keys that the commands and files of a node's client may contain, in hex. */
+export const clientKeysOf = ({ keys, validator, client }: NodeSpec): string[] =>
+  client ? [keys.network, keys.validator ?? '', secp256k1Key(client.publicKey), secp256k1Key(validator)] : []
+
 const identities: Readonly<Record<Identity, (node: NodeSpec, publicKey: string) => string>> = {
   id: ({ peerId }) => peerId,
   'id.libp2p': (_, publicKey) => peerIdOf(publicKey),

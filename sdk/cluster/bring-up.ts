@@ -1,11 +1,13 @@
 // Applies a Testnet to a cluster and waits until the operator reports it as ready.
 import { setTimeout as delay } from 'node:timers/promises'
+import { timeoutsOf } from '../../api/exec.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import { ApiError, ConnectionError } from '../../operator/kubernetes/runtime/api-error.ts'
 import { objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
 import { checkStored, testnets } from '../../operator/kubernetes/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
+import { readyTimeoutMs } from '../../operator/local/ready-timeout.ts'
 import type { TestnetFile } from '../documents.ts'
 import { InterruptedError, UsageError } from '../errors.ts'
 import { conditionRows } from '../model/cluster-report.ts'
@@ -15,7 +17,7 @@ import { assertInstalled, findClusterTestnet } from './testnet-objects.ts'
 /** The field manager of everything that this command applies. */
 export const COMMAND_FIELD_MANAGER = 'trellis-cli'
 /** Images may have to be pulled first. */
-export const CLUSTER_READY_MS = 300_000
+const CLUSTER_READY_MS = 300_000
 const LOOK_EVERY_MS = 500
 /** After this long without a status the progress line asks whether an operator runs. */
 const QUIET_MS = 10_000
@@ -68,15 +70,26 @@ export async function applyTestnet(
   return { testnet, before, applied: before === undefined ? 'created' : same ? 'unchanged' : 'changed' }
 }
 
+/** Returns how long a testnet may take to be ready, in milliseconds: longer when its file gives a client a `startTimeout`. */
+export function clusterReadyMs(stored: StoredTestnet): number {
+  const { valid } = checkStored(stored)
+  const slow = valid?.spec.groups.flatMap(({ client }) => (client?.exec?.startTimeout ? client.exec : [])) ?? []
+  if (!valid || slow.length === 0) return CLUSTER_READY_MS
+  // In a cluster the setup runs in a pod, before the nodes start.
+  const setupMs = Math.max(...slow.map(exec => (exec.setup?.length ?? 0) * timeoutsOf(exec).commandTimeoutMs))
+  return CLUSTER_READY_MS + setupMs + readyTimeoutMs(valid)
+}
+
 /** Resolves with the Testnet once it is ready, or suspended as it should be. @throws UsageError, InterruptedError */
 export async function waitReady(
   cluster: Cluster,
   applied: StoredTestnet,
-  timeoutMs: number,
+  givenMs: number | undefined,
   onProgress: (text: string) => void,
   signal: AbortSignal,
 ): Promise<StoredTestnet> {
   const { name, uid, generation = 0 } = applied.metadata
+  const timeoutMs = givenMs ?? clusterReadyMs(applied)
   const started = performance.now()
   let last = applied
   let workedAt = started

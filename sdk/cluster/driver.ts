@@ -8,7 +8,7 @@ import { UsageError } from '../errors.ts'
 import { clusterReport } from '../model/cluster-report.ts'
 import { podRows } from '../model/node-rows.ts'
 import { clusterAccess } from './access.ts'
-import { applyTestnet, CLUSTER_READY_MS, waitReady } from './bring-up.ts'
+import { applyTestnet, waitReady } from './bring-up.ts'
 import { runningExperimentOn } from './chaos-experiments.ts'
 import type { Cluster } from './connect.ts'
 import { clusterLiveDriver } from './live.ts'
@@ -32,14 +32,14 @@ export function clusterDriver(
       return { value: podRows(await operator.nodes(testnet.metadata, signal)), notes: [] }
     } catch (error) {
       if (!(error instanceof OperatorSilent)) throw error
-      const value = podRows(await nodesFromPods(cluster, testnet, signal))
-      return { value, notes: [`the operator ${error.message}; this list comes from the pods alone`] }
+      const { nodes, source } = await nodesFromPods(cluster, testnet, signal)
+      return { value: podRows(nodes), notes: [`the operator ${error.message}; this list comes from ${source}`] }
     }
   }
   return {
     ...clusterLiveDriver(cluster, operator, env),
     place: `${cluster.context}/${cluster.namespace}`,
-    up: async ({ written, timeoutMs = CLUSTER_READY_MS }, progress, stop) => {
+    up: async ({ written, timeoutMs }, progress, stop) => {
       const { testnet } = await applyTestnet(cluster, written, { force: false }, stop)
       await waitReady(cluster, testnet, timeoutMs, text => progress.update(text), stop)
     },

@@ -1,22 +1,40 @@
-// The nodes of a testnet, derived from its pods alone, for when the operator does not answer.
-import type { NodeView } from '../../api/read-api.ts'
+// The nodes of a testnet without the operator's read API, which shows all namespaces and is therefore closed to most users.
+// They come from its pods, and from the nodes themselves if the user may forward ports, as the role `edit` allows. A tunnel
+// works under the testnet's network policy, which the API server's pod proxy does not.
+import pLimit from 'p-limit'
+import type { HeadView, NodeView } from '../../api/read-api.ts'
+import { askNode, type NodeAnswer } from '../../operator/ask-node.ts'
+import { ports } from '../../operator/kubernetes/build/names.ts'
 import { operatorConfigSchema } from '../../operator/kubernetes/config.ts'
+import { objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
 import { Planner } from '../../operator/kubernetes/testnet/plan.ts'
 import { checkStored } from '../../operator/kubernetes/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
 import { UsageError } from '../errors.ts'
 import type { Cluster } from './connect.ts'
 import { observedWorld } from './observed-world.ts'
+import { FORWARD_HOST, forwardPort } from './port-forward.ts'
+import { fetchText } from './text.ts'
+
+/** Each answer costs the API server and a kubelet a tunnel, so the nodes of larger testnets are not asked. */
+const MAX_ASKED_NODES = 64
+const MAX_TUNNELS = 16
+const ANSWER_WITHIN_MS = 5_000
+const RECENT_BLOCKS = 64
 
 /** The planner needs a configuration, but the list of nodes does not depend on it. */
 const anyConfig = operatorConfigSchema.parse({ namespace: 'none', nodes: { image: 'none' }, operator: { pod: {} } })
 
+export interface PodsView {
+  readonly nodes: NodeView[]
+  /** Undefined when no node answered. */
+  readonly heads: HeadView[] | undefined
+  /** Where the data is from, to follow "this list comes from". */
+  readonly source: string
+}
+
 /** @throws UsageError when this version does not understand the Testnet; ApiError, ConnectionError */
-export async function nodesFromPods(
-  cluster: Cluster,
-  testnet: StoredTestnet,
-  signal: AbortSignal,
-): Promise<NodeView[]> {
+export async function nodesFromPods(cluster: Cluster, testnet: StoredTestnet, signal: AbortSignal): Promise<PodsView> {
   const { valid, problems } = checkStored(testnet)
   if (!valid)
     throw new UsageError(
@@ -24,5 +42,49 @@ export async function nodesFromPods(
       "use the operator's version of trellis, or fix the Testnet",
     )
   const { world } = await observedWorld(cluster, valid, 'pods', signal)
-  return new Planner(anyConfig).nodeViews(world, Date.now())
+  const planner = new Planner(anyConfig)
+  const nodes = planner.nodeViews(world, Date.now())
+  const running = nodes.filter(({ url }) => url !== '')
+  const alone = (why: string): PodsView => ({ nodes, heads: undefined, source: `the pods alone: ${why}` })
+  if (!running[0]) return alone('none of them runs')
+  if (running.length > MAX_ASKED_NODES) return alone(`more than ${MAX_ASKED_NODES} nodes are not asked one by one`)
+  if (await isForwardForbidden(cluster, running[0].pod, signal))
+    return alone('heights, heads and peers need permission to `get` pods/portforward, which the role `edit` has')
+  const answers = await pLimit(MAX_TUNNELS).map(
+    running,
+    async node => [node.name, await askThroughTunnel(cluster, valid.metadata.name, node, signal)] as const,
+  )
+  // A node without an answer is not called silent, because its tunnel may have failed.
+  const latest = new Map(answers.filter(([, { status }]) => status))
+  if (latest.size === 0) return alone('no node answered through port-forward')
+  const asked = { ...world, rounds: { latest, earlier: new Map() } }
+  const share = latest.size < running.length ? `${latest.size} of ${running.length}` : 'the'
+  return {
+    nodes: planner.nodeViews(asked, Date.now()),
+    heads: planner.headViews(asked),
+    source: `${share} nodes themselves, through port-forward`,
+  }
+}
+
+/** The API server checks the permission before it refuses a request that opens no tunnel. */
+async function isForwardForbidden(cluster: Cluster, pod: string, signal: AbortSignal): Promise<boolean> {
+  const path = objectPath(resources.pods, { namespace: cluster.namespace, name: pod }, 'portforward')
+  return (await fetchText(cluster, { path, signal })).status === 403
+}
+
+async function askThroughTunnel(
+  cluster: Cluster,
+  testnet: string,
+  { name, pod }: NodeView,
+  signal: AbortSignal,
+): Promise<NodeAnswer> {
+  signal.throwIfAborted()
+  const done = new AbortController()
+  try {
+    const port = await forwardPort(cluster, pod, ports.http, done.signal)
+    const options = { testnet, maxRecent: RECENT_BLOCKS, withinMs: ANSWER_WITHIN_MS }
+    return await askNode({ name, host: FORWARD_HOST, port }, options)
+  } finally {
+    done.abort()
+  }
 }

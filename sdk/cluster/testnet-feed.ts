@@ -9,7 +9,7 @@ import type { OnFeed } from '../watch/feed.ts'
 import { fewest, type TestnetPicture, type WatchedBlock, type WatchedNode } from '../watch/picture.ts'
 import type { Cluster } from './connect.ts'
 import { HeardBlocks } from './heard-blocks.ts'
-import { nodesFromPods } from './nodes-from-pods.ts'
+import { nodesFromPods, type PodsView } from './nodes-from-pods.ts'
 import { OperatorSilent, type ReadApiClient } from './read-api.ts'
 import { frameOf, nothingStreamed, type StreamedTestnet, withFrame } from './streamed-testnet.ts'
 import { clusterExperiment } from './watched-experiment.ts'
@@ -36,8 +36,8 @@ export class ClusterTestnet {
   #streamed: StreamedTestnet = nothingStreamed
   #heads: readonly HeadView[] | undefined
   #asking = false
-  /** From pods alone; undefined once the operator has answered. */
-  #podRows: readonly NodeRow[] | undefined
+  /** Used until the operator has answered. */
+  #fromPods: PodsView | undefined
   #heardAt: number | undefined
   /** Why the operator does not answer. */
   #silent: string | undefined
@@ -60,7 +60,7 @@ export class ClusterTestnet {
   ): TestnetPicture | undefined {
     const { namespace, name, cluster } = this.#options
     const { testnet, nodes: views } = this.#streamed
-    const rows = testnet ? podRows([...views.values()]) : this.#podRows
+    const rows = testnet ? podRows([...views.values()]) : this.#fromPods && podRows(this.#fromPods.nodes)
     if (rows === undefined) return undefined
     const nodes = rows.map(watchedNode)
     const created = testnet && new Date(testnet.createdAt).toISOString()
@@ -80,7 +80,7 @@ export class ClusterTestnet {
       experiments: experiments.map(each => clusterExperiment(each, nodes, now)),
       note: testnet
         ? ''
-        : `the operator ${this.#silent ?? 'has not answered yet'}; this view comes from the pods alone`,
+        : `the operator ${this.#silent ?? 'has not answered yet'}; this view comes from ${this.#fromPods?.source}`,
     }
   }
 
@@ -162,7 +162,8 @@ export class ClusterTestnet {
     try {
       const { testnets } = await import('../../operator/kubernetes/testnet/stored-testnet.ts')
       const stored = await cluster.api.get(testnets, { namespace, name }, signal)
-      this.#podRows = podRows(await nodesFromPods(cluster, stored, signal))
+      this.#fromPods = await nodesFromPods(cluster, stored, signal)
+      this.#heads = this.#fromPods.heads
     } catch {
       // The watch of the objects reports the problem.
     }

@@ -7,7 +7,7 @@ import { lastLines } from './component.ts'
 import { until } from './until.ts'
 
 const KILL_MS = 20_000
-const pidFolder = (state: string): string => join(state, 'pids')
+export const pidFolder = (state: string): string => join(state, 'pids')
 const logFile = (state: string, name: string): string => join(state, 'log', `${name}.log`)
 
 /** Starts a program that stays, its output in the log of `name`, and remembers it. Resolves with its pid. */

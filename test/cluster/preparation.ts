@@ -1,12 +1,13 @@
 // What a run needs before its first case: images on every machine, and the programs that users have.
 import { $ } from 'zx'
+import { findInPath } from '../../sdk/shell-line.ts'
 import { type BuiltImage, buildImage, type ImageName } from '../../tools/images.ts'
 import { testTool } from '../support/test-tools.ts'
 import type { Cluster } from './cluster.ts'
 import { loadImages } from './cluster-components.ts'
 import type { ClusterPlan } from './cluster-plan.ts'
 import type { Given } from './given.ts'
-import { kubeBinaries } from './kube-binary.ts'
+import { installedKubeBinaries, kubeBinaries } from './kube-binary.ts'
 
 type Logger = (line: string) => void
 
@@ -45,15 +46,21 @@ export async function prepared({ plan, kubeconfig }: Cluster, log: Logger): Prom
   return { kubeconfig, machines: plan, ...images, ...(await programs(log)) }
 }
 
-/** kubectl and Helm: ours where they can be installed, else those of the machine. Without them the cases that need one are skipped. */
+/** Finds kubectl and Helm, and builds one only if PATH has none that fits. Without them the cases that need one are skipped. */
 export async function programs(log: Logger): Promise<Partial<Pick<Given, 'kubectl' | 'helm'>>> {
-  const [kubernetes, helm] = await Promise.all([kubeBinaries(log), testTool('Helm 4')])
-  const kubectl = 'missing' in kubernetes ? await onPath('kubectl') : `${kubernetes.folder}/kubectl`
-  const program = 'missing' in helm ? await onPath('helm') : helm.program
-  return { ...(kubectl && { kubectl }), ...(program && { helm: program }) }
+  const [kubectl, helm] = await Promise.all([findKubectl(log), findHelm()])
+  return { ...(kubectl && { kubectl }), ...(helm && { helm }) }
 }
 
-async function onPath(program: string): Promise<string | undefined> {
-  const { exitCode, stdout } = await $({ quiet: true, nothrow: true })`command -v ${program}`
-  return exitCode === 0 ? stdout.trim() : undefined
+async function findKubectl(log: Logger): Promise<string | undefined> {
+  const own = findInPath('kubectl', process.env)
+  const found = await (own ? installedKubeBinaries(log) : kubeBinaries(log))
+  return 'folder' in found ? `${found.folder}/kubectl` : own
+}
+
+async function findHelm(): Promise<string | undefined> {
+  const own = findInPath('helm', process.env)
+  if (own && (await $({ quiet: true, nothrow: true })`${own} version --short`).stdout.startsWith('v4.')) return own
+  const found = await testTool('Helm 4')
+  return 'program' in found ? found.program : own
 }

@@ -1,10 +1,13 @@
 // `trellis install` and `uninstall` with Helm against an API server. The test plays the cluster's controllers.
 // @module-tag long
-import { delimiter, dirname } from 'node:path'
-import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { delimiter, dirname, join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test, vi } from 'vitest'
 import { $ } from 'zx'
 import type { FoundTool } from '../../foundation/go-tool.ts'
 import { type ApiTier, apiTier } from '../cluster/api-tier.ts'
+import { pidFolder } from '../cluster/cluster-process.ts'
+import { programs } from '../cluster/preparation.ts'
 import { until } from '../cluster/until.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { helmLines, testTool } from '../support/test-tools.ts'
@@ -13,6 +16,28 @@ for (const line of helmLines) {
   const helm = inject('apiTier').missing === undefined ? await testTool(line) : { missing: 'no API server' }
   describe.skipIf('missing' in helm)(`trellis install with ${line}`, () => testInstall(helm))
 }
+
+describe.skipIf(inject('apiTier').missing !== undefined)('the cluster of the tests', { tags: 'full' }, () => {
+  test("loads images with its README's command, whichever Node is in PATH", async () => {
+    const [, command] = /TRELLIS_LOAD_WITH='(.+?)'/.exec(readFileSync('test/cluster/README.md', 'utf8')) ?? []
+    const cli = commandLine()
+    onTestFinished(() => cli.remove())
+    mkdirSync(pidFolder(cli.folder))
+    const env = { PATH: cli.folder, TRELLIS_CLUSTER_STATE: cli.folder }
+    await $({ env, quiet: true })`/bin/sh -c ${`${command} image.tar`}`
+  })
+
+  test('uses a Helm 4 in PATH instead of installing one', async () => {
+    const helm = await testTool('Helm 4')
+    if ('missing' in helm) throw new Error(helm.missing)
+    const cli = commandLine()
+    onTestFinished(() => cli.remove())
+    symlinkSync(helm.program, join(cli.folder, 'helm'))
+    vi.stubEnv('PATH', [cli.folder, process.env.PATH].join(delimiter))
+    onTestFinished(() => void vi.unstubAllEnvs())
+    expect(await programs(() => {})).toMatchObject({ helm: join(cli.folder, 'helm') })
+  })
+})
 
 function testInstall(helm: FoundTool): void {
   let tier: ApiTier
@@ -80,6 +105,8 @@ function testInstall(helm: FoundTool): void {
       ),
     })
     expect(cli.read('loaded')).toBe('nodeoperatoragent')
+    const lines = stderr.trimEnd().split('\n')
+    expect(lines).toEqual([...new Set(lines)])
   })
 
   test('uses the images that a registry already has', async () => {

@@ -53,6 +53,25 @@ function* rulesOf(node: unknown): Generator<[Record<string, unknown>, { fieldPat
   for (const value of Object.values(schema)) yield* rulesOf(value)
 }
 
+test('`kubectl explain` has a text for every field', () => {
+  for (const { spec } of customResourceDefinitions()) {
+    const fields = [...fieldsOf(spec.versions[0]!.schema.openAPIV3Schema, spec.names.kind)]
+    expect(fields.length).toBeGreaterThan(100)
+    const bare = fields.flatMap(([path, { description }]) => (description ? [] : path))
+    // The API server allows no text there, and has its own.
+    expect(bare).toEqual([`${spec.names.kind}.metadata`])
+  }
+})
+
+function* fieldsOf(schema: Record<string, unknown>, path: string): Generator<[string, Record<string, unknown>]> {
+  for (const inner of [schema.items, schema.additionalProperties])
+    if (typeof inner === 'object') yield* fieldsOf(inner as Record<string, unknown>, `${path}[]`)
+  for (const [name, field] of Object.entries((schema.properties ?? {}) as Record<string, Record<string, unknown>>)) {
+    yield [`${path}.${name}`, field]
+    yield* fieldsOf(field, `${path}.${name}`)
+  }
+}
+
 test('each definition fits into the annotation in which `kubectl apply` stores it', () => {
   for (const definition of customResourceDefinitions())
     expect(Buffer.byteLength(JSON.stringify(definition)), definition.metadata.name).toBeLessThan(250 * 1_024)

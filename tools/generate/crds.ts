@@ -45,7 +45,12 @@ const definitions: readonly KindDefinition[] = [
     columns: [
       { name: 'Ready', type: 'string', jsonPath: condition('Ready', 'status') },
       { name: 'Nodes', type: 'string', jsonPath: '.status.nodes.summary', description: 'ready/desired' },
-      { name: 'Height', type: 'integer', jsonPath: '.status.height.max', description: 'Of the highest head' },
+      {
+        name: 'Height',
+        type: 'integer',
+        jsonPath: '.status.height.max',
+        description: 'Of the highest head, 5 to 30 s ago',
+      },
       { name: 'Heads', type: 'integer', jsonPath: '.status.headCount', description: 'Different heads at one moment' },
       age,
       {

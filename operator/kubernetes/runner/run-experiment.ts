@@ -171,7 +171,8 @@ async function finalStatus(
     if (unsupported !== undefined) return statusRefused('Unsupported', unsupported, Date.now())
     const windows = checkpoint?.windows ?? []
     const lapsed = await lapses(target, experiment.name, windows, signal, Date.now())
-    const { reasons } = choice
+    // Without net agents the nodes are expected to inject the faults, and `fidelity` says so.
+    const reasons = expanded.nodes.some(({ name }) => pods.of(name)?.agent) ? choice.reasons : []
     const notes = [
       ...(reasons.length > 0 ? [`faults are not injected by the kernel: ${reasons.join('; ')}`] : []),
       ...lapsed,

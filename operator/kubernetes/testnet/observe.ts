@@ -87,6 +87,7 @@ export function observeTestnet(
     adminToken: storedToken(testnet, stored) ?? token,
     refusals,
     statusWrittenAt,
+    served: stores.testnets().length,
   }
 }
 

@@ -176,12 +176,12 @@ function holdOf(world: TestnetWorld, blueprint: Blueprint): TestnetWorld['hold']
 
 /** The plan with the status if it is worth a write now, otherwise with the time at which it will be. */
 function withStatus(
-  { testnet, statusWrittenAt }: { testnet: StoredTestnet; statusWrittenAt: number | undefined },
+  { testnet, statusWrittenAt, served }: { testnet: StoredTestnet } & Pick<TestnetWorld, 'statusWrittenAt' | 'served'>,
   status: TestnetStatus,
   now: number,
   more: Partial<TestnetPlan>,
 ): TestnetPlan {
-  const worth = worthWriting(testnet.status, status, now - (statusWrittenAt ?? Number.NEGATIVE_INFINITY))
+  const worth = worthWriting(testnet.status, status, now - (statusWrittenAt ?? Number.NEGATIVE_INFINITY), served)
   return {
     ...nothing,
     ...more,

@@ -96,6 +96,14 @@ describe('a status is written', () => {
     expect([worthWriting(was, is, 1_000), worthWriting(was, is, 30_000)]).toEqual([at1s, at30s])
   })
 
+  test.each([
+    [1, 4_000],
+    [20, 9_000],
+    [1_000, 29_000],
+  ])('for a height, with %i testnets, %i ms after the first second', (testnets, afterMs) =>
+    expect(worthWriting(base, { ...base, height: { min: 2, max: 3 } }, 1_000, testnets)).toEqual({ afterMs }),
+  )
+
   test('when the clock was set back', () =>
     expect(worthWriting(base, { ...base, finalizedHeight: 9 }, -3_600_000)).toBe('now'))
 

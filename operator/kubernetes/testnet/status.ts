@@ -6,8 +6,8 @@ import { greatestOf } from '../../testnet/convergence.ts'
 import { followers, forkedHeadGroups } from '../../testnet/head-groups.ts'
 import { digest } from '../runtime/drift.ts'
 
-/** Least time between two writes that change only heights. */
-const HEIGHTS_EVERY_MS = 30_000
+/** Least time between two writes that change only heights: with few testnets, with many, and what each one adds. */
+const HEIGHTS_EVERY_MS = { min: 5_000, max: 30_000, perTestnet: 500 } as const
 /** While a network starts, the number of ready nodes is written when it changed by this share of all, or after this time. */
 const READY_SHARE = 0.1
 const READY_EVERY_MS = 10_000
@@ -63,8 +63,16 @@ function chainStatus(answered: readonly NodeStatus[]): ChainStatus {
 
 export type WriteTiming = 'now' | 'never' | { readonly afterMs: number }
 
-/** Whether to write `after`. `sinceMs`: time since this process last wrote the status; infinite when it never did. */
-export function worthWriting(before: TestnetStatus | undefined, after: TestnetStatus, sinceMs: number): WriteTiming {
+/**
+ * Whether to write `after`. `sinceMs`: time since this process last wrote the status; infinite when it never did. `testnets`: how
+ * many this operator serves. The more there are, the less often each gets new heights, to spare the API server.
+ */
+export function worthWriting(
+  before: TestnetStatus | undefined,
+  after: TestnetStatus,
+  sinceMs: number,
+  testnets = Number.POSITIVE_INFINITY,
+): WriteTiming {
   if (before && digest(before) === digest(after)) return 'never'
   if (!before || digest(matters(before)) !== digest(matters(after))) return 'now'
   const [was, is] = [before.nodes?.ready ?? 0, after.nodes?.ready ?? 0]
@@ -73,7 +81,8 @@ export function worthWriting(before: TestnetStatus | undefined, after: TestnetSt
     const edge = is === 0 || was === 0 || is === desired || was === desired
     if (edge || Math.abs(is - was) >= READY_SHARE * desired) return 'now'
   }
-  const everyMs = was === is ? HEIGHTS_EVERY_MS : READY_EVERY_MS
+  const { min, max, perTestnet } = HEIGHTS_EVERY_MS
+  const everyMs = Math.min(Math.max(min, testnets * perTestnet), was === is ? max : READY_EVERY_MS)
   // Negative when the clock was set back.
   return sinceMs >= everyMs || sinceMs < 0 ? 'now' : { afterMs: everyMs - sinceMs }
 }

@@ -64,6 +64,8 @@ export interface TestnetWorld {
   readonly refusals: readonly ObjectRefusal[]
   /** When this process last wrote the status, milliseconds since the epoch; undefined when it never did. */
   readonly statusWrittenAt: number | undefined
+  /** Number of testnets that this operator serves; many when it is not known. */
+  readonly served?: number
 }
 
 export interface Notice {
