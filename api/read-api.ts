@@ -9,6 +9,7 @@
 //     when the testnet is deleted, then the end. With `?node=miner-0,miner-1` or `?node=all`, 64 at most, also `node` NodeEvent
 //     with the field `node`. A comment as heartbeat every 15 s
 // Errors are {error, help}.
+import type { Branch } from './branch.ts'
 import type { NodeStatus } from './observation.ts'
 import type { TestnetStatus } from './status.ts'
 
@@ -68,10 +69,4 @@ export interface NodeView extends Pick<NodeStatus, 'closedPorts' | 'parameters'>
   readonly reason: string
 }
 
-export interface HeadView {
-  readonly hash: string
-  readonly height: number
-  readonly members: readonly string[]
-  /** Blocks between the lower head and the fork from the first group's chain; null when the fork is older than the blocks that nodes report. */
-  readonly forkDepth: number | null
-}
+export type HeadView = Branch

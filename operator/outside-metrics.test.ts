@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { testnetMetrics } from '../api/metrics/testnet.ts'
 import { registerMetrics } from '../foundation/metrics-registry.ts'
+import { trunk } from '../test/fixtures/api/branch.ts'
 import { OutsideMetrics } from './outside-metrics.ts'
 import type { SeenTestnet } from './testnet/outside-view.ts'
 
@@ -11,7 +12,7 @@ const seen = (testnet: string): SeenTestnet => ({
   desired: 1,
   ready: 1,
   conditions: [],
-  heads: [{ members: ['full-0'] }],
+  heads: [trunk('h', 1, ['full-0'])],
   heights: [],
 })
 

@@ -53,6 +53,8 @@ export interface Driver {
   read(node: NodeRow, path: string, signal: AbortSignal): Promise<NodeResponse>
   /** Reads the genesis from the configuration, not from a running node. Undefined for the chains of other projects. */
   genesis(testnet: string, signal: AbortSignal): Promise<Genesis | undefined>
+  /** Returns the record and the verdict of an experiment that has ended on the testnet. */
+  finishedRun(testnet: string, experiment: string, signal: AbortSignal): Promise<Pick<RunResult, 'record' | 'verdict'>>
   readonly control: ExperimentControl
   /** Absent in a cluster: a browser cannot reach pods. */
   readonly browsers?: BrowserAccess
@@ -63,7 +65,10 @@ export interface Driver {
 /** The part that all three worlds have. A simulated testnet exists only during a run, so there is nothing to look at. */
 export type RunDriver = Pick<Driver, 'up' | 'run' | 'down' | 'close'>
 /** The part that only the dashboard and the page use. */
-export type LiveDriver = Pick<Driver, 'choose' | 'feed' | 'peers' | 'read' | 'genesis' | 'control' | 'browsers'>
+export type LiveDriver = Pick<
+  Driver,
+  'choose' | 'feed' | 'peers' | 'read' | 'genesis' | 'finishedRun' | 'control' | 'browsers'
+>
 
 /** Receives what a long call is doing. */
 export interface StepListener {

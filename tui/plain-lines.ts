@@ -28,10 +28,10 @@ export async function printChanges({ testnet, feed, terminal, signal }: LinesOpt
   }
   const source = feed(event => {
     state = update(state, event)
-    if (event.kind === 'testnet') print('testnet', stateLine(event.picture, state.sides))
+    if (event.kind === 'testnet') print('testnet', stateLine(event.picture))
     if (event.kind === 'lost') print('testnet', { key: `lost ${event.reason}`, text: event.reason })
     if (event.kind === 'testnets' && testnet === undefined) {
-      for (const report of event.reports) print(testnetKeyOf(report), stateLine({ report, experiments: [] }, []))
+      for (const report of event.reports) print(testnetKeyOf(report), stateLine({ report, experiments: [] }))
       if (event.reports.length === 0) print('', { key: event.note, text: event.note })
     }
     if (event.kind === 'node-event') {

@@ -52,9 +52,9 @@ export class PageStore {
   }
 
   lookUp(text: string): Promise<LookupResult[]> {
-    const { picture, sides } = this.state.dashboard
+    const { picture, branches } = this.state.dashboard
     return lookUp(text, {
-      nodes: nodesToAsk(picture?.nodes ?? [], sides),
+      nodes: nodesToAsk(picture?.nodes ?? [], branches),
       prove: async query => await this.#light?.prove(query),
       read: (node, path) => this.socket.ask({ kind: 'read', node, path }),
     })
@@ -74,11 +74,11 @@ export class PageStore {
   #pictureArrived(picture: TestnetPicture): void {
     const { history, dashboard, light } = this.state
     if (history.length === 0) void this.#followLinks()
-    this.#set({ history: withSample(history, picture, dashboard.sides) })
+    this.#set({ history: withSample(history, picture) })
     // Present peers first: a node that has just restarted should not spend its time on a browser.
     const peers = light.kind === 'running' ? light.status.sources : []
     const ordered = picture.nodes.toSorted((a, b) => Number(peers.includes(b.name)) - Number(peers.includes(a.name)))
-    const nodes = nodesToAsk(ordered, dashboard.sides)
+    const nodes = nodesToAsk(ordered, dashboard.branches)
     const blocks = dashboard.blocks.slice(0, SHOWN_BLOCKS).map(({ hash }) => hash)
     if (nodes.length > 0) this.#light ??= new LightHandle(this.socket, light => this.#set({ light }))
     if (this.#light) this.#light.shown = { nodes, blocks }

@@ -21,10 +21,10 @@ export const testnetMetrics = {
     labels: testnet,
     help: 'Groups of nodes that follow different chains; more than 1 is a partition',
   },
-  trellis_testnet_node_head_group: {
+  trellis_testnet_node_branch: {
     type: 'gauge',
     labels: [...testnet, 'group', 'node'],
-    help: 'Head group that the node is in, the largest is 1; 0 when the node does not answer',
+    help: 'Branch that the node follows: its name, four hex digits, as a number; 1 for the trunk; 0 when the node does not answer',
   },
   trellis_testnet_head_height: {
     type: 'gauge',

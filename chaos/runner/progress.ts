@@ -1,6 +1,7 @@
 // The state of a running experiment, for display.
+import type { Branch } from '../../api/branch.ts'
 import type { PhaseName } from '../../api/run.ts'
-import type { HeadGroup, NodeChain } from '../convergence.ts'
+import type { NodeChain } from '../convergence.ts'
 
 export interface FaultProgress {
   readonly name: string
@@ -18,10 +19,10 @@ export interface RunProgress {
   readonly message: string
   /** When the phase ends or times out, milliseconds since the epoch; null when unknown. */
   readonly until: number | null
-  /** The chains that the nodes followed in the last round, the highest head first: two are a visible partition. */
-  readonly heads: readonly HeadGroup[]
+  /** The branches that the nodes followed in the last round. */
+  readonly heads: readonly Branch[]
   /** Of the nodes that answered in the last round. */
-  readonly views: readonly NodeChain[]
+  readonly views: readonly Pick<NodeChain, 'name' | 'height'>[]
   /** Nodes that did not answer in the last round. */
   readonly silent: readonly string[]
   readonly faults: readonly FaultProgress[]

@@ -1,8 +1,8 @@
 // The state that the phases of one run share: the clients of its nodes, the record, and the progress for display.
 import type { Experiment } from '../../api/experiment-values.ts'
 import type { PhaseName, RunRecord, TestnetFacts } from '../../api/run.ts'
+import { BranchNames } from '../branches.ts'
 import { Reachability } from '../connectivity.ts'
-import { headGroups } from '../convergence.ts'
 import { actsOnProcesses, type CompiledFault, compile, stopsForGood } from '../matrix.ts'
 import { SAMPLE_MS, sampleIntervalMs } from '../run-length.ts'
 import type { RunRound } from '../verdict/observations.ts'
@@ -58,6 +58,7 @@ export class Session {
   gone = false
   readonly #faults = new Map<string, FaultProgress>()
   readonly #onProgress: (progress: RunProgress) => void
+  readonly #names = new BranchNames()
   readonly #save: (checkpoint: RunCheckpoint) => Promise<void>
   readonly #note: (checkpoint: RunCheckpoint) => void
   #notedAt: number
@@ -233,7 +234,7 @@ export class Session {
       phase: this.#phase,
       message: this.#message,
       until: this.#until,
-      heads: last ? headGroups(last.views) : [],
+      heads: this.#names.of(last?.views ?? []),
       views: last?.views ?? [],
       silent: last?.silent ?? [],
       faults: [...this.#faults.values()],

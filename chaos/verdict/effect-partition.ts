@@ -1,6 +1,6 @@
 // A partition took effect when its drops held bytes, nothing passed it, and its sides could not hear each other.
 
-import { plural, span } from '../../foundation/format.ts'
+import { byteText, plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { type BlockFacts, belowMadeAt } from './block-history.ts'
 import type { FaultEffect } from './effect-seen.ts'
@@ -22,10 +22,10 @@ export function partitionEffect(observations: Observations, window: Window): Fau
   const met = meeting(observations, window)
   // The kernel drops what relays hold.
   const isDropped = observations.record.injector === 'kernel'
-  const stopped = `${held} bytes ${isDropped ? 'blocked' : 'held'}`
+  const stopped = `${byteText(held)} ${isDropped ? 'blocked' : 'held'}`
   const lines = [
     `in force for ${span(window.to - window.from)} at ${listed(record.targets)}`,
-    isDropped ? stopped : `${stopped}, ${leaked} leaked`,
+    isDropped ? stopped : `${stopped}, ${byteText(leaked)} leaked`,
     ...crossed.map(({ node, block }) => `block ${block.height} of ${block.maker} reached ${node} across the cut`),
     ...(met ? [met] : []),
   ]
@@ -33,7 +33,7 @@ export function partitionEffect(observations: Observations, window: Window): Fau
   const result = (seen: boolean | null, why: string): FaultEffect => ({ seen, why, lines, figures })
   if (met) return result(false, met)
   if (record.counters.length === 0) return result(null, 'no node reported its link counters')
-  if (leaked > 0) return result(false, `${leaked} bytes leaked through`)
+  if (leaked > 0) return result(false, `${byteText(leaked)} leaked through`)
   if (crossed.length > 0)
     return result(false, `${plural(new Set(crossed.map(({ block }) => block.hash)).size, 'block')} crossed the cut`)
   if (held === 0) return result(false, 'it blocked no traffic')

@@ -11,6 +11,14 @@ export const isLoopbackHost = ({ host = '' }: IncomingHttpHeaders): boolean =>
 
 export class PageAccess {
   readonly token = randomBytes(24).toString('base64url')
+  /** The path below which reports are served. Its secret opens nothing else, because a link is easily passed on. */
+  readonly reports = `/reports/${randomBytes(24).toString('base64url')}/`
+
+  /** Returns the experiment whose report the path asks for; undefined for other paths. */
+  reportIn(path: string): string | undefined {
+    const [, folder = '', name] = /^(.*\/)([a-z0-9][-a-z0-9.]{0,252})$/.exec(path) ?? []
+    return isSame(folder, this.reports) ? name : undefined
+  }
 
   /** Whether a WebSocket may be opened. Its subprotocol is the token, as browsers can set no other header. */
   admits(headers: IncomingHttpHeaders): boolean {

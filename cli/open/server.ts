@@ -1,4 +1,4 @@
-// Serves the page on loopback: its files over HTTP, and everything about the testnet over WebSockets.
+// Serves the page on loopback: its files and reports over HTTP, and everything about the testnet over WebSockets.
 import type { RequestListener } from 'node:http'
 import { WebSocketServer } from 'ws'
 import { MAX_INPUT_CHARS } from '../../api/parse.ts'
@@ -6,6 +6,7 @@ import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { isLoopbackHost, PageAccess } from './access.ts'
 import { pageFiles } from './files.ts'
+import { serveReport } from './reports.ts'
 import { PageSession, type ServedTestnet } from './session.ts'
 
 const HOST = '127.0.0.1'
@@ -25,18 +26,20 @@ export interface PageServer {
 /** Without `port`: the usual one, or any if that is taken. @throws UsageError */
 export async function servePage(served: ServedTestnet, port: number | undefined): Promise<PageServer> {
   const files = pageFiles()
+  const access = new PageAccess()
   const server = await listenOn(port, ({ headers, url = '', method }, response) => {
     const file = method === 'GET' ? files.get(url) : undefined
+    const experiment = method === 'GET' ? access.reportIn(url) : undefined
     if (!isLoopbackHost(headers)) response.writeHead(403).end('use the address that `trellis open` printed\n')
     else if (file) response.writeHead(200, file.headers).end(file.body)
+    else if (experiment) void serveReport(served, experiment, response)
     else response.writeHead(404).end()
   })
-  const access = new PageAccess()
   const sockets = new WebSocketServer({ noServer: true, maxPayload: 4 * MAX_INPUT_CHARS })
   server.listening.on('upgrade', (request, stream, head) => {
     stream.on('error', () => stream.destroy())
     if (sockets.clients.size < MAX_SOCKETS && access.admits(request.headers))
-      sockets.handleUpgrade(request, stream, head, socket => new PageSession(socket, served))
+      sockets.handleUpgrade(request, stream, head, socket => new PageSession(socket, served, access.reports))
     else stream.end('HTTP/1.1 403 Forbidden\r\nconnection: close\r\n\r\n', () => stream.destroy())
   })
   return {

@@ -44,7 +44,8 @@ export class PageSession {
   #nodes: readonly NodeRow[] = []
   #requests = 0
 
-  constructor(socket: WebSocket, served: ServedTestnet) {
+  /** `reports`: as in the greeting. */
+  constructor(socket: WebSocket, served: ServedTestnet, reports: string) {
     this.#socket = socket
     this.#served = served
     socket.on('message', data => this.#receive(String(data)).catch(() => socket.terminate()))
@@ -54,7 +55,7 @@ export class PageSession {
       this.#feed?.close()
     })
     const { transport, place, testnet, readonly } = served
-    this.#send({ kind: 'greeting', greeting: { transport, place: place.place, testnet, readonly } })
+    this.#send({ kind: 'greeting', greeting: { transport, place: place.place, testnet, readonly, reports } })
   }
 
   /** Rejects when the text is not a numbered request. */

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { headGroups, type NodeChain } from '../../chaos/convergence.ts'
+import { BranchNames } from '../../chaos/branches.ts'
+import type { NodeChain } from '../../chaos/convergence.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
 import { plain } from '../../foundation/theme.ts'
 import { progressBlock, progressLine } from './chaos-progress.ts'
@@ -25,7 +26,7 @@ function progress(
     phase: 'inject',
     message: 'the end of the last fault',
     until: 20_000,
-    heads: headGroups(views),
+    heads: new BranchNames().of(views),
     views,
     silent: [],
     faults: [{ name: 'halves', state, until: 10_000, targets: ['a', 'b', 'c', 'd'], sides }],
@@ -39,27 +40,27 @@ test.each<[string, RunProgress, string[]]>([
   [
     'sides that still follow one chain',
     progress('active', { a: 'xyz', b: 'xy', c: 'xy', d: 'xy' }),
-    ['  side 1  head xyz at 2: a, c', '  side 2  head xy at 1: b, d', '  still one chain'],
+    ['  side 1  trunk at 2: a, c', '  side 2  trunk at 1: b, d', '  still one chain'],
   ],
   [
     'sides whose chains differ in one block',
     progress('active', { a: 'xyz', b: 'xyw', c: 'xyz', d: 'xyw' }),
-    ['  side 1  head xyz at 2: a, c', '  side 2  head xyw at 2: b, d', '  ▲ different chains after height 1'],
+    ['  side 1  trunk at 2: a, c', '  side 2  trunk at 2: b, d', '  still one chain'],
   ],
   [
     'sides keep their order whichever is ahead',
-    progress('active', { a: 'xya', b: 'xybbb', c: 'xya', d: 'xyb' }),
-    ['  side 1  head xya at 2: a, c', '  side 2  head xybbb at 4: b, d', '  ▲ different chains after height 1'],
+    progress('active', { a: 'xyaa', b: 'xybbb', c: 'xya', d: 'xyb' }),
+    ['  side 1  branch xya at 3: a, c', '  side 2  branch xyb at 4: b, d', '  ▲ different chains after height 1'],
   ],
   [
     'a side that does not answer',
     progress('active', { a: 'xy', c: 'xy' }, { silent: ['b', 'd'] }),
-    ['  side 1  head xy at 1: a, c', '  side 2  head unknown: b, d', '  still one chain', '  ▲ no answer from b, d'],
+    ['  side 1  trunk at 1: a, c', '  side 2  no answer: b, d', '  still one chain', '  ▲ no answer from b, d'],
   ],
   [
     'healing, not healed',
     progress('over', { a: 'xaa', b: 'xbb', c: 'xaa', d: 'xbb' }, { phase: 'heal' }),
-    ['  side 1  head xaa at 2: a, c', '  side 2  head xbb at 2: b, d', '  ▲ different chains after height 0'],
+    ['  side 1  branch xa at 2: a, c', '  side 2  branch xb at 2: b, d', '  ▲ different chains after height 0'],
   ],
   [
     'healed',
@@ -77,7 +78,7 @@ test.each<[string, RunProgress, string[]]>([
   expect(lines.slice(2)).toEqual(shown)
   // The line for logs shows the same heads.
   for (const line of shown) {
-    const words = /head (\S+ at \d+)/.exec(line)?.[1]
+    const words = /(\S+ at \d+)/.exec(line)?.[1]
     if (words && line.includes('side')) expect(progressLine(now, 0)).toContain(words)
   }
 })
@@ -87,5 +88,5 @@ test('countdowns come first, so that a narrow terminal shows them', () => {
   const [phase, fault] = progressBlock(now, 1_000, plain).split('\n')
   expect(phase).toBe('fault, 19 s left: waiting for the end of the last fault')
   expect(fault).toBe('  ▲ halves active, 9 s left, cuts 2 from 2 nodes')
-  expect(progressLine(now, 1_000)).toMatch(/^fault halves, 9 s left \| side 1: xy at 1 \(a, c\) \| side 2: /)
+  expect(progressLine(now, 1_000)).toMatch(/^fault halves, 9 s left \| side 1: trunk at 1 \(a, c\) \| side 2: /)
 })

@@ -1,6 +1,7 @@
-// A running experiment: its phase, the faults with their countdown, and the heads with their members. During a partition and
+// A running experiment: its phase, the faults with their countdown, and the branches with their members. During a partition and
 // until it has healed, each side has a line, always in the same order, so that both chains can be watched.
-import { forkDepth, type NodeChain } from '../../chaos/convergence.ts'
+import type { Branch } from '../../api/branch.ts'
+import { branchByNode, branchLabel, chainsOf, TRUNK } from '../../chaos/branches.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
 import { timeLeftText } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -35,9 +36,9 @@ export function progressLine(progress: RunProgress, now: number): string {
       : `${timeLeftText(until, now)}${message ? `: waiting for ${message}` : ''}`
   const cut = cutOf(progress)
   const chains = cut
-    ? sides(cut, progress).map(({ number, top, members }) => `side ${number}: ${headOf(top)} (${listed(members)})`)
-    : heads.map(({ hash, height, members }) => `${nodes(members)} on ${hash.slice(0, 8)} at ${height}`)
-  const parted = cut ? [partedText(sides(cut, progress))] : []
+    ? sides(cut, progress).map(({ number, head, members }) => `side ${number}: ${head} (${listed(members)})`)
+    : heads.map(head => `${nodes(head.members)} on ${headText(head, heads)}`)
+  const parted = cut ? [partedText(heads)] : []
   return [
     `${phases[phase]}${what}`,
     ...chains,
@@ -58,12 +59,16 @@ function faultLine({ name, state, until, targets, sides }: FaultProgress, now: n
 }
 
 function headLines({ heads }: RunProgress, paint: Paint): string[] {
-  const [tone, glyph] = heads.length > 1 ? (['warn', glyphs.warn] as const) : (['good', glyphs.good] as const)
+  const mark = heads.length > 1 ? paint('warn', glyphs.warn) : paint('good', glyphs.good)
   return heads.map(
-    ({ hash, height, members }) =>
-      `  ${paint(tone, glyph)} ${nodes(members)} on head ${paint('accent', hash.slice(0, 8))} at ${height}${heads.length > 1 ? `: ${listed(members)}` : ''}`,
+    head =>
+      `  ${mark} ${nodes(head.members)} on ${paint('accent', headText(head, heads))}${heads.length > 1 ? `: ${listed(head.members)}` : ''}`,
   )
 }
+
+/** The trunk needs no name while all nodes are on it. */
+const headText = ({ name, hash, height }: Branch, all: readonly Branch[]): string =>
+  `${name === TRUNK && all.length === 1 ? '' : `${branchLabel(name)}, `}head ${hash.slice(0, 8)} at ${height}`
 
 /** The partition whose sides are shown: one in force, or one that has ended and not healed yet. */
 function cutOf({ phase, faults, heads, views }: RunProgress): FaultProgress | undefined {
@@ -71,55 +76,39 @@ function cutOf({ phase, faults, heads, views }: RunProgress): FaultProgress | un
   const cuts = faults.filter(({ sides }) => sides.length > 1)
   return (
     cuts.find(({ state }) => state === 'active' || state === 'lifting') ??
-    (phase === 'heal' && heads.length > 1 ? cuts.find(({ state }) => state === 'over') : undefined)
+    (phase === 'heal' && chainsOf(heads).length > 1 ? cuts.find(({ state }) => state === 'over') : undefined)
   )
 }
 
 interface Side {
   readonly number: number
   readonly members: readonly string[]
-  /** The side's highest head; undefined when none of its nodes answered. */
-  readonly top: NodeChain | undefined
+  /** The branch and height of the side's highest head. */
+  readonly head: string
 }
 
-const sides = (cut: FaultProgress, { views }: RunProgress): Side[] =>
-  cut.sides.slice(0, MAX_SIDES).map((members, index) => ({
-    number: index + 1,
-    members,
-    top: views
-      .filter(({ name }) => members.includes(name))
-      .reduce<NodeChain | undefined>((best, view) => (best && best.height >= view.height ? best : view), undefined),
-  }))
+function sides(cut: FaultProgress, { views, heads }: RunProgress): Side[] {
+  const branches = branchByNode(heads)
+  return cut.sides.slice(0, MAX_SIDES).map((members, index) => {
+    const own = new Set(members)
+    const [top] = views.filter(({ name }) => own.has(name) && branches.has(name)).sort((a, b) => b.height - a.height)
+    const head = top ? `${branchLabel(branches.get(top.name)!.name)} at ${top.height}` : 'no answer'
+    return { number: index + 1, members, head }
+  })
+}
 
 function sideLines(cut: FaultProgress, progress: RunProgress, paint: Paint): string[] {
-  const all = sides(cut, progress)
-  const lines = all.map(
-    ({ number, top, members }) =>
-      `  ${paint('accent', `side ${number}`)}  head ${paint('accent', headOf(top))}: ${listed(members)}`,
+  const lines = sides(cut, progress).map(
+    ({ number, head, members }) => `  side ${number}  ${paint('accent', head)}: ${listed(members)}`,
   )
-  const parted = partedText(all)
-  return [...lines, `  ${partedAfter(all) === null ? parted : paint('warn', `${glyphs.warn} ${parted}`)}`]
+  const parted = partedText(progress.heads)
+  return [...lines, `  ${chainsOf(progress.heads).length > 1 ? paint('warn', `${glyphs.warn} ${parted}`) : parted}`]
 }
 
-const headOf = (top: NodeChain | undefined): string =>
-  top ? `${top.recent[0]?.slice(0, 8)} at ${top.height}` : 'unknown'
-
-/** The last common height of all sides; null on one chain, undefined when the fork is older than the known blocks. */
-function partedAfter(all: readonly Side[]): number | null | undefined {
-  const [first, ...others] = all.flatMap(({ top }) => top ?? [])
-  let height: number | null = null
-  for (const other of others) {
-    const depth = forkDepth(first!, other)
-    if (depth === undefined) return undefined
-    if (depth > 0) height = Math.min(height ?? Number.POSITIVE_INFINITY, first!.height - depth, other.height - depth)
-  }
-  return height
-}
-
-function partedText(all: readonly Side[]): string {
-  const height = partedAfter(all)
-  if (height === null) return 'still one chain'
-  return `different chains${height === undefined ? '' : ` after height ${height}`}`
+function partedText(heads: readonly Branch[]): string {
+  const heights = chainsOf(heads).map(({ forkHeight }) => forkHeight)
+  if (heights.length < 2) return 'still one chain'
+  return `different chains${heights.every(height => height !== null) ? ` after height ${Math.min(...heights)}` : ''}`
 }
 
 const nodes = ({ length }: readonly string[]): string => `${length} ${length === 1 ? 'node' : 'nodes'}`

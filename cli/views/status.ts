@@ -1,5 +1,6 @@
 // The text of `trellis status`.
-import { age, plural } from '../../foundation/format.ts'
+import { branchLabel } from '../../chaos/branches.ts'
+import { age } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { glyphs, type Paint } from '../../foundation/theme.ts'
 import type { ConditionRow, HeadSummary, TestnetSummary } from '../../sdk/model/testnet-summary.ts'
@@ -40,11 +41,11 @@ export function conditionLines(
   return [...lines, ...(heads.length > 1 ? headLines(heads) : [])].join('\n')
 }
 
-/** Each head with the nodes that follow it. */
+/** Each branch with the nodes that follow it. */
 function headLines(groups: readonly HeadSummary[]): string[] {
   return groups.map(
-    ({ hash, height, count, members, forkDepth }) =>
-      `  head ${hash.slice(0, 10)} at ${height}${forkDepth ? `, forked ${plural(forkDepth, 'block')} ago` : ''}: ${count}${members.length > 0 ? ` (${listed(members)})` : ''}`,
+    ({ name, hash, height, count, members, forkHeight }) =>
+      `  ${branchLabel(name)}, head ${hash.slice(0, 10)} at ${height}${forkHeight === null ? '' : `, forked after ${forkHeight}`}: ${count}${members.length > 0 ? ` (${listed(members)})` : ''}`,
   )
 }
 

@@ -34,7 +34,7 @@ export const testnetAlerts: AlertGroup = {
     {
       name: 'NodeDown',
       severity: 'warning',
-      expression: `${series('trellis_testnet_node_head_group')} == 0\n${unlessExperiment}`,
+      expression: `${series('trellis_testnet_node_branch')} == 0\n${unlessExperiment}`,
       for: '1m',
       summary: `${THE_NODE} does not answer`,
       description: `${THE_NODE} has not answered for a minute, and no experiment explains it.`,

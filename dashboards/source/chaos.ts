@@ -106,7 +106,7 @@ export const chaos: DashboardSource = {
           title: 'Head group of each node',
           description: 'The partition map: nodes with the same colour and text follow the same chain.',
           unit: 'short',
-          of: { '{{node}}': max('node', seenNode.gauge('trellis_testnet_node_head_group')) },
+          of: { '{{node}}': max('node', seenNode.gauge('trellis_testnet_node_branch')) },
           meanings: headGroup,
         }),
       ],

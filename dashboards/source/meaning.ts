@@ -6,7 +6,7 @@ export const exactly = (value: number, text: string, color: Color): Meaning => (
 export const within = (from: number, to: number, text: string, color: Color): Meaning => ({ from, to, text, color })
 export const atLeast = (from: number, text: string, color: Color): Meaning => ({ from, to: null, text, color })
 
-/** For `trellis_testnet_node_head_group`. */
+/** For `trellis_testnet_node_branch`. */
 export const headGroup: readonly Meaning[] = [
   exactly(0, 'no answer', 'gray'),
   exactly(1, 'largest group', 'green'),

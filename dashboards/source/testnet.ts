@@ -76,7 +76,7 @@ export const testnet: DashboardSource = {
           description:
             'The partition map: nodes with the same colour and text follow the same chain. Group 1 is the largest.',
           unit: 'short',
-          of: { '{{node}}': max('node', seenNode.gauge('trellis_testnet_node_head_group')) },
+          of: { '{{node}}': max('node', seenNode.gauge('trellis_testnet_node_branch')) },
           meanings: headGroup,
         }),
         states({

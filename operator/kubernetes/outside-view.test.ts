@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { NodeView } from '../../api/read-api.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
+import { trunk } from '../../test/fixtures/api/branch.ts'
 import type { StoredExperiment } from './chaos/stored-experiment.ts'
 import { outcomeOf, outsideView } from './outside-view.ts'
 
@@ -31,7 +32,7 @@ test('heights come only from nodes that answered in the last round', () => {
         },
       ],
       nodes: ({ name }) => (name === 'net' ? [node('full-0', 10), node('full-1', 7)] : []),
-      heads: ({ name }) => (name !== 'net' ? [] : [{ hash: 'h', height: 10, members: ['full-0'], forkDepth: 0 }]),
+      heads: ({ name }) => (name !== 'net' ? [] : [trunk('h', 10, ['full-0'])]),
     },
     [],
   )

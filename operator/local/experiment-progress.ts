@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { attackFiguresSchema } from '../../api/attack.ts'
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import { attackFiguresOf } from '../../chaos/report/attack-figures.ts'
+import { findingOutcome, headlineOf } from '../../chaos/report/outcome.ts'
 import type { RunLength } from '../../chaos/run-length.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
 import { progressFile, readJson, writeFileWhole } from './state-folder.ts'
@@ -109,7 +110,13 @@ export class ProgressWriter {
       healMs: oneHead?.figures.tookMs ?? null,
       attack: verdict && attackFiguresOf(verdict),
     } as const
-    this.#write(verdict?.result ?? 'ended', verdict?.reason ?? 'without a verdict', null, lines ?? [], outcome)
+    this.#write(
+      verdict?.result ?? 'ended',
+      verdict ? headlineOf(verdict) : 'without a verdict',
+      null,
+      lines ?? [],
+      outcome,
+    )
   }
 
   #note(at: number, text: string): void {
@@ -164,7 +171,7 @@ function newsOf(before: RunProgress | undefined, now: RunProgress): string[] {
 
 /** Returns the findings for a small screen: failures first, and those that held without a figure to watch in one line. */
 function findingLines({ findings }: Verdict): string[] {
-  const marks = { true: '✔', false: '✗', null: '○' } as const
+  const marks: Readonly<Record<string, string>> = { passed: '✔', failed: '✗', warning: '▲' }
   const hasFigure = ({ id }: Finding): boolean =>
     ['effect', 'one-head', 'apart', 'finality', 'during', 'canaries'].includes(id)
   const held = findings.filter(finding => finding.passed === true && !hasFigure(finding))
@@ -172,7 +179,7 @@ function findingLines({ findings }: Verdict): string[] {
   return [
     ...shown
       .toSorted((a, b) => Number(b.passed === false) - Number(a.passed === false))
-      .map(({ title, value, passed }) => `${marks[`${passed}`]} ${title}: ${value}`),
+      .map(finding => `${marks[findingOutcome(finding)] ?? '○'} ${finding.title}: ${finding.value}`),
     ...(held.length > 0 ? [`${marks.true} ${held.map(({ title }) => title).join(', ')}`] : []),
   ]
 }

@@ -2,6 +2,7 @@
 // control endpoint this port needs no token, and serves nothing else.
 import type { IncomingMessage } from 'node:http'
 import { testnetMetrics } from '../../api/metrics/testnet.ts'
+import { BranchNames } from '../../chaos/branches.ts'
 import { registerMetrics } from '../../foundation/metrics-registry.ts'
 import { OutsideMetrics } from '../outside-metrics.ts'
 import { metricsAnswer, servePlain } from '../plain-server.ts'
@@ -46,13 +47,14 @@ export async function serveMetrics(folder: string, supervisor: Pick<Supervisor, 
     return seenExperiment(name, running, progress)
   }
   const timer = setInterval(look, LOOK_MS)
+  const names = new BranchNames()
   let askMs = MAX_ASK_MS
   metrics.onScrape(async () => {
     const { record } = supervisor
     const now = await askNodes(record, { states: ['ready', 'starting'], withinMs: askMs })
     const experiment = look()
     outside.show({
-      testnets: [seenTestnet(record, now)],
+      testnets: [seenTestnet(record, now, names)],
       experiments: experiment ? [experiment] : [],
     })
   })

@@ -1,8 +1,9 @@
 // Collects the values of the metrics in api/metrics/testnet.ts for a testnet of this machine. Pure.
+import { BranchNames } from '../../chaos/branches.ts'
 import type { RunOutcome } from '../outside-metrics.ts'
 import { experimentPhaseOf } from '../run-phase.ts'
 import { localConditions, type Observation } from '../testnet/convergence.ts'
-import { followers, forkedHeadGroups } from '../testnet/head-groups.ts'
+import { followers, statusBranches } from '../testnet/head-groups.ts'
 import type { SeenExperiment, SeenTestnet } from '../testnet/outside-view.ts'
 import type { ExperimentClaim } from './experiment-claim.ts'
 import type { StoredProgress } from './experiment-progress.ts'
@@ -11,9 +12,11 @@ import type { TestnetRecord } from './record.ts'
 /** Value of the label `namespace`. */
 export const LOCAL_NAMESPACE = 'local'
 
+/** `names`: of the rounds before. */
 export function seenTestnet(
   { name, nodes, chain }: Pick<TestnetRecord, 'name' | 'nodes' | 'chain'>,
   now: Observation,
+  names = new BranchNames(),
 ): SeenTestnet {
   const joined = nodes.filter(({ joins }) => !joins)
   const answered = [...now.nodes.values()].flatMap(status => status ?? [])
@@ -24,7 +27,7 @@ export function seenTestnet(
     desired: joined.length,
     ready: joined.filter(({ state }) => state === 'ready').length,
     conditions: localConditions(now, chain).map(({ name, holds }) => ({ type: name, holds })),
-    heads: forkedHeadGroups(answered),
+    heads: statusBranches(names, answered),
     heights: followers(answered).map(({ head, finalized }) => ({ head: head.height, finalized: finalized.height })),
   }
 }

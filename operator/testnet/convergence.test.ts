@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { TestnetCondition } from '../../api/conditions.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { localConditions, type Observation } from './convergence.ts'
-import { forkedHeadGroups } from './head-groups.ts'
+import { statusHeadGroups } from './head-groups.ts'
 
 /** A chain as a text, one letter a block from genesis on: `abc` has its head `abc` at height 2. */
 function status(name: string, chain: string, { finalized = 1, peers = 2, headAgeMs = 500 } = {}): NodeStatus {
@@ -121,19 +121,19 @@ test.each<{ name: string; now: Observation; missing: TestnetCondition[]; says?: 
   expect(list.map(({ reason }) => reason).join('\n')).toMatch(says)
 })
 
-test('head groups have the depth of their fork from the highest head', () => {
-  const groups = forkedHeadGroups([
+test('head groups begin with the highest head', () => {
+  const groups = statusHeadGroups([
     status('a', 'abcdef'),
     status('b', 'abxyz'),
     status('c', 'abcdef'),
     status('d', 'abxy'),
   ])
   expect(groups).toMatchObject([
-    { hash: 'abcdef', height: 5, members: ['a', 'c'], forkDepth: 0 },
-    { hash: 'abxyz', height: 4, members: ['b', 'd'], forkDepth: 3 },
+    { hash: 'abcdef', height: 5, members: ['a', 'c'] },
+    { hash: 'abxyz', height: 4, members: ['b', 'd'] },
   ])
-  expect(forkedHeadGroups([])).toEqual([])
-  expect(forkedHeadGroups([status('a', 'abc'), { ...status('b', 'axy'), storeFailure: 'full' }])).toMatchObject([
+  expect(statusHeadGroups([])).toEqual([])
+  expect(statusHeadGroups([status('a', 'abc'), { ...status('b', 'axy'), storeFailure: 'full' }])).toMatchObject([
     { members: ['a'] },
   ])
 })

@@ -6,7 +6,7 @@ import type { NodeStatus } from '../../api/observation.ts'
 import { MAX_LAG_BLOCKS } from '../../chaos/convergence.ts'
 import { plural, pluralIs } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import { followers, forkedHeadGroups, type HeadStatus } from './head-groups.ts'
+import { followers, type HeadStatus, statusHeadGroups } from './head-groups.ts'
 
 /** The part of a node's status that conditions depend on. */
 export type StatusExcerpt = Pick<
@@ -226,7 +226,7 @@ export function oneChain(answered: readonly HeadStatus[], maxLag: number): Condi
   if (answered.length === 0) return noAnswer([])
   const following = followers(answered)
   if (following.length === 0) return withoutStore(answered)
-  const groups = forkedHeadGroups(following)
+  const groups = statusHeadGroups(following)
   const heights = following.map(({ head }) => head.height)
   const [low, high] = [Math.min(...heights), Math.max(...heights)]
   if (groups.length > 1) {

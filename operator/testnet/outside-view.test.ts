@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { trunk } from '../../test/fixtures/api/branch.ts'
 import { experimentSamples, type GaugeSample, type SeenTestnet, testnetSamples } from './outside-view.ts'
 
 const seen = (more: Partial<SeenTestnet> = {}): SeenTestnet => ({
@@ -11,7 +12,7 @@ const seen = (more: Partial<SeenTestnet> = {}): SeenTestnet => ({
     { type: 'Ready', holds: true },
     { type: 'Converged', holds: false },
   ],
-  heads: [{ members: ['a', 'b', 'c', 'd'] }],
+  heads: [trunk('h', 12, ['a', 'b', 'c', 'd'])],
   heights: [
     { head: 12, finalized: 8 },
     { head: 10, finalized: 4 },
@@ -37,29 +38,22 @@ describe('a testnet', () => {
     expect(values(samples, 'trellis_testnet_head_groups')).toEqual({ '': 1 })
   })
 
-  const cases: [what: string, heads: string[][], groups: Record<string, number>][] = [
-    ['one chain', [['a', 'b', 'c', 'd']], { 'full a': 1, 'full b': 1, 'full c': 1, 'full d': 1 }],
-    ['the larger side first', [['d'], ['a', 'b', 'c']], { 'full a': 1, 'full b': 1, 'full c': 1, 'full d': 2 }],
-    [
-      'equal sides by their first node',
-      [
-        ['b', 'd'],
-        ['a', 'c'],
-      ],
-      { 'full a': 1, 'full b': 2, 'full c': 1, 'full d': 2 },
-    ],
-    ['one that does not answer', [['a', 'b', 'c']], { 'full a': 1, 'full b': 1, 'full c': 1, 'full d': 0 }],
-  ]
-  test.each(cases)('has numbered head groups: %s', (_, heads, groups) => {
-    const samples = testnetSamples(seen({ heads: heads.map(members => ({ members })) }))
-    expect(values(samples, 'trellis_testnet_node_head_group')).toEqual(groups)
-    expect(values(samples, 'trellis_testnet_head_groups')).toEqual({ '': heads.length })
+  test('has the name of each branch as a number, and counts only chains', () => {
+    const heads = [
+      { name: '3fa2', members: ['a'], isBehind: false },
+      { name: '~91c0', members: ['b'], isBehind: false },
+      { name: 'trunk', members: ['c'], isBehind: true },
+    ]
+    const samples = testnetSamples(seen({ heads }))
+    const numbers = { 'full a': 0x3fa2, 'full b': 0x91c0, 'full c': 1, 'full d': 0 }
+    expect(values(samples, 'trellis_testnet_node_branch')).toEqual(numbers)
+    expect(values(samples, 'trellis_testnet_head_groups')).toEqual({ '': 2 })
   })
 
   test('has no head groups before the first poll round', () => {
     const samples = testnetSamples(seen({ heads: undefined, heights: [] }))
     expect(values(samples, 'trellis_testnet_head_groups')).toEqual({})
-    expect(values(samples, 'trellis_testnet_node_head_group')).toEqual({})
+    expect(values(samples, 'trellis_testnet_node_branch')).toEqual({})
     expect(values(samples, 'trellis_testnet_nodes')).toEqual({ desired: 4, ready: 4 })
   })
 

@@ -1,6 +1,8 @@
 // Turns the state of testnets and experiments into the series of api/metrics/testnet.ts, for pods and for processes of one
 // machine. Pure.
+import type { Branch } from '../../api/branch.ts'
 import type { TestnetMetrics } from '../../api/metrics/testnet.ts'
+import { branchByNode, branchNumber, chainsOf } from '../../chaos/branches.ts'
 
 interface SeenNode {
   readonly name: string
@@ -15,8 +17,8 @@ export interface SeenTestnet {
   readonly desired: number
   readonly ready: number
   readonly conditions: readonly { readonly type: string; readonly holds: boolean }[]
-  /** The nodes that answered in the latest poll round, by the chain they follow. Undefined before the first round. */
-  readonly heads: readonly { readonly members: readonly string[] }[] | undefined
+  /** The nodes that answered in the latest poll round, by the branch they follow. Undefined before the first round. */
+  readonly heads: readonly Pick<Branch, 'name' | 'members' | 'isBehind'>[] | undefined
   /** The heights of these nodes. */
   readonly heights: readonly { readonly head: number; readonly finalized: number }[]
 }
@@ -51,13 +53,14 @@ export function testnetSamples(seen: SeenTestnet): GaugeSample[] {
     labels: { namespace, testnet, ...more },
     value,
   })
-  const divided = (chains: NonNullable<typeof heads>): GaugeSample[] => {
-    const groupOf = numbered(nodes, chains)
+  const divided = (branches: NonNullable<typeof heads>): GaugeSample[] => {
+    const branchOf = branchByNode(branches)
     return [
-      sample('trellis_testnet_head_groups', chains.length),
-      ...nodes.map(({ name, group }) =>
-        sample('trellis_testnet_node_head_group', groupOf.get(name) ?? 0, { group, node: name }),
-      ),
+      sample('trellis_testnet_head_groups', chainsOf(branches).length),
+      ...nodes.map(({ name: node, group }) => {
+        const branch = branchOf.get(node)
+        return sample('trellis_testnet_node_branch', branch ? branchNumber(branch.name) : 0, { group, node })
+      }),
     ]
   }
   const extremes =
@@ -93,17 +96,6 @@ export function experimentSamples({
       ? []
       : [{ name: 'trellis_experiment_end_timestamp_seconds', labels, value: endsAt / 1_000 } as const]),
   ]
-}
-
-/**
- * Numbers the groups by size, from 1 on. Of equal groups the one with the first node comes first, so that numbers do not
- * change with every block.
- */
-function numbered(nodes: readonly SeenNode[], heads: NonNullable<SeenTestnet['heads']>): Map<string, number> {
-  const place = new Map(nodes.map(({ name }, index) => [name, index]))
-  const first = new Map(heads.map(head => [head, least(head.members.map(name => place.get(name) ?? nodes.length))]))
-  const order = [...heads].sort((a, b) => b.members.length - a.members.length || first.get(a)! - first.get(b)!)
-  return new Map(order.flatMap(({ members }, index) => members.map(name => [name, index + 1] as const)))
 }
 
 const least = (values: readonly number[]): number =>

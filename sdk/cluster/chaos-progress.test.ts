@@ -1,44 +1,7 @@
 import { expect, test } from 'vitest'
 import { type ChaosExperiment, experimentSchema } from '../../api/experiment.ts'
-import type { HeadView, NodeView } from '../../api/read-api.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
-import { forkDepth, headGroups } from '../../chaos/convergence.ts'
-import { chainViews, progressOf, targetsOf } from './chaos-progress.ts'
-
-const node = (name: string, height: number | null, head: string | null) =>
-  ({ name, height, head }) as unknown as NodeView
-const head = (hash: string, height: number, members: string[], forkDepth: number | null): HeadView => ({
-  hash,
-  height,
-  members,
-  forkDepth,
-})
-
-test('chains fork where the operator reports it, and different tips are no fork', () => {
-  const nodes = [node('a', 100, 'A100'), node('b', 99, 'B99'), node('c', 98, 'C98'), node('d', 98, 'D98')]
-  const heads = [head('A100', 100, ['a', 'b', 'd'], 0), head('C98', 98, ['c'], 7)]
-  const [a, b, d, c] = chainViews({ nodes, heads })
-  expect([a, b, d, c].map(view => view?.name)).toEqual(['a', 'b', 'd', 'c'])
-  // One continues the other, or two blocks were produced at one height.
-  expect(forkDepth(a!, b!)).toBe(0)
-  expect(forkDepth(a!, d!)).toBeLessThanOrEqual(1)
-  expect(forkDepth(a!, c!)).toBe(7)
-  expect(headGroups([a!, b!, c!, d!]).map(({ members }) => members)).toEqual([['a', 'b', 'd'], ['c']])
-  expect([a, b, c, d].map(view => view!.recent[0])).toEqual(['A100', 'B99', 'C98', 'D98'])
-})
-
-test('a fork older than the known blocks has an unknown depth', () => {
-  const nodes = [node('a', 100, 'A100'), node('c', 98, 'C98')]
-  const [a, c] = chainViews({ nodes, heads: [head('A100', 100, ['a'], 0), head('C98', 98, ['c'], null)] })
-  expect(forkDepth(a!, c!)).toBeUndefined()
-})
-
-test('chains near genesis, and nodes without an answer', () => {
-  const nodes = [node('a', 1, 'A1'), node('b', 0, 'G'), node('c', null, null)]
-  const [a, b, ...others] = chainViews({ nodes, heads: [head('A1', 1, ['a', 'b', 'c'], 0)] })
-  expect(others).toEqual([])
-  expect([a!.recent, b!.recent]).toEqual([['A1', 'G'], ['G']])
-})
+import { progressOf, targetsOf } from './chaos-progress.ts'
 
 const experiment: ChaosExperiment = experimentSchema.parse({
   apiVersion: 'trellis.dev/v1alpha1',

@@ -5,7 +5,6 @@ import type { HeadView, NodeView } from '../../api/read-api.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
 import { Reachability } from '../../chaos/connectivity.ts'
-import type { NodeChain } from '../../chaos/convergence.ts'
 import { compile } from '../../chaos/matrix.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
 import type { SelectableNode } from '../../chaos/select.ts'
@@ -15,9 +14,6 @@ export interface NetworkView {
   readonly nodes: readonly NodeView[]
   readonly heads: readonly HeadView[]
 }
-
-/** The length of NodeStatus.recent. */
-const MAX_RECENT = 64
 
 export type TargetsByFault = ReadonlyMap<string, Pick<FaultProgress, 'targets' | 'sides'>>
 
@@ -49,7 +45,7 @@ export function progressOf(
     message: (status.message ?? '').replace(/^waiting for /, ''),
     until: phase === 'inject' ? lastEnd : phase === 'heal' && lastEnd !== null ? lastEnd + healWithinMs : null,
     heads: network?.heads ?? [],
-    views: network ? chainViews(network) : [],
+    views: network?.nodes.flatMap(({ name, height }) => (height === null ? [] : { name, height })) ?? [],
     silent: network?.nodes.filter(({ height }) => height === null).map(({ name }) => name) ?? [],
     faults: faultsOf(status, targetsByFault, startedAt, phase, now),
     canaries: { sent: 0, refused: 0 },
@@ -99,30 +95,4 @@ function faultsOf(
     if (phase === 'heal' || phase === 'observe' || phase === 'done') return of('failed', null)
     return begins !== null && now >= begins ? of('injecting', null) : of('waiting', begins)
   })
-}
-
-/**
- * Chains that fork where the operator reports it. The operator knows only each node's head and where each group of heads left
- * the first one, so the blocks between get made-up hashes, which are not shown.
- */
-export function chainViews({ nodes, heads }: NetworkView): NodeChain[] {
-  const [first] = heads
-  return heads.flatMap(({ hash, height, members, forkDepth }, group) => {
-    const parted = forkDepth === null ? -1 : Math.min(height, first!.height) - forkDepth
-    const own = nodes.filter(node => members.includes(node.name))
-    const known = new Map(own.map(node => [node.height, node.head]))
-    known.set(height, hash)
-    const hashAt = (at: number): string =>
-      group === 0 || at <= parted ? sharedHash(at) : (known.get(at) ?? `${group}/${at}`)
-    return own.flatMap(({ name, height: top, head }) => {
-      if (top === null || head === null) return []
-      const below = Array.from({ length: Math.min(top, MAX_RECENT - 1) }, (_, back) => hashAt(top - 1 - back))
-      return [{ name, height: top, recent: [head, ...below] }]
-    })
-  })
-
-  function sharedHash(at: number): string {
-    if (at === first?.height) return first.hash
-    return nodes.find(({ name, height }) => height === at && first?.members.includes(name))?.head ?? `0/${at}`
-  }
 }

@@ -1,14 +1,18 @@
 // The testnets of a namespace, for the dashboard and the page. Every request goes to the API server with the user's permissions.
 import { z } from 'zod'
 import { genesisSchema } from '../../api/node-config.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { TESTNET_FILE } from '../../operator/kubernetes/build/configuration.ts'
 import { ports, testnetObject } from '../../operator/kubernetes/build/names.ts'
+import { testnetOf } from '../../operator/kubernetes/chaos/stored-experiment.ts'
 import { objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
 import type { LiveDriver } from '../driver.ts'
 import { library } from '../watch/library.ts'
 import { requestAbort, startInCluster } from '../watch/start-experiment.ts'
 import { testnetNameOf } from '../watch/state.ts'
+import { findExperiment } from './chaos-experiments.ts'
+import { fetchRecord } from './chaos-record.ts'
 import type { Cluster } from './connect.ts'
 import { clusterFeed } from './feed.ts'
 import type { ReadApiClient } from './read-api.ts'
@@ -34,6 +38,13 @@ export function clusterLiveDriver(cluster: Cluster, operator: ReadApiClient, env
       abort: (_testnet, experiment) => requestAbort(cluster, experiment),
       start: (testnet, file) => startInCluster(cluster, testnetNameOf(testnet), file),
       library,
+    },
+    finishedRun: async (testnet, experiment, signal) => {
+      const found = await findExperiment(cluster, experiment, signal)
+      if (!found || testnetOf(found) !== testnetNameOf(testnet)) throw new Error('the testnet has no such experiment')
+      const stored = await fetchRecord(cluster, found, signal)
+      if ('none' in stored) throw new Error(stored.none)
+      return { record: stored.record, verdict: judge(stored.record) }
     },
     feed: emit => clusterFeed(cluster, env, emit),
     peers: (testnet, node, signal) => operator.peers({ namespace, name: testnetNameOf(testnet) }, node.name, signal),

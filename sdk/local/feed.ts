@@ -1,6 +1,7 @@
 // Feeds the dashboard from this machine: the records of supervisors, and the status of nodes.
 import { statSync } from 'node:fs'
 import { joinsText } from '../../api/join-time.ts'
+import { BranchNames } from '../../chaos/branches.ts'
 import { pause } from '../../foundation/pause.ts'
 import { followEvents } from '../../operator/kubernetes/read-api/node-http.ts'
 import { tailLog } from '../../operator/local/log-file.ts'
@@ -70,6 +71,8 @@ function follow(
     () => round(testnet, withBlocks, emit, signal),
     error => {
       testnet.picture = undefined
+      // It may come back with another genesis.
+      testnet.names = new BranchNames()
       lost(error)
     },
   )
@@ -121,6 +124,7 @@ class WatchedTestnet {
   readonly root: string
   readonly name: string
   readonly followed = new Set<string>()
+  names = new BranchNames()
   /** From the last round, unless that failed. */
   picture: TestnetPicture | undefined
   /** No node answered in the last round. */
@@ -172,7 +176,10 @@ async function round(
     if (!wasSilent) return
   }
   const remark = joinsText(pendingJoins(record.nodes))
-  const report = { ...summarize(testnet, now, now.at), conditions: localConditions(now, record.chain, remark) }
+  const report = {
+    ...summarize(testnet, now, now.at, watched.names),
+    conditions: localConditions(now, record.chain, remark),
+  }
   const experiments = localExperiments(watched.folder, watched.name)
   watched.picture = { at: now.at, report, nodes: watchedNodes(record.nodes, now), experiments }
   emit({ kind: 'testnet', picture: watched.picture })

@@ -10,6 +10,7 @@ import type { BrowserAccess, LiveDriver } from '../driver.ts'
 import { library } from '../watch/library.ts'
 import { startHere } from '../watch/start-experiment.ts'
 import { localFeed } from './feed.ts'
+import { readLastRun } from './last-run.ts'
 
 const ABORT_TIMEOUT_MS = 30_000
 /** Twice the largest block in hex. */
@@ -33,6 +34,7 @@ export function localLiveDriver(root: string, env: NodeJS.ProcessEnv): LiveDrive
       return { status: response.status, text: await boundedText(response, MAX_RESPONSE_BYTES) }
     },
     genesis: async testnet => firstConfig(root, testnet)?.genesis,
+    finishedRun: async (testnet, experiment) => readLastRun(testnetFolder(root, testnet), experiment),
     browsers: browserAccess(root),
   }
 }

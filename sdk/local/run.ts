@@ -17,6 +17,7 @@ import { assertNoNamespace, refuse } from '../documents.ts'
 import type { RunRequest, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { type ExperimentSite, type PlannedRun, planRuns } from '../experiment-plan.ts'
+import { keepLastRun } from './last-run.ts'
 import { withPrograms } from './programs.ts'
 
 const READ_SCRIPT_MS = 20
@@ -112,6 +113,7 @@ export async function runOn(
           if (state === 'active' || state === 'over') script?.report(name, { isOver: state === 'over' })
       },
     })
+    keepLastRun(folder, result)
     return result
   } finally {
     writer.close(result?.verdict, signal.aborted)

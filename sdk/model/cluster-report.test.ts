@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { TestnetStatus } from '../../api/status.ts'
 import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
+import { trunk } from '../../test/fixtures/api/branch.ts'
 import { clusterReport, conditionRows } from './cluster-report.ts'
 
 const at = '2026-01-01T00:00:00Z'
@@ -36,10 +37,10 @@ describe('the state of a testnet', () => {
 test('heads have members if the operator reported them, else only their number', () => {
   const testnet = stored({ heads: [{ hash: 'aa', height: 7, members: 2 }], headCount: 20 })
   expect(clusterReport(testnet, undefined, 'c', now)).toMatchObject({
-    heads: [{ hash: 'aa', height: 7, count: 2, members: [], forkDepth: null }],
+    heads: [{ hash: 'aa', height: 7, count: 2, members: [], name: '?' }],
     headCount: 20,
   })
-  const reported = [{ hash: 'bb', height: 8, members: ['a', 'b', 'c'], forkDepth: 0 }]
+  const reported = [trunk('bb', 8, ['a', 'b', 'c'])]
   expect(clusterReport(testnet, reported, 'c', now)).toMatchObject({ heads: [{ hash: 'bb', count: 3 }], headCount: 1 })
 })
 

@@ -2,6 +2,7 @@
 import { testnetConditions } from '../../api/conditions.ts'
 import type { HeadView } from '../../api/read-api.ts'
 import type { TestnetStatus } from '../../api/status.ts'
+import { BRANCH_COLOURS, chainsOf } from '../../chaos/branches.ts'
 import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
 import type { ConditionRow, TestnetReport } from './testnet-summary.ts'
 
@@ -16,12 +17,16 @@ export function clusterReport(
   now: number,
 ): TestnetReport {
   const { nodes, height, finalizedHeight } = status
-  const listed = (status.heads ?? []).map(({ hash, height, members }) => ({
+  const listed = (status.heads ?? []).map(({ hash, height, members }, index, { length }) => ({
+    name: '?',
     hash,
     height,
     count: members,
     members: [],
-    forkDepth: null,
+    forkHeight: null,
+    isBehind: false,
+    rivals: [],
+    colour: length > 1 ? Math.min(index + 1, BRANCH_COLOURS) : 0,
   }))
   const created = Date.parse(String(metadata.creationTimestamp))
   return {
@@ -31,7 +36,7 @@ export function clusterReport(
     nodes: nodes?.desired ?? 0,
     ready: nodes?.ready ?? 0,
     heads: heads?.map(head => ({ ...head, count: head.members.length })) ?? listed,
-    headCount: heads?.length ?? status.headCount ?? listed.length,
+    headCount: heads ? chainsOf(heads).length : (status.headCount ?? listed.length),
     height: height ?? null,
     finalized: finalizedHeight ?? null,
     restarts: null,

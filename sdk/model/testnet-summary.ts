@@ -1,17 +1,15 @@
 // A testnet as `trellis status` shows it. Pure.
+import type { Branch } from '../../api/branch.ts'
+import { BranchNames, chainsOf } from '../../chaos/branches.ts'
 import type { TestnetRecord } from '../../operator/local/record.ts'
 import type { LocalState } from '../../operator/local/testnets.ts'
 import type { Observation } from '../../operator/testnet/convergence.ts'
-import { followers, forkedHeadGroups } from '../../operator/testnet/head-groups.ts'
+import { followers, statusBranches } from '../../operator/testnet/head-groups.ts'
 
-export interface HeadSummary {
-  readonly hash: string
-  readonly height: number
+/** Without the operator, a cluster gives only the number of its nodes: `members` is then empty, and the name is `?`. */
+export interface HeadSummary extends Branch {
   /** How many nodes follow it. */
   readonly count: number
-  /** Their names; empty when only the number is known. */
-  readonly members: readonly string[]
-  readonly forkDepth: number | null
 }
 
 export interface TestnetSummary {
@@ -23,8 +21,8 @@ export interface TestnetSummary {
   /** How many have joined. */
   readonly nodes: number
   readonly ready: number
-  /** The largest ones; `headCount` counts all. */
   readonly heads: readonly HeadSummary[]
+  /** Number of chains; more than one is a split. */
   readonly headCount: number
   readonly height: { readonly min: number; readonly max: number } | null
   readonly finalized: number | null
@@ -50,6 +48,7 @@ export interface TestnetReport extends TestnetSummary {
   readonly conditions: readonly ConditionRow[]
 }
 
+/** `names`: of the rounds before. */
 export function summarize(
   {
     name,
@@ -59,25 +58,20 @@ export function summarize(
   }: { name: string; folder: string; record: TestnetRecord | undefined; standing: LocalState },
   observation: Observation | undefined,
   now: number,
+  names = new BranchNames(),
 ): TestnetSummary {
   const answered = [...(observation?.nodes.values() ?? [])].flatMap(status => status ?? [])
   const following = followers(answered)
   const heights = following.map(status => status.head.height)
-  const heads = forkedHeadGroups(answered)
+  const heads = statusBranches(names, answered)
   return {
     name,
     namespace: '',
     state: standing === 'running' ? (record?.phase ?? 'starting') : standing,
     nodes: record?.nodes.filter(({ joins }) => !joins).length ?? 0,
     ready: following.length,
-    heads: heads.map(({ hash, height, members, forkDepth }) => ({
-      hash,
-      height,
-      count: members.length,
-      members,
-      forkDepth,
-    })),
-    headCount: heads.length,
+    heads: heads.map(head => ({ ...head, count: head.members.length })),
+    headCount: chainsOf(heads).length,
     height: heights.length === 0 ? null : { min: Math.min(...heights), max: Math.max(...heights) },
     finalized: answered.length === 0 ? null : Math.max(...answered.map(status => status.finalized.height)),
     restarts: record?.nodes.reduce((sum, node) => sum + node.restarts, 0) ?? 0,

@@ -1,17 +1,26 @@
 // Describes events of nodes in sentences.
+import type { Branch } from '../../api/branch.ts'
 import type { NodeEvent } from '../../api/observation.ts'
+import { branchByNode, branchLabel, chainsOf, isExcluded } from '../../chaos/branches.ts'
+import { plural } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
 import type { Style } from '../../foundation/theme.ts'
 import type { TestnetPicture } from './picture.ts'
 
 export interface EventLine {
   /** Milliseconds since the epoch. */
   readonly at: number
-  /** Name of a node or an experiment. */
+  /** Name of a node, an experiment or a branch. */
   readonly node: string
-  readonly kind: NodeEvent['kind'] | 'experiment'
+  readonly kind: NodeEvent['kind'] | 'experiment' | 'branch'
   readonly tone: Style | undefined
   readonly text: string
+  /** Of a connection that began or ended. */
+  readonly link?: { readonly peer: string; readonly change: 'connected' | 'disconnected'; readonly reason: string }
 }
+
+/** Lines of one kind that follow each other within this time have one cause. Links die some seconds apart. */
+const BURST_MS = 10_000
 
 /** Undefined for routine events: blocks, heads, checkpoints, the mesh. */
 export function eventLine(node: string, event: NodeEvent): EventLine | undefined {
@@ -32,8 +41,9 @@ export function eventLine(node: string, event: NodeEvent): EventLine | undefined
       return line('bad', `equivocation of ${event.producer.slice(0, 8)} at ${event.height}`)
     case 'peer': {
       const peer = event.name || event.peer.slice(-8)
-      if (event.change === 'connected') return line(undefined, `connected to ${peer}`)
-      return line('warn', `lost ${peer}${event.reason ? `: ${event.reason}` : ''}`)
+      const link = { peer, change: event.change, reason: event.reason }
+      if (event.change === 'connected') return { ...line(undefined, `connected to ${peer}`), link }
+      return { ...line('warn', `lost ${peer}${event.reason ? `: ${event.reason}` : ''}`), link }
     }
     case 'sync':
       return event.state === 'started'
@@ -74,4 +84,49 @@ export function experimentLines(before: TestnetPicture | undefined, now: Testnet
       .filter(({ at, text }) => at <= now.at && !known.has(`${name} ${at} ${text}`))
       .map(({ at, text }): EventLine => ({ at, node: name, kind: 'experiment', tone: 'accent', text })),
   )
+}
+
+/** Returns a line for each branch that its last nodes have left since the picture before. */
+export function branchLines(before: readonly Branch[], { at, report: { heads } }: TestnetPicture): EventLine[] {
+  const branches = branchByNode(heads)
+  const chains = chainsOf(heads)
+  const winner = chains.length === 1 ? `; ${branchLabel(chains[0]!.name)} won` : ''
+  return before
+    .filter(({ name, members }) => isExcluded(name, heads) && members.some(node => branches.has(node)))
+    .map(({ name }) => ({
+      at,
+      node: branchLabel(name),
+      kind: 'branch',
+      tone: 'accent',
+      text: `was abandoned${winner}`,
+    }))
+}
+
+/** Returns the events with one line for each burst of lost links, of new links, or of the same news from many nodes. */
+export function condensed(newestFirst: readonly EventLine[]): EventLine[] {
+  const bursts: EventLine[][] = []
+  const open = new Map<string, EventLine[]>()
+  for (const line of newestFirst) {
+    const topic = line.link?.change ?? (line.kind === 'experiment' || line.kind === 'branch' ? undefined : line.text)
+    const burst = topic === undefined ? undefined : open.get(topic)
+    if (burst && burst.at(-1)!.at - line.at <= BURST_MS) burst.push(line)
+    else {
+      bursts.push([line])
+      if (topic !== undefined) open.set(topic, bursts.at(-1)!)
+    }
+  }
+  return bursts.map(burstLine)
+}
+
+function burstLine(lines: readonly EventLine[]): EventLine {
+  const newest = lines[0]!
+  if (lines.length === 1) return newest
+  const nodes = new Set(lines.map(({ node }) => node))
+  const node = nodes.size === 1 ? newest.node : `${nodes.size} nodes`
+  if (!newest.link) return { ...newest, node }
+  // Both ends report a link.
+  const links = plural(new Set(lines.map(({ node, link }) => [node, link!.peer].sort().join())).size, 'link')
+  if (newest.link.change === 'connected') return { ...newest, node, text: `opened ${links}` }
+  const reasons = [...new Set(lines.flatMap(({ link }) => link!.reason || []))]
+  return { ...newest, node, text: `lost ${links}${reasons.length > 0 ? `: ${listed(reasons, 2)}` : ''}` }
 }

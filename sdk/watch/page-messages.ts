@@ -50,6 +50,8 @@ export interface PageGreeting {
   readonly place: string
   readonly testnet: string
   readonly readonly: boolean
+  /** With the name of an experiment appended, the path of its report. */
+  readonly reports: string
 }
 
 export type PageMessage =

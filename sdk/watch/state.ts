@@ -1,6 +1,6 @@
 // What the dashboard and the page know of the testnets, and how events of the feed change it. Pure.
-import type { TestnetReport } from '../model/testnet-summary.ts'
-import { type EventLine, eventLine, experimentLines } from './event-text.ts'
+import type { HeadSummary, TestnetReport } from '../model/testnet-summary.ts'
+import { branchLines, type EventLine, eventLine, experimentLines } from './event-text.ts'
 import {
   type FeedEvent,
   type LibraryEntry,
@@ -9,7 +9,6 @@ import {
   testnetKeyOf,
   type WatchedBlock,
 } from './picture.ts'
-import { type Side, sidesOf } from './sides.ts'
 
 /** Recent events that are kept, for all nodes together. */
 export const MAX_LISTED_EVENTS = 500
@@ -34,7 +33,8 @@ export interface WatchState {
   /** Experiments that can be started; undefined before they were read. */
   readonly library: readonly LibraryEntry[] | undefined
   readonly picture: TestnetPicture | undefined
-  readonly sides: readonly Side[]
+  /** Those of the picture. */
+  readonly branches: readonly HeadSummary[]
   /** Greatest minus lowest height, oldest first; null while no node answered. */
   readonly spreads: readonly (number | null)[]
   readonly detail: NodeDetail | undefined
@@ -67,7 +67,7 @@ export function emptyWatchState(place: string, readonly: boolean, testnet = ''):
 /** The part of the state that is reset when another testnet is opened. */
 const noTestnet = {
   picture: undefined,
-  sides: [],
+  branches: [],
   spreads: [],
   detail: undefined,
   blocks: [],
@@ -108,12 +108,13 @@ export function update<S extends WatchState>(state: S, event: FeedEvent): S {
 function shown<S extends WatchState>(state: S, picture: TestnetPicture): S {
   if (testnetKeyOf(picture.report) !== state.testnet) return state
   const { height, heads } = picture.report
+  const news = [...experimentLines(state.picture, picture), ...branchLines(state.branches, picture)]
   return {
     ...state,
     picture,
     lost: undefined,
-    events: experimentLines(state.picture, picture).reduce((events, line) => newestFirst(line, events), state.events),
-    sides: sidesOf(heads, state.sides),
+    events: news.reduce((events, line) => newestFirst(line, events), state.events),
+    branches: heads,
     spreads: [...state.spreads, height === null ? null : height.max - height.min].slice(-MAX_SPREADS),
   }
 }

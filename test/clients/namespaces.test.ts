@@ -281,7 +281,7 @@ describe.skipIf(!canRun)('a new testnet for each test', () => {
     test('a partition passes, with bytes blocked and peers unknown', async () => {
       const { stdout, stderr } = await cli.run('chaos', 'run', cut('5s'), '-o', 'json')
       expect(JSON.parse(stdout), stderr).toMatchObject({ result: 'passed', fidelity: 'kernel' })
-      expect(findingOf(stdout, 'effect').value).toMatch(/^\d+ bytes blocked, nothing crossed$/)
+      expect(findingOf(stdout, 'effect').value).toMatch(/^[\d.]+ (bytes|[kM]B) blocked, nothing crossed$/)
       expect(findingOf(stdout, 'reconnected')).toMatchObject({
         passed: null,
         value: expect.stringContaining('are unknown'),

@@ -35,7 +35,7 @@ describe.skipIf('missing' in found)('Prometheus on a testnet of this machine', (
       expect(metric).toMatchObject({ namespace: 'local', testnet: TESTNET, group: metric.node!.split('-')[0] })
       expect(Object.keys(metric).filter(label => label.startsWith('exported_'))).toEqual([])
     }
-    const joined = 'trellis_node_head_height * on (namespace, testnet, group, node) trellis_testnet_node_head_group'
+    const joined = 'trellis_node_head_height * on (namespace, testnet, group, node) trellis_testnet_node_branch'
     expect(await run.prometheus.query(joined, run.healthy[1])).toHaveLength(run.nodes.length)
   })
 

@@ -3,7 +3,7 @@ import { type AlertCase, ofExperiment, ofNet, ofNode, testnet } from './alert-ca
 
 const end = ofExperiment('trellis_experiment_end_timestamp_seconds')
 const groups = ofNet('trellis_testnet_head_groups')
-const answered = ofNode('trellis_testnet_node_head_group')
+const answered = ofNode('trellis_testnet_node_branch')
 const partitioned = {
   labels: testnet,
   summary: 'Testnet team/net follows 2 chains',

@@ -150,7 +150,7 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     await says(run, /cut created in namespace/)
     await cut.placedRunner()
     await cut.say(inForce())
-    await says(run, /fault cut, \d+ s left \| side 1: \w+ at \d+ \(.*\) \| side 2: /)
+    await says(run, /fault cut, \d+ s left \| side 1: [\w ]+ at \d+ \(.*\) \| side 2: /)
     await end(cut, passed, recordOf('cut'))
     const { code, stdout, stderr } = await run.ended
     expect({ code, stderr }).toMatchObject({ code: 0 })

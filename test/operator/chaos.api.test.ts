@@ -55,7 +55,7 @@ describe.skipIf(tier.missing !== undefined)('an experiment', () => {
         await metric('trellis_testnet_nodes', { state: 'desired' }),
       )
       expect(await metric('trellis_testnet_condition', { condition: 'Ready' })).toBe(1)
-      expect(await metric('trellis_testnet_node_head_group', { group: 'miners', node: 'miners-0' })).toBe(1)
+      expect(await metric('trellis_testnet_node_branch', { group: 'miners', node: 'miners-0' })).toBe(1)
     }, 30_000)
     const cut = experiment('cut')
     await cut.apply({ seed: 's1' })

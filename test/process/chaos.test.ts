@@ -252,14 +252,14 @@ test('shows the sides of a partition and their heads, and ends with a verdict on
   const started = cli.start(['chaos', 'run', file])
   await expect
     .poll(() => started.output().stderr, { timeout: 150_000, interval: 100 })
-    .toMatch(/fault cut.*side 1: \w+ at \d+ \(boot-0, .*side 2: \w+ at \d+ \(.*different chains after height \d+/)
+    .toMatch(/fault cut.*side 1: [\w ]+ at \d+ \(boot-0, .*side 2: [\w ]+ at \d+ \(.*different chains after height \d+/)
   // Prometheus sees the same.
   const of = { namespace: 'local', testnet: 'breakable' }
   const seen = async (name: string, labels: object = {}): Promise<number> =>
     (await scrape(supervisorUrl()))(name, { ...of, ...labels })
   const abortedBefore = await seen('trellis_experiments_total', { verdict: 'aborted' })
   await expect.poll(() => seen('trellis_testnet_head_groups'), { timeout: 60_000 }).toBe(2)
-  expect(await seen('trellis_testnet_node_head_group', { group: 'boot', node: 'boot-0' })).toBeGreaterThan(0)
+  expect(await seen('trellis_testnet_node_branch', { group: 'boot', node: 'boot-0' })).toBeGreaterThan(0)
   expect(await seen('trellis_testnet_nodes', { state: 'ready' })).toBe(nodeRecords().length)
   expect(await seen('trellis_testnet_condition', { condition: 'Converged' })).toBe(0)
   expect(await seen('trellis_experiment_active', { experiment: 'long', phase: 'Injecting' })).toBe(1)

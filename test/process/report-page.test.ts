@@ -137,12 +137,12 @@ describe.skipIf(path === undefined)('the report in a browser', () => {
     const page = pages.get('healthy')!
     await page.look({ width: 1_280 })
     const shown = (): Promise<string> => page.evaluate(`document.querySelector('.slider').innerText`)
-    expect(await shown()).toMatch(/cut in force.*main: 2 nodes.*A: 2 nodes/)
+    expect(await shown()).toMatch(/cut in force.*branch l21: 2 nodes.*branch r21: 2 nodes/)
     await page.click('.slider input:last-of-type')
-    expect(await shown()).toMatch(/^\+[\d.]+ s · main: 4 nodes at height \d+$/)
+    expect(await shown()).toMatch(/^\+[\d.]+ s · branch l21: 4 nodes at height \d+$/)
     // After the last moment comes the first.
     await page.press('ArrowRight')
-    expect(await shown()).toMatch(/^−[\d.]+ s · main: 4 nodes/)
+    expect(await shown()).toMatch(/^−[\d.]+ s · trunk: 4 nodes/)
   })
 
   test('it prints', async () => {

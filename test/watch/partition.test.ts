@@ -31,9 +31,9 @@ test.skipIf(missing)('starts a partition of real nodes and shows it and its heal
     await screen.keys('Escape')
 
     const isCut =
-      /2 chains: a partition[\s\S]* A █+ +2 on[\s\S]* B ▓+ +2 on[\s\S]*▲ split active, \d+ s left, cuts 2 from 2/
+      /2 chains after height \d+, in the partition split[\s\S]* █+ +2 on[\s\S]* ▓+ +2 on[\s\S]*▲ split active, \d+ s left, cuts 2 from 2/
     const cut = await screen.until('two sides, the same in the band and in the table', text => {
-      const inTable = ({ name, letter }: Member) => new RegExp(` ${name} .* ${letter} \\w{8} `).test(text)
+      const inTable = ({ name, branch }: Member) => new RegExp(` ${name} .* ${branch} +\\w{8} `).test(text)
       return isCut.test(text) && bandOf(text).every(inTable)
     })
     expect(
@@ -43,6 +43,7 @@ test.skipIf(missing)('starts a partition of real nodes and shows it and its heal
     ).toEqual(['boot-0', 'miner-0', 'miner-1', 'miner-2'])
 
     await screen.shows(/── one chain[\s\S]*reorg of \d+ blocks/)
+    await screen.shows(/● halves passed .*x shows the findings/)
     await screen.keys('x')
     await screen.shows(/halves +● passed[\s\S]*── findings[\s\S]*✔ [\s\S]*── timeline/)
     await screen.shows(/split begins[\s\S]*split ends[\s\S]*the faults are over/)
@@ -55,16 +56,16 @@ test.skipIf(missing)('starts a partition of real nodes and shows it and its heal
 
 interface Member {
   readonly name: string
-  readonly letter: string
+  readonly branch: string
 }
 
-/** The nodes that the band of a screen lists, each with its side. */
+/** The nodes that the band of a screen lists, each with its branch. */
 function bandOf(text: string): Member[] {
-  const sides = [...text.matchAll(/^ ([AB]) [█▓]+ .*at +\d+(?:, forked \d+ blocks? ago)? {2}(.*)$/gm)]
-  return sides.flatMap(([, letter = '', names = '']) =>
+  const sides = [...text.matchAll(/^ (\w{4}) [█▓]+ .*at +\d+ {2}(.*)$/gm)]
+  return sides.flatMap(([, branch = '', names = '']) =>
     names
       .trim()
       .split(' ')
-      .map(name => ({ name, letter })),
+      .map(name => ({ name, branch })),
   )
 }

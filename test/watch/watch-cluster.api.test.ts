@@ -86,7 +86,7 @@ describe.skipIf(missing !== undefined)('the dashboard of a cluster', () => {
 
     const { height } = cluster.kubelet.chain(namespace, 'net')
     cluster.kubelet.forks.set(`${namespace}/net-miners-1`, { name: 'fork', since: height })
-    await screen.shows(/2 chains: a partition[\s\S]* A █+ +2 on main[\s\S]* B ▓+ +1 on fork[\s\S]*miners-1/)
+    await screen.shows(/2 chains[^\n]*: a partition[\s\S]* █+ +1 on fork.*miners-1[\s\S]* ▓+ +2 on main/)
     cluster.kubelet.forks.clear()
     await screen.shows(/── one chain/)
 

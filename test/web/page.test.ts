@@ -178,16 +178,22 @@ describe.skipIf(path === undefined)('the page', () => {
     await choose(
       `${experimentYaml('other', '{ name: cut, duration: 10m, partition: { shape: halves } }')}  steadyState: { within: 150s, samples: 2 }\n`,
     )
-    await shows('#summary', /Split into 2 chains · partition 2 \| 2/)
-    await shows('#network .key', /^[A-H] 2 nodes at height \d+ [A-H] 2 nodes/)
+    await shows('#summary', /Split into 2 chains · a partition cuts 2 from 2 nodes/)
+    await shows('#network .key', /^\w{4} 2 nodes at height \d+ \w{4} 2 nodes.* the cut: nothing passes/)
+    await shows('.key-figures', /Finalized \d+ ▲ still for \d+s/)
     // With three peers the light node is on both sides, and it does not join them.
     await shows('.sources', /( \w+-\d){3}/)
-    await shows('#chains .key', /chain A.*chain B/)
+    await shows('#chains', /branch \w{4}.*branch \w{4}.*finality stands still/)
     await shows('.primary[aria-disabled=false]', /Abort/)
     await focus('.primary')
     await page.press('Enter')
-    await shows('#experiment', /Verdict of cut .*faults took effect/)
+    await shows('#experiment', /Verdict of cut Open the report .*Checks that passed/)
+    const report = new URL(await page.evaluate<string>(`document.querySelector('#experiment a').href`))
+    expect(await (await fetch(report)).text()).toContain('<h1>cut on shown</h1>')
+    expect((await fetch(new URL('other', report))).status).toBe(404)
+    expect((await fetch(new URL('../guessed/cut', report))).status).toBe(404)
     await shows('#summary', /^One chain$/)
+    await shows('#chains', /branch \w{4} \(won\)/)
   })
 
   test('starts an experiment of the library by keyboard, and aborts it by mouse', async () => {

@@ -4,12 +4,12 @@ import type { WatchedBlock } from '../../sdk/watch/picture.ts'
 import type { ListColumn } from './columns.ts'
 import type { DashboardState } from './state.ts'
 
-export function blockColumns({ sides, producers, delays }: DashboardState): ListColumn<WatchedBlock>[] {
-  const branch = ({ heads }: WatchedBlock): string =>
-    sides
-      .filter(({ hash }) => heads.includes(hash))
-      .map(({ letter }) => letter)
-      .join('')
+export function blockColumns({ branches, producers, delays }: DashboardState): ListColumn<WatchedBlock>[] {
+  // A block that several branches share belongs to none of them.
+  const branch = ({ heads }: WatchedBlock): string => {
+    const [first, second] = branches.filter(({ hash }) => heads.includes(hash))
+    return second ? 'shared' : (first?.name ?? '')
+  }
   const delay = ({ hash }: WatchedBlock): number | null => median(delays.get(hash) ?? [])
   return [
     { title: 'HEIGHT', priority: 0, right: true, cell: row => String(row.height), value: row => row.height },

@@ -53,9 +53,9 @@ export const testnetListing = (state: DashboardState): ViewListing<TestnetReport
 /** Cached until its input changes, as a thousand nodes take too long for a frame. */
 export function nodeListing(state: DashboardState): ViewListing<NodeLine> {
   const { filter, sort, descending } = topOf(state).list
-  const from = [state.picture?.nodes, state.sides, filter, sort, descending]
+  const from = [state.picture?.nodes, state.branches, filter, sort, descending]
   if (lastNodes?.from.every((value, index) => value === from[index])) return lastNodes.listing
-  const lines = nodeLines(state.picture?.nodes ?? [], state.sides)
+  const lines = nodeLines(state.picture?.nodes ?? [], state.branches)
   lastNodes = { from, listing: listing(state, lines, nodeColumns, ({ name }) => name) }
   return lastNodes.listing
 }

@@ -1,8 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { sidesOf } from '../../sdk/watch/sides.ts'
 import { MAX_LISTED_EVENTS, MAX_SPREADS, update } from '../../sdk/watch/state.ts'
-import { hash, NOW, names, picture, watching } from '../../test/fixtures/watched-testnet.ts'
+import { NOW, names, picture, watching } from '../../test/fixtures/watched-testnet.ts'
 import { fitColumns } from './columns.ts'
 import { idsOf } from './lists.ts'
 import { nodeColumns, nodeLines } from './node-columns.ts'
@@ -13,34 +12,6 @@ import { type DashboardState, initialState, topOf } from './state.ts'
 
 const keys = (state: DashboardState, ...pressed: readonly string[]): DashboardState =>
   pressed.reduce((now, key) => press(now, key, 10).state, state)
-
-describe('sides', () => {
-  const head = (letter: string, height: number, members: readonly string[]) => ({
-    hash: hash(letter),
-    height,
-    count: members.length,
-    members,
-    forkDepth: 0,
-  })
-  const brief = (sides: ReturnType<typeof sidesOf>) =>
-    sides.map(({ letter, members }) => `${letter} ${members.join('')}`)
-
-  test('keep their letters when the order of the heads changes', () => {
-    const cut = sidesOf([head('a', 9, ['x', 'y']), head('b', 8, ['z'])], [])
-    expect(brief(cut)).toEqual(['A xy', 'B z'])
-    const swapped = sidesOf([head('d', 11, ['z']), head('c', 10, ['x', 'y'])], cut)
-    expect(brief(swapped)).toEqual(['A xy', 'B z'])
-  })
-  test('a third one takes a free letter, and a single chain is A again', () => {
-    const cut = sidesOf([head('a', 9, ['x', 'y', 'w']), head('b', 8, ['z'])], [])
-    expect(brief(sidesOf([head('a', 9, ['x', 'y']), head('c', 9, ['w']), head('b', 8, ['z'])], cut))).toEqual([
-      'A xy',
-      'B z',
-      'C w',
-    ])
-    expect(brief(sidesOf([head('b', 12, ['z', 'x', 'y', 'w'])], cut))).toEqual(['A wxyz'])
-  })
-})
 
 describe('rows', () => {
   const rows = ['boot-0', 'miner-0', 'miner-1', 'miner-10', 'miner-2']
@@ -80,9 +51,9 @@ describe('rows', () => {
 
 describe('columns', () => {
   test.each([
-    [60, 'NAME STATE HEIGHT LAG HEAD PEERS'],
-    [80, 'NAME STATE HEIGHT LAG HEAD PEERS MESH FINAL ROLE'],
-    [200, 'NAME STATE HEIGHT LAG HEAD PEERS MESH FINAL ROLE REGION RESTARTS REORGS POOL REASON'],
+    [60, 'NAME STATE HEIGHT LAG BRANCH HEAD PEERS'],
+    [80, 'NAME STATE HEIGHT LAG BRANCH HEAD PEERS MESH FINAL'],
+    [200, 'NAME STATE HEIGHT LAG BRANCH HEAD PEERS MESH FINAL ROLE REGION RESTARTS REORGS POOL REASON'],
   ])('of the nodes at %d', (columns, titles) => {
     const lines = nodeLines(picture([names(5)]).nodes, [])
     const fitted = fitColumns(nodeColumns, lines, columns - 2)

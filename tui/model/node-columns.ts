@@ -1,27 +1,29 @@
 // The columns of the node table.
 
+import type { Branch } from '../../api/branch.ts'
 import type { Style } from '../../foundation/theme.ts'
 import { stateLabel } from '../../sdk/model/state-label.ts'
+import { branchByNode } from '../../sdk/watch/branches.ts'
 import type { WatchedNode } from '../../sdk/watch/picture.ts'
-import { letterByNode, type Side, toneOfSide } from '../../sdk/watch/sides.ts'
+import { branchTone } from './branch-tone.ts'
 import type { ListColumn } from './columns.ts'
 
 export interface NodeLine extends WatchedNode {
   /** Blocks behind the highest head; null when it does not answer. */
   readonly lag: number | null
-  /** Letter of its side; empty when it does not answer. */
-  readonly side: string
-  /** Colour of its side; undefined while there is only one. */
-  readonly sideTone: Style | undefined
+  /** Name of its branch; empty when it does not answer. */
+  readonly branch: string
+  /** Undefined while nobody follows a rival of its branch. */
+  readonly branchTone: Style | undefined
 }
 
-export function nodeLines(nodes: readonly WatchedNode[], sides: readonly Side[]): NodeLine[] {
-  const letters = letterByNode(sides)
+export function nodeLines(nodes: readonly WatchedNode[], branches: readonly Branch[]): NodeLine[] {
+  const branchOf = branchByNode(branches)
   const top = nodes.reduce((most, { height }) => Math.max(most, height ?? 0), 0)
   return nodes.map(node => {
-    const side = letters.get(node.name) ?? ''
-    const sideTone = side !== '' && sides.length > 1 ? toneOfSide(side) : undefined
-    return { ...node, lag: node.height === null ? null : top - node.height, side, sideTone }
+    const branch = branchOf.get(node.name)
+    const lag = node.height === null ? null : top - node.height
+    return { ...node, lag, branch: branch?.name ?? '', branchTone: branch?.colour ? branchTone(branch) : undefined }
   })
 }
 
@@ -48,13 +50,8 @@ export const nodeColumns: readonly ListColumn<NodeLine>[] = [
     tone: node => (node.lag !== null && node.lag >= MARKED_LAG ? 'warn' : undefined),
     value: node => node.lag,
   },
-  {
-    title: 'HEAD',
-    priority: 1,
-    cell: node => (node.head === null ? '-' : `${node.side || '?'} ${node.head.slice(0, 8)}`),
-    tone: node => node.sideTone,
-    value: node => `${node.side}${node.head ?? ''}`,
-  },
+  { title: 'BRANCH', priority: 1, cell: node => node.branch || '-', tone: node => node.branchTone },
+  { title: 'HEAD', priority: 3, cell: node => node.head?.slice(0, 8) ?? '-', tone: node => node.branchTone },
   {
     title: 'PEERS',
     priority: 3,

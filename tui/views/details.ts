@@ -7,7 +7,7 @@ import { meshText, peerLines } from './node.ts'
 
 export function detailsText(state: DashboardState, now: number): Text {
   const { node } = topOf(state)
-  const known = nodeLines(state.picture?.nodes ?? [], state.sides).find(({ name }) => name === node)
+  const known = nodeLines(state.picture?.nodes ?? [], state.branches).find(({ name }) => name === node)
   const facts = known ? Object.entries(factsOf(known)).filter(([, value]) => value !== '' && value !== null) : []
   const width = Math.max(...facts.map(([name]) => name.length))
   return {

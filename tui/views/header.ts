@@ -59,9 +59,10 @@ function freshness(state: DashboardState, now: number): TextSpan {
 function summary({ picture }: DashboardState, columns: number): ScreenLine {
   if (!picture) return line(['dim', ' waiting for the first answer'])
   const { conditions, ready, nodes, height, finalized, ageMs, state } = picture.report
-  // Ready sums up all others.
-  const isReady = conditions.some(({ name, holds }) => name === 'Ready' && holds)
-  const shown = conditions.filter(({ name }) => (name === 'Ready') === isReady)
+  // Ready sums up all others, and those that do not hold need the room.
+  const sum = conditions.filter(({ name }) => name === 'Ready')
+  const causes = conditions.filter(({ name, holds }) => !holds && name !== 'Ready')
+  const shown = [causes, sum, conditions].find(({ length }) => length > 0) ?? []
   const flags = shown.flatMap(({ name, holds }): TextSpan[] => [[undefined, ' '], flag(holds, name)])
   const facts = [
     `${ready}/${nodes} ready`,

@@ -70,6 +70,6 @@ export function paintLine({ spans, chosen, stale }: ScreenLine, columns: number,
   return pieces.map(([tone, text]) => (tone === undefined || text === '' ? text : paint(tone, text))).join('')
 }
 
-/** A condition with a glyph for whether it holds. */
+/** A condition with a glyph for whether it holds, and with "not" when it does not. */
 export const flag = (holds: boolean, text: string): TextSpan =>
-  holds ? ['good', `${glyphs.good} ${text}`] : ['warn', `${glyphs.warn} ${text}`]
+  holds ? ['good', `${glyphs.good} ${text}`] : ['warn', `${glyphs.warn} not ${text.toLowerCase()}`]

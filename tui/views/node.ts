@@ -35,16 +35,17 @@ export function nodeBody(state: DashboardState, { columns, height, now }: BodyAr
 
 function factLines(state: DashboardState, columns: number, now: number): ScreenLine[] {
   const { node } = topOf(state)
-  const known = nodeLines(state.picture?.nodes ?? [], state.sides).find(({ name }) => name === node)
+  const known = nodeLines(state.picture?.nodes ?? [], state.branches).find(({ name }) => name === node)
   if (!known) return [line(['dim', ` ${node} is gone`])]
   const { glyph, tone, text, reason } = stateLabel(known)
   const up = known.startedAt === null ? '' : `, up ${age(now - known.startedAt)}`
   const place = `${known.role} in ${known.region}, group ${known.group}${known.reachable === false ? ', behind NAT' : ''}`
-  const head = known.head && `${known.side || '?'} ${known.head.slice(0, 12)} at ${known.height}`
+  const head = known.head && `${known.head.slice(0, 12)} at ${known.height}`
   const syncing = known.sync?.state === 'syncing' ? `syncing to ${known.sync.target}` : 'in sync'
   const reorgs = known.reorgs ? `${known.reorgs}, deepest ${known.deepestReorg}` : known.reorgs
   const facts = [
     fact('head', head),
+    fact('branch', known.branch),
     fact('lag', known.lag),
     fact('final', known.finalized),
     ...(known.sync === null ? [] : [[[undefined, syncing] as const]]),

@@ -1,38 +1,57 @@
 // The map below the header: which nodes follow which chain, the spread of heights, and active faults.
 
-import { timeLeftText } from '../../foundation/format.ts'
+import { age, timeLeftText } from '../../foundation/format.ts'
 import { glyphs } from '../../foundation/theme.ts'
-import { cut, padEnd, padStart, widthOf } from '../../foundation/width.ts'
-import type { WatchedExperiment, WatchedFault } from '../../sdk/watch/picture.ts'
-import { type Side, toneOfSide } from '../../sdk/watch/sides.ts'
+import { cut, padEnd, padStart, widthOf, wrapped } from '../../foundation/width.ts'
+import { chainsOf } from '../../sdk/watch/branches.ts'
+import type { HeadSummary, WatchedExperiment, WatchedFault } from '../../sdk/watch/picture.ts'
+import { branchTone } from '../model/branch-tone.ts'
 import { sparkline } from '../model/sparkline.ts'
 import { line, type ScreenLine, type TextSpan } from './line.ts'
 
 const BAR_COLUMNS = 24
-/** Makes the bars of sides differ without colour. */
+/** Makes the bars of branches differ without colour. */
 const fills = ['█', '▓', '▒', '░', '■', '▪', '▬', '•']
 
-/** One line per side, at most `height`. */
-export function sideLines(sides: readonly Side[], columns: number, height: number): ScreenLine[] {
-  const shown = sides.slice(0, sides.length > height ? height - 1 : height)
-  const nodes = sides.reduce((sum, { count }) => sum + count, 0)
+/** Returns the title of the map: the number of chains, where they forked, and the cause if an experiment explains it. */
+export function chainsTitle(branches: readonly HeadSummary[], experiments: readonly WatchedExperiment[]): string {
+  const heights = chainsOf(branches).map(({ forkHeight }) => forkHeight)
+  if (heights.length === 0) return 'no node answers'
+  const begun = experiments.find(({ over }) => !over)?.faults.filter(({ state }) => state !== 'waiting') ?? []
+  const cut = begun.find(({ state, sides }) => sides.length > 1 && state !== 'over' && state !== 'failed')
+  if (heights.length === 1) return cut ? `one chain so far, in the partition ${cut.name}` : 'one chain'
+  const fork = heights.every(height => height !== null) ? ` after height ${Math.min(...heights)}` : ''
+  const chains = `${heights.length} chains${fork}`
+  if (cut) return `${chains}, in the partition ${cut.name}`
+  if (begun.length === 0) return `${chains}: a partition, or a fork`
+  return `${chains}, ${begun.every(({ state }) => state === 'over') ? 'not healed yet' : 'while faults are in force'}`
+}
+
+/** One line per branch, at most `height`. */
+export function branchBars(branches: readonly HeadSummary[], columns: number, height: number): ScreenLine[] {
+  const largest = branches
+    .toSorted((a, b) => b.count - a.count)
+    .slice(0, branches.length > height ? height - 1 : height)
+  const shown = branches.filter(branch => largest.includes(branch))
+  const nodes = branches.reduce((sum, { count }) => sum + count, 0)
   const width = Math.max(6, Math.min(BAR_COLUMNS, columns - 70))
-  const digits = String(Math.max(0, ...sides.map(side => side.height))).length
-  const lines = shown.map((side, index) => {
-    const bar = Math.max(1, Math.round((side.count / nodes) * width))
-    const forked = side.forkDepth ? `, forked ${blocks(side.forkDepth)} ago` : ''
-    const count = padStart(String(side.count), String(nodes).length)
-    const head = ` ${count} on ${side.hash.slice(0, 8)} at ${padStart(String(side.height), digits)}`
+  const digits = String(Math.max(0, ...shown.map(branch => branch.height))).length
+  const nameWidth = Math.max(0, ...shown.map(({ name }) => name.length))
+  const lines = shown.map((branch, index) => {
+    const bar = Math.max(1, Math.round((branch.count / nodes) * width))
+    const behind = branch.isBehind ? ', before the fork' : ''
+    const count = padStart(String(branch.count), String(nodes).length)
+    const head = ` ${count} on ${branch.hash.slice(0, 8)} at ${padStart(String(branch.height), digits)}`
     return line(
-      ['strong', ` ${side.letter} `],
-      [toneOfSide(side.letter), padEnd(fills[index % fills.length]!.repeat(bar), width)],
+      ['strong', ` ${padEnd(branch.name, nameWidth)} `],
+      [branchTone(branch), padEnd(fills[index % fills.length]!.repeat(bar), width)],
       head,
-      ['warn', forked],
-      ['dim', `  ${shortNames(side.members, columns - width - head.length - forked.length - 5)}`],
+      ['warn', behind],
+      ['dim', `  ${shortNames(branch.members, columns - nameWidth - width - head.length - behind.length - 4)}`],
     )
   })
-  if (shown.length < sides.length)
-    lines.push(line(['warn', ` ${glyphs.warn} and ${sides.length - shown.length} more heads`]))
+  if (shown.length < branches.length)
+    lines.push(line(['warn', ` ${glyphs.warn} and ${branches.length - shown.length} more branches`]))
   return lines
 }
 
@@ -82,6 +101,24 @@ export function faultLines(
   )
   const faults = [...running.faults].sort((a, b) => Number(active.has(b.state)) - Number(active.has(a.state)))
   return [head, ...faults.map(fault => faultLine(fault, now, columns))].slice(0, height)
+}
+
+const results: Readonly<Record<string, TextSpan>> = { passed: ['good', glyphs.good], failed: ['bad', glyphs.bad] }
+
+/** The verdict of the latest experiment in at most three lines; none while one runs. */
+export function verdictLines(experiments: readonly WatchedExperiment[], now: number, columns: number): ScreenLine[] {
+  const [latest] = experiments
+  if (!latest || experiments.some(({ over }) => !over)) return []
+  const result = latest.phase.toLowerCase()
+  const [tone, glyph] = results[result] ?? ['warn', glyphs.warn]
+  const ended = latest.timeline.at(-1)
+  const when = ended ? ` ${age(now - ended.at)} ago` : ''
+  return [
+    line([tone, ` ${glyph} ${latest.name} ${result}`], ['dim', `${when}; x shows the findings`]),
+    ...wrapped(`   ${latest.message}`, columns, '   ')
+      .slice(0, 2)
+      .map(text => line(text)),
+  ]
 }
 
 function faultLine({ name, state, until, targets, sides }: WatchedFault, now: number, columns: number): ScreenLine {

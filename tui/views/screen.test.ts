@@ -43,7 +43,7 @@ describe('a testnet at 80x24', () => {
       return shown(watching({ ...more, report: { ...report, conditions: [...parts, ...last] } }))[1]!
     }
     expect(shownWith(true)).toContain('● Ready  3/3 ready · height 100 · final 92')
-    expect(shownWith(false)).toMatch(/● Provisioned ● Connected ● Converged ▲ Finalizing {2}3\/3 ready · height 100/)
+    expect(shownWith(false)).toMatch(/^ ▲ not finalizing {2}3\/3 ready · height 100/)
   })
 
   test('one chain', () => {
@@ -52,20 +52,46 @@ describe('a testnet at 80x24', () => {
     expect(lines[0]).toMatch(/^ trellis this machine › net +● live$/)
     expect(lines[1]).toContain('● Provisioned ● Converged  3/3 ready · height 100 · final 92')
     expect(lines[2]).toMatch(/^── one chain ─+$/)
-    expect(lines[3]).toMatch(/^ A █+ 3 on aaaaaaaa at 100 {2}miner-0 miner-1 miner-2$/)
+    expect(lines[3]).toMatch(/^ trunk █+ 3 on aaaaaaaa at 100 {2}miner-0 miner-1 miner-2$/)
     expect(lines[4]).toContain('height spread ▁ none')
-    expect(lines[7]).toMatch(/^❯ miner-0 +● ready +100 +0 +A aaaaaaaa/)
+    expect(lines[7]).toMatch(/^❯ miner-0 +● ready +100 +0 +trunk +aaaaaaaa/)
     expect(lines.at(-1)).toContain('? help')
   })
-  test('a partition: the sides, the fault with its countdown, each node with its letter', () => {
+  test('a partition: the sides, the fault with its countdown, each node with its branch', () => {
     const text = shown(watching(picture([['miner-0', 'miner-1'], ['miner-2']], [experiment]))).join('\n')
-    expect(text).toContain('▲ Converged: 2 heads')
-    expect(text).toContain('── 2 chains: a partition, or a fork')
-    expect(text).toMatch(
-      / A █+ +2 on aaaaaaaa at 100 +miner-0 miner-1\n B ▓+ +1 on bbbbbbbb at {2}99, forked 5 blocks ago {2}miner-2/,
-    )
+    expect(text).toContain('▲ not converged: 2 heads')
+    expect(text).toContain('── 2 chains after height 94, in the partition halves ─')
+    expect(text).toMatch(/ 1f00 █+ +2 on aaaaaaaa at 100 +miner-0 miner-1\n 2f00 ▓+ +1 on bbbbbbbb at {2}99 {2}miner-2/)
     expect(text).toContain('▲ halves active, 8 s left, cuts 2 from 1')
-    expect(text).toMatch(/miner-2 .* B bbbbbbbb/)
+    expect(text).toMatch(/miner-2 .* 2f00 +bbbbbbbb/)
+  })
+  test('asks for the cause of two chains only when no experiment explains them', () => {
+    const titleWith = (...experiments: (typeof experiment)[]): string =>
+      shown(watching(picture([['a'], ['b']], experiments))).find(text => text.includes('2 chains'))!
+    expect(titleWith()).toContain('2 chains after height 94: a partition, or a fork')
+    expect(titleWith({ ...experiment, faults: [{ ...experiment.faults[0]!, state: 'over' }] })).toContain(
+      'not healed yet',
+    )
+  })
+  test('one cut is one event', () => {
+    const pairs = ['a', 'b', 'c'].flatMap(left => ['x', 'y', 'z'].map(right => [left, right] as const))
+    const ends = pairs.flatMap(([left, right]) => [[left, right] as const, [right, left] as const])
+    const lost = { kind: 'peer', change: 'disconnected', peer: '', direction: 'inbound', reason: 'dead link' } as const
+    const state = ends.reduce(
+      (before, [node, name], index) =>
+        update(before, { kind: 'node-event', testnet: 'net', node, event: { ...lost, name, at: NOW + 400 * index } }),
+      watching(picture([names(3)])),
+    )
+    expect(shown(state).filter(text => text.includes('lost'))).toEqual([
+      expect.stringMatching(/ 6 nodes lost 9 links: dead link$/),
+    ])
+  })
+  test('the verdict stays after the run', () => {
+    const timeline = [{ at: NOW - 90_000, text: 'failed' }]
+    const over = { ...experiment, over: true, phase: 'Failed', message: 'two heads at the end', timeline }
+    expect(shown(watching(picture([names(3)], [over]))).join('\n')).toMatch(
+      /✗ cut failed 90s ago; x shows the findings\n +two heads at the end/,
+    )
   })
   test('a lost source: the last picture, dimmed, with its age and the reason', () => {
     const state = update(watching(picture([names(3)])), { kind: 'lost', at: NOW + 1_000, reason: 'it is gone' })
@@ -118,8 +144,8 @@ describe('80x24 has room for', () => {
     const [first, ...others] = names(16)
     const odd = others.filter((_, index) => index % 2 === 0)
     const cut = text(watching(picture([others.filter(name => !odd.includes(name)), ['load-0', first!, ...odd]])))
-    expect(cut).toMatch(/ A .* miner-2,4,6,8,10,12,14$/m)
-    expect(cut).toMatch(/ B .*, forked 5 blocks ago {2}load-0 miner-0\.\.1,3,/m)
+    expect(cut).toMatch(/ 1f00 .* miner-2,4,6,8,10,12,14$/m)
+    expect(cut).toMatch(/ 2f00 .* {2}load-0 miner-0\.\.1,3,/m)
   })
 })
 

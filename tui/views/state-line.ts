@@ -2,26 +2,29 @@
 
 import { timeLeftText } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import type { TestnetPicture } from '../../sdk/watch/picture.ts'
-import type { Side } from '../../sdk/watch/sides.ts'
+import { branchLabel, TRUNK } from '../../sdk/watch/branches.ts'
+import type { HeadSummary, TestnetPicture } from '../../sdk/watch/picture.ts'
 
 /** `key` changes with everything that is worth a new line, but not with every block. */
-export function stateLine(
-  { report, experiments, at = 0 }: Pick<TestnetPicture, 'report' | 'experiments'> & { readonly at?: number },
-  sides: readonly Side[],
-): { readonly key: string; readonly text: string } {
-  const { name, state, ready, nodes, height, finalized, headCount, conditions } = report
+export function stateLine({
+  report,
+  experiments,
+  at = 0,
+}: Pick<TestnetPicture, 'report' | 'experiments'> & { readonly at?: number }): {
+  readonly key: string
+  readonly text: string
+} {
+  const { name, state, ready, nodes, height, finalized, heads, conditions } = report
   const wrong = conditions.filter(({ holds }) => !holds)
   const running = experiments.find(({ over }) => !over)
   const faults = running?.faults.filter(fault => fault.state === 'active') ?? []
   const parts = [
     `${name} ${state}, ${ready}/${nodes} ready`,
     ...(height === null ? [] : [`height ${height.max}, final ${finalized}`]),
-    ...(sides.length > 1
-      ? sides.map(side => `${side.letter}: ${side.count} at ${side.height} (${listed(side.members)})`)
-      : headCount > 1
-        ? [`${headCount} heads`]
-        : []),
+    ...(heads.length === 1 && heads[0]!.name !== TRUNK && heads[0]!.members.length > 0
+      ? [`on ${branchLabel(heads[0]!.name)}`]
+      : []),
+    ...(heads.length > 1 ? heads.map(branchText) : []),
     ...(running ? [`${running.name} ${running.phase}`] : []),
     ...faults.map(fault => `fault ${fault.name}${timeLeftText(fault.until, at)}`),
     ...wrong.slice(0, 1).map(({ name, reason }) => `not ${name}: ${reason}`),
@@ -29,10 +32,13 @@ export function stateLine(
   const key = JSON.stringify([
     state,
     ready,
-    headCount,
+    heads.map(({ name }) => name),
     wrong.map(({ code }) => code),
     running?.phase,
     faults.map(fault => fault.name),
   ])
   return { key, text: parts.join('; ') }
 }
+
+const branchText = ({ name, count, height, members }: HeadSummary): string =>
+  members.length > 0 ? `${branchLabel(name)}: ${count} at ${height} (${listed(members)})` : `${count} at ${height}`

@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest'
-import { sidesOf } from '../../sdk/watch/sides.ts'
+import { branchHistory } from '../../chaos/branch-history.ts'
 import { node, picture } from '../../test/fixtures/watched-testnet.ts'
-import { type ChainSample, HISTORY_MS, headRunsOf, nodesToAsk, separatedBy, withSample } from './chains.ts'
+import { type ChainSample, HISTORY_MS, nodesToAsk, withSample } from './chains.ts'
 
 function seen(history: readonly ChainSample[], at: number, chains: string[][]): ChainSample[] {
   const shown = { ...picture(chains), nodes: [node('a'), node('b')], at }
-  return withSample(history, shown, sidesOf(shown.report.heads, []))
+  return withSample(history, shown)
 }
 
 test('a node has one run for each chain that it followed, and one for its silence', () => {
   const rounds = [[['a', 'b']], [['a'], ['b']], [['a'], ['b']], [['a']], [['a']]]
   const history = rounds.reduce<ChainSample[]>((before, chains, at) => seen(before, at, chains), [])
-  expect(headRunsOf(history, 'b')).toEqual([
-    { from: 0, to: 1, branch: 0 },
-    { from: 1, to: 3, branch: 1 },
+  expect(branchHistory(history).runs.get('b')).toMatchObject([
+    { from: 0, to: 1, branch: { name: 'trunk' } },
+    { from: 1, to: 3, branch: { name: '2f00' } },
     { from: 3, to: 4, branch: null },
   ])
 })
@@ -26,18 +26,5 @@ test('drops old samples, and replaces one of the same time', () => {
 test('asks every chain before it asks one twice, and neither light nor paused nodes', () => {
   const { nodes, report } = picture([['a', 'b', 'c'], ['d']])
   const all = [node('light', { role: 'light' }), node('paused', { state: 'paused' }), ...nodes]
-  expect(nodesToAsk(all, sidesOf(report.heads, []))).toEqual(['a', 'd', 'b', 'c'])
-})
-
-test('a partition separates only nodes that it names and that share no side', () => {
-  const areSeparated = separatedBy([
-    {},
-    {
-      members: [
-        ['a', 'bridge'],
-        ['bridge', 'b'],
-      ],
-    },
-  ])
-  expect(['b', 'bridge', 'other'].map(node => areSeparated('a', node))).toEqual([true, false, false])
+  expect(nodesToAsk(all, report.heads)).toEqual(['a', 'd', 'b', 'c'])
 })

@@ -1,12 +1,12 @@
 // The latest blocks of all chains, and which of their headers the light node has verified.
 import { type PageState, SHOWN_BLOCKS } from '../store.ts'
-import { Card, ChainLetter, grouped, HashLink, type OnLookUp, Table } from './elements.tsx'
+import { BranchName, Card, grouped, HashLink, type OnLookUp, Table } from './elements.tsx'
 
 export function BlocksCard({ state: { dashboard, light }, onLookUp }: { state: PageState; onLookUp: OnLookUp }) {
   const verified = light.kind === 'running' ? light.status.verified : []
   const onlyChainOf = (heads: readonly string[]) => {
-    const chains = dashboard.sides.filter(({ hash }) => heads.includes(hash))
-    return dashboard.sides.length > 1 && chains.length === 1 && <ChainLetter letter={chains[0]!.letter} />
+    const chains = dashboard.branches.filter(({ hash }) => heads.includes(hash))
+    return dashboard.branches.length > 1 && chains.length === 1 && <BranchName branch={chains[0]!} />
   }
   return (
     <Card id="blocks" title="Latest blocks">

@@ -1,5 +1,6 @@
 // Heights and heads over time, drawn by the code of the report at the width of the card.
 import { useEffect, useRef } from 'preact/hooks'
+import { branchHistory } from '../../chaos/branch-history.ts'
 import {
   bands,
   LEFT,
@@ -11,10 +12,10 @@ import {
   valueTicks,
 } from '../../chaos/report/html/axes.ts'
 import { ROW, runMark } from '../../chaos/report/html/head-run.ts'
-import { lineKey, patterns } from '../../chaos/report/html/key.ts'
-import { lineMarks } from '../../chaos/report/html/line-charts.ts'
+import { branchKey, lineKey, patterns } from '../../chaos/report/html/key.ts'
+import { branchLines, lineMarks } from '../../chaos/report/html/line-charts.ts'
 import { element } from '../../chaos/report/html/markup.ts'
-import { branchOfLetter, type ChainSample, headRunsOf, letterOfBranch, periodsOf } from '../model/chains.ts'
+import { type ChainSample, periodsOf } from '../model/chains.ts'
 import { Card, grouped, useSize } from './elements.tsx'
 
 /** Pixels. */
@@ -31,8 +32,8 @@ export function ChainsCard({ history, nodes }: { history: readonly ChainSample[]
     // markup.ts escapes all text.
     if (width > 0) frame.current!.innerHTML = chainsMarkup(history, width)
   }, [history, width])
-  const rows = history.at(-1)!.letters.size
-  const note = `${rows < nodes ? `${rows} of ${grouped(nodes)} nodes; ` : ''}shaded while a fault is in force`
+  const rows = history.at(-1)!.nodes.size
+  const note = rows < nodes && `${rows} of ${grouped(nodes)} nodes`
   return (
     <Card id="chains" title="Chains over time" beside={<span class="note">{note}</span>}>
       <div ref={frame} />
@@ -41,22 +42,25 @@ export function ChainsCard({ history, nodes }: { history: readonly ChainSample[]
 }
 
 function chainsMarkup(history: readonly ChainSample[], width: number): string {
-  const { at: now, letters } = history.at(-1)!
-  const names = [...letters.keys()]
+  const { at: now, nodes } = history.at(-1)!
+  const names = [...nodes.keys()]
   // The report has room for long names on its left; what these names do not need is cut off.
   const left = Math.max(0, LEFT - 12 - CHARACTER_WIDTH * Math.max(6, ...names.map(({ length }) => length)))
   const from = Math.min(history[0]!.at, now - MIN_SPAN_MS)
   const axis = { from, to: now, zero: now, x: scale(from, now, LEFT, left + width - 12) }
   const bottom = ROWS_TOP + names.length * ROW
-  const chains = [...new Set(history.flatMap(({ heights }) => [...heights.keys()]))].sort()
-  const lines = [
-    ...chains.map(letter => ({
-      name: `height of chain ${letter}`,
-      style: `l${branchOfLetter(letter)}`,
-      read: ({ heights }: ChainSample) => heights.get(letter) ?? null,
-    })),
-    { name: 'finalized', style: 'finalized', read: ({ finalized }: ChainSample) => finalized },
+  const branches = branchHistory(history)
+  const still = new Set(history.flatMap(({ finalized, stillMs }) => (stillMs === undefined ? [] : [finalized])))
+  const lines: HeightLine[] = [
+    ...branchLines(branches),
+    { name: 'finalized', style: 'finalized', read: ({ finalized }) => finalized },
   ]
+  if (still.size > 0)
+    lines.push({
+      name: 'finality stands still',
+      style: 'still',
+      read: ({ finalized }) => (still.has(finalized) ? finalized : null),
+    })
   const chart = element(
     'svg',
     {
@@ -68,14 +72,11 @@ function chainsMarkup(history: readonly ChainSample[], width: number): string {
     heightMarks(history, lines, axis),
     ...names.flatMap((name, index) => {
       const y = ROWS_TOP + index * ROW
-      return [
-        rowLabel(name, y + 13),
-        ...headRunsOf(history, name).map(run => runMark(run, name, y, axis, letterOfBranch)),
-      ]
+      return [rowLabel(name, y + 13), ...(branches.runs.get(name) ?? []).map(run => runMark(run, name, y, axis))]
     }),
     timeTicks(axis, bottom),
   )
-  return patterns() + chart + lineKey(lines)
+  return patterns() + lineKey(lines) + chart + branchKey(branches)
 }
 
 interface HeightLine {
@@ -94,7 +95,7 @@ function heightMarks(history: readonly ChainSample[], lines: readonly HeightLine
     periodsOf(history, sample => read(sample) !== null)
       .filter(({ value }) => value)
       .map(({ samples }) => samples.map(sample => ({ at: sample.at, value: read(sample)! })))
-      .map(points => lineMarks({ name, style, points, steps: style === 'finalized' }, shape, axis, y, 1)),
+      .map(points => lineMarks({ name, style, points, steps: !style.startsWith('l') }, shape, axis, y, 1)),
   )
   return valueTicks(y, ticks(low, high, 6).filter(Number.isInteger), axis.x(axis.to)) + marks.join('')
 }

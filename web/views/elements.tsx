@@ -1,7 +1,7 @@
 // Small parts that several views use.
 import type { ComponentChildren, RefObject } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
-import { branchOfLetter } from '../model/chains.ts'
+import type { Branch } from '../../api/branch.ts'
 
 export type OnLookUp = (query: string) => void
 
@@ -41,14 +41,9 @@ export const Table = ({ columns, children }: { columns: readonly string[]; child
   </div>
 )
 
-export const ChainLetter = ({ letter }: { letter: string }) => (
-  <span
-    class="chain-letter"
-    role="img"
-    aria-label={`chain ${letter}`}
-    style={{ background: `var(--b${branchOfLetter(letter)})` }}
-  >
-    {letter}
+export const BranchName = ({ branch: { name, colour } }: { branch: Branch }) => (
+  <span class="branch-name" style={{ background: `var(--b${colour})` }}>
+    {name}
   </span>
 )
 

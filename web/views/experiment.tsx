@@ -4,11 +4,18 @@ import { plural } from '../../foundation/format.ts'
 import type { LibraryEntry, TestnetPicture, WatchedExperiment } from '../../sdk/watch/picture.ts'
 import type { AskCommand, PageSocket } from '../socket.ts'
 import { Card } from './elements.tsx'
+import { Verdict } from './verdict.tsx'
 
 /** The command reads no longer documents (api/parse.ts). */
 const MAX_FILE_BYTES = 1024 * 1024
-const tones: Readonly<Record<string, string>> = { passed: 'good', failed: 'bad', '✔': 'good', '✗': 'bad' }
-const spoken: Readonly<Record<string, string>> = { '✔': 'passed', '✗': 'failed' }
+const tones: Readonly<Record<string, string>> = { passed: 'good', failed: 'bad' }
+const endings: Readonly<Record<string, string>> = { inconclusive: 'was inconclusive', aborted: 'was aborted' }
+const faultStates: Readonly<Record<string, string>> = {
+  waiting: 'not begun',
+  injecting: 'beginning',
+  active: 'in force',
+  lifting: 'ending',
+}
 
 export function ExperimentCard({ socket, picture }: { socket: PageSocket; picture: TestnetPicture }) {
   const [latest] = picture.experiments
@@ -21,7 +28,7 @@ export function ExperimentCard({ socket, picture }: { socket: PageSocket; pictur
         <span role="status">
           {latest && (
             <span class={`badge ${latest.over ? (tones[phase] ?? '') : 'warn'}`}>
-              {latest.name}: {phase}
+              {latest.name} {latest.over ? (endings[phase] ?? phase) : 'is running'}
             </span>
           )}
         </span>
@@ -34,7 +41,11 @@ export function ExperimentCard({ socket, picture }: { socket: PageSocket; pictur
       )}
       {latest && (
         <div class="run">
-          {latest.over ? <Findings experiment={latest} /> : <Progress experiment={latest} now={picture.at} />}
+          {latest.over ? (
+            <Verdict experiment={latest} reports={socket.greeting.reports} />
+          ) : (
+            <Progress experiment={latest} now={picture.at} />
+          )}
         </div>
       )}
     </Card>
@@ -115,36 +126,15 @@ const Progress = ({ experiment: { faults, message }, now }: { experiment: Watche
       {faults.map(({ name, state, until, targets, sides }) => (
         <li key={name} class={state}>
           <b>{name}</b>
-          <span>{sides.length > 1 ? `sides ${sides.join(' | ')}` : plural(targets, 'node')}</span>
+          <span>{sides.length > 1 ? `cuts ${sides.join(' from ')} nodes` : plural(targets, 'node')}</span>
           <span>
-            {state === 'active' && until !== null ? `${Math.max(0, Math.ceil((until - now) / 1_000))} s left` : state}
+            {state === 'active' && until !== null
+              ? `${Math.max(0, Math.ceil((until - now) / 1_000))} s left`
+              : (faultStates[state] ?? state)}
           </span>
         </li>
       ))}
     </ul>
     <p class="note">{message}</p>
-  </>
-)
-
-const Findings = ({ experiment: { name, message, verdict } }: { experiment: WatchedExperiment }) => (
-  <>
-    <h3>Verdict of {name}</h3>
-    <p>{message}</p>
-    <ul class="findings">
-      {verdict.map(line => {
-        const [, mark = '', title = line, value] = /^([✔✗○]) ([^:]*:?)(.*)/s.exec(line) ?? []
-        return (
-          <li key={line}>
-            <b class={tones[mark] ?? 'soft'} role="img" aria-label={spoken[mark] ?? 'not judged'}>
-              {mark}
-            </b>
-            <span>
-              {title}
-              <span class="soft">{value}</span>
-            </span>
-          </li>
-        )
-      })}
-    </ul>
   </>
 )

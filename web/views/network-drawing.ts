@@ -1,19 +1,22 @@
-// Draws regions, links and nodes on a canvas. Blocks in flight have a canvas of their own (flights.ts).
+// Draws regions or the sides of a cut, links and nodes on a canvas. Blocks in flight have a canvas of their own (flights.ts).
+import type { Branch } from '../../api/branch.ts'
+import { TRUNK } from '../../chaos/branches.ts'
 import type { NetworkLayout, Spot } from '../../chaos/report/html/network-layout.ts'
-import { branchOfLetter } from '../model/chains.ts'
+import { plural } from '../../foundation/format.ts'
+import type { Cut } from '../model/cut.ts'
 
 export interface NetworkScene {
   readonly layout: NetworkLayout
-  /** The chain of each node that answers. */
-  readonly letters: ReadonlyMap<string, string>
+  /** The branch of each node that answers. */
+  readonly branchOf: ReadonlyMap<string, Branch>
   readonly links: ReadonlyMap<string, readonly string[]>
-  readonly areSeparated: (a: string, b: string) => boolean
+  readonly cut: Cut | undefined
   /** Empty for none. */
   readonly selected: string
 }
 
-/** Pixels that a node needs for its letter, and between nodes for their names. */
-const LETTER_RADIUS = 6
+/** Pixels that a node needs for the name of its branch, and between nodes for their names. */
+const BRANCH_RADIUS = 13
 const NAME_SPACING = 64
 /** More links are drawn fainter and thinner. */
 const FEW_LINKS = 60
@@ -47,17 +50,20 @@ export function circle(pen: Pen, { x, y }: Spot, radius: number): void {
 export function drawNetwork(canvas: HTMLCanvasElement, scene: NetworkScene): void {
   const [pen, colour] = [clearedPen(canvas), coloursOf(canvas)]
   Object.assign(pen, { textAlign: 'center', textBaseline: 'middle', lineJoin: 'round' })
-  for (const draw of [drawRegions, drawLinks, drawNodes, drawNames]) {
+  for (const draw of [drawRegions, drawCut, drawLinks, drawNodes, drawNames]) {
     pen.save()
     draw(pen, colour, scene)
     pen.restore()
   }
 }
 
-function drawRegions(pen: Pen, colour: Colours, { layout: { regions, regionRadius } }: NetworkScene): void {
+function drawRegions(pen: Pen, colour: Colours, { layout: { regions, regionRadius }, cut }: NetworkScene): void {
+  const sides = new Set(cut?.sides?.values())
   pen.fillStyle = colour('well')
-  pen.strokeStyle = colour('rule')
-  for (const { x, y } of regions) {
+  for (const { name, x, y } of regions) {
+    const isSide = sides.has(name)
+    Object.assign(pen, { strokeStyle: colour(isSide ? 'bad' : 'rule'), lineWidth: isSide ? 2 : 1 })
+    pen.setLineDash(isSide ? [7, 6] : [])
     pen.beginPath()
     pen.ellipse(x, y, regionRadius.x, regionRadius.y, 0, 0, 2 * Math.PI)
     pen.fill()
@@ -65,54 +71,73 @@ function drawRegions(pen: Pen, colour: Colours, { layout: { regions, regionRadiu
   }
 }
 
-function drawLinks(pen: Pen, colour: Colours, { layout, links, letters, selected, areSeparated }: NetworkScene): void {
+/** Where the nodes cannot be grouped by side: a line for each pair that is separated, among the nodes whose links are shown. */
+function drawCut(pen: Pen, colour: Colours, { layout, links, cut }: NetworkScene): void {
+  if (!cut || cut.sides) return
+  const names = [...links.keys()]
+  const pairs = names.flatMap(a => names.filter(b => a < b && cut.areSeparated(a, b)).map(b => [a, b] as const))
+  Object.assign(pen, {
+    strokeStyle: colour('bad'),
+    globalAlpha: 0.8 * Math.min(1, Math.sqrt(FEW_LINKS / pairs.length)),
+  })
+  pen.setLineDash([3, 5])
+  for (const [a, b] of pairs) strokeLine(pen, layout.nodes.get(a), layout.nodes.get(b))
+}
+
+function strokeLine(pen: Pen, from: Spot | undefined, to: Spot | undefined): void {
+  if (!from || !to) return
+  pen.beginPath()
+  pen.moveTo(from.x, from.y)
+  pen.lineTo(to.x, to.y)
+  pen.stroke()
+}
+
+function drawLinks(pen: Pen, colour: Colours, { layout, links, branchOf, selected, cut }: NetworkScene): void {
   // Both ends may report a link.
   const pairs = [...links].flatMap(([a, peers]) =>
     peers.filter(b => a < b || !links.get(b)?.includes(a)).map(b => [a, b] as const),
   )
   const alpha = (selected ? 0.25 : 0.55) * Math.min(1, Math.sqrt(FEW_LINKS / pairs.length))
   for (const [a, b] of pairs) {
-    const [from, to, letter] = [layout.nodes.get(a), layout.nodes.get(b), letters.get(a)]
-    if (!from || !to) continue
-    const isCut = areSeparated(a, b)
-    const isOneChain = !isCut && letter !== undefined && letter === letters.get(b)
+    // A connection across the cut carries nothing, even while it is open.
+    if (cut?.areSeparated(a, b)) continue
+    const branch = branchOf.get(a)
+    const isOneChain = branch !== undefined && branch === branchOf.get(b)
     const isSelected = a === selected || b === selected
-    pen.strokeStyle = colour(isOneChain ? `b${branchOfLetter(letter)}` : isCut ? 'bad' : 'soft')
+    pen.strokeStyle = colour(isOneChain ? `b${branch.colour}` : 'soft')
     pen.setLineDash(isOneChain ? [] : [3, 5])
-    pen.globalAlpha = isSelected || isCut ? 0.9 : alpha
+    pen.globalAlpha = isSelected ? 0.9 : alpha
     pen.lineWidth = isSelected ? 2 : pairs.length > FEW_LINKS ? 1 : 1.25
-    pen.beginPath()
-    pen.moveTo(from.x, from.y)
-    pen.lineTo(to.x, to.y)
-    pen.stroke()
+    strokeLine(pen, layout.nodes.get(a), layout.nodes.get(b))
   }
 }
 
-function drawNodes(pen: Pen, colour: Colours, { layout: { nodes, nodeRadius }, letters }: NetworkScene): void {
-  pen.font = `700 ${Math.max(9, nodeRadius * 0.9)}px system-ui, sans-serif`
+function drawNodes(pen: Pen, colour: Colours, { layout: { nodes, nodeRadius }, branchOf }: NetworkScene): void {
+  pen.font = '700 11px system-ui, sans-serif'
   pen.strokeStyle = colour('soft')
-  for (const [letter, members] of Map.groupBy(nodes, ([name]) => letters.get(name))) {
-    pen.fillStyle = colour(letter ? `b${branchOfLetter(letter)}` : 'card')
+  for (const [branch, members] of Map.groupBy(nodes, ([name]) => branchOf.get(name))) {
+    pen.fillStyle = colour(branch ? `b${branch.colour}` : 'card')
     for (const [, spot] of members) {
-      outline(pen, spot, nodeRadius, letter ? branchOfLetter(letter) : 0)
+      outline(pen, spot, nodeRadius, branch?.colour ?? 0)
       pen.fill()
-      if (!letter) pen.stroke()
+      if (!branch) pen.stroke()
     }
-    pen.fillStyle = colour(letter ? 'card' : 'soft')
-    if (nodeRadius >= LETTER_RADIUS) for (const [, { x, y }] of members) pen.fillText(letter ?? '?', x, y + 1)
+    pen.fillStyle = colour(branch ? 'card' : 'soft')
+    if (nodeRadius < BRANCH_RADIUS || branch?.name === TRUNK) continue
+    for (const [, { x, y }] of members) pen.fillText(branch?.name ?? '?', x, y + 1, 1.7 * nodeRadius)
   }
 }
 
-/** Disc, square and diamond in turn, so that nodes without room for a letter differ by more than colour. */
-function outline(pen: Pen, spot: Spot, radius: number, branch: number): void {
-  if (branch % 3 === 0) {
+/** Disc, square and diamond in turn, so that nodes without room for a name differ by more than colour. */
+function outline(pen: Pen, spot: Spot, radius: number, colour: number): void {
+  if (colour % 3 === 0) {
     circle(pen, spot, radius)
     return
   }
   const half = 0.92 * radius
   pen.save()
   pen.translate(spot.x, spot.y)
-  pen.rotate(branch % 3 === 2 ? Math.PI / 4 : 0)
+  pen.rotate(colour % 3 === 2 ? Math.PI / 4 : 0)
   pen.beginPath()
   pen.roundRect(-half, -half, 2 * half, 2 * half, radius / 4)
   pen.restore()
@@ -132,7 +157,7 @@ function drawNames(pen: Pen, colour: Colours, { layout, selected }: NetworkScene
     font: '600 12px system-ui, sans-serif',
   })
   for (const { name, count, x, y } of regions)
-    write(`${name} · ${count}`, x, y - regionRadius.y - 11, 2 * regionRadius.x)
+    write(`${name} · ${plural(count, 'node')}`, x, y - regionRadius.y - 11, 2 * regionRadius.x)
   Object.assign(pen, { strokeStyle: colour('well'), fillStyle: colour('ink'), font: '12px system-ui, sans-serif' })
   for (const [name, { x, y }] of nodes)
     if (spacing >= NAME_SPACING || name === selected)

@@ -1,17 +1,20 @@
 // The picture of the network. The list of nodes above it and the key below it give the same to keyboards and screen readers.
 import { useEffect, useMemo, useRef } from 'preact/hooks'
+import { branchByNode, chainsOf } from '../../chaos/branches.ts'
 import { type NetworkLayout, networkLayout } from '../../chaos/report/html/network-layout.ts'
 import { plural } from '../../foundation/format.ts'
 import type { TestnetPicture } from '../../sdk/watch/picture.ts'
-import { letterByNode, MAX_SIDES } from '../../sdk/watch/sides.ts'
-import { branchOfLetter, faultsInForce, separatedBy } from '../model/chains.ts'
+import { faultsInForce } from '../model/chains.ts'
+import { type Cut, cutOf, groupedNodes } from '../model/cut.ts'
 import { MAX_LINKED_NODES, type PageState, type PageStore } from '../store.ts'
-import { Card, ChainLetter, grouped, useSize } from './elements.tsx'
+import { BranchName, Card, grouped, useSize } from './elements.tsx'
 import { BlockFlights } from './flights.ts'
 import { drawNetwork } from './network-drawing.ts'
 
 /** How far from the middle of a node a finger may land, in pixels. */
 const REACH = 24
+/** Branches in the key. */
+const MAX_LISTED = 8
 
 interface NetworkProps {
   readonly store: PageStore
@@ -21,15 +24,19 @@ interface NetworkProps {
 
 export function NetworkCard(props: NetworkProps) {
   const { store, state, picture } = props
-  const { sides } = state.dashboard
-  const options = useMemo(() => {
-    const letters = letterByNode(sides)
-    return picture.nodes.map(({ name, state }) => (
-      <option key={name} value={name}>{`${name} (${letters.get(name) ?? state})`}</option>
-    ))
-  }, [picture, sides])
+  const { branches } = state.dashboard
+  const branchOf = useMemo(() => branchByNode(branches), [branches])
+  const options = useMemo(
+    () =>
+      picture.nodes.map(({ name, state }) => (
+        <option key={name} value={name}>{`${name} (${branchOf.get(name)?.name ?? state})`}</option>
+      )),
+    [picture, branchOf],
+  )
   const silent = picture.nodes.filter(({ head }) => head === null).length
-  const isPartitioned = faultsInForce(picture).some(fault => fault.sides.length > 1)
+  const cut = useMemo(() => cutOf(faultsInForce(picture)), [picture])
+  const links = [...state.links].flatMap(([a, peers]) => peers.map(b => [a, b] as const))
+  const hasLinkBetweenChains = links.some(([a, b]) => branchOf.get(a) !== branchOf.get(b) && !cut?.areSeparated(a, b))
   const chooser = (
     <select aria-label="Node" value={state.dashboard.node} onChange={event => store.select(event.currentTarget.value)}>
       <option value="">Select a node</option>
@@ -38,24 +45,26 @@ export function NetworkCard(props: NetworkProps) {
   )
   return (
     <Card id="network" title="Network" beside={chooser}>
-      <NetworkCanvas {...props} />
+      <NetworkCanvas {...props} cut={cut} />
       <ul class="key">
-        {sides.slice(0, MAX_SIDES).map(({ letter, count, height, hash }) => (
-          <li key={hash}>
-            <ChainLetter letter={letter} /> {plural(count, 'node')} at height {grouped(height)}
+        {branches.slice(0, MAX_LISTED).map(branch => (
+          <li key={branch.hash}>
+            <BranchName branch={branch} /> {plural(branch.count, 'node')} at height {grouped(branch.height)}
+            {branch.isBehind && ', before the fork'}
           </li>
         ))}
         {silent > 0 && (
           <li>
-            <span class="chain-letter unknown">?</span> {silent} without an answer
+            <span class="branch-name unknown">?</span> {silent} without an answer
           </li>
         )}
-        {isPartitioned && (
+        {cut && (
           <li>
-            <span class="dashes bad" /> link across the partition
+            <span class="dashes bad" />{' '}
+            {cut.sides ? 'the cut: nothing passes between the sides' : 'cut off from each other'}
           </li>
         )}
-        {!isPartitioned && sides.length > 1 && (
+        {hasLinkBetweenChains && branches.length > 1 && (
           <li>
             <span class="dashes" /> link between chains
           </li>
@@ -66,19 +75,19 @@ export function NetworkCard(props: NetworkProps) {
   )
 }
 
-function NetworkCanvas({ store, state: { dashboard, links }, picture }: NetworkProps) {
+function NetworkCanvas({ store, state: { dashboard, links }, picture, cut }: NetworkProps & { cut: Cut | undefined }) {
   const { nodes } = picture
   const still = useRef<HTMLCanvasElement>(null)
   const moving = useRef<HTMLCanvasElement>(null)
   const flights = useRef<BlockFlights>(null)
   const { width, height } = useSize(still)
-  const { sides, detail } = dashboard
+  const { branches, detail } = dashboard
   const selected = dashboard.node
-  const layout = useMemo(() => networkLayout(nodes, width, height), [nodes, width, height])
+  const layout = useMemo(() => networkLayout(groupedNodes(nodes, cut), width, height), [nodes, cut, width, height])
 
   useEffect(() => {
     if (width === 0 || still.current!.clientWidth === 0) return
-    const letters = letterByNode(sides)
+    const branchOf = branchByNode(branches)
     const names = new Map(nodes.map(({ peerId, name }) => [peerId, name]))
     const shown = new Map(links)
     if (detail)
@@ -86,27 +95,20 @@ function NetworkCanvas({ store, state: { dashboard, links }, picture }: NetworkP
         detail.node,
         detail.peers.map(({ id, name }) => names.get(id) ?? name),
       )
-    drawNetwork(still.current!, {
-      layout,
-      letters,
-      links: shown,
-      selected,
-      areSeparated: separatedBy(faultsInForce(picture)),
-    })
+    drawNetwork(still.current!, { layout, branchOf, links: shown, selected, cut })
     flights.current ??= new BlockFlights(moving.current!)
     store.onBlock = (sender, node) => {
-      const [to, letter] = [layout.nodes.get(node), letters.get(node)]
+      const [to, branch] = [layout.nodes.get(node), branchOf.get(node)]
       const from = sender === 'self' ? to : layout.nodes.get(names.get(sender) ?? sender)
-      if (from && to && letter)
-        flights.current?.add({ from, to, branch: branchOfLetter(letter), nodeRadius: layout.nodeRadius })
+      if (from && to && branch) flights.current?.add({ from, to, branch: branch.colour, nodeRadius: layout.nodeRadius })
     }
-  }, [store, width, layout, picture, nodes, sides, links, detail, selected])
+  }, [store, width, layout, cut, nodes, branches, links, detail, selected])
 
   return (
     <div
       class="canvases"
       role="img"
-      aria-label={`${plural(nodes.length, 'node')} in ${plural(layout.regions.length, 'region')}, on ${plural(sides.length, 'chain')}`}
+      aria-label={`${plural(nodes.length, 'node')} in ${plural(layout.regions.length, cut?.sides ? 'side' : 'region')}, on ${plural(chainsOf(branches).length, 'chain')}`}
     >
       <canvas ref={still} />
       <canvas

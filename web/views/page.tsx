@@ -1,5 +1,6 @@
 // The whole page: header, key figures and cards.
 import { useState } from 'preact/hooks'
+import { age } from '../../foundation/format.ts'
 import type { TestnetPicture } from '../../sdk/watch/picture.ts'
 import { testnetNameOf, type WatchState } from '../../sdk/watch/state.ts'
 import { faultsInForce } from '../model/chains.ts'
@@ -37,7 +38,7 @@ export function TestnetPage({ store, state }: { store: PageStore; state: PageSta
       </p>
       {picture && (
         <main class={lost ? 'stale' : ''}>
-          <KeyFigures picture={picture} />
+          <KeyFigures picture={picture} stillMs={history.at(-1)?.stillMs} />
           <div class="column">
             <NetworkCard store={store} state={state} picture={picture} />
             <NodeCard dashboard={dashboard} onSelect={node => store.select(node)} onLookUp={setQuery} />
@@ -62,19 +63,27 @@ function summaryOf({ picture, lost }: WatchState): readonly [tone: string, text:
   if (!picture) return ['', 'Connecting']
   const { headCount } = picture.report
   const faults = faultsInForce(picture).map(({ name, sides }) =>
-    sides.length > 1 ? `partition ${sides.join(' | ')}` : `fault ${name}`,
+    sides.length > 1 ? `a partition cuts ${sides.join(' from ')} nodes` : `fault “${name}” in force`,
   )
   const chains = ['No node answers', 'One chain'][headCount] ?? `Split into ${headCount} chains`
   return [headCount === 1 && faults.length === 0 ? 'good' : 'warn', [chains, ...faults].join(' · ')]
 }
 
-const KeyFigures = ({ picture: { report, nodes } }: { picture: TestnetPicture }) => (
+const KeyFigures = ({
+  picture: { report, nodes },
+  stillMs,
+}: {
+  picture: TestnetPicture
+  stillMs: number | undefined
+}) => (
   <dl class="key-figures">
     <Fact name="Nodes ready">
       {grouped(report.ready)} <small>of {grouped(report.nodes)}</small>
     </Fact>
     <Fact name="Height">{grouped(report.height?.max)}</Fact>
-    <Fact name="Finalized">{grouped(report.finalized)}</Fact>
+    <Fact name="Finalized">
+      {grouped(report.finalized)} {stillMs !== undefined && <small class="warn">▲ still for {age(stillMs)}</small>}
+    </Fact>
     <Fact name="Chains">{report.headCount}</Fact>
     <Fact name="Deepest reorg">
       <Largest values={nodes.map(node => node.deepestReorg)} unit="block" />

@@ -116,7 +116,7 @@ export function delayChart(spreads: readonly DelaySpread[]): string | undefined 
         textElement(
           'text',
           { class: 'value', x: Math.min(x(p95) + 10, right + 10), y: middle + 4 },
-          `${span(p50)} median, ${count}×`,
+          `median of ${count}: ${span(p50)}`,
         )
       )
     }),

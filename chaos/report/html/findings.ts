@@ -1,5 +1,6 @@
 // The list of findings.
 import type { Finding, Verdict } from '../../../api/verdict.ts'
+import { type FindingOutcome, findingOutcome } from '../outcome.ts'
 import { element, textElement } from './markup.ts'
 import { section } from './sections.ts'
 
@@ -7,13 +8,18 @@ import { section } from './sections.ts'
 export const findingsSection = ({ findings }: Pick<Verdict, 'findings'>, prefix = ''): string =>
   section('Findings', ...findings.map(each => finding(each, prefix)))
 
-function finding({ id, title, value, limit, passed, needed, evidence }: Finding, prefix: string): string {
-  const [tone, mark, word] =
-    passed === null
-      ? (['open', '○', needed ? 'not measured' : 'no limit'] as const)
-      : passed
-        ? (['good', '✔', 'passed'] as const)
-        : (['bad', '✘', 'failed'] as const)
+const looks: Partial<Record<FindingOutcome, readonly [tone: string, mark: string]>> = {
+  passed: ['good', '✔'],
+  failed: ['bad', '✘'],
+  warning: ['bad', '▲'],
+}
+
+function finding(found: Finding, prefix: string): string {
+  const { id, title, value, limit, passed, evidence } = found
+  const word = findingOutcome(found)
+  const [tone, mark] = looks[word] ?? ['open', '○']
+  const list = element('ul', {}, ...evidence.map(line => textElement('li', {}, line)))
+  const shown = passed ? element('details', {}, textElement('summary', {}, 'evidence'), list) : list
   return element(
     'div',
     { class: 'finding', id: `${prefix}finding-${id}` },
@@ -24,7 +30,7 @@ function finding({ id, title, value, limit, passed, needed, evidence }: Finding,
       { class: 'body' },
       textElement('p', {}, value),
       limit ? textElement('p', { class: 'note' }, `limit: ${limit}`) : '',
-      evidence.length > 0 ? element('ul', {}, ...evidence.map(line => textElement('li', {}, line))) : '',
+      evidence.length > 0 ? shown : '',
     ),
   )
 }

@@ -1,44 +1,35 @@
-// The time that one node spent on one branch, as a bar with the colour, pattern and letter of the branch.
+// The time that one node spent on one branch, as a bar with the colour and name of the branch. An abandoned one is hatched.
+import { type BranchFate, fateLabel, type HeadRun } from '../../branch-history.ts'
+import { TRUNK } from '../../branches.ts'
 import { offset, type TimeAxis } from './axes.ts'
-import { branchName, type HeadRun } from './branches.ts'
 import { element, textElement } from './markup.ts'
 
 /** Height of a node's row, in pixels. */
 export const ROW = 18
-/** Narrower sections have no letter. */
-const LETTER_WIDTH = 14
+/** Narrower bars have no name. */
+const NAME_WIDTH = 44
 
-export function runMark(
-  { from, to, branch }: HeadRun,
-  name: string,
-  y: number,
-  { x, zero }: TimeAxis,
-  nameOf = branchName,
-): string {
-  const box = { x: x(from), y: y + 1, width: Math.max(0.8, x(to) - x(from)), height: ROW - 2 }
-  const what = branch === null ? 'no answer' : `branch ${nameOf(branch)}`
-  const title = textElement('title', {}, `${name}: ${what}, ${offset(from, zero)} to ${offset(to, zero)}`)
-  const pattern = branch === null ? 'silent' : branch === 0 ? undefined : `branch-${branch}`
-  const letter =
-    branch !== null && branch > 0 && box.width >= LETTER_WIDTH
-      ? textElement(
-          'text',
-          { class: 'letter', x: box.x + box.width / 2, y: y + 13, 'text-anchor': 'middle' },
-          nameOf(branch),
-        )
-      : ''
+type Box = Readonly<Record<'x' | 'y' | 'width' | 'height', number>>
+
+/** A rectangle in the colour and pattern of a branch; with null, of a missing answer. */
+export function branchBox(branch: BranchFate | null, box: Box, ...children: readonly string[]): string {
+  const pattern = branch === null ? 'silent' : branch.fate === 'abandoned' ? 'abandoned' : undefined
   return (
-    element('rect', { class: branch === null ? 'silent' : `branch b${branch}`, ...box }, title) +
-    (pattern ? element('rect', { class: 'pattern', fill: `url(#${pattern})`, ...box }) : '') +
-    (letter &&
-      element('rect', {
-        class: `chip b${branch}`,
-        x: box.x + box.width / 2 - 6,
-        y: y + 2.5,
-        width: 12,
-        height: 13,
-        rx: 2,
-      })) +
-    letter
+    element('rect', { class: branch === null ? 'silent' : `branch b${branch.colour}`, ...box }, ...children) +
+    (pattern ? element('rect', { class: 'pattern', fill: `url(#${pattern})`, ...box }) : '')
+  )
+}
+
+export function runMark({ from, to, branch }: HeadRun, node: string, y: number, { x, zero }: TimeAxis): string {
+  const box = { x: x(from), y: y + 1, width: Math.max(0.8, x(to) - x(from)), height: ROW - 2 }
+  const what = branch ? fateLabel(branch) : 'no answer'
+  const title = textElement('title', {}, `${node}: ${what}, ${offset(from, zero)} to ${offset(to, zero)}`)
+  const bar = branchBox(branch, box, title)
+  if (!branch || branch.name === TRUNK || box.width < NAME_WIDTH) return bar
+  // At the start of the bar, which shows where a branch begins that has the colour of the one before.
+  const chip = { x: box.x + 2, y: y + 2.5, width: NAME_WIDTH - 4, height: 13, rx: 2 }
+  const middle = { x: box.x + NAME_WIDTH / 2, y: y + 13, 'text-anchor': 'middle' }
+  return (
+    bar + element('rect', { class: 'chip', ...chip }) + textElement('text', { class: 'name', ...middle }, branch.name)
   )
 }

@@ -1,10 +1,10 @@
-// Heads by node over time, coloured and patterned by branch, with the faults above.
+// Heads by node over time, coloured and named by branch, with the faults above.
 
 import { plural } from '../../../foundation/format.ts'
+import type { BranchHistory } from '../../branch-history.ts'
 import { staggerOf } from '../../matrix.ts'
 import type { Observations } from '../../verdict/observations.ts'
 import { bands, chart, offset, rowLabel, type TimeAxis, timeTicks, WIDTH } from './axes.ts'
-import type { Branches } from './branches.ts'
 import { ROW, runMark } from './head-run.ts'
 import { element, textElement } from './markup.ts'
 
@@ -16,7 +16,7 @@ const LANE = 22
 /** Largest width of a letter of a fault's name. */
 const FAULT_LETTER = 8
 
-export function headsChart(observations: Observations, branches: Branches, axis: TimeAxis): string {
+export function headsChart(observations: Observations, branches: BranchHistory, axis: TimeAxis): string {
   const lanes = observations.record.windows.slice(0, MAX_LANES)
   const names = rowNames(observations)
   const top = 6 + lanes.length * LANE + (lanes.length > 0 ? 8 : 0)
@@ -26,7 +26,7 @@ export function headsChart(observations: Observations, branches: Branches, axis:
     return rowLabel(name, y + 13) + (branches.runs.get(name) ?? []).map(run => runMark(run, name, y, axis)).join('')
   })
   return chart(
-    'Heads by node over time: one row for each node, one colour and pattern for each branch',
+    'Heads by node over time: one row for each node, with the name of the branch that it followed',
     bottom + 24,
     bands(observations, axis, 4, bottom),
     ...lanes.map((_, index) => faultLane(observations, index, axis)),

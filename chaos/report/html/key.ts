@@ -1,18 +1,11 @@
 // Patterns that accompany the colours, and the keys below the charts.
-import { branchName, MAX_BRANCHES } from './branches.ts'
+import { type BranchHistory, fateLabel, longestBranches } from '../../branch-history.ts'
+import { branchBox } from './head-run.ts'
 import { marker } from './line-charts.ts'
-import { element, escaped } from './markup.ts'
+import { element, escaped, textElement } from './markup.ts'
 
-/** One for each branch except the main one, which is plain, and one for missing answers. */
-const drawings: readonly string[] = [
-  element('path', { class: 'ink', d: 'M-2 2L2 -2M0 8L8 0M6 10L10 6' }),
-  element('circle', { class: 'dot', cx: 2, cy: 2, r: 1.3 }) + element('circle', { class: 'dot', cx: 6, cy: 6, r: 1.3 }),
-  element('path', { class: 'ink', d: 'M0 4H8' }),
-  element('path', { class: 'ink', d: 'M4 0V8' }),
-  element('path', { class: 'ink', d: 'M0 0L8 8M-2 6L2 10M6 -2L10 2' }),
-  element('path', { class: 'ink', d: 'M0 4H8M4 0V8' }),
-  element('path', { class: 'ink', d: 'M0 0L8 8M0 8L8 0' }),
-]
+/** Branches that a key lists. */
+const MAX_LISTED = 8
 
 export function patterns(): string {
   const pattern = (id: string, drawing: string): string =>
@@ -23,7 +16,7 @@ export function patterns(): string {
     element(
       'defs',
       {},
-      ...drawings.slice(0, MAX_BRANCHES + 1).map((drawing, index) => pattern(`branch-${index + 1}`, drawing)),
+      pattern('abandoned', element('path', { class: 'ink', d: 'M-2 2L2 -2M0 8L8 0M6 10L10 6' })),
       pattern('silent', element('path', { class: 'faint', d: 'M0 8L8 0' })),
     ),
   )
@@ -32,26 +25,17 @@ export function patterns(): string {
 const entry = (picture: string, name: string): string =>
   element('li', {}, element('svg', { viewBox: '0 0 26 14', 'aria-hidden': 'true' }, picture), escaped(name))
 
-export function branchKey(branches: readonly number[], silent: boolean): string {
+export function branchKey(history: BranchHistory): string {
   const box = { x: 0, y: 0, width: 26, height: 14 }
+  const listed = longestBranches(history, MAX_LISTED)
+  const more = history.fates.size - listed.length
+  const hasSilence = [...history.runs.values()].some(runs => runs.some(({ branch }) => branch === null))
   return element(
     'ul',
     { class: 'key' },
-    ...branches.map(branch =>
-      entry(
-        element('rect', { class: `b${branch}`, ...box }) +
-          (branch === 0 ? '' : element('rect', { fill: `url(#branch-${branch})`, ...box })),
-        branch === 0 ? 'main' : branch > MAX_BRANCHES ? 'others' : `branch ${branchName(branch)}`,
-      ),
-    ),
-    ...(silent
-      ? [
-          entry(
-            element('rect', { class: 'silent', ...box }) + element('rect', { fill: 'url(#silent)', ...box }),
-            'no answer',
-          ),
-        ]
-      : []),
+    ...listed.map(branch => entry(branchBox(branch, box), fateLabel(branch))),
+    more > 0 ? textElement('li', {}, `and ${more} more`) : '',
+    hasSilence ? entry(branchBox(null, box), 'no answer') : '',
     entry(element('rect', { class: 'band', ...box }), 'a fault in force'),
   )
 }

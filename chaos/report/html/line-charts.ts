@@ -1,7 +1,7 @@
 // Heights of the branches, and connections across the cuts, over time.
+import { type BranchHistory, type BranchSample, fateLabel, heightOn, longestBranches } from '../../branch-history.ts'
 import type { Observations } from '../../verdict/observations.ts'
 import { bands, chart, scale, type TimeAxis, ticks, timeTicks, valueTicks } from './axes.ts'
-import { type Branches, branchName } from './branches.ts'
 import { element, rounded, textElement } from './markup.ts'
 import type { Point } from './peers.ts'
 
@@ -22,16 +22,36 @@ interface Line {
   readonly steps: boolean
 }
 
-export function heightsChart(observations: Observations, { lines }: Branches, axis: TimeAxis): string {
+/** Branches with a line of their own. */
+const MAX_BRANCH_LINES = 6
+
+/** Returns one line for the blocks that all nodes end up with, and one for each of the longest other branches. */
+export function branchLines(history: BranchHistory) {
+  const line = (name: string, colour: number, names: readonly string[]) => {
+    const set = new Set(names)
+    return { name, style: `l${colour}`, read: (sample: BranchSample) => heightOn(set, sample) }
+  }
+  const kept = [...history.fates.values()].flatMap(({ name, colour }) => (colour === 0 ? name : []))
+  const others = longestBranches(history, MAX_BRANCH_LINES).filter(({ colour }) => colour > 0)
+  return [
+    ...(kept.length > 0 ? [line('common chain', 0, kept)] : []),
+    ...others.map(branch => line(fateLabel(branch), branch.colour, [branch.name])),
+  ]
+}
+
+export function heightsChart(observations: Observations, history: BranchHistory, axis: TimeAxis): string {
   const finalized = observations.rounds.flatMap(({ at, digests }) =>
     digests.size === 0
       ? []
       : [{ at, value: Math.min(...[...digests.values()].map(digest => digest.finalized.height)) }],
   )
-  const all: Line[] = lines.map(({ branch, points }) => ({
-    name: branchName(branch),
-    style: `l${branch}`,
-    points: points.map(({ at, height }) => ({ at, value: height })),
+  const all: Line[] = branchLines(history).map(({ name, style, read }) => ({
+    name,
+    style,
+    points: history.samples.flatMap(sample => {
+      const value = read(sample)
+      return value === null ? [] : { at: sample.at, value }
+    }),
     steps: false,
   }))
   all.push({ name: 'finalized', style: 'finalized', points: finalized, steps: true })

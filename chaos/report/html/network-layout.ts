@@ -1,5 +1,5 @@
 // Places the nodes of a testnet in a rectangle, one disc for each region, for the report and for the live page. A position
-// depends on neither links nor chains, so nodes stay where they are while the network splits. All lengths are pixels.
+// depends on neither links nor chains. All lengths are pixels.
 
 export interface Spot {
   readonly x: number
@@ -22,7 +22,7 @@ const TITLE_HEIGHT = 24
 /** Below all regions, for the name of the lowest node. */
 const NAME_HEIGHT = 12
 const MARGIN = 4
-const MAX_NODE_RADIUS = 15
+const MAX_NODE_RADIUS = 18
 /** Up to so many nodes stand in a ring, where no link passes through a third node. */
 const MAX_RING = 16
 /** Shares of a region's radius. */

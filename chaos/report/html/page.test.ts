@@ -5,7 +5,7 @@ import { findingIds } from '../../../api/verdict.ts'
 import { healthyRun, names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { judge } from '../../verdict/judge.ts'
 import { observe } from '../../verdict/observations.ts'
-import { branchesOf, branchName, MAX_BRANCHES } from './branches.ts'
+import { branchesOf } from './branches.ts'
 import { delaySpreads } from './delays.ts'
 import { MAX_CHART_ROWS, rowNames } from './heads-chart.ts'
 import { verdictHtml } from './page.ts'
@@ -100,38 +100,47 @@ test('the page has no external resources, inline styles or event handlers', () =
   expect(html).toContain(`default-src 'none'`)
 })
 
-test('the winning branch is main, the other is A from the fork to the merge', () => {
-  const { runs, lines, count } = branchesOf(observe(healthyRun()))
-  expect(count).toBe(1)
-  for (const node of ['a', 'c']) expect(runs.get(node)!.map(({ branch }) => branch)).toEqual([0])
+test('both branches have a name from their first block on, and the one that won goes on', () => {
+  const { runs, fates } = branchesOf(observe(healthyRun()))
+  expect([...fates.values()].map(({ name, fate }) => `${name} ${fate}`)).toEqual([
+    'trunk shared',
+    'l21 won',
+    'r21 abandoned',
+  ])
+  for (const node of ['a', 'c']) expect(runs.get(node)!.map(({ branch }) => branch?.name)).toEqual(['trunk', 'l21'])
   for (const node of ['b', 'd']) {
-    const [calm, apart, merged] = runs.get(node)!
-    expect([calm?.branch, apart?.branch, merged?.branch]).toEqual([0, 1, 0])
-    expect(apart!.from).toBeGreaterThanOrEqual(times.injected)
-    expect(Math.abs(apart!.to - times.merged)).toBeLessThanOrEqual(500)
+    expect(runs.get(node)!.map(({ branch }) => branch?.name)).toEqual(['trunk', 'r21', 'l21'])
+    const apart = runs.get(node)![1]!
+    expect(apart.from).toBeGreaterThanOrEqual(times.injected)
+    expect(Math.abs(apart.to - times.merged)).toBeLessThanOrEqual(500)
   }
-  expect(lines.map(({ branch }) => branchName(branch))).toEqual(['main', 'A'])
-  expect(Math.max(...lines[1]!.points.map(({ height }) => height))).toBe(25)
 })
 
-test('ignores forks of one block, and groups branches beyond the last letter', () => {
-  const forked = changed(run => {
-    for (const [index, sample] of run.samples.entries()) {
-      if (!sample.status?.recent) continue
-      sample.status.recent = [`tip${index}`, ...sample.status.recent]
-      sample.status.head = { hash: `tip${index}`, height: sample.status.head.height + 1 }
-    }
+test('opens with the chart of heads, and folds only the evidence of findings that passed', () => {
+  const html = page(run => {
+    run.experiment = { ...run.experiment, heal: { ...run.experiment.heal, maxReorgDepth: 2 } }
   })
-  expect(branchesOf(observe(forked)).count).toBe(1)
-  const many = changed(run => {
-    const at = run.samples.filter(sample => sample.node === 'd' && sample.at > 25_000).slice(0, MAX_BRANCHES + 3)
-    for (const [index, { status }] of at.entries()) status!.recent = [`x${index}b`, `x${index}a`, 'm20']
+  expect([...html.matchAll(/<h2>(.*?)<\/h2>/g)].slice(0, 2).map(([, title]) => title)).toEqual([
+    'Heads by node',
+    'Findings',
+  ])
+  expect(html).toMatch(/id="finding-effect".*<details>/)
+  expect(html).toMatch(/id="finding-reorg-depth".*<\/p><ul>/)
+  expect(words(html)).not.toMatch(/\d×|\d{4} bytes|Times below/)
+})
+
+test.each<[string, Change]>([
+  ['passed', () => {}],
+  ['never was steady', run => Object.assign(run, { steady: false })],
+])('the headline of a run that %s says that the machine was overloaded', (_, change) => {
+  const html = page(run => {
+    for (const { status } of run.samples) if (status) status.lagMs = 900
+    change(run)
   })
-  const { runs, count } = branchesOf(observe(many))
-  expect(count).toBe(MAX_BRANCHES + 4)
-  const used = new Set(runs.get('d')!.map(({ branch }) => branch))
-  expect(Math.max(...[...used].map(branch => branch ?? 0))).toBe(MAX_BRANCHES + 1)
-  expect(branchName(MAX_BRANCHES + 1)).toBe('others')
+  expect(/<header>.*<\/header>/s.exec(html)![0]).toMatch(
+    /▲ Overloaded machine.*class="reason">[^<]*machine was overloaded/s,
+  )
+  expect(words(/id="finding-conditions".*/.exec(html)![0])).toMatch(/▲ +Valid test conditions +warning /)
 })
 
 test('counts connections across by pair, whichever end reports them', () => {

@@ -5,6 +5,7 @@ import { byteText, plural, span } from '../../../foundation/format.ts'
 import { type Observations, observe } from '../../verdict/observations.ts'
 import { resultWords, simulationText } from '../../verdict/wording.ts'
 import { attackFiguresOf } from '../attack-figures.ts'
+import { headlineOf, overloadOf } from '../outcome.ts'
 import { timeAxis } from './axes.ts'
 import { branchesOf } from './branches.ts'
 import { htmlDocument } from './document.ts'
@@ -38,10 +39,10 @@ export function verdictHtml(record: RunRecord, verdict: Verdict): string {
     verdict,
     patterns(),
     header(record, verdict, observations),
+    headsSection(observations, branches, axis),
     findingsSection(verdict),
     phasesSection(verdict),
     replayFigure(observations, branches, axis),
-    headsSection(observations, branches, axis),
     heightsSection(observations, branches, axis),
     peersSection(observations, axis),
     reorgSection(observations, record.experiment.heal.maxReorgDepth),
@@ -56,8 +57,12 @@ function header(record: RunRecord, verdict: Verdict, { ended, faults, windows }:
     verdict.findings.find(entry => entry.id === id)?.figures ?? {}
   const healed = figures('one-head').tookMs
   const began = record.phases[0]?.at ?? ended
+  const overload = overloadOf(verdict)
   const numbers: readonly (readonly [string, string])[] = [
-    ['healed after', healed === undefined ? 'not healed' : span(healed)],
+    [
+      overload && healed !== undefined ? 'healed after (overloaded)' : 'healed after',
+      healed === undefined ? 'not healed' : span(healed),
+    ],
     ['deepest reorg', plural(figures('reorg-depth').deepestBlocks ?? 0, 'block')],
     [
       'transactions lost',
@@ -73,12 +78,13 @@ function header(record: RunRecord, verdict: Verdict, { ended, faults, windows }:
     'header',
     {},
     textElement('p', { class: `result ${verdict.result}` }, resultWords[verdict.result]),
+    overload ? textElement('p', { class: 'result warning' }, '▲ Overloaded machine') : '',
     textElement('h1', {}, `${verdict.experiment} on ${verdict.testnet}`),
-    textElement('p', { class: 'reason' }, verdict.reason),
+    textElement('p', { class: 'reason' }, headlineOf(verdict)),
     textElement(
       'p',
       { class: 'note' },
-      `${new Date(began).toISOString().replace('T', ' ').slice(0, 19)} UTC, ${span(ended - began)} in all. Fidelity ${fidelities[verdict.fidelity]}${simulationText(verdict)}. Times below count from the start of the faults.`,
+      `${new Date(began).toISOString().replace('T', ' ').slice(0, 19)} UTC, ${span(ended - began)} in all. Fidelity ${fidelities[verdict.fidelity]}${simulationText(verdict)}.`,
     ),
     element(
       'dl',

@@ -2,9 +2,10 @@
 // shows its moment by CSS, so that the report needs no script.
 
 import { plural } from '../../../foundation/format.ts'
+import type { BranchFate, BranchHistory } from '../../branch-history.ts'
+import { branchLabel, TRUNK } from '../../branches.ts'
 import type { Observations } from '../../verdict/observations.ts'
 import { chart, offset, shortLabel, type TimeAxis, WIDTH } from './axes.ts'
-import { type Branches, type BranchIndex, branchName, MAX_BRANCHES } from './branches.ts'
 import { rowNames } from './heads-chart.ts'
 import { element, textElement, voidElement } from './markup.ts'
 import { type NetworkLayout, networkLayout } from './network-layout.ts'
@@ -13,18 +14,18 @@ import { figure } from './sections.ts'
 const MOMENTS = 48
 /** Pixels. */
 const HEIGHT = 340
-const LETTER_RADIUS = 6
+const NAME_RADIUS = 15
 const NAME_SPACING = 72
 
 interface Moment {
   readonly caption: string
   readonly hasFault: boolean
   /** Names of the nodes that had joined. */
-  readonly members: ReadonlyMap<BranchIndex, readonly string[]>
+  readonly members: ReadonlyMap<BranchFate | null, readonly string[]>
 }
 
 /** Empty for a run without samples. */
-export function replayFigure(observations: Observations, branches: Branches, axis: TimeAxis): string {
+export function replayFigure(observations: Observations, branches: BranchHistory, axis: TimeAxis): string {
   const { rounds, record } = observations
   if (rounds.length === 0) return ''
   const shown = new Set(rowNames(observations))
@@ -56,18 +57,23 @@ export function replayFigure(observations: Observations, branches: Branches, axi
     textElement(
       'p',
       { class: 'note' },
-      'Click the slider, or use the arrow keys. Its coloured part is the time of the faults. Nodes and letters are those of the next chart.',
+      'Click the slider, or use the arrow keys. Its coloured part is the time of the faults. Nodes and names are those of the first chart.',
     ),
   )
 }
 
-function momentAt(at: number, { windows }: Observations, { runs, lines }: Branches, { zero }: TimeAxis): Moment {
+function momentAt(
+  at: number,
+  { windows }: Observations,
+  { runs, samples, fates }: BranchHistory,
+  { zero }: TimeAxis,
+): Moment {
   const runOf = (name: string) => runs.get(name)?.findLast(({ from, to }) => from <= at && at <= to)
   const members = Map.groupBy([...runs.keys()].filter(runOf), name => runOf(name)!.branch)
   const faults = windows.filter(({ from, to }) => from <= at && at < to).map(({ record }) => record.fault)
-  const chains = lines.flatMap(({ branch, points }) => {
-    const [names, head] = [members.get(branch), points.findLast(point => point.at <= at)]
-    return names && head ? `${branchName(branch)}: ${plural(names.length, 'node')} at height ${head.height}` : []
+  const chains = (samples.findLast(sample => sample.at <= at)?.branches ?? []).flatMap(({ name, height }) => {
+    const names = members.get(fates.get(name)!)
+    return names ? `${branchLabel(name)}: ${plural(names.length, 'node')} at height ${height}` : []
   })
   const parts = [
     offset(at, zero),
@@ -92,12 +98,12 @@ function background({ regions, regionRadius, nodes, nodeRadius, spacing }: Netwo
 
 const nodeMarks = ({ members }: Moment, { nodes, nodeRadius }: NetworkLayout): string[] =>
   [...members].map(([branch, names]) => {
-    const spots = names.flatMap(name => nodes.get(name) ?? [])
-    const letter = branch && nodeRadius >= LETTER_RADIUS && (branch > MAX_BRANCHES ? '+' : branchName(branch))
+    const spots = names.flatMap(node => nodes.get(node) ?? [])
+    const name = nodeRadius >= NAME_RADIUS && branch?.name !== TRUNK && branch?.name
     return element(
       'g',
-      { class: branch === null ? 'silent' : `b${branch}`, 'text-anchor': 'middle' },
+      { class: branch === null ? 'silent' : `b${branch.colour}`, 'text-anchor': 'middle' },
       ...spots.map(({ x, y }) => element('circle', { cx: x, cy: y, r: nodeRadius })),
-      ...(letter ? spots.map(({ x, y }) => textElement('text', { class: 'letter', x, y: y + 4 }, letter)) : []),
+      ...(name ? spots.map(({ x, y }) => textElement('text', { class: 'letter', x, y: y + 4 }, name)) : []),
     )
   })

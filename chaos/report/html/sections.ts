@@ -1,15 +1,15 @@
 // The charts of a report with their titles, keys and notes.
 import type { Verdict } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
+import type { BranchHistory } from '../../branch-history.ts'
 import type { Observations } from '../../verdict/observations.ts'
 import { offset, type TimeAxis } from './axes.ts'
 import { delayChart, reorgChart, reorgsByNode } from './bar-charts.ts'
-import { type Branches, branchName } from './branches.ts'
 import { canariesChart, canariesTable, fates } from './canaries-chart.ts'
 import { delaySpreads } from './delays.ts'
 import { headsChart, MAX_CHART_ROWS } from './heads-chart.ts'
 import { branchKey, lineKey } from './key.ts'
-import { heightsChart, peersChart } from './line-charts.ts'
+import { branchLines, heightsChart, peersChart } from './line-charts.ts'
 import { element, escaped, textElement } from './markup.ts'
 import { connectionsAcross, peersPerNode } from './peers.ts'
 import { momentsOf } from './timeline.ts'
@@ -21,28 +21,23 @@ export const figure = (title: string, ...children: readonly string[]): string =>
   element('figure', {}, `${textElement('h2', {}, title)}\n`, children.join('\n'))
 const note = (text: string): string => textElement('p', { class: 'note' }, text)
 
-export function headsSection(observations: Observations, branches: Branches, axis: TimeAxis): string {
+export function headsSection(observations: Observations, branches: BranchHistory, axis: TimeAxis): string {
   const all = observations.names.length
-  const indexes = branches.lines.map(({ branch }) => branch)
-  const silent = [...branches.runs.values()].some(runs => runs.some(({ branch }) => branch === null))
   return figure(
     'Heads by node',
     headsChart(observations, branches, axis),
-    branchKey(indexes, silent),
+    branchKey(branches),
     note(
-      `Main is the branch that won; a branch of one block counts with it.${branches.count > indexes.length ? ` ${branches.count} branches in all.` : ''}${all > MAX_CHART_ROWS ? ` ${MAX_CHART_ROWS} of ${all} nodes are shown.` : ''}`,
+      `A branch is named by its first block after the fork. Blue is what all nodes ended up with. Times on the charts and in the timeline count from the start of the faults.${all > MAX_CHART_ROWS ? ` ${MAX_CHART_ROWS} of ${all} nodes are shown.` : ''}`,
     ),
   )
 }
 
-export const heightsSection = (observations: Observations, branches: Branches, axis: TimeAxis): string =>
+export const heightsSection = (observations: Observations, branches: BranchHistory, axis: TimeAxis): string =>
   figure(
     'Heights',
     heightsChart(observations, branches, axis),
-    lineKey([
-      ...branches.lines.map(({ branch }) => ({ name: `highest head of ${branchName(branch)}`, style: `l${branch}` })),
-      { name: 'finalized by all that answer', style: 'finalized' },
-    ]),
+    lineKey([...branchLines(branches), { name: 'finalized by all that answer', style: 'finalized' }]),
   )
 
 export function peersSection(observations: Observations, axis: TimeAxis): string {

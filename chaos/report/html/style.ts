@@ -15,7 +15,7 @@ p{margin:6px 0}
 .soft,.note,caption{color:var(--soft)}
 .note{font-size:13px}
 .result{display:inline-block;padding:2px 12px;border-radius:4px;border:2px solid currentColor;font-weight:700;font-size:17px;margin:0 0 8px}
-.passed{color:var(--good)}.failed{color:var(--bad);border-style:double;border-width:4px}.inconclusive{color:var(--soft);border-style:dashed}
+.passed{color:var(--good)}.failed{color:var(--bad);border-style:double;border-width:4px}.warning{color:var(--bad);margin-left:10px}.inconclusive{color:var(--soft);border-style:dashed}
 .reason{font-size:17px;overflow-wrap:anywhere}
 .key-figures{display:grid;grid-template-columns:repeat(auto-fit,minmax(136px,1fr));gap:12px;margin:18px 0 0;padding:0}
 .key-figures div{background:var(--card);border:1px solid var(--rule);border-radius:6px;padding:10px 14px}
@@ -32,15 +32,17 @@ td.when{white-space:nowrap;font-variant-numeric:tabular-nums}
 .finding .outcome{font-size:13px}
 .finding p{margin:0;overflow-wrap:anywhere}
 .finding ul{margin:4px 0 0;padding-left:18px;font-size:13px;color:var(--soft)}
+.finding summary{margin:0;font-size:13px;font-weight:400;color:var(--soft)}
 .finding li{overflow-wrap:anywhere}
 .good{color:var(--good)}.bad{color:var(--bad)}.open{color:var(--soft)}
 svg{display:block;width:100%;height:auto;overflow:hidden}
 svg.defs{position:absolute;width:0;height:0}
 svg text{font:13px system-ui,-apple-system,"Segoe UI",Roboto,"DejaVu Sans",sans-serif;fill:var(--ink)}
 svg text.axis{fill:var(--soft);font-size:12px}
-svg text.letter,svg text.fault-name,svg text.fault-kind{font-size:11px;font-weight:700}
-.letter,.fault-name,.fault-kind{pointer-events:none}
+svg text.letter,svg text.name,svg text.fault-name,svg text.fault-kind{font-size:11px;font-weight:700}
+.letter,.name,.chip,.fault-name,.fault-kind{pointer-events:none}
 svg text.letter{fill:var(--page)}
+.chip{fill:var(--page)}
 svg text.fault-name{fill:#16181d}
 .band{fill:var(--band)}
 .fault{fill:var(--fault)}

@@ -8,6 +8,7 @@ import { createParser, type EventSourceMessage } from 'eventsource-parser'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import type { HeadView, NodeView, TestnetView } from '../../../api/read-api.ts'
 import type { RunningServer } from '../../../foundation/http-listener.ts'
+import { trunk } from '../../../test/fixtures/api/branch.ts'
 import { MAX_READER_BACKLOG_BYTES } from './event-stream.ts'
 import { serveReadApi } from './server.ts'
 import type { ReadSource, TestnetName } from './source.ts'
@@ -41,7 +42,7 @@ const nodeView = (name: string, more: Partial<NodeView> = {}): NodeView => ({
 class Memory implements ReadSource {
   view: TestnetView | undefined = { namespace: 'n', name: 'small', createdAt: 1, status: {}, observedAt: null }
   list: NodeView[] = [nodeView('miner-0'), nodeView('miner-1')]
-  headList: HeadView[] = [{ hash: 'aa', height: 1, members: ['miner-0', 'miner-1'], forkDepth: 0 }]
+  headList: HeadView[] = [trunk('aa', 1, ['miner-0', 'miner-1'])]
   why: string | undefined
   readonly listeners = new Set<() => void>()
   round: Promise<void> = Promise.resolve()

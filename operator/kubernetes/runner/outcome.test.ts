@@ -37,6 +37,15 @@ describe('the end of a run', () => {
     expect(status.verdict?.[0]).toMatch(/^passed: The faults took effect: /)
   })
 
+  test.each([true, false])('says that the machine was overloaded, with steady: %s', steady => {
+    const { message, verdict } = outcomeOf(record => {
+      for (const { status } of record.samples) if (status) status.lagMs = 900
+      record.steady = steady
+    })
+    expect(message?.match(/the machine was overloaded/g)).toHaveLength(1)
+    expect(verdict).toContainEqual(expect.stringMatching(/^warning: Valid test conditions: the machine was overloaded/))
+  })
+
   test.each([
     {
       name: 'a fault that stayed on a node',

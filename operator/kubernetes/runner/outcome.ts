@@ -5,6 +5,7 @@ import type { RunRecord } from '../../../api/run.ts'
 import type { ExperimentPhase, ExperimentStatus } from '../../../api/status.ts'
 import type { Finding, Verdict } from '../../../api/verdict.ts'
 import { attackFiguresOf } from '../../../chaos/report/attack-figures.ts'
+import { findingOutcome, headlineOf } from '../../../chaos/report/outcome.ts'
 import type { RunProgress } from '../../../chaos/runner/progress.ts'
 import { secondsText } from '../../../foundation/format.ts'
 import { experimentPhaseOf } from '../../run-phase.ts'
@@ -76,7 +77,7 @@ export function statusAfter(
   const took = figure(findings, 'one-head', 'tookMs')
   const deepest = figure(findings, 'reorg-depth', 'deepestBlocks')
   const attack = attackFiguresOf(verdict)
-  const message = [verdict.reason, ...ended.notes].join('; ')
+  const message = [record.aborted === null ? headlineOf(verdict) : verdict.reason, ...ended.notes].join('; ')
   return {
     ...endPhase(record, result, ended),
     message: message.slice(0, MAX_CONDITION_MESSAGE_CHARS),
@@ -131,8 +132,10 @@ function outcomes({ experiment, windows }: RunRecord): NonNullable<RunnerStatus[
   })
 }
 
-function lineOf({ title, passed, value, limit }: Finding): string {
-  const word = passed === null ? 'not measured' : passed ? 'passed' : 'failed'
+function lineOf(finding: Finding): string {
+  const { title, value, limit } = finding
+  const outcome = findingOutcome(finding)
+  const word = finding.passed === null && outcome !== 'warning' ? 'not measured' : outcome
   return `${word}: ${title}: ${value}${limit ? ` (limit: ${limit})` : ''}`.slice(0, MAX_LINE_CHARS)
 }
 

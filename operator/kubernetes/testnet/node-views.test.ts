@@ -112,17 +112,6 @@ test('a node of a group that joins later has its join time', () => {
   expect(views(cluster).at(-1)).toMatchObject({ state: 'not-joined', reason: 'joins at height 1000', pod: '' })
 })
 
-test('heads list the nodes of each chain', () => {
-  const cluster = new FakeCluster(spec())
-  cluster.settle()
-  cluster.split.add('m-0')
-  cluster.tick()
-  expect(cluster.planner.headViews(cluster.world())).toMatchObject([
-    { height: cluster.height, members: ['b-0', 'm-1', 'm-2'], forkDepth: 0 },
-    { height: cluster.height, members: ['m-0'], forkDepth: null },
-  ])
-})
-
 function inState(pod: Pod, state: object, lastState: object = {}): Pod {
   return {
     ...pod,

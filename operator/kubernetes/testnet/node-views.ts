@@ -1,7 +1,6 @@
 // The view of a node, from the state of its pod and from its own status.
 import { type JoinTime, joinText } from '../../../api/join-time.ts'
-import type { HeadView, NodeView, NodeViewState } from '../../../api/read-api.ts'
-import { forkedHeadGroups } from '../../testnet/head-groups.ts'
+import type { NodeView, NodeViewState } from '../../../api/read-api.ts'
 import { reportedView } from '../../testnet/reported-view.ts'
 import type { NodeSpec } from '../../testnet/spec.ts'
 import { podName, ports } from '../build/names.ts'
@@ -75,9 +74,4 @@ function stateOf(
 function reasonOf(state: NodeViewState, finding: PodProblem | undefined, answer: NodeAnswer | undefined): string {
   if (finding) return `${finding.reason}: ${finding.what}`
   return state === 'silent' ? (answer?.error ?? '') : ''
-}
-
-/** Nodes by the chain they follow, the highest head first. */
-export function headViews({ rounds }: Pick<TestnetWorld, 'rounds'>): HeadView[] {
-  return forkedHeadGroups([...rounds.latest.values()].flatMap(({ status }) => status ?? []))
 }

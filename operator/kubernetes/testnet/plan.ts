@@ -2,7 +2,7 @@
 
 import { type Condition, testnetConditions } from '../../../api/conditions.ts'
 import { joinsText } from '../../../api/join-time.ts'
-import type { HeadView, NodeView } from '../../../api/read-api.ts'
+import type { NodeView } from '../../../api/read-api.ts'
 import type { TestnetStatus } from '../../../api/status.ts'
 import { milliseconds } from '../../../api/units.ts'
 import { chainPromises } from '../../testnet/promises.ts'
@@ -13,7 +13,7 @@ import { causesOf } from './causes.ts'
 import { type ObjectChanges, planChanges } from './changes.ts'
 import { waitsWithTemplates } from './experiment-hold.ts'
 import { awaitedGroups, nextJoinMs } from './joining.ts'
-import { headViews, nodeViews } from './node-views.ts'
+import { nodeViews } from './node-views.ts'
 import { afterGenesis, transitions } from './notices.ts'
 import { type Rollout, rollOut } from './rollout.ts'
 import { testnetStatus, worthWriting } from './status.ts'
@@ -73,11 +73,6 @@ export class Planner {
   /** Every node that the Testnet asks for, in the order of its groups. `now`: milliseconds since the epoch. */
   nodeViews(world: TestnetWorld, now: number): NodeView[] {
     return nodeViews(world, this.#blueprints.of(world).expanded.nodes, awaitedGroups(world, now), now)
-  }
-
-  /** Nodes by the chain they follow, the highest head first. */
-  headViews(world: TestnetWorld): HeadView[] {
-    return headViews(world)
   }
 }
 

@@ -1,6 +1,9 @@
 // Polls the nodes of testnets for their status, in rounds. Independent of Kubernetes: `follow` sets which nodes to poll.
+import type { Branch } from '../../../api/branch.ts'
+import { BranchNames } from '../../../chaos/branches.ts'
 import type { Rng } from '../../../foundation/random.ts'
 import { askNode, type NodeAnswer, type PollTarget } from '../../ask-node.ts'
+import { statusBranches } from '../../testnet/head-groups.ts'
 import type { Rounds } from './world.ts'
 
 /** Concurrent requests for one testnet, so that nodes that do not answer do not delay other testnets. */
@@ -58,6 +61,9 @@ interface Course {
   readonly first: PromiseWithResolvers<void>
   /** Oldest first. The first is the newest that is old enough to judge growth by, if there is one. */
   history: Round[]
+  readonly names: BranchNames
+  /** Of the latest round. */
+  branches: readonly Branch[]
   wantedUntil: number
   timer: NodeJS.Timeout | undefined
   asking: boolean
@@ -115,6 +121,8 @@ export class NodePoller {
       following,
       first: Promise.withResolvers(),
       history: [],
+      names: new BranchNames(),
+      branches: [],
       wantedUntil: now + FOLLOW_MS,
       timer: undefined,
       asking: false,
@@ -141,6 +149,11 @@ export class NodePoller {
       latest: history.at(-1)?.answers ?? none,
       earlier: (history.length > 1 ? history[0]?.answers : undefined) ?? none,
     }
+  }
+
+  /** The branches that nodes followed in the last round. */
+  branches(key: string): readonly Branch[] {
+    return this.#courses.get(key)?.branches ?? []
   }
 
   /** When the last round ended, milliseconds since the epoch; undefined before the first. */
@@ -194,6 +207,8 @@ export class NodePoller {
     course.asking = false
     if (this.#courses.get(key) !== course) return
     course.history.push({ at: began, endedAt: Date.now(), answers })
+    const statuses = [...answers.values()].flatMap(({ status }) => status ?? [])
+    course.branches = statusBranches(course.names, statuses)
     const far = course.history.findLastIndex(({ at }) => at <= began - following.apartMs * NEARLY)
     course.history.splice(0, Math.max(far, course.history.length - MAX_ROUNDS, 0))
     this.#arm(key, course)

@@ -100,7 +100,7 @@ export class TestnetReadSource implements ReadSource {
     const world = this.#world(of)
     const { planner } = this.#controller
     const seen = world
-      ? { at, nodes: planner.nodeViews(world, Date.now()), heads: planner.headViews(world) }
+      ? { at, nodes: planner.nodeViews(world, Date.now()), heads: this.#poller.branches(key) }
       : { at, nodes: [], heads: [] }
     this.#remembered.set(key, seen)
     return seen

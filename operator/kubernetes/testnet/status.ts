@@ -3,7 +3,7 @@
 import type { NodeStatus } from '../../../api/observation.ts'
 import { MAX_LISTED_HEADS, type TestnetStatus } from '../../../api/status.ts'
 import { greatestOf } from '../../testnet/convergence.ts'
-import { followers, forkedHeadGroups } from '../../testnet/head-groups.ts'
+import { followers, statusHeadGroups } from '../../testnet/head-groups.ts'
 import { digest } from '../runtime/drift.ts'
 
 /** Least time between two writes that change only heights. */
@@ -45,7 +45,7 @@ const chainOf = ({ height, finalizedHeight, heads, headCount }: TestnetStatus): 
 
 /** Without answers it has no heights. */
 function chainStatus(answered: readonly NodeStatus[]): ChainStatus {
-  const heads = forkedHeadGroups(answered)
+  const heads = statusHeadGroups(answered)
   const heights = followers(answered).map(({ head }) => head.height)
   return {
     ...(heights.length > 0 && {

@@ -736,7 +736,7 @@ spec:
       rules:
         - alert: NodeDown
           expr: |-
-            trellis_testnet_node_head_group == 0
+            trellis_testnet_node_branch == 0
             unless on (namespace, testnet) trellis_experiment_end_timestamp_seconds > time()
           for: 1m
           labels:

@@ -50,7 +50,7 @@ describe.skipIf(notInstallable)('the command on experiments in pods', () => {
       `kubectl trellis chaos run - --report cut.html --junit cut.xml --record run.json -o json ${cut(name, 10)}`,
     )
     expect(JSON.parse(stdout) as Verdict).toMatchObject({ result: 'passed', experiment: name, fidelity: 'userspace' })
-    expect(stderr).toMatch(/fault halves, \d+ s left \| side 1: \w+ at \d+ \(.*\) \| side 2: \w+ at \d+ \(/)
+    expect(stderr).toMatch(/fault halves, \d+ s left \| side 1: [\w ]+ at \d+ \(.*\) \| side 2: [\w ]+ at \d+ \(/)
     expect(stderr).not.toContain('the worse result')
     expect((await stored(name))?.status).toMatchObject({ phase: 'Passed' })
     const { stdout: again } = await type('trellis chaos judge run.json -o json')

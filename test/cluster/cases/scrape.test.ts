@@ -51,7 +51,7 @@ describe.skipIf(notOurMachines || 'missing' in found)('Prometheus in a cluster',
       'one chain, as the operator sees it',
       { withinMs: 45_000, describe: describeTargets },
       async () => {
-        const joined = `trellis_node_head_height${ofTestnet} * on (namespace, testnet, group, node) trellis_testnet_node_head_group`
+        const joined = `trellis_node_head_height${ofTestnet} * on (namespace, testnet, group, node) trellis_testnet_node_branch`
         const [nodes, chains] = await Promise.all([
           prometheus.query(joined),
           prometheus.query(`trellis_testnet_head_groups${ofTestnet}`),

@@ -1,0 +1,20 @@
+// How reports and statuses word the outcome of a finding and of a run.
+import type { Finding, Verdict } from '../../api/verdict.ts'
+
+const OVERLOADED = 'the machine was overloaded'
+
+export type FindingOutcome = 'passed' | 'failed' | 'warning' | 'not measured' | 'not judged' | 'no limit'
+
+export function findingOutcome({ passed, needed, limit, figures }: Finding): FindingOutcome {
+  if (passed !== null) return passed ? 'passed' : 'failed'
+  if (figures.overloaded) return 'warning'
+  return needed ? 'not measured' : limit ? 'not judged' : 'no limit'
+}
+
+/** Returns the finding that says that the machine was overloaded, if it was. */
+export const overloadOf = ({ findings }: Pick<Verdict, 'findings'>): Finding | undefined =>
+  findings.find(({ id, figures }) => id === 'conditions' && figures.overloaded)
+
+/** Returns the reason of the verdict, which names an overloaded machine whatever decided the result. */
+export const headlineOf = (verdict: Pick<Verdict, 'reason' | 'findings'>): string =>
+  overloadOf(verdict) && !verdict.reason.includes(OVERLOADED) ? `${verdict.reason}; ${OVERLOADED}` : verdict.reason

@@ -1,0 +1,24 @@
+// Serves the report of a finished experiment, which the page links to.
+import type { ServerResponse } from 'node:http'
+import { verdictHtml } from '../../chaos/report/html/page.ts'
+import type { ServedTestnet } from './session.ts'
+
+const READ_TIMEOUT_MS = 30_000
+const headers = { 'x-content-type-options': 'nosniff', 'cache-control': 'no-store', 'referrer-policy': 'no-referrer' }
+
+/** Answers with the report, or with the reason why there is none. Never rejects. */
+export async function serveReport(
+  { place, testnet }: ServedTestnet,
+  experiment: string,
+  response: ServerResponse,
+): Promise<void> {
+  try {
+    const { record, verdict } = await place.finishedRun(testnet, experiment, AbortSignal.timeout(READ_TIMEOUT_MS))
+    const html = verdictHtml(record, verdict)
+    response.writeHead(200, { ...headers, 'content-type': 'text/html; charset=utf-8' }).end(html)
+  } catch (error) {
+    response
+      .writeHead(404, { ...headers, 'content-type': 'text/plain; charset=utf-8' })
+      .end(`There is no report of ${experiment}: ${(error as Error).message}\n`)
+  }
+}
