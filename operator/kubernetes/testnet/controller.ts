@@ -105,7 +105,11 @@ export class TestnetController {
       signal,
     })
     const learned = of.refusals.learn(outcome, plan.apply, now(), rng)
-    const final = learned ? this.#planner.plan({ ...world, refusals: of.refusals.list() }, Date.now()) : plan
+    // The status that says Ready must also have the addresses of what was just exposed.
+    const hasExposed = outcome.taken.length > 0 && world.testnet.spec.groups.some(({ expose }) => expose)
+    const written = hasExposed ? this.#observe(checked.valid, of, []).stored : []
+    const after = { ...world, stored: new Map([...world.stored, ...written]), refusals: of.refusals.list() }
+    const final = learned || hasExposed ? this.#planner.plan(after, Date.now()) : plan
     await this.#report(
       stored,
       { ...final, notices: [...final.notices, ...outcome.altered.map(alteration)] },

@@ -2,7 +2,7 @@
 
 import { type Condition, testnetConditions } from '../../../api/conditions.ts'
 import { joinsText } from '../../../api/join-time.ts'
-import type { HeadView, NodeView } from '../../../api/read-api.ts'
+import type { NodeView } from '../../../api/read-api.ts'
 import type { TestnetStatus } from '../../../api/status.ts'
 import { milliseconds } from '../../../api/units.ts'
 import { chainPromises } from '../../testnet/promises.ts'
@@ -14,7 +14,7 @@ import { type ObjectChanges, planChanges } from './changes.ts'
 import { waitsWithTemplates } from './experiment-hold.ts'
 import { addressesOf } from './exposure.ts'
 import { awaitedGroups, nextJoinMs } from './joining.ts'
-import { headViews, nodeViews } from './node-views.ts'
+import { nodeViews } from './node-views.ts'
 import { afterGenesis, transitions } from './notices.ts'
 import { type Rollout, rollOut } from './rollout.ts'
 import { testnetStatus, worthWriting } from './status.ts'
@@ -79,11 +79,6 @@ export class Planner {
   /** Every node that the Testnet asks for, in the order of its groups. `now`: milliseconds since the epoch. */
   nodeViews(world: TestnetWorld, now: number): NodeView[] {
     return nodeViews(world, this.#blueprints.of(world).expanded.nodes, awaitedGroups(world, now), now)
-  }
-
-  /** Nodes by the chain they follow, the highest head first. */
-  headViews(world: TestnetWorld): HeadView[] {
-    return headViews(world)
   }
 }
 
@@ -182,12 +177,12 @@ function holdOf(world: TestnetWorld, blueprint: Blueprint): TestnetWorld['hold']
 
 /** The plan with the status if it is worth a write now, otherwise with the time at which it will be. */
 function withStatus(
-  { testnet, statusWrittenAt }: { testnet: StoredTestnet; statusWrittenAt: number | undefined },
+  { testnet, statusWrittenAt, served }: { testnet: StoredTestnet } & Pick<TestnetWorld, 'statusWrittenAt' | 'served'>,
   status: TestnetStatus,
   now: number,
   more: Partial<TestnetPlan>,
 ): TestnetPlan {
-  const worth = worthWriting(testnet.status, status, now - (statusWrittenAt ?? Number.NEGATIVE_INFINITY))
+  const worth = worthWriting(testnet.status, status, now - (statusWrittenAt ?? Number.NEGATIVE_INFINITY), served)
   return {
     ...nothing,
     ...more,
