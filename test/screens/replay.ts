@@ -1,0 +1,54 @@
+// Replays a recorded run as the answers that nodes gave, for the screens that watch a testnet live.
+import { readFileSync } from 'node:fs'
+import { gunzipSync } from 'node:zlib'
+import type { NodeStatus } from '../../api/observation.ts'
+import { parseRunRecord } from '../../api/run.ts'
+import { BranchNames } from '../../chaos/branches.ts'
+import { type Observations, observe, type RunRound } from '../../chaos/verdict/observations.ts'
+import type { TestnetRecord } from '../../operator/local/record.ts'
+import { localConditions, type Observation } from '../../operator/testnet/convergence.ts'
+import { summarize } from '../../sdk/model/testnet-summary.ts'
+import type { TestnetPicture } from '../../sdk/watch/picture.ts'
+import { node } from '../fixtures/watched-testnet.ts'
+
+/** `file`: relative to this folder. */
+export const readRecord = (file: string): Observations =>
+  observe(parseRunRecord(gunzipSync(readFileSync(new URL(file, import.meta.url))).toString()))
+
+/** Returns what a supervisor would store about the testnet, as far as the screens read it. */
+export function storedTestnet({ record: { testnet }, began }: Observations): TestnetRecord {
+  const { name, nodes, blockIntervalMs, checkpointInterval } = testnet
+  return {
+    name,
+    phase: 'running',
+    createdAt: began,
+    chain: { blockIntervalMs, checkpointInterval },
+    nodes: nodes.map(({ name, group }) => ({ name, group, state: 'ready', restarts: 0 })),
+  } as unknown as TestnetRecord
+}
+
+/** Returns the answers of a round, each with at most `window` recent blocks. */
+export function answersOf({ at, views, silent, digests }: RunRound, window = 64): Observation {
+  const statuses = views.map(({ name, height, recent }) => {
+    const { head, finalized, peers = 1 } = digests.get(name)!
+    const blocks = recent.slice(0, window).map((hash, depth) => ({ hash, height: height - depth }))
+    const status = { name, now: at, head: { ...head, timestamp: at }, finalized, recent: blocks }
+    return [name, { ...status, peers: { inbound: 0, outbound: peers } } as unknown as NodeStatus] as const
+  })
+  return { at, nodes: new Map([...statuses, ...silent.map(name => [name, null] as const)]) }
+}
+
+/** Returns the pictures that the feed of one dashboard or page makes of these rounds. */
+export function picturesOf(run: Observations, rounds: readonly RunRound[], window?: number): TestnetPicture[] {
+  const [record, names] = [storedTestnet(run), new BranchNames()]
+  return rounds.map(round => {
+    const [answers, { at, digests }] = [answersOf(round, window), round]
+    const summary = summarize({ name: record.name, folder: '', record, standing: 'running' }, answers, at, names)
+    const nodes = run.record.testnet.nodes.map(({ name, region, role }) => {
+      const { head, finalized } = digests.get(name) ?? {}
+      const heights = { height: head?.height ?? null, finalized: finalized?.height ?? null }
+      return node(name, { region, role, head: head?.hash ?? null, ...heights })
+    })
+    return { at, nodes, experiments: [], report: { ...summary, conditions: localConditions(answers, record.chain) } }
+  })
+}
