@@ -3,6 +3,7 @@
 // works under the testnet's network policy, which the API server's pod proxy does not.
 import pLimit from 'p-limit'
 import type { HeadView, NodeView } from '../../api/read-api.ts'
+import { BranchNames } from '../../chaos/branches.ts'
 import { askNode, type NodeAnswer } from '../../operator/ask-node.ts'
 import { ports } from '../../operator/kubernetes/build/names.ts'
 import { operatorConfigSchema } from '../../operator/kubernetes/config.ts'
@@ -10,6 +11,7 @@ import { objectPath, resources } from '../../operator/kubernetes/runtime/resourc
 import { Planner } from '../../operator/kubernetes/testnet/plan.ts'
 import { checkStored } from '../../operator/kubernetes/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
+import { statusBranches } from '../../operator/testnet/head-groups.ts'
 import { UsageError } from '../errors.ts'
 import type { Cluster } from './connect.ts'
 import { observedWorld } from './observed-world.ts'
@@ -33,8 +35,16 @@ export interface PodsView {
   readonly source: string
 }
 
-/** @throws UsageError when this version does not understand the Testnet; ApiError, ConnectionError */
-export async function nodesFromPods(cluster: Cluster, testnet: StoredTestnet, signal: AbortSignal): Promise<PodsView> {
+/**
+ * Returns the nodes and their branches. `names`: pass the same one each time, so that branches keep their names.
+ * @throws UsageError when this version does not understand the Testnet; ApiError, ConnectionError
+ */
+export async function nodesFromPods(
+  cluster: Cluster,
+  testnet: StoredTestnet,
+  signal: AbortSignal,
+  names = new BranchNames(),
+): Promise<PodsView> {
   const { valid, problems } = checkStored(testnet)
   if (!valid)
     throw new UsageError(
@@ -57,11 +67,12 @@ export async function nodesFromPods(cluster: Cluster, testnet: StoredTestnet, si
   // A node without an answer is not called silent, because its tunnel may have failed.
   const latest = new Map(answers.filter(([, { status }]) => status))
   if (latest.size === 0) return alone('no node answered through port-forward')
+  const statuses = answers.flatMap(([, { status }]) => status ?? [])
   const asked = { ...world, rounds: { latest, earlier: new Map() } }
   const share = latest.size < running.length ? `${latest.size} of ${running.length}` : 'the'
   return {
     nodes: planner.nodeViews(asked, Date.now()),
-    heads: planner.headViews(asked),
+    heads: statusBranches(names, statuses),
     source: `${share} nodes themselves, through port-forward`,
   }
 }

@@ -1,5 +1,6 @@
 // Follows one testnet in a cluster, by the operator's stream or, without an operator, by its pods.
 import type { HeadView } from '../../api/read-api.ts'
+import { BranchNames } from '../../chaos/branches.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { StoredExperiment } from '../../operator/kubernetes/chaos/stored-experiment.ts'
 import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
@@ -33,6 +34,7 @@ export interface ClusterTestnetOptions {
 export class ClusterTestnet {
   readonly #options: ClusterTestnetOptions
   readonly #blocks = new HeardBlocks()
+  readonly #names = new BranchNames()
   #streamed: StreamedTestnet = nothingStreamed
   #heads: readonly HeadView[] | undefined
   #asking = false
@@ -162,7 +164,7 @@ export class ClusterTestnet {
     try {
       const { testnets } = await import('../../operator/kubernetes/testnet/stored-testnet.ts')
       const stored = await cluster.api.get(testnets, { namespace, name }, signal)
-      this.#fromPods = await nodesFromPods(cluster, stored, signal)
+      this.#fromPods = await nodesFromPods(cluster, stored, signal, this.#names)
       this.#heads = this.#fromPods.heads
     } catch {
       // The watch of the objects reports the problem.
