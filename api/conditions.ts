@@ -26,3 +26,7 @@ export const conditionsSchema = z.array(conditionSchema).max(MAX_CONDITIONS).opt
 /** In the order in which a network starts; `Ready` summarises them. */
 export const testnetConditions = ['Provisioned', 'Connected', 'Converged', 'Finalizing', 'Ready'] as const
 export type TestnetCondition = (typeof testnetConditions)[number]
+
+/** Whether it is `Reconciling` or `Stalled`. These repeat for deployment tools why `Ready` is false, and are bad when true. */
+export const isProgressCondition = ({ type }: Pick<Condition, 'type'>): boolean =>
+  type === 'Reconciling' || type === 'Stalled'

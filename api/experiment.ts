@@ -18,6 +18,8 @@ export const USUAL_HEAL_MS = 30_000
 const MAX_EXPERIMENT_NAME = 50
 export const MAX_SERIES_NAME = 44
 const MAX_RUNS = 1_000
+/** The annotation of a Testnet to which `testnetVersion` refers. */
+export const VERSION_ANNOTATION = 'trellis.dev/version'
 
 const name = z
   .string()
@@ -96,6 +98,14 @@ export const experimentSpecSchema = z.strictObject({
   testnet: name
     .meta({ examples: ['quickstart'] })
     .describe('Name of the testnet on which the experiment runs. On Kubernetes it must be in the same namespace.'),
+  testnetVersion: z
+    .string()
+    .min(1)
+    .max(128)
+    .optional()
+    .describe(
+      `On Kubernetes: waits until the Testnet has this value in its annotation \`${VERSION_ANNOTATION}\`. An experiment that is applied together with a change of its Testnet needs it, or it may run before the change (docs/gitops.md).`,
+    ),
   seed: z
     .string()
     .min(1)
@@ -110,7 +120,7 @@ export const experimentSpecSchema = z.strictObject({
       within: duration({ min: '1s', max: '1h' })
         .default('60s')
         .describe(
-          'How long to wait for the steady state. Without one, no fault is injected and the run is inconclusive.',
+          'How long to wait for the steady state. Without one, no fault is injected and the run is inconclusive. On Kubernetes the time in which the nodes start does not count.',
         ),
       samples: z
         .int()

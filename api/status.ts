@@ -20,7 +20,7 @@ export const testnetStatusSchema = z
   .strictObject({
     observedGeneration,
     conditions: conditionsSchema.describe(
-      '`Provisioned`: every node is ready and up to date. `Connected`: they have peers. `Converged`: they follow one chain. `Finalizing`: blocks become final. `Ready` sums these up.',
+      '`Provisioned`: every node is ready and up to date. `Connected`: they have peers. `Converged`: they follow one chain. `Finalizing`: blocks become final. `Ready` sums these up, and is absent once the testnet is suspended. While it is false, either `Reconciling` or `Stalled` is true (docs/gitops.md).',
     ),
     nodes: z
       .strictObject({ ...nodeCounts, summary: z.string().max(16).describe('Both numbers as `ready/desired`.') })
@@ -73,7 +73,7 @@ export const endPhases = ['Passed', 'Failed', 'Inconclusive', 'Aborted'] as cons
 export type ExperimentPhase = (typeof experimentPhases)[number]
 export type EndPhase = (typeof endPhases)[number]
 
-export const experimentConditions = ['Accepted', 'Complete', 'Passed'] as const
+export const experimentConditions = ['Accepted', 'Complete', 'Passed', 'Ready'] as const
 
 /** A longer spec is not stored with the plan of a run, and changes of the testnet are then not held back. */
 export const MAX_PLANNED_TESTNET_CHARS = 262_144
@@ -92,7 +92,7 @@ export const experimentStatusSchema = z
   .strictObject({
     observedGeneration,
     conditions: conditionsSchema.describe(
-      '`Accepted`: the experiment can run on its testnet. `Complete`: it is over. `Passed`: it is over and has passed.',
+      '`Accepted`: the experiment can run on its testnet. `Complete`: it is over. `Passed`: it is over and has passed. `Ready`: it has passed, or is an accepted schedule. While that is false, either `Reconciling` or `Stalled` is true (docs/gitops.md).',
     ),
     phase: z.enum(experimentPhases).optional().describe('The current step of the run, or its result once it is over.'),
     reason: z

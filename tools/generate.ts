@@ -3,7 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { ruleFile } from '../dashboards/alerts/rules.ts'
 import { dashboardFiles } from '../dashboards/source/dashboards.ts'
-import { chartValuesJsonSchema } from './generate/chart-values.ts'
+import { chartValuesFiles } from './generate/chart-values.ts'
 import { commandPage } from './generate/command-page.ts'
 import { crdTemplates } from './generate/crds.ts'
 import { editorFiles } from './generate/editor-schemas.ts'
@@ -16,11 +16,11 @@ const rules = ruleFile()
 const files: Record<string, string> = {
   'dashboards/alerts/trellis.rules.yaml': rules,
   'charts/trellis/files/alerts/trellis.rules.yaml': rules,
-  'charts/trellis/values.schema.json': chartValuesJsonSchema(),
   'docs/command.md': commandPage(),
   'docs/metrics.md': metricsPage(),
   'docs/reference.md': referencePage(),
   'node/stacks/kademlia/protocol/protocol.json': grpcProtocol(),
+  ...chartValuesFiles(),
   ...crdTemplates(),
   ...(await editorFiles()),
   ...dashboardFiles(),

@@ -36,7 +36,8 @@ interface Manifest {
 }
 
 /** Patterns of what the package has besides its bundles: what the command reads at run time, and the documentation. */
-const packageFiles = ['bin/trellis', 'examples', 'charts/trellis', 'schemas', 'docs', '*.md', 'LICENSE']
+const packageFiles = ['bin/trellis', 'examples', 'charts', 'schemas', 'docs', '*.md', 'LICENSE']
+const chartArchives = { trellis: 'trellis-chart', testnet: 'trellis-testnet-chart' }
 /** The package has every other program that tools/build.mjs bundles. */
 const onlyInImages = ['operator', 'runner', 'agent']
 
@@ -50,8 +51,10 @@ export async function writeRelease(folder: string, { images }: { images: boolean
   try {
     await stagePackage(join(staging, 'npm/package'), manifest)
     archive(join(staging, 'npm'), join(folder, `trellis-${version}.tgz`))
-    stageFiles(join(staging, 'helm'), ['charts/trellis'])
-    archive(join(staging, 'helm/charts'), join(folder, `trellis-chart-${version}.tgz`))
+    for (const [chart, name] of Object.entries(chartArchives)) {
+      stageFiles(join(staging, chart), [`charts/${chart}`])
+      archive(join(staging, chart, 'charts'), join(folder, `${name}-${version}.tgz`))
+    }
   } finally {
     rmSync(staging, { recursive: true, force: true })
   }

@@ -11,7 +11,7 @@ import type { KindRules, Rule } from './rules.ts'
 const FAULT = 'spec.faults[]'
 const given = actionKinds.map(kind => `has(self.${kind})`)
 
-const optional = ['duration', 'seed', 'schedule', 'repeat', 'matrix']
+const optional = ['testnetVersion', 'duration', 'seed', 'schedule', 'repeat', 'matrix']
 const fixed = Object.keys(experimentSpecSchema.shape)
   .filter(name => name !== 'abort')
   .map(name =>

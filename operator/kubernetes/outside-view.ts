@@ -1,4 +1,5 @@
 // Collects the values of the metrics in api/metrics/testnet.ts for a cluster's testnets and experiments. Pure.
+import { isProgressCondition } from '../../api/conditions.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import type { OutsideView, RunOutcome } from '../outside-metrics.ts'
 import type { SeenExperiment, SeenTestnet } from '../testnet/outside-view.ts'
@@ -26,7 +27,7 @@ function seenTestnets(source: Source): SeenTestnet[] {
       nodes,
       desired: status.nodes?.desired ?? 0,
       ready: status.nodes?.ready ?? 0,
-      conditions: (status.conditions ?? []).map(({ type, status }) => ({ type, holds: status === 'True' })),
+      conditions: (status.conditions ?? []).filter(condition => !isProgressCondition(condition)).map(({ type, status }) => ({ type, holds: status === 'True' })),
       // Undefined before a new leader's first poll round, which differs from a network in which no node answers.
       heads: observedAt === null ? undefined : heads,
       heights: nodes.flatMap(({ name, height, finalized }) =>

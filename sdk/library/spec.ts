@@ -1106,6 +1106,10 @@ export interface ExperimentDocument {
      */
     testnet: string
     /**
+     * On Kubernetes: waits until the Testnet has this value in its annotation `trellis.dev/version`. An experiment that is applied together with a change of its Testnet needs it, or it may run before the change (docs/gitops.md). At most 128 characters.
+     */
+    testnetVersion?: string
+    /**
      * Every random choice derives from it, such as the targets of a fault. Default: the experiment's name. At most 128 characters.
      */
     seed?: string
@@ -1118,7 +1122,7 @@ export interface ExperimentDocument {
      */
     steadyState?: {
       /**
-       * How long to wait for the steady state. Without one, no fault is injected and the run is inconclusive. Default: `60s`. A duration, from `1s` to `1h`.
+       * How long to wait for the steady state. Without one, no fault is injected and the run is inconclusive. On Kubernetes the time in which the nodes start does not count. Default: `60s`. A duration, from `1s` to `1h`.
        */
       within?: string
       /**

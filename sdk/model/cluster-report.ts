@@ -1,5 +1,5 @@
 // A Testnet in a cluster as `trellis status` shows it. Pure.
-import { testnetConditions } from '../../api/conditions.ts'
+import { isProgressCondition, testnetConditions } from '../../api/conditions.ts'
 import type { HeadView } from '../../api/read-api.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
@@ -47,7 +47,8 @@ export function conditionRows({ conditions = [] }: TestnetStatus): ConditionRow[
     const at = (testnetConditions as readonly string[]).indexOf(type)
     return at < 0 ? testnetConditions.length : at
   }
-  return [...conditions]
+  return conditions
+    .filter(condition => !isProgressCondition(condition))
     .sort((a, b) => rank(a.type) - rank(b.type))
     .map(({ type, status, message, reason }) => ({
       name: type,

@@ -5,6 +5,7 @@ import { parseAllDocuments } from 'yaml'
 import { $ } from 'zx'
 
 export const chart = join(import.meta.dirname, '../../charts/trellis')
+export const testnetChart = join(import.meta.dirname, '../../charts/testnet')
 const valuesFolder = join(import.meta.dirname, 'values')
 
 /** Sets of values that people install with. */

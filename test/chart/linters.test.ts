@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { $ } from 'zx'
 import { testTool } from '../support/test-tools.ts'
-import { render, valueSets, valuesFile } from './chart.ts'
+import { render, templateOptions, testnetChart, valueSets, valuesFile } from './chart.ts'
 
 /** Rules that are not kept, and why. */
 const ignored = {
@@ -33,6 +33,11 @@ describe.skipIf('missing' in helm || 'missing' in linter)('kube-score', () => {
 
   test.each(valueSets)('finds nothing with the values %s', async set => {
     expect(await score(await rendered(set), Object.keys(ignored))).toEqual({ exitCode: 0, problems: [] })
+  })
+
+  test('finds nothing in the chart of a testnet', async () => {
+    const { stdout } = await $`${'program' in helm ? helm.program : ''} template demo ${testnetChart} ${templateOptions}`.quiet()
+    expect(await score(stdout, Object.keys(ignored))).toEqual({ exitCode: 0, problems: [] })
   })
 
   test.each(Object.keys(ignored))('would find something without ignoring %s', async rule => {

@@ -194,7 +194,7 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
       expect(header).toEqual(['NAME', 'READY', 'NODES', 'HEIGHT', 'HEADS', 'AGE'])
       expect(row?.slice(0, 5)).toEqual([name, 'False', '3/4', '42', '2'])
       const [wide] = await lines('tn', name, '-o', 'wide')
-      expect(wide?.slice(6)).toEqual(['LOWEST', 'FINALIZED', 'STACK', 'REASON', 'MESSAGE'])
+      expect(wide?.slice(6)).toEqual(['LOWEST', 'FINALIZED', 'SUSPENDED', 'STACK', 'REASON', 'MESSAGE'])
     } finally {
       await askApi(tier.address!, `${base}/testnets/${name}`, { method: 'DELETE' })
     }

@@ -53,7 +53,7 @@ async function unpackArchive(name: string): Promise<string> {
   return folder
 }
 
-test.each(['trellis', 'trellis-chart'])('every relative link in the archive %s leads to a file of it', async name => {
+test.each(['trellis', 'trellis-chart', 'trellis-testnet-chart'])('every relative link in the archive %s leads to a file of it', async name => {
   const folder = await unpackArchive(name)
   expect(readFileSync(join(folder, 'README.md'), 'utf8')).toMatch(/\]\((docs\/install\.md|values\.yaml)/)
   expect(findDeadLinks(folder)).toEqual([])
@@ -131,6 +131,7 @@ test('the package runs a testnet and writes below HOME only', { timeout: 5 * MAX
     'examples/chaos',
     'schemas/testnet.json',
     'charts/trellis/templates/crds/testnets.yaml',
+    'charts/testnet/Chart.yaml',
   ])
     expect(existsSync(join(packageFolder, path)), path).toBe(true)
 

@@ -1,4 +1,6 @@
 // The tools of other projects that tests run: from conda-forge where micromamba exists, else built with Go.
+import { hash } from 'node:crypto'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type FoundTool, type GoModule, goProgram } from '../../foundation/go-tool.ts'
 import { condaPrograms } from '../../tools/conda-packages.ts'
@@ -16,6 +18,12 @@ const helm = (major: number, version: string): TestTool => ({
   version,
   takes: '2 minutes',
 })
+
+/** A program of ours is built again when its sources change. */
+const sourceVersion = (folder: string): string => {
+  const texts = ['main.go', 'go.mod'].map(file => readFileSync(join(import.meta.dirname, '../..', folder, file)))
+  return hash('sha256', Buffer.concat(texts)).slice(0, 8)
+}
 
 export const testTools = {
   /** The oldest line that the README allows. */
@@ -38,6 +46,13 @@ export const testTools = {
     program: 'kube-score',
     path: 'github.com/zegl/kube-score/cmd/kube-score',
     version: 'v1.20.0',
+    takes: '1 minute',
+  },
+  /** The kstatus library, and the Lua of Argo CD. */
+  health: {
+    program: 'health',
+    path: './test/gitops/health',
+    version: sourceVersion('test/gitops/health'),
     takes: '1 minute',
   },
 } satisfies Record<string, TestTool>

@@ -1,6 +1,7 @@
-// The schema of the chart's values, from which `values.schema.json` is generated. Values that become the operator's
+// The schemas of the charts' values, from which `values.schema.json` is generated. Values that become the operator's
 // configuration use its schema.
 import { z } from 'zod'
+import { API_VERSION } from '../../api/metadata.ts'
 import { operatorConfigSchema } from '../../operator/kubernetes/config.ts'
 
 const config = operatorConfigSchema.shape
@@ -112,8 +113,39 @@ export const chartValuesSchema = z.strictObject({
   test: z.strictObject({ timeoutSeconds: z.int().min(10).max(3_600) }),
 })
 
-/** The text of charts/trellis/values.schema.json. */
-export function chartValuesJsonSchema(): string {
-  const schema = z.toJSONSchema(chartValuesSchema, { target: 'draft-7', io: 'input', reused: 'inline' })
-  return `${JSON.stringify({ ...schema, title: 'Values of the chart trellis' }, null, 2)}\n`
+/** The specs are open, so that the chart works with the fields of any operator. The cluster checks them. */
+export const testnetValuesSchema = z.strictObject({
+  // With these two, the file of a Testnet is a file of values.
+  apiVersion: z.literal(API_VERSION).optional(),
+  kind: z.literal('Testnet').optional(),
+  metadata: z.strictObject({ name: z.string(), labels: selector, annotations: texts }),
+  spec: kubernetes,
+  experiment: z.looseObject({
+    testnet: z.never().optional(),
+    testnetVersion: z.never().optional(),
+    // A schedule is done as soon as it is accepted, so it would gate nothing.
+    schedule: z.never().optional(),
+  }),
+  gate: z.boolean(),
+  test: z.strictObject({
+    enabled: z.boolean(),
+    image: z.string().max(512),
+    imagePullSecrets: pullSecrets,
+    podLabels: selector,
+    podAnnotations: texts,
+    nodeSelector: selector,
+    tolerations: z.array(kubernetes),
+  }),
+  global: kubernetes.optional(),
+})
+
+/** Returns the values.schema.json of each chart, by path. */
+export function chartValuesFiles(): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries({ trellis: chartValuesSchema, testnet: testnetValuesSchema }).map(([chart, values]) => {
+      const schema = z.toJSONSchema(values, { target: 'draft-7', io: 'input', reused: 'inline' })
+      const text = JSON.stringify({ ...schema, title: `Values of the chart ${chart}` }, null, 2)
+      return [`charts/${chart}/values.schema.json`, `${text}\n`]
+    }),
+  )
 }

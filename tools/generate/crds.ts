@@ -14,7 +14,7 @@ const GROUP = 'trellis.dev'
 
 interface Column {
   readonly name: string
-  readonly type: 'string' | 'integer' | 'date'
+  readonly type: 'string' | 'integer' | 'boolean' | 'date'
   readonly jsonPath: string
   readonly description?: string
   /** 1: with `-o wide` only. */
@@ -56,6 +56,7 @@ const definitions: readonly KindDefinition[] = [
         priority: 1,
       },
       { name: 'Finalized', type: 'integer', jsonPath: '.status.finalizedHeight', priority: 1 },
+      { name: 'Suspended', type: 'boolean', jsonPath: '.spec.suspend', priority: 1 },
       { name: 'Stack', type: 'string', jsonPath: '.spec.network.stack', priority: 1 },
       { name: 'Reason', type: 'string', jsonPath: condition('Ready', 'reason'), priority: 1 },
       { name: 'Message', type: 'string', jsonPath: condition('Ready', 'message'), priority: 1 },
@@ -94,7 +95,8 @@ function openApi({ kind, schema, status, rules }: KindDefinition): Schema {
       kind: { type: 'string', description: properties.kind?.description },
       metadata: { type: 'object', properties: { name: properties.metadata?.properties?.name } },
       spec: properties.spec,
-      status: toDocumentedSchema(status, `${kind}.status`, 'openapi-3.0'),
+      // kstatus counts an object without a status as done. With this one it waits for the operator.
+      status: { ...toDocumentedSchema(status, `${kind}.status`, 'openapi-3.0'), default: { observedGeneration: 0 } },
     },
   }
   return structural(top, rules)

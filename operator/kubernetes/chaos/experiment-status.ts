@@ -1,24 +1,27 @@
 // The operator's part of an experiment's status: its decision and the conditions that follow from it. Pure.
 
-import { MAX_CONDITION_MESSAGE_CHARS } from '../../../api/conditions.ts'
+import { type Condition, MAX_CONDITION_MESSAGE_CHARS } from '../../../api/conditions.ts'
 import { type ExperimentStatus, experimentConditions } from '../../../api/status.ts'
 import { plural } from '../../../foundation/format.ts'
 import { type ObjectCondition, setCondition } from '../runtime/conditions.ts'
 import { digest } from '../runtime/drift.ts'
+import { type ObjectProgress, progressCondition, progressConditions } from '../runtime/progress.ts'
 import type { Notice } from '../testnet/world.ts'
+import { experimentProgress } from './progress.ts'
 import { isOver, type OperatorStatus } from './run.ts'
 import type { StoredExperiment } from './stored-experiment.ts'
 
 /** The operator's fields; undefined when the stored ones are equal. `now`: milliseconds since the epoch. */
 export function statusOf(
-  { metadata, status = {} }: StoredExperiment,
+  experiment: StoredExperiment,
   said: OperatorStatus,
   now: number,
 ): ExperimentStatus | undefined {
+  const { metadata, status = {} } = experiment
   const generation = metadata.generation ?? 0
   const message = said.message?.slice(0, MAX_CONDITION_MESSAGE_CHARS).toWellFormed()
   const cut: OperatorStatus = { ...said, ...(message !== undefined && { message }) }
-  const conditions = conditionsOf(status, cut, generation, now)
+  const conditions = conditionsOf(status, cut, experimentProgress(experiment, cut), generation, now)
   const after: ExperimentStatus = { observedGeneration: generation, conditions, ...given(cut) }
   const {
     observedGeneration,
@@ -42,9 +45,10 @@ const given = (said: OperatorStatus): OperatorStatus =>
 function conditionsOf(
   status: ExperimentStatus,
   said: OperatorStatus,
+  progress: ObjectProgress,
   observedGeneration: number,
   now: number,
-): ObjectCondition[] {
+): Condition[] {
   const over = isOver({ status: said })
   const reason = said.reason || said.phase || 'Pending'
   const message = said.message ?? ''
@@ -63,11 +67,19 @@ function conditionsOf(
     Passed: over
       ? { status: said.phase === 'Passed' ? 'True' : 'False', reason, message }
       : { status: 'Unknown', reason: said.phase ?? 'Pending', message: '' },
+    Ready: {
+      status: progress.state === 'Done' ? 'True' : 'False',
+      reason: progress.reason,
+      message: progress.message.slice(0, MAX_CONDITION_MESSAGE_CHARS).toWellFormed(),
+    },
   }
-  return experimentConditions.flatMap(type => {
+  const conditions = experimentConditions.flatMap(type => {
     const before = (status.conditions ?? []).filter(condition => condition.type === type) as ObjectCondition[]
     return setCondition(before, { type, observedGeneration, ...verdicts[type] }, new Date(now))
   })
+  const earlier = progressCondition(status.conditions, observedGeneration)
+  const since = earlier?.type === progress.state ? Date.parse(earlier.lastTransitionTime) : now
+  return [...conditions, ...progressConditions(progress, observedGeneration, since)]
 }
 
 /** The events for the change of the status. */

@@ -147,6 +147,8 @@ describe('an experiment that waits', () => {
       'Accepted False',
       'Complete True',
       'Passed False',
+      'Ready False',
+      'Stalled True',
     ])
   })
 })
@@ -382,6 +384,7 @@ describe('an experiment that runs', () => {
       'Accepted True Planned',
       'Complete True Healed',
       'Passed True Healed',
+      'Ready True Healed',
     ])
     const quiet = { status: undefined, create: [], remove: [], notices: [] }
     expect(at(T0 + SECOND, written(first))).toMatchObject(quiet)

@@ -14,6 +14,8 @@ import type { ChaosWorld, Removal } from './world.ts'
 
 /** Reconciliation interval while the decision depends on the clock. */
 const REQUEUE_MS = 2_000
+/** Longest wait for a testnet that is neither provisioned nor stalled, for example because of a quota. */
+const PROVISIONED_WITHIN = '1h'
 
 /** The operator's part of the status, without the conditions, which follow from it. */
 export type OperatorStatus = Pick<
@@ -111,8 +113,8 @@ function decideAbort(said: OperatorStatus, job: Job | undefined, now: number): D
 
 function decideWaiting(experiment: ValidExperiment, { world, runner, busy, now }: RunContext): Decision {
   const before = storedStatus(experiment)
-  const { steadyState } = experiment.spec
-  const standing = standingOf(world.testnet, world.storedTestnet, steadyState.finalizing !== false)
+  const standing = standingOf(experiment, world.storedTestnet)
+  if (standing.is === 'stalled') return nothing(ended(before, 'Inconclusive', 'TestnetStalled', standing.message, now))
   const never = standing.is === 'absent' ? undefined : whyNot(experiment, standing.testnet)
   if (never) return nothing(ended(before, 'Inconclusive', never.reason, never.message, now))
   if (busy) {
@@ -134,16 +136,21 @@ function decideWaiting(experiment: ValidExperiment, { world, runner, busy, now }
 function waitForTestnet(
   { spec }: ValidExperiment,
   before: OperatorStatus,
-  standing: Exclude<TestnetStanding, { is: 'ready' }>,
+  standing: Exclude<TestnetStanding, { is: 'ready' | 'stalled' }>,
   now: number,
 ): Decision {
   const waitingSince = before.waitingSince ?? new Date(now).toISOString()
-  const leftMs = Date.parse(waitingSince) + milliseconds(spec.steadyState.within) - now
+  const began = Date.parse(waitingSince)
+  const { within } = spec.steadyState
+  // Pulling images and rolling them out says nothing about the chain, so `within` counts from the end of that.
+  const [from, limit, source] =
+    standing.is === 'starting'
+      ? [began, PROVISIONED_WITHIN, 'the limit for starting its nodes']
+      : [Math.max(began, standing.is === 'waiting' ? standing.since : 0), within, 'steadyState.within']
+  const leftMs = from + milliseconds(limit) - now
   const message = standing.message
-  if (leftMs <= 0) {
-    const late = `${message}; gave up after ${spec.steadyState.within} (steadyState.within)`
-    return nothing(ended(before, 'Inconclusive', 'NoSteadyState', late, now))
-  }
+  if (leftMs <= 0)
+    return nothing(ended(before, 'Inconclusive', 'NoSteadyState', `${message}; gave up after ${limit} (${source})`, now))
   const reason = standing.is === 'absent' ? 'TestnetNotFound' : 'TestnetNotReady'
   return { ...nothing({ ...pending(before, reason, message), waitingSince }), requeueAfterMs: leftMs + 1 }
 }

@@ -1,5 +1,6 @@
 // Whether an experiment can run on its testnet, and the plan of its run when it can. Pure.
 import { checkShared } from '../../../api/check/experiment.ts'
+import { VERSION_ANNOTATION } from '../../../api/experiment.ts'
 import { healWithinMs } from '../../../api/experiment-values.ts'
 import { actionKinds } from '../../../api/fault-actions.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../../api/status.ts'
@@ -79,27 +80,42 @@ export function planOf(experiment: ValidExperiment, testnet: ValidTestnet, now: 
 
 export type TestnetStanding =
   | { readonly is: 'ready'; readonly testnet: ValidTestnet }
-  | { readonly is: 'waiting'; readonly testnet: ValidTestnet; readonly message: string }
-  /** It does not exist, is being deleted, or is invalid for this operator. */
+  /** Its pods are being created or replaced. */
+  | { readonly is: 'starting'; readonly testnet: ValidTestnet; readonly message: string }
+  /** `since`: when it was provisioned or suspended, in milliseconds since the epoch. */
+  | { readonly is: 'waiting'; readonly testnet: ValidTestnet; readonly message: string; readonly since: number }
+  | { readonly is: 'stalled'; readonly message: string }
+  /** It does not exist, has another version, is being deleted, or is invalid for this operator. */
   | { readonly is: 'absent'; readonly message: string }
 
-/** `finalizing`: whether the testnet must finalize blocks to be ready. */
-export function standingOf(name: string, stored: StoredTestnet | undefined, finalizing: boolean): TestnetStanding {
+/** Returns whether the experiment can start on the testnet, and otherwise what it waits for. */
+export function standingOf({ spec }: ValidExperiment, stored: StoredTestnet | undefined): TestnetStanding {
+  const { testnet: name, testnetVersion, steadyState } = spec
   if (!stored) return { is: 'absent', message: `there is no Testnet ${name} in this namespace` }
-  if (stored.metadata.deletionTimestamp) return { is: 'absent', message: `Testnet ${name} is being deleted` }
-  const checked = checkStored(stored)
-  if (!checked.valid) return { is: 'absent', message: `Testnet ${name} is invalid: ${checked.problems.join('; ')}` }
-  const { conditions = [] } = stored.status ?? {}
-  const needed = finalizing ? ['Ready'] : ['Provisioned', 'Connected', 'Converged']
-  for (const type of needed) {
-    const condition = conditions.find(each => each.type === type)
-    const current = (condition?.observedGeneration ?? 0) >= (stored.metadata.generation ?? 0)
-    if (condition?.status === 'True' && current) continue
-    const why =
-      condition && current ? `${condition.reason}: ${condition.message}` : 'the operator has not reported that yet'
-    return { is: 'waiting', testnet: checked.valid, message: `Testnet ${name} is not ${type}: ${why}` }
-  }
-  return { is: 'ready', testnet: checked.valid }
+  const { deletionTimestamp, annotations, generation = 0 } = stored.metadata
+  if (deletionTimestamp) return { is: 'absent', message: `Testnet ${name} is being deleted` }
+  // Before all else, because nothing that is known of an earlier version applies to the one that is about to come.
+  if (testnetVersion !== undefined && annotations?.[VERSION_ANNOTATION] !== testnetVersion)
+    return {
+      is: 'absent',
+      message: `Testnet ${name} does not have the annotation ${VERSION_ANNOTATION}: ${testnetVersion} (spec.testnetVersion)`,
+    }
+  const conditions = (stored.status?.conditions ?? []).filter(each => (each.observedGeneration ?? 0) >= generation)
+  const conditionOf = (type: string) => conditions.find(each => each.type === type)
+  const stall = conditionOf('Stalled')
+  if (stall?.status === 'True')
+    return { is: 'stalled', message: `Testnet ${name} is stalled: ${stall.reason}: ${stall.message}` }
+  const { valid: testnet, problems } = checkStored(stored)
+  if (!testnet) return { is: 'absent', message: `Testnet ${name} is invalid: ${problems.join('; ')}` }
+  const needed = steadyState.finalizing === false ? ['Provisioned', 'Connected', 'Converged'] : ['Ready']
+  const missing = needed.find(type => conditionOf(type)?.status !== 'True')
+  if (missing === undefined) return { is: 'ready', testnet }
+  const provisioned = conditionOf('Provisioned')
+  // A suspended testnet has no `Ready`.
+  const why = conditionOf(missing) ?? provisioned
+  const message = `Testnet ${name} is not ${missing}: ${why ? `${why.reason}: ${why.message}` : 'the operator has not reported that yet'}`
+  if (provisioned?.status !== 'True' && !testnet.spec.suspend) return { is: 'starting', testnet, message }
+  return { is: 'waiting', testnet, message, since: Date.parse(provisioned?.lastTransitionTime ?? '') || 0 }
 }
 
 const testnetDocument = ({ metadata, spec }: ValidTestnet): Testnet => ({

@@ -118,7 +118,7 @@ export class TestnetController {
   /** Whether the testnet has no status yet, so that all of its objects are still to be created. */
   isNew(key: string): boolean {
     const stored = this.#stored(key)
-    return stored !== undefined && stored.status?.observedGeneration === undefined
+    return stored !== undefined && !stored.status?.observedGeneration
   }
 
   /** The nodes that the testnet should have, by its status. */

@@ -15,6 +15,7 @@ import { waitsWithTemplates } from './experiment-hold.ts'
 import { awaitedGroups, nextJoinMs } from './joining.ts'
 import { headViews, nodeViews } from './node-views.ts'
 import { afterGenesis, transitions } from './notices.ts'
+import { withProgress } from './progress.ts'
 import { type Rollout, rollOut } from './rollout.ts'
 import { testnetStatus, worthWriting } from './status.ts'
 import { assessConditions, withConditions } from './testnet-conditions.ts'
@@ -112,7 +113,7 @@ export function invalidPlan(
     type =>
       said.find(condition => condition.type === type) ?? before?.conditions?.find(known => known.type === type) ?? [],
   )
-  const status = { ...before, observedGeneration: generation, conditions }
+  const status = { ...before, observedGeneration: generation, conditions: withProgress({ testnet, conditions }, now) }
   return withStatus({ testnet, ...written }, status, now, { notices: transitions(before, status, []) })
 }
 
@@ -141,16 +142,18 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
   const desired = seen.groups.reduce((total, { replicas }) => total + replicas, 0)
   const { joinedAfterGenesis } = blueprint.expanded
   const remarks = [joinedAfterGenesis.length === 0 ? '' : afterGenesis(joinedAfterGenesis), joinsText(seen.awaited)]
-  return assessConditions({
+  const causes = causesOf(world, now)
+  const ready = desired - seen.waiting.length
+  const conditions = assessConditions({
     provision: {
       hold: holdOf(world, blueprint),
       suspended: spec.suspend,
       withoutStorage: blueprint.groups.filter(({ keepsData }) => !keepsData).map(({ name }) => name),
       blocked: changes.blocked,
-      causes: causesOf(world, now),
+      causes,
       rollout: rollout.progress,
       desired,
-      ready: desired - seen.waiting.length,
+      ready,
       waiting: seen.waiting,
       remark: remarks.filter(remark => remark !== '').join('; '),
     },
@@ -164,6 +167,12 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
     generation: metadata.generation ?? 0,
     now,
   })
+  const { testnet, hold, pods } = world
+  const { blockIntervalMs } = seen
+  return withProgress(
+    { testnet, conditions, causes, experiment: hold?.experiment, pods: pods.length, readyNodes: ready, blockIntervalMs },
+    now,
+  )
 }
 
 /** With all changes that wait; undefined when none does. */

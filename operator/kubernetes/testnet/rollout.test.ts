@@ -157,7 +157,7 @@ test('after a suspension all nodes have the new image at once', () => {
   cluster.edit(spec({}, { image: 'trellis/node:3', suspend: true }))
   cluster.settle()
   expect(cluster.pods.size).toBe(0)
-  expect(cluster.condition('Ready')).toMatchObject({ status: 'False', reason: 'Suspended' })
+  expect(cluster.condition('Provisioned')).toMatchObject({ status: 'False', reason: 'Suspended' })
   cluster.edit(spec({}, { image: 'trellis/node:3' }))
   cluster.tick()
   cluster.tick()

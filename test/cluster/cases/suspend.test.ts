@@ -36,7 +36,7 @@ describe.skipIf(notOurMachines)('a suspended testnet', () => {
     await testnet.change({ suspend: true })
     await crashOperator()
     await testnet.until('no pods', 60_000, async () => (await testnet.pods()).length === 0)
-    await testnet.untilCondition('Ready', 'False', 30_000, 'Suspended')
+    await testnet.untilCondition('Provisioned', 'False', 30_000, 'Suspended')
     expect(await list(resources.persistentVolumeClaims, space.name)).toHaveLength(3)
   })
 

@@ -89,6 +89,11 @@ spec:
                   maxLength: 63
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                   description: Name of the testnet on which the experiment runs. On Kubernetes it must be in the same namespace. For example `quickstart`. At most 63 characters.
+                testnetVersion:
+                  description: "On Kubernetes: waits until the Testnet has this value in its annotation `trellis.dev/version`. An experiment that is applied together with a change of its Testnet needs it, or it may run before the change (docs/gitops.md). At most 128 characters."
+                  type: string
+                  minLength: 1
+                  maxLength: 128
                 seed:
                   description: "Every random choice derives from it, such as the targets of a fault. Default: the experiment's name. At most 128 characters."
                   type: string
@@ -113,7 +118,7 @@ spec:
                   properties:
                     within:
                       default: 60s
-                      description: "How long to wait for the steady state. Without one, no fault is injected and the run is inconclusive. Default: `60s`. A duration, from `1s` to `1h`."
+                      description: "How long to wait for the steady state. Without one, no fault is injected and the run is inconclusive. On Kubernetes the time in which the nodes start does not count. Default: `60s`. A duration, from `1s` to `1h`."
                       type: string
                       maxLength: 32
                       pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -1380,7 +1385,7 @@ spec:
                 - rule: "self.faults.all(f, duration(has(f.at) ? f.at : '0s') + duration(has(f.duration) ? f.duration : '0s') <= duration(has(self.duration) ? self.duration : '24h'))"
                   message: "a fault ends after the run: end it earlier or raise spec.duration"
                   fieldPath: .faults
-                - rule: "[self.testnet == oldSelf.testnet, has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, self.during == oldSelf.during, self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.matrix) == has(oldSelf.matrix) && (!has(self.matrix) || self.matrix == oldSelf.matrix), self.keep == oldSelf.keep].all(same, same)"
+                - rule: "[self.testnet == oldSelf.testnet, has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, self.during == oldSelf.during, self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.matrix) == has(oldSelf.matrix) && (!has(self.matrix) || self.matrix == oldSelf.matrix), self.keep == oldSelf.keep].all(same, same)"
                   message: "is immutable except for `abort`: create a new experiment for another run"
                 - rule: "!oldSelf.abort || self.abort"
                   message: "cannot be undone: the run has ended; create a new experiment"
@@ -1394,7 +1399,7 @@ spec:
                   minimum: 0
                   maximum: 9007199254740991
                 conditions:
-                  description: "`Accepted`: the experiment can run on its testnet. `Complete`: it is over. `Passed`: it is over and has passed. At most 16 items."
+                  description: "`Accepted`: the experiment can run on its testnet. `Complete`: it is over. `Passed`: it is over and has passed. `Ready`: it has passed, or is an accepted schedule. While that is false, either `Reconciling` or `Stalled` is true (docs/gitops.md). At most 16 items."
                   maxItems: 16
                   type: array
                   items:
@@ -1718,6 +1723,8 @@ spec:
                     - aborted
                     - counted
               description: Progress and result of the experiment.
+              default:
+                observedGeneration: 0
           x-kubernetes-validations:
             - rule: "!(has(self.spec.schedule) || has(self.spec.repeat) || has(self.spec.matrix)) || size(self.metadata.name) <= 44"
               message: with schedule, repeat or matrix a name has at most 44 characters, because its runs get longer names

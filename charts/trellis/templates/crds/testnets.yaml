@@ -55,6 +55,10 @@ spec:
           type: integer
           jsonPath: .status.finalizedHeight
           priority: 1
+        - name: Suspended
+          type: boolean
+          jsonPath: .spec.suspend
+          priority: 1
         - name: Stack
           type: string
           jsonPath: .spec.network.stack
@@ -1488,7 +1492,7 @@ spec:
                   minimum: 0
                   maximum: 9007199254740991
                 conditions:
-                  description: "`Provisioned`: every node is ready and up to date. `Connected`: they have peers. `Converged`: they follow one chain. `Finalizing`: blocks become final. `Ready` sums these up. At most 16 items."
+                  description: "`Provisioned`: every node is ready and up to date. `Connected`: they have peers. `Converged`: they follow one chain. `Finalizing`: blocks become final. `Ready` sums these up, and is absent once the testnet is suspended. While it is false, either `Reconciling` or `Stalled` is true (docs/gitops.md). At most 16 items."
                   maxItems: 16
                   type: array
                   items:
@@ -1638,4 +1642,6 @@ spec:
                   minimum: 0
                   maximum: 5000
               description: What the operator last observed.
+              default:
+                observedGeneration: 0
 {{- end }}

@@ -1,0 +1,48 @@
+{{/* Name of the Testnet, and the prefix of all other names. */}}
+{{- define "testnet.name" -}}
+{{- $name := .Values.metadata.name | default .Release.Name -}}
+{{- if not (regexMatch "^[a-z]([-a-z0-9]{0,28}[a-z0-9])?$" $name) -}}
+{{- fail (printf "a Testnet cannot be called %s: set metadata.name to at most 30 lowercase letters, digits and dashes, a letter first" $name) -}}
+{{- end -}}
+{{- $name -}}
+{{- end -}}
+
+{{/* Labels of all objects. They have no version, so that a new chart alone changes nothing. */}}
+{{- define "testnet.labels" -}}
+{{- $own := dict "app.kubernetes.io/instance" .Release.Name "app.kubernetes.io/managed-by" .Release.Service "app.kubernetes.io/part-of" "trellis" -}}
+{{- merge $own .Values.metadata.labels | toYaml -}}
+{{- end -}}
+
+{{/* Ties an experiment to this spec. Helm applies the experiment first, and it would otherwise run on the previous release. */}}
+{{- define "testnet.version" -}}
+{{- toJson .Values.spec | sha256sum | trunc 16 -}}
+{{- end -}}
+
+{{/* The spec of the experiment, as JSON. */}}
+{{- define "testnet.experiment" -}}
+{{- $target := dict "testnet" (include "testnet.name" .) "testnetVersion" (include "testnet.version" .) -}}
+{{- merge $target (deepCopy .Values.experiment) (dict "whenBusy" "queue") | toJson -}}
+{{- end -}}
+
+{{/*
+Name of this release's gate; empty without one. It is the first name from the revision on that no experiment has, because a
+failed release can leave its experiments behind, and Helm would adopt one of them together with its result.
+*/}}
+{{- define "testnet.gate" -}}
+{{- if and .Values.gate (not .Values.spec.suspend) -}}
+{{- $taken := list -}}
+{{- if .Capabilities.APIVersions.Has "trellis.dev/v1alpha1" -}}
+{{- range (lookup "trellis.dev/v1alpha1" "ChaosExperiment" .Release.Namespace "").items -}}
+{{- $taken = append $taken .metadata.name -}}
+{{- end -}}
+{{- end -}}
+{{- $gate := "" -}}
+{{- range until (add1 (len $taken) | int) -}}
+{{- $name := printf "%s-gate-%d" (include "testnet.name" $) (add $.Release.Revision .) -}}
+{{- if not (or $gate (has $name $taken)) -}}
+{{- $gate = $name -}}
+{{- end -}}
+{{- end -}}
+{{- $gate -}}
+{{- end -}}
+{{- end -}}

@@ -1,0 +1,21 @@
+// Decides whether an experiment is done, in progress or stalled. A release may depend on it, so a run is done only if it has
+// passed. Pure.
+import type { ObjectProgress } from '../runtime/progress.ts'
+import { isOver, type OperatorStatus } from './run.ts'
+import type { StoredExperiment } from './stored-experiment.ts'
+
+/** `said`: the status that the operator is about to write. */
+export function experimentProgress({ spec }: StoredExperiment, said: OperatorStatus): ObjectProgress {
+  const { phase = 'Pending', message = '' } = said
+  const reason = said.reason || phase
+  const isSchedule = (spec as { schedule?: unknown } | undefined)?.schedule !== undefined
+  if (phase === 'Passed' || (isSchedule && phase === 'Aborted')) return { state: 'Done', reason, message }
+  // Tools print the message alone, and it does not always say how the run ended.
+  if (isOver({ status: said })) return { state: 'Stalled', reason, message: `${phase} (${reason}): ${message}` }
+  // Like a CronJob, whatever its runs find, and also while it is suspended.
+  if (isSchedule) return { state: 'Done', reason: 'Accepted', message: 'the schedule is accepted' }
+  // The runner's message changes with every step, and each change of a condition is a write.
+  return phase === 'Pending'
+    ? { state: 'Reconciling', reason, message }
+    : { state: 'Reconciling', reason: phase, message: `the run is in phase ${phase}` }
+}
