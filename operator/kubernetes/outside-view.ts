@@ -27,7 +27,9 @@ function seenTestnets(source: Source): SeenTestnet[] {
       nodes,
       desired: status.nodes?.desired ?? 0,
       ready: status.nodes?.ready ?? 0,
-      conditions: (status.conditions ?? []).filter(condition => !isProgressCondition(condition)).map(({ type, status }) => ({ type, holds: status === 'True' })),
+      conditions: (status.conditions ?? [])
+        .filter(condition => !isProgressCondition(condition))
+        .map(({ type, status }) => ({ type, holds: status === 'True' })),
       // Undefined before a new leader's first poll round, which differs from a network in which no node answers.
       heads: observedAt === null ? undefined : heads,
       heights: nodes.flatMap(({ name, height, finalized }) =>

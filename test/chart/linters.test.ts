@@ -36,7 +36,8 @@ describe.skipIf('missing' in helm || 'missing' in linter)('kube-score', () => {
   })
 
   test('finds nothing in the chart of a testnet', async () => {
-    const { stdout } = await $`${'program' in helm ? helm.program : ''} template demo ${testnetChart} ${templateOptions}`.quiet()
+    const { stdout } =
+      await $`${'program' in helm ? helm.program : ''} template demo ${testnetChart} ${templateOptions}`.quiet()
     expect(await score(stdout, Object.keys(ignored))).toEqual({ exitCode: 0, problems: [] })
   })
 

@@ -26,7 +26,9 @@ for (const { line, helm } of helms)
 
     test('finds nothing to lint', async () => {
       const options = ['--strict', '--set', 'gate=true', ...templateOptions]
-      expect((await $({ quiet: true })`${program} lint ${testnetChart} ${options}`).stdout).toContain('0 chart(s) failed')
+      expect((await $({ quiet: true })`${program} lint ${testnetChart} ${options}`).stdout).toContain(
+        '0 chart(s) failed',
+      )
     })
 
     test.each(['Testnet', 'ChaosExperiment'])('renders a valid %s from the defaults', async kind => {
@@ -42,7 +44,9 @@ for (const { line, helm } of helms)
     })
 
     test('gives the gate another testnetVersion with another spec', async () => {
-      const [a, b] = await Promise.all(['a', 'b'].map(image => rendered('ChaosExperiment', '--set', `spec.image=${image}`)))
+      const [a, b] = await Promise.all(
+        ['a', 'b'].map(image => rendered('ChaosExperiment', '--set', `spec.image=${image}`)),
+      )
       expect(a?.spec.testnetVersion).not.toBe(b?.spec.testnetVersion)
     })
 

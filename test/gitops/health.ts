@@ -4,7 +4,11 @@ import { $ } from 'zx'
 import { readText } from '../chart/chart.ts'
 
 const { data: scripts } = parse(readText('files/argocd-health.yaml')) as { data: Record<string, string> }
-const argoWords: Readonly<Record<string, string>> = { Current: 'Healthy', InProgress: 'Progressing', Failed: 'Degraded' }
+const argoWords: Readonly<Record<string, string>> = {
+  Current: 'Healthy',
+  InProgress: 'Progressing',
+  Failed: 'Degraded',
+}
 
 interface Health {
   readonly status: string

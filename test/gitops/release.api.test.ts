@@ -103,7 +103,9 @@ describe.skipIf(isMissing)('a release with Helm 4', { timeout: 300_000 }, () => 
     const [first, second] = [experiment('net-gate-1'), experiment('net-gate-2')]
     const { exitCode, output } = await release({ image: 'pull-me/not:9' })
     expect(output).toMatch(/Testnet\/\S+ not ready. status: Failed, message: .*image pull-me\/not:9 cannot be pulled/)
-    expect(output).toContain('status: Failed, message: Inconclusive (TestnetStalled): Testnet net is stalled: ImagePull')
+    expect(output).toContain(
+      'status: Failed, message: Inconclusive (TestnetStalled): Testnet net is stalled: ImagePull',
+    )
     expect(exitCode).toBe(1)
     expect([await health(net), await health(first)]).toMatchObject([{ status: 'Failed' }, { status: 'Failed' }])
     const upgraded = release({ image: 'node:1' })

@@ -53,11 +53,14 @@ async function unpackArchive(name: string): Promise<string> {
   return folder
 }
 
-test.each(['trellis', 'trellis-chart', 'trellis-testnet-chart'])('every relative link in the archive %s leads to a file of it', async name => {
-  const folder = await unpackArchive(name)
-  expect(readFileSync(join(folder, 'README.md'), 'utf8')).toMatch(/\]\((docs\/install\.md|values\.yaml)/)
-  expect(findDeadLinks(folder)).toEqual([])
-})
+test.each(['trellis', 'trellis-chart', 'trellis-testnet-chart'])(
+  'every relative link in the archive %s leads to a file of it',
+  async name => {
+    const folder = await unpackArchive(name)
+    expect(readFileSync(join(folder, 'README.md'), 'utf8')).toMatch(/\]\((docs\/install\.md|values\.yaml)/)
+    expect(findDeadLinks(folder)).toEqual([])
+  },
+)
 
 test('the package has the licences of what its programs, its page and its WebAssembly contain', async () => {
   const folder = await unpackArchive('trellis')

@@ -39,7 +39,12 @@ async function start() {
   const { uid, labels } = testnet.metadata
   const metadata = { name, labels, ownerReferences: [{ apiVersion, kind: 'Testnet', name: spec.testnet, uid }] }
   // A role can limit the creation of objects to one name only if they are applied.
-  await request('PATCH', `${experiment}?fieldManager=helm-test`, { apiVersion, kind: 'ChaosExperiment', metadata, spec })
+  await request('PATCH', `${experiment}?fieldManager=helm-test`, {
+    apiVersion,
+    kind: 'ChaosExperiment',
+    metadata,
+    spec,
+  })
 }
 
 /** Resolves with its last status. */

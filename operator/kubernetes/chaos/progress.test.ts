@@ -58,13 +58,18 @@ describe('an experiment that is applied with its testnet', () => {
   })
 
   test('does not wait that long for a suspended testnet', () => {
-    const suspended = { ...having(condition('Provisioned', 'False', 'Suspended')), spec: testnet({}, { suspend: true }).spec }
+    const suspended = {
+      ...having(condition('Provisioned', 'False', 'Suspended')),
+      spec: testnet({}, { suspend: true }).spec,
+    }
     expect(reasonAfter({}, [0, suspended], [60, suspended])).toBe('NoSteadyState')
   })
 
   test('ends when the testnet stalls, unless its spec has changed since', () => {
     expect(reasonAfter({}, [0, stalled])).toBe('TestnetStalled')
-    expect(reasonAfter({}, [0, { ...stalled, metadata: { ...stalled.metadata, generation: 2 } }])).toBe('TestnetNotReady')
+    expect(reasonAfter({}, [0, { ...stalled, metadata: { ...stalled.metadata, generation: 2 } }])).toBe(
+      'TestnetNotReady',
+    )
   })
 
   test('neither runs on another version of it nor ends because of one', () => {

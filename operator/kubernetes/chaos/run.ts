@@ -150,7 +150,9 @@ function waitForTestnet(
   const leftMs = from + milliseconds(limit) - now
   const message = standing.message
   if (leftMs <= 0)
-    return nothing(ended(before, 'Inconclusive', 'NoSteadyState', `${message}; gave up after ${limit} (${source})`, now))
+    return nothing(
+      ended(before, 'Inconclusive', 'NoSteadyState', `${message}; gave up after ${limit} (${source})`, now),
+    )
   const reason = standing.is === 'absent' ? 'TestnetNotFound' : 'TestnetNotReady'
   return { ...nothing({ ...pending(before, reason, message), waitingSince }), requeueAfterMs: leftMs + 1 }
 }

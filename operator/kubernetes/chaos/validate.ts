@@ -112,7 +112,7 @@ export function standingOf({ spec }: ValidExperiment, stored: StoredTestnet | un
   if (missing === undefined) return { is: 'ready', testnet }
   const provisioned = conditionOf('Provisioned')
   // A suspended testnet has no `Ready`.
-  const why = conditionOf(missing) ?? provisioned
+  const why = conditionOf(testnet.spec.suspend ? 'Provisioned' : missing)
   const message = `Testnet ${name} is not ${missing}: ${why ? `${why.reason}: ${why.message}` : 'the operator has not reported that yet'}`
   if (provisioned?.status !== 'True' && !testnet.spec.suspend) return { is: 'starting', testnet, message }
   return { is: 'waiting', testnet, message, since: Date.parse(provisioned?.lastTransitionTime ?? '') || 0 }

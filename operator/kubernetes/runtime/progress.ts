@@ -32,6 +32,4 @@ export function progressConditions(
 
 /** Returns the condition `Reconciling` or `Stalled` if it describes this generation. */
 export const progressCondition = (conditions: readonly Condition[] = [], generation = 0): Condition | undefined =>
-  conditions.find(
-    each => isProgressCondition(each) && each.status === 'True' && each.observedGeneration === generation,
-  )
+  conditions.find(each => isProgressCondition(each) && each.status === 'True' && each.observedGeneration === generation)

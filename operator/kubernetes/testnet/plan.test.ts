@@ -197,6 +197,7 @@ describe('a plan', () => {
       'Converged True OneHead',
       'Finalizing True Finalizing',
       'Ready False Invalid',
+      'Stalled True Invalid',
     ])
     expect(first.notices).toMatchObject([
       { type: 'Warning', reason: 'Invalid', note: expect.stringContaining('colour') },

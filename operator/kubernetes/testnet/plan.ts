@@ -170,7 +170,15 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
   const { testnet, hold, pods } = world
   const { blockIntervalMs } = seen
   return withProgress(
-    { testnet, conditions, causes, experiment: hold?.experiment, pods: pods.length, readyNodes: ready, blockIntervalMs },
+    {
+      testnet,
+      conditions,
+      causes,
+      experiment: hold?.experiment,
+      pods: pods.length,
+      readyNodes: ready,
+      blockIntervalMs,
+    },
     now,
   )
 }

@@ -61,7 +61,11 @@ const withImage = (reason: string) => [0, 60].map(second => ({ second, reason, c
 
 test.each<[string, Moment[], string]>([
   ['a crash after a slow start', [...at('Starting', 0), ...at('CrashLoop', 600)], 'Reconciling CrashLoop'],
-  ['two single crashes', [...at('CrashLoop', 0), ...at('Starting', 9), ...at('CrashLoop', 600)], 'Reconciling CrashLoop'],
+  [
+    'two single crashes',
+    [...at('CrashLoop', 0), ...at('Starting', 9), ...at('CrashLoop', 600)],
+    'Reconciling CrashLoop',
+  ],
   [
     'the old pods of a corrected spec',
     [...at('ImagePull', 0, 60), { second: 70, reason: 'ImagePull', generation: 2 }],
