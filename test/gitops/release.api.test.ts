@@ -14,6 +14,7 @@ import { testRunner } from '../support/test-operator.ts'
 import { type TestToolName, testTool } from '../support/test-tools.ts'
 import { smallSpec, TestnetHandle } from '../support/testnet-handle.ts'
 import { healthOf } from './health.ts'
+import { runPod } from './pod.ts'
 
 const tier = inject('apiTier')
 const programOf = async (name: TestToolName) => {
@@ -141,6 +142,33 @@ describe.skipIf(isMissing)('a release with Helm 4', { timeout: 300_000 }, () => 
   test('is refused with a misspelt field', { tags: 'full' }, async () => {
     const { release } = await serve()
     expect(await release({ imgae: 'node:2' })).toEqual({ exitCode: 1, output: expect.stringContaining('imgae') })
+  })
+})
+
+describe.skipIf(isMissing)('helm test', { tags: 'full', timeout: 600_000 }, () => {
+  test.each([
+    ['Helm 3', helm3],
+    ['Helm 4', helm4],
+  ])('of %s runs a new experiment each time, and fails unless that passes', async (_name, program) => {
+    const { release, experiment, helm, namespace } = await serve()
+    const run = experiment('net-test')
+    const isRunner = cluster.kubelet.hold
+    cluster.kubelet.hold = pod => isRunner(pod) || pod.metadata.name === run.name
+    expect(await release({}, { gate: false, program })).toMatchObject({ exitCode: 0 })
+    const newPod = async () => {
+      const pod = await cluster.get(resources.pods, namespace, run.name)
+      return pod?.status?.phase === 'Pending' && pod
+    }
+    for (const [result, exitCode] of [[passed, 0] as const, [failed, 1] as const]) {
+      const tested = helm(program, ['test', 'net', '--timeout', '10m'])
+      const pod = await run.until('Helm has created its pod', newPod, 120_000)
+      const [process] = await Promise.all([runPod(cluster, pod), end(run, result)])
+      expect(process).toEqual({ exitCode, output: expect.stringContaining(`(${result.reason}): ${result.message}`) })
+      await run.exit(pod, process.exitCode)
+      expect(await tested).toMatchObject({ exitCode })
+    }
+    expect(await helm(program, ['uninstall', 'net'])).toMatchObject({ exitCode: 0 })
+    await run.until('the experiment is deleted with its testnet', async () => !(await run.stored()))
   })
 })
 

@@ -1,6 +1,7 @@
 // `helm test`: runs the experiment and prints its steps and findings. The exit code is 1 unless it passes.
-// Runs in a pod with a service account. NODE_EXTRA_CA_CERTS has the cluster's certificate.
+// Runs in a pod with a service account. NODE_EXTRA_CA_CERTS is the cluster's certificate, and the token is beside it.
 import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 
 const { NAMESPACE: namespace, EXPERIMENT: name, SPEC, KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT } = process.env
@@ -14,7 +15,7 @@ const PATIENCE_MS = 120_000
 /** Resolves with the object; undefined when there is none. */
 async function request(method, path, body = undefined) {
   for (const began = Date.now(); ; await delay(1_000)) {
-    const token = readFileSync('/var/run/secrets/kubernetes.io/serviceaccount/token', 'utf8')
+    const token = readFileSync(join(process.env.NODE_EXTRA_CA_CERTS, '../token'), 'utf8')
     const answer = await fetch(`${base}/${path}`, {
       method,
       headers: { authorization: `Bearer ${token}`, ...(body && { 'content-type': 'application/apply-patch+yaml' }) },

@@ -24,6 +24,14 @@ test.each<[object, ExperimentStatus['phase'], string]>([
   expect(experimentProgress(experiment('a', { spec }), { phase }).state).toBe(state)
 })
 
+test.each([
+  ['suspended', { ...schedule, suspend: true }, 'Ready True'],
+  ['invalid', { schedule: { cron: '30 3 * * *', timeZone: 'Nowhere/Land' } }, 'Stalled True'],
+])('the last condition of a schedule that is %s', (_name, spec, expected) => {
+  const last = planOfOne(T0, 'a', { experiments: [experiment('a', { spec })] }).status?.conditions?.at(-1)
+  expect(`${last?.type} ${last?.status}`).toBe(expected)
+})
+
 describe('an experiment that is applied with its testnet', () => {
   const condition = (type: string, status: Condition['status'], reason: string, second = 0): Condition => ({
     type,

@@ -12,6 +12,8 @@ export function experimentProgress({ spec }: StoredExperiment, said: OperatorSta
   if (phase === 'Passed' || (isSchedule && phase === 'Aborted')) return { state: 'Done', reason, message }
   // Tools print the message alone, and it does not always say how the run ended.
   if (isOver({ status: said })) return { state: 'Stalled', reason, message: `${phase} (${reason}): ${message}` }
+  // An invalid schedule does not end, but waits for a correction.
+  if (reason === 'Invalid') return { state: 'Stalled', reason, message }
   // Like a CronJob, whatever its runs find, and also while it is suspended.
   if (isSchedule) return { state: 'Done', reason: 'Accepted', message: 'the schedule is accepted' }
   // The runner's message changes with every step, and each change of a condition is a write.

@@ -12,6 +12,7 @@ import { type Blueprint, Blueprints } from './blueprint.ts'
 import { causesOf } from './causes.ts'
 import { type ObjectChanges, planChanges } from './changes.ts'
 import { waitsWithTemplates } from './experiment-hold.ts'
+import { addressesOf } from './exposure.ts'
 import { awaitedGroups, nextJoinMs } from './joining.ts'
 import { nodeViews } from './node-views.ts'
 import { afterGenesis, transitions } from './notices.ts'
@@ -58,7 +59,12 @@ export class Planner {
     const status = testnetStatus({
       generation: testnet.metadata.generation ?? 0,
       conditions,
-      groups: seen.groups.map(({ name, replicas, ready }) => ({ name, desired: replicas, ready })),
+      groups: seen.groups.map(({ name, replicas, ready }) => ({
+        name,
+        desired: replicas,
+        ready,
+        ...addressesOf(world, blueprint, name),
+      })),
       answered: seen.answers.asked ? seen.answers.latest : undefined,
       previous: testnet.status,
     })
@@ -188,12 +194,12 @@ function holdOf(world: TestnetWorld, blueprint: Blueprint): TestnetWorld['hold']
 
 /** The plan with the status if it is worth a write now, otherwise with the time at which it will be. */
 function withStatus(
-  { testnet, statusWrittenAt }: { testnet: StoredTestnet; statusWrittenAt: number | undefined },
+  { testnet, statusWrittenAt, served }: { testnet: StoredTestnet } & Pick<TestnetWorld, 'statusWrittenAt' | 'served'>,
   status: TestnetStatus,
   now: number,
   more: Partial<TestnetPlan>,
 ): TestnetPlan {
-  const worth = worthWriting(testnet.status, status, now - (statusWrittenAt ?? Number.NEGATIVE_INFINITY))
+  const worth = worthWriting(testnet.status, status, now - (statusWrittenAt ?? Number.NEGATIVE_INFINITY), served)
   return {
     ...nothing,
     ...more,

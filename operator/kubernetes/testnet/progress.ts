@@ -18,6 +18,7 @@ const patienceMs: Readonly<Record<string, number>> = {
   NameTaken: 30_000,
   // Refused objects are retried within 20 s, and a webhook or a service account may be just about to appear.
   AdmissionRefused: 30_000,
+  GatewayApiMissing: 30_000,
   // The kubelet has tried three times. A slow pull is no problem of this kind.
   ImagePull: 60_000,
   // The kubelet has tried four times.
