@@ -9,6 +9,8 @@ metadata:
 # -- The spec of the Testnet, with any of its fields (docs/reference.md). The cluster checks it. Your groups replace these.
 spec:
   groups:
+    - name: boot
+      role: bootstrap
     - name: miner
       role: miner
       count: 4

@@ -16,6 +16,12 @@ test("the chart has the version of the operator's", () => {
   expect(parse(readFileSync(join(testnetChart, 'Chart.yaml'), 'utf8'))).toMatchObject({ version, appVersion })
 })
 
+test('the manifests in docs/gitops.md are valid', () => {
+  const page = readFileSync(join(import.meta.dirname, '../../docs/gitops.md'), 'utf8')
+  const [, manifests = ''] = /```yaml\n(.*?)```/s.exec(page) ?? []
+  expect(parseResources(manifests, 'gitops.md')).toHaveLength(2)
+})
+
 for (const { line, helm } of helms)
   describe.skipIf('missing' in helm)(line, () => {
     const program = 'program' in helm ? helm.program : ''

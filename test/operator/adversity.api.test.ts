@@ -98,7 +98,7 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
     expect([readyz.status, await readyz.text()]).toEqual([200, expect.stringContaining('ok')])
     const list = await fetch(`http://127.0.0.1:${operator.ports.api}/v1/namespaces/${good}/testnets/net`)
     expect(list.status).toBe(200)
-    expect(await other!.status()).toEqual({})
+    expect(await other!.status()).toEqual({ observedGeneration: 0 })
     open()
     await other!.ready()
   })
