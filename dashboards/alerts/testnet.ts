@@ -15,7 +15,7 @@ import {
  * Block intervals without a block. The time between blocks is exponentially distributed: one wait in e^15 (about three
  * million) is longer by chance, which is one per month at a block per second.
  */
-const STALLED_INTERVALS = 15
+export const STALLED_INTERVALS = 15
 /** Checkpoints from the head to the last finalized one: twice the limit of the condition Finalizing. */
 const STALLED_CHECKPOINTS = 6
 /** In blocks. Without a partition, reorgs are one or two blocks deep. */

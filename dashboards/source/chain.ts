@@ -1,6 +1,7 @@
 import { exactly } from './meaning.ts'
+import { headAges } from './overview.ts'
 import { type DashboardSource, heat, lines, states } from './panel.ts'
-import { histogramQuantile, increase, max, node, orNone, perSecond, sum } from './series.ts'
+import { histogramQuantile, max, node, orNone, perPoint, perSecond, sum } from './series.ts'
 
 const alive = node.gauge('trellis_node_info')
 const importing = node.buckets('trellis_node_block_import_seconds')
@@ -17,7 +18,7 @@ export const chain: DashboardSource = {
         lines({
           title: 'Height',
           description: 'Height of each node’s head.',
-          unit: 'short',
+          unit: 'count',
           of: { '{{node}}': max('node', node.gauge('trellis_node_head_height')) },
         }),
         lines({
@@ -26,7 +27,7 @@ export const chain: DashboardSource = {
             'Time since each node’s head was produced, and the mean time between blocks. It keeps growing on a node that receives no blocks.',
           unit: 's',
           of: {
-            '{{node}}': max('node', node.gauge('trellis_node_head_age_seconds')),
+            '{{node}}': max('node', headAges(node)),
             'block interval': max('', node.gauge('trellis_node_block_interval_seconds')),
           },
         }),
@@ -34,7 +35,7 @@ export const chain: DashboardSource = {
           title: 'Checkpoints',
           description:
             'Height of each node’s last finalized checkpoint, of the highest justified one, and the number of blocks between checkpoints.',
-          unit: 'short',
+          unit: 'count',
           of: {
             '{{node}}': max('node', node.gauge('trellis_node_finalized_height')),
             'highest justified': max('', node.gauge('trellis_node_justified_height')),
@@ -50,20 +51,20 @@ export const chain: DashboardSource = {
           title: 'Depth of reorgs',
           description:
             'Number of reorgs by how many blocks they reverted. Single blocks are normal forks; deep reorgs follow a partition.',
-          unit: 'short',
-          of: { '{{le}}': sum('le', increase(node.buckets('trellis_node_reorg_depth'))) },
+          unit: 'count',
+          of: { '{{le}}': sum('le', perPoint(node.buckets('trellis_node_reorg_depth'))) },
         }),
         lines({
           title: 'Reorgs',
-          description: 'Head changes that reverted at least one block, per point of the graph.',
-          unit: 'short',
-          of: { '{{node}}': sum('node', increase(node.counter('trellis_node_reorgs_total'))) },
+          description: 'Head changes that reverted at least one block, since the previous point.',
+          unit: 'count',
+          of: { '{{node}}': sum('node', perPoint(node.counter('trellis_node_reorgs_total'))) },
         }),
         lines({
           title: 'Returned transactions and equivocations',
           description:
             'Transactions per second that reorgs returned to the pool, and conflicting blocks or votes by one producer.',
-          unit: 'cps',
+          unit: '/s',
           of: {
             'transactions returned': sum('', perSecond(node.counter('trellis_node_transactions_returned_total'))),
             equivocations: sum('', perSecond(node.counter('trellis_node_equivocations_total'))),
@@ -73,14 +74,14 @@ export const chain: DashboardSource = {
           title: 'Forks',
           description:
             'Branch tips above the finalized block that each node knows and that no block merged. 1 means no fork.',
-          unit: 'short',
+          unit: 'count',
           of: { '{{node}}': max('node', node.gauge('trellis_node_branch_tips')) },
         }),
         lines({
           title: 'Blocks merged',
           description:
             'Blocks per second that each node’s main chain merged from other branches. Only with DAG consensus.',
-          unit: 'cps',
+          unit: 'blocks/s',
           of: { '{{node}}': sum('node', perSecond(node.counter('trellis_node_blocks_merged_total'))) },
         }),
       ],
@@ -91,7 +92,7 @@ export const chain: DashboardSource = {
         lines({
           title: 'Blocks imported',
           description: 'Blocks per second on all selected nodes, by source.',
-          unit: 'cps',
+          unit: 'blocks/s',
           stacked: true,
           of: { '{{source}}': sum('source', perSecond(node.counter('trellis_node_blocks_imported_total'))) },
         }),
@@ -102,13 +103,12 @@ export const chain: DashboardSource = {
           of: {
             median: histogramQuantile(0.5, '', importing),
             '95th percentile': histogramQuantile(0.95, '', importing),
-            '99th percentile': histogramQuantile(0.99, '', importing),
           },
         }),
         lines({
           title: 'Rejected blocks and votes',
           description: 'Per second, by the rule that they broke.',
-          unit: 'cps',
+          unit: '/s',
           of: {
             'vote: {{reason}}': orNone(
               'reason',
@@ -125,13 +125,13 @@ export const chain: DashboardSource = {
         lines({
           title: 'Transactions imported',
           description: 'Transactions per second in imported blocks.',
-          unit: 'cps',
+          unit: 'tx/s',
           of: { '{{node}}': sum('node', perSecond(node.counter('trellis_node_transactions_imported_total'))) },
         }),
         lines({
           title: 'Orphans',
           description: 'Blocks on each node that wait for their parent.',
-          unit: 'short',
+          unit: 'count',
           of: { '{{node}}': max('node', node.gauge('trellis_node_orphans')) },
         }),
       ],
@@ -142,7 +142,7 @@ export const chain: DashboardSource = {
         lines({
           title: 'Speed',
           description: 'Blocks per second that each node imports through sync.',
-          unit: 'cps',
+          unit: 'blocks/s',
           of: {
             '{{node}}': sum('node', perSecond(node.counter('trellis_node_blocks_imported_total', { source: 'sync' }))),
           },
@@ -150,7 +150,7 @@ export const chain: DashboardSource = {
         lines({
           title: 'Remaining blocks',
           description: 'Blocks between each node’s head and its sync target.',
-          unit: 'short',
+          unit: 'count',
           of: {
             '{{node}}': `clamp_min(${max('node', node.gauge('trellis_node_sync_target_height'))} - ${max('node', node.gauge('trellis_node_head_height'))}, 0)`,
           },
@@ -158,21 +158,22 @@ export const chain: DashboardSource = {
         lines({
           title: 'Snapshot height',
           description: 'Height of the snapshot that each node started from. It serves only the blocks above.',
-          unit: 'short',
+          unit: 'count',
           of: { '{{node}}': max('node', node.gauge('trellis_node_base_height')) },
         }),
         states({
           title: 'Fetching',
           description: 'Whether each node is fetching missing blocks.',
-          unit: 'short',
-          width: 8,
+          unit: 'count',
+          width: 12,
           of: { '{{node}}': max('node', node.gauge('trellis_node_syncing')) },
-          meanings: [exactly(0, 'up to date', 'green'), exactly(1, 'fetching', 'blue')],
+          meanings: [exactly(0, 'idle', 'gray'), exactly(1, 'fetching', 'blue')],
         }),
         lines({
           title: 'Requests to peers',
           description: 'Requests per second from the selected nodes, by method and outcome.',
-          unit: 'reqps',
+          unit: 'req/s',
+          width: 12,
           of: {
             '{{method}} {{outcome}}': orNone(
               'method',
@@ -184,7 +185,8 @@ export const chain: DashboardSource = {
         lines({
           title: 'Requests served',
           description: 'Requests per second from peers to the selected nodes, by method and outcome.',
-          unit: 'reqps',
+          unit: 'req/s',
+          width: 12,
           of: {
             '{{method}} {{outcome}}': orNone(
               'method',
@@ -196,7 +198,8 @@ export const chain: DashboardSource = {
         lines({
           title: 'Rate-limited requests',
           description: 'Requests per second from peers that exceeded the rate limit, by method.',
-          unit: 'reqps',
+          unit: 'req/s',
+          width: 12,
           of: {
             '{{method}}': orNone(
               'method',
@@ -213,7 +216,7 @@ export const chain: DashboardSource = {
         lines({
           title: 'Transactions in the pool',
           description: 'Transactions in each node’s pool.',
-          unit: 'short',
+          unit: 'count',
           of: { '{{node}}': max('node', node.gauge('trellis_node_pool_transactions')) },
         }),
         lines({
@@ -226,7 +229,7 @@ export const chain: DashboardSource = {
           title: 'Received transactions',
           description:
             'Transactions per second that reached the pools, by source and outcome. For clients of other projects also the results of the load in blocks.',
-          unit: 'cps',
+          unit: 'tx/s',
           of: {
             '{{source}} {{outcome}}': orNone(
               'source',

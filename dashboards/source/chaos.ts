@@ -1,26 +1,37 @@
-import { atLeast, exactly, headGroup, headGroupMeanings } from './meaning.ts'
+import { atLeast, exactly } from './meaning.ts'
+import { activeFaults, partitionMap } from './overview.ts'
 import { type DashboardSource, heat, lines, number, states } from './panel.ts'
 import {
   agent,
   everyNode,
   histogramQuantile,
-  increase,
   max,
   min,
   orNone,
+  perPoint,
   perSecond,
   runner,
   seen,
-  seenNode,
   sum,
 } from './series.ts'
 
 const alive = seen.gauge('trellis_testnet_nodes', { state: 'desired' })
-const healed = { faults: 'exists once an experiment has healed' }
-const underWay = { faults: 'exists while an experiment runs' }
-const attacked = { attack: 'exists once an experiment with an attack is over' }
-const byRunner = { cluster: 'served by the runner of an experiment, which exists only in a cluster' }
-const byAgent = { cluster: 'served by net agents, which exist only in a cluster that allows faults through the kernel' }
+const healed = { faults: 'No experiment has healed yet' }
+const underWay = { faults: 'No experiment is running' }
+const inRange = { faults: 'No experiment ran in this time range' }
+const attacked = { attack: 'No attack has ended yet' }
+const byRunner = { cluster: 'No experiment ran in a cluster in this time range' }
+const byAgent = { cluster: 'No data from net agents in this time range' }
+
+const phases = [
+  ['Pending', 'gray'],
+  ['SteadyState', 'blue'],
+  ['Injecting', 'orange'],
+  ['Healing', 'purple'],
+] as const
+const phaseNumber = phases
+  .map(([phase], at) => `${at} * ${seen.gauge('trellis_experiment_active', { phase })}`)
+  .join(' or ')
 
 export const chaos: DashboardSource = {
   uid: 'trellis-chaos',
@@ -31,32 +42,24 @@ export const chaos: DashboardSource = {
     {
       title: 'Experiments',
       panels: [
-        number({
-          title: 'Active faults',
-          description: 'Active faults of all experiments.',
-          unit: 'short',
-          width: 6,
-          of: { faults: orNone('experiment', sum('', seen.gauge('trellis_experiment_faults_active')), alive) },
-          meanings: [exactly(0, 'none', 'green'), atLeast(1, 'faults active', 'orange')],
-        }),
+        activeFaults,
         number({
           title: 'Finished experiments',
           description: 'By verdict, since the operator or the supervisor of this testnet started.',
-          unit: 'short',
-          width: 6,
+          unit: 'count',
+          width: 10,
           // The raw counter: an increase would miss the first experiment of each verdict.
           of: { '{{verdict}}': orNone('verdict', sum('verdict', seen.counter('trellis_experiments_total')), alive) },
         }),
         number({
-          title: 'Time to heal',
+          title: 'Mean time to heal',
           description:
-            'Time from the end of the last fault until the testnet healed: mean and 90th percentile of all experiments.',
+            'Time from the end of the last fault until the testnet healed: the mean of the experiments that healed. Their reports have each time.',
           unit: 's',
-          width: 6,
+          width: 5,
           shows: healed,
           of: {
             mean: `${sum('', seen.sum('trellis_experiment_heal_seconds'))} / (${sum('', seen.count('trellis_experiment_heal_seconds'))} > 0)`,
-            '90th percentile': `histogram_quantile(0.9, ${sum('le', seen.buckets('trellis_experiment_heal_seconds'))})`,
           },
         }),
         number({
@@ -64,7 +67,7 @@ export const chaos: DashboardSource = {
           description:
             'Time until the deadline of an experiment, including the time to heal. Negative after the deadline.',
           unit: 's',
-          width: 6,
+          width: 5,
           shows: underWay,
           of: {
             '{{experiment}}': `${max('experiment', seen.gauge('trellis_experiment_end_timestamp_seconds'))} - time()`,
@@ -78,37 +81,24 @@ export const chaos: DashboardSource = {
         states({
           title: 'Phases',
           description: 'The phase of each running experiment.',
-          unit: 'short',
-          shows: underWay,
-          of: { '{{experiment}} {{phase}}': max('experiment, phase', seen.gauge('trellis_experiment_active')) },
-          meanings: [exactly(0, 'not now', 'gray'), exactly(1, 'in this phase', 'orange')],
+          unit: 'count',
+          shows: inRange,
+          of: { '{{experiment}}': max('experiment', phaseNumber) },
+          meanings: phases.map(([phase, color], at) => exactly(at, phase, color)),
         }),
         states({
           title: 'Active faults',
           description: 'Number of active faults of each experiment.',
-          unit: 'short',
-          shows: underWay,
+          unit: 'count',
+          shows: inRange,
           of: { '{{experiment}}': max('experiment', seen.gauge('trellis_experiment_faults_active')) },
           meanings: [
-            exactly(0, 'none', 'green'),
+            exactly(0, 'none', 'gray'),
             exactly(1, 'one fault', 'orange'),
             atLeast(2, 'several faults', 'red'),
           ],
         }),
-        states({
-          title: 'Head groups',
-          description: 'Whether all nodes follow one chain.',
-          unit: 'short',
-          of: { 'the testnet': max('', seen.gauge('trellis_testnet_head_groups')) },
-          meanings: headGroupMeanings,
-        }),
-        states({
-          title: 'Head group of each node',
-          description: 'The partition map: nodes with the same colour and text follow the same chain.',
-          unit: 'short',
-          of: { '{{node}}': max('node', seenNode.gauge('trellis_testnet_node_branch')) },
-          meanings: headGroup,
-        }),
+        ...partitionMap,
       ],
     },
     {
@@ -118,11 +108,12 @@ export const chaos: DashboardSource = {
           title: 'Bytes held back',
           description: 'Bytes per second that nodes held back for a drop. Shows that a cut in userspace took effect.',
           unit: 'Bps',
+          width: 6,
           of: {
             '{{direction}}': orNone(
               'direction',
               sum('direction', perSecond(everyNode.counter('trellis_node_link_held_bytes_total'))),
-              alive,
+              everyNode.gauge('trellis_node_info'),
             ),
           },
         }),
@@ -130,20 +121,23 @@ export const chaos: DashboardSource = {
           title: 'Fewest peers',
           description:
             'Peers of the node with the fewest, by group. Connections have healed when it returns to its earlier value.',
-          unit: 'short',
+          unit: 'count',
+          width: 6,
           of: { '{{group}}': min('group', sum('group, node', everyNode.gauge('trellis_node_peers'))) },
         }),
         lines({
           title: 'Nodes that suspect a partition',
           description: 'Nodes that suspect a partition, by group. Expected on the smaller side of a cut.',
-          unit: 'short',
+          unit: 'count',
+          width: 6,
           of: { '{{group}}': sum('group', everyNode.gauge('trellis_node_partition_suspected')) },
         }),
         lines({
           title: 'Finality',
           description:
             'Highest head and lowest finalized checkpoint. The latter stops while no side has two thirds of the weight.',
-          unit: 'short',
+          unit: 'count',
+          width: 6,
           of: {
             'highest head': max('', seen.gauge('trellis_testnet_head_height', { bound: 'max' })),
             'lowest finalized': min('', seen.gauge('trellis_testnet_finalized_height')),
@@ -153,8 +147,8 @@ export const chaos: DashboardSource = {
           title: 'Depth of reorgs',
           description:
             'Number of reorgs by how many blocks they reverted. After a partition the losing side reverts its branch.',
-          unit: 'short',
-          of: { '{{le}}': sum('le', increase(everyNode.buckets('trellis_node_reorg_depth'))) },
+          unit: 'count',
+          of: { '{{le}}': sum('le', perPoint(everyNode.buckets('trellis_node_reorg_depth'))) },
         }),
         lines({
           title: 'Block delivery',
@@ -167,18 +161,19 @@ export const chaos: DashboardSource = {
         lines({
           title: 'Transactions returned',
           description: 'Transactions per second that reorgs returned to pools.',
-          unit: 'cps',
+          unit: 'tx/s',
           of: { '{{group}}': sum('group', perSecond(everyNode.counter('trellis_node_transactions_returned_total'))) },
         }),
       ],
     },
     {
-      title: 'Runner',
+      title: 'Runner, in a cluster',
+      collapsed: true,
       panels: [
         lines({
           title: 'Targets',
           description: 'Target nodes of each fault, by state of the injection.',
-          unit: 'short',
+          unit: 'count',
           width: 6,
           shows: byRunner,
           of: { '{{fault}} {{state}}': max('fault, state', runner.gauge('trellis_runner_targets')) },
@@ -186,7 +181,7 @@ export const chaos: DashboardSource = {
         lines({
           title: 'Faults',
           description: 'Active faults according to the runner, by kind.',
-          unit: 'short',
+          unit: 'count',
           width: 6,
           shows: byRunner,
           of: { '{{fault}} ({{kind}})': max('fault, kind', runner.gauge('trellis_runner_faults_active')) },
@@ -202,7 +197,7 @@ export const chaos: DashboardSource = {
         lines({
           title: 'Lease renewals',
           description: 'Lease renewals per second, by outcome. A fault ends by itself when its leases are not renewed.',
-          unit: 'cps',
+          unit: '/s',
           width: 6,
           shows: byRunner,
           of: { '{{outcome}}': sum('outcome', perSecond(runner.counter('trellis_runner_lease_renewals_total'))) },
@@ -210,12 +205,13 @@ export const chaos: DashboardSource = {
       ],
     },
     {
-      title: 'Net agents',
+      title: 'Net agents, in a cluster with faults through the kernel',
+      collapsed: true,
       panels: [
         lines({
           title: 'Fault rules in kernels',
           description: 'Fault rules that are active in each node’s kernel.',
-          unit: 'short',
+          unit: 'count',
           width: 6,
           shows: byAgent,
           of: { '{{node}}': max('node', agent.gauge('trellis_agent_rows')) },
@@ -232,7 +228,7 @@ export const chaos: DashboardSource = {
         lines({
           title: 'Packets',
           description: 'Packets per second that kernel rules dropped or shaped.',
-          unit: 'cps',
+          unit: 'packets/s',
           width: 6,
           shows: byAgent,
           of: {
@@ -243,7 +239,7 @@ export const chaos: DashboardSource = {
         lines({
           title: 'Leases',
           description: 'Leases per second that were renewed, and that expired without a renewal.',
-          unit: 'cps',
+          unit: '/s',
           width: 6,
           shows: byAgent,
           of: {
@@ -265,7 +261,7 @@ export const chaos: DashboardSource = {
         lines({
           title: 'Refused requests',
           description: 'Requests per second that agents refused, by error code.',
-          unit: 'reqps',
+          unit: 'req/s',
           width: 12,
           shows: byAgent,
           of: { '{{code}}': sum('code', perSecond(agent.counter('trellis_agent_requests_refused_total'))) },
@@ -274,6 +270,7 @@ export const chaos: DashboardSource = {
     },
     {
       title: 'Last attack',
+      collapsed: true,
       panels: [
         number({
           title: 'Victim off the chain',
@@ -286,7 +283,7 @@ export const chaos: DashboardSource = {
         number({
           title: 'Honest delivery',
           description: 'Deliveries of honest blocks during the attack, and those that were in time.',
-          unit: 'short',
+          unit: 'count',
           width: 6,
           shows: attacked,
           of: { '{{state}}': max('state', seen.gauge('trellis_attack_deliveries')) },
@@ -294,7 +291,7 @@ export const chaos: DashboardSource = {
         number({
           title: 'Attackers recognised',
           description: 'Attacking peers of all victims, and those that were dropped for their score.',
-          unit: 'short',
+          unit: 'count',
           width: 6,
           shows: attacked,
           of: { '{{state}}': max('state', seen.gauge('trellis_attack_peers')) },

@@ -1,6 +1,7 @@
 // All dashboards, in the order of their links.
 import { chain } from './chain.ts'
 import { chaos } from './chaos.ts'
+import { otherClients } from './clients.ts'
 import { gossip } from './gossip.ts'
 import { nodes } from './node.ts'
 import { operators } from './operator.ts'
@@ -8,7 +9,7 @@ import type { DashboardSource } from './panel.ts'
 import { renderDashboard } from './render.ts'
 import { testnet } from './testnet.ts'
 
-export const dashboards: readonly DashboardSource[] = [testnet, gossip, chain, nodes, chaos, operators]
+export const dashboards: readonly DashboardSource[] = [testnet, gossip, chain, nodes, otherClients, chaos, operators]
 
 const folders = ['dashboards/grafana', 'charts/trellis/files/dashboards'] as const
 

@@ -12,6 +12,8 @@ export interface VariableValues {
   readonly operator?: string
   /** Grafana uses at least four scrape intervals, for example `20s`. */
   readonly rateInterval: string
+  /** The time between the points of a graph; the rate interval by default. */
+  readonly interval?: string
 }
 
 export interface PlainExpression {
@@ -21,22 +23,27 @@ export interface PlainExpression {
   readonly shows: Shows
 }
 
-/** In the order of the dashboards, with the annotations last. */
-export function expressions(chosen: VariableValues): PlainExpression[] {
+/** Replaces the variables of the dashboards in an expression. Throws for one that they do not have. */
+export function withVariables(expression: string, chosen: VariableValues): string {
   const values: Record<string, string> = {
     __rate_interval: chosen.rateInterval,
+    __interval: chosen.interval ?? chosen.rateInterval,
     namespace: chosen.namespace,
     testnet: chosen.testnet,
     group: chosen.group ?? '.*',
     node: chosen.node ?? '.*',
     operator: chosen.operator ?? '.*',
   }
-  const plain = (expression: string): string =>
-    expression.replace(/\$(\w+)/g, (variable, name: string) => {
-      const value = values[name]
-      if (value === undefined) throw new Error(`${variable} in ${expression} is not a variable of the dashboards`)
-      return value
-    })
+  return expression.replace(/\$([a-z_]+)/g, (variable, name: string) => {
+    const value = values[name]
+    if (value === undefined) throw new Error(`${variable} in ${expression} is not a variable of the dashboards`)
+    return value
+  })
+}
+
+/** In the order of the dashboards, with the annotations last. */
+export function expressions(chosen: VariableValues): PlainExpression[] {
+  const plain = (expression: string): string => withVariables(expression, chosen)
   return [
     ...dashboards.flatMap(({ title, rows }) =>
       rows.flatMap(({ panels }) =>

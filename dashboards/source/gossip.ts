@@ -1,5 +1,5 @@
 import { type DashboardSource, heat, lines } from './panel.ts'
-import { avg, histogramQuantile, max, min, node, orNone, perSecond, sum } from './series.ts'
+import { avg, histogramQuantile, max, min, node, orNone, perPoint, perSecond, sum } from './series.ts'
 
 const alive = node.gauge('trellis_node_info')
 const delivery = node.buckets('trellis_node_block_delivery_seconds')
@@ -19,16 +19,14 @@ export const gossip: DashboardSource = {
         heat({
           title: 'Block delivery',
           description:
-            'Blocks per second by the time from their timestamp to their arrival. After a partition heals, late blocks fill the upper rows.',
+            'Blocks by the time from their timestamp to their arrival. After a partition heals, late blocks fill the upper rows.',
           unit: 's',
-          width: 12,
-          of: { '{{le}}': sum('le', perSecond(delivery)) },
+          of: { '{{le}}': sum('le', perPoint(delivery)) },
         }),
         lines({
           title: 'Block delivery by group',
           description: 'Time until a block reaches the nodes of a group (95th percentile).',
           unit: 's',
-          width: 12,
           of: { '{{group}}': histogramQuantile(0.95, 'group', delivery) },
         }),
         lines({
@@ -36,7 +34,6 @@ export const gossip: DashboardSource = {
           description:
             'Bytes sent to relay blocks on gossipsub and websocket: whole, compact, and for transactions that a peer lacked.',
           unit: 'Bps',
-          width: 24,
           stacked: true,
           of: { '{{form}}': sum('form', perSecond(node.counter('trellis_node_block_sent_bytes_total'))) },
         }),
@@ -48,7 +45,7 @@ export const gossip: DashboardSource = {
         lines({
           title: 'New messages',
           description: 'New gossip messages per second on all selected nodes, by topic and validation result.',
-          unit: 'cps',
+          unit: 'msg/s',
           stacked: true,
           of: { '{{topic}} {{verdict}}': sum('topic, verdict', perSecond(messages)) },
         }),
@@ -63,7 +60,7 @@ export const gossip: DashboardSource = {
         lines({
           title: 'Ignored and rejected messages',
           description: 'Gossip messages per second that were ignored or rejected, by topic.',
-          unit: 'cps',
+          unit: 'msg/s',
           of: {
             '{{topic}} {{verdict}}': orNone(
               'topic',
@@ -84,7 +81,7 @@ export const gossip: DashboardSource = {
           title: 'Mesh size',
           description:
             'Mesh peers per topic: minimum and mean over the selected nodes. Below the low watermark a node grafts more.',
-          unit: 'short',
+          unit: 'count',
           of: {
             '{{topic}} minimum': min('topic', mesh),
             '{{topic}} mean': avg('topic', mesh),
@@ -95,7 +92,7 @@ export const gossip: DashboardSource = {
           title: 'Grafts and prunes',
           description:
             'Mesh changes per second. Many grafts are normal after a partition; many of both all the time mean an unstable mesh.',
-          unit: 'cps',
+          unit: '/s',
           of: {
             'graft {{direction}}': orNone(
               'direction',
@@ -119,20 +116,20 @@ export const gossip: DashboardSource = {
         }),
         lines({
           title: 'Bytes by protocol',
-          description: 'Bytes per second of the selected nodes, by protocol and direction.',
+          description: 'Bytes per second that the selected nodes send, by protocol.',
           unit: 'Bps',
           stacked: true,
           of: {
-            '{{protocol}} {{direction}}': sum(
-              'protocol, direction',
-              perSecond(node.counter('trellis_node_protocol_bytes_total')),
+            '{{protocol}}': sum(
+              'protocol',
+              perSecond(node.counter('trellis_node_protocol_bytes_total', { direction: 'out' })),
             ),
           },
         }),
         lines({
           title: 'Offences',
           description: 'Offences of peers per second, by kind.',
-          unit: 'cps',
+          unit: '/s',
           of: {
             '{{offence}}': orNone(
               'offence',
@@ -144,7 +141,7 @@ export const gossip: DashboardSource = {
         lines({
           title: 'Bans',
           description: 'Banned peers per second, by reason.',
-          unit: 'cps',
+          unit: '/s',
           of: {
             '{{reason}}': orNone('reason', sum('reason', perSecond(node.counter('trellis_node_bans_total'))), alive),
           },

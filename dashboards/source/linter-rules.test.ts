@@ -7,7 +7,7 @@ import type { Dashboard, Panel } from '@grafana/grafana-foundation-sdk/dashboard
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { dashboards } from './dashboards.ts'
-import { renderDashboard } from './render.ts'
+import { panelsOf, renderDashboard } from './render.ts'
 
 interface Finding {
   readonly dashboard: string
@@ -24,7 +24,7 @@ const { exclusions } = parse(readFileSync(join(import.meta.dirname, '../grafana/
 }
 const rendered = dashboards.map(renderDashboard)
 
-const units = ['short', 's', 'bytes', 'Bps', 'cps', 'ops', 'reqps', 'percentunit', 'none']
+const units = /^(short|locale|hex|s|bytes|Bps|percentunit|suffix:.+)$/
 const ofPanels = (judge: (panel: Panel) => string | undefined) => (dashboard: Dashboard) =>
   panelsOf(dashboard).flatMap((panel): Finding[] => {
     const what = judge(panel)
@@ -62,7 +62,7 @@ const rules: Record<string, (dashboard: Dashboard) => Finding[]> = {
     title && description ? undefined : 'no title or description',
   ),
   'panel-units-rule': ofPanels(({ fieldConfig }) =>
-    units.includes(fieldConfig?.defaults.unit ?? '') ? undefined : `unit ${fieldConfig?.defaults.unit}`,
+    units.test(fieldConfig?.defaults.unit ?? '') ? undefined : `unit ${fieldConfig?.defaults.unit}`,
   ),
   'panel-no-targets-rule': ofPanels(panel => (expressionsOf(panel).length > 0 ? undefined : 'no targets')),
   'target-rate-interval-rule': ofTargets(
@@ -71,7 +71,7 @@ const rules: Record<string, (dashboard: Dashboard) => Finding[]> = {
   'target-job-rule': matched('job'),
   'target-instance-rule': matched('instance'),
   'target-counter-agg-rule': ofTargets(
-    text => text.replace(/(rate|increase)\([a-z_]+\{[^}]*\}\[[^\]]*\]\)/g, '').match(/[a-z_]+_total\b/)?.[0],
+    text => text.replace(/(rate|increase)\(\w+\{[^}]*\}\[[^\]]*\]\)/g, '').match(/[a-z_]+_total\b/)?.[0],
   ),
 }
 
@@ -100,10 +100,6 @@ test('finds a window that is not $__rate_interval', () => {
   target.expr = 'rate(a_total{}[5m]) / b_total{}'
   expect(rules['target-rate-interval-rule']!(dashboard)).toMatchObject([{ what: '[5m]' }])
 })
-
-function panelsOf({ panels = [] }: Dashboard): Panel[] {
-  return panels.filter((panel): panel is Panel => panel.type !== 'row')
-}
 
 function expressionsOf({ targets = [] }: Panel): string[] {
   return (targets as readonly { expr?: string }[]).flatMap(({ expr }) => expr ?? [])

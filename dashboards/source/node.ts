@@ -1,6 +1,6 @@
 import { exactly } from './meaning.ts'
 import { type DashboardSource, heat, lines, states, table } from './panel.ts'
-import { max, node, nodeProcess, orNone, perSecond, sum } from './series.ts'
+import { max, node, nodeProcess, orNone, perPoint, perSecond, sum } from './series.ts'
 
 const alive = node.gauge('trellis_node_info')
 
@@ -16,7 +16,7 @@ export const nodes: DashboardSource = {
         table({
           title: 'Nodes',
           description: 'The selected nodes with role, region, stack and version.',
-          unit: 'none',
+          unit: 'count',
           of: { nodes: sum('group, node, role, region, stack, version', alive) },
         }),
       ],
@@ -26,14 +26,16 @@ export const nodes: DashboardSource = {
       panels: [
         lines({
           title: 'Peers',
-          description: 'Connected peers of each node, by direction and by how the node learned of them.',
-          unit: 'short',
-          of: { '{{node}} {{direction}} {{kind}}': max('node, direction, kind', node.gauge('trellis_node_peers')) },
+          description: 'Connected peers of each node, by direction.',
+          unit: 'count',
+          width: 12,
+          of: { '{{node}} {{direction}}': sum('node, direction', node.gauge('trellis_node_peers')) },
         }),
         lines({
           title: 'Dials',
           description: 'Connection attempts per second of the selected nodes, by outcome.',
-          unit: 'cps',
+          unit: '/s',
+          width: 12,
           of: {
             '{{outcome}}': orNone(
               'outcome',
@@ -44,14 +46,16 @@ export const nodes: DashboardSource = {
         }),
         heat({
           title: 'Dial backoff',
-          description: 'Failed dials per second, by the time until the next attempt.',
+          description: 'Failed dials, by the time until the next attempt.',
           unit: 's',
-          of: { '{{le}}': sum('le', perSecond(node.buckets('trellis_node_redial_backoff_seconds'))) },
+          width: 12,
+          of: { '{{le}}': sum('le', perPoint(node.buckets('trellis_node_redial_backoff_seconds'))) },
         }),
         lines({
           title: 'Closed connections',
           description: 'Per second, by reason.',
-          unit: 'cps',
+          unit: '/s',
+          width: 12,
           of: {
             '{{reason}}': orNone(
               'reason',
@@ -67,10 +71,11 @@ export const nodes: DashboardSource = {
       panels: [
         states({
           title: 'Suspects a partition',
-          description: 'Each node’s own estimate, from the blocks that it receives and the peers that it lost.',
-          unit: 'short',
+          description:
+            'Each node’s own estimate, from the blocks that it receives and the peers that it lost. Only Trellis’ own node makes one.',
+          unit: 'count',
           of: { '{{node}}': max('node', node.gauge('trellis_node_partition_suspected')) },
-          meanings: [exactly(0, 'no', 'green'), exactly(1, 'suspects a partition', 'red')],
+          meanings: [exactly(0, 'no suspicion', 'gray'), exactly(1, 'suspects a partition', 'red')],
         }),
         lines({
           title: 'Block deficit probability',
@@ -123,14 +128,15 @@ export const nodes: DashboardSource = {
         }),
         lines({
           title: 'Data directory',
-          description: 'Size of each node’s store on disk, by part.',
+          description: 'Size of the selected nodes’ stores on disk, by part.',
           unit: 'bytes',
-          of: { '{{node}} {{part}}': max('node, part', node.gauge('trellis_node_store_bytes')) },
+          stacked: true,
+          of: { '{{part}}': sum('part', node.gauge('trellis_node_store_bytes')) },
         }),
         lines({
           title: 'Event streams',
           description: 'Open /v1/events streams of each node.',
-          unit: 'short',
+          unit: 'count',
           of: { '{{node}}': max('node', node.gauge('trellis_node_event_clients')) },
         }),
       ],
@@ -141,7 +147,7 @@ export const nodes: DashboardSource = {
         lines({
           title: 'Fault rules',
           description: 'Active rules of userspace faults on each node.',
-          unit: 'short',
+          unit: 'count',
           of: { '{{node}}': max('node', node.gauge('trellis_node_link_rows')) },
         }),
         lines({

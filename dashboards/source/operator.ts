@@ -3,7 +3,7 @@ import { type DashboardSource, lines, states } from './panel.ts'
 import { histogramQuantile, max, operator, operatorProcess, orNone, perSecond, sum } from './series.ts'
 
 /** Applies to every panel, as there is no operator outside a cluster. */
-const byOperator = { cluster: 'served by the operator, which exists only in a cluster' }
+const byOperator = { cluster: 'No data: the operator exists only in a cluster' }
 const alive = operator.gauge('leader_election_master_status')
 
 export const operators: DashboardSource = {
@@ -18,15 +18,16 @@ export const operators: DashboardSource = {
         states({
           title: 'Leader',
           description: 'Replicas of the operator, of which one is the leader.',
-          unit: 'short',
+          unit: 'count',
           shows: byOperator,
           of: { '{{instance}}': max('instance', operator.gauge('leader_election_master_status')) },
-          meanings: [exactly(0, 'standby', 'blue'), exactly(1, 'leader', 'green')],
+          meanings: [exactly(0, 'standby', 'gray'), exactly(1, 'leader', 'blue')],
         }),
         lines({
           title: 'Reconciliations',
           description: 'Per second, by controller and result.',
-          unit: 'ops',
+          unit: '/s',
+          width: 12,
           shows: byOperator,
           of: {
             '{{controller}} {{result}}': sum(
@@ -39,7 +40,8 @@ export const operators: DashboardSource = {
           title: 'Failed reconciliations',
           description:
             'Per second, by controller: failures that are retried, and permanent ones, which wait for a change.',
-          unit: 'ops',
+          unit: '/s',
+          width: 12,
           shows: byOperator,
           of: {
             '{{controller}} failed': orNone(
@@ -58,6 +60,7 @@ export const operators: DashboardSource = {
           title: 'Reconciliation time',
           description: 'Duration of reconciliations, by controller (95th percentile).',
           unit: 's',
+          width: 12,
           shows: byOperator,
           of: {
             '{{controller}}': histogramQuantile(
@@ -70,7 +73,8 @@ export const operators: DashboardSource = {
         lines({
           title: 'Workers',
           description: 'Running reconciliations, and the maximum at a time.',
-          unit: 'short',
+          unit: 'count',
+          width: 12,
           shows: byOperator,
           of: {
             '{{controller}} active': sum('controller', operator.gauge('controller_runtime_active_workers')),
@@ -85,14 +89,16 @@ export const operators: DashboardSource = {
         lines({
           title: 'Waiting keys',
           description: 'Objects that wait for a worker, by queue.',
-          unit: 'short',
+          unit: 'count',
+          width: 12,
           shows: byOperator,
           of: { '{{name}}': sum('name', operator.gauge('workqueue_depth')) },
         }),
         lines({
           title: 'Keys added',
           description: 'Per second, by queue, and those added again after a failure.',
-          unit: 'ops',
+          unit: '/s',
+          width: 12,
           shows: byOperator,
           of: {
             '{{name}} added': sum('name', perSecond(operator.counter('workqueue_adds_total'))),
@@ -107,6 +113,7 @@ export const operators: DashboardSource = {
           title: 'Queue and work time',
           description: 'Time that keys wait and are worked on, by queue (95th percentile).',
           unit: 's',
+          width: 12,
           shows: byOperator,
           of: {
             '{{name}} queue': histogramQuantile(0.95, 'name', operator.buckets('workqueue_queue_duration_seconds')),
@@ -118,6 +125,7 @@ export const operators: DashboardSource = {
           description:
             'How long unfinished work has been running: in total, and the longest. Keeps growing when work hangs.',
           unit: 's',
+          width: 12,
           shows: byOperator,
           of: {
             '{{name}} total': sum('name', operator.gauge('workqueue_unfinished_work_seconds')),
@@ -132,7 +140,7 @@ export const operators: DashboardSource = {
         lines({
           title: 'Requests',
           description: 'Per second, by method and status code; `<error>` without an answer.',
-          unit: 'reqps',
+          unit: 'req/s',
           shows: byOperator,
           of: { '{{method}} {{code}}': sum('method, code', perSecond(operator.counter('rest_client_requests_total'))) },
         }),
@@ -155,7 +163,7 @@ export const operators: DashboardSource = {
         lines({
           title: 'Broken watches and lists',
           description: 'Lists and watches per second that broke, by reason and next step, and completed lists.',
-          unit: 'ops',
+          unit: '/s',
           shows: byOperator,
           of: {
             '{{resource}} {{reason}}, then {{next}}': orNone(
@@ -169,14 +177,14 @@ export const operators: DashboardSource = {
         lines({
           title: 'Cached objects',
           description: 'By resource.',
-          unit: 'short',
+          unit: 'count',
           shows: byOperator,
           of: { '{{resource}}': max('resource', operator.gauge('trellis_operator_cached_objects')) },
         }),
         lines({
           title: 'Dropped events',
           description: 'Kubernetes events per second that were not written, by reason.',
-          unit: 'ops',
+          unit: '/s',
           shows: byOperator,
           of: {
             '{{reason}}': orNone(

@@ -1,6 +1,6 @@
 // The parts of a dashboard, independent of Grafana's JSON.
 
-/** When a panel has data: on every healthy testnet, or only in the given case. */
+/** When a panel has data: on every healthy testnet, or only in the given case. Otherwise the panel shows the text. */
 export type Shows =
   | 'healthy'
   /** Only during or after a fault. */
@@ -9,18 +9,22 @@ export type Shows =
   | { readonly attack: string }
   /** Only in a cluster. */
   | { readonly cluster: string }
+  /** Only with certain clients of other projects. */
+  | { readonly client: string }
 
-/** Grafana's units that the dashboards use. `short` is a plain number. */
-type Unit = 'short' | 's' | 'bytes' | 'Bps' | 'cps' | 'ops' | 'reqps' | 'percentunit' | 'none'
+/** `count` is a whole number, `short` any other plain number, and `/s` follows what is counted. The others are Grafana's. */
+export type PanelUnit = 'count' | 'short' | 'blocks' | `${string}/s` | 's' | 'bytes' | 'Bps' | 'percentunit' | 'hex'
 
 /** The text and colour of a range of values. Bounds are included; null means no bound. */
 export interface Meaning {
   readonly from: number | null
   readonly to: number | null
-  readonly text: string
+  /** Without it the value itself is shown. */
+  readonly text?: string
   readonly color: Color
 }
-export type Color = 'green' | 'yellow' | 'orange' | 'red' | 'blue' | 'purple' | 'gray' | 'semi-dark-orange'
+/** Green is only for a testnet that is well as a whole. What is merely normal is blue. */
+export type Color = 'green' | 'yellow' | 'orange' | 'red' | 'blue' | 'purple' | 'gray' | `#${string}`
 
 interface PanelQuery {
   readonly expression: string
@@ -33,12 +37,14 @@ export interface PanelSource {
   readonly title: string
   /** What the panel shows, and how to read it. */
   readonly description: string
-  readonly unit: Unit
+  readonly unit: PanelUnit
   readonly targets: readonly PanelQuery[]
   readonly shows: Shows
-  /** In columns, of 24. */
+  /** Shown instead of "No data" where a healthy testnet can have none. */
+  readonly withoutData?: string
+  /** In columns, of 24. The panels of a line grow until they fill it. */
   readonly width: number
-  /** Texts for values: instead of the number (`states`), or beside it (`number`). */
+  /** Texts and colours instead of numbers: for all series of `states`, and for the last target of a `number`. */
   readonly meanings?: readonly Meaning[]
   /** Draws lines on top of each other, so that the outline is their sum. */
   readonly stacked?: boolean
@@ -48,6 +54,8 @@ export interface PanelSource {
 
 interface RowSource {
   readonly title: string
+  /** For rows that most testnets have no data for. */
+  readonly collapsed?: boolean
   readonly panels: readonly PanelSource[]
 }
 
@@ -79,7 +87,7 @@ const panel =
 
 /** Values over time. */
 export const lines = panel('lines', 8)
-/** The latest value, large; with `meanings` also its text. */
+/** The latest values, large. */
 export const number = panel('number', 4)
 /** A band for each series, with the colour and text of its values. */
 export const states = panel('states', 24)

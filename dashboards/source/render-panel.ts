@@ -14,6 +14,7 @@ import {
   TooltipDisplayMode,
   VisibilityMode,
   VizLegendOptionsBuilder,
+  VizOrientation,
   VizTooltipOptionsBuilder,
 } from '@grafana/grafana-foundation-sdk/common'
 import {
@@ -21,11 +22,9 @@ import {
   DashboardLinkType,
   FieldColorBuilder,
   FieldColorModeId,
+  type GridPos,
   MappingType,
   type Panel,
-  type Threshold,
-  ThresholdsConfigBuilder,
-  ThresholdsMode,
   type ValueMapping,
 } from '@grafana/grafana-foundation-sdk/dashboard'
 import * as heatmap from '@grafana/grafana-foundation-sdk/heatmap'
@@ -34,30 +33,39 @@ import * as stat from '@grafana/grafana-foundation-sdk/stat'
 import * as statetimeline from '@grafana/grafana-foundation-sdk/statetimeline'
 import * as tablePanel from '@grafana/grafana-foundation-sdk/table'
 import * as timeseries from '@grafana/grafana-foundation-sdk/timeseries'
-import type { Meaning, PanelSource } from './panel.ts'
+import type { Meaning, PanelSource, PanelUnit } from './panel.ts'
 
 /** Every panel uses the data source that is selected at the top. */
 export const datasource = { type: 'prometheus', uid: '$datasource' } as const
 
-const heights: Record<PanelSource['kind'], number> = { lines: 8, number: 4, states: 8, heat: 8, table: 8 }
 const letter = (at: number): string => String.fromCharCode('A'.charCodeAt(0) + at)
 
-/** The panel at its position in the grid. */
-export function renderPanel(source: PanelSource, place: { id: number; x: number; y: number }): Builder<Panel> {
-  const builder = builders[source.kind](source)
+/** Returns the panel at its position in the grid. */
+export function renderPanel(source: PanelSource, id: number, place: GridPos): Builder<Panel> {
+  const { kind, shows, unit } = source
+  const builder = builders[kind](source)
   // Replaces "No data", which suggests a problem with the scrape.
-  if (source.shows !== 'healthy') builder.noValue('nothing yet')
-  const { id, x, y } = place
-  builder
-    .id(id)
-    .title(source.title)
-    .description(source.description)
-    .datasource(datasource)
-    .gridPos({ x, y, w: source.width, h: panelHeight(source) })
+  const withoutData = shows === 'healthy' ? source.withoutData : Object.values(shows)[0]
+  if (withoutData) builder.noValue(withoutData)
+  if (['count', 'blocks', 'hex'].includes(unit)) builder.decimals(0)
+  builder.id(id).title(source.title).description(source.description).datasource(datasource).gridPos(place)
+  builder.unit(grafanaUnit(unit))
   return builder
 }
 
-export const panelHeight = ({ kind }: PanelSource): number => heights[kind]
+/** Returns the height in rows of the grid. That of a timeline depends on how many bands it can have. */
+export function panelHeight({ kind, targets }: PanelSource): number {
+  if (kind !== 'states') return kind === 'number' ? 4 : 8
+  const legend = targets[0]?.legend ?? ''
+  return legend === '{{node}}' ? 8 : legend === '{{condition}}' ? 6 : 4
+}
+
+/** Counts are not `short`, which would round a height of 1,234 to "1 K". */
+const grafanaUnit = (unit: PanelUnit): string =>
+  unit === 'count' ? 'locale' : unit === 'blocks' || unit.endsWith('/s') ? `suffix:${unit}` : unit
+
+const fixedColor = (color: string) => new FieldColorBuilder().mode(FieldColorModeId.Fixed).fixedColor(color)
+const hasOneSeries = ({ targets }: PanelSource): boolean => targets.length === 1 && !targets[0]?.legend.includes('{{')
 
 const builders = { lines: ofLines, number: ofNumber, states: ofStates, heat: ofHeat, table: ofTable }
 
@@ -69,10 +77,11 @@ function queries(source: PanelSource, shape: (query: DataqueryBuilder) => Dataqu
 
 function ofLines(source: PanelSource): timeseries.PanelBuilder {
   const builder = new timeseries.PanelBuilder()
-    .unit(source.unit)
     .targets(queries(source, query => query.range()))
+    // Grafana would scale a graph of zeros to 100, which is 1.67 minutes or 10,000 %.
+    .axisSoftMax(source.unit === 's' || source.unit === 'percentunit' ? 0.01 : source.unit.startsWith('B') ? 10 : 1)
     .lineWidth(1)
-    .fillOpacity(source.stacked ? 25 : 5)
+    .fillOpacity(source.stacked ? 25 : 0)
     .showPoints(VisibilityMode.Never)
     .legend(
       new VizLegendOptionsBuilder()
@@ -82,50 +91,33 @@ function ofLines(source: PanelSource): timeseries.PanelBuilder {
     )
     .tooltip(new VizTooltipOptionsBuilder().mode(TooltipDisplayMode.Multi).sort(SortOrder.Descending))
   if (source.stacked) builder.stacking(new StackingConfigBuilder().mode(StackingMode.Normal))
+  if (hasOneSeries(source)) builder.colorScheme(fixedColor('blue'))
   if (!source.signed) builder.min(0)
   return builder
 }
 
-/** With meanings the value is shown twice: as a number and as text. */
 function ofNumber(source: PanelSource): stat.PanelBuilder {
-  const { meanings } = source
-  const word = letter(source.targets.length)
-  const targets = queries(source, query => query.instant())
+  const { meanings, targets } = source
   const builder = new stat.PanelBuilder()
-    .unit(source.unit)
+    .targets(queries(source, query => query.instant()))
     .reduceOptions(new ReduceDataOptionsBuilder().calcs(['lastNotNull']))
+    // Grafana's default is green below 80 and red above, whatever is counted.
+    .colorScheme(fixedColor('text'))
     .colorMode(BigValueColorMode.Value)
     .graphMode(BigValueGraphMode.None)
-    .textMode(
-      meanings || (source.targets.length === 1 && !source.targets[0]?.legend.includes('{{'))
-        ? BigValueTextMode.Value
-        : BigValueTextMode.ValueAndName,
-    )
-  if (!meanings) return builder.targets(targets)
-  const judged = source.targets[0]
-  if (!judged) throw new Error(`the panel "${source.title}" has meanings and no target to judge by them`)
-  targets.push(
-    new DataqueryBuilder()
-      .refId(word)
-      .datasource(datasource)
-      .expr(judged.expression)
-      .legendFormat('in a word')
-      .instant(),
-  )
+    .textMode(meanings || hasOneSeries(source) ? BigValueTextMode.Value : BigValueTextMode.ValueAndName)
+  if (!meanings) return builder
   return builder
-    .targets(targets)
-    .thresholds(thresholds(meanings))
-    .overrideByQuery(word, [{ id: 'mappings', value: mappings(meanings) }])
+    .orientation(VizOrientation.Horizontal)
+    .overrideByQuery(letter(targets.length - 1), [{ id: 'mappings', value: mappings(meanings) }])
 }
 
+/** With colours from thresholds, Grafana would show their bounds instead of the mapped texts (its issues 41075 and 71804). */
 function ofStates(source: PanelSource): statetimeline.PanelBuilder {
-  const meanings = source.meanings ?? []
   return new statetimeline.PanelBuilder()
-    .unit(source.unit)
     .targets(queries(source, query => query.range()))
-    .mappings(mappings(meanings))
-    .thresholds(thresholds(meanings))
-    .colorScheme(new FieldColorBuilder().mode(FieldColorModeId.Thresholds))
+    .mappings(mappings(source.meanings ?? []))
+    .colorScheme(fixedColor('gray'))
     .mergeValues(true)
     .showValue(VisibilityMode.Auto)
     .rowHeight(0.85)
@@ -141,11 +133,10 @@ function ofStates(source: PanelSource): statetimeline.PanelBuilder {
 
 function ofHeat(source: PanelSource): heatmap.PanelBuilder {
   return new heatmap.PanelBuilder()
-    .unit(source.unit)
     .targets(queries(source, query => query.range().format(PromQueryFormat.Heatmap)))
     .calculate(false)
     .rowsFrame(new heatmap.RowsHeatmapOptionsBuilder().layout(HeatmapCellLayout.Auto))
-    .yAxis(new heatmap.YAxisConfigBuilder().unit(source.unit))
+    .yAxis(new heatmap.YAxisConfigBuilder().unit(grafanaUnit(source.unit)))
     .cellValues(new heatmap.CellValuesBuilder().unit('short'))
     .tooltip(new heatmap.HeatmapTooltipBuilder().mode(TooltipDisplayMode.Single).yHistogram(true))
     .showLegend()
@@ -153,7 +144,6 @@ function ofHeat(source: PanelSource): heatmap.PanelBuilder {
 
 function ofTable(source: PanelSource): tablePanel.PanelBuilder {
   return new tablePanel.PanelBuilder()
-    .unit(source.unit)
     .targets(queries(source, query => query.instant().format(PromQueryFormat.Table)))
     .filterable(true)
     .withTransformation({ id: 'organize', options: { excludeByName: { Time: true, Value: true } } })
@@ -169,11 +159,6 @@ function toNode(): DashboardLinkBuilder {
 function mappings(meanings: readonly Meaning[]): ValueMapping[] {
   return meanings.map(({ from, to, text, color }, index) => ({
     type: MappingType.RangeToText,
-    options: { from, to, result: { text, color, index } },
+    options: { from, to, result: { ...(text !== undefined && { text }), color, index } },
   }))
-}
-
-function thresholds(meanings: readonly Meaning[]): ThresholdsConfigBuilder {
-  const steps = meanings.map(({ from, color }, at): Threshold => ({ value: at === 0 ? null : from, color }))
-  return new ThresholdsConfigBuilder().mode(ThresholdsMode.Absolute).steps(steps)
 }

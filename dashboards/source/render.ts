@@ -8,13 +8,15 @@ import {
   DashboardLinkBuilder,
   DashboardLinkType,
   DatasourceVariableBuilder,
+  type Panel,
   QueryVariableBuilder,
   RowBuilder,
+  type RowPanel,
   VariableRefresh,
   VariableSort,
 } from '@grafana/grafana-foundation-sdk/dashboard'
 import { DataqueryBuilder } from '@grafana/grafana-foundation-sdk/prometheus'
-import type { DashboardSource } from './panel.ts'
+import type { DashboardSource, PanelSource } from './panel.ts'
 import { datasource, panelHeight, renderPanel } from './render-panel.ts'
 import { seen, sum } from './series.ts'
 
@@ -54,6 +56,10 @@ export function renderDashboard(source: DashboardSource): Dashboard {
   place(source, builder)
   return inSight(builder.build())
 }
+
+/** Returns all panels that are not rows, also those of collapsed rows. */
+export const panelsOf = ({ panels = [] }: Dashboard): Panel[] =>
+  panels.flatMap(panel => (panel.type === 'row' ? (panel as RowPanel).panels : [panel as Panel]))
 
 const sources: Record<Variable, { metric: string; label: string; several: boolean }> = {
   namespace: { metric: 'trellis_testnet_nodes', label: 'Namespace', several: false },
@@ -102,24 +108,40 @@ function faults(): AnnotationQueryBuilder {
 }
 export const faultWindows = `${sum('experiment', seen.gauge('trellis_experiment_faults_active'))} > 0`
 
-/** Places panels from left to right, as many per line as fit. */
+/** Places the rows from top to bottom. The panels of a line fill its width, and are equally high. */
 function place({ rows }: DashboardSource, builder: DashboardBuilder): void {
   let id = 1
   let y = 0
-  for (const { title, panels } of rows) {
-    builder.withRow(new RowBuilder(title).id(id++).gridPos({ x: 0, y: y++, w: COLUMNS, h: 1 }))
-    let x = 0
-    let height = 0
-    for (const panel of panels) {
-      if (x + panel.width > COLUMNS) {
-        y += height
-        x = 0
-        height = 0
-      }
-      builder.withPanel(renderPanel(panel, { id: id++, x, y }))
-      x += panel.width
-      height = Math.max(height, panelHeight(panel))
+  for (const { title, collapsed, panels } of rows) {
+    const row = new RowBuilder(title).id(id++).gridPos({ x: 0, y: y++, w: COLUMNS, h: 1 })
+    const top = y
+    const placed = linesOf(panels).flatMap(line => {
+      const h = Math.max(...line.map(panelHeight))
+      const edge = (at: number): number => Math.round((COLUMNS * widthOf(line.slice(0, at))) / widthOf(line))
+      y += h
+      return line.map((panel, at) => renderPanel(panel, id++, { x: edge(at), y: y - h, w: edge(at + 1) - edge(at), h }))
+    })
+    if (collapsed) {
+      // Grafana keeps the panels of a collapsed row inside it, and makes room for them when it is opened.
+      for (const panel of placed) row.withPanel(panel)
+      builder.withRow(row.collapsed(true))
+      y = top
+    } else {
+      builder.withRow(row)
+      for (const panel of placed) builder.withPanel(panel)
     }
-    y += height
   }
+}
+
+const widthOf = (panels: readonly PanelSource[]): number => panels.reduce((total, { width }) => total + width, 0)
+
+/** Breaks panels into lines of as many as fit. */
+function linesOf(panels: readonly PanelSource[]): PanelSource[][] {
+  const lines: PanelSource[][] = []
+  for (const panel of panels) {
+    const last = lines.at(-1)
+    if (last && widthOf([...last, panel]) <= COLUMNS) last.push(panel)
+    else lines.push([panel])
+  }
+  return lines
 }

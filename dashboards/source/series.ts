@@ -6,6 +6,7 @@ import type { OperatorMetrics } from '../../api/metrics/operator.ts'
 import type { RunnerMetrics } from '../../api/metrics/runner.ts'
 import type { TestnetMetrics } from '../../api/metrics/testnet.ts'
 import type { MetricDefinition, MetricDefinitions } from '../../foundation/metric-definition.ts'
+import type { clientMetrics } from './client-metrics.ts'
 
 declare const of: unique symbol
 /** A selector of an instant vector, with the type of its metric. */
@@ -68,6 +69,10 @@ const processMetrics = {
 } as const satisfies MetricDefinitions
 export const nodeProcess = selectors<typeof processMetrics>(ofNode)
 
+/** Metrics that the selected clients of other projects serve themselves. */
+const ofClient = { ...ofNode, component: 'client' }
+export const clientSeries = selectors<typeof clientMetrics & typeof processMetrics>(ofClient)
+
 /** The selected replicas of the operator, by address. */
 const ofOperator = { instance: '~$operator' }
 export const operator = selectors<OperatorMetrics>(ofOperator)
@@ -75,7 +80,11 @@ export const operatorProcess = selectors<typeof processMetrics>(ofOperator)
 
 /** Per second, over Grafana's window for the scrape interval. */
 export const perSecond = (series: Series<'counter'>): string => `rate(${series}[$__rate_interval])`
-export const increase = (series: Series<'counter'>): string => `increase(${series}[$__rate_interval])`
+/**
+ * The exact number of events since the previous point of a graph. `increase` extrapolates each bucket of a histogram differently,
+ * which drew a deep reorg where there was a shallow one.
+ */
+export const perPoint = (series: Series<'counter'>): string => `clamp_min(${series} - ${series} offset $__interval, 0)`
 
 /** `operation by (labels) (expression)`; over everything without labels. */
 const aggregate = (operation: 'sum' | 'min' | 'max' | 'avg' | 'count', by: string, expression: string): string =>
