@@ -14,7 +14,7 @@ export interface Watched {
 
 /**
  * Panels that had no data when they must have some, as lines to read: those of a healthy testnet in `healthy`, those of
- * faults in `faults`. What only a cluster serves is asked for too, and must parse. Throws with Prometheus' message for an
+ * faults in `faults`. What only a cluster or another client serves is asked for too, and must parse. Throws with Prometheus' message for an
  * expression that does not.
  */
 export async function panelsWithoutData(
@@ -23,9 +23,9 @@ export async function panelsWithoutData(
   { healthy, faults }: Watched,
 ): Promise<string[]> {
   const all = expressions(chosen)
-  const where = (name: 'faults' | 'attack' | 'cluster') =>
+  const where = (name: 'faults' | 'attack' | 'cluster' | 'client') =>
     all.filter(({ shows }) => shows !== 'healthy' && name in shows)
-  await withoutData(prometheus, [...where('attack'), ...where('cluster')], faults)
+  await withoutData(prometheus, [...where('attack'), ...where('cluster'), ...where('client')], faults)
   return [
     ...(await withoutData(
       prometheus,
