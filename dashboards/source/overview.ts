@@ -4,8 +4,8 @@ import { atLeast, exactly } from './meaning.ts'
 import { type Color, type Meaning, number, states } from './panel.ts'
 import { everyNode, max, min, orNone, seen, seenNode, sum } from './series.ts'
 
-export const highestHead = max('', seen.gauge('trellis_testnet_head_height', { bound: 'max' }))
-export const heightSpread = `${highestHead} - ${min('', seen.gauge('trellis_testnet_head_height', { bound: 'min' }))}`
+export const headHeight = max('', seen.gauge('trellis_testnet_head_height', { bound: 'max' }))
+export const heightSpread = `${headHeight} - ${min('', seen.gauge('trellis_testnet_head_height', { bound: 'min' }))}`
 export const finalizedHeight = min('', seen.gauge('trellis_testnet_finalized_height'))
 
 /** Leaves out nodes at the genesis block, whose timestamp can be years old. */
@@ -81,7 +81,7 @@ export const currentState = {
       description: 'Blocks between the highest head and the lowest finalized one, and the condition Finalizing.',
       unit: 'blocks',
       withoutData: 'Nothing is final',
-      of: { lag: `${highestHead} - (${finalizedHeight} > 0)`, finalizing: condition('Finalizing') },
+      of: { lag: `${headHeight} - (${finalizedHeight} > 0)`, finalizing: condition('Finalizing') },
       meanings: [exactly(0, 'falls behind', 'red'), exactly(1, 'keeps up', 'blue')],
     }),
     number({

@@ -1,5 +1,5 @@
 import { exactly } from './meaning.ts'
-import { currentState, finalizedHeight, heightSpread, highestHead, partitionMap } from './overview.ts'
+import { currentState, finalizedHeight, headHeight, heightSpread, partitionMap } from './overview.ts'
 import { type DashboardSource, lines, states } from './panel.ts'
 import { avg, everyNode, histogramQuantile, max, min, node, perSecond, seen, sum } from './series.ts'
 
@@ -47,7 +47,7 @@ export const testnet: DashboardSource = {
             'Heights of heads, justified and finalized checkpoints. Finality stops while no side has two thirds of the weight.',
           unit: 'count',
           of: {
-            'highest head': highestHead,
+            'highest head': headHeight,
             'highest justified': max('', everyNode.gauge('trellis_node_justified_height')),
             'lowest finalized': finalizedHeight,
           },
