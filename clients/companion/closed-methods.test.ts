@@ -21,7 +21,14 @@ test.each([
 test.each([
   ['a name', '{"id":7,"method":"stop"}', { id: 7, error: { code: -32_601 } }],
   ['a prefix, with an escape', '{"id":7,"method":"\\u0061dmin_peers"}', { id: 7, error: { code: -32_601 } }],
-  ['a batch with one', '[{"id":1,"method":"a"},{"id":2,"method":"stop"}]', [{ id: 1, error: {} }, { id: 2, error: {} }]],
+  [
+    'a batch with one',
+    '[{"id":1,"method":"a"},{"id":2,"method":"stop"}]',
+    [
+      { id: 1, error: {} },
+      { id: 2, error: {} },
+    ],
+  ],
   ['two messages in one', '{"method":"a"}{"method":"stop"}', { error: { code: -32_600 } }],
   ['no method', '{"Method":"stop"}', { error: { code: -32_600 } }],
   ['a batch in a batch', '[[{"method":"stop"}]]', { error: { code: -32_600 } }],

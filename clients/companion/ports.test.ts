@@ -40,7 +40,10 @@ test('in a pod, a client with closed methods must not listen on all addresses', 
     listen: { host: '0.0.0.0' },
     client: { host: '127.0.0.1', ports: { api: port }, endpointPorts: ['api'], filter },
   }
-  const watching = new EndpointPorts(config as unknown as CompanionConfig).watch(() => true, new AbortController().signal)
+  const watching = new EndpointPorts(config as unknown as CompanionConfig).watch(
+    () => true,
+    new AbortController().signal,
+  )
   if (address === '127.0.0.1') await expect(watching).resolves.toBeUndefined()
   else await expect(watching).rejects.toThrow('listens on all addresses at its port `api`')
 })

@@ -29,7 +29,14 @@ async function start(name: ClientName, args: readonly string[] = []) {
   const home = mkdtempSync(join(tmpdir(), 'trellis-closed-'))
   const key = { seed: '1'.repeat(64), publicKey: '1'.repeat(64) }
   const validators = [{ name: 'b', publicKey: '2'.repeat(64), weight: 1 }]
-  const chain = { id: 'net', genesisTime: Date.UTC(2026, 0, 1), blockIntervalMs: 1_000, maxBlockBytes: 1_048_576, validators, loadKeys: [] }
+  const chain = {
+    id: 'net',
+    genesisTime: Date.UTC(2026, 0, 1),
+    blockIntervalMs: 1_000,
+    maxBlockBytes: 1_048_576,
+    validators,
+    loadKeys: [],
+  }
   const client = clients[name]
   const node = { name: 'a', home, password: 'a-password', chain, keys: { network: key }, listen, peers: [] }
   const launch = client.launch(node)
@@ -59,7 +66,8 @@ async function start(name: ClientName, args: readonly string[] = []) {
   }
 }
 
-const call = (method: string, version = '2.0'): string => JSON.stringify({ jsonrpc: version, id: 1, method, params: [] })
+const call = (method: string, version = '2.0'): string =>
+  JSON.stringify({ jsonrpc: version, id: 1, method, params: [] })
 const post = (url: string, body: string, ...more: string[]): Promise<string> =>
   $`curl -sk -H ${'content-type: application/json'} ${more} -d ${body} ${url}`.text()
 
@@ -87,19 +95,22 @@ test.skipIf(!(await hasClient('geth')))('geth answers under any host name, excep
 })
 
 for (const name of ['btcd', 'bitcoind'] as const)
-  test.skipIf(!(await hasClient(name)))(`${name} needs its password, and cannot be stopped or made to mine`, async () => {
-    const address = await (await start(name))(listen.api)
-    const rpc = `${name === 'btcd' ? 'https' : 'http'}://${address}`
-    const ask = (method: string) => post(rpc, call(method, '1.0'), '-u', AUTH)
-    for (const method of ['stop', 'node', 'addnode', 'generate', 'generatetoaddress', 'invalidateblock'])
-      expect(await ask(method)).toContain(CLOSED)
-    await expect.poll(() => ask('getblockcount'), patiently).toContain('"result":0')
-    expect(await post(rpc, call('getblockcount'), '-w', '%{http_code}')).toMatch(/401$/)
-    if (name === 'bitcoind') return
-    expect(await overSocket(`wss://${AUTH}@${address}/ws`, call('getblockcount', '1.0'))).toContain('"result":0')
-    expect(await overSocket(`wss://${AUTH}@${address}/ws`, call('stop', '1.0'))).toContain(CLOSED)
-    await expect(overSocket(`wss://trellis:wrong@${address}/ws`, '')).rejects.toThrow('401')
-  })
+  test.skipIf(!(await hasClient(name)))(
+    `${name} needs its password, and cannot be stopped or made to mine`,
+    async () => {
+      const address = await (await start(name))(listen.api)
+      const rpc = `${name === 'btcd' ? 'https' : 'http'}://${address}`
+      const ask = (method: string) => post(rpc, call(method, '1.0'), '-u', AUTH)
+      for (const method of ['stop', 'node', 'addnode', 'generate', 'generatetoaddress', 'invalidateblock'])
+        expect(await ask(method)).toContain(CLOSED)
+      await expect.poll(() => ask('getblockcount'), patiently).toContain('"result":0')
+      expect(await post(rpc, call('getblockcount'), '-w', '%{http_code}')).toMatch(/401$/)
+      if (name === 'bitcoind') return
+      expect(await overSocket(`wss://${AUTH}@${address}/ws`, call('getblockcount', '1.0'))).toContain('"result":0')
+      expect(await overSocket(`wss://${AUTH}@${address}/ws`, call('stop', '1.0'))).toContain(CLOSED)
+      await expect(overSocket(`wss://trellis:wrong@${address}/ws`, '')).rejects.toThrow('401')
+    },
+  )
 
 test.skipIf(!(await hasClient('cometbft')))('CometBFT takes transactions, and has no unsafe routes', async () => {
   await start('cometbft')

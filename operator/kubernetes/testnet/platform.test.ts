@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { FakeCluster, settings } from '../../../test/fixtures/operator/cluster.ts'
 import { runnerPodOptions } from '../build/pod-options.ts'
+import { withRunnerPlace } from '../refused-place.ts'
 import type { Secret, StatefulSet } from '../runtime/resource.ts'
 import { ChainAccesses } from './exposure.ts'
 import { planTestnet } from './plan.ts'
@@ -41,7 +42,9 @@ describe('an exposed group', () => {
     const first = plan(ofClient(chain, client))
     const ports = numbers.map(port => ({ port }))
     expect(applied(first, 'Service')).toMatchObject({ spec: { ports } })
-    expect(applied(first, 'NetworkPolicy')).toMatchObject({ spec: { ingress: [{ from: [{ podSelector: {} }], ports }] } })
+    expect(applied(first, 'NetworkPolicy')).toMatchObject({
+      spec: { ingress: [{ from: [{ podSelector: {} }], ports }] },
+    })
   })
 
   test('gets its Secret when a node answers, keeps it while none does, and has no password in the status', async () => {
@@ -81,16 +84,26 @@ test.each([
   ["another testnet's label", { pod: { labels: { 'trellis.dev/testnet': 'other' } } }],
   ['an annotation of the operator', { pod: { annotations: { 'trellis.dev/own-image': 'other' } } }],
 ])('refuses %s', (_, group) => {
-  expect(checkStored(new FakeCluster(specWith(group)).testnet).problems).toEqual([expect.stringMatching(/^spec\.groups\[1\]\.(expose|pod)/)])
+  expect(checkStored(new FakeCluster(specWith(group)).testnet).problems).toEqual([
+    expect.stringMatching(/^spec\.groups\[1\]\.(expose|pod)/),
+  ])
 })
 
 describe('pods', () => {
   const affinity = { nodeAffinity: { a: 1 }, podAntiAffinity: { b: 2 } }
-  const defaults = { pod: { labels: { b: 'testnet' }, nodeSelector: { pool: 'a' }, affinity, serviceAccountName: 'mine' } }
-  const cluster = new FakeCluster(specWith({ pod: { labels: { c: 'group' }, nodeSelector: { zone: 'b' } } }, { defaults }))
+  const defaults = {
+    pod: { labels: { b: 'testnet' }, nodeSelector: { pool: 'a' }, affinity, serviceAccountName: 'mine' },
+  }
+  const cluster = new FakeCluster(
+    specWith({ pod: { labels: { c: 'group' }, nodeSelector: { zone: 'b' } } }, { defaults }),
+  )
 
   test('get the settings of the chart, the testnet and the group', () => {
-    const nodes = { ...settings.nodes, serviceAccounts: ['mine'], pod: { labels: { a: 'chart' }, priorityClassName: 'low' } }
+    const nodes = {
+      ...settings.nodes,
+      serviceAccounts: ['mine'],
+      pod: { labels: { a: 'chart' }, priorityClassName: 'low' },
+    }
     const { template } = (applied(plan(cluster, {}, { ...settings, nodes }), 'StatefulSet') as StatefulSet).spec!
     expect(template).toMatchObject({
       metadata: { labels: { a: 'chart', b: 'testnet', c: 'group' } },
@@ -101,7 +114,9 @@ describe('pods', () => {
 
   test('are not made with an account that the chart does not allow', () => {
     expect(plan(cluster).apply).toEqual([])
-    expect(provisioned(plan(cluster))).toMatch(/^Invalid: spec\.defaults\.pod\.serviceAccountName .*nodes\.serviceAccounts/)
+    expect(provisioned(plan(cluster))).toMatch(
+      /^Invalid: spec\.defaults\.pod\.serviceAccountName .*nodes\.serviceAccounts/,
+    )
   })
 
   test("of runners follow the nodes, without the nodes' account and their distance", () => {
@@ -112,5 +127,11 @@ describe('pods', () => {
       affinity: { nodeAffinity: { a: 1 } },
       priorityClassName: 'high',
     })
+  })
+
+  test('of runners that are refused name the setting', () => {
+    expect(withRunnerPlace('spec.template.spec.nodeSelector: Invalid value', cluster.testnet.spec, {})).toMatch(
+      /Correct spec\.defaults\.pod\.nodeSelector$/,
+    )
   })
 })
