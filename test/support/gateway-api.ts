@@ -18,7 +18,7 @@ export const definitions = resource(
 )
 
 /** @throws ProcessOutput without Go */
-export async function httpRouteDefinition(): Promise<KubeObject> {
+export async function httpRouteDefinition(): Promise<Required<KubeObject>> {
   const { Dir } = await $({ cwd: tmpdir(), quiet: true })`go mod download -json ${MODULE}`.json<{ Dir: string }>()
   return parse(await readFile(join(Dir, 'config/crd/standard/gateway.networking.k8s.io_httproutes.yaml'), 'utf8'))
 }

@@ -29,10 +29,13 @@ describe('an exposed group', () => {
   const ofClient = (chain: object, client?: object) =>
     new FakeCluster({ chain, image: 'client:1', groups: [{ name: 'm', role: 'miner', expose: {}, client }] })
   const answering = (parameters?: object) =>
-    ({ latest: new Map([['m-0', { status: { parameters } }]]), earlier: new Map() }) as TestnetWorld['rounds']
+    ({
+      latest: new Map([['m-0', { status: { parameters } }]]),
+      earlier: new Map(),
+    }) as unknown as TestnetWorld['rounds']
   const exec = { command: ['a'], status: ['b'], ports: { ws: 9001, admin: 9002 }, endpoints: { admin: '' } }
 
-  test.each([
+  test.each<[name: string, chain: object, ports: number[], client?: object]>([
     ['geth', { execution: 'geth' }, [8545, 8546]],
     ['CometBFT', { protocol: 'cometbft' }, [26_657]],
     ['Cosmos', { protocol: 'cosmos' }, [26_657, 9090, 1317]],
