@@ -22,8 +22,12 @@ export interface EventLine {
 /** Lines of one kind that follow each other within this time have one cause. Links die some seconds apart. */
 const BURST_MS = 10_000
 
-/** Undefined for routine events: blocks, heads, checkpoints, the mesh. */
-export function eventLine(node: string, event: NodeEvent): EventLine | undefined {
+/** Undefined for routine events: blocks, heads, checkpoints, the mesh. `nameOf`: for peers whose handshake had no name. */
+export function eventLine(
+  node: string,
+  event: NodeEvent,
+  nameOf: (peerId: string) => string | undefined,
+): EventLine | undefined {
   const line = (tone: Style | undefined, text: string): EventLine => ({
     at: event.at,
     node,
@@ -40,7 +44,7 @@ export function eventLine(node: string, event: NodeEvent): EventLine | undefined
     case 'equivocation':
       return line('bad', `equivocation of ${event.producer.slice(0, 8)} at ${event.height}`)
     case 'peer': {
-      const peer = event.name || event.peer.slice(-8)
+      const peer = event.name || nameOf(event.peer) || event.peer.slice(-8)
       const link = { peer, change: event.change, reason: event.reason }
       if (event.change === 'connected') return { ...line(undefined, `connected to ${peer}`), link }
       return { ...line('warn', `lost ${peer}${event.reason ? `: ${event.reason}` : ''}`), link }

@@ -120,7 +120,7 @@ function shown<S extends WatchState>(state: S, picture: TestnetPicture): S {
 }
 
 function heard<S extends WatchState>(state: S, { node, event }: Extract<FeedEvent, { kind: 'node-event' }>): S {
-  const line = eventLine(node, event)
+  const line = eventLine(node, event, id => state.picture?.nodes.find(({ peerId }) => peerId === id)?.name)
   const events = line ? newestFirst(line, state.events) : state.events
   if (event.kind !== 'block') return { ...state, events }
   const delays = bounded(state.delays).set(event.hash, [...(state.delays.get(event.hash) ?? []), event.delayMs])

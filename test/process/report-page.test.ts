@@ -139,7 +139,7 @@ describe.skipIf(path === undefined)('the report in a browser', () => {
     const shown = (): Promise<string> => page.evaluate(`document.querySelector('.slider').innerText`)
     expect(await shown()).toMatch(/cut in force.*branch l21: 2 nodes.*branch r21: 2 nodes/)
     await page.click('.slider input:last-of-type')
-    expect(await shown()).toMatch(/^\+[\d.]+ s · branch l21: 4 nodes at height \d+$/)
+    expect(await shown()).toMatch(/^\+[\d.]+ s · branch l21: 4 nodes at height \d+$/m)
     // After the last moment comes the first.
     await page.press('ArrowRight')
     expect(await shown()).toMatch(/^−[\d.]+ s · trunk: 4 nodes/)

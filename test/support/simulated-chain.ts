@@ -30,7 +30,7 @@ export class SimulatedChain {
   status(name: string, testnet: string, labels: Readonly<Record<string, string>>, fork?: ForkOf): NodeStatus {
     const { height } = this
     const block = (at: number): BlockRef => ({
-      hash: `${fork && at >= fork.since ? fork.name : 'main'}${at.toString(16)}`.padEnd(64, '0'),
+      hash: `${fork && at >= fork.since ? fork.name : 'main'}${at.toString(16)}f`.padEnd(64, '0'),
       height: at,
     })
     const recent = Array.from({ length: Math.min(RECENT, height + 1) }, (_, index) => block(height - index))

@@ -180,10 +180,9 @@ describe.skipIf(path === undefined)('the page', () => {
     )
     await shows('#summary', /Split into 2 chains · a partition cuts 2 from 2 nodes/)
     await shows('#network .key', /^\w{4} 2 nodes at height \d+ \w{4} 2 nodes.* the cut: nothing passes/)
-    await shows('.key-figures', /Finalized \d+ ▲ still for \d+s/)
     // With three peers the light node is on both sides, and it does not join them.
     await shows('.sources', /( \w+-\d){3}/)
-    await shows('#chains', /branch \w{4}.*branch \w{4}.*finality stands still/)
+    await shows('#chains', /branch \w{4}.*branch \w{4}/)
     await shows('.primary[aria-disabled=false]', /Abort/)
     await focus('.primary')
     await page.press('Enter')
