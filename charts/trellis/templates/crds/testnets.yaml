@@ -38,7 +38,7 @@ spec:
         - name: Height
           type: integer
           jsonPath: .status.height.max
-          description: Of the highest head
+          description: Of the highest head, 5 to 30 s ago
         - name: Heads
           type: integer
           jsonPath: .status.headCount
@@ -54,6 +54,10 @@ spec:
         - name: Finalized
           type: integer
           jsonPath: .status.finalizedHeight
+          priority: 1
+        - name: Suspended
+          type: boolean
+          jsonPath: .spec.suspend
           priority: 1
         - name: Stack
           type: string
@@ -1858,7 +1862,7 @@ spec:
                   minimum: 0
                   maximum: 9007199254740991
                 conditions:
-                  description: "`Provisioned`: every node is ready and up to date. `Connected`: they have peers. `Converged`: they follow one chain. `Finalizing`: blocks become final. `Ready` sums these up. At most 16 items."
+                  description: "`Provisioned`: every node is ready and up to date. `Connected`: they have peers. `Converged`: they follow one chain. `Finalizing`: blocks become final. `Ready` sums these up, and is absent once the testnet is suspended. While it is false, either `Reconciling` or `Stalled` is true (docs/gitops.md). At most 16 items."
                   maxItems: 16
                   type: array
                   items:
@@ -1973,7 +1977,7 @@ spec:
                       - ready
                   x-kubernetes-list-type: atomic
                 height:
-                  description: Block heights of the nodes that answer. While nothing else changes, they are updated every 30s.
+                  description: Block heights of the nodes that answer. While nothing else changes, they are updated every 5s, and up to every 30s if the operator serves more than ten testnets.
                   type: object
                   properties:
                     min:
@@ -2026,4 +2030,6 @@ spec:
                   minimum: 0
                   maximum: 5000
               description: What the operator last observed.
+              default:
+                observedGeneration: 0
 {{- end }}
