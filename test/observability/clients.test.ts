@@ -17,7 +17,7 @@ import { Prometheus } from './prometheus.ts'
 
 const found = await prometheusPrograms()
 const isPossible = 'prometheus' in found && (await canDraw())
-const patiently = { withinMs: 180_000, everyMs: 500 }
+const patiently = { withinMs: 90_000, everyMs: 500 }
 /** The answer for a more recent moment can still change. */
 const SETTLED_MS = 2_000
 
@@ -45,17 +45,20 @@ for (const { client, opened, inCut, agreement } of cases)
       const program = 'prometheus' in found ? found.prometheus : ''
       const prometheus = await Prometheus.start({ program, targets: [targetsFile(testnetFolder(home, client))] })
       onTestFinished(() => prometheus.stop())
+      let failure = ''
       const momentOf = (expression: string): Promise<number> =>
-        until(expression, patiently, async () => {
+        until(expression, { ...patiently, describe: () => failure }, async () => {
           const at = Date.now() - SETTLED_MS
           return (await prometheus.query(expression, at)).length > 0 && at
         })
 
       const from = Date.now()
       await momentOf('min(increase(trellis_node_finalized_height[8s])) > 0 and min(count_over_time(up[20s])) > 10')
-      const file = testnet.file('cut.yaml', cutsFile(client, [{ name: 'halves', atSeconds: 0, forSeconds: 20 }]))
+      const file = testnet.file('cut.yaml', cutsFile(client, [{ name: 'halves', atSeconds: 0, forSeconds: 30 }]))
       // Here it matters that it is seen, whatever its verdict.
-      const run = testnet.trellis('chaos', 'run', file).catch(() => '')
+      const run = testnet.trellis('chaos', 'run', file).catch(error => {
+        failure = `${error.stdout}${error.stderr}`
+      })
       const to = await momentOf(`(${inCut}) and on () trellis_experiment_faults_active > 0 and on () min(up) == 1`)
       await run
 
