@@ -100,7 +100,17 @@ export function testnetOfRun(testnet: Testnet, { assignments }: Pick<MatrixRun, 
 }
 
 /** Fields of the whole experiment, which a matrix cannot vary. */
-const fixedFields = ['testnet', 'testnetVersion', 'matrix', 'schedule', 'suspend', 'repeat', 'keep', 'abort', 'whenBusy']
+const fixedFields = [
+  'testnet',
+  'testnetVersion',
+  'matrix',
+  'schedule',
+  'suspend',
+  'repeat',
+  'keep',
+  'abort',
+  'whenBusy',
+]
 
 function checkMatrix(experiment: ChaosExperiment, matrix: Matrix): RuleViolation[] {
   const violations = checkSeries(experiment)

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
 import type { Condition } from '../../../api/conditions.ts'
 import type { Cause } from './causes.ts'
-import { type TestnetFacts, withProgress } from './progress.ts'
+import { type ProgressInput, withProgress } from './progress.ts'
 
 const T0 = Date.parse('2026-05-01T12:00:00Z')
 
-type Moment = Omit<TestnetFacts, 'testnet' | 'conditions'> & {
+type Moment = Omit<ProgressInput, 'testnet' | 'conditions'> & {
   readonly second: number
   /** Of `Ready`, which is true with `Healthy`. */
   readonly reason: string
@@ -14,7 +14,7 @@ type Moment = Omit<TestnetFacts, 'testnet' | 'conditions'> & {
 
 /** The last condition after each moment, whose status is stored for the next. */
 function follow(...moments: Moment[]): string[] {
-  let status: TestnetFacts['testnet']['status']
+  let status: ProgressInput['testnet']['status']
   return moments.map(({ second, reason, generation = 1, ...facts }) => {
     const holds = reason === 'Healthy' ? 'True' : 'False'
     const ready: Condition = { type: 'Ready', status: holds, reason, message: 'm', lastTransitionTime: '' }

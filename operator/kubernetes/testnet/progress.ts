@@ -31,7 +31,7 @@ const patienceMs: Readonly<Record<string, number>> = {
 /** A fork ends only with further blocks, so a slow chain gets at least so many block intervals. */
 const FORK_BLOCKS = 20
 
-export interface TestnetFacts {
+export interface ProgressInput {
   /** With the status that was last written. */
   readonly testnet: StoredTestnet
   /** Those of `testnetConditions`, as they are now. */
@@ -46,7 +46,7 @@ export interface TestnetFacts {
 }
 
 /** Returns the conditions with `Reconciling` or `Stalled` while one applies. `now`: milliseconds since the epoch. */
-export function withProgress(facts: TestnetFacts, now: number): Condition[] {
+export function withProgress(facts: ProgressInput, now: number): Condition[] {
   const { since, ...progress } = testnetProgress(facts, now)
   const isDone = progress.state === 'Done'
   return [
@@ -57,7 +57,7 @@ export function withProgress(facts: TestnetFacts, now: number): Condition[] {
 }
 
 /** `since`: when the state began with this reason. It is stored in the condition, and is the only clock of a problem. */
-function testnetProgress(facts: TestnetFacts, now: number): ObjectProgress & { readonly since: number } {
+function testnetProgress(facts: ProgressInput, now: number): ObjectProgress & { readonly since: number } {
   const { testnet, conditions, causes = [], experiment, pods = 0, readyNodes = 0, blockIntervalMs = 0 } = facts
   const ready = conditions.find(({ type }) => type === 'Ready')!
   // A new spec, or one more ready node, restarts the clock.
