@@ -116,7 +116,7 @@ export const chartValuesSchema = z.strictObject({
 })
 
 /** The specs are open, so that the chart works with the fields of any operator. The cluster checks them. */
-export const testnetValuesSchema = z.strictObject({
+const testnetValuesSchema = z.strictObject({
   // With these two, the file of a Testnet is a file of values.
   apiVersion: z.literal(API_VERSION).optional(),
   kind: z.literal('Testnet').optional(),
