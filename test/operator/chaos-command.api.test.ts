@@ -19,10 +19,12 @@ import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
 import { type CommandLine, commandLine, type Outcome, type Started } from '../local/command-line.ts'
 import { never } from '../support/api-server.ts'
 import { clusterEgress, operatorService } from '../support/cluster-egress.ts'
+import { reportAddress } from '../support/page-server.ts'
 import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
 import { ExperimentHandle } from '../support/simulated-runner.ts'
 import { startTestOperator, type TestOperator, testConfig, testRunner } from '../support/test-operator.ts'
 import { TestnetHandle } from '../support/testnet-handle.ts'
+import { printedAddress } from '../web/visitor.ts'
 
 const tier = inject('apiTier')
 
@@ -160,6 +162,13 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     expect(cli.read('cut.xml')).toContain('<testsuite name="net/cut"')
     expect(runRecordSchema.parse(JSON.parse(cli.read('run.json')))).toEqual(runRecordSchema.parse(recordOf('cut')))
     expect((await cli.run('chaos', 'judge', 'run.json')).code).toBe(0)
+
+    // The page links to the same report.
+    const open = cli.start(['open', 'net', '-n', namespace, '--no-browser', '--port', '0'])
+    started.push(open)
+    const address = await printedAddress(open)
+    expect(await (await fetch(await reportAddress(address, 'cut'))).text()).toBe(cli.read('cut.html'))
+    expect(await (await fetch(await reportAddress(address, 'other'))).text()).toContain('has no such experiment')
 
     const again = await inCluster('run', fileOf('cut'))
     expect(again).toMatchObject({
