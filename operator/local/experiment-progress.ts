@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { attackFiguresSchema } from '../../api/attack.ts'
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import { attackFiguresOf } from '../../chaos/report/attack-figures.ts'
-import { findingOutcome, headlineOf } from '../../chaos/report/outcome.ts'
+import { type FindingOutcome, findingOutcome, headlineOf } from '../../chaos/report/outcome.ts'
 import type { RunLength } from '../../chaos/run-length.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
 import { progressFile, readJson, writeFileWhole } from './state-folder.ts'
@@ -171,7 +171,7 @@ function newsOf(before: RunProgress | undefined, now: RunProgress): string[] {
 
 /** Returns the findings for a small screen: failures first, and those that held without a figure to watch in one line. */
 function findingLines({ findings }: Verdict): string[] {
-  const marks: Readonly<Record<string, string>> = { passed: '✔', failed: '✗', warning: '▲' }
+  const marks: Partial<Record<FindingOutcome, string>> = { passed: '✔', failed: '✗', warning: '▲' }
   const hasFigure = ({ id }: Finding): boolean =>
     ['effect', 'one-head', 'apart', 'finality', 'during', 'canaries'].includes(id)
   const held = findings.filter(finding => finding.passed === true && !hasFigure(finding))
@@ -180,6 +180,6 @@ function findingLines({ findings }: Verdict): string[] {
     ...shown
       .toSorted((a, b) => Number(b.passed === false) - Number(a.passed === false))
       .map(finding => `${marks[findingOutcome(finding)] ?? '○'} ${finding.title}: ${finding.value}`),
-    ...(held.length > 0 ? [`${marks.true} ${held.map(({ title }) => title).join(', ')}`] : []),
+    ...(held.length > 0 ? [`${marks.passed} ${held.map(({ title }) => title).join(', ')}`] : []),
   ]
 }

@@ -39,6 +39,8 @@ export interface WatchState {
   readonly spreads: readonly (number | null)[]
   readonly detail: NodeDetail | undefined
   readonly blocks: readonly WatchedBlock[]
+  /** The branches when the blocks were read, whose heads these name. */
+  readonly blockBranches: readonly HeadSummary[]
   /** Milliseconds each block took to the nodes that reported it, by hash. */
   readonly delays: ReadonlyMap<string, readonly number[]>
   /** Node name by validator key, learned from blocks that nodes produced. */
@@ -71,6 +73,7 @@ const noTestnet = {
   spreads: [],
   detail: undefined,
   blocks: [],
+  blockBranches: [],
   delays: new Map(),
   producers: new Map(),
   events: [],
@@ -95,7 +98,7 @@ export function update<S extends WatchState>(state: S, event: FeedEvent): S {
     case 'detail':
       return event.detail.node === state.node ? { ...state, detail: event.detail } : state
     case 'blocks':
-      return event.testnet === state.testnet ? { ...state, blocks: event.blocks } : state
+      return event.testnet === state.testnet ? { ...state, blocks: event.blocks, blockBranches: state.branches } : state
     case 'library':
       return { ...state, library: event.entries }
     case 'node-event':

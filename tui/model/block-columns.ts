@@ -4,10 +4,10 @@ import type { WatchedBlock } from '../../sdk/watch/picture.ts'
 import type { ListColumn } from './columns.ts'
 import type { DashboardState } from './state.ts'
 
-export function blockColumns({ branches, producers, delays }: DashboardState): ListColumn<WatchedBlock>[] {
+export function blockColumns({ blockBranches, producers, delays }: DashboardState): ListColumn<WatchedBlock>[] {
   // A block that several branches share belongs to none of them.
   const branch = ({ heads }: WatchedBlock): string => {
-    const [first, second] = branches.filter(({ hash }) => heads.includes(hash))
+    const [first, second] = blockBranches.filter(({ hash }) => heads.includes(hash))
     return second ? 'shared' : (first?.name ?? '')
   }
   const delay = ({ hash }: WatchedBlock): number | null => median(delays.get(hash) ?? [])

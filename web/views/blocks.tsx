@@ -5,8 +5,8 @@ import { BranchName, Card, grouped, HashLink, type OnLookUp, Table } from './ele
 export function BlocksCard({ state: { dashboard, light }, onLookUp }: { state: PageState; onLookUp: OnLookUp }) {
   const verified = light.kind === 'running' ? light.status.verified : []
   const onlyChainOf = (heads: readonly string[]) => {
-    const chains = dashboard.branches.filter(({ hash }) => heads.includes(hash))
-    return dashboard.branches.length > 1 && chains.length === 1 && <BranchName branch={chains[0]!} />
+    const chains = dashboard.blockBranches.filter(({ hash }) => heads.includes(hash))
+    return dashboard.blockBranches.length > 1 && chains.length === 1 && <BranchName branch={chains[0]!} />
   }
   return (
     <Card id="blocks" title="Latest blocks">
