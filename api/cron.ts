@@ -1,6 +1,7 @@
 // When a schedule is due: five fields as in crontab(5), in a time zone of the IANA database.
 import { Cron } from 'croner'
 
+const MINUTE_MS = 60_000
 const days = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat']
 const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec']
 const fields = [
@@ -40,12 +41,16 @@ export const nextTime = (cron: string, timeZone: string, after: number): number 
 
 /** The last time not after `until`, and after `after`; undefined when there is none. */
 export function lastTime(cron: string, timeZone: string, after: number, until: number): number | undefined {
-  const first = nextTime(cron, timeZone, after)
-  if (first === undefined || first > until) return undefined
-  // Searches backwards from the end: after a long outage very many times may lie in between. The library works in whole
-  // seconds and returns times before the given one.
-  const [last] = patternOf(cron, timeZone).previousRuns(1, new Date(until + 1_000))
-  return last && last.getTime() > after ? last.getTime() : first
+  let last = nextTime(cron, timeZone, after)
+  if (last === undefined || last > until) return undefined
+  // Bisects, because after a long outage very many times may lie in between. None lies between `end` and `until`.
+  for (let end = until; end - last >= MINUTE_MS; ) {
+    const middle: number = Math.floor((last + end) / 2)
+    const next = nextTime(cron, timeZone, middle)
+    if (next !== undefined && next > middle && next <= until) last = next
+    else end = middle
+  }
+  return last
 }
 
 const patternOf = (cron: string, timeZone: string): Cron =>

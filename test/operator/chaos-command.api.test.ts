@@ -13,7 +13,7 @@ import { recordObject } from '../../operator/kubernetes/chaos/names.ts'
 import { experiments } from '../../operator/kubernetes/chaos/stored-experiment.ts'
 import { withoutMiddle } from '../../operator/kubernetes/runner/cut-record.ts'
 import { controlledBy } from '../../operator/kubernetes/runtime/owner.ts'
-import { type ConfigMap, objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
+import { type ConfigMap, resources } from '../../operator/kubernetes/runtime/resource.ts'
 import { until } from '../cluster/until.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
 import { type CommandLine, commandLine, type Outcome, type Started } from '../local/command-line.ts'
@@ -243,6 +243,9 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     const allow = async (kind: string) => {
       await kubectl('create', 'role', kind, '--verb=get,list', `--resource=${kind}`)
       await kubectl('create', 'rolebinding', kind, `--role=${kind}`, '--user=reader')
+      await until(`the reader may get ${kind}`, { withinMs: 30_000 }, () =>
+        kubectl('auth', 'can-i', 'get', kind, '--as=reader').catch(() => false),
+      )
     }
     const kubeconfig = cli.file('reader.yaml', cluster.tier.kubeconfigOf('reader'))
     const asReader = (...args: string[]) => inCluster(...args, '--kubeconfig', kubeconfig)
@@ -255,20 +258,16 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     }
     const [schedule, first] = [handle('leap'), handle('leap-1')]
     await apply(10, false)
-    await schedule.becomes('Pending', 'Scheduled')
+    const status = await schedule.becomes('Pending', 'Scheduled')
     expect(await asReader('report', 'leap')).toMatchObject(refusal(/cannot get resource "chaosexperiments"/))
     await allow('chaosexperiments')
     expect(await asReader('report', 'leap')).toMatchObject(refusal(/leap has no finished run .*next run at /))
     expect(await asReader('judge', 'laep')).toMatchObject(refusal(/there is no experiment laep .*did you mean leap/))
 
     // As if it had been in force for years, so that a run is due.
-    await cluster.api.send({
-      method: 'PATCH',
-      path: objectPath(experiments, schedule, 'status'),
-      contentType: 'application/merge-patch+json',
-      body: { status: { runs: { schedule: { since: '2020-01-01T00:00:00Z' } } } },
-      signal: never,
-    })
+    const runs = { ...status.runs!, schedule: { ...status.runs!.schedule!, since: '2020-01-01T00:00:00Z' } }
+    const metadata = { namespace, name: 'leap' }
+    await cluster.writer.applyStatus(experiments, { metadata, status: { ...status, runs } }, never)
     await first.runner()
     await apply(20, true)
     expect(await asReader('replay', 'leap-1')).toMatchObject(refusal(/leap-1 has not ended/))
