@@ -29,7 +29,7 @@ const hashAt = ({ height, recent }: NodeChain, at: number): string | undefined =
  * Blocks below the lower of the two heads that differ: 0 when one chain continues the other.
  * undefined when the recent blocks do not reach back to the fork.
  */
-export function forkDepth(a: NodeChain, b: NodeChain): number | undefined {
+function forkDepth(a: NodeChain, b: NodeChain): number | undefined {
   const common = Math.min(a.height, b.height)
   for (let depth = 0; depth <= common; depth++) {
     const left = hashAt(a, common - depth)
