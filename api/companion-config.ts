@@ -72,8 +72,8 @@ const clientSchema = z.strictObject({
     .optional(),
   /** Until its first answer. */
   startTimeoutMs: z.number().positive(),
-  /** For each command of the setup and of `prepare`. */
-  commandTimeoutMs: z.number().positive(),
+  /** For each command of the setup and of `prepare`; absent unless the file sets it. */
+  commandTimeoutMs: z.number().positive().optional(),
   /** Prints the state of the client, where the companion does not know its API. */
   status: command.optional(),
   /** The same, for each height on its standard input. */

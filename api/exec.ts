@@ -142,10 +142,10 @@ export const execSettings = z.strictObject({
 })
 export type ExecSettings = z.infer<typeof execSettings>
 
-/** Returns the time until a client's first answer, and for each command of `setup` and `prepare`. */
+/** Returns the time until a client's first answer, and that for each command of `setup` and `prepare` if the file sets one. */
 export const timeoutsOf = ({ startTimeout }: ExecSettings = {}) => ({
   startTimeoutMs: startTimeout ? milliseconds(startTimeout) : USUAL_START_TIMEOUT_MS,
-  commandTimeoutMs: startTimeout ? milliseconds(startTimeout) : USUAL_COMMAND_TIMEOUT_MS,
+  ...(startTimeout && { commandTimeoutMs: milliseconds(startTimeout) }),
 })
 
 /** Whether the file, and not a preset, says how the client is queried. */

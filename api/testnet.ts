@@ -294,6 +294,9 @@ const load = z.strictObject({
 export const builtInLoad = load.parse({})
 /** Clients that share the load where no group has the role `load`. Each needs its accounts in the genesis. */
 export const MAX_DEFAULT_SENDERS = 16
+/** Whether the nodes of a group are among those: they run from the start, and are more than an address to dial. */
+export const sendsByDefault = ({ role, joins }: Pick<TestnetGroup, 'role' | 'joins'>): boolean =>
+  role !== 'bootstrap' && !joins
 
 export const testnetSpecSchema = z.strictObject({
   seed: z

@@ -1,7 +1,15 @@
 // Rules of a Testnet's chain and load: the size of genesis, and that a group sends the load.
 import type { RuleViolation } from '../errors.ts'
 import { MAX_GENESIS_ACCOUNTS } from '../genesis-limits.ts'
-import { builtInLoad, CANARY_ACCOUNTS, DAG_STACK, MAX_DEFAULT_SENDERS, runsClients, type Testnet } from '../testnet.ts'
+import {
+  builtInLoad,
+  CANARY_ACCOUNTS,
+  DAG_STACK,
+  MAX_DEFAULT_SENDERS,
+  runsClients,
+  sendsByDefault,
+  type Testnet,
+} from '../testnet.ts'
 import { byteCount } from '../units.ts'
 
 /** Size of a block body with one transaction without payload; node/chain/bounds.ts lists its parts. */
@@ -30,7 +38,8 @@ export function checkChain({ spec }: Testnet): RuleViolation[] {
     seen.add(address)
   }
   const countOf = (groups: typeof spec.groups): number => groups.reduce((sum, { count }) => sum + count, 0)
-  const defaultSenders = spec.load && runsClients(spec) ? Math.min(MAX_DEFAULT_SENDERS, countOf(spec.groups)) : 0
+  const defaultSenders =
+    spec.load && runsClients(spec) ? Math.min(MAX_DEFAULT_SENDERS, countOf(spec.groups.filter(sendsByDefault))) : 0
   const loadNodes = countOf(spec.groups.filter(({ role }) => role === 'load')) || defaultSenders
   const own = loadNodes * (spec.load ?? builtInLoad).accounts + CANARY_ACCOUNTS
   const accounts = own + genesis.accounts.length

@@ -1,6 +1,8 @@
 // Runs the client: prepares its folder, starts its processes in the companion's process group, and ends them.
+
 import { type ChildProcess, spawn } from 'node:child_process'
 import type { ClientConfig, CompanionConfig } from '../../api/companion-config.ts'
+import { USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
 import { pause } from '../../foundation/pause.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { ClientFolder } from './client-folder.ts'
@@ -75,7 +77,7 @@ export class ClientProcess {
 
   /** False when a command failed, or the companion stops. */
   async #prepare(signal: AbortSignal): Promise<boolean> {
-    const { prepare, commandTimeoutMs } = this.#parts.config.client
+    const { prepare, commandTimeoutMs = USUAL_COMMAND_TIMEOUT_MS } = this.#parts.config.client
     if (prepare.length === 0 || this.#folder.isPrepared) return true
     for (const command of prepare) {
       if (signal.aborted) return false

@@ -9,7 +9,7 @@ import type { TransactionView } from '../../node/http/view.ts'
 import { cometbft } from '../presets/cometbft.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { BROADCAST_BATCH, broadcast, cometbftTransactionId, keyValueWrites } from './cometbft-load.ts'
-import { askCometbft, type CometbftMethod, limits } from './cometbft-rpc.ts'
+import { askCometbft, type CometbftMethod, failedTransactions, limits } from './cometbft-rpc.ts'
 import { RpcError } from './json-rpc.ts'
 import type { LoadSender } from './load.ts'
 
@@ -83,9 +83,8 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
 
   const readResults: LoadSender['results'] = async block => {
     const ids = await readTransactions(block)
-    if (ids.length === 0) return []
-    const { txs_results: results } = await ask('block_results', { height: String(block.height) })
-    return ids.map((id, index) => ({ id, succeeded: results?.[index]?.code === 0 }))
+    const failed = await failedTransactions(url, block.height, ids.length)
+    return ids.map((id, index) => ({ id, succeeded: !failed.has(index) }))
   }
 
   return {

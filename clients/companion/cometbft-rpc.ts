@@ -98,3 +98,15 @@ export async function askCometbft<M extends CometbftMethod>(
 ): Promise<Answer<M>> {
   return schemas[method].parse(await callRpc(url, { jsonrpc: '2.0', method, params }, limits)) as Answer<M>
 }
+
+/**
+ * Returns the positions of the transactions that failed, in a block that has `count` of them.
+ * @throws Error when the node does not have a result for each
+ */
+export async function failedTransactions(url: string, height: number, count: number): Promise<ReadonlySet<number>> {
+  if (count === 0) return new Set()
+  const results = (await askCometbft(url, 'block_results', { height: String(height) })).txs_results ?? []
+  if (results.length < count)
+    throw new Error(`it has results for ${results.length} of the ${count} transactions in its block ${height}`)
+  return new Set(results.flatMap(({ code }, index) => (code === 0 ? [] : [index])))
+}

@@ -7,7 +7,7 @@ import { TRANSFERS_PER_REQUEST } from '../presets/cosmos.ts'
 import { type ChainFacts, canaryKey, FACTS_FILE } from '../presets/cosmos-accounts.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { cometbftApi } from './cometbft-api.ts'
-import { askCometbft } from './cometbft-rpc.ts'
+import { askCometbft, failedTransactions } from './cometbft-rpc.ts'
 import { CosmosWallet } from './cosmos-wallet.ts'
 
 /** Blocks whose failures are kept. The results of a full block are megabytes of events, so they are read once. */
@@ -33,20 +33,16 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
     return wallet.transfer(keys, memo)
   }
 
-  /** Returns the positions of the transactions that failed. */
-  async function readFailures(height: number): Promise<ReadonlySet<number>> {
-    const known = failuresByHeight.get(height)
-    if (known) return known
-    const { txs_results: results } = await askCometbft(url, 'block_results', { height: String(height) })
-    const failures = new Set((results ?? []).flatMap(({ code }, index) => (code === 0 ? [] : [index])))
+  async function readFailures(height: number, count: number): Promise<ReadonlySet<number>> {
+    const failures = failuresByHeight.get(height) ?? (await failedTransactions(url, height, count))
     failuresByHeight.set(height, failures)
     return failures
   }
 
   async function readResults(block: Pick<ClientBlock, 'hash' | 'height'>) {
     const ids = await comet.transactions(block)
-    const failures = ids.length > 0 ? await readFailures(block.height) : undefined
-    return ids.map((id, index) => ({ id, succeeded: !failures?.has(index) }))
+    const failures = await readFailures(block.height, ids.length)
+    return ids.map((id, index) => ({ id, succeeded: !failures.has(index) }))
   }
 
   return {
@@ -64,7 +60,7 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
     async blocks(from, to) {
       const blocks: ClientBlock[] = []
       for (const block of await comet.blocks(from, to)) {
-        const failed = block.transactionCount > 0 ? (await readFailures(block.height)).size : 0
+        const failed = (await readFailures(block.height, block.transactionCount)).size
         blocks.push({ ...block, transactionCount: block.transactionCount - failed })
       }
       return blocks

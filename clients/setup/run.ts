@@ -33,10 +33,8 @@ export async function runSetup({ recipe, commands, inputs }: SetupSteps, options
       values[name] = join(scratch, `${name}.json`)
       writeFileSync(values[name], text)
     }
-    const run: RecipeParts['run'] = (command, stdin, withinMs = options.commandTimeoutMs) => {
-      const isUsual = options.commandTimeoutMs === USUAL_COMMAND_TIMEOUT_MS
-      return runCommand(command, stdin, folder, isUsual ? { ...options, commandTimeoutMs: withinMs } : options)
-    }
+    const run: RecipeParts['run'] = (command, stdin, withinMs = USUAL_COMMAND_TIMEOUT_MS) =>
+      runCommand(command, stdin, folder, options.commandTimeoutMs ?? withinMs, options)
     if (recipe) await (await recipes[recipe.name]!())({ folder, program: recipe.program, input: recipe.input, run })
     for (const command of commands) await run(fill(command, values))
     return pack(folder)
@@ -49,7 +47,8 @@ function runCommand(
   [program = '', ...args]: readonly string[],
   stdin: string | undefined,
   cwd: string,
-  { env, commandTimeoutMs, signal }: SetupOptions,
+  withinMs: number,
+  { env, signal }: SetupOptions,
 ): ReturnType<RecipeParts['run']> {
   const line = [basename(program), ...args].join(' ')
   const name = `the setup command \`${line.length > MAX_SHOWN_CHARS ? `${line.slice(0, MAX_SHOWN_CHARS)}...` : line}\``
@@ -66,8 +65,8 @@ function runCommand(
   const { promise, resolve, reject } = Promise.withResolvers<typeof printed>()
   const timer = setTimeout(() => {
     const fix = 'raise `client.exec.startTimeout` if it needs more'
-    reject(new SetupError(`${name} did not end within ${commandTimeoutMs / 1_000} s`, fix))
-  }, commandTimeoutMs)
+    reject(new SetupError(`${name} did not end within ${withinMs / 1_000} s`, fix))
+  }, withinMs)
   const onAbort = (): void => reject(signal!.reason)
   signal?.addEventListener('abort', onAbort)
   child.once('error', error => reject(new SetupError(`${name} cannot be started: ${error.message}`)))

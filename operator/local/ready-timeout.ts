@@ -1,4 +1,4 @@
-import { timeoutsOf, USUAL_START_TIMEOUT_MS } from '../../api/exec.ts'
+import { timeoutsOf, USUAL_COMMAND_TIMEOUT_MS, USUAL_START_TIMEOUT_MS } from '../../api/exec.ts'
 import type { Testnet } from '../../api/testnet.ts'
 
 /** For a companion to start, and to say why its client did not. */
@@ -8,7 +8,7 @@ const REPORT_MS = 5_000
 export function readyTimeoutMs({ spec: { groups } }: Testnet): number {
   const startsMs = groups.map(({ client }) => {
     const { prepare = [], processes = [] } = client?.exec ?? {}
-    const { startTimeoutMs, commandTimeoutMs } = timeoutsOf(client?.exec)
+    const { startTimeoutMs, commandTimeoutMs = USUAL_COMMAND_TIMEOUT_MS } = timeoutsOf(client?.exec)
     return prepare.length * commandTimeoutMs + (1 + processes.filter(({ listens }) => listens).length) * startTimeoutMs
   })
   return (

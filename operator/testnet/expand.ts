@@ -13,6 +13,7 @@ import {
   protocolOf,
   runsClients,
   seedOf,
+  sendsByDefault,
   type Testnet,
   type TestnetGroup,
   type TestnetNetwork,
@@ -225,7 +226,7 @@ function membersOf(group: TestnetGroup, below: Settings, regions: readonly strin
 function loadSenders(members: readonly Member[], spec: Testnet['spec']): Member[] {
   const chosen = members.filter(({ group }) => group.role === 'load')
   if (chosen.length > 0 || !spec.load || !runsClients(spec)) return chosen
-  return members.filter(({ group }) => group.role !== 'bootstrap' && !group.joins).slice(0, MAX_DEFAULT_SENDERS)
+  return members.filter(({ group }) => sendsByDefault(group)).slice(0, MAX_DEFAULT_SENDERS)
 }
 
 function loadOf(

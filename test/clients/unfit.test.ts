@@ -156,10 +156,10 @@ require('node:child_process').spawn('sh', args, { detached: process.platform ===
     expect(await (await fetch(`${url}/${await submit('c=1')}`)).text()).toContain('lists only 100 of its 102')
   })
 
-  test.skipIf(!hasCometbft)('is a seed without a network namespace', async ({ cli }) => {
+  test.skipIf(!hasCometbft)('is a seed behind a relay', async ({ cli }) => {
     const yaml = clientYaml('cometbft', 'bad', '    - { name: a, role: miner }\n    - { name: seed, role: bootstrap }')
     const { code, stderr } = await cli.run('up', cli.file('bad.yaml', yaml), '--detach')
-    expect(stderr).toContain('has seeds, which need a network namespace for each node')
+    expect(stderr).toMatch(/seeds need direct connections.*`chaos: { kernel: false }`; remove that line/s)
     expect(code).toBe(3)
   })
 

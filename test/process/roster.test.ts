@@ -54,8 +54,9 @@ it('a running node applies a changed roster and ignores an invalid one', async (
   const whole = JSON.parse(readFileSync(shared!, 'utf8')) as NodeConfig
   const roster = network.expanded.nodes.map(({ name, peerId, region }) => ({ name, peerId, region }))
   write(JSON.stringify({ ...whole, roster }))
+  // On a busy machine a round trip can be long before the change.
+  await until('the change is logged', withinMs, async () => (await log()).includes('roster changed'), 100, log)
   await until('both ends impose it', withinMs, async () => ((await roundTrip()) ?? 0) >= bothWaysMs, 100, log)
-  expect(await log()).toContain('roster changed')
 
   write('{ "roster": ')
   await until(
