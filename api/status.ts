@@ -8,6 +8,7 @@ import { MAX_GROUPS, MAX_NODES } from './testnet.ts'
 
 /** Head groups listed, the largest first; `headCount` counts all. */
 export const MAX_LISTED_HEADS = 16
+export const MAX_EXTERNAL_ADDRESSES = 24
 const height = z.int().min(0)
 const count = z.int().min(0).max(MAX_NODES)
 const observedGeneration = z.int().min(0).optional().describe('The `metadata.generation` that this status describes.')
@@ -20,24 +21,47 @@ export const testnetStatusSchema = z
   .strictObject({
     observedGeneration,
     conditions: conditionsSchema.describe(
-      '`Provisioned`: every node is ready and up to date. `Connected`: they have peers. `Converged`: they follow one chain. `Finalizing`: blocks become final. `Ready` sums these up.',
+      '`Provisioned`: every node is ready and up to date. `Connected`: they have peers. `Converged`: they follow one chain. `Finalizing`: blocks become final. `Ready` sums these up, and is absent once the testnet is suspended. While it is false, either `Reconciling` or `Stalled` is true (docs/gitops.md).',
     ),
     nodes: z
       .strictObject({ ...nodeCounts, summary: z.string().max(16).describe('Both numbers as `ready/desired`.') })
       .optional()
       .describe('Node counts of the whole testnet.'),
     groups: z
-      .array(z.strictObject({ name: z.string().max(63).describe('Name of the group.'), ...nodeCounts }))
+      .array(
+        z.strictObject({
+          name: z.string().max(63).describe('Name of the group.'),
+          ...nodeCounts,
+          endpoints: z
+            .record(z.string(), z.string().max(1_024))
+            .optional()
+            .describe("With `expose`: the URLs of the group's Service by name, without passwords."),
+          externalAddresses: z
+            .array(z.string().max(253))
+            .max(MAX_EXTERNAL_ADDRESSES)
+            .optional()
+            .describe('The addresses of its load balancer, and the hosts of its Ingress and HTTPRoutes.'),
+          secret: z
+            .string()
+            .max(253)
+            .optional()
+            .describe(
+              'The Secret with its URLs, the chain id and funded keys. It is created when the first node answers.',
+            ),
+        }),
+      )
       .max(MAX_GROUPS)
       .optional()
-      .describe('Node counts of each group.'),
+      .describe('Node counts and addresses of each group.'),
     height: z
       .strictObject({
         min: height.describe('Height of the lowest head.'),
         max: height.describe('Height of the highest head.'),
       })
       .optional()
-      .describe('Block heights of the nodes that answer. While nothing else changes, they are updated every 30s.'),
+      .describe(
+        'Block heights of the nodes that answer. While nothing else changes, they are updated every 5s, and up to every 30s if the operator serves more than ten testnets.',
+      ),
     finalizedHeight: height.optional().describe('Highest block that any node has finalized.'),
     heads: z
       .array(
@@ -73,7 +97,7 @@ export const endPhases = ['Passed', 'Failed', 'Inconclusive', 'Aborted'] as cons
 export type ExperimentPhase = (typeof experimentPhases)[number]
 export type EndPhase = (typeof endPhases)[number]
 
-export const experimentConditions = ['Accepted', 'Complete', 'Passed'] as const
+export const experimentConditions = ['Accepted', 'Complete', 'Passed', 'Ready'] as const
 
 /** A longer spec is not stored with the plan of a run, and changes of the testnet are then not held back. */
 export const MAX_PLANNED_TESTNET_CHARS = 262_144
@@ -92,7 +116,7 @@ export const experimentStatusSchema = z
   .strictObject({
     observedGeneration,
     conditions: conditionsSchema.describe(
-      '`Accepted`: the experiment can run on its testnet. `Complete`: it is over. `Passed`: it is over and has passed.',
+      '`Accepted`: the experiment can run on its testnet. `Complete`: it is over. `Passed`: it is over and has passed. `Ready`: it has passed, or is an accepted schedule. While that is false, either `Reconciling` or `Stalled` is true (docs/gitops.md).',
     ),
     phase: z.enum(experimentPhases).optional().describe('The current step of the run, or its result once it is over.'),
     reason: z
@@ -184,6 +208,14 @@ export const experimentStatusSchema = z
           .array(z.string().max(63))
           .max(101)
           .describe('Names of the finished runs that still exist, the newest first.'),
+        schedule: z
+          .strictObject({
+            cron: z.string().max(128).describe('As in `spec.schedule`.'),
+            timeZone: z.string().max(64).describe('As in `spec.schedule`.'),
+            since: time.describe('When it came into force. Scheduled times before that start no run.'),
+          })
+          .optional()
+          .describe('The schedule in force; absent while it is suspended or invalid.'),
         lastTime: time.optional().describe('The most recent scheduled time.'),
         nextTime: time.optional().describe('The next scheduled time.'),
       })

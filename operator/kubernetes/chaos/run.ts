@@ -2,8 +2,11 @@
 // reports what a runner cannot: that it has not started, or has died.
 import { type EndPhase, type ExperimentStatus, endPhases } from '../../../api/status.ts'
 import { milliseconds } from '../../../api/units.ts'
+import { runnerPodOptions } from '../build/pod-options.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
+import { withRunnerPlace } from '../refused-place.ts'
 import { type ApiResource, type Job, type KubeObject, resources } from '../runtime/resource.ts'
+import { checkStored } from '../testnet/stored-testnet.ts'
 import type { Notice } from '../testnet/world.ts'
 import { GONE_WITHIN_MS, LAST_WORD_MS } from './deadlines.ts'
 import { type RunnerConfig, runnerObjects } from './runner-objects.ts'
@@ -14,6 +17,8 @@ import type { ChaosWorld, Removal } from './world.ts'
 
 /** Reconciliation interval while the decision depends on the clock. */
 const REQUEUE_MS = 2_000
+/** Longest wait for a testnet that is neither provisioned nor stalled, for example because of a quota. */
+const PROVISIONED_WITHIN = '1h'
 
 /** The operator's part of the status, without the conditions, which follow from it. */
 export type OperatorStatus = Pick<
@@ -111,8 +116,8 @@ function decideAbort(said: OperatorStatus, job: Job | undefined, now: number): D
 
 function decideWaiting(experiment: ValidExperiment, { world, runner, busy, now }: RunContext): Decision {
   const before = storedStatus(experiment)
-  const { steadyState } = experiment.spec
-  const standing = standingOf(world.testnet, world.storedTestnet, steadyState.finalizing !== false)
+  const standing = standingOf(experiment, world.storedTestnet)
+  if (standing.is === 'stalled') return nothing(ended(before, 'Inconclusive', 'TestnetStalled', standing.message, now))
   const never = standing.is === 'absent' ? undefined : whyNot(experiment, standing.testnet)
   if (never) return nothing(ended(before, 'Inconclusive', never.reason, never.message, now))
   if (busy) {
@@ -124,26 +129,41 @@ function decideWaiting(experiment: ValidExperiment, { world, runner, busy, now }
     const message = 'the runner is starting'
     return {
       ...nothing({ ...pending(before, 'RunnerStarting', message), plan }),
-      create: runnerObjects({ experiment, plan, runner, now }),
+      create: runnerObjects({
+        experiment,
+        plan,
+        runner,
+        pod: runnerPodOptions(standing.testnet.spec, runner.pod),
+        now,
+      }),
       requeueAfterMs: REQUEUE_MS,
     }
   }
   return waitForTestnet(experiment, before, standing, now)
 }
 
+const specOf = ({ storedTestnet }: ChaosWorld) => storedTestnet && checkStored(storedTestnet).valid?.spec
+
 function waitForTestnet(
   { spec }: ValidExperiment,
   before: OperatorStatus,
-  standing: Exclude<TestnetStanding, { is: 'ready' }>,
+  standing: Exclude<TestnetStanding, { is: 'ready' | 'stalled' }>,
   now: number,
 ): Decision {
   const waitingSince = before.waitingSince ?? new Date(now).toISOString()
-  const leftMs = Date.parse(waitingSince) + milliseconds(spec.steadyState.within) - now
+  const began = Date.parse(waitingSince)
+  const { within } = spec.steadyState
+  // Pulling images and rolling them out says nothing about the chain, so `within` counts from the end of that.
+  const [from, limit, source] =
+    standing.is === 'starting'
+      ? [began, PROVISIONED_WITHIN, 'the limit for starting its nodes']
+      : [Math.max(began, standing.is === 'waiting' ? standing.since : 0), within, 'steadyState.within']
+  const leftMs = from + milliseconds(limit) - now
   const message = standing.message
-  if (leftMs <= 0) {
-    const late = `${message}; gave up after ${spec.steadyState.within} (steadyState.within)`
-    return nothing(ended(before, 'Inconclusive', 'NoSteadyState', late, now))
-  }
+  if (leftMs <= 0)
+    return nothing(
+      ended(before, 'Inconclusive', 'NoSteadyState', `${message}; gave up after ${limit} (${source})`, now),
+    )
   const reason = standing.is === 'absent' ? 'TestnetNotFound' : 'TestnetNotReady'
   return { ...nothing({ ...pending(before, reason, message), waitingSince }), requeueAfterMs: leftMs + 1 }
 }
@@ -162,10 +182,13 @@ function decideRunning(
     if (now >= endsBy) return nothing(inconclusive('DeadlineExceeded', late))
     if (!world.storedTestnet)
       return nothing(inconclusive('TestnetGone', `Testnet ${world.testnet} was deleted while the experiment ran`))
+    const spec = specOf(world)
     const refused = world.refusals.get(experiment.metadata.uid ?? '')
     return {
-      ...nothing(refused === undefined ? said : pending(said, 'RunnerRefused', refused)),
-      create: runnerObjects({ experiment, plan, runner, now }),
+      ...nothing(
+        refused === undefined ? said : pending(said, 'RunnerRefused', withRunnerPlace(refused, spec, runner.pod)),
+      ),
+      create: runnerObjects({ experiment, plan, runner, pod: runnerPodOptions(spec, runner.pod), now }),
       requeueAfterMs: REQUEUE_MS,
     }
   }
@@ -199,7 +222,8 @@ function decideRunning(
   const leftMs = endsBy + GONE_WITHIN_MS - now + 1
   if (said.phase !== 'Pending') return { ...nothing(said), requeueAfterMs: leftMs }
   const why = whyNotStarted(job, world.pods, world.warnings)
-  return { ...nothing(pending(said, why.reason, why.message)), requeueAfterMs: REQUEUE_MS }
+  const message = why.reason === 'RunnerRefused' ? withRunnerPlace(why.message, specOf(world), runner.pod) : why.message
+  return { ...nothing(pending(said, why.reason, message)), requeueAfterMs: REQUEUE_MS }
 }
 
 const nothing = (said: OperatorStatus): Decision => ({ said, create: [], remove: [] })

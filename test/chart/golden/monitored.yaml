@@ -162,8 +162,11 @@ rules:
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch]
   - apiGroups: [networking.k8s.io]
-    resources: [networkpolicies]
-    verbs: [get, list, watch, create, patch]
+    resources: [networkpolicies, ingresses]
+    verbs: [get, list, watch, create, patch, delete]
+  - apiGroups: [gateway.networking.k8s.io]
+    resources: [httproutes]
+    verbs: [get, list, watch, create, patch, delete]
   - apiGroups: ['']
     resources: [pods]
     # delete: one that its StatefulSet would not replace.
@@ -736,7 +739,7 @@ spec:
       rules:
         - alert: NodeDown
           expr: |-
-            trellis_testnet_node_head_group == 0
+            trellis_testnet_node_branch == 0
             unless on (namespace, testnet) trellis_experiment_end_timestamp_seconds > time()
           for: 1m
           labels:
