@@ -4,6 +4,7 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { testnetSchema } from '../../api/testnet.ts'
 import { type TestnetRecord, writeRecord } from '../../operator/local/record.ts'
 import { type CommandLine, commandLine } from './command-line.ts'
 import { eventually, makeTestnet } from './testnet-folder.ts'
@@ -12,7 +13,15 @@ let cli: CommandLine
 let record: TestnetRecord
 beforeAll(async () => {
   cli = commandLine()
-  record = await makeTestnet(cli.home, 'one', ['good-0', 'good-1'])
+  const spec = { groups: [{ name: 'good', role: 'validator', count: 2 }] }
+  const testnet = testnetSchema.parse({
+    apiVersion: 'trellis.dev/v1alpha1',
+    kind: 'Testnet',
+    metadata: { name: 'one' },
+    spec,
+  })
+  record = { ...(await makeTestnet(cli.home, 'one', ['good-0', 'good-1'])), testnet }
+  writeRecord(join(cli.home, 'one'), record)
 })
 afterAll(() => cli.remove())
 
