@@ -13,16 +13,18 @@ import { recordObject } from '../../operator/kubernetes/chaos/names.ts'
 import { experiments } from '../../operator/kubernetes/chaos/stored-experiment.ts'
 import { withoutMiddle } from '../../operator/kubernetes/runner/cut-record.ts'
 import { controlledBy } from '../../operator/kubernetes/runtime/owner.ts'
-import { type ConfigMap, objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
+import { type ConfigMap, resources } from '../../operator/kubernetes/runtime/resource.ts'
 import { until } from '../cluster/until.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
 import { type CommandLine, commandLine, type Outcome, type Started } from '../local/command-line.ts'
 import { never } from '../support/api-server.ts'
 import { clusterEgress, operatorService } from '../support/cluster-egress.ts'
+import { reportAddress } from '../support/page-server.ts'
 import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
 import { ExperimentHandle } from '../support/simulated-runner.ts'
 import { startTestOperator, type TestOperator, testConfig, testRunner } from '../support/test-operator.ts'
 import { TestnetHandle } from '../support/testnet-handle.ts'
+import { printedAddress } from '../web/visitor.ts'
 
 const tier = inject('apiTier')
 
@@ -161,6 +163,13 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     expect(runRecordSchema.parse(JSON.parse(cli.read('run.json')))).toEqual(runRecordSchema.parse(recordOf('cut')))
     expect((await cli.run('chaos', 'judge', 'run.json')).code).toBe(0)
 
+    // The page links to the same report.
+    const open = cli.start(['open', 'net', '-n', namespace, '--no-browser', '--port', '0'])
+    started.push(open)
+    const address = await printedAddress(open)
+    expect(await (await fetch(await reportAddress(address, 'cut'))).text()).toBe(cli.read('cut.html'))
+    expect(await (await fetch(await reportAddress(address, 'other'))).text()).toContain('has no such experiment')
+
     const again = await inCluster('run', fileOf('cut'))
     expect(again).toMatchObject({
       code: 3,
@@ -243,6 +252,9 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     const allow = async (kind: string) => {
       await kubectl('create', 'role', kind, '--verb=get,list', `--resource=${kind}`)
       await kubectl('create', 'rolebinding', kind, `--role=${kind}`, '--user=reader')
+      await until(`the reader may get ${kind}`, { withinMs: 30_000 }, () =>
+        kubectl('auth', 'can-i', 'get', kind, '--as=reader').catch(() => false),
+      )
     }
     const kubeconfig = cli.file('reader.yaml', cluster.tier.kubeconfigOf('reader'))
     const asReader = (...args: string[]) => inCluster(...args, '--kubeconfig', kubeconfig)
@@ -255,20 +267,16 @@ describe.skipIf(tier.missing !== undefined)('chaos in a cluster', () => {
     }
     const [schedule, first] = [handle('leap'), handle('leap-1')]
     await apply(10, false)
-    await schedule.becomes('Pending', 'Scheduled')
+    const status = await schedule.becomes('Pending', 'Scheduled')
     expect(await asReader('report', 'leap')).toMatchObject(refusal(/cannot get resource "chaosexperiments"/))
     await allow('chaosexperiments')
     expect(await asReader('report', 'leap')).toMatchObject(refusal(/leap has no finished run .*next run at /))
     expect(await asReader('judge', 'laep')).toMatchObject(refusal(/there is no experiment laep .*did you mean leap/))
 
     // As if it had been in force for years, so that a run is due.
-    await cluster.api.send({
-      method: 'PATCH',
-      path: objectPath(experiments, schedule, 'status'),
-      contentType: 'application/merge-patch+json',
-      body: { status: { runs: { schedule: { since: '2020-01-01T00:00:00Z' } } } },
-      signal: never,
-    })
+    const runs = { ...status.runs!, schedule: { ...status.runs!.schedule!, since: '2020-01-01T00:00:00Z' } }
+    const metadata = { namespace, name: 'leap' }
+    await cluster.writer.applyStatus(experiments, { metadata, status: { ...status, runs } }, never)
     await first.runner()
     await apply(20, true)
     expect(await asReader('replay', 'leap-1')).toMatchObject(refusal(/leap-1 has not ended/))
