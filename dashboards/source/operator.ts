@@ -166,7 +166,7 @@ export const operators: DashboardSource = {
           unit: '/s',
           shows: byOperator,
           of: {
-            '{{resource}} {{reason}}, then {{next}}': orNone(
+            '{{resource}} {{reason}} {{next}}': orNone(
               'resource',
               sum('resource, reason, next', perSecond(operator.counter('trellis_operator_watch_breaks_total'))),
               alive,
