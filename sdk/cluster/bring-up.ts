@@ -76,7 +76,7 @@ export function clusterReadyMs(stored: StoredTestnet): number {
   const slow = valid?.spec.groups.flatMap(({ client }) => (client?.exec?.startTimeout ? client.exec : [])) ?? []
   if (!valid || slow.length === 0) return CLUSTER_READY_MS
   // In a cluster the setup runs in a pod, before the nodes start.
-  const setupMs = Math.max(...slow.map(exec => (exec.setup?.length ?? 0) * timeoutsOf(exec).commandTimeoutMs))
+  const setupMs = Math.max(...slow.map(exec => (exec.setup?.length ?? 0) * timeoutsOf(exec).startTimeoutMs))
   return CLUSTER_READY_MS + setupMs + readyTimeoutMs(valid)
 }
 
