@@ -9,6 +9,8 @@ import { ForkTree, lineageOf, type Root } from './fork-tree.ts'
 export const TRUNK = 'trunk'
 /** Colours for branches that have a rival. Further branches share the last one. */
 export const BRANCH_COLOURS = 7
+/** Heads so many blocks apart report no common block, so the conditions of a testnet count them as two chains. */
+export const FAR_APART_BLOCKS = 64
 
 /** Blocks that are remembered besides those of the latest answers. */
 const KEPT_BLOCKS = 1_024

@@ -50,6 +50,14 @@ describe('a testnet', () => {
     expect(values(samples, 'trellis_testnet_head_groups')).toEqual({ '': 2 })
   })
 
+  test.each([
+    [73, 1],
+    [74, 2],
+  ])('on one branch with heads at 10 and %i has %i head groups', (head, groups) => {
+    const heights = [10, head].map(head => ({ head, finalized: head }))
+    expect(values(testnetSamples(seen({ heights })), 'trellis_testnet_head_groups')).toEqual({ '': groups })
+  })
+
   test('has no head groups before the first poll round', () => {
     const samples = testnetSamples(seen({ heads: undefined, heights: [] }))
     expect(values(samples, 'trellis_testnet_head_groups')).toEqual({})

@@ -2,7 +2,7 @@
 // machine. Pure.
 import type { Branch } from '../../api/branch.ts'
 import type { TestnetMetrics } from '../../api/metrics/testnet.ts'
-import { branchByNode, branchNumber, chainsOf } from '../../chaos/branches.ts'
+import { branchByNode, branchNumber, chainsOf, FAR_APART_BLOCKS } from '../../chaos/branches.ts'
 
 interface SeenNode {
   readonly name: string
@@ -53,10 +53,13 @@ export function testnetSamples(seen: SeenTestnet): GaugeSample[] {
     labels: { namespace, testnet, ...more },
     value,
   })
+  const [lowest, highest] = [least(heights.map(({ head }) => head)), -least(heights.map(({ head }) => -head))]
   const divided = (branches: NonNullable<typeof heads>): GaugeSample[] => {
     const branchOf = branchByNode(branches)
+    // A side that halts makes no branch, and would otherwise raise no alert.
+    const fewest = highest - lowest >= FAR_APART_BLOCKS ? 2 : 0
     return [
-      sample('trellis_testnet_head_groups', chainsOf(branches).length),
+      sample('trellis_testnet_head_groups', Math.max(fewest, chainsOf(branches).length)),
       ...nodes.map(({ name: node, group }) => {
         const branch = branchOf.get(node)
         return sample('trellis_testnet_node_branch', branch ? branchNumber(branch.name) : 0, { group, node })
@@ -67,8 +70,8 @@ export function testnetSamples(seen: SeenTestnet): GaugeSample[] {
     heights.length === 0
       ? []
       : [
-          sample('trellis_testnet_head_height', least(heights.map(({ head }) => head)), { bound: 'min' }),
-          sample('trellis_testnet_head_height', -least(heights.map(({ head }) => -head)), { bound: 'max' }),
+          sample('trellis_testnet_head_height', lowest, { bound: 'min' }),
+          sample('trellis_testnet_head_height', highest, { bound: 'max' }),
           sample('trellis_testnet_finalized_height', least(heights.map(({ finalized }) => finalized))),
         ]
   return [

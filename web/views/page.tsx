@@ -1,5 +1,6 @@
 // The whole page: header, key figures and cards.
 import { useState } from 'preact/hooks'
+import { FAR_APART_BLOCKS } from '../../chaos/branches.ts'
 import { age } from '../../foundation/format.ts'
 import type { TestnetPicture } from '../../sdk/watch/picture.ts'
 import { testnetNameOf, type WatchState } from '../../sdk/watch/state.ts'
@@ -61,12 +62,15 @@ export function TestnetPage({ store, state }: { store: PageStore; state: PageSta
 function summaryOf({ picture, lost }: WatchState): readonly [tone: string, text: string] {
   if (lost) return ['bad', 'Out of date']
   if (!picture) return ['', 'Connecting']
-  const { headCount } = picture.report
+  const { headCount, height } = picture.report
+  const spread = height ? height.max - height.min : 0
+  const lag = headCount === 1 && spread >= FAR_APART_BLOCKS ? [`heads are ${grouped(spread)} blocks apart`] : []
   const faults = faultsInForce(picture).map(({ name, sides }) =>
     sides.length > 1 ? `a partition cuts ${sides.join(' from ')} nodes` : `fault “${name}” in force`,
   )
   const chains = ['No node answers', 'One chain'][headCount] ?? `Split into ${headCount} chains`
-  return [headCount === 1 && faults.length === 0 ? 'good' : 'warn', [chains, ...faults].join(' · ')]
+  const remarks = [...lag, ...faults]
+  return [headCount === 1 && remarks.length === 0 ? 'good' : 'warn', [chains, ...remarks].join(' · ')]
 }
 
 const KeyFigures = ({
