@@ -3,6 +3,7 @@ import type { Branch } from '../api/branch.ts'
 import { branchHistory } from './branch-history.ts'
 import { BranchNames, branchByNode, branchNumber, chainsOf } from './branches.ts'
 import type { NodeChain } from './convergence.ts'
+import { ForkTree } from './fork-tree.ts'
 
 /** A chain as text, one letter per block. The hash of a block is its letter and its height: `ttx` ends in `x2`. */
 const view = (name: string, chain: string, window: number): NodeChain => ({
@@ -107,6 +108,18 @@ test('a branch keeps its colour when a third one appears', () => {
   ])
   expect(two!.map(({ colour }) => colour)).toEqual([0, 1, 2])
   expect(three!.map(({ name, colour }) => `${name} ${colour}`)).toEqual(['w2 3', 'x2 1', 'y2 2'])
+})
+
+test('nothing refers to the oldest forks of a chain that has had many', () => {
+  const tree = new ForkTree()
+  let chain = 'tt'
+  for (let forks = 0; forks < 400; forks++) {
+    for (const side of ['yy', 'xx']) tree.add(view('a', chain + side, 4))
+    chain += 'xx'
+  }
+  const reached = new Set([tree.rootOf(`x${chain.length - 1}`)!])
+  for (const { fork = [], below } of reached) for (const root of fork.concat(below ?? [])) reached.add(root)
+  expect(reached.size).toBe(2 * 256)
 })
 
 test('a name skips the zeros of proof of work, and is a number for the metric', () => {

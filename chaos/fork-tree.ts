@@ -136,6 +136,7 @@ export class ForkTree {
 export function lineageOf(newest: Root): Root[] {
   const roots = [newest]
   for (let root = newest.below; root && roots.length < MAX_FORKS; root = root.below) roots.push(root)
-  roots.at(-1)!.below = undefined
+  // Its rivals too, because it refers to them, and they would keep all older forks in memory.
+  for (const root of roots.at(-1)!.fork ?? roots.slice(-1)) root.below = undefined
   return roots
 }
