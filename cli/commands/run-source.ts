@@ -15,7 +15,7 @@ export const RUN_ARGUMENT =
 
 /** True when the argument cannot be a name, or a file has that name. */
 export const isRunFile = (run: string): boolean =>
-  !/^[a-z0-9-]+$/.test(run) || statSync(run, { throwIfNoEntry: false })?.isDirectory() === false
+  !/^[a-z0-9-]{1,253}$/.test(run) || statSync(run, { throwIfNoEntry: false })?.isDirectory() === false
 
 /** Calls `use` with the finished experiment that the name means. @throws UsageError, ApiError, ConnectionError */
 export async function withFinished<T>(

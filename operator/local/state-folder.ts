@@ -3,6 +3,7 @@
 //   <root>/<testnet>/control.json       address and token of the supervisor's control endpoint, 0600
 //   <root>/<testnet>/experiment.json    which process runs an experiment on it, while one does
 //   <root>/<testnet>/progress.json      progress of that experiment, or the result of the last one
+//   <root>/<testnet>/last-run.json      the record and the verdict of the last one
 //   <root>/<testnet>/prometheus-targets.json  addresses of its metrics, for Prometheus (targets-file.ts)
 //   <root>/<testnet>/supervisor.log     output of a detached supervisor
 //   <root>/<testnet>/unused             exists until a node is ready for the first time

@@ -94,6 +94,7 @@ const cases: Case[] = [
   },
   { name: 'lines as a namespace', args: ['logs', 'net', '-n', '50'], says: /-n 50 is a namespace, .* --tail 50/ },
   { name: 'run that is not there', args: ['chaos', 'judge', 'nope.json'], says: /nope\.json does not exist; \S/ },
+  { name: 'run with an endless name', args: ['chaos', 'judge', 'a'.repeat(300)], says: /cannot be read: .*; \S/ },
   {
     name: 'YAML syntax',
     files: { 'a.yaml': 'kind: [Testnet\n' },
