@@ -1,8 +1,5 @@
 // Generated from the schemas in api/ by `npm run generate`.
 
-export type AName = string
-export type AName1 = string
-
 /**
  * A blockchain test network, which runs on one machine or on Kubernetes.
  */
@@ -1053,7 +1050,7 @@ export interface TestnetDocument {
            * The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`.
            */
           hosts: {
-            [k: string]: AName
+            [k: string]: string
           }
           /**
            * The IngressClass. Default: the cluster's default class. A name, such as `nginx`. At most 253 characters.
@@ -1078,7 +1075,7 @@ export interface TestnetDocument {
            * The host name for each endpoint that is routed, such as `{ rpc: rpc.example.com }`.
            */
           hosts: {
-            [k: string]: AName1
+            [k: string]: string
           }
           /**
            * The Gateways that serve the routes. From 1 to 8 items.

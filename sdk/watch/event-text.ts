@@ -91,7 +91,7 @@ export function experimentLines(before: TestnetPicture | undefined, now: Testnet
 }
 
 /** Returns a line for each branch that its last nodes have left since the picture before. */
-export function branchLines(before: readonly Branch[], { at, report: { heads } }: TestnetPicture): EventLine[] {
+export function branchEventLines(before: readonly Branch[], { at, report: { heads } }: TestnetPicture): EventLine[] {
   const branches = branchByNode(heads)
   const chains = chainsOf(heads)
   const winner = chains.length === 1 ? `; ${branchLabel(chains[0]!.name)} won` : ''

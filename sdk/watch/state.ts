@@ -1,6 +1,6 @@
 // What the dashboard and the page know of the testnets, and how events of the feed change it. Pure.
 import type { HeadSummary, TestnetReport } from '../model/testnet-summary.ts'
-import { branchLines, type EventLine, eventLine, experimentLines } from './event-text.ts'
+import { branchEventLines, type EventLine, eventLine, experimentLines } from './event-text.ts'
 import {
   type FeedEvent,
   type LibraryEntry,
@@ -111,7 +111,7 @@ export function update<S extends WatchState>(state: S, event: FeedEvent): S {
 function shown<S extends WatchState>(state: S, picture: TestnetPicture): S {
   if (testnetKeyOf(picture.report) !== state.testnet) return state
   const { height, heads } = picture.report
-  const news = [...experimentLines(state.picture, picture), ...branchLines(state.branches, picture)]
+  const news = [...experimentLines(state.picture, picture), ...branchEventLines(state.branches, picture)]
   return {
     ...state,
     picture,

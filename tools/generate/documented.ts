@@ -17,6 +17,7 @@ export interface FieldSchema {
   readonly minItems?: number
   readonly maxItems?: number
   readonly properties?: Readonly<Record<string, FieldSchema>>
+  readonly additionalProperties?: FieldSchema | boolean
   readonly required?: readonly string[]
   readonly items?: FieldSchema
   readonly anyOf?: readonly FieldSchema[]

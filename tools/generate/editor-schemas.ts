@@ -41,11 +41,12 @@ const toEditorSchema = (schema: z.ZodType, kind: string): FieldSchema =>
 /** Removes our own keywords, and the titles: the descriptions include them, and each would become a named type. */
 function withStandardKeywords(node: FieldSchema): FieldSchema {
   const { title: _title, [RANGE]: _range, [ANY_VALUE]: isOpen, ...rest } = node
-  const { properties, items, anyOf } = node
+  const { properties, additionalProperties: values, items, anyOf } = node
   const fields = Object.entries(properties ?? {}).map(([name, field]) => [name, withStandardKeywords(field)])
   const standard: FieldSchema = {
     ...rest,
     ...(properties && { properties: Object.fromEntries(fields) }),
+    ...(typeof values === 'object' && { additionalProperties: withStandardKeywords(values) }),
     ...(items && { items: withStandardKeywords(items) }),
     ...(anyOf && { anyOf: anyOf.map(withStandardKeywords) }),
   }

@@ -31,7 +31,7 @@ export interface DrawnPanel {
   readonly bands: Readonly<Record<string, readonly string[]>>
 }
 
-export interface DrawnDashboard {
+interface DrawnDashboard {
   readonly panels: readonly DrawnPanel[]
   readonly png: Buffer
 }

@@ -4,7 +4,7 @@ import type { WatchedFault } from '../../sdk/watch/picture.ts'
 /** More sides would leave no room for their nodes. */
 const MAX_SIDES = 6
 
-export interface Cut {
+export interface CutInForce {
   /** Whether a partition has two nodes on different sides. Sides may overlap, and need not contain all nodes. */
   readonly areSeparated: (a: string, b: string) => boolean
   /** The title of each node's side, when the picture can group nodes by it: for one partition whose sides do not overlap. */
@@ -12,7 +12,7 @@ export interface Cut {
 }
 
 /** Undefined without a partition. */
-export function cutOf(faults: readonly Pick<WatchedFault, 'members'>[]): Cut | undefined {
+export function cutInForce(faults: readonly Pick<WatchedFault, 'members'>[]): CutInForce | undefined {
   const partitions = faults.flatMap(({ members = [] }) => (members.length > 1 ? [members.map(it => new Set(it))] : []))
   const [first, second] = partitions
   if (!first) return undefined
@@ -30,7 +30,7 @@ export function cutOf(faults: readonly Pick<WatchedFault, 'members'>[]): Cut | u
 /** Returns the nodes for `networkLayout`: by side where the cut allows it, otherwise by region. */
 export function groupedNodes(
   nodes: readonly { readonly name: string; readonly region: string }[],
-  cut: Cut | undefined,
+  cut: CutInForce | undefined,
 ): readonly { readonly name: string; readonly region: string }[] {
   const sides = cut?.sides
   if (!sides) return nodes

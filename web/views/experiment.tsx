@@ -4,7 +4,7 @@ import { plural } from '../../foundation/format.ts'
 import type { LibraryEntry, TestnetPicture, WatchedExperiment } from '../../sdk/watch/picture.ts'
 import type { AskCommand, PageSocket } from '../socket.ts'
 import { Card } from './elements.tsx'
-import { Verdict } from './verdict.tsx'
+import { VerdictCard } from './verdict.tsx'
 
 /** The command reads no longer documents (api/parse.ts). */
 const MAX_FILE_BYTES = 1024 * 1024
@@ -42,7 +42,7 @@ export function ExperimentCard({ socket, picture }: { socket: PageSocket; pictur
       {latest && (
         <div class="run">
           {latest.over ? (
-            <Verdict experiment={latest} reports={socket.greeting.reports} />
+            <VerdictCard experiment={latest} reports={socket.greeting.reports} />
           ) : (
             <Progress experiment={latest} now={picture.at} />
           )}

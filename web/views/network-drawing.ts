@@ -3,14 +3,14 @@ import type { Branch } from '../../api/branch.ts'
 import { TRUNK } from '../../chaos/branches.ts'
 import type { NetworkLayout, Spot } from '../../chaos/report/html/network-layout.ts'
 import { plural } from '../../foundation/format.ts'
-import type { Cut } from '../model/cut.ts'
+import type { CutInForce } from '../model/cut.ts'
 
 export interface NetworkScene {
   readonly layout: NetworkLayout
   /** The branch of each node that answers. */
   readonly branchOf: ReadonlyMap<string, Branch>
   readonly links: ReadonlyMap<string, readonly string[]>
-  readonly cut: Cut | undefined
+  readonly cut: CutInForce | undefined
   /** Empty for none. */
   readonly selected: string
 }

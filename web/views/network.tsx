@@ -5,7 +5,7 @@ import { type NetworkLayout, networkLayout } from '../../chaos/report/html/netwo
 import { plural } from '../../foundation/format.ts'
 import type { TestnetPicture } from '../../sdk/watch/picture.ts'
 import { faultsInForce } from '../model/chains.ts'
-import { type Cut, cutOf, groupedNodes } from '../model/cut.ts'
+import { type CutInForce, cutInForce, groupedNodes } from '../model/cut.ts'
 import { MAX_LINKED_NODES, type PageState, type PageStore } from '../store.ts'
 import { BranchName, Card, grouped, useSize } from './elements.tsx'
 import { BlockFlights } from './flights.ts'
@@ -34,7 +34,7 @@ export function NetworkCard(props: NetworkProps) {
     [picture, branchOf],
   )
   const silent = picture.nodes.filter(({ head }) => head === null).length
-  const cut = useMemo(() => cutOf(faultsInForce(picture)), [picture])
+  const cut = useMemo(() => cutInForce(faultsInForce(picture)), [picture])
   const links = [...state.links].flatMap(([a, peers]) => peers.map(b => [a, b] as const))
   const hasLinkBetweenChains = links.some(([a, b]) => branchOf.get(a) !== branchOf.get(b) && !cut?.areSeparated(a, b))
   const chooser = (
@@ -75,7 +75,12 @@ export function NetworkCard(props: NetworkProps) {
   )
 }
 
-function NetworkCanvas({ store, state: { dashboard, links }, picture, cut }: NetworkProps & { cut: Cut | undefined }) {
+function NetworkCanvas({
+  store,
+  state: { dashboard, links },
+  picture,
+  cut,
+}: NetworkProps & { cut: CutInForce | undefined }) {
   const { nodes } = picture
   const still = useRef<HTMLCanvasElement>(null)
   const moving = useRef<HTMLCanvasElement>(null)

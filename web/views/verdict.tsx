@@ -10,7 +10,7 @@ const looks: Readonly<Record<FindingLine['outcome'], readonly [tone: string, mar
 }
 
 /** `reports`: the path below which the command serves reports. */
-export function Verdict({ experiment, reports }: { experiment: WatchedExperiment; reports: string }) {
+export function VerdictCard({ experiment, reports }: { experiment: WatchedExperiment; reports: string }) {
   const { name, message, verdict } = experiment
   const { passed = [], others = [] } = Object.groupBy(orderedFindings(verdict), ({ outcome }) =>
     outcome === 'passed' ? 'passed' : 'others',
