@@ -76,6 +76,7 @@ test.each<[string, Moment[], string]>([
     [...at('ImagePull', 0), { second: 60, reason: 'ImagePull', readyNodes: 1 }],
     'Reconciling ImagePull',
   ],
+  ['a client that is still syncing', at('NotWorking', 0, 3_600), 'Reconciling NotWorking'],
   ['a fork of a slow chain', [0, 1_199].map(second => ({ second, ...slow })), 'Reconciling HeadsDiffer'],
   ['crashes during an experiment', [0, 600].map(second => ({ second, ...during })), 'Reconciling ExperimentRunning'],
   ['crashes just after an experiment', [{ second: 0, ...during }, ...at('CrashLoop', 600)], 'Reconciling CrashLoop'],

@@ -9,7 +9,7 @@ import type { StoredTestnet } from './world.ts'
 
 /**
  * How long a problem may last until the testnet is stalled. Those that are not listed never stall it: quotas are freed,
- * machines and volumes are added, and clients take their time to start and to finalize.
+ * machines and volumes are added, and clients take their time to start, to catch up (`NotWorking`) and to finalize.
  */
 const patienceMs: Readonly<Record<string, number>> = {
   Invalid: 0,
@@ -25,7 +25,6 @@ const patienceMs: Readonly<Record<string, number>> = {
   CannotStart: 120_000,
   OOMKilled: 120_000,
   CrashLoop: 120_000,
-  NotWorking: 120_000,
   HeadsDiffer: 120_000,
 }
 /** A fork ends only with further blocks, so a slow chain gets at least so many block intervals. */
