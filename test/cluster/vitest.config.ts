@@ -6,7 +6,10 @@ import { inOrder } from '../in-order.ts'
 // go on side by side; what kills the operator; what takes machines, the operator or the definitions away, and at the very
 // end what looks back at the whole run. Whole testnets that are judged by how they heal have the machine to themselves.
 // `scrape` also runs alone: with so few samples, one conflict from another case would raise an alert.
-const first = ['cluster', 'quickstart', 'scrape', 'stacks', 'clients', 'library', 'chaos-partition', 'chaos-command']
+const first = [
+  ...['cluster', 'quickstart', 'scrape', 'stacks', 'clients', 'library'],
+  ...['chaos-partition', 'chaos-command', 'gate'],
+]
 // So that the calm phase does not end with one long file on an idle cluster.
 const longestCalm = ['chaos-control', 'images', 'causes', 'removal']
 const killing = ['scale', 'rollout', 'suspend', 'chaos-campaign']

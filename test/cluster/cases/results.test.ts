@@ -15,6 +15,7 @@ spec:
   testnet: net
   schedule: { cron: '* * * * *' }
   suspend: ${suspend}
+  steadyState: { within: 2m }
   faults:
     - { name: halves, duration: ${seconds}s, partition: { shape: halves } }
 EOF`
