@@ -35,8 +35,14 @@ export const rights: readonly Right[] = [
   ...right('list', '', 'pods', '`logs`, `nodes` and `down`'),
   ...right('delete', '', 'pods', '`restart`'),
   ...right('get', '', 'pods/log', '`logs`'),
-  ...right('get create', '', 'pods/portforward', 'the endpoints of the library', 'they refuse connections'),
-  ...right('get', '', 'configmaps', 'the record of `chaos run`', 'the verdict has no evidence'),
+  ...right(
+    'get create',
+    '',
+    'pods/portforward',
+    'the endpoints of the library, and `nodes` without the read API',
+    'endpoints refuse connections, and `nodes` needs the read API for heights',
+  ),
+  ...right('get', '', 'configmaps', 'the record of `chaos run` and `chaos report`', 'there is no report'),
   ...right('get', '', 'pods/proxy', 'metrics in `dump`', 'the archive has none'),
   ...right('list', 'events.k8s.io', 'events', 'events in `dump`', 'the archive has none'),
 ]

@@ -15,7 +15,7 @@ import {
  * Block intervals without a block. The time between blocks is exponentially distributed: one wait in e^15 (about three
  * million) is longer by chance, which is one per month at a block per second.
  */
-const STALLED_INTERVALS = 15
+export const STALLED_INTERVALS = 15
 /** Checkpoints from the head to the last finalized one: twice the limit of the condition Finalizing. */
 const STALLED_CHECKPOINTS = 6
 /** In blocks. Without a partition, reorgs are one or two blocks deep. */
@@ -34,7 +34,7 @@ export const testnetAlerts: AlertGroup = {
     {
       name: 'NodeDown',
       severity: 'warning',
-      expression: `${series('trellis_testnet_node_head_group')} == 0\n${unlessExperiment}`,
+      expression: `${series('trellis_testnet_node_branch')} == 0\n${unlessExperiment}`,
       for: '1m',
       summary: `${THE_NODE} does not answer`,
       description: `${THE_NODE} has not answered for a minute, and no experiment explains it.`,

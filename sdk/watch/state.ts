@@ -1,6 +1,6 @@
 // What the dashboard and the page know of the testnets, and how events of the feed change it. Pure.
-import type { TestnetReport } from '../model/testnet-summary.ts'
-import { type EventLine, eventLine, experimentLines } from './event-text.ts'
+import type { HeadSummary, TestnetReport } from '../model/testnet-summary.ts'
+import { branchEventLines, type EventLine, eventLine, experimentLines } from './event-text.ts'
 import {
   type FeedEvent,
   type LibraryEntry,
@@ -9,7 +9,6 @@ import {
   testnetKeyOf,
   type WatchedBlock,
 } from './picture.ts'
-import { type Side, sidesOf } from './sides.ts'
 
 /** Recent events that are kept, for all nodes together. */
 export const MAX_LISTED_EVENTS = 500
@@ -34,11 +33,14 @@ export interface WatchState {
   /** Experiments that can be started; undefined before they were read. */
   readonly library: readonly LibraryEntry[] | undefined
   readonly picture: TestnetPicture | undefined
-  readonly sides: readonly Side[]
+  /** Those of the picture. */
+  readonly branches: readonly HeadSummary[]
   /** Greatest minus lowest height, oldest first; null while no node answered. */
   readonly spreads: readonly (number | null)[]
   readonly detail: NodeDetail | undefined
   readonly blocks: readonly WatchedBlock[]
+  /** The branches when the blocks were read, whose heads these name. */
+  readonly blockBranches: readonly HeadSummary[]
   /** Milliseconds each block took to the nodes that reported it, by hash. */
   readonly delays: ReadonlyMap<string, readonly number[]>
   /** Node name by validator key, learned from blocks that nodes produced. */
@@ -67,10 +69,11 @@ export function emptyWatchState(place: string, readonly: boolean, testnet = ''):
 /** The part of the state that is reset when another testnet is opened. */
 const noTestnet = {
   picture: undefined,
-  sides: [],
+  branches: [],
   spreads: [],
   detail: undefined,
   blocks: [],
+  blockBranches: [],
   delays: new Map(),
   producers: new Map(),
   events: [],
@@ -95,7 +98,7 @@ export function update<S extends WatchState>(state: S, event: FeedEvent): S {
     case 'detail':
       return event.detail.node === state.node ? { ...state, detail: event.detail } : state
     case 'blocks':
-      return event.testnet === state.testnet ? { ...state, blocks: event.blocks } : state
+      return event.testnet === state.testnet ? { ...state, blocks: event.blocks, blockBranches: state.branches } : state
     case 'library':
       return { ...state, library: event.entries }
     case 'node-event':
@@ -108,18 +111,19 @@ export function update<S extends WatchState>(state: S, event: FeedEvent): S {
 function shown<S extends WatchState>(state: S, picture: TestnetPicture): S {
   if (testnetKeyOf(picture.report) !== state.testnet) return state
   const { height, heads } = picture.report
+  const news = [...experimentLines(state.picture, picture), ...branchEventLines(state.branches, picture)]
   return {
     ...state,
     picture,
     lost: undefined,
-    events: experimentLines(state.picture, picture).reduce((events, line) => newestFirst(line, events), state.events),
-    sides: sidesOf(heads, state.sides),
+    events: news.reduce((events, line) => newestFirst(line, events), state.events),
+    branches: heads,
     spreads: [...state.spreads, height === null ? null : height.max - height.min].slice(-MAX_SPREADS),
   }
 }
 
 function heard<S extends WatchState>(state: S, { node, event }: Extract<FeedEvent, { kind: 'node-event' }>): S {
-  const line = eventLine(node, event)
+  const line = eventLine(node, event, id => state.picture?.nodes.find(({ peerId }) => peerId === id)?.name)
   const events = line ? newestFirst(line, state.events) : state.events
   if (event.kind !== 'block') return { ...state, events }
   const delays = bounded(state.delays).set(event.hash, [...(state.delays.get(event.hash) ?? []), event.delayMs])

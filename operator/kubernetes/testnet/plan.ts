@@ -2,7 +2,7 @@
 
 import { type Condition, testnetConditions } from '../../../api/conditions.ts'
 import { joinsText } from '../../../api/join-time.ts'
-import type { HeadView, NodeView } from '../../../api/read-api.ts'
+import type { NodeView } from '../../../api/read-api.ts'
 import type { TestnetStatus } from '../../../api/status.ts'
 import { milliseconds } from '../../../api/units.ts'
 import { chainPromises } from '../../testnet/promises.ts'
@@ -12,9 +12,11 @@ import { type Blueprint, Blueprints } from './blueprint.ts'
 import { causesOf } from './causes.ts'
 import { type ObjectChanges, planChanges } from './changes.ts'
 import { waitsWithTemplates } from './experiment-hold.ts'
+import { addressesOf } from './exposure.ts'
 import { awaitedGroups, nextJoinMs } from './joining.ts'
-import { headViews, nodeViews } from './node-views.ts'
+import { nodeViews } from './node-views.ts'
 import { afterGenesis, transitions } from './notices.ts'
+import { withProgress } from './progress.ts'
 import { type Rollout, rollOut } from './rollout.ts'
 import { testnetStatus, worthWriting } from './status.ts'
 import { assessConditions, withConditions } from './testnet-conditions.ts'
@@ -57,7 +59,12 @@ export class Planner {
     const status = testnetStatus({
       generation: testnet.metadata.generation ?? 0,
       conditions,
-      groups: seen.groups.map(({ name, replicas, ready }) => ({ name, desired: replicas, ready })),
+      groups: seen.groups.map(({ name, replicas, ready }) => ({
+        name,
+        desired: replicas,
+        ready,
+        ...addressesOf(world, blueprint, name),
+      })),
       answered: seen.answers.asked ? seen.answers.latest : undefined,
       previous: testnet.status,
     })
@@ -73,11 +80,6 @@ export class Planner {
   /** Every node that the Testnet asks for, in the order of its groups. `now`: milliseconds since the epoch. */
   nodeViews(world: TestnetWorld, now: number): NodeView[] {
     return nodeViews(world, this.#blueprints.of(world).expanded.nodes, awaitedGroups(world, now), now)
-  }
-
-  /** Nodes by the chain they follow, the highest head first. */
-  headViews(world: TestnetWorld): HeadView[] {
-    return headViews(world)
   }
 }
 
@@ -112,7 +114,7 @@ export function invalidPlan(
     type =>
       said.find(condition => condition.type === type) ?? before?.conditions?.find(known => known.type === type) ?? [],
   )
-  const status = { ...before, observedGeneration: generation, conditions }
+  const status = { ...before, observedGeneration: generation, conditions: withProgress({ testnet, conditions }, now) }
   return withStatus({ testnet, ...written }, status, now, { notices: transitions(before, status, []) })
 }
 
@@ -141,16 +143,18 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
   const desired = seen.groups.reduce((total, { replicas }) => total + replicas, 0)
   const { joinedAfterGenesis } = blueprint.expanded
   const remarks = [joinedAfterGenesis.length === 0 ? '' : afterGenesis(joinedAfterGenesis), joinsText(seen.awaited)]
-  return assessConditions({
+  const causes = causesOf(world, now)
+  const ready = desired - seen.waiting.length
+  const conditions = assessConditions({
     provision: {
       hold: holdOf(world, blueprint),
       suspended: spec.suspend,
       withoutStorage: blueprint.groups.filter(({ keepsData }) => !keepsData).map(({ name }) => name),
       blocked: changes.blocked,
-      causes: causesOf(world, now),
+      causes,
       rollout: rollout.progress,
       desired,
-      ready: desired - seen.waiting.length,
+      ready,
       waiting: seen.waiting,
       remark: remarks.filter(remark => remark !== '').join('; '),
     },
@@ -164,6 +168,20 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
     generation: metadata.generation ?? 0,
     now,
   })
+  const { testnet, hold, pods } = world
+  const { blockIntervalMs } = seen
+  return withProgress(
+    {
+      testnet,
+      conditions,
+      causes,
+      experiment: hold?.experiment,
+      pods: pods.length,
+      readyNodes: ready,
+      blockIntervalMs,
+    },
+    now,
+  )
 }
 
 /** With all changes that wait; undefined when none does. */
@@ -176,12 +194,12 @@ function holdOf(world: TestnetWorld, blueprint: Blueprint): TestnetWorld['hold']
 
 /** The plan with the status if it is worth a write now, otherwise with the time at which it will be. */
 function withStatus(
-  { testnet, statusWrittenAt }: { testnet: StoredTestnet; statusWrittenAt: number | undefined },
+  { testnet, statusWrittenAt, served }: { testnet: StoredTestnet } & Pick<TestnetWorld, 'statusWrittenAt' | 'served'>,
   status: TestnetStatus,
   now: number,
   more: Partial<TestnetPlan>,
 ): TestnetPlan {
-  const worth = worthWriting(testnet.status, status, now - (statusWrittenAt ?? Number.NEGATIVE_INFINITY))
+  const worth = worthWriting(testnet.status, status, now - (statusWrittenAt ?? Number.NEGATIVE_INFINITY), served)
   return {
     ...nothing,
     ...more,
