@@ -5,7 +5,7 @@ import { defencesSchema, MAX_IDENTITIES } from './attack.ts'
 import { cosmosSettings } from './cosmos.ts'
 import { exposeSchema } from './expose.ts'
 import { RATE_MEANING } from './link.ts'
-import { documentHeader, leadingName, objectName } from './metadata.ts'
+import { API_VERSION, documentHeader, leadingName, objectName } from './metadata.ts'
 import { places } from './places.ts'
 import { podSchema, runnerPodSchema } from './pod-options.ts'
 import { image, podSettings } from './pod-settings.ts'
@@ -382,6 +382,14 @@ export const testnetSchema = z
 export type Testnet = z.infer<typeof testnetSchema>
 export type TestnetGroup = Testnet['spec']['groups'][number]
 export type TestnetNetwork = Testnet['spec']['network']
+
+/** Returns the document of a Testnet that a cluster stores. Of its metadata only the name remains. */
+export const testnetDocument = (stored: { metadata: { name: string }; spec: Testnet['spec'] }): Testnet => ({
+  apiVersion: API_VERSION,
+  kind: 'Testnet',
+  metadata: { name: stored.metadata.name },
+  spec: stored.spec,
+})
 
 export const protocolOf = ({ chain }: Pick<Testnet['spec'], 'chain'>): Protocol => chain.protocol ?? 'trellis'
 

@@ -1,12 +1,6 @@
-// The keys of clients stand anywhere in their commands and files, where no field name marks them. So they are derived again.
-import { API_VERSION } from '../../api/metadata.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { expand } from '../../operator/testnet/expand.ts'
 import { clientKeysOf } from '../../operator/testnet/placeholders.ts'
 
 /** Returns the private keys of all clients of the testnet. */
-export const clientKeys = ({
-  metadata: { name },
-  spec,
-}: Pick<Testnet, 'spec'> & { metadata: { name: string } }): string[] =>
-  expand({ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name }, spec }).nodes.flatMap(clientKeysOf)
+export const clientKeys = (testnet: Testnet): string[] => expand(testnet).nodes.flatMap(clientKeysOf)

@@ -1,6 +1,8 @@
 // The archive of a testnet in a cluster: its objects and experiments, the logs and answers of its pods, and the operator's
 // pods and logs, as far as the caller may read them.
+
 import pLimit from 'p-limit'
+import { testnetDocument } from '../../api/testnet.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { ports, TESTNET_LABEL } from '../../operator/kubernetes/build/names.ts'
 import { experiments, testnetOf } from '../../operator/kubernetes/chaos/stored-experiment.ts'
@@ -63,7 +65,7 @@ export async function dumpCluster(
   const selection = { namespace: cluster.namespace, labelSelector }
   archive.redactor.learn(secretsIn(testnet))
   const { valid } = checkStored(testnet)
-  if (valid) archive.redactor.learn(clientKeys(valid))
+  if (valid) archive.redactor.learn(clientKeys(testnetDocument(valid)))
   const names = new Set<string>()
   for (const kind of kinds) {
     onProgress(`listing ${kind.plural}`)

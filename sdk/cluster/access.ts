@@ -1,5 +1,5 @@
 // How applications reach the nodes of a testnet in a cluster: from its pods by their names, or from this machine through tunnels.
-import { API_VERSION } from '../../api/metadata.ts'
+import { testnetDocument } from '../../api/testnet.ts'
 import { endpointPorts } from '../../clients/presets/endpoints.ts'
 import { nodeHost, podName, ports } from '../../operator/kubernetes/build/names.ts'
 import { checkStored } from '../../operator/kubernetes/testnet/stored-testnet.ts'
@@ -24,7 +24,7 @@ export async function clusterAccess(
     const note = `this version of trellis does not understand the Testnet ${name}, so it shows no endpoints`
     return withoutAccess(name, { ...rows, notes: [...rows.notes, note] })
   }
-  const testnet = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name }, spec: valid.spec } as const
+  const testnet = testnetDocument(valid)
   return await testnetAccess(testnet, rows, async node => {
     const found = groupClient(testnet, node)
     const client = found ? endpointPorts(found) : {}

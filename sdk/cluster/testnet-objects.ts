@@ -1,6 +1,8 @@
 // Finds and lists the Testnets of a cluster.
+
 import { nearestOf } from '../../api/explain.ts'
 import { API_VERSION } from '../../api/metadata.ts'
+import { testnetDocument } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { ApiError, isNotFound } from '../../operator/kubernetes/runtime/api-error.ts'
 import type { ApiResource, KubeObject } from '../../operator/kubernetes/runtime/resource.ts'
@@ -121,10 +123,10 @@ export async function clusterSiteOf(cluster: Cluster, testnet: string, signal: A
   const checked = checkStored(stored)
   if (!checked.valid)
     throw new UsageError(`testnet ${testnet} is invalid: ${checked.problems.join('; ')}`, 'fix it first')
-  const { metadata, spec: valid } = checked.valid
+  const { ttl } = checked.valid.spec
   const created = Date.parse(String(stored.metadata.creationTimestamp))
   return {
-    testnet: { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: metadata.name }, spec: valid },
-    endsAt: valid.ttl === undefined ? undefined : created + milliseconds(valid.ttl),
+    testnet: testnetDocument(checked.valid),
+    endsAt: ttl === undefined ? undefined : created + milliseconds(ttl),
   }
 }

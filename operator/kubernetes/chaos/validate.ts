@@ -4,7 +4,7 @@ import { VERSION_ANNOTATION } from '../../../api/experiment.ts'
 import { healWithinMs } from '../../../api/experiment-values.ts'
 import { actionKinds } from '../../../api/fault-actions.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../../api/status.ts'
-import type { Testnet } from '../../../api/testnet.ts'
+import { testnetDocument } from '../../../api/testnet.ts'
 import { milliseconds } from '../../../api/units.ts'
 import { checkAgainst, checkNodeCount } from '../../../chaos/check.ts'
 import { compile, isLasting, lengthOf } from '../../../chaos/matrix.ts'
@@ -117,10 +117,3 @@ export function standingOf({ spec }: ValidExperiment, stored: StoredTestnet | un
   if (provisioned?.status !== 'True' && !testnet.spec.suspend) return { is: 'starting', testnet, message }
   return { is: 'waiting', testnet, message, since: Date.parse(provisioned?.lastTransitionTime ?? '') || 0 }
 }
-
-const testnetDocument = ({ metadata, spec }: ValidTestnet): Testnet => ({
-  apiVersion: 'trellis.dev/v1alpha1',
-  kind: 'Testnet',
-  metadata: { name: metadata.name },
-  spec,
-})

@@ -3,10 +3,9 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { FaultSpec } from '../../../api/experiment.ts'
 import type { Experiment } from '../../../api/experiment-values.ts'
-import { API_VERSION } from '../../../api/metadata.ts'
 import { genesisSchema } from '../../../api/node-config.ts'
 import type { ExperimentStatus } from '../../../api/status.ts'
-import type { Testnet } from '../../../api/testnet.ts'
+import { type Testnet, testnetDocument } from '../../../api/testnet.ts'
 import { expand } from '../../testnet/expand.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
@@ -71,7 +70,7 @@ async function readTestnet(
   const genesis = genesisSchema.safeParse(parsedJson(shared.data?.[TESTNET_FILE]).genesis)
   if (!genesis.success)
     throw new InvalidInputError(`ConfigMap ${testnetObject(name.name)} has no genesis: wait until the testnet is ready`)
-  const document = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: metadata.name }, spec } as const
+  const document = testnetDocument({ metadata, spec })
   return {
     document,
     expanded: expand(document, { genesis: genesis.data }),

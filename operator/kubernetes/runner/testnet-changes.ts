@@ -1,8 +1,8 @@
 // Detects changes to the Testnet during an experiment. Pure.
 
-import { API_VERSION } from '../../../api/metadata.ts'
 import type { TestnetChange } from '../../../api/run.ts'
 import type { TestnetStatus } from '../../../api/status.ts'
+import { testnetDocument } from '../../../api/testnet.ts'
 import { placements } from '../../testnet/expand.ts'
 import { EXPERIMENT_RUNNING } from '../testnet/experiment-hold.ts'
 import { checkStored } from '../testnet/stored-testnet.ts'
@@ -26,13 +26,7 @@ export function changesSince(
   const { valid } = checkStored({ metadata, spec })
   const whole: Change = { node: metadata.name, change: valid?.spec.suspend ? 'suspended' : 'reconfigured' }
   if (!valid || valid.spec.suspend) return [whole]
-  const document = {
-    apiVersion: API_VERSION,
-    kind: 'Testnet',
-    metadata: { name: metadata.name },
-    spec: valid.spec,
-  } as const
-  const now = placements(document).map(({ name }) => name)
+  const now = placements(testnetDocument(valid)).map(({ name }) => name)
   const changes: Change[] = [
     ...now.filter(name => !names.includes(name)).map(node => ({ node, change: 'joined' as const })),
     ...names.filter(name => !now.includes(name)).map(node => ({ node, change: 'removed' as const })),

@@ -2,6 +2,7 @@
 
 import { API_VERSION } from '../../../api/metadata.ts'
 import { type Genesis, genesisSchema } from '../../../api/node-config.ts'
+import { testnetDocument } from '../../../api/testnet.ts'
 import { identities } from '../../identities.ts'
 import { type ExpandOptions, expand } from '../../testnet/expand.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
@@ -88,9 +89,8 @@ export class Blueprints {
 function draw(world: TestnetWorld, options: ExpandOptions, settings: OperatorConfig): Blueprint {
   const { metadata, spec } = world.testnet
   const { name, namespace = '' } = metadata
-  const kind = 'Testnet' as const
-  const owner = controlledBy({ apiVersion: API_VERSION, kind, metadata })
-  const expanded = expand({ apiVersion: API_VERSION, kind, metadata: { name }, spec }, options)
+  const owner = controlledBy({ apiVersion: API_VERSION, kind: 'Testnet', metadata })
+  const expanded = expand(testnetDocument(world.testnet), options)
   const input = { spec, expanded, namespace, owner, settings, adminToken: world.adminToken }
   let objects: WantedObject[] | undefined
   let blocked: Blueprint['blocked']

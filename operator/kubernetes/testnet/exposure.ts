@@ -1,7 +1,8 @@
 // The parts of `expose` that depend on the running testnet: the Secrets for applications, and the addresses in the status.
+
 import type { ChainAccess } from '../../../api/access.ts'
-import { API_VERSION } from '../../../api/metadata.ts'
 import { MAX_EXTERNAL_ADDRESSES, type TestnetStatus } from '../../../api/status.ts'
+import { testnetDocument } from '../../../api/testnet.ts'
 import { RecentMap } from '../../../foundation/bounded-map.ts'
 import { chainAccess } from '../../testnet/endpoints.ts'
 import { environmentOf, serviceUrls } from '../build/expose.ts'
@@ -24,11 +25,11 @@ export class ChainAccesses {
     const answers = [...rounds.latest.keys()].sort().flatMap(name => rounds.latest.get(name)?.status ?? [])
     if (answers.length === 0) return undefined
     const reported = answers.find(({ parameters }) => parameters)?.parameters ?? {}
-    const { name, uid = '' } = metadata
+    const { uid = '' } = metadata
     const of = JSON.stringify([spec.groups[0]?.client, reported])
     const known = this.#known.get(uid)
     if (known?.of === of) return known.access
-    const access = await chainAccess({ apiVersion: API_VERSION, kind: 'Testnet', metadata: { name }, spec }, reported)
+    const access = await chainAccess(testnetDocument({ metadata, spec }), reported)
     this.#known.set(uid, { of, access })
     return access
   }
