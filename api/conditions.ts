@@ -6,6 +6,9 @@ const MAX_REASON_CHARS = 1_024
 export const MAX_CONDITION_MESSAGE_CHARS = 2_048
 const MAX_CONDITIONS = 16
 
+/** Returns the text cut to the length of a condition's message, without half a character at its end. */
+export const conditionMessage = (text: string): string => text.slice(0, MAX_CONDITION_MESSAGE_CHARS).toWellFormed()
+
 const conditionSchema = z.strictObject({
   type: z.string().min(1).max(316).describe('What the condition is about.'),
   status: z.enum(['True', 'False', 'Unknown']).describe('Whether the condition holds.'),

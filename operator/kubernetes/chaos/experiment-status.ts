@@ -1,6 +1,6 @@
 // The operator's part of an experiment's status: its decision and the conditions that follow from it. Pure.
 
-import { type Condition, MAX_CONDITION_MESSAGE_CHARS } from '../../../api/conditions.ts'
+import { type Condition, conditionMessage } from '../../../api/conditions.ts'
 import { type ExperimentStatus, experimentConditions } from '../../../api/status.ts'
 import { plural } from '../../../foundation/format.ts'
 import { type ObjectCondition, setCondition } from '../runtime/conditions.ts'
@@ -19,7 +19,7 @@ export function statusOf(
 ): ExperimentStatus | undefined {
   const { metadata, status = {} } = experiment
   const generation = metadata.generation ?? 0
-  const message = said.message?.slice(0, MAX_CONDITION_MESSAGE_CHARS).toWellFormed()
+  const message = said.message && conditionMessage(said.message)
   const cut: OperatorStatus = { ...said, ...(message !== undefined && { message }) }
   const conditions = conditionsOf(status, cut, experimentProgress(experiment, cut), generation, now)
   const after: ExperimentStatus = { observedGeneration: generation, conditions, ...given(cut) }
@@ -70,7 +70,7 @@ function conditionsOf(
     Ready: {
       status: progress.state === 'Done' ? 'True' : 'False',
       reason: progress.reason,
-      message: progress.message.slice(0, MAX_CONDITION_MESSAGE_CHARS).toWellFormed(),
+      message: conditionMessage(progress.message),
     },
   }
   const conditions = experimentConditions.flatMap(type => {

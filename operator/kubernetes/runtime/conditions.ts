@@ -21,6 +21,9 @@ const REASON = /^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$/
 
 export type NewCondition = Omit<ObjectCondition, 'lastTransitionTime'>
 
+/** Returns the time as a condition stores it: RFC 3339, in whole seconds. */
+export const transitionTime = (time: Date): string => `${time.toISOString().slice(0, 19)}Z`
+
 /** The conditions with `next` set. Its transition time changes only with its status, and the order stays. */
 export function setCondition(conditions: readonly ObjectCondition[], next: NewCondition, now: Date): ObjectCondition[] {
   if (!REASON.test(next.reason) || next.reason.length > MAX_REASON)
@@ -32,8 +35,7 @@ export function setCondition(conditions: readonly ObjectCondition[], next: NewCo
     reason: next.reason,
     message: next.message.slice(0, MAX_MESSAGE).toWellFormed(),
     observedGeneration: next.observedGeneration,
-    lastTransitionTime:
-      before?.status === next.status ? before.lastTransitionTime : `${now.toISOString().slice(0, 19)}Z`,
+    lastTransitionTime: before?.status === next.status ? before.lastTransitionTime : transitionTime(now),
   }
   return before ? conditions.map(other => (other.type === next.type ? condition : other)) : [...conditions, condition]
 }

@@ -1,5 +1,7 @@
 // Reports how far an object is in the conditions that Helm, Flux and other users of kstatus read (docs/gitops.md). Pure.
-import { type Condition, isProgressCondition, MAX_CONDITION_MESSAGE_CHARS } from '../../../api/conditions.ts'
+
+import { type Condition, conditionMessage, isProgressCondition } from '../../../api/conditions.ts'
+import { transitionTime } from './conditions.ts'
 
 export interface ObjectProgress {
   /** `Stalled`: it will not be done unless somebody acts. */
@@ -23,9 +25,9 @@ export function progressConditions(
       type: state,
       status: 'True',
       reason,
-      message: message.slice(0, MAX_CONDITION_MESSAGE_CHARS).toWellFormed(),
+      message: conditionMessage(message),
       observedGeneration,
-      lastTransitionTime: `${new Date(since).toISOString().slice(0, 19)}Z`,
+      lastTransitionTime: transitionTime(new Date(since)),
     },
   ]
 }

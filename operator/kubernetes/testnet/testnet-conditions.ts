@@ -1,6 +1,6 @@
 // The conditions of a Testnet as they are stored in its status. What holds has a message without numbers, so that a healthy
 // network causes no writes.
-import { type Condition, MAX_CONDITION_MESSAGE_CHARS, type TestnetCondition } from '../../../api/conditions.ts'
+import { type Condition, conditionMessage, type TestnetCondition } from '../../../api/conditions.ts'
 import { pluralIs } from '../../../foundation/format.ts'
 import { type ChainTerms, healthy, networkConditions } from '../../testnet/convergence.ts'
 import { type NewCondition, setCondition } from '../runtime/conditions.ts'
@@ -141,7 +141,7 @@ export function withConditions(
       type,
       status,
       reason,
-      message: message.slice(0, MAX_CONDITION_MESSAGE_CHARS).toWellFormed(),
+      message: conditionMessage(message),
       observedGeneration,
     }
     return setCondition(
