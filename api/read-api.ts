@@ -2,14 +2,13 @@
 //   GET /v1/testnets                                       TestnetView[]
 //   GET /v1/namespaces/:namespace/testnets/:name           TestnetView
 //   GET /v1/namespaces/:namespace/testnets/:name/nodes     NodeView[]
-//   GET /v1/namespaces/:namespace/testnets/:name/heads     HeadView[]
+//   GET /v1/namespaces/:namespace/testnets/:name/heads     Branch[] (branch.ts)
 //   GET /v1/namespaces/:namespace/testnets/:name/nodes/:node/peers    PeerStatus[]
 //   GET /v1/namespaces/:namespace/testnets/:name/events    server-sent events; first the whole state, then changes:
 //     `testnet` TestnetView, `nodes` NodeView[] that are new or changed, `gone` names of removed nodes, `deleted`
 //     when the testnet is deleted, then the end. With `?node=miner-0,miner-1` or `?node=all`, 64 at most, also `node` NodeEvent
 //     with the field `node`. A comment as heartbeat every 15 s
 // Errors are {error, help}.
-import type { Branch } from './branch.ts'
 import type { NodeStatus } from './observation.ts'
 import type { TestnetStatus } from './status.ts'
 
@@ -68,5 +67,3 @@ export interface NodeView extends Pick<NodeStatus, 'closedPorts' | 'parameters'>
   /** Why it is not ready. */
   readonly reason: string
 }
-
-export type HeadView = Branch

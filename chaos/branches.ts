@@ -29,6 +29,12 @@ export const branchNumber = (name: string): number => Number.parseInt(name.repla
 export const chainsOf = <B extends Pick<Branch, 'isBehind'>>(branches: readonly B[]): B[] =>
   branches.filter(({ isBehind }) => !isBehind)
 
+/** Returns ` after height 41` for the oldest fork of these chains; an empty text when a fork is not known. */
+export function forkText(chains: readonly Pick<Branch, 'forkHeight'>[]): string {
+  const heights = chains.map(({ forkHeight }) => forkHeight)
+  return heights.every(height => height !== null) ? ` after height ${Math.min(...heights)}` : ''
+}
+
 /** Returns whether nodes answer, and all chains that they follow exclude the branch of this name. */
 export function isExcluded(name: string, branches: readonly Pick<Branch, 'isBehind' | 'rivals'>[]): boolean {
   const chains = chainsOf(branches)

@@ -1,7 +1,7 @@
 // A running experiment: its phase, the faults with their countdown, and the branches with their members. During a partition and
 // until it has healed, each side has a line, always in the same order, so that both chains can be watched.
 import type { Branch } from '../../api/branch.ts'
-import { branchByNode, branchLabel, chainsOf, TRUNK } from '../../chaos/branches.ts'
+import { branchByNode, branchLabel, chainsOf, forkText, TRUNK } from '../../chaos/branches.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
 import { timeLeftText } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -106,9 +106,8 @@ function sideLines(cut: FaultProgress, progress: RunProgress, paint: Paint): str
 }
 
 function partedText(heads: readonly Branch[]): string {
-  const heights = chainsOf(heads).map(({ forkHeight }) => forkHeight)
-  if (heights.length < 2) return 'still one chain'
-  return `different chains${heights.every(height => height !== null) ? ` after height ${Math.min(...heights)}` : ''}`
+  const chains = chainsOf(heads)
+  return chains.length < 2 ? 'still one chain' : `different chains${forkText(chains)}`
 }
 
 const nodes = ({ length }: readonly string[]): string => `${length} ${length === 1 ? 'node' : 'nodes'}`

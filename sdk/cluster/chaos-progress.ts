@@ -1,7 +1,8 @@
 // Derives a runner's progress from the status of an experiment in a cluster and from the operator's view. Pure.
+import type { Branch } from '../../api/branch.ts'
 import type { ChaosExperiment } from '../../api/experiment.ts'
 import { resolveExperiment } from '../../api/experiment-values.ts'
-import type { HeadView, NodeView } from '../../api/read-api.ts'
+import type { NodeView } from '../../api/read-api.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
 import { Reachability } from '../../chaos/connectivity.ts'
@@ -12,7 +13,7 @@ import type { SelectableNode } from '../../chaos/select.ts'
 /** The latest nodes and heads from the operator. */
 export interface NetworkView {
   readonly nodes: readonly NodeView[]
-  readonly heads: readonly HeadView[]
+  readonly heads: readonly Branch[]
 }
 
 export type TargetsByFault = ReadonlyMap<string, Pick<FaultProgress, 'targets' | 'sides'>>

@@ -1,6 +1,6 @@
 // Testnets in a cluster: their objects from the API server, their nodes from the operator.
+import type { Branch } from '../../api/branch.ts'
 import { nearestOf } from '../../api/explain.ts'
-import type { HeadView } from '../../api/read-api.ts'
 import { objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
 import { assertOwner, type Driver } from '../driver.ts'
@@ -128,7 +128,7 @@ async function withOperatorView(
   operator: ReadApiClient,
   stored: StoredTestnet,
   signal: AbortSignal,
-): Promise<{ testnet: StoredTestnet; heads: readonly HeadView[] | undefined; notes: string[] }> {
+): Promise<{ testnet: StoredTestnet; heads: readonly Branch[] | undefined; notes: string[] }> {
   try {
     const [{ status }, heads] = await Promise.all([
       operator.testnet(stored.metadata, signal),

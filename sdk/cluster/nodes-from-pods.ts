@@ -1,8 +1,10 @@
 // The nodes of a testnet without the operator's read API, which shows all namespaces and is therefore closed to most users.
 // They come from its pods, and from the nodes themselves if the user may forward ports, as the role `edit` allows. A tunnel
 // works under the testnet's network policy, which the API server's pod proxy does not.
+
 import pLimit from 'p-limit'
-import type { HeadView, NodeView } from '../../api/read-api.ts'
+import type { Branch } from '../../api/branch.ts'
+import type { NodeView } from '../../api/read-api.ts'
 import { BranchNames } from '../../chaos/branches.ts'
 import { askNode, type NodeAnswer } from '../../operator/ask-node.ts'
 import { ports } from '../../operator/kubernetes/build/names.ts'
@@ -30,7 +32,7 @@ const anyConfig = operatorConfigSchema.parse({ namespace: 'none', nodes: { image
 export interface PodsView {
   readonly nodes: NodeView[]
   /** Undefined when no node answered. */
-  readonly heads: HeadView[] | undefined
+  readonly heads: Branch[] | undefined
   /** Where the data is from, to follow "this list comes from". */
   readonly source: string
 }

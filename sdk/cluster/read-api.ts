@@ -1,8 +1,10 @@
 // Reads the operator's API (api/read-api.ts) through the API server's service proxy, with the caller's permissions.
+
 import { StringDecoder } from 'node:string_decoder'
 import { createParser } from 'eventsource-parser'
+import type { Branch } from '../../api/branch.ts'
 import type { PeerStatus } from '../../api/observation.ts'
-import type { HeadView, NodeView, TestnetView } from '../../api/read-api.ts'
+import type { NodeView, TestnetView } from '../../api/read-api.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import { answerText } from '../../operator/kubernetes/runtime/api.ts'
 import type { ObjectName } from '../../operator/kubernetes/runtime/resource.ts'
@@ -48,8 +50,8 @@ export class ReadApiClient {
   }
 
   /** @throws OperatorSilent */
-  async heads(of: ObjectName, signal: AbortSignal): Promise<HeadView[]> {
-    return (await this.#ask(`${pathOf(of)}/heads`, signal)) as HeadView[]
+  async heads(of: ObjectName, signal: AbortSignal): Promise<Branch[]> {
+    return (await this.#ask(`${pathOf(of)}/heads`, signal)) as Branch[]
   }
 
   /** @throws OperatorSilent */

@@ -1,5 +1,5 @@
 // Follows one testnet in a cluster, by the operator's stream or, without an operator, by its pods.
-import type { HeadView } from '../../api/read-api.ts'
+import type { Branch } from '../../api/branch.ts'
 import { BranchNames } from '../../chaos/branches.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { StoredExperiment } from '../../operator/kubernetes/chaos/stored-experiment.ts'
@@ -36,7 +36,7 @@ export class ClusterTestnet {
   readonly #blocks = new HeardBlocks()
   readonly #names = new BranchNames()
   #streamed: StreamedTestnet = nothingStreamed
-  #heads: readonly HeadView[] | undefined
+  #heads: readonly Branch[] | undefined
   #asking = false
   /** Used until the operator has answered. */
   #fromPods: PodsView | undefined

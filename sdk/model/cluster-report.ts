@@ -1,6 +1,6 @@
 // A Testnet in a cluster as `trellis status` shows it. Pure.
+import type { Branch } from '../../api/branch.ts'
 import { isProgressCondition, testnetConditions } from '../../api/conditions.ts'
-import type { HeadView } from '../../api/read-api.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import { BRANCH_COLOURS, chainsOf } from '../../chaos/branches.ts'
 import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
@@ -12,7 +12,7 @@ const failed = new Set(['Invalid', 'TooLarge', 'NameTaken'])
 /** `heads`: with their members, if the operator reported them. */
 export function clusterReport(
   { metadata, spec, status = {} }: StoredTestnet,
-  heads: readonly HeadView[] | undefined,
+  heads: readonly Branch[] | undefined,
   context: string,
   now: number,
 ): TestnetReport {

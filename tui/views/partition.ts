@@ -3,7 +3,7 @@
 import { age, timeLeftText } from '../../foundation/format.ts'
 import { glyphs } from '../../foundation/theme.ts'
 import { cut, padEnd, padStart, widthOf, wrapped } from '../../foundation/width.ts'
-import { chainsOf } from '../../sdk/watch/branches.ts'
+import { chainsOf, forkText } from '../../sdk/watch/branches.ts'
 import type { HeadSummary, WatchedExperiment, WatchedFault } from '../../sdk/watch/picture.ts'
 import { branchTone } from '../model/branch-tone.ts'
 import { sparkline } from '../model/sparkline.ts'
@@ -15,13 +15,12 @@ const fills = ['█', '▓', '▒', '░', '■', '▪', '▬', '•']
 
 /** Returns the title of the map: the number of chains, where they forked, and the cause if an experiment explains it. */
 export function chainsTitle(branches: readonly HeadSummary[], experiments: readonly WatchedExperiment[]): string {
-  const heights = chainsOf(branches).map(({ forkHeight }) => forkHeight)
-  if (heights.length === 0) return 'no node answers'
+  const followed = chainsOf(branches)
+  if (followed.length === 0) return 'no node answers'
   const begun = experiments.find(({ over }) => !over)?.faults.filter(({ state }) => state !== 'waiting') ?? []
   const cut = begun.find(({ state, sides }) => sides.length > 1 && state !== 'over' && state !== 'failed')
-  if (heights.length === 1) return cut ? `one chain so far, in the partition ${cut.name}` : 'one chain'
-  const fork = heights.every(height => height !== null) ? ` after height ${Math.min(...heights)}` : ''
-  const chains = `${heights.length} chains${fork}`
+  if (followed.length === 1) return cut ? `one chain so far, in the partition ${cut.name}` : 'one chain'
+  const chains = `${followed.length} chains${forkText(followed)}`
   if (cut) return `${chains}, in the partition ${cut.name}`
   if (begun.length === 0) return `${chains}: a partition, or a fork`
   return `${chains}, ${begun.every(({ state }) => state === 'over') ? 'not healed yet' : 'while faults are in force'}`

@@ -6,7 +6,8 @@ import { connect } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createParser, type EventSourceMessage } from 'eventsource-parser'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import type { HeadView, NodeView, TestnetView } from '../../../api/read-api.ts'
+import type { Branch } from '../../../api/branch.ts'
+import type { NodeView, TestnetView } from '../../../api/read-api.ts'
 import type { RunningServer } from '../../../foundation/http-listener.ts'
 import { trunk } from '../../../test/fixtures/api/branch.ts'
 import { MAX_READER_BACKLOG_BYTES } from './event-stream.ts'
@@ -42,7 +43,7 @@ const nodeView = (name: string, more: Partial<NodeView> = {}): NodeView => ({
 class Memory implements ReadSource {
   view: TestnetView | undefined = { namespace: 'n', name: 'small', createdAt: 1, status: {}, observedAt: null }
   list: NodeView[] = [nodeView('miner-0'), nodeView('miner-1')]
-  headList: HeadView[] = [trunk('aa', 1, ['miner-0', 'miner-1'])]
+  headList: Branch[] = [trunk('aa', 1, ['miner-0', 'miner-1'])]
   why: string | undefined
   readonly listeners = new Set<() => void>()
   round: Promise<void> = Promise.resolve()

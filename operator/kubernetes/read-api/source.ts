@@ -1,5 +1,6 @@
 // The port through which the read API gets its data. The operator implements it with its informer stores and its node poller.
-import type { HeadView, NodeView, TestnetView } from '../../../api/read-api.ts'
+import type { Branch } from '../../../api/branch.ts'
+import type { NodeView, TestnetView } from '../../../api/read-api.ts'
 
 export interface TestnetName {
   readonly namespace: string
@@ -17,7 +18,7 @@ export interface ReadSource {
   polled(of: TestnetName): Promise<void>
   /** All nodes in the Testnet's spec, in the order of its groups; undefined when there is no such Testnet. */
   nodes(of: TestnetName): readonly NodeView[] | undefined
-  heads(of: TestnetName): readonly HeadView[] | undefined
+  heads(of: TestnetName): readonly Branch[] | undefined
   /**
    * Calls `onChange` whenever the answers about the Testnet may have changed: after changes to it or its pods, and after
    * poll rounds. It may call often, but not before `subscribe` has returned. Returns the function that ends the

@@ -1,7 +1,9 @@
 // The data of the read API, from the stores and the poller of this process. Replicas that do not lead serve it too: they
 // poll the nodes of those testnets that a client reads.
+
 import { setTimeout as delay } from 'node:timers/promises'
-import type { HeadView, NodeView, TestnetView } from '../../../api/read-api.ts'
+import type { Branch } from '../../../api/branch.ts'
+import type { NodeView, TestnetView } from '../../../api/read-api.ts'
 import { RecentMap } from '../../../foundation/bounded-map.ts'
 import type { ReadSource, TestnetName } from '../read-api/source.ts'
 import type { TestnetController } from './controller.ts'
@@ -24,7 +26,7 @@ interface CachedView {
   /** Monotonic. */
   readonly at: number
   readonly nodes: readonly NodeView[]
-  readonly heads: readonly HeadView[]
+  readonly heads: readonly Branch[]
 }
 
 const keyOf = ({ namespace, name }: TestnetName): string => `${namespace}/${name}`
@@ -77,7 +79,7 @@ export class TestnetReadSource implements ReadSource {
     return this.testnet(of) && this.#seen(of).nodes
   }
 
-  heads(of: TestnetName): readonly HeadView[] | undefined {
+  heads(of: TestnetName): readonly Branch[] | undefined {
     return this.testnet(of) && this.#seen(of).heads
   }
 
