@@ -86,7 +86,7 @@ export class BranchNames {
     return branches.sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
-  /** Adds the blocks of one round. Whoever knows all rounds can add them first, and gets each name from its first block on. */
+  /** Adds the blocks of one round. A caller that has all rounds can add them first, and gets each name from its first block on. */
   learn(views: readonly NodeChain[]): void {
     // Each chain is read once, because thousands of nodes may share it.
     const byHead = Map.groupBy(views.filter(hasBlocks), ({ recent }) => recent[0]!)

@@ -51,7 +51,7 @@ nodes:
   # -- `labels`, `annotations`, `nodeSelector`, `tolerations`, `affinity`, `topologySpreadConstraints`, `priorityClassName` and
   # `serviceAccountName` of the nodes' pods (docs/platform.md). Changing it restarts the nodes of every testnet, one after the other.
   pod: {}
-  # -- Names of the service accounts that a Testnet may give its nodes. Whoever can write a Testnet can act as these accounts.
+  # -- Names of the service accounts that a Testnet may give its nodes. Any user who can write a Testnet can act as these accounts.
   serviceAccounts: []
   # -- Pods that may scrape the metrics of nodes, by the labels of their namespace and their own; none when empty. For example
   # `{ namespace: { kubernetes.io/metadata.name: monitoring }, pod: { app.kubernetes.io/name: prometheus } }`.
