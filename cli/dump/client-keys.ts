@@ -1,3 +1,4 @@
+// The keys of clients stand anywhere in their commands and files, where no field name marks them. So they are derived again.
 import type { Testnet } from '../../api/testnet.ts'
 import { expand } from '../../operator/testnet/expand.ts'
 import { clientKeysOf } from '../../operator/testnet/placeholders.ts'
