@@ -253,6 +253,30 @@ describe('the cause', () => {
       says: 'Pod t-m-0: ends with exit code 2, restarted 4 times; last log line: cannot run: no such genesis. See `kubectl logs -p t-m-0`',
     },
     {
+      name: 'of a slow start after kills, which is no crash loop',
+      input: {
+        pods: [
+          pod(
+            0,
+            container({
+              restartCount: 3,
+              state: { running: { startedAt: ago(90) } },
+              lastState: { terminated: { exitCode: 137 } },
+            }),
+          ),
+          ...others,
+        ],
+        warnings: [warning('Pod', 't-m-0', 'Unhealthy', 'Readiness probe failed')],
+      },
+      reason: 'ProbeFailing',
+    },
+    {
+      name: 'of an image, with the end of a long error',
+      input: { pods: [pod(0, waiting('ErrImagePull', `${'failed to resolve: '.repeat(30)}no such host`)), ...others] },
+      reason: 'ImagePull',
+      says: /….*no such host\. Correct/,
+    },
+    {
       name: 'of one that crashed a moment ago',
       input: {
         pods: [pod(0, container({ restartCount: 1, state: { terminated: { exitCode: 1, signal: 6 } } })), ...others],

@@ -7,6 +7,8 @@ import { type ContainerStatus, containersOf, madeAt } from './pods.ts'
 
 /** A node is ready within a second or two. A probe that fails for longer than this is reported. */
 const PROBE_PATIENCE_MS = 20_000
+/** A process that has run for this long is starting slowly, whatever ended the ones before it: a fault may have killed them. */
+const RUNS_AGAIN_MS = 60_000
 
 interface ContainerView extends PodView {
   readonly container: ContainerStatus
@@ -85,14 +87,15 @@ function cannotStart({ container, pod }: ContainerView): PodProblem | undefined 
 }
 
 /** How the process last ended; undefined when it never did or runs again. */
-function lastEnd({ state, lastState, restartCount }: ContainerStatus) {
+function lastEnd({ container: { state, lastState, restartCount }, now }: ContainerView) {
   if (state?.terminated) return { end: state.terminated, restartCount }
+  if (now - Date.parse(state?.running?.startedAt ?? '') > RUNS_AGAIN_MS) return undefined
   const waits = state?.waiting?.reason === 'CrashLoopBackOff' || restartCount > 1
   return lastState?.terminated && waits ? { end: lastState.terminated, restartCount } : undefined
 }
 
 function outOfMemory(view: ContainerView): PodProblem | undefined {
-  const last = lastEnd(view.container)
+  const last = lastEnd(view)
   if (last?.end.reason !== 'OOMKilled') return undefined
   const limit = specOf(view)?.resources?.limits?.memory
   const isAgent = view.container.name === AGENT_CONTAINER
@@ -103,8 +106,9 @@ function outOfMemory(view: ContainerView): PodProblem | undefined {
   }
 }
 
-function crashLoop({ container, pod, selection }: ContainerView): PodProblem | undefined {
-  const last = lastEnd(container)
+function crashLoop(view: ContainerView): PodProblem | undefined {
+  const { pod, selection } = view
+  const last = lastEnd(view)
   if (!last) return undefined
   const { exitCode, signal, message } = last.end
   const how = signal ? `signal ${signal}` : `exit code ${exitCode}`

@@ -42,8 +42,8 @@ export interface PodView {
 /** Characters that are quoted of a text by the cluster. */
 const MAX_QUOTE = 320
 
-/** The text in one line, without a full stop, cut to MAX_QUOTE characters. */
+/** Returns the text in one line, without a full stop. A long one loses its middle, because a wrapped error ends with its cause. */
 export function quote(text: string): string {
   const line = text.replaceAll(/\s+/g, ' ').trim().replace(/\.$/, '')
-  return line.length <= MAX_QUOTE ? line : `${line.slice(0, MAX_QUOTE - 1)}…`
+  return line.length <= MAX_QUOTE ? line : `${line.slice(0, MAX_QUOTE / 2 - 1)}…${line.slice(-MAX_QUOTE / 2)}`
 }
