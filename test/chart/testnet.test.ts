@@ -58,7 +58,7 @@ for (const { line, helm } of helms)
 
     test.each([
       ['gaet=true', /gaet/],
-      ['experiment.schedule.cron=x', /schedule/],
+      ['experiment.schedule.cron=x', /apply the schedule as a ChaosExperiment of its own/],
       ['metadata.name=my.net', /set metadata.name to at most 30/],
     ])('refuses %s', async (value, words) => {
       expect(await template('--set', value)).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(words) })

@@ -125,8 +125,6 @@ const testnetValuesSchema = z.strictObject({
   experiment: z.looseObject({
     testnet: z.never().optional(),
     testnetVersion: z.never().optional(),
-    // A schedule is done as soon as it is accepted, so it would gate nothing.
-    schedule: z.never().optional(),
   }),
   gate: z.boolean(),
   test: z.strictObject({
