@@ -1,4 +1,4 @@
-// Records the pictures of the dashboard in docs/images/ from a real run: the quickstart during and after a partition.
+// Records the picture of the dashboard in docs/images/ from a real run: the quickstart during a partition.
 //   node tools/record-watch.ts
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -29,10 +29,6 @@ try {
   // Late enough for the sides to be some blocks apart.
   await screen.shows(/2 chains after height[\s\S]*halves active, [1-8] s left/, 120_000)
   await keep(screen, 'watch-partition', 'trellis watch: a partition of the quickstart, four nodes on each side')
-  await screen.shows(/── one chain[\s\S]*reorg of \d+ blocks/, 60_000)
-  await screen.keys('x')
-  await screen.shows(/● passed[\s\S]*── findings[\s\S]*── timeline/, 120_000)
-  await keep(screen, 'watch-verdict', 'trellis watch: the verdict of the same experiment')
 } finally {
   await screen?.close()
   await testnet?.down()

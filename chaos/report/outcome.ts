@@ -1,7 +1,8 @@
 // How reports and statuses word the outcome of a finding and of a run.
 import type { Finding, Verdict } from '../../api/verdict.ts'
 
-const OVERLOADED = 'the machine was overloaded'
+/** The headline of a verdict contains these words if they are true. */
+export const OVERLOADED = 'the machine was overloaded'
 
 export type FindingOutcome = 'passed' | 'failed' | 'warning' | 'not measured' | 'not judged' | 'no limit'
 

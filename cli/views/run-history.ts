@@ -1,4 +1,5 @@
 // The table of `trellis chaos list NAME` for a series: one line per run, with its heal time as a bar.
+import { OVERLOADED } from '../../chaos/report/outcome.ts'
 import { plural, secondsText } from '../../foundation/format.ts'
 import { median } from '../../foundation/statistics.ts'
 import type { HistoryRow } from '../../sdk/model/run-history.ts'
@@ -23,8 +24,14 @@ export function historyTable(rows: readonly HistoryRow[], options: { wide: boole
   return formatTable(rows, columns, options)
 }
 
-const noteOf = ({ phase, reason, values, specChanged }: HistoryRow): string =>
-  [phase !== 'Passed' && reason, values ?? (specChanged && 'spec changed')].filter(Boolean).join('; ')
+const noteOf = ({ phase, reason, message, values, specChanged }: HistoryRow): string =>
+  [
+    phase !== 'Passed' && reason,
+    message.includes(OVERLOADED) && 'overloaded',
+    values ?? (specChanged && 'spec changed'),
+  ]
+    .filter(Boolean)
+    .join('; ')
 
 /** Sums up the heal times; no line when there are none. */
 export function healSummary(rows: readonly HistoryRow[]): string[] {

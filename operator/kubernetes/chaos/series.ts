@@ -4,6 +4,7 @@ import { lastTime, nextTime } from '../../../api/cron.ts'
 import { runName, runNumber } from '../../../api/experiment.ts'
 import { assignmentsText, countCombinations } from '../../../api/experiment-matrix.ts'
 import type { ExperimentPhase, ExperimentStatus } from '../../../api/status.ts'
+import { plural } from '../../../foundation/format.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import { digest } from '../runtime/drift.ts'
 import { controlledBy } from '../runtime/owner.ts'
@@ -178,8 +179,9 @@ function sumUp(said: OperatorStatus, counts: Runs, now: number): OperatorStatus 
 }
 
 function summary({ made, passed, failed, inconclusive, aborted }: Runs): string {
+  if (made === 0) return 'no runs'
   const others = Object.entries({ failed, inconclusive, aborted }).filter(([, count]) => count > 0)
-  return [`${passed} of ${made} runs passed`, ...others.map(([how, count]) => `${count} ${how}`)].join(', ')
+  return [`${passed} of ${plural(made, 'run')} passed`, ...others.map(([how, count]) => `${count} ${how}`)].join(', ')
 }
 
 const stamp = (at: number): string => new Date(at).toISOString()
