@@ -10,11 +10,15 @@ import {
   tacticSchema,
 } from './attack.ts'
 import { RATE_MEANING } from './link.ts'
+import type { DataLoss, MachineAbility, MachineAction } from './machine-faults.ts'
 import { image } from './pod-settings.ts'
+import { cpu, milliCores } from './quantity.ts'
 import { bytesPerSecond, duration, milliseconds, percent, percentage, rate } from './units.ts'
 
 const MAX_NAMES = 1_024
 const MAX_GROUP_LISTS = 16
+/** A relative path with `*` and `?`, no part of which begins with two dots: it cannot leave its folder. */
+const GLOB_PATTERN = /^\.?[\w*?-][\w*?.-]*(\/\.?[\w*?-][\w*?.-]*)*$/
 
 /** Names of nodes, groups, roles or regions. */
 export const namesSchema = z.array(z.string().min(1).max(253)).min(1).max(MAX_NAMES)
@@ -66,6 +70,17 @@ export interface Build {
   readonly keep?: boolean | undefined
 }
 
+/** The values of `kill`, `powerLoss` and `disk.damage`, which differ only in what happens to the node's data. */
+export interface KillAction extends Stagger {
+  readonly kind: 'kill'
+  /** Absent when the process is killed and the pod stays. */
+  readonly how?: 'pod' | undefined
+  /** Absent when the node keeps its chain. */
+  readonly wipe?: true | undefined
+  /** Absent for the field `kill`. */
+  readonly loss?: Exclude<DataLoss, { readonly kind: 'wipe' }> | undefined
+}
+
 /** The action of a fault as values. */
 export type FaultAction =
   | PartitionAction
@@ -84,32 +99,26 @@ export type FaultAction =
   | { readonly kind: 'loss'; readonly loss: number }
   /** 0..1 */
   | { readonly kind: 'corruption'; readonly corruption: number }
-  | (Stagger & {
-      readonly kind: 'kill'
-      /** Absent when the process is killed and the pod stays. */
-      readonly how?: 'pod' | undefined
-      /** Absent when the node keeps its data. */
-      readonly wipe?: true | undefined
-    })
+  | KillAction
   | (Stagger & { readonly kind: 'pause' })
   | (Stagger & { readonly kind: 'restart' })
   | (Stagger & { readonly kind: 'replace' } & Build)
-  /** Milliseconds the clock runs ahead; behind when negative. */
-  | { readonly kind: 'clock'; readonly offsetMs: number }
+  | MachineAction
 export type ActionKind = FaultAction['kind']
 
-type ActsOn = 'links' | 'processes' | 'clocks' | 'attackers'
-interface ActionType<On extends ActsOn, Schema extends z.ZodType, Action extends FaultAction> {
-  readonly actsOn: On
+/** The field of a fault that holds its action. */
+export type ActionName = ActionKind | 'powerLoss'
+
+interface ActionType<Schema extends z.ZodType, Action extends FaultAction> {
   /** Describes the field of this kind in a fault. */
   readonly meaning: string
   readonly schema: Schema
   resolve(fields: z.infer<Schema>): Action
 }
 /** Infers the type of the fields from their schema. */
-const define = <On extends ActsOn, Schema extends z.ZodType, Action extends FaultAction>(
-  type: ActionType<On, Schema, Action>,
-): ActionType<On, Schema, Action> => type
+const define = <Schema extends z.ZodType, Action extends FaultAction>(
+  type: ActionType<Schema, Action>,
+): ActionType<Schema, Action> => type
 
 const stagger = duration({ max: '1h' })
   .default('0s')
@@ -124,7 +133,6 @@ const skew = duration({ min: '100ms', max: '1h' })
 
 const actionTypes = {
   partition: define({
-    actsOn: 'links',
     meaning: 'Cuts the links between sets of nodes.',
     schema: z.strictObject({
       shape: z
@@ -156,7 +164,6 @@ const actionTypes = {
     resolve: fields => ({ kind: 'partition', ...fields }),
   }),
   latency: define({
-    actsOn: 'links',
     meaning: 'Delays the traffic to and from the selected nodes.',
     schema: z.strictObject({
       delay: duration({ min: '1ms', max: '60s' }).describe(
@@ -184,13 +191,11 @@ const actionTypes = {
     },
   }),
   bandwidth: define({
-    actsOn: 'links',
     meaning: 'Limits the bandwidth of every link to and from the selected nodes.',
     schema: z.strictObject({ rate: rate({ min: '8bit/s' }).describe(RATE_MEANING) }),
     resolve: fields => ({ kind: 'bandwidth', rate: bytesPerSecond(fields.rate) }),
   }),
   loss: define({
-    actsOn: 'links',
     meaning: 'Drops packets to and from the selected nodes. TCP retransmits them, so data arrives late.',
     schema: z.strictObject({
       percent: percent({ min: '0.01%' }).describe('Share of the packets that are lost, in each direction.'),
@@ -198,7 +203,6 @@ const actionTypes = {
     resolve: fields => ({ kind: 'loss', loss: percentage(fields.percent) }),
   }),
   corruption: define({
-    actsOn: 'links',
     meaning:
       'Damages packets to and from the selected nodes. Needs the kernel injector, because TCP retransmits damaged packets and a stream never sees them.',
     schema: z.strictObject({
@@ -207,7 +211,6 @@ const actionTypes = {
     resolve: fields => ({ kind: 'corruption', corruption: percentage(fields.percent) }),
   }),
   kill: define({
-    actsOn: 'processes',
     meaning: 'Kills the processes of the selected nodes, and starts them again when the fault ends.',
     schema: z.strictObject({
       stagger,
@@ -229,20 +232,23 @@ const actionTypes = {
       ...(fields.wipe && { wipe: true }),
     }),
   }),
+  powerLoss: define({
+    meaning:
+      'Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.',
+    schema: z.strictObject({ stagger }),
+    resolve: fields => ({ kind: 'kill', ...staggered(fields), loss: { kind: 'powerLoss' } }),
+  }),
   pause: define({
-    actsOn: 'processes',
     meaning: 'Freezes the processes of the selected nodes until the fault ends. Their connections stay open.',
     schema: z.strictObject({ stagger }),
     resolve: fields => ({ kind: 'pause', ...staggered(fields) }),
   }),
   restart: define({
-    actsOn: 'processes',
     meaning: 'Shuts the selected nodes down gracefully and starts them again immediately.',
     schema: z.strictObject({ stagger }),
     resolve: fields => ({ kind: 'restart', ...staggered(fields) }),
   }),
   replace: define({
-    actsOn: 'processes',
     meaning:
       'Restarts the selected nodes with another build and the same keys and data, to test an upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.',
     schema: z.strictObject({
@@ -271,7 +277,6 @@ const actionTypes = {
     resolve: ({ stagger, ...build }) => ({ kind: 'replace', ...staggered({ stagger }), ...build }),
   }),
   clock: define({
-    actsOn: 'clocks',
     meaning:
       'Skews the clocks by which the selected nodes produce and check blocks. Needs either `ahead` or `behind`. The clocks of clients of other projects cannot be skewed.',
     schema: z.strictObject({
@@ -283,8 +288,50 @@ const actionTypes = {
       offsetMs: ahead ? milliseconds(ahead) : -milliseconds(behind),
     }),
   }),
+  cpu: define({
+    meaning: 'Gives each of the selected nodes only a share of a core.',
+    schema: z.strictObject({
+      limit: cpu({ min: '10m', max: '64' }).describe(
+        'The most CPU time that a node gets: `50m` is a twentieth of a core.',
+      ),
+    }),
+    resolve: ({ limit }) => ({ kind: 'cpu', milliCores: milliCores(limit) }),
+  }),
+  disk: define({
+    meaning:
+      'Makes the disks of the selected nodes full, slow or failing, or damages their files. Needs `damage`, or any of `full`, `delay` and `errors`.',
+    schema: z.strictObject({
+      full: z.boolean().optional().describe('Writes fail with "no space left on device". Default: `false`.'),
+      delay: duration({ min: '1ms', max: '60s' }).optional().describe('Time that is added to each write and sync.'),
+      errors: percent({ min: '0.01%' })
+        .optional()
+        .describe('Share of the writes and syncs that fail with an I/O error.'),
+      damage: z
+        .strictObject({
+          file: z
+            .string()
+            .max(253)
+            .regex(GLOB_PATTERN, "expected a path below the node's data folder")
+            .meta({ examples: ['*.log', 'data/**/*.ldb'] })
+            .describe(
+              "A path below the node's data folder, with `*`, `**` and `?` as wildcards. Every file that matches and is not empty is damaged.",
+            ),
+          how: z
+            .enum(['flip', 'truncate'])
+            .describe('`flip` inverts the bits of one byte. `truncate` removes that byte and all after it.'),
+          at: percent()
+            .default('50%')
+            .describe('Where in the file that byte is: `0%` is the first, and `100%` the last.'),
+        })
+        .optional()
+        .describe('Kills the nodes, damages files while they are down, and starts them again when the fault ends.'),
+    }),
+    resolve: ({ full = false, delay = '0s', errors = '0%', damage }): FaultAction =>
+      damage
+        ? { kind: 'kill', loss: { kind: 'damage', ...damage, at: percentage(damage.at) } }
+        : { kind: 'disk', full, delayMs: milliseconds(delay), errors: percentage(errors) },
+  }),
   attack: define({
-    actsOn: 'attackers',
     meaning:
       'All nodes of role `attacker` attack the selected nodes (docs/attacks.md). An experiment may have one attack.',
     schema: z.strictObject({
@@ -315,19 +362,10 @@ const actionTypes = {
       ...(dropWithin && { dropWithinMs: milliseconds(dropWithin) }),
     }),
   }),
-} satisfies { readonly [Kind in ActionKind]: ActionType<ActsOn, z.ZodType, FaultAction & { readonly kind: Kind }> }
+} satisfies Record<ActionName, ActionType<z.ZodType, FaultAction>>
 type ActionTypes = typeof actionTypes
 
-export const actionKinds = Object.keys(actionTypes) as [ActionKind, ...ActionKind[]]
-type ProcessActionKind = {
-  [Kind in ActionKind]: ActionTypes[Kind]['actsOn'] extends 'processes' ? Kind : never
-}[ActionKind]
-
-/** An action that ends, stops or restarts processes. */
-export type ProcessAction = Extract<FaultAction, { readonly kind: ProcessActionKind }>
-
-export const isProcessAction = (action: FaultAction): action is ProcessAction =>
-  actionTypes[action.kind].actsOn === 'processes'
+export const actionKinds = Object.keys(actionTypes) as [ActionName, ...ActionName[]]
 
 /** `lasts`: the node is stopped for the duration of the fault, not only for a moment. `endsProcess`: a new process follows. */
 const interruptions = {
@@ -335,7 +373,25 @@ const interruptions = {
   pause: { lasts: true, endsProcess: false },
   restart: { lasts: false, endsProcess: true },
   replace: { lasts: false, endsProcess: true },
-} satisfies Record<ProcessActionKind, { readonly lasts: boolean; readonly endsProcess: boolean }>
+} satisfies { [Kind in ActionKind]?: { readonly lasts: boolean; readonly endsProcess: boolean } }
+
+/** An action that ends, stops or restarts processes. */
+export type ProcessAction = Extract<FaultAction, { readonly kind: keyof typeof interruptions }>
+
+export const isProcessAction = (action: FaultAction): action is ProcessAction => action.kind in interruptions
+
+export const isMachineAction = (action: FaultAction): action is MachineAction =>
+  action.kind === 'clock' || action.kind === 'cpu' || action.kind === 'disk'
+
+/** What the machines of its targets must be able to do; undefined when all can make the fault. */
+export const abilityFor = (action: FaultAction): MachineAbility | undefined =>
+  isMachineAction(action) ? action.kind : action.kind === 'kill' ? action.loss?.kind : undefined
+
+/** The field in which the user wrote the action. */
+export function nameOfAction(action: FaultAction): ActionName {
+  if (action.kind !== 'kill' || !action.loss) return action.kind
+  return action.loss.kind === 'damage' ? 'disk' : 'powerLoss'
+}
 
 export const endsProcesses = (action: FaultAction): boolean =>
   isProcessAction(action) && interruptions[action.kind].endsProcess
@@ -350,11 +406,11 @@ export const keepsNodesDown = (action: FaultAction): boolean =>
 /** One optional field for each kind, for the schema of a fault. */
 export const actionFields = Object.fromEntries(
   actionKinds.map(kind => [kind, actionTypes[kind].schema.optional().describe(actionTypes[kind].meaning)]),
-) as { readonly [Kind in ActionKind]: z.ZodOptional<ActionTypes[Kind]['schema']> }
-type ActionFields = { readonly [Kind in ActionKind]?: z.infer<ActionTypes[Kind]['schema']> | undefined }
+) as { readonly [Kind in ActionName]: z.ZodOptional<ActionTypes[Kind]['schema']> }
+type ActionFields = { readonly [Kind in ActionName]?: z.infer<ActionTypes[Kind]['schema']> | undefined }
 
 /** The kinds of action that a fault has fields of: one, if it passed `checkFaults`. */
-export const kindsIn = (fields: ActionFields): ActionKind[] => actionKinds.filter(kind => fields[kind] !== undefined)
+export const kindsIn = (fields: ActionFields): ActionName[] => actionKinds.filter(kind => fields[kind] !== undefined)
 
 /** The action of a fault that passed `checkFaults`. */
 export function resolveAction(fields: ActionFields): FaultAction {

@@ -5,6 +5,7 @@ import { attackReportSchema } from './attack.ts'
 import type { Experiment } from './experiment-values.ts'
 import { actionKinds } from './fault-actions.ts'
 import { joinTimeSchema } from './join-time.ts'
+import { lostDataSchema, machineFaultStatusSchema } from './machine-faults.ts'
 import { exitSchema } from './node-exit.ts'
 import type { NodeEvent } from './observation.ts'
 import { finalities } from './phase-limits.ts'
@@ -24,6 +25,8 @@ export const HISTORY_PAGE_BLOCKS = 40
 export const MAX_RUN_BYTES = 512 * 1_024 * 1_024
 /** Of `exits`, and of `statusErrors`. */
 export const MAX_NODE_ERRORS = 4_000
+/** Of one fault: a node that keeps restarting has many. */
+export const MAX_MACHINE_COUNTERS = 2_000
 const MAX_NOTES = 2_000
 const MAX_LINKS = 20_000
 /** Length of NodeStatus.recent. */
@@ -127,11 +130,24 @@ const windowSchema = z.object({
   failures: z.array(z.object({ node, message })).max(MAX_RUN_NODES),
   /**
    * For faults on processes: when each target was hit and released (null while it is not). `pid` is the process that the fault
-   * ended or stopped according to the driver; null when there was none.
+   * ended or stopped according to the driver; null when there was none. `lost` is what a power loss or damage did to its files.
    */
   hits: z
-    .array(z.object({ node, at: millis, until: millis.nullable(), pid: z.int().nullable().optional() }))
+    .array(
+      z.object({
+        node,
+        at: millis,
+        until: millis.nullable(),
+        pid: z.int().nullable().optional(),
+        lost: lostDataSchema.optional(),
+      }),
+    )
     .max(MAX_RUN_NODES)
+    .optional(),
+  /** For faults of disks and CPUs: the last counters of each process that had the fault. */
+  machines: z
+    .array(machineFaultStatusSchema.omit({ id: true }).extend({ node }))
+    .max(MAX_MACHINE_COUNTERS)
     .optional(),
   /** For attacks: what each attacker reported at the end. */
   attacks: z.array(attackReportSchema.extend({ node })).max(MAX_RUN_NODES).optional(),

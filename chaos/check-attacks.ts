@@ -1,6 +1,7 @@
 // What is wrong with the faults of an experiment, given the attackers of its testnet.
 import { isHonest } from '../api/attack.ts'
 import type { RuleViolation } from '../api/errors.ts'
+import { nameOfAction } from '../api/fault-actions.ts'
 import { actsOnLinks, actsOnProcesses, type CompiledFault } from './matrix.ts'
 import type { SelectableNode } from './select.ts'
 
@@ -15,7 +16,7 @@ export function checkAttacks(
   return faults.flatMap((compiled, index) => {
     const { action } = compiled.fault
     const refuse = (message: string, fix: string): RuleViolation[] => [
-      { path: ['spec', 'faults', index, action.kind], atKey: true, message, fix },
+      { path: ['spec', 'faults', index, nameOfAction(action)], atKey: true, message, fix },
     ]
     if (hasAttackers && actsOnLinks(compiled))
       return refuse(

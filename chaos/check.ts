@@ -6,6 +6,7 @@ import type { ChaosExperiment } from '../api/experiment.ts'
 import { MAX_FAULT_MS } from '../api/experiment.ts'
 import { resolveExperiment } from '../api/experiment-values.ts'
 import { didYouMean } from '../api/explain.ts'
+import { nameOfAction } from '../api/fault-actions.ts'
 import { MAX_RUN_NODES } from '../api/run.ts'
 import { milliseconds } from '../api/units.ts'
 import { pluralIs, secondsText } from '../foundation/format.ts'
@@ -103,7 +104,7 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
     if (staggerOf(compiled[index]!) > 0 && end > bound) {
       const run = spec.duration ?? '24h'
       violations.push({
-        path: [...path, compiled[index]!.fault.action.kind, 'stagger'],
+        path: [...path, nameOfAction(compiled[index]!.fault.action), 'stagger'],
         message: `with ${targets.length} targets the fault ends ${secondsText(end)} after the start, but the run allows ${run}`,
         fix: `choose a smaller stagger or fewer targets${spec.duration === undefined ? '' : ', or raise spec.duration'}`,
       })

@@ -2,8 +2,16 @@
 // and what would make the run inconclusive. Pure.
 
 import type { Experiment } from '../api/experiment-values.ts'
-import { isProcessAction, keepsNodesDown, stopsNodes } from '../api/fault-actions.ts'
+import {
+  type ActionName,
+  abilityFor,
+  isProcessAction,
+  keepsNodesDown,
+  nameOfAction,
+  stopsNodes,
+} from '../api/fault-actions.ts'
 import { isOpen } from '../api/link.ts'
+import type { UnsupportedFaults } from '../api/machine-faults.ts'
 import type { PhaseLimits } from '../api/phase-limits.ts'
 import { hasRotation, hasSlots, isFinalByVotes } from '../api/promises.ts'
 import type { TestnetFacts } from '../api/run.ts'
@@ -28,7 +36,7 @@ export interface PlannedSide {
 
 export interface PlannedFault {
   readonly name: string
-  readonly kind: CompiledFault['fault']['action']['kind']
+  readonly kind: ActionName
   /** Milliseconds after the injection begins; null where a height says when. */
   readonly fromMs: number | null
   /** null: until the end of the run. */
@@ -65,6 +73,7 @@ export interface TestnetOutlook {
   readonly hasCompactRelay?: boolean
   /** When the testnet's ttl removes it, milliseconds from now; undefined without a ttl. */
   readonly endsInMs?: number | undefined
+  readonly unsupported?: UnsupportedFaults | undefined
 }
 
 export function planExperiment(
@@ -83,6 +92,7 @@ export function planExperiment(
     faults,
     warnings: [
       ...compiled.flatMap(fault => [
+        ...unsupportedWarnings(fault, around),
         ...meetingWarnings(fault, testnet),
         ...briefWarnings(fault, testnet),
         ...idleWarnings(fault, onSameClock(fault, compiled), testnet),
@@ -107,7 +117,7 @@ function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testn
   const network = plannedConnectivity(testnet.nodes, all).at(middle)
   return {
     name,
-    kind: action.kind,
+    kind: nameOfAction(action),
     fromMs: whenHeight === undefined ? from : null,
     toMs: isLasting(fault) ? null : to,
     targets: fault.targets,
@@ -123,6 +133,12 @@ const onSameClock = ({ fault }: CompiledFault, all: readonly CompiledFault[]): C
 function isBeforeForGood(compiled: CompiledFault, height: number | undefined): boolean {
   const { whenHeight, atMs } = compiled.fault
   return isLasting(compiled) && height !== undefined && (whenHeight === undefined ? atMs === 0 : whenHeight < height)
+}
+
+function unsupportedWarnings({ fault }: CompiledFault, { unsupported }: TestnetOutlook): Warning[] {
+  const ability = abilityFor(fault.action)
+  const text = ability && unsupported?.[ability]
+  return text ? [{ fatal: true, fault: fault.name, text }] : []
 }
 
 /** Warns when nodes outside the sides still connect them. */

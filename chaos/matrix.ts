@@ -21,7 +21,7 @@ import { cutOf } from './shapes/index.ts'
 /** A fault with its random choices made. */
 export interface CompiledFault {
   readonly fault: ExperimentFault
-  /** The link between two nodes that the fault is aimed at; open for faults on processes or clocks. */
+  /** The link between two nodes that the fault is aimed at; open for faults on processes or machines. */
   readonly link: Link
   /** Nodes the fault is aimed at, in the testnet's order; for a partition, the nodes with cut links. */
   readonly targets: readonly string[]
@@ -72,12 +72,14 @@ function linkOf(action: FaultAction): Link {
     case 'restart':
     case 'replace':
     case 'clock':
+    case 'cpu':
+    case 'disk':
     case 'attack':
       return openLink
   }
 }
 
-/** True for faults that act on links; the others act on processes or their clocks. */
+/** True for faults that act on links; the others act on processes or their machines. */
 export const actsOnLinks = ({ link }: CompiledFault): boolean => !isOpen(link)
 
 /** Why only the kernel can make the fault; undefined when nodes can make it themselves. */

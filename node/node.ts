@@ -1,11 +1,12 @@
 // One node: opens its store, creates the ledger and the network, serves HTTP, and closes them in order.
 import type { Router } from 'express'
+import type { MachineFault } from '../api/machine-faults.ts'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { tryParseJson } from '../foundation/json.ts'
 import { BrowserPeers } from './browsers/browser-peers.ts'
 import { type Chain, genesisBlock } from './chain/index.ts'
-import { ChainClock, steadyNow } from './clock.ts'
+import { chainTime, steadyNow } from './clock.ts'
 import type { ExecutionPort } from './execution/port.ts'
 import { LinkRows } from './faults/link-rows.ts'
 import { standingLinks } from './faults/standing.ts'
@@ -18,6 +19,8 @@ import { Ledger } from './ledger.ts'
 import { ownProcess } from './lifecycle/own-process.ts'
 import { LightLedger } from './light/light-ledger.ts'
 import { LightView } from './light/light-view.ts'
+import { MachineLeases } from './machine/leases.ts'
+import { processMachine } from './machine/process-machine.ts'
 import { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
 import { FullView } from './observe/full-view.ts'
@@ -70,7 +73,7 @@ export class Node {
   readonly #execution: NodeExecution | undefined
   readonly #context: NodeContext
   readonly #startedAt = Date.now()
-  readonly #clock: ChainClock
+  readonly #machine: MachineLeases
   readonly #lateness = new Lateness(steadyNow)
   readonly #servers: RunningServer[] = []
   #parts: Parts | undefined
@@ -93,16 +96,21 @@ export class Node {
     const metrics = createMetrics({ testnet: config.testnet, node: config.name, group: config.group })
     // Events carry the true time: those of several nodes could not be ordered if one had a skewed clock.
     const observer = new Observer({ log, metrics, now: Date.now })
-    this.#clock = new ChainClock((id, change) => {
-      observer.events.emit({ kind: 'faults', id, change })
-      this.#parts?.ledger.clockMoved()
+    let faults: readonly MachineFault[] = []
+    this.#machine = new MachineLeases(processMachine({ runsClient: false }), {
+      onChange: (id, change, inForce) => {
+        faults = inForce
+        observer.events.emit({ kind: 'faults', id, change })
+        this.#parts?.ledger.clockMoved()
+      },
+      onError: error => log.error('ending a fault', { error: String(error) }),
     })
     this.#context = {
       config,
       log,
       metrics,
       now: Date.now,
-      clock: this.#clock.now,
+      clock: () => chainTime(faults, Date.now()),
       observer,
       execution: execution?.port,
       failed: (work, error) => {
@@ -157,7 +165,7 @@ export class Node {
   async stop(): Promise<void> {
     this.#ready = false
     clearInterval(this.#maintenance)
-    this.#clock.stop()
+    this.#machine.stop()
     this.#lateness.stop()
     await Promise.all(this.#servers.map(server => server.close()))
     if (this.#parts === undefined) return
@@ -261,7 +269,7 @@ export class Node {
         ...(config.adminToken !== undefined && { token: config.adminToken }),
         control: {
           faults: links,
-          clock: this.#clock,
+          machine: this.#machine,
           lifecycle: ownProcess({
             dataDir: config.dataDir,
             adminToken: config.adminToken,

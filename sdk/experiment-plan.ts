@@ -2,8 +2,9 @@
 import { checkShared, type MatrixRun, testnetOfRun, violationsInRuns } from '../api/check/experiment.ts'
 import type { ChaosExperiment } from '../api/experiment.ts'
 import { isOfTestnet } from '../api/experiment-matrix.ts'
+import { unsupportedOnProcesses } from '../api/machine-faults.ts'
 import type { ParsedDocument } from '../api/parse.ts'
-import { builtInLoad, type Testnet } from '../api/testnet.ts'
+import { builtInLoad, runsClients, type Testnet } from '../api/testnet.ts'
 import { byteCount, milliseconds } from '../api/units.ts'
 import { checkAgainst } from '../chaos/check.ts'
 import { type ExperimentPlan, planExperiment, type TestnetOutlook } from '../chaos/foresight.ts'
@@ -21,7 +22,7 @@ const TRANSACTION_BYTES = 180
 /** A running testnet, or a file from which one is started for the experiment. */
 export type ExperimentSite = { readonly testnet: Testnet } & (
   | { readonly local: LocalTestnet }
-  | { readonly file: string }
+  | { readonly file: string; readonly isSimulated?: true }
 )
 /** A testnet in a cluster. */
 export interface ClusterSite {
@@ -81,7 +82,8 @@ export function planRuns(
       endOf(place, testnet, now),
       now + (run.assignments.some(isOfTestnet) ? 0 : spentMs),
     )
-    const plan = planExperiment(experimentOn(run.experiment, testnet), facts, around)
+    const unsupported = 'isSimulated' in place ? {} : unsupportedOnProcesses(runsClients(testnet.spec))
+    const plan = planExperiment(experimentOn(run.experiment, testnet), facts, { ...around, unsupported })
     spentMs += Math.max(0, ...plan.faults.map(({ toMs }) => toMs ?? 0))
     planned.push({ ...run, testnet, plan })
     return []

@@ -71,7 +71,9 @@ function targetOf(world: World): ChaosTarget {
 }
 
 const lifecycleOf = (world: World): Lifecycle => ({
-  kill: async (name, { until, wipe = false }) => ({ pid: await world.command(name, { kind: 'kill', until, wipe }) }),
+  kill: async (name, { until, loss }) => ({
+    pid: await world.command(name, { kind: 'kill', until, wipe: loss?.kind === 'wipe' }),
+  }),
   revive: async name => void (await world.command(name, { kind: 'start' })),
   pause: async (name, until) => ({ pid: await world.command(name, { kind: 'pause', until }) }),
   resume: async name => void (await world.command(name, { kind: 'resume' })),

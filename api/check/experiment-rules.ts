@@ -52,6 +52,11 @@ const rules: readonly Rule[] = [
     rule: 'has(self.ahead) != has(self.behind)',
     message: 'a clock is either ahead or behind: give one of the two',
   },
+  {
+    path: `${FAULT}.disk`,
+    rule: 'has(self.damage) != ((has(self.full) && self.full) || has(self.delay) || has(self.errors))',
+    message: 'give either damage, or any of full, delay and errors',
+  },
   ...Object.entries(strategyOfTactic).map(([tactic, strategy]) => ({
     path: `${FAULT}.attack`,
     rule: `!has(self.tactic) || self.tactic != '${tactic}' || self.strategy == '${strategy}'`,

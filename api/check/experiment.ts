@@ -49,6 +49,10 @@ const runKind: Kind<ChaosExperiment> = { kind: 'ChaosExperiment', schema: experi
 
 export const experimentKind: Kind<ChaosExperiment> = {
   ...runKind,
+  hint: path =>
+    path.slice(-2).join('.') === 'kill.unsynced'
+      ? 'write `powerLoss: {}` in place of `kill`: it drops the writes that were not synced'
+      : undefined,
   check: experiment =>
     experiment.spec.matrix ? checkMatrix(experiment, experiment.spec.matrix) : checkExperiment(experiment),
 }

@@ -106,7 +106,8 @@ function checkAction(item: FaultSpec, path: Path): RuleViolation[] {
         fix: 'move it into a separate fault; faults may overlap',
       },
     ]
-  const { partition, clock, replace } = item
+  const { partition, clock, replace, disk } = item
+  if (disk) return checkDisk(disk, [...path, 'disk'])
   if (replace && replace.command === undefined && replace.image === undefined && replace.args === undefined)
     return [
       {
@@ -125,6 +126,28 @@ function checkAction(item: FaultSpec, path: Path): RuleViolation[] {
     ]
   }
   return partition ? checkPartition(item, partition, path) : []
+}
+
+function checkDisk({ damage, full, delay, errors }: NonNullable<FaultSpec['disk']>, path: Path): RuleViolation[] {
+  const isWhileRunning = full === true || delay !== undefined || errors !== undefined
+  if (!damage && !isWhileRunning)
+    return [
+      {
+        path,
+        message: 'does not say what is wrong with the disk',
+        fix: 'write `full: true`, `delay: 100ms`, `errors: 50%` or `damage`',
+      },
+    ]
+  if (!damage || !isWhileRunning) return []
+  return [
+    {
+      path: [...path, 'damage'],
+      atKey: true,
+      message:
+        'cannot be combined with `full`, `delay` or `errors`, because the node is down while its files are damaged',
+      fix: 'move it into a separate fault',
+    },
+  ]
 }
 
 function checkPartition(item: FaultSpec, partition: NonNullable<FaultSpec['partition']>, path: Path): RuleViolation[] {

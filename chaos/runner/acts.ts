@@ -1,8 +1,8 @@
 // How to inject each kind of fault into one node and lift it again. fault.ts decides when.
 import type { ProcessAction } from '../../api/fault-actions.ts'
-import type { ClockSkew } from '../../api/node-config.ts'
+import type { MachineFault, MachineFaultStatus } from '../../api/machine-faults.ts'
 import type { FaultStatus } from '../../api/observation.ts'
-import type { FaultWindow } from '../../api/run.ts'
+import { type FaultWindow, MAX_MACHINE_COUNTERS } from '../../api/run.ts'
 import { pause } from '../../foundation/pause.ts'
 import { type CompiledFault, rowsOf } from '../matrix.ts'
 import { attackStore } from './attack-store.ts'
@@ -38,7 +38,7 @@ export interface ActuatorContext {
   readonly target: ChaosTarget
   readonly processes: Processes
   readonly window: FaultWindow
-  /** Id of the fault's rows and skews. */
+  /** Id of the fault's rows, or of what its nodes hold. */
   readonly id: string
   readonly now: () => number
   /** True while another fault keeps the node from answering; it gets its row once it is back. */
@@ -86,10 +86,13 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
       })
       return leasedActuator(target.testnet.attackers ?? [], attackStore(target.nodes, window), order, context)
     }
-    case 'clock': {
-      const { offsetMs } = action
-      const clocks: FaultStore<ClockSkew> = target.clocks ?? { put: noClocks, end: noClocks, inForce: noClocks }
-      return leasedActuator(targets, clocks, (_node, endsAt) => ({ id, offsetMs, endsAt }), context)
+    case 'clock':
+    case 'cpu':
+    case 'disk': {
+      const item = (_node: string, endsAt: number): MachineFault => ({ ...action, id, endsAt })
+      return leasedActuator(targets, target.machines, item, context, (node, status) => {
+        if (action.kind !== 'clock') setMachineCounters(window, node, status)
+      })
     }
   }
 }
@@ -105,17 +108,19 @@ export function addCounters({ counters }: FaultWindow, node: string, status: Fau
   else counters.push({ node, links })
 }
 
-const noClocks = async (): Promise<never> => {
-  throw new Error('the clocks of these nodes cannot be skewed')
+/** Keeps the newest counters of each process of the node. */
+export function setMachineCounters(window: FaultWindow, node: string, { id: _, ...status }: MachineFaultStatus): void {
+  const others = (window.machines ?? []).filter(other => other.node !== node || other.since !== status.since)
+  window.machines = [...others, { node, ...status }].slice(0, MAX_MACHINE_COUNTERS)
 }
 
-/** For link rows, skews and attacks, which a store holds for each node under a lease. */
-function leasedActuator<Item extends { readonly id: string; readonly endsAt: number }>(
+/** For link rows, faults of machines and attacks, which a store holds for each node under a lease. */
+function leasedActuator<Item extends { readonly id: string; readonly endsAt: number }, Status>(
   targets: readonly string[],
-  store: Omit<FaultStore<Item>, 'inForce'>,
+  store: Omit<FaultStore<Item, Status>, 'inForce'>,
   item: (node: string, endsAt: number) => Item,
   { id, now, target, isStopped, isDown, isGone }: ActuatorContext,
-  counted: (node: string, status: FaultStatus) => void = () => {},
+  counted: (node: string, status: Status) => void = () => {},
 ): FaultActuator {
   const lifting = new AbortController()
   // Faults must be lifted even when the run was aborted.
@@ -192,7 +197,7 @@ function processAct(action: ProcessAction, targets: readonly string[], processes
   const ends = new Map<string, number>()
   switch (action.kind) {
     case 'kill': {
-      const options = { how: action.how, wipe: action.wipe }
+      const options = { how: action.how, loss: action.wipe ? ({ kind: 'wipe' } as const) : action.loss }
       return {
         targets,
         inject: async (node, until) => {

@@ -17,7 +17,7 @@ const [clock] = compile(
 
 test('a node that comes back gets a fault again only where the fault is aimed at it', async () => {
   const skewed: string[] = []
-  const clocks: ChaosTarget['clocks'] = {
+  const machines: ChaosTarget['machines'] = {
     put: async node => void skewed.push(node),
     end: async () => undefined,
     inForce: async () => [],
@@ -38,7 +38,7 @@ test('a node that comes back gets a fault again only where the fault is aimed at
   /** Who had the fault when every node had come back once. */
   const renewed = Promise.withResolvers<string[]>()
   const context: Partial<FaultContext> = {
-    target: { clocks } as ChaosTarget,
+    target: { machines } as ChaosTarget,
     window,
     id: 'run/fast',
     now: Date.now,

@@ -1,6 +1,6 @@
 // One fault from its start to its end: injected, renewed, lifted. Its window in the record is all its state, so another runner
 // can continue from the window alone.
-// No fault is left behind: rows and skews expire with their leases, and the fault is always lifted before the promise resolves.
+// No fault is left behind: rows and faults of machines expire with their leases, and the fault is always lifted before the promise resolves.
 import type { FaultWindow } from '../../api/run.ts'
 import { pause } from '../../foundation/pause.ts'
 import { type CompiledFault, isLasting, staggerOf } from '../matrix.ts'
@@ -8,10 +8,10 @@ import { ALLOWANCE_MS } from '../run-length.ts'
 import { type ActuatorContext, actuatorOf, type FaultActuator } from './acts.ts'
 import { reasonOf } from './node-client.ts'
 
-/** Rows and skews expire this long after their last renewal: the longest that a fault outlives a runner that was killed. */
+/** Leases expire this long after their last renewal: the longest that a fault outlives a runner that was killed. */
 export const LEASE_MS = 10_000
 export const RENEW_MS = 3_000
-/** Length and renewal interval of the leases of rows and skews, milliseconds. */
+/** Length and renewal interval of leases, milliseconds. */
 export interface LeaseTiming {
   readonly lastsMs: number
   readonly renewMs: number
@@ -173,7 +173,7 @@ async function inject(
     due.map(async node => {
       const acted = await act.inject(node, until)
       const hit = window.hits?.find(other => other.node === node)
-      if (hit && acted) Object.assign(hit, { at: now(), pid: acted.pid })
+      if (hit && acted) Object.assign(hit, { at: now(), pid: acted.pid, ...(acted.lost && { lost: acted.lost }) })
     }),
   )
   const failures = outcomes.flatMap((outcome, index) =>

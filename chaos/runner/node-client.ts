@@ -2,7 +2,13 @@
 import { z } from 'zod'
 import { type AttackOrder, type AttackReport, attackReportSchema } from '../../api/attack.ts'
 import type { LinkRow } from '../../api/link.ts'
-import { type ClockSkew, clockSkewSchema } from '../../api/node-config.ts'
+import {
+  type MachineFault,
+  type MachineFaultStatus,
+  type MachineReport,
+  machineFaultStatusSchema,
+  machineReportSchema,
+} from '../../api/machine-faults.ts'
 import type { FaultStatus, NodeStatus, NodeUsage } from '../../api/observation.ts'
 import { faultStatusSchema, readNodeStatus, usageSchema } from '../../api/read-node.ts'
 import type { OldBlock } from '../../api/run.ts'
@@ -36,7 +42,6 @@ export interface NodeCallOptions {
 }
 
 const faultsSchema = z.object({ faults: z.array(faultStatusSchema) })
-const skewsSchema = z.object({ skews: z.array(clockSkewSchema) })
 const submissionSchema = z.object({ id: z.string() })
 const accountSchema = z.object({ nonce: z.int().min(0), nextNonce: z.int().min(0) })
 const blockSchema = z.object({
@@ -99,17 +104,19 @@ export class NodeClient {
     )
   }
 
-  /** What the node's clock is wrong by now. */
-  async skews(options: NodeCallOptions): Promise<readonly ClockSkew[]> {
-    return skewsSchema.parse(JSON.parse(await this.#admin('GET', '/v1/clock', options))).skews
+  /** The faults of its machine that are in force, and those that it cannot make. */
+  async machine(options: NodeCallOptions): Promise<MachineReport> {
+    return machineReportSchema.parse(JSON.parse(await this.#admin('GET', '/v1/machine', options)))
   }
 
-  async putSkew(skew: ClockSkew, options: NodeCallOptions): Promise<void> {
-    await this.#admin('PUT', `/v1/clock/${encodeURIComponent(skew.id)}`, options, skew)
+  async putMachineFault(fault: MachineFault, options: NodeCallOptions): Promise<void> {
+    await this.#admin('PUT', `/v1/machine/${encodeURIComponent(fault.id)}`, options, fault)
   }
 
-  async deleteSkew(id: string, options: NodeCallOptions): Promise<void> {
-    await unlessMissing(z.unknown(), this.#admin('DELETE', `/v1/clock/${encodeURIComponent(id)}`, options))
+  /** Ends the fault. Its counters; undefined when the node remembers no such fault. */
+  async deleteMachineFault(id: string, options: NodeCallOptions): Promise<MachineFaultStatus | undefined> {
+    const answer = this.#admin('DELETE', `/v1/machine/${encodeURIComponent(id)}`, options)
+    return await unlessMissing(machineFaultStatusSchema, answer)
   }
 
   async putAttack(order: AttackOrder, options: NodeCallOptions): Promise<void> {

@@ -1,13 +1,8 @@
-// Rows and skews held by the nodes themselves, through their administration ports.
-import type { LinkRow } from '../../api/link.ts'
-import type { ClockSkew } from '../../api/node-config.ts'
+// Rows and faults of machines, held by the nodes themselves, through their administration ports.
 import { NodeClient, type NodeEndpoint } from './node-client.ts'
-import type { FaultStore } from './target.ts'
+import type { ChaosTarget } from './target.ts'
 
-export function nodeFaultStores(nodes: readonly NodeEndpoint[]): {
-  links: FaultStore<LinkRow>
-  clocks: FaultStore<ClockSkew>
-} {
+export function nodeFaultStores(nodes: readonly NodeEndpoint[]): Pick<ChaosTarget, 'links' | 'machines'> {
   const clients = new Map(nodes.map(node => [node.name, new NodeClient(node)]))
   const clientOf = (name: string): NodeClient => {
     const client = clients.get(name)
@@ -24,13 +19,10 @@ export function nodeFaultStores(nodes: readonly NodeEndpoint[]): {
       },
       inForce: async (node, options) => (await clientOf(node).faults(options)).map(({ id }) => id),
     },
-    clocks: {
-      put: async (node, skew, options) => await clientOf(node).putSkew(skew, options),
-      end: async (node, id, options) => {
-        await clientOf(node).deleteSkew(id, options)
-        return undefined
-      },
-      inForce: async (node, options) => (await clientOf(node).skews(options)).map(({ id }) => id),
+    machines: {
+      put: async (node, fault, options) => await clientOf(node).putMachineFault(fault, options),
+      end: async (node, id, options) => await clientOf(node).deleteMachineFault(id, options),
+      inForce: async (node, options) => (await clientOf(node).machine(options)).faults.map(({ id }) => id),
     },
   }
 }

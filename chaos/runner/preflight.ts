@@ -1,4 +1,5 @@
 // Checks, before any fault, that every node that has joined answers on both ports and is the expected node.
+import { abilityFor, isMachineAction } from '../../api/fault-actions.ts'
 import type { JoinTime } from '../../api/join-time.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
@@ -23,7 +24,7 @@ const STARTING_MS = 20_000
 const RETRY_MS = 250
 
 /**
- * Also ends rows and skews that an earlier run of the experiment may have left. Resolves early when the signal aborts. Throws
+ * Also ends rows and faults of machines that an earlier run of the experiment may have left. Resolves early when the signal aborts. Throws
  * PreflightFailed with all problems.
  */
 export async function preflight(session: Session): Promise<void> {
@@ -38,7 +39,29 @@ export async function preflight(session: Session): Promise<void> {
   }
 }
 
-const skewsClocks = ({ fault }: CompiledFault): boolean => fault.action.kind === 'clock'
+/** Asks the targets of these faults whether their machines can make them, and returns one reason for each fault that one cannot. */
+export async function machineProblems(
+  { clients, signal }: Session,
+  compiled: readonly CompiledFault[],
+): Promise<string[]> {
+  const problems: string[] = []
+  for (const { fault, targets } of compiled) {
+    const ability = abilityFor(fault.action)
+    if (!ability) continue
+    // A node that does not answer is another problem.
+    const reports = await Promise.all(
+      targets.map(node =>
+        clients
+          .get(node)
+          ?.machine({ signal })
+          .catch(() => undefined),
+      ),
+    )
+    const unable = reports.findIndex(report => report?.unsupported[ability] !== undefined)
+    if (unable >= 0) problems.push(`fault ${fault.name}: ${targets[unable]}: ${reports[unable]!.unsupported[ability]}`)
+  }
+  return problems
+}
 
 /** Returns the reasons why the target cannot make these faults. */
 export function faultProblems(target: ChaosTarget, compiled: readonly CompiledFault[]): string[] {
@@ -52,8 +75,6 @@ export function faultProblems(target: ChaosTarget, compiled: readonly CompiledFa
   for (const { fault } of compiled)
     if (target.fidelity === 'userspace' && whyOnlyKernel(fault))
       problems.push(`fault ${fault.name}: ${whyOnlyKernel(fault)}`)
-  if (!target.clocks && compiled.some(skewsClocks))
-    problems.push('the clocks of these nodes cannot be skewed; remove the clock faults')
   return problems
 }
 
@@ -73,7 +94,10 @@ async function inspect(session: Session): Promise<Inspection> {
       'this chain needs transactions for its blocks, and Trellis cannot create any: give its clients `exec.submit`, or let it make empty blocks',
     )
   const ours = new Set(compiled.map(({ fault }) => rowId(experiment.name, fault.name)))
-  const stores = [target.links, ...(target.clocks && compiled.some(skewsClocks) ? [target.clocks] : [])]
+  const stores = [
+    target.links,
+    ...(compiled.some(({ fault }) => isMachineAction(fault.action)) ? [target.machines] : []),
+  ]
   let highest = 0
   const silent: SilentNode[] = []
   const closedPorts = new Map<string, string>()
@@ -103,6 +127,7 @@ async function inspect(session: Session): Promise<Inspection> {
       }
     }),
   )
+  problems.push(...(await machineProblems(session, compiled)))
   const missing = silent.filter(({ joins }) => !joins || isOverdue(joins, highest, now(), testnet.blockIntervalMs))
   return {
     problems: [...problems, ...closedPorts.values(), ...(missing.length > 0 ? [silenceText(missing)] : [])],

@@ -30,7 +30,7 @@ export class Processes {
     ;(kind === 'kill' ? kills : pauses).push(until)
   }
 
-  kill(node: string, until: number, options: Pick<KillOptions, 'how' | 'wipe'> = {}): Promise<ProcessAct> {
+  kill(node: string, until: number, options: Pick<KillOptions, 'how' | 'loss'> = {}): Promise<ProcessAct> {
     return this.#next(node, async (driver, { kills }) => {
       kills.push(until)
       return await driver.kill(node, { until: Math.max(...kills), signal: this.#always, ...options })

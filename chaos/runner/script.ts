@@ -7,7 +7,7 @@ import { span } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
 import { endOf, staggerOf } from '../matrix.ts'
 import { injectFault, whileInjecting } from './injection.ts'
-import { faultProblems } from './preflight.ts'
+import { faultProblems, machineProblems } from './preflight.ts'
 import type { Session } from './session.ts'
 
 /** The shortest duration that a file may state. */
@@ -57,7 +57,8 @@ export async function injectScript(
     const step: Step = { spec, lift: new AbortController(), isOver: false }
     steps.set(name, step)
     revise()
-    const [problem] = faultProblems(session.target, [compiledOf(name)])
+    const own = [compiledOf(name)]
+    const [problem] = [...faultProblems(session.target, own), ...(await machineProblems(session, own))]
     if (problem !== undefined) return abort(problem)
     await injectFault(session, compiledOf(name), startedAt, step.lift.signal)
     const window = windowOf(name)

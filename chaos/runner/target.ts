@@ -4,14 +4,14 @@
 // Rules for every target:
 // - A call resolves when the change is done and rejects with the reason when it is not. The target never retries it: a kill
 //   whose answer came late would happen twice.
-// - Rows and skews contain their absolute end (`endsAt`), at which they are removed without another call. The runner renews them
+// - Rows and faults of machines contain their absolute end (`endsAt`), at which they are removed without another call. The runner renews them
 //   with a later end, never later than the fault's own: when runner and target die, the fault expires. Actions on processes
 //   contain the fault's own end and are not renewed, because a late renewal would repeat them.
 // - `put` with an id that is in force replaces that item without a gap, and its counters continue.
 // - `end` of an item that is not in force is not an error.
 import type { Build } from '../../api/fault-actions.ts'
 import type { LinkRow } from '../../api/link.ts'
-import type { ClockSkew } from '../../api/node-config.ts'
+import type { DataLoss, LostData, MachineFault, MachineFaultStatus } from '../../api/machine-faults.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import type { NodeExit, TestnetChange, TestnetFacts } from '../../api/run.ts'
 import type { NodeCallOptions, NodeEndpoint } from './node-client.ts'
@@ -23,8 +23,8 @@ export interface ChaosTarget {
   /** Whether the kernel or the nodes themselves apply link rows. */
   readonly fidelity: 'kernel' | 'userspace'
   readonly links: FaultStore<LinkRow>
-  /** Absent when clocks cannot be skewed. */
-  readonly clocks?: FaultStore<ClockSkew> | undefined
+  /** Faults of clocks, CPUs and disks. Each node says itself which it cannot make (`NodeClient.machine`). */
+  readonly machines: FaultStore<MachineFault, MachineFaultStatus>
   /** Absent when the target has no access to the processes. */
   readonly lifecycle?: Lifecycle | undefined
   readonly canaries?: CanarySource | undefined
@@ -40,11 +40,11 @@ export interface ChaosTarget {
   readonly gone?: (() => Promise<string | undefined>) | undefined
 }
 
-/** Holds link rows or clock skews for each node until they end. */
-export interface FaultStore<Item extends { readonly id: string; readonly endsAt: number }> {
+/** Holds link rows or faults of machines for each node until they end. */
+export interface FaultStore<Item extends { readonly id: string; readonly endsAt: number }, Status = FaultStatus> {
   put(node: string, item: Item, options: NodeCallOptions): Promise<void>
   /** Ends the item and returns its last counters; undefined when there are none. */
-  end(node: string, id: string, options: NodeCallOptions): Promise<FaultStatus | undefined>
+  end(node: string, id: string, options: NodeCallOptions): Promise<Status | undefined>
   /** Ids in force: an earlier run may have left some. */
   inForce(node: string, options: NodeCallOptions): Promise<readonly string[]>
 }
@@ -53,6 +53,8 @@ export interface FaultStore<Item extends { readonly id: string; readonly endsAt:
 export interface ProcessAct {
   /** The process that was ended or stopped; null when there was none or it was stopped already. */
   readonly pid: number | null
+  /** What a power loss or damage did to the node's files. */
+  readonly lost?: LostData | undefined
 }
 
 export interface KillOptions {
@@ -61,8 +63,8 @@ export interface KillOptions {
   readonly signal: AbortSignal
   /** `pod`: deletes the pod instead; Kubernetes starts another. */
   readonly how?: 'pod' | undefined
-  /** Deletes the node's chain, so that it has to sync; keys and configuration stay. */
-  readonly wipe?: boolean | undefined
+  /** Done when the process has ended, before the call resolves. Absent when the node keeps its data. */
+  readonly loss?: DataLoss | undefined
 }
 
 interface TimedBuild extends Build {

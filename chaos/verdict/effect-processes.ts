@@ -5,6 +5,7 @@ import type { NodeExit } from '../../api/run.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { staggerOf } from '../matrix.ts'
+import { withLostData } from './effect-data.ts'
 import { haltText, withoutAnswer } from './effect-replace.ts'
 import { both, type FaultEffect } from './effect-seen.ts'
 import { exitText, unexpectedExits } from './exits.ts'
@@ -13,7 +14,7 @@ import { type Observations, startedAgain, type Window } from './observations.ts'
 type Hit = NonNullable<Window['record']['hits']>[number]
 
 export const killEffect = (observations: Observations, window: Window): FaultEffect =>
-  seenAt('kill', observations, window)
+  withLostData(seenAt('kill', observations, window), window)
 export const pauseEffect = (observations: Observations, window: Window): FaultEffect =>
   seenAt('pause', observations, window)
 export const restartEffect = (observations: Observations, window: Window): FaultEffect =>

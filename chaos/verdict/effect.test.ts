@@ -319,6 +319,6 @@ describe('the faults took effect', () => {
 test.each(actionKinds)('docs/verdict.md says when %s took effect', kind => {
   const page = readFileSync(new URL('../../docs/verdict.md', import.meta.url), 'utf8')
   const [, table = ''] = page.split('| fault | took effect when |')
-  const kinds = [...table.matchAll(/^\| ([a-z, ]+) \|/gm)].flatMap(([, names = '']) => names.split(', '))
+  const kinds = [...table.matchAll(/^\| ([a-zA-Z, ]+) \|/gm)].flatMap(([, names = '']) => names.split(', '))
   expect(kinds).toContain(kind)
 })

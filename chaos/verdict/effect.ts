@@ -6,6 +6,7 @@ import { ALLOWANCE_MS } from '../run-length.ts'
 import { attackEffect } from './attack.ts'
 import { clockEffect } from './effect-clock.ts'
 import { bandwidthEffect, corruptionEffect, latencyEffect, lossEffect } from './effect-links.ts'
+import { cpuEffect, diskEffect } from './effect-machine.ts'
 import { partitionEffect } from './effect-partition.ts'
 import { killEffect, pauseEffect, replaceEffect, restartEffect } from './effect-processes.ts'
 import type { FaultEffect } from './effect-seen.ts'
@@ -26,6 +27,8 @@ const effects: Readonly<Record<ActionKind, (observations: Observations, window: 
   restart: restartEffect,
   replace: replaceEffect,
   clock: clockEffect,
+  cpu: cpuEffect,
+  disk: diskEffect,
   attack: attackEffect,
 }
 

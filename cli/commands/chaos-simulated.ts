@@ -68,7 +68,7 @@ export async function runSimulated(
   const testnet = testnetOf(options.on, experiment, file, terminal.env)
   assertNoNamespace(experiment, testnet)
   assertSimulated(testnet)
-  const planned = planRuns(document, { testnet, file }, Date.now())
+  const planned = planRuns(document, { testnet, file, isSimulated: true }, Date.now())
   const { seed: first = seedOf(testnet), seeds, processes = 1 } = options
   const all = planned.flatMap((planned): SimulatedRun[] => {
     const values = valuesOf(planned.assignments)

@@ -4,12 +4,14 @@ import type { CompanionConfig, CompanionRoster } from '../../api/companion-confi
 import { promisesOfProtocol } from '../../api/promises.ts'
 import { protocolOfClient } from '../../api/protocols.ts'
 import type { RunningServer } from '../../foundation/http-listener.ts'
-import { SkewRefused, steadyNow } from '../../node/clock.ts'
+import { steadyNow } from '../../node/clock.ts'
 import { LinkRows } from '../../node/faults/link-rows.ts'
 import { standingLinks } from '../../node/faults/standing.ts'
 import { HttpError } from '../../node/http/errors.ts'
 import type { NodeControl } from '../../node/http/view.ts'
 import { ownProcess } from '../../node/lifecycle/own-process.ts'
+import { MachineLeases } from '../../node/machine/leases.ts'
+import { processMachine } from '../../node/machine/process-machine.ts'
 import { Lateness } from '../../node/observe/lateness.ts'
 import type { Log } from '../../node/observe/log.ts'
 import { measureLinks } from '../../node/observe/measure.ts'
@@ -44,6 +46,7 @@ export class Companion {
   readonly #metrics
   readonly #observer: Observer
   readonly #links: LinkRows
+  readonly #machine: MachineLeases
   readonly #api: ChainApi
   readonly #client: ClientProcess
   readonly #watch: ClientWatch
@@ -66,6 +69,10 @@ export class Companion {
       ownHost: announce,
       standing: standingLinks(config, config),
       onRow: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
+    })
+    this.#machine = new MachineLeases(processMachine({ runsClient: true }), {
+      onChange: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
+      onError: error => log.error('ending a fault', { error: String(error) }),
     })
     this.#client = new ClientProcess({
       ...parts,
@@ -153,6 +160,7 @@ export class Companion {
     await this.#connections.stop()
     await Promise.all(this.#servers.map(server => server.close()))
     this.#links.stop()
+    this.#machine.stop()
     this.#lateness.stop()
     this.#metrics.stop()
   }
@@ -198,13 +206,7 @@ export class Companion {
     }
     return {
       faults: this.#links,
-      clock: {
-        skews: [],
-        skew: ({ id }) => {
-          throw new SkewRefused('id', `skew "${id}": the clock of ${this.#parts.config.client.name} cannot be skewed`)
-        },
-        end: () => false,
-      },
+      machine: this.#machine,
       lifecycle:
         adminToken === undefined
           ? {

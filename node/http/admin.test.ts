@@ -1,7 +1,7 @@
 import { get } from 'node:http'
 import { afterEach, describe, expect, test } from 'vitest'
 import type { RunningServer } from '../../foundation/http-listener.ts'
-import { ChainClock } from '../clock.ts'
+import { idleMachine } from '../../test/fixtures/idle-machine.ts'
 import { LinkRows } from '../faults/link-rows.ts'
 import { ownProcess } from '../lifecycle/own-process.ts'
 import { isLoopbackAddress, startAdminServer } from './admin.ts'
@@ -34,7 +34,7 @@ afterEach(async () => {
 
 async function start(options: { token?: string } = {}) {
   const links = new LinkRows({ ownHost: '127.1.0.1' })
-  const clock = new ChainClock()
+  const machine = idleMachine()
   const disconnected: string[] = []
   const server = await startAdminServer({
     host: '127.0.0.1',
@@ -42,7 +42,7 @@ async function start(options: { token?: string } = {}) {
     ...options,
     control: {
       faults: links,
-      clock,
+      machine,
       lifecycle,
       disconnect: async id => {
         if (id !== 'known') return false
@@ -64,7 +64,7 @@ async function start(options: { token?: string } = {}) {
     })
     return { status: response.status, body: await response.json() }
   }
-  return { server, links, clock, call, disconnected }
+  return { server, links, call, disconnected }
 }
 
 describe('the administration server', () => {
@@ -119,23 +119,21 @@ describe('the administration server', () => {
     expect(links.status()).toEqual([])
   })
 
-  test('skews the clock, shows the skew, and ends it', async () => {
-    const { clock, call } = await start()
-    const skew = { id: 'fast', offsetMs: 60_000, endsAt: Date.now() + 30_000 }
-    expect(await call('PUT', '/v1/clock/fast', skew)).toMatchObject({ status: 201, body: { change: 'applied' } })
-    expect(clock.now() - Date.now()).toBeGreaterThan(59_000)
-    expect(await call('PUT', '/v1/clock/fast', skew)).toMatchObject({ status: 200, body: { change: 'replaced' } })
-    expect(await call('GET', '/v1/clock')).toEqual({ status: 200, body: { skews: [skew] } })
-    expect(await call('DELETE', '/v1/clock/fast')).toMatchObject({ status: 200 })
-    expect(await call('DELETE', '/v1/clock/fast')).toMatchObject({ status: 404 })
-    expect(clock.now() - Date.now()).toBeLessThan(1_000)
+  test('takes a fault of the machine, shows it, and ends it with its counters', async () => {
+    const { call } = await start()
+    const skew = { id: 'fast', kind: 'clock', offsetMs: 60_000, endsAt: Date.now() + 30_000 }
+    expect(await call('PUT', '/v1/machine/fast', skew)).toMatchObject({ status: 201, body: { change: 'applied' } })
+    expect(await call('PUT', '/v1/machine/fast', skew)).toMatchObject({ status: 200, body: { change: 'replaced' } })
+    expect(await call('GET', '/v1/machine')).toMatchObject({ body: { faults: [{ id: 'fast' }], unsupported: {} } })
+    expect(await call('DELETE', '/v1/machine/fast')).toMatchObject({ status: 200, body: { failedCalls: 0 } })
+    expect(await call('DELETE', '/v1/machine/fast')).toMatchObject({ status: 404 })
     for (const [body, status, field] of [
       [{ ...skew, endsAt: 1 }, 422, 'endsAt'],
       [{ ...skew, offsetMs: 1e9 }, 400, 'offsetMs'],
       [{ ...skew, id: 'slow' }, 400, 'id'],
       [{ ...skew, until: 5 }, 400, 'body'],
     ] as const)
-      expect(await call('PUT', '/v1/clock/fast', body)).toMatchObject({ status, body: { error: { field } } })
+      expect(await call('PUT', '/v1/machine/fast', body)).toMatchObject({ status, body: { error: { field } } })
   })
 
   test('disconnects peers, and answers 404 for unknown ones', async () => {
@@ -184,7 +182,7 @@ describe('the administration server', () => {
   test('does not open itself to the network without a token', async () => {
     const control = {
       faults: new LinkRows({ ownHost: 'x' }),
-      clock: new ChainClock(),
+      machine: idleMachine(),
       lifecycle,
       disconnect: async () => false,
     }

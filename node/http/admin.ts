@@ -1,12 +1,12 @@
-// The administration server: link rows, the chain's clock, peers and the process itself. It listens on loopback or
+// The administration server: link rows, faults of the machine, peers and the process itself. It listens on loopback or
 // requires a bearer token.
 import { BlockList, isIP } from 'node:net'
 import express, { type Express, type Router } from 'express'
 import type { z } from 'zod'
 import type { LinkRow } from '../../api/link.ts'
-import { clockSkewSchema, linkRowSchema } from '../../api/node-config.ts'
+import { machineFaultSchema } from '../../api/machine-faults.ts'
+import { linkRowSchema } from '../../api/node-config.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
-import { SkewRefused } from '../clock.ts'
 import { RowRefused } from '../faults/table.ts'
 import { answerLifecycle, isLifecycle } from '../lifecycle/requests.ts'
 import { authorizer } from './authorization.ts'
@@ -17,7 +17,7 @@ import type { NodeControl } from './view.ts'
 /** A row of 10,000 peers takes about 1.5 MiB. */
 const MAX_ROW_BODY_BYTES = 8 * 1024 * 1024
 
-const MAX_SKEW_BODY_BYTES = 4 * 1024
+const MAX_FAULT_BODY_BYTES = 4 * 1024
 
 export interface AdminOptions {
   readonly host: string
@@ -94,26 +94,22 @@ function adminApp({ token, control, routes, onDefect }: AdminOptions): Express {
     onlyQuery(request)
     response.json({ faults: control.faults.clear() })
   })
-  app.get('/v1/clock', (request, response) => {
+  app.get('/v1/machine', async (request, response) => {
     onlyQuery(request)
-    response.json({ skews: control.clock.skews })
+    response.json(await control.machine.report())
   })
-  app.put('/v1/clock/:id', express.json({ limit: MAX_SKEW_BODY_BYTES }), (request, response) => {
+  app.put('/v1/machine/:id', express.json({ limit: MAX_FAULT_BODY_BYTES }), async (request, response) => {
     onlyQuery(request)
-    const skew = bodyOf(clockSkewSchema, 'a skew', request.body, parameter(request, 'id'))
-    try {
-      const change = control.clock.skew(skew)
-      response.status(change === 'applied' ? 201 : 200).json({ id: skew.id, change, endsAt: skew.endsAt })
-    } catch (error) {
-      if (error instanceof SkewRefused) throw new HttpError('refused', error.message, error.field)
-      throw error
-    }
+    const fault = bodyOf(machineFaultSchema, 'a fault', request.body, parameter(request, 'id'))
+    const change = await control.machine.put(fault)
+    response.status(change === 'applied' ? 201 : 200).json({ id: fault.id, change, endsAt: fault.endsAt })
   })
-  app.delete('/v1/clock/:id', (request, response) => {
+  app.delete('/v1/machine/:id', async (request, response) => {
     onlyQuery(request)
     const id = parameter(request, 'id')
-    if (!control.clock.end(id)) throw new HttpError('not-found', `no skew "${id}" is in force`)
-    response.json({ id })
+    const status = await control.machine.end(id)
+    if (!status) throw new HttpError('not-found', `no fault "${id}" is in force`)
+    response.json(status)
   })
   app.post('/v1/peers/:id/disconnect', async (request, response) => {
     onlyQuery(request)
@@ -135,8 +131,8 @@ function adminApp({ token, control, routes, onDefect }: AdminOptions): Express {
 
   app.all('/v1/faults', onlyMethods('GET', 'DELETE'))
   app.all('/v1/faults/:id', onlyMethods('GET', 'PUT', 'DELETE'))
-  app.all('/v1/clock', onlyMethods('GET'))
-  app.all('/v1/clock/:id', onlyMethods('PUT', 'DELETE'))
+  app.all('/v1/machine', onlyMethods('GET'))
+  app.all('/v1/machine/:id', onlyMethods('PUT', 'DELETE'))
   app.all('/v1/peers/:id/disconnect', onlyMethods('POST'))
   app.all('/v1/browser-listeners/:transport', onlyMethods('PUT'))
   app.use(unknownRoute)

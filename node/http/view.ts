@@ -1,8 +1,8 @@
 // What the HTTP servers use of the node. They know nothing else of the chain.
 import type { LinkRow } from '../../api/link.ts'
-import type { ClockSkew } from '../../api/node-config.ts'
 import type { FaultStatus, NodeStatus, PeerStatus } from '../../api/observation.ts'
 import type { LifecycleActions } from '../lifecycle/requests.ts'
+import type { MachineLeases } from '../machine/leases.ts'
 
 /** GET /v1/blocks. Hashes, keys and roots are lowercase hex. */
 export interface BlockView {
@@ -87,7 +87,7 @@ export interface NodeReader {
   submit(bytes: Uint8Array): Promise<Submission>
 }
 
-/** What the administration server acts on: node/faults/link-rows.ts for the rows, the chain's clock, the stack for peers. */
+/** What the administration server acts on: node/faults/link-rows.ts for the rows, the faults of its machine, the stack for peers. */
 export interface NodeControl {
   /** Returns the address for browsers (node/browsers). Absent for the clients of other projects. @throws HttpError */
   readonly listenForBrowsers?: (transport: string) => Promise<string>
@@ -99,13 +99,7 @@ export interface NodeControl {
     find(id: string): FaultStatus | undefined
     status(options?: { readonly ended?: boolean }): FaultStatus[]
   }
-  /** node/clock.ts */
-  readonly clock: {
-    readonly skews: readonly ClockSkew[]
-    /** @throws SkewRefused */
-    skew(skew: ClockSkew): 'applied' | 'replaced'
-    end(id: string): boolean
-  }
+  readonly machine: Pick<MachineLeases, 'report' | 'put' | 'end'>
   /** node/lifecycle/own-process.ts */
   readonly lifecycle: LifecycleActions
   /** False when no such peer is connected. */

@@ -49,10 +49,8 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
     adminUrl: `http://${address.host}:${address.admin}`,
     ...(inside && { adminToken: adminTokenOf(folder, name) }),
   }))
-  const { links, clocks } = nodeFaultStores(nodes)
   // The given record may be from before a wait for another experiment.
   const begun = readRecord(folder) ?? record
-  const isOwn = expanded.protocol === 'trellis'
   // By the list of a fault, which is the same for all its targets.
   const known = new WeakMap<readonly string[], ReturnType<typeof otherArguments>>()
   const argumentsOf = (node: string, args: readonly string[]): readonly string[] | undefined => {
@@ -63,12 +61,10 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
     nodes,
     fidelity: 'userspace',
     reportsUsage: true,
-    links,
-    // The clocks of other clients cannot be skewed.
-    ...(isOwn && { clocks }),
+    ...nodeFaultStores(nodes),
     testnet: testnetFacts(expanded, node => hosts.get(node) ?? '', record.createdAt),
     lifecycle: {
-      kill: (node, { until, wipe }) => controlNode(folder, node, 'kill', { until, wipe }),
+      kill: (node, { until, loss }) => controlNode(folder, node, 'kill', { until, wipe: loss?.kind === 'wipe' }),
       revive: async node => void (await controlNode(folder, node, 'revive')),
       pause: (node, until) => controlNode(folder, node, 'pause', { until }),
       resume: async node => void (await controlNode(folder, node, 'resume')),

@@ -1465,7 +1465,7 @@ export interface ExperimentDocument {
       finalizing?: boolean
     }
     /**
-     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `pause`, `restart`, `replace`, `clock`, `attack`. From 1 to 64 items.
+     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`. From 1 to 64 items.
      *
      * @minItems 1
      * @maxItems 64
@@ -1623,6 +1623,15 @@ export interface ExperimentDocument {
         wipe?: boolean
       }
       /**
+       * Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.
+       */
+      powerLoss?: {
+        /**
+         * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
+         */
+        stagger?: string
+      }
+      /**
        * Freezes the processes of the selected nodes until the fault ends. Their connections stay open.
        */
       pause?: {
@@ -1679,6 +1688,49 @@ export interface ExperimentDocument {
          * How far the clock is behind. A duration, from `100ms` to `1h`.
          */
         behind?: string
+      }
+      /**
+       * Gives each of the selected nodes only a share of a core.
+       */
+      cpu?: {
+        /**
+         * The most CPU time that a node gets: `50m` is a twentieth of a core. An amount of CPU, from `10m` to `64`.
+         */
+        limit: number | string
+      }
+      /**
+       * Makes the disks of the selected nodes full, slow or failing, or damages their files. Needs `damage`, or any of `full`, `delay` and `errors`.
+       */
+      disk?: {
+        /**
+         * Writes fail with "no space left on device". Default: `false`.
+         */
+        full?: boolean
+        /**
+         * Time that is added to each write and sync. A duration, from `1ms` to `60s`.
+         */
+        delay?: string
+        /**
+         * Share of the writes and syncs that fail with an I/O error. A percentage, from `0.01%` to `100%`.
+         */
+        errors?: string
+        /**
+         * Kills the nodes, damages files while they are down, and starts them again when the fault ends.
+         */
+        damage?: {
+          /**
+           * A path below the node's data folder, with `*`, `**` and `?` as wildcards. Every file that matches and is not empty is damaged. For example `*.log` or `data/** /*.ldb`. At most 253 characters.
+           */
+          file: string
+          /**
+           * `flip` inverts the bits of one byte. `truncate` removes that byte and all after it.
+           */
+          how: 'flip' | 'truncate'
+          /**
+           * Where in the file that byte is: `0%` is the first, and `100%` the last. Default: `50%`. A percentage, at most `100%`.
+           */
+          at?: string
+        }
       }
       /**
        * All nodes of role `attacker` attack the selected nodes (docs/attacks.md). An experiment may have one attack.

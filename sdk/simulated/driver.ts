@@ -23,7 +23,7 @@ export function simulatedDriver(seed?: string): RunDriver {
       const testnet = testnets.get(name)!
       assertSimulatedFaults(parsed)
       assertNoNamespace(parsed.value, testnet)
-      const { experiment } = planRuns(parsed, { testnet, file }, Date.now())[0]!
+      const { experiment } = planRuns(parsed, { testnet, file, isSimulated: true }, Date.now())[0]!
       const job = { testnet, experiment, seed: seed ?? seedOf(testnet), processes: 1 }
       const record = await withSimulator(simulator => simulator.run(job, signal, onProgress))
       return { record, verdict: judge(record) }

@@ -43,7 +43,9 @@ export function weakness(simulation: Simulation, window: FaultWindow): TrueFindi
     case 'clock':
       return isSeen(simulation, window) ? undefined : finding('maybe', 'a target hardly answered during the fault')
     case 'attack':
-      throw new Error('attacks are not drawn')
+    case 'cpu':
+    case 'disk':
+      throw new Error(`${action.kind} is not drawn`)
     case 'corruption':
       return sum(link => link.delayedBytes) === 0 ? finding('plain', 'damaged nothing') : undefined
     case 'kill':

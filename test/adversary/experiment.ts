@@ -56,7 +56,7 @@ const draws = {
     select: named(chance, nodes),
     action: { kind: 'clock', offsetMs: chance.pick([-1, 1]) * chance.whole(500, 5_000) },
   }),
-} satisfies Record<Exclude<ActionKind, 'corruption' | 'replace' | 'attack'>, Draw>
+} satisfies Record<Exclude<ActionKind, 'corruption' | 'replace' | 'attack' | 'cpu' | 'disk'>, Draw>
 export type FaultKind = keyof typeof draws
 
 /** More than half of the faults are partitions, because most findings depend on them. */

@@ -66,6 +66,7 @@ export async function runFaultOf({ run, fault, nodes, key, lease, notAfter }: Ru
           nodes: facts,
         },
         nodes: [],
+        machines: nodeFaultStores([]).machines,
         fidelity: key === undefined ? 'userspace' : 'kernel',
         links,
       },

@@ -9,13 +9,13 @@ import type { FaultAction } from '../../api/fault-actions.ts'
 import { ALLOWANCE_MS } from '../../chaos/run-length.ts'
 import type { RunningServer } from '../../foundation/http-listener.ts'
 import { seededRng } from '../../foundation/random.ts'
-import { ChainClock } from '../../node/clock.ts'
 import { ShapedConnection } from '../../node/faults/connection.ts'
 import { LinkRows } from '../../node/faults/link-rows.ts'
 import { startAdminServer } from '../../node/http/admin.ts'
 import { ownProcess } from '../../node/lifecycle/own-process.ts'
 import { RunningRunner } from '../agent/running-runner.ts'
 import { until } from '../cluster/until.ts'
+import { idleMachine } from '../fixtures/idle-machine.ts'
 import { isFull } from '../support/campaign.ts'
 
 const rounds = isFull ? 100 : 3
@@ -55,7 +55,7 @@ class Obedient {
       port: this.#port,
       control: {
         faults: this.links,
-        clock: new ChainClock(),
+        machine: idleMachine(),
         lifecycle: ownProcess({ dataDir: '/nonexistent', adminToken: '', servers: never }),
         disconnect: async () => false,
       },

@@ -307,12 +307,11 @@ export class ToyNetwork {
         return { pid: 1 }
       }
     const quietly = (done: (name: string) => Promise<ProcessAct>) => async (name: string) => void (await done(name))
-    const { links } = nodeFaultStores(nodes)
     return {
       testnet: this.facts,
       nodes,
       fidelity: 'userspace',
-      links,
+      ...nodeFaultStores(nodes),
       lifecycle: {
         kill: on('kill', node => node.kill()),
         pause: on('pause', node => {

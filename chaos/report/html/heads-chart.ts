@@ -1,5 +1,6 @@
 // Heads by node over time, coloured and named by branch, with the faults above.
 
+import { nameOfAction } from '../../../api/fault-actions.ts'
 import { plural } from '../../../foundation/format.ts'
 import type { BranchHistory } from '../../branch-history.ts'
 import { staggerOf } from '../../matrix.ts'
@@ -62,8 +63,8 @@ function faultLane({ record, windows }: Observations, index: number, { x, to, ze
   const until = window.liftedAt ?? window.endedAt ?? to
   const turns = compiled && staggerOf(compiled) > 0 ? (window.hits ?? []) : []
   const spans = turns.length > 0 ? turns.map(hit => ({ from: hit.at, to: hit.until ?? until })) : [{ from, to: until }]
-  const kind =
-    compiled?.fault.action.kind ?? record.experiment.faults.find(({ name }) => name === window.fault)?.action.kind
+  const action = record.experiment.faults.find(({ name }) => name === window.fault)?.action
+  const kind = action && nameOfAction(action)
   const text = `${window.fault}${kind && kind !== window.fault ? ` (${kind})` : ''}${window.injectedAt === null ? ': not injected' : ''}`
   const title = `${text}, ${offset(from, zero)} to ${offset(until, zero)}, ${plural(window.targets.length, 'node')}`
   return (

@@ -2,7 +2,7 @@
 import { checkShared } from '../../../api/check/experiment.ts'
 import { VERSION_ANNOTATION } from '../../../api/experiment.ts'
 import { healWithinMs } from '../../../api/experiment-values.ts'
-import { actionKinds } from '../../../api/fault-actions.ts'
+import { nameOfAction } from '../../../api/fault-actions.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../../api/status.ts'
 import { testnetDocument } from '../../../api/testnet.ts'
 import { milliseconds } from '../../../api/units.ts'
@@ -69,7 +69,7 @@ export function planOf(experiment: ValidExperiment, testnet: ValidTestnet, now: 
     testnet: { uid: testnet.metadata.uid ?? '', ...(spec.length <= MAX_PLANNED_TESTNET_CHARS && { spec }) },
     faults: compiled.map(each => ({
       name: each.fault.name,
-      action: actionKinds.find(kind => kind === each.fault.action.kind)!,
+      action: nameOfAction(each.fault.action),
       targets: each.targets.length,
       at: secondsText(each.fault.atMs),
       // At the latest: a fault may wait for a height, and one without a duration lasts until the end of the run.

@@ -3,10 +3,10 @@
 import type { FaultStore, Lifecycle } from '../../../chaos/runner/target.ts'
 
 /** The same store; its faults end at `notAfter`, milliseconds since the epoch, at the latest. */
-export const heldUntil = <Item extends { readonly id: string; readonly endsAt: number }>(
-  holder: FaultStore<Item>,
+export const heldUntil = <Item extends { readonly id: string; readonly endsAt: number }, Status>(
+  holder: FaultStore<Item, Status>,
   notAfter: number,
-): FaultStore<Item> => ({
+): FaultStore<Item, Status> => ({
   put: (node, item, options) => holder.put(node, { ...item, endsAt: Math.min(item.endsAt, notAfter) }, options),
   end: (node, id, options) => holder.end(node, id, options),
   inForce: (node, options) => holder.inForce(node, options),

@@ -130,9 +130,8 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     nodes,
     fidelity: choice.fidelity,
     links: heldUntil(byKernel ? start.awaitedBy(covering) : covering, endsBy),
-    // The clocks of other clients cannot be skewed.
     reportsUsage: true,
-    ...(expanded.protocol === 'trellis' && { clocks: heldUntil(holders.clocks, endsBy) }),
+    machines: heldUntil(holders.machines, endsBy),
     lifecycle: doneUntil(lifecycle, endsBy, Date.now),
     canaries: canarySource(expanded),
     startsWithinMs: longestStartMs(expanded),

@@ -48,11 +48,11 @@ export class RunnerMeters {
     }
   }
 
-  /** The same store, with metrics. `faults`: names of faults by the ids of their rows or clock faults. */
-  metered<Item extends { readonly id: string; readonly endsAt: number }>(
-    holder: FaultStore<Item>,
+  /** The same store, with metrics. `faults`: names of faults by the ids of their rows or machine faults. */
+  metered<Item extends { readonly id: string; readonly endsAt: number }, Status>(
+    holder: FaultStore<Item, Status>,
     faults: ReadonlyMap<string, string>,
-  ): FaultStore<Item> {
+  ): FaultStore<Item, Status> {
     return {
       put: async (node, item, options) => {
         const fault = faults.get(item.id) ?? ''

@@ -65,7 +65,8 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
       ? await ask(node, 'PUT', '/kill', signal, { until: now() + POD_HOLD_MS, wipe })
       : await ask(node, 'GET', '', signal).catch(() => ({ pid: null }))
   return {
-    kill: async (node, { until, signal, how, wipe = false }) => {
+    kill: async (node, { until, signal, how, loss }) => {
+      const wipe = loss?.kind === 'wipe'
       ends.set(node, Math.ceil(until))
       if (how !== 'pod' || wipe) onEnding?.(node)
       if (how !== 'pod') return await ask(node, 'PUT', '/kill', signal, { until, wipe })

@@ -1,5 +1,6 @@
 // One run in a cluster, from reading the stored experiment to writing its final status.
 
+import { nameOfAction } from '../../../api/fault-actions.ts'
 import { endPhases } from '../../../api/status.ts'
 import { rowId } from '../../../chaos/matrix.ts'
 import { PreflightFailed } from '../../../chaos/runner/preflight.ts'
@@ -178,7 +179,7 @@ async function finalStatus(
       ...lapsed,
     ]
     log.info('running', { fidelity: choice.fidelity, notes, takenOver: checkpoint !== undefined })
-    const kinds = new Map(experiment.faults.map(({ name, action }) => [name, action.kind]))
+    const kinds = new Map(experiment.faults.map(({ name, action }) => [name, nameOfAction(action)]))
     const held = new Map(experiment.faults.map(({ name }) => [rowId(experiment.name, name), name]))
     meters.testnet = expanded.name
     let startedAt = checkpoint?.phases.find(({ phase }) => phase === 'inject')?.at
@@ -189,7 +190,7 @@ async function finalStatus(
       target: {
         ...target,
         links: meters.metered(target.links, held),
-        clocks: target.clocks && meters.metered(target.clocks, held),
+        machines: meters.metered(target.machines, held),
         gone: async () => {
           const reason = await target.gone?.()
           testnetGone ||= reason !== undefined

@@ -413,6 +413,19 @@ spec:
                             default: false
                             description: "The node comes back without its chain and has to sync again. Needs a `duration`. Default: `false`."
                             type: boolean
+                      powerLoss:
+                        description: Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.
+                        type: object
+                        properties:
+                          stagger:
+                            default: 0s
+                            description: "Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) <= duration('1h')
+                                message: must be at most 1h
                       pause:
                         description: Freezes the processes of the selected nodes until the fault ends. Their connections stay open.
                         type: object
@@ -512,6 +525,81 @@ spec:
                         x-kubernetes-validations:
                           - rule: has(self.ahead) != has(self.behind)
                             message: "a clock is either ahead or behind: give one of the two"
+                      cpu:
+                        description: Gives each of the selected nodes only a share of a core.
+                        type: object
+                        properties:
+                          limit:
+                            description: "The most CPU time that a node gets: `50m` is a twentieth of a core. An amount of CPU, from `10m` to `64`."
+                            minimum: 0
+                            maximum: 9007199254740991
+                            maxLength: 32
+                            pattern: ^(\d+m|\d+(\.\d{1,3})?)$
+                            x-kubernetes-int-or-string: true
+                            x-kubernetes-validations:
+                              - rule: quantity(string(self)).compareTo(quantity('10m')) >= 0
+                                message: must be at least 10m
+                              - rule: quantity(string(self)).compareTo(quantity('64')) <= 0
+                                message: must be at most 64
+                        required:
+                          - limit
+                      disk:
+                        description: Makes the disks of the selected nodes full, slow or failing, or damages their files. Needs `damage`, or any of `full`, `delay` and `errors`.
+                        type: object
+                        properties:
+                          full:
+                            description: 'Writes fail with "no space left on device". Default: `false`.'
+                            type: boolean
+                          delay:
+                            description: Time that is added to each write and sync. A duration, from `1ms` to `60s`.
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('1ms')
+                                message: must be at least 1ms
+                              - rule: duration(self) <= duration('60s')
+                                message: must be at most 60s
+                          errors:
+                            description: Share of the writes and syncs that fail with an I/O error. A percentage, from `0.01%` to `100%`.
+                            type: string
+                            maxLength: 32
+                            pattern: ^\d{1,3}(\.\d+)?%$
+                            x-kubernetes-validations:
+                              - rule: double(self.replace('%', '')) >= double('0.01')
+                                message: must be at least 0.01%
+                              - rule: double(self.replace('%', '')) <= double('100')
+                                message: must be at most 100%
+                          damage:
+                            description: Kills the nodes, damages files while they are down, and starts them again when the fault ends.
+                            type: object
+                            properties:
+                              file:
+                                type: string
+                                maxLength: 253
+                                pattern: ^\.?[\w*?-][\w*?.-]*(\/\.?[\w*?-][\w*?.-]*)*$
+                                description: A path below the node's data folder, with `*`, `**` and `?` as wildcards. Every file that matches and is not empty is damaged. For example `*.log` or `data/**/*.ldb`. At most 253 characters.
+                              how:
+                                type: string
+                                enum:
+                                  - flip
+                                  - truncate
+                                description: "`flip` inverts the bits of one byte. `truncate` removes that byte and all after it."
+                              at:
+                                default: 50%
+                                description: "Where in the file that byte is: `0%` is the first, and `100%` the last. Default: `50%`. A percentage, at most `100%`."
+                                type: string
+                                maxLength: 32
+                                pattern: ^\d{1,3}(\.\d+)?%$
+                                x-kubernetes-validations:
+                                  - rule: double(self.replace('%', '')) <= double('100')
+                                    message: must be at most 100%
+                            required:
+                              - file
+                              - how
+                        x-kubernetes-validations:
+                          - rule: has(self.damage) != ((has(self.full) && self.full) || has(self.delay) || has(self.errors))
+                            message: give either damage, or any of full, delay and errors
                       attack:
                         description: All nodes of role `attacker` attack the selected nodes (docs/attacks.md). An experiment may have one attack.
                         type: object
@@ -786,8 +874,8 @@ spec:
                     required:
                       - name
                     x-kubernetes-validations:
-                      - rule: "[has(self.partition), has(self.latency), has(self.bandwidth), has(self.loss), has(self.corruption), has(self.kill), has(self.pause), has(self.restart), has(self.replace), has(self.clock), has(self.attack)].filter(given, given).size() == 1"
-                        message: "a fault does exactly one thing: give one of partition, latency, bandwidth, loss, corruption, kill, pause, restart, replace, clock, attack"
+                      - rule: "[has(self.partition), has(self.latency), has(self.bandwidth), has(self.loss), has(self.corruption), has(self.kill), has(self.powerLoss), has(self.pause), has(self.restart), has(self.replace), has(self.clock), has(self.cpu), has(self.disk), has(self.attack)].filter(given, given).size() == 1"
+                        message: "a fault does exactly one thing: give one of partition, latency, bandwidth, loss, corruption, kill, powerLoss, pause, restart, replace, clock, cpu, disk, attack"
                       - rule: "!has(self.at) || !has(self.when)"
                         message: "cannot be combined with at: keep one of the two"
                         fieldPath: .when
@@ -797,7 +885,7 @@ spec:
                       - rule: "!has(self.partition) || self.partition.shape != 'groups' || !has(self.select)"
                         message: does not apply to shape groups, which lists its sides itself
                         fieldPath: .select
-                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `pause`, `restart`, `replace`, `clock`, `attack`. From 1 to 64 items.
+                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`. From 1 to 64 items.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -1546,10 +1634,13 @@ spec:
                               - loss
                               - corruption
                               - kill
+                              - powerLoss
                               - pause
                               - restart
                               - replace
                               - clock
+                              - cpu
+                              - disk
                               - attack
                             description: Kind of the fault.
                           targets:

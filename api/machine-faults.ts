@@ -1,0 +1,108 @@
+// Faults of a node's machine: those of its clock, CPU and disk, which the node holds under a lease, and what a kill does to its data.
+import { z } from 'zod'
+
+/** Largest offset of one clock fault, ahead or behind. */
+const MAX_SKEW_MS = 3_600_000
+/** Of the files that a kill changed, so many are named. */
+export const MAX_NAMED_FILES = 8
+
+const lease = {
+  id: z.string().min(1).max(253),
+  /** Milliseconds since the epoch, by the true clock. */
+  endsAt: z.int().positive(),
+}
+
+/** Body of PUT /v1/machine/:id on the administration port. Faults of different ids combine (node/machine/machine.ts). */
+export const machineFaultSchema = z.discriminatedUnion('kind', [
+  z.strictObject({
+    ...lease,
+    kind: z.literal('clock'),
+    /** Ahead; behind when negative. */
+    offsetMs: z.number().min(-MAX_SKEW_MS).max(MAX_SKEW_MS),
+  }),
+  z.strictObject({ ...lease, kind: z.literal('cpu'), milliCores: z.int().positive() }),
+  z.strictObject({
+    ...lease,
+    kind: z.literal('disk'),
+    /** Writes fail with ENOSPC. */
+    full: z.boolean(),
+    /** Added to each write and sync. */
+    delayMs: z.number().min(0),
+    /** Share of the writes and syncs that fail with EIO. */
+    errors: z.number().min(0).max(1),
+  }),
+])
+export type MachineFault = z.infer<typeof machineFaultSchema>
+
+type WithoutLease<Fault> = Fault extends unknown ? Readonly<Omit<Fault, keyof typeof lease>> : never
+export type MachineAction = WithoutLease<MachineFault>
+
+const amount = z.number().min(0)
+export const machineCountersSchema = z.object({
+  /** Calls to the disk. */
+  delayedCalls: amount,
+  failedCalls: amount,
+  /** For how long the CPU limit kept the node from running. */
+  stoppedMs: amount,
+  /** CPU time that it used under the limit. */
+  cpuMs: amount,
+})
+export type MachineCounters = Readonly<z.infer<typeof machineCountersSchema>>
+
+/** What a fault has done since one process of the node got it. */
+export const machineFaultStatusSchema = machineCountersSchema.extend({ id: z.string().max(253), since: amount })
+export type MachineFaultStatus = z.infer<typeof machineFaultStatusSchema>
+
+/** What a kill does to the data of the node while it is down. */
+export type DataLoss =
+  /** The node starts without its chain; keys and configuration stay (api/wipe.ts). */
+  | { readonly kind: 'wipe' }
+  /** What it wrote and did not sync is lost. */
+  | { readonly kind: 'powerLoss' }
+  | {
+      readonly kind: 'damage'
+      /** A glob below the node's data folder. Every regular file that matches and is not empty is damaged. */
+      readonly file: string
+      /** `flip` inverts the byte at that place, and `truncate` removes it and all after it. */
+      readonly how: 'flip' | 'truncate'
+      /** The place as a share of the file's size, see `damagedOffset`. */
+      readonly at: number
+    }
+
+/** Offset of the first damaged byte in a file of this size, which must not be 0. */
+export const damagedOffset = (at: number, size: number): number => Math.min(size - 1, Math.floor(at * size))
+
+/** The evidence of a power loss or of damage. */
+export const lostDataSchema = z.object({
+  /** Dropped or inverted, in all files together. */
+  bytes: z.int().min(0),
+  /** The first of these files, relative to the node's data folder. */
+  files: z.array(z.string().max(4_096)).max(MAX_NAMED_FILES),
+})
+export type LostData = z.infer<typeof lostDataSchema>
+
+const abilities = ['clock', 'cpu', 'disk', 'powerLoss', 'damage'] as const
+/** A fault that not every machine can make. */
+export type MachineAbility = (typeof abilities)[number]
+/** The faults that a machine cannot make, each with a sentence that gives the reason and the fix. */
+export type UnsupportedFaults = { readonly [Ability in MachineAbility]?: string | undefined }
+
+/** The answer to GET /v1/machine on the administration port. */
+export const machineReportSchema = z.object({
+  /** Those in force. */
+  faults: z.array(machineFaultStatusSchema),
+  unsupported: z.partialRecord(z.enum(abilities), z.string().max(4_096)),
+})
+export type MachineReport = z.infer<typeof machineReportSchema>
+
+/** What real processes cannot do on any machine. `plan` refuses this; before a run, each node adds what its own machine lacks. */
+export function unsupportedOnProcesses(runsClient: boolean): UnsupportedFaults {
+  const onlySimulated = (what: string): string => `${what} only in the simulator; add --simulated`
+  return {
+    ...(runsClient && { clock: "the clocks of other projects' clients cannot be skewed; remove the fault" }),
+    cpu: onlySimulated('the CPU of a node can be limited'),
+    disk: onlySimulated('a disk can be full, slow or failing'),
+    powerLoss: onlySimulated('a node can lose power'),
+    damage: onlySimulated('files can be damaged'),
+  }
+}

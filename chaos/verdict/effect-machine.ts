@@ -1,0 +1,47 @@
+// A fault of a disk took effect when it delayed or failed calls of each target, and a CPU limit when it stopped each of them.
+import type { MachineCounters } from '../../api/machine-faults.ts'
+import { plural, span } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+import { both, type FaultEffect } from './effect-seen.ts'
+import type { Observations, Window } from './observations.ts'
+
+type Counter = keyof MachineCounters
+
+export function diskEffect(_observations: Observations, window: Window): FaultEffect {
+  const { action } = window.compiled.fault
+  const fails = action.kind === 'disk' && (action.full || action.errors > 0)
+  const delays = action.kind === 'disk' && action.delayMs > 0
+  const text = (of: (counter: Counter) => number): string =>
+    [
+      ...(delays ? [`${plural(of('delayedCalls'), 'call')} delayed`] : []),
+      ...(fails ? [`${plural(of('failedCalls'), 'call')} failed`] : []),
+    ].join(', ')
+  return byCounters(window, 'disk', ['delayedCalls', 'failedCalls'], text)
+}
+
+export const cpuEffect = (_observations: Observations, window: Window): FaultEffect =>
+  byCounters(window, 'CPU', ['stoppedMs'], of => `stopped for ${span(of('stoppedMs'))}, ran for ${span(of('cpuMs'))}`)
+
+/** `proofs`: the counters of which one must be above 0 for each target. */
+function byCounters(
+  { compiled: { targets }, record: { machines = [] } }: Window,
+  part: string,
+  proofs: readonly Counter[],
+  text: (of: (counter: Counter) => number) => string,
+): FaultEffect {
+  const sumOf = (entries: typeof machines) => (counter: Counter) =>
+    Math.round(entries.reduce((sum, entry) => sum + entry[counter], 0))
+  const results = targets.map(node => {
+    const own = machines.filter(entry => entry.node === node)
+    if (own.length === 0) return { seen: null, line: `${node}: it reported no counters` }
+    return { seen: proofs.some(counter => sumOf(own)(counter) > 0), line: `${node}: ${text(sumOf(own))}` }
+  })
+  const seen = results.reduce<boolean | null>((all, result) => both(all, result.seen), true)
+  const lacking = results.filter(result => result.seen === seen).map(({ line }) => line)
+  return {
+    seen,
+    why: seen ? `${part} of ${listed(targets)}: ${text(sumOf(machines))}` : lacking.slice(0, 3).join('; '),
+    lines: results.map(({ line }) => line),
+    figures: Object.fromEntries(proofs.map(counter => [counter, sumOf(machines)(counter)])),
+  }
+}

@@ -1,0 +1,78 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import type { MachineFault } from '../../api/machine-faults.ts'
+import { chainTime } from '../clock.ts'
+import { MAX_LEASE_MS, MAX_MACHINE_FAULTS, MachineLeases } from './leases.ts'
+import { combineFaults, noCounters } from './machine.ts'
+
+const start = 1_000_000
+beforeEach(() => void vi.useFakeTimers({ now: start }))
+afterEach(() => void vi.useRealTimers())
+
+const slow = (id: string, forMs: number) =>
+  ({ id, endsAt: start + forMs, kind: 'disk', full: false, delayMs: 10, errors: 0.5 }) as const
+
+function create() {
+  const machine = { faults: [] as readonly MachineFault[], failedCalls: 0 }
+  const changes: string[] = []
+  const leases = new MachineLeases(
+    {
+      unsupported: async () => ({ cpu: 'no C compiler' }),
+      apply: async faults => {
+        if (faults.some(({ id }) => id === 'broken')) throw new Error('the kernel refused it')
+        machine.faults = faults
+      },
+      counters: async () => ({ ...noCounters, failedCalls: machine.failedCalls }),
+    },
+    { onChange: (id, change) => changes.push(`${id} ${change}`), onError: error => expect.unreachable(String(error)) },
+  )
+  return { leases, machine, changes }
+}
+
+test('a fault ends by itself at the end of its last renewal, and keeps what it counted until then', async () => {
+  const { leases, machine, changes } = create()
+  machine.failedCalls = 5
+  await leases.put(slow('a', 1_000))
+  machine.failedCalls += 2
+  await leases.put(slow('a', 3_000))
+  await vi.advanceTimersByTimeAsync(2_999)
+  expect(machine.faults).toEqual([slow('a', 3_000)])
+  await vi.advanceTimersByTimeAsync(1)
+  expect(machine.faults).toEqual([])
+  machine.failedCalls += 100
+  expect(await leases.end('a')).toMatchObject({ since: start, failedCalls: 2 })
+  expect(changes).toEqual(['a applied', 'a replaced', 'a ended'])
+})
+
+test('ending one fault leaves the others in force', async () => {
+  const { leases, machine } = create()
+  await Promise.all([leases.put(slow('a', 1_000)), leases.put(slow('b', 1_000))])
+  expect(combineFaults(machine.faults)).toMatchObject({ delayMs: 20, errors: 0.75 })
+  await leases.end('a')
+  expect(machine.faults).toEqual([slow('b', 1_000)])
+  expect(await leases.end('a')).toBeUndefined()
+})
+
+test.each<[string, MachineFault]>([
+  ['ended 0 ms ago', slow('a', 0)],
+  ['at most 24 h', slow('a', MAX_LEASE_MS + 1)],
+  ['no C compiler', { id: 'a', endsAt: start + 1, kind: 'cpu', milliCores: 50 }],
+  ['the kernel refused it', slow('broken', 1)],
+])('refuses a fault with "%s"', async (reason, fault) => {
+  const { leases } = create()
+  await expect(leases.put(fault)).rejects.toThrow(reason)
+  expect((await leases.report()).faults).toEqual([])
+})
+
+test('refuses one fault too many, but takes the renewal of one that it has', async () => {
+  const { leases } = create()
+  for (let index = 0; index < MAX_MACHINE_FAULTS; index++) await leases.put(slow(`${index}`, 1_000))
+  await expect(leases.put(slow('more', 1_000))).rejects.toThrow('end one first')
+  expect(await leases.put(slow('0', 2_000))).toBe('replaced')
+})
+
+test('clock faults add up, and each ends in time although its timer is late', () => {
+  const faults = [100, -30].map(
+    (offsetMs, index) => ({ id: `${index}`, kind: 'clock', offsetMs, endsAt: start + 1 + index }) as const,
+  )
+  expect([0, 1, 2].map(later => chainTime(faults, start + later) - start - later)).toEqual([70, -30, 0])
+})

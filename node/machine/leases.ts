@@ -1,0 +1,128 @@
+// Holds the faults of a node's machine until they end, and tells what each has done.
+import type { MachineCounters, MachineFault, MachineFaultStatus, MachineReport } from '../../api/machine-faults.ts'
+import { HttpError } from '../http/errors.ts'
+import type { Machine } from './machine.ts'
+
+/** In force at one time. As many that have expired keep their counters. */
+export const MAX_MACHINE_FAULTS = 16
+/** As for link rows: one that is forgotten ends within a day. */
+export const MAX_LEASE_MS = 24 * 3_600_000
+
+export interface MachineListener {
+  /** Called after a fault has begun, changed or ended. */
+  onChange(id: string, change: 'applied' | 'replaced' | 'ended', inForce: readonly MachineFault[]): void
+  /** The machine could not end a fault that has expired. */
+  onError(error: unknown): void
+}
+
+interface Lease {
+  readonly fault: MachineFault
+  readonly since: number
+  /** The machine's totals at that time. */
+  readonly before: MachineCounters
+}
+
+export class MachineLeases {
+  readonly #machine: Machine
+  readonly #listener: MachineListener
+  readonly #leases = new Map<string, Lease>()
+  readonly #expired = new Map<string, MachineFaultStatus>()
+  #timer: NodeJS.Timeout | undefined
+  #changing: Promise<unknown> = Promise.resolve()
+
+  constructor(machine: Machine, listener: MachineListener) {
+    this.#machine = machine
+    this.#listener = listener
+  }
+
+  async report(): Promise<MachineReport> {
+    const totals = await this.#machine.counters()
+    const faults = [...this.#leases.values()].map(lease => statusOf(lease, totals))
+    return { faults, unsupported: await this.#machine.unsupported() }
+  }
+
+  /** Applies the fault, or renews the one with its id, whose counters continue. @throws HttpError with the reason */
+  put(fault: MachineFault): Promise<'applied' | 'replaced'> {
+    return this.#inTurn(async () => {
+      const { id, kind, endsAt } = fault
+      const reason = (await this.#machine.unsupported())[kind]
+      if (reason !== undefined) throw new HttpError('refused', reason, 'kind')
+      const leftMs = endsAt - Date.now()
+      if (leftMs <= 0) throw new HttpError('refused', `fault "${id}" ended ${-leftMs} ms ago`, 'endsAt')
+      if (leftMs > MAX_LEASE_MS)
+        throw new HttpError('refused', `fault "${id}" ends in ${leftMs} ms; at most 24 h are allowed`, 'endsAt')
+      const known = this.#leases.get(id)
+      if (!known && this.#leases.size >= MAX_MACHINE_FAULTS)
+        throw new HttpError('refused', `${MAX_MACHINE_FAULTS} faults are in force; end one first`, 'id')
+      const begun = known ?? { since: Date.now(), before: await this.#machine.counters() }
+      await this.#machine.apply([...this.#faultsWithout(id), fault]).catch((error: Error) => {
+        throw new HttpError('refused', error.message)
+      })
+      this.#leases.set(id, { ...begun, fault })
+      this.#expired.delete(id)
+      const change = known ? 'replaced' : 'applied'
+      this.#changed(id, change)
+      return change
+    })
+  }
+
+  /** Ends the fault now and returns its counters, also if it has expired; undefined when none has that id. */
+  end(id: string): Promise<MachineFaultStatus | undefined> {
+    return this.#inTurn(async () => {
+      const lease = this.#leases.get(id)
+      return lease ? await this.#remove(lease) : this.#expired.get(id)
+    })
+  }
+
+  /** Stops the timer. */
+  stop(): void {
+    clearTimeout(this.#timer)
+  }
+
+  #faultsWithout(id?: string): MachineFault[] {
+    return [...this.#leases.values()].flatMap(({ fault }) => (fault.id === id ? [] : [fault]))
+  }
+
+  async #remove(lease: Lease): Promise<MachineFaultStatus> {
+    const { id } = lease.fault
+    this.#leases.delete(id)
+    await this.#machine.apply(this.#faultsWithout()).finally(() => this.#changed(id, 'ended'))
+    return statusOf(lease, await this.#machine.counters())
+  }
+
+  #changed(id: string, change: 'applied' | 'replaced' | 'ended'): void {
+    this.#schedule()
+    this.#listener.onChange(id, change, this.#faultsWithout())
+  }
+
+  #schedule(): void {
+    clearTimeout(this.#timer)
+    if (this.#leases.size === 0) return
+    const leftMs = Math.min(...this.#faultsWithout().map(({ endsAt }) => endsAt)) - Date.now()
+    const expire = () => this.#inTurn(() => this.#expire()).catch(error => this.#listener.onError(error))
+    this.#timer = setTimeout(expire, Math.max(0, leftMs)).unref()
+  }
+
+  async #expire(): Promise<void> {
+    for (const lease of [...this.#leases.values()].filter(({ fault }) => fault.endsAt <= Date.now())) {
+      this.#expired.set(lease.fault.id, await this.#remove(lease))
+      if (this.#expired.size > MAX_MACHINE_FAULTS) this.#expired.delete(this.#expired.keys().next().value!)
+    }
+    this.#schedule()
+  }
+
+  #inTurn<T>(change: () => Promise<T>): Promise<T> {
+    const done = this.#changing.then(change)
+    this.#changing = done.catch(() => {})
+    return done
+  }
+}
+
+const statusOf = ({ fault, since, before }: Lease, totals: MachineCounters): MachineFaultStatus => ({
+  id: fault.id,
+  since,
+  delayedCalls: totals.delayedCalls - before.delayedCalls,
+  failedCalls: totals.failedCalls - before.failedCalls,
+  stoppedMs: totals.stoppedMs - before.stoppedMs,
+  cpuMs: totals.cpuMs - before.cpuMs,
+})

@@ -1,0 +1,41 @@
+// The machine under a node or a client, as faults see it. process-machine.ts is that of real processes, and the simulator has another.
+import type { MachineCounters, MachineFault, UnsupportedFaults } from '../../api/machine-faults.ts'
+
+export interface Machine {
+  unsupported(): Promise<UnsupportedFaults>
+  /**
+   * Puts exactly these faults in force. It is called after each change, one call at a time, and never with a fault that is
+   * unsupported. A fault that can keep this process from running must also end by itself, at its `endsAt`. Rejects with the reason.
+   */
+  apply(faults: readonly MachineFault[]): Promise<void>
+  /** Totals since the start of this process. */
+  counters(): Promise<MachineCounters>
+}
+
+export const noCounters: MachineCounters = { delayedCalls: 0, failedCalls: 0, stoppedMs: 0, cpuMs: 0 }
+
+/** What several faults amount to. */
+export interface MachineState {
+  readonly offsetMs: number
+  /** Infinite without a limit. */
+  readonly milliCores: number
+  readonly full: boolean
+  readonly delayMs: number
+  /** 0..1 */
+  readonly errors: number
+}
+
+/** Offsets and delays add up, the lowest CPU limit holds, and each fault fails its share of the calls that the others let pass. */
+export function combineFaults(faults: readonly MachineFault[]): MachineState {
+  const state = { offsetMs: 0, milliCores: Number.POSITIVE_INFINITY, full: false, delayMs: 0, errors: 0 }
+  for (const fault of faults) {
+    if (fault.kind === 'clock') state.offsetMs += fault.offsetMs
+    else if (fault.kind === 'cpu') state.milliCores = Math.min(state.milliCores, fault.milliCores)
+    else {
+      state.full ||= fault.full
+      state.delayMs += fault.delayMs
+      state.errors += (1 - state.errors) * fault.errors
+    }
+  }
+  return state
+}
