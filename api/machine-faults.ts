@@ -97,12 +97,12 @@ export type MachineReport = z.infer<typeof machineReportSchema>
 
 /** What real processes cannot do on any machine. `plan` refuses this; before a run, each node adds what its own machine lacks. */
 export function unsupportedOnProcesses(runsClient: boolean): UnsupportedFaults {
-  const onlySimulated = (what: string): string => `${what} only in the simulator; add --simulated`
+  const notYet = (what: string): string => `Trellis cannot yet ${what}; remove the fault`
   return {
     ...(runsClient && { clock: "the clocks of other projects' clients cannot be skewed; remove the fault" }),
-    cpu: onlySimulated('the CPU of a node can be limited'),
-    disk: onlySimulated('a disk can be full, slow or failing'),
-    powerLoss: onlySimulated('a node can lose power'),
-    damage: onlySimulated('files can be damaged'),
+    cpu: notYet('limit the CPU of a node'),
+    disk: notYet('make a disk full, slow or failing'),
+    powerLoss: notYet('drop the writes that a node has not synced'),
+    damage: notYet('damage the files of a node'),
   }
 }
