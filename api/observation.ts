@@ -119,6 +119,8 @@ export interface ValidatorReports {
   readonly missed?: readonly MissedSlot[]
   /** Of an earlier epoch, for which this is the first block that can take no more votes. */
   readonly participation?: Participation
+  /** Whose turn it is after this block, where validators take turns. */
+  readonly nextProposer?: string
 }
 
 export interface MissedSlot {
@@ -170,6 +172,8 @@ export type NodeEvent = { readonly at: number } & (
       readonly returned: number
       readonly dropped: number
     }
+  /** The node has sent its vote for this checkpoint. */
+  | { readonly kind: 'voted'; readonly hash: string; readonly height: number }
   | { readonly kind: 'justified'; readonly hash: string; readonly height: number }
   | { readonly kind: 'finalized'; readonly hash: string; readonly height: number }
   | { readonly kind: 'equivocation'; readonly producer: string; readonly height: number }

@@ -110,6 +110,7 @@ const eventFields: { readonly [Kind in NodeEventKind]: { readonly [Field in Fiel
   head: { hash: 'string', height: 'number' },
   block: { hash: 'string', parent: 'string', height: 'number', producer: 'string', delayMs: 'number', from: 'string' },
   reorg: { depth: 'number', to: 'block', returned: 'number', dropped: 'number' },
+  voted: { hash: 'string', height: 'number' },
   justified: { hash: 'string', height: 'number' },
   finalized: { hash: 'string', height: 'number' },
   equivocation: { producer: 'string', height: 'number' },

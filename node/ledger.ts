@@ -299,6 +299,7 @@ export class Ledger {
   async #castVote(vote: SignedVote): Promise<void> {
     await this.votes.add(vote)
     await this.#publish('vote', encodeVote(vote))
+    this.#context.observer.voted(vote.message.target)
   }
 
   async #publish(topic: Topic, bytes: Uint8Array): Promise<void> {

@@ -107,6 +107,7 @@ function textOf(event: NodeEvent, nameOf: (id: string) => string): string {
     }
     case 'reorg':
       return `reverted ${plural(event.depth, 'block')} above ${event.ancestor.height}, new head ${event.to.height} ${shortHash(event.to.hash)}`
+    case 'voted':
     case 'justified':
     case 'finalized':
       return `${event.height} ${shortHash(event.hash)}`

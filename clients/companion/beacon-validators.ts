@@ -62,7 +62,7 @@ export interface BeaconChain {
   readonly ownerOf: OwnerOf
 }
 
-export type ValidatorWork = Pick<ClientBlock, 'missed' | 'participation' | 'equivocations'>
+export type ValidatorWork = Pick<ClientBlock, 'missed' | 'nextProposer' | 'participation' | 'equivocations'>
 
 export class BeaconValidators {
   readonly #ask: AskBeacon
@@ -92,12 +92,14 @@ export class BeaconValidators {
   /** Returns what the client says about a block. Never rejects. */
   async workIn(block: CountedBlock): Promise<ValidatorWork> {
     const missed = this.#missedBefore(block)
+    const nextProposer = this.#proposerOf(block.slot + 1, block)
     const [equivocations, participation] = await Promise.all([
       this.#slashedIn(block).catch(() => undefined),
       this.#participationAt(block).catch(() => undefined),
     ])
     return {
       ...(missed.length > 0 && { missed }),
+      ...(nextProposer !== undefined && { nextProposer }),
       ...(equivocations?.length && { equivocations }),
       ...(participation && { participation }),
     }
@@ -114,13 +116,18 @@ export class BeaconValidators {
     return block && `${epoch} ${block.hash}`
   }
 
+  /** Returns who has the duty in a slot on the branch of this block; undefined when that is not known. */
+  #proposerOf(slot: number, block: CountedBlock): string | undefined {
+    const index = this.#duties.get(this.#dutyKey(this.#epochOf(slot), block) ?? '')?.get(slot)
+    return index === undefined ? undefined : this.#chain.ownerOf(index)
+  }
+
   #missedBefore(block: CountedBlock): MissedSlot[] {
-    const { slotsPerEpoch, timeOf, ownerOf } = this.#chain
+    const { slotsPerEpoch, timeOf } = this.#chain
     const parentSlot = this.#known.get(block.parent)?.slot ?? block.slot
     const missed: MissedSlot[] = []
     for (let slot = Math.max(parentSlot + 1, block.slot - 2 * slotsPerEpoch); slot < block.slot; slot++) {
-      const index = this.#duties.get(this.#dutyKey(this.#epochOf(slot), block) ?? '')?.get(slot)
-      const producer = index === undefined ? undefined : ownerOf(index)
+      const producer = this.#proposerOf(slot, block)
       if (producer !== undefined) missed.push({ at: timeOf(slot), producer })
     }
     return missed

@@ -10,6 +10,7 @@ import { cometbft } from '../presets/cometbft.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { BROADCAST_BATCH, broadcast, cometbftTransactionId, keyValueWrites } from './cometbft-load.ts'
 import { askCometbft, type CometbftMethod, failedTransactions, limits } from './cometbft-rpc.ts'
+import { nextTurn, type RankedValidator } from './cometbft-turns.ts'
 import { RpcError } from './json-rpc.ts'
 import type { LoadSender } from './load.ts'
 
@@ -42,21 +43,28 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
 
   /** A validator that joined with a key of its own is named by its address. */
   const keyOf = (address: string): string => byAddress.get(address) ?? address
-  /** `hash`: as in the headers. `upTo`: the newest block that was read. */
-  let known: { readonly set: ValidatorSet; readonly hash: string; upTo: number } | undefined
+  /** `hash`: as in the headers. `upTo`: the newest block that was read. `next`: the turn after that block. */
+  let known:
+    | { readonly set: ValidatorSet; readonly hash: string; upTo: number; next: ReturnType<typeof nextTurn> }
+    | undefined
   let state: { readonly height: number; readonly root: string } | undefined
 
   async function followValidators(height: number, hash: string): Promise<void> {
     if (known && height <= known.upTo) return
-    if (known?.hash === hash) return void Object.assign(known, { upTo: height })
-    const members: ValidatorSet['members'][number][] = []
+    if (known?.hash === hash) {
+      for (; known.upTo < height; known.upTo++) known.next = nextTurn(known.next.set)
+      return
+    }
+    const ranked: RankedValidator[] = []
     for (let page = 1, isComplete = false; !isComplete; page++) {
       const params = { height: String(height), page: String(page), per_page: String(VALIDATORS_PER_REQUEST) }
       const { validators, total } = await ask('validators', params)
-      members.push(...validators.map(({ address, voting_power: weight }) => ({ key: keyOf(address), weight })))
+      for (const { address, voting_power: power, proposer_priority: priority } of validators)
+        ranked.push({ address, power, priority })
       isComplete = page * VALIDATORS_PER_REQUEST >= total
     }
-    known = { set: { fromHeight: height, members }, hash, upTo: height }
+    const members = ranked.map(({ address, power }) => ({ key: keyOf(address), weight: Number(power) }))
+    known = { set: { fromHeight: height, members }, hash, upTo: height, next: nextTurn(ranked) }
   }
 
   /** Who did not sign the block, and the median time at which the others did: the next block's header has the same. */
@@ -117,6 +125,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
             parent: header.last_block_id.hash || genesisHash,
             height: header.height,
             headerTime: header.time,
+            ...(known?.upTo === header.height && { nextProposer: keyOf(known.next.proposer) }),
             ...(next ? { timestamp: next.time } : await readCommit(header.height)),
             ...(header.evidence_hash !== NO_EVIDENCE && { equivocations: await readEquivocations(header.height) }),
             producer: byAddress.get(header.proposer_address) ?? '',

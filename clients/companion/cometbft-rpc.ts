@@ -18,6 +18,10 @@ const time = z.string().transform((text, context) => {
   if (Number.isNaN(at)) context.addIssue('is not a time')
   return at
 })
+const integer = z
+  .string()
+  .regex(/^-?\d+$/)
+  .transform(BigInt)
 const base64 = z.string().transform(text => Buffer.from(text, 'base64'))
 
 const schemas = {
@@ -74,7 +78,7 @@ const schemas = {
   }),
   validators: z.object({
     total: count,
-    validators: z.array(z.object({ address: z.string(), voting_power: z.string().regex(/^\d+$/).transform(Number) })),
+    validators: z.array(z.object({ address: z.string(), voting_power: integer, proposer_priority: integer })),
   }),
   net_info: z.object({
     peers: z.array(

@@ -32,6 +32,8 @@ const blockSchema = z.object({
   parent: hash,
   time,
   producer: validator.default(''),
+  /** Whose turn it is after this block. */
+  nextProposer: validator.optional(),
   transactions: z.array(hash).default([]),
   /** The validators that signed it, and those against which it contains a proof of double signing. */
   signers: z.array(validator).max(MAX_VALIDATORS).optional(),
@@ -90,12 +92,13 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
   const blocksOf = ({ blocks }: Answer, from: number, to: number): ClientBlock[] =>
     blocks
       .filter(({ height }) => height >= from && height <= to)
-      .map(({ hash, parent, height, time, producer, transactions, signers, doubleSigners }) => ({
+      .map(({ hash, parent, height, time, producer, nextProposer, transactions, signers, doubleSigners }) => ({
         hash,
         parent,
         height,
         timestamp: time,
         producer: producers.get(producer.replace(/^0x/, '')) ?? '',
+        ...(nextProposer && { nextProposer: keyOf(nextProposer) }),
         transactionCount: transactions.length,
         ...(signers && { unsigned: [...new Set(producers.values()).difference(new Set(signers.map(keyOf)))] }),
         equivocations: doubleSigners.map(signer => ({ producer: keyOf(signer), height })),

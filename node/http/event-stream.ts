@@ -15,6 +15,7 @@ const kindTable: Record<NodeEventKind, true> = {
   head: true,
   block: true,
   reorg: true,
+  voted: true,
   justified: true,
   finalized: true,
   equivocation: true,

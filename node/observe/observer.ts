@@ -44,12 +44,13 @@ export class Observer {
     receivedAt: number,
   ): void {
     const delayMs = receivedAt - record.timestamp
-    const { hash, parent, height, producer, unsigned, missed, participation } = record
+    const { hash, parent, height, producer, unsigned, missed, participation, nextProposer } = record
     const fields = { hash, parent, height, producer, receivedAt, delayMs, transactions, from }
     const reports = {
       ...(unsigned && { unsigned }),
       ...(missed && { missed }),
       ...(participation && { participation }),
+      ...(nextProposer && { nextProposer }),
     }
     this.events.emit({ kind: 'block', ...fields, ...reports })
     const source = from === 'self' ? 'self' : from.startsWith('sync:') ? 'sync' : 'gossip'
@@ -97,6 +98,10 @@ export class Observer {
 
   voteRejected(reason: string): void {
     this.#metrics.get('trellis_node_votes_rejected_total').inc({ reason })
+  }
+
+  voted({ hash, height }: Checkpoint): void {
+    this.events.emit({ kind: 'voted', hash, height })
   }
 
   justified({ hash, height }: Checkpoint): void {

@@ -67,6 +67,7 @@ export function eventLine(
       return line(event.change === 'ended' ? 'good' : 'warn', `fault ${event.id} ${event.change}`)
     case 'block':
     case 'head':
+    case 'voted':
     case 'justified':
     case 'finalized':
     case 'mesh':

@@ -1,0 +1,28 @@
+// Whose turn it is to propose in CometBFT. The priorities of one height determine all later turns until the set changes.
+// Source: its specification, "Proposer Selection Procedure".
+
+export interface RankedValidator {
+  readonly address: string
+  readonly power: bigint
+  readonly priority: bigint
+}
+
+/** Returns the proposer of the first round of the next height, and the priorities of that height. The set must not be empty. */
+export function nextTurn(set: readonly RankedValidator[]): { proposer: string; set: RankedValidator[] } {
+  const total = sum(set.map(({ power }) => power))
+  const ranked = set.map(({ priority }) => priority).sort((a, b) => Number(a - b))
+  const [spread, most] = [ranked.at(-1)! - ranked[0]!, 2n * total]
+  const scale = spread > most ? (spread + most - 1n) / most : 1n
+  const scaled = sum(ranked.map(priority => priority / scale))
+  const count = BigInt(set.length)
+  // Rounded down, not towards zero.
+  const mean = (scaled - (((scaled % count) + count) % count)) / count
+  const raised = set.map(each => ({ ...each, priority: each.priority / scale - mean + each.power }))
+  const first = raised.reduce((best, each) =>
+    each.priority > best.priority || (each.priority === best.priority && each.address < best.address) ? each : best,
+  )
+  first.priority -= total
+  return { proposer: first.address, set: raised }
+}
+
+const sum = (values: readonly bigint[]): bigint => values.reduce((a, b) => a + b, 0n)
