@@ -1,6 +1,12 @@
 // An experiment as values, for the runner and the verdict.
 
-import { type ChaosExperiment, type FaultSpec, USUAL_HEAL_MS } from './experiment.ts'
+import {
+  type ChaosExperiment,
+  type FaultSpec,
+  type TargetPick,
+  type TriggerEvent,
+  USUAL_HEAL_MS,
+} from './experiment.ts'
 import { type FaultAction, resolveAction } from './fault-actions.ts'
 import { type PhaseLimits, resolvePhaseLimits } from './phase-limits.ts'
 import { milliseconds, percentage } from './units.ts'
@@ -13,14 +19,40 @@ export interface Select {
   /** 0..1 */
   readonly share?: number | undefined
   readonly count?: number | undefined
+  /** Picks among the matching nodes when the fault begins. */
+  readonly pick?: TargetPick | undefined
+}
+
+/** What a fault waits for, in this order: the end of another fault, a height or an event, and a delay. */
+export interface Trigger {
+  /** `periodMs`: the least time since that fault began. */
+  readonly after?: { readonly fault: string; readonly periodMs?: number | undefined } | undefined
+  /** Of the highest head. */
+  readonly height?: number | undefined
+  readonly event?: TriggerEvent | undefined
+  /** Where the event counts. */
+  readonly nodes?: Select | undefined
+  /** Time limit for the height or the event. */
+  readonly withinMs?: number | undefined
+  readonly delayMs: number
+}
+
+/** Marks one of the faults that `repeat` makes. Only random choices and texts read it. */
+export interface Repetition {
+  /** The name in the file. */
+  readonly of: string
+  /** From 1. */
+  readonly number: number
+  readonly times: number
+  readonly hasSameTargets: boolean
 }
 
 export interface ExperimentFault {
   readonly name: string
-  /** After the start of the injection phase; 0 when `whenHeight` is set. */
+  /** After the start of the injection phase. With `when`, the earliest start. */
   readonly atMs: number
-  /** Height of the highest head at which it begins. */
-  readonly whenHeight?: number | undefined
+  readonly when?: Trigger | undefined
+  readonly repetition?: Repetition | undefined
   /** null: until the end of the run. */
   readonly durationMs: number | null
   readonly select: Select
@@ -34,6 +66,7 @@ export interface Experiment {
   readonly testnet: string
   readonly seed: string
   readonly steadyState: { readonly withinMs: number; readonly samples: number; readonly finalizing: boolean }
+  /** Each repetition is a fault of its own. */
   readonly faults: readonly ExperimentFault[]
   readonly during?: PhaseLimits | undefined
   /** Absent when the network is expected to heal. */
@@ -71,7 +104,7 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
     testnet: spec.testnet,
     seed: spec.seed ?? metadata.name,
     steadyState: { withinMs: milliseconds(steadyWithin), samples: steadySamples, finalizing },
-    faults: spec.faults.map(resolveFault),
+    faults: withEarliestStarts(spec.faults.flatMap(fault => repetitionsOf(fault, spec.faults))),
     ...(during && { during }),
     ...(spec.expect === 'apart' && { expect: spec.expect }),
     heal: {
@@ -89,13 +122,60 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
   }
 }
 
-function resolveFault(spec: FaultSpec): ExperimentFault {
+export const repetitionName = (name: string, number: number): string => `${name}-${number}`
+
+/** Returns the name that the fault has in the file, which its repetitions share. */
+export const writtenName = ({ name, repetition }: ExperimentFault): string => repetition?.of ?? name
+
+/** False for the second and later repetitions. The others correspond to `spec.faults`, in its order. */
+export const isFirst = ({ repetition }: ExperimentFault): boolean => (repetition?.number ?? 1) === 1
+
+function repetitionsOf(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFault[] {
+  const fault = resolveFault(spec, all)
+  if (!spec.repeat) return [fault]
+  const { times, every = '0s', targets } = spec.repeat
+  const { name, atMs, when, select } = fault
+  const periodMs = milliseconds(every)
+  // Where it is not known when a repetition begins, the next one counts from it.
+  const isChained = when !== undefined || select.pick === 'next-proposer'
+  return Array.from({ length: times }, (_, before) => {
+    const repetition = { of: name, number: before + 1, times, hasSameTargets: targets === 'same' }
+    const own = { ...fault, name: repetitionName(name, before + 1), repetition }
+    if (before === 0 || !isChained) return { ...own, atMs: atMs + before * periodMs }
+    const after = { fault: repetitionName(name, before), periodMs }
+    return { ...own, when: when?.event ? { ...when, after } : { after, delayMs: 0 } }
+  })
+}
+
+/** `checkFaultTimes` has refused faults that wait for each other. */
+function withEarliestStarts(faults: readonly ExperimentFault[]): ExperimentFault[] {
+  const byName = new Map(faults.map(fault => [fault.name, fault]))
+  const startOf = ({ atMs, when }: ExperimentFault): number => {
+    if (!when?.after) return when?.delayMs ?? atMs
+    const before = byName.get(when.after.fault)!
+    return startOf(before) + Math.max(before.durationMs ?? 0, when.after.periodMs ?? 0) + when.delayMs
+  }
+  return faults.map(fault => ({ ...fault, atMs: startOf(fault) }))
+}
+
+function resolveTrigger(spec: NonNullable<FaultSpec['when']>, all: readonly FaultSpec[]): Trigger {
+  const { after, within, delay = '0s', ...awaited } = spec
+  const times = all.find(({ name }) => name === after)?.repeat?.times
+  return {
+    ...(after !== undefined && { after: { fault: times ? repetitionName(after, times) : after } }),
+    ...awaited,
+    ...(within !== undefined && { withinMs: milliseconds(within) }),
+    delayMs: milliseconds(delay),
+  }
+}
+
+function resolveFault(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFault {
   const { percent: share, ...criteria } = spec.select ?? {}
   const during = spec.during && resolvePhaseLimits(spec.during)
   return {
     name: spec.name,
     atMs: milliseconds(spec.at ?? '0s'),
-    ...(spec.when && { whenHeight: spec.when.height }),
+    ...(spec.when && { when: resolveTrigger(spec.when, all) }),
     durationMs: spec.duration === undefined ? null : milliseconds(spec.duration),
     select: { ...criteria, ...(share !== undefined && { share: percentage(share) }) },
     action: resolveAction(spec),

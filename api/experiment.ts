@@ -9,6 +9,9 @@ import { canonicalRole } from './roles.ts'
 import { duration, percent } from './units.ts'
 
 export const MAX_FAULTS = 64
+/** With their repetitions. Each has a window in the record, and in the checkpoint of a runner. */
+export const MAX_RUN_FAULTS = 256
+export const MAX_FAULT_NAME = 63
 /** Longest fault: nodes refuse link rows that end later. */
 export const MAX_FAULT_MS = 24 * 3_600_000
 /** The default of `heal.within`, unless clients need longer. */
@@ -23,11 +26,11 @@ export const VERSION_ANNOTATION = 'trellis.dev/version'
 
 const name = z
   .string()
-  .max(63)
+  .max(MAX_FAULT_NAME)
   .regex(/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/, 'expected lowercase letters, digits and dashes')
   .meta({ examples: ['halves'] })
 
-const select = z.strictObject({
+const criteria = z.strictObject({
   groups: namesSchema.optional().describe('Only nodes of these groups.'),
   roles: namesSchema
     .overwrite(roles => roles.map(canonicalRole))
@@ -35,6 +38,19 @@ const select = z.strictObject({
     .describe('Only nodes with these roles. `validator` and `miner` select the same nodes.'),
   regions: namesSchema.optional().describe('Only nodes in these regions.'),
   names: namesSchema.optional().describe('Only the nodes with these names, such as `miner-0`.'),
+})
+
+const picks = ['event-node', 'next-proposer', 'most-weight'] as const
+export type TargetPick = (typeof picks)[number]
+
+const select = z.strictObject({
+  ...criteria.shape,
+  pick: z
+    .enum(picks)
+    .optional()
+    .describe(
+      'Picks among the matching nodes when the fault begins. `event-node`: the node at which `when.event` happened. `next-proposer`: the validator whose turn is next; the fault waits for a new block after which that is a matching node that runs. `most-weight`: the validator with the most weight in the live set, or `count` of them.',
+    ),
   percent: percent({ min: '0.1%' })
     .optional()
     .describe('Only this share of the matching nodes, rounded up and chosen by the seed. Not with `count`.'),
@@ -44,6 +60,49 @@ const select = z.strictObject({
     .max(10_000)
     .optional()
     .describe('Only this many of the matching nodes, chosen by the seed. Not with `percent`.'),
+})
+
+const triggerEvents = ['syncing', 'restarted', 'signed', 'reorged', 'finalized'] as const
+export type TriggerEvent = (typeof triggerEvents)[number]
+
+const when = z.strictObject({
+  after: name
+    .optional()
+    .describe(
+      'Waits for the end of this fault, or of its last repetition. A `height` or an `event` is awaited from then on.',
+    ),
+  height: z
+    .int()
+    .min(1)
+    .max(1_000_000_000)
+    .optional()
+    .describe('Waits until any node has reached this block height. Not with `event`.'),
+  event: z
+    .enum(triggerEvents)
+    .optional()
+    .describe(
+      'Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block.',
+    ),
+  nodes: criteria.optional().describe('The nodes at which the `event` counts. Default: all nodes.'),
+  delay: duration({ max: '1h' }).optional().describe('Time from what was awaited to the start. Default: `0s`.'),
+  within: duration({ min: '1s', max: '24h' })
+    .optional()
+    .describe(
+      'Time limit for the wait for the `height` or the `event`, after which the run is inconclusive. Default: twice the usual time to that height; for an event 64 block intervals, 8 checkpoints or `1m`, whichever is longest, and without `after` also the time of the faults that have no `when`.',
+    ),
+})
+
+const repeat = z.strictObject({
+  times: z.int().min(1).max(MAX_RUN_FAULTS).describe('How often the fault is injected in all.'),
+  every: duration({ min: '200ms', max: '24h' })
+    .optional()
+    .describe(
+      'Time from one start to the next; longer than `duration`. With `when.event` each repetition waits for a new event, and this is the least time and may be omitted.',
+    ),
+  targets: z
+    .enum(['new', 'same'])
+    .default('new')
+    .describe('`new`: the seed chooses the nodes and sides again for each repetition. `same`: it chooses once.'),
 })
 
 /** The expected state of the network at the end of a run. */
@@ -58,16 +117,14 @@ const fault = z.strictObject({
     .describe(
       'When the fault begins, counted from the end of the wait for a steady state. Not with `when`. Default: `0s`.',
     ),
-  when: z
-    .strictObject({
-      height: z
-        .int()
-        .min(1)
-        .max(1_000_000_000)
-        .describe('The fault begins when any node has reached this block height.'),
-    })
+  when: when
     .optional()
-    .describe('Begins the fault at a point of the chain instead of at a time. Not with `at`.'),
+    .describe('Begins the fault at a height, at an event or after another fault (docs/timing.md). Not with `at`.'),
+  repeat: repeat
+    .optional()
+    .describe(
+      `Injects the fault several times, as \`NAME-1\`, \`NAME-2\` and so on. A run holds ${MAX_RUN_FAULTS} faults with their repetitions.`,
+    ),
   duration: duration({ min: '100ms', max: '24h' })
     .optional()
     .describe(
@@ -82,7 +139,9 @@ const fault = z.strictObject({
   during: z
     .strictObject(phaseLimitFields)
     .optional()
-    .describe('Limits that must hold while this fault is in force. Its `lag` applies to its targets only.'),
+    .describe(
+      'Limits that must hold while this fault is in force, in each repetition. Its `lag` applies to its targets only.',
+    ),
 })
 
 const limit = z.int().min(0).max(1_000_000)

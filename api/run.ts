@@ -2,7 +2,8 @@
 import { z } from 'zod'
 import { truncated } from '../foundation/truncated.ts'
 import { attackReportSchema } from './attack.ts'
-import type { Experiment } from './experiment-values.ts'
+import { MAX_RUN_FAULTS } from './experiment.ts'
+import type { Experiment, ExperimentFault } from './experiment-values.ts'
 import { actionKinds } from './fault-actions.ts'
 import { joinTimeSchema } from './join-time.ts'
 import { lostDataSchema, machineFaultStatusSchema } from './machine-faults.ts'
@@ -155,6 +156,17 @@ const windowSchema = z.object({
   counters: z.array(z.object({ node, links: z.array(linkCountersSchema).max(MAX_LINKS) })).max(MAX_RUN_NODES),
 })
 
+/** How a fault with `when` or `select.pick` began, as far as it has. */
+const startSchema = z.object({
+  fault: text,
+  /** What set it off: when that happened, and for an event the node and its height. */
+  cause: z.object({ at: millis, node: node.optional(), height: height.optional() }).optional(),
+  /** `height`: of the block that a next proposer was to propose. */
+  picked: z.object({ nodes: z.array(node).max(MAX_RUN_NODES), height: height.optional() }).optional(),
+  /** Why it could not begin. */
+  failure: message.optional(),
+})
+
 const canarySchema = z.object({
   index: z.int().min(0),
   id: text.nullable(),
@@ -216,7 +228,7 @@ const eventSchema = z.custom<NodeEvent>(isNodeEvent, { error: 'is not an event o
 
 export const runRecordSchema = z.object({
   version: z.literal(RUN_VERSION),
-  experiment: z.custom<Experiment>(isExperiment, { error: 'is not an experiment' }),
+  experiment: z.custom<Experiment>(isExperiment, { error: 'is not an experiment' }).transform(withTriggers),
   testnet: testnetFactsSchema,
   injector: z.enum(['kernel', 'userspace', 'simulated']),
   /** Of a simulated run. Runs of one seed are the same, and then have the same hash. */
@@ -228,7 +240,8 @@ export const runRecordSchema = z.object({
   steady: z.boolean(),
   /** Why the run ended early. */
   aborted: message.nullable(),
-  windows: z.array(windowSchema).max(64),
+  windows: z.array(windowSchema).max(MAX_RUN_FAULTS),
+  starts: z.array(startSchema).max(MAX_RUN_FAULTS).optional(),
   samples: z.array(sampleSchema).max(MAX_SAMPLES),
   events: z.array(z.object({ node, event: eventSchema })).max(MAX_EVENTS),
   /** Changes of the testnet that the experiment did not make. */
@@ -252,6 +265,14 @@ export const runRecordSchema = z.object({
   notes: z.array(message).max(MAX_NOTES),
 })
 
+/** In older records a fault could wait only for a height, which was a field of its own. */
+function withTriggers(experiment: Experiment): Experiment {
+  const faults = experiment.faults.map(({ whenHeight: height, ...fault }: ExperimentFault & { whenHeight?: number }) =>
+    height === undefined ? fault : { ...fault, when: { height, delayMs: 0 } },
+  )
+  return { ...experiment, faults }
+}
+
 /** The experiment comes from a checked document; this checks the fields that the verdict relies on. */
 function isExperiment(value: unknown): boolean {
   return experimentShape.safeParse(value).success
@@ -271,7 +292,7 @@ const experimentShape = z.object({
         action: z.object({ kind: z.enum(actionKinds) }).loose(),
       }),
     )
-    .max(64),
+    .max(MAX_RUN_FAULTS),
   during: z.looseObject({ finality: z.enum(finalities).optional() }).optional(),
   heal: z.object({ withinMs: millis, samples: z.int().min(1), lostBlocks: z.int().min(0) }).loose(),
   injector: text,
@@ -282,6 +303,7 @@ export type TestnetFacts = z.infer<typeof testnetFactsSchema>
 export type StatusDigest = z.infer<typeof digestSchema>
 export type Sample = z.infer<typeof sampleSchema>
 export type FaultWindow = z.infer<typeof windowSchema>
+export type FaultStart = z.infer<typeof startSchema>
 export type OldBlock = z.infer<typeof oldBlockSchema>
 export type Canary = z.infer<typeof canarySchema>
 export type TestnetChange = z.infer<typeof changeSchema>

@@ -8,6 +8,7 @@ import { MAX_GROUPS, MAX_NODES } from './testnet.ts'
 
 /** Head groups listed, the largest first; `headCount` counts all. */
 export const MAX_LISTED_HEADS = 16
+export const MAX_LISTED_PICKS = 16
 export const MAX_EXTERNAL_ADDRESSES = 24
 const height = z.int().min(0)
 const count = z.int().min(0).max(MAX_NODES)
@@ -158,7 +159,10 @@ export const experimentStatusSchema = z
               action: z.enum(actionKinds).describe('Kind of the fault.'),
               targets,
               at: z.string().max(16).describe('Its earliest start, counted from `startedAt`, such as `5s`.'),
-              until: z.string().max(16).describe('Its latest end, counted from `startedAt`, such as `25s`.'),
+              until: z
+                .string()
+                .max(16)
+                .describe('Its latest end, or that of its last repetition, counted from `startedAt`, such as `25s`.'),
             }),
           )
           .max(MAX_FAULTS)
@@ -171,6 +175,16 @@ export const experimentStatusSchema = z
         z.strictObject({
           name: faultName,
           targets,
+          repetition: z
+            .int()
+            .min(1)
+            .optional()
+            .describe('With `repeat`: the number of the latest repetition, which this entry describes.'),
+          picked: z
+            .array(z.string().max(253))
+            .max(MAX_LISTED_PICKS)
+            .optional()
+            .describe('With `select.pick`: the nodes that were picked, unless they are too many to list.'),
           injected: count.describe('Number of targets into which it has been injected.'),
           recovered: count.describe('Number of targets from which it has been lifted.'),
         }),

@@ -90,6 +90,8 @@ export interface NodeUsageFigures {
 /** Nodes that a fault hit; for partitions also the groups of nodes that could still reach each other. */
 export interface FaultTargets {
   readonly fault: string
+  /** For a repetition: the name of the fault in the file. */
+  readonly repetitionOf?: string
   readonly nodes: readonly string[]
   readonly sides: readonly (readonly string[])[]
 }

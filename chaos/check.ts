@@ -4,14 +4,14 @@ import { violationsInRuns } from '../api/check/experiment.ts'
 import type { Path, RuleViolation } from '../api/errors.ts'
 import type { ChaosExperiment } from '../api/experiment.ts'
 import { MAX_FAULT_MS } from '../api/experiment.ts'
-import { resolveExperiment } from '../api/experiment-values.ts'
+import { isFirst, resolveExperiment, writtenName } from '../api/experiment-values.ts'
 import { didYouMean } from '../api/explain.ts'
 import { nameOfAction } from '../api/fault-actions.ts'
 import { MAX_RUN_NODES } from '../api/run.ts'
 import { milliseconds } from '../api/units.ts'
 import { pluralIs, secondsText } from '../foundation/format.ts'
 import { checkAttacks } from './check-attacks.ts'
-import { type CompiledFault, compile, endOf, staggerOf, whyOnlyKernel } from './matrix.ts'
+import { type CompiledFault, compile, endOf, lengthOf, staggerOf, whyOnlyKernel } from './matrix.ts'
 import type { SelectableNode } from './select.ts'
 import { fewestNodes, namedNodes } from './shapes/index.ts'
 import { plannedSpan } from './timeline.ts'
@@ -52,19 +52,22 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
     message: `the testnet has no ${what} \`${value}\``,
     fix: didYouMean(value, valid) ?? `it has ${valid.slice(0, 16).join(', ')}${valid.length > 16 ? ', ...' : ''}`,
   })
-  const compiled = compile(resolveExperiment(experiment), nodes)
+  const all = compile(resolveExperiment(experiment), nodes)
+  const compiled = all.filter(({ fault }) => isFirst(fault))
   violations.push(...checkAttacks(compiled, nodes, spec.expect === 'apart'))
   for (const [index, fault] of spec.faults.entries()) {
     const path: Path = ['spec', 'faults', index]
     const before = violations.length
-    for (const criterion of ['groups', 'roles', 'regions', 'names'] as const) {
-      for (const [position, value] of (fault.select?.[criterion] ?? []).entries()) {
-        if (!known[criterion].includes(value))
-          violations.push(
-            unknown([...path, 'select', criterion, position], criterion.slice(0, -1), value, known[criterion]),
-          )
-      }
-    }
+    for (const [field, criteria] of [
+      [['select'], fault.select],
+      [['when', 'nodes'], fault.when?.nodes],
+    ] as const)
+      for (const criterion of ['groups', 'roles', 'regions', 'names'] as const)
+        for (const [position, value] of (criteria?.[criterion] ?? []).entries())
+          if (!known[criterion].includes(value))
+            violations.push(
+              unknown([...path, ...field, criterion, position], criterion.slice(0, -1), value, known[criterion]),
+            )
     for (const [side, list] of (fault.partition?.groups ?? []).entries()) {
       for (const [position, group] of list.entries()) {
         if (!known.groups.includes(group) && !known.names.includes(group))
@@ -99,7 +102,14 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
         fix: 'use a testnet with more nodes, another shape or another selection',
       })
     }
-    const end = endOf([compiled[index]!])
+    const every = fault.repeat?.every
+    if (every !== undefined && milliseconds(every) <= lengthOf(compiled[index]!))
+      violations.push({
+        path: [...path, 'repeat', 'every'],
+        message: `with ${targets.length} targets in turn one repetition takes ${secondsText(lengthOf(compiled[index]!))}`,
+        fix: 'choose a longer period, or a smaller stagger',
+      })
+    const end = endOf(all.filter(each => writtenName(each.fault) === fault.name))
     const bound = spec.duration === undefined ? MAX_FAULT_MS : milliseconds(spec.duration)
     if (staggerOf(compiled[index]!) > 0 && end > bound) {
       const run = spec.duration ?? '24h'
@@ -110,16 +120,19 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
       })
     }
   }
-  return [...violations, ...(violations.length === 0 ? buildClashes(compiled) : [])]
+  return [...violations, ...(violations.length === 0 ? buildClashes(all) : [])]
 }
 
 /**
  * Faults that cannot act on a node while another one changes its build: a second build, a pause in which the build would have to
  * change, and a new pod, which has the first build.
  */
-function buildClashes(compiled: readonly CompiledFault[]): RuleViolation[] {
+function buildClashes(all: readonly CompiledFault[]): RuleViolation[] {
+  const names = unique(all.map(({ fault }) => writtenName(fault)))
+  const compiled = all.filter(({ isTentative }) => !isTentative)
   return compiled.flatMap((fault, index) => {
-    const { action, name } = fault.fault
+    const { action } = fault.fault
+    const name = writtenName(fault.fault)
     if (action.kind !== 'replace') return []
     const time = plannedSpan(fault)
     return compiled.flatMap((other, position) => {
@@ -134,7 +147,7 @@ function buildClashes(compiled: readonly CompiledFault[]): RuleViolation[] {
       if (!clashes) return []
       return [
         {
-          path: ['spec', 'faults', position, theirs.kind],
+          path: ['spec', 'faults', names.indexOf(writtenName(other.fault)), theirs.kind],
           message: `acts on ${node} while \`${name}\` changes its build`,
           fix: 'choose another time or other nodes',
         },
@@ -205,7 +218,7 @@ export const checkWithoutKernel = (document: ChaosExperiment): RuleViolation[] =
 
 function checkRunWithoutKernel(document: ChaosExperiment): RuleViolation[] {
   const violations: RuleViolation[] = []
-  for (const [index, fault] of resolveExperiment(document).faults.entries()) {
+  for (const [index, fault] of resolveExperiment(document).faults.filter(isFirst).entries()) {
     const why = whyOnlyKernel(fault)
     if (why === undefined) continue
     violations.push({

@@ -1,10 +1,12 @@
 // Predicts the run of an experiment: the nodes that each fault hits, the sides it leaves and which of them keep the quorum,
 // and what would make the run inconclusive. Pure.
 
-import type { Experiment } from '../api/experiment-values.ts'
+import type { TargetPick } from '../api/experiment.ts'
+import { type Experiment, writtenName } from '../api/experiment-values.ts'
 import {
   type ActionName,
   abilityFor,
+  endsProcesses,
   isProcessAction,
   keepsNodesDown,
   nameOfAction,
@@ -21,7 +23,9 @@ import type { Reachability } from './connectivity.ts'
 import { actsOnLinks, type CompiledFault, compile, endOf, isLasting, linkUnder, staggerOf } from './matrix.ts'
 import { votingPower } from './quorum.ts'
 import { runLength, SAMPLE_MS } from './run-length.ts'
+import { matchingNodes } from './select.ts'
 import { plannedConnectivity, plannedOutages, plannedSpan } from './timeline.ts'
+import { triggerText, whyNeverBegins } from './triggers.ts'
 import { BUSY_SHARE } from './verdict/effect-links.ts'
 import { meetingOf } from './verdict/effect-partition.ts'
 import { inFlightMs } from './verdict/phases.ts'
@@ -37,8 +41,14 @@ export interface PlannedSide {
 export interface PlannedFault {
   readonly name: string
   readonly kind: ActionName
-  /** Milliseconds after the injection begins; null where a height says when. */
+  /** Milliseconds after the injection begins; null where only the run shows it. */
   readonly fromMs: number | null
+  /** What it waits for, for people. */
+  readonly when?: string
+  /** How its targets are picked when it begins. `targets` are then the candidates, and `sides` is empty. */
+  readonly pick?: TargetPick
+  /** With `repeat`. The other fields describe the first repetition, but `toMs` is the end of the last. */
+  readonly repeat?: { readonly times: number; readonly hasSameTargets: boolean }
   /** null: until the end of the run. */
   readonly toMs: number | null
   readonly targets: readonly string[]
@@ -83,16 +93,17 @@ export function planExperiment(
 ): ExperimentPlan {
   const compiled = compile(experiment, testnet.nodes)
   const { steadyMs, restMs } = runLength(experiment, compiled, testnet)
-  const faults = compiled.map(fault => plannedFault(fault, onSameClock(fault, compiled), testnet))
+  const faults = compiled.map(fault => plannedFault(fault, compiled, testnet))
   return {
     experiment: experiment.name,
     testnet: testnet.name,
     seed: experiment.seed,
     finality: testnet.finality,
-    faults,
-    warnings: [
+    faults: asWritten(faults, compiled, testnet),
+    warnings: withoutRepeats(compiled, [
       ...compiled.flatMap(fault => [
         ...unsupportedWarnings(fault, around),
+        ...startWarnings(fault, compiled, testnet),
         ...meetingWarnings(fault, testnet),
         ...briefWarnings(fault, testnet),
         ...idleWarnings(fault, onSameClock(fault, compiled), testnet),
@@ -104,35 +115,111 @@ export function planExperiment(
       ...chanceWarnings(experiment, faults, testnet),
       ...producerWarnings(experiment, testnet),
       ...endWarnings(endOf(compiled), steadyMs + restMs, around.endsInMs),
-    ],
+    ]),
     longestMs: steadyMs + restMs,
   }
 }
 
 function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): PlannedFault {
   const { from, to } = plannedSpan(fault)
-  const { name, whenHeight, action } = fault.fault
+  const { name, action } = fault.fault
   // At this time the fault is in force at all targets.
   const middle = Number.isFinite(to) ? (from + to) / 2 : from + 1
-  const network = plannedConnectivity(testnet.nodes, all).at(middle)
+  const network = plannedConnectivity(testnet.nodes, onSameClock(fault, all)).at(middle)
   return {
     name,
     kind: nameOfAction(action),
-    fromMs: whenHeight === undefined ? from : null,
+    fromMs: clocksOf(all).get(name) === START ? from : null,
     toMs: isLasting(fault) ? null : to,
     targets: fault.targets,
     sides: network.sides().map(nodes => ({ nodes, ...votingPower(network.heardBy(nodes[0]!), testnet) })),
   }
 }
 
-/** The faults whose times can be compared with those of this one: nobody knows in advance when a height is reached. */
-const onSameClock = ({ fault }: CompiledFault, all: readonly CompiledFault[]): CompiledFault[] =>
-  all.filter(other => other.fault.whenHeight === fault.whenHeight || isBeforeForGood(other, fault.whenHeight))
+/** Returns one entry for each fault of the file, without what only the run can show. */
+function asWritten(
+  planned: readonly PlannedFault[],
+  compiled: readonly CompiledFault[],
+  { nodes }: TestnetFacts,
+): PlannedFault[] {
+  return compiled.flatMap(({ fault }, index) => {
+    const { number = 1, times = 1, hasSameTargets = true } = fault.repetition ?? {}
+    if (number > 1) return []
+    const { pick } = fault.select
+    const candidates = matchingNodes(nodes, fault.select).filter(node => pick === 'event-node' || node.validator)
+    return {
+      ...planned[index]!,
+      name: writtenName(fault),
+      toMs: planned[index + times - 1]!.toMs,
+      ...(fault.when && { when: triggerText(fault, nodes) }),
+      ...(pick && { pick, targets: candidates.map(({ name }) => name), sides: [] }),
+      ...(fault.repetition && { repeat: { times, hasSameTargets } }),
+    }
+  })
+}
+
+/** Different warnings that are shown for the repetitions of one fault. */
+const MAX_REPEATED_WARNINGS = 3
+
+/** Gives the warnings of repetitions the name of their fault, and leaves out those that it has already. */
+function withoutRepeats(compiled: readonly CompiledFault[], warnings: readonly Warning[]): Warning[] {
+  const kept: Warning[] = []
+  for (const warning of warnings) {
+    const fault = compiled.find(each => each.fault.name === warning.fault)?.fault.repetition?.of
+    const own = kept.filter(other => fault !== undefined && other.fault === fault)
+    if (own.every(({ text }) => text !== warning.text) && (warning.fatal || own.length < MAX_REPEATED_WARNINGS))
+      kept.push(fault === undefined ? warning : { ...warning, fault })
+  }
+  return kept
+}
+
+const START = 'start'
+
+/**
+ * Names the moment from which the planned times of each fault count, by its name. Only the run shows when a height is reached or an
+ * event comes.
+ */
+function clocksOf(all: readonly CompiledFault[]): ReadonlyMap<string, string> {
+  const byName = new Map(all.map(compiled => [compiled.fault.name, compiled]))
+  const clocks = new Map<string, string>()
+  const clockOf = ({ fault }: CompiledFault): string =>
+    clocks.getOrInsertComputed(fault.name, () => {
+      const { after, height, event } = fault.when ?? {}
+      const before = after && byName.get(after.fault)
+      if (event || fault.select.pick === 'next-proposer' || (before && (height || staggerOf(before) > 0)))
+        return `fault ${fault.name}`
+      return before ? clockOf(before) : height ? `height ${height}` : START
+    })
+  all.forEach(clockOf)
+  return clocks
+}
+
+/** The faults whose times can be compared with those of this one, and whose targets are known. */
+function onSameClock({ fault }: CompiledFault, all: readonly CompiledFault[]): CompiledFault[] {
+  const clocks = clocksOf(all)
+  return all.filter(other =>
+    other.isTentative
+      ? other.fault === fault
+      : clocks.get(other.fault.name) === clocks.get(fault.name) || isBeforeForGood(other, fault.when?.height),
+  )
+}
 
 /** Whether the fault lasts until the end, and has certainly begun at this height. */
 function isBeforeForGood(compiled: CompiledFault, height: number | undefined): boolean {
-  const { whenHeight, atMs } = compiled.fault
-  return isLasting(compiled) && height !== undefined && (whenHeight === undefined ? atMs === 0 : whenHeight < height)
+  const { when, atMs } = compiled.fault
+  return isLasting(compiled) && height !== undefined && atMs === 0 && (!when || (when.height ?? Infinity) < height)
+}
+
+/** Events that never come, and targets that cannot be picked. */
+function startWarnings({ fault }: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] {
+  const never = whyNeverBegins(fault, testnet)
+  if (never !== undefined) return [{ fatal: true, fault: fault.name, text: never }]
+  const isRestarted = all.some(
+    other => writtenName(other.fault) !== writtenName(fault) && endsProcesses(other.fault.action),
+  )
+  if (fault.when?.event !== 'restarted' || isRestarted) return []
+  const text = 'it waits for a restart, and no other fault restarts a node: add a `kill` or a `restart`'
+  return [{ fatal: false, fault: fault.name, text }]
 }
 
 function unsupportedWarnings({ fault }: CompiledFault, { unsupported }: TestnetOutlook): Warning[] {
@@ -180,7 +267,7 @@ function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts):
 
 /** For a fault that will have nothing to act on. `all`: the faults whose times can be compared with its own. */
 export const idleWarnings = (fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] =>
-  actsOnLinks(fault) ? unlinkedWarnings(fault, all, testnet) : downWarnings(fault, all)
+  fault.isTentative ? [] : actsOnLinks(fault) ? unlinkedWarnings(fault, all, testnet) : downWarnings(fault, all)
 
 /** Faults on links that a fixed topology does not have, or whose ends are killed for all that time. */
 function unlinkedWarnings(fault: CompiledFault, all: readonly CompiledFault[], { nodes }: TestnetFacts): Warning[] {
@@ -202,7 +289,10 @@ function downWarnings(fault: CompiledFault, all: readonly CompiledFault[]): Warn
   const { action, name } = fault.fault
   if (!isProcessAction(action)) return []
   const others = all.filter(
-    other => other !== fault && (other.fault.action.kind === 'kill' || other.fault.action.kind === action.kind),
+    other =>
+      other !== fault &&
+      other.fault.name !== fault.fault.when?.after?.fault &&
+      (other.fault.action.kind === 'kill' || other.fault.action.kind === action.kind),
   )
   return plannedOutages([{ ...fault, fault: { ...fault.fault, action: { ...action, kind: 'kill' } } }]).flatMap(
     ({ node, from }) => {

@@ -1,6 +1,6 @@
 // Turns faults into the link matrix, and the matrix into one row for each node.
 import { isHonest } from '../api/attack.ts'
-import type { Experiment, ExperimentFault } from '../api/experiment-values.ts'
+import type { Experiment, ExperimentFault, Select } from '../api/experiment-values.ts'
 import { type FaultAction, isProcessAction, keepsNodesDown } from '../api/fault-actions.ts'
 import {
   composeLinks,
@@ -13,6 +13,7 @@ import {
   openLink,
   whyKernelOnly,
 } from '../api/link.ts'
+import type { FaultStart } from '../api/run.ts'
 import { seededRng } from '../foundation/random.ts'
 import { drops, type Grudge } from './grudge.ts'
 import { type SelectableNode, selectNodes } from './select.ts'
@@ -29,20 +30,35 @@ export interface CompiledFault {
   /** Of a partition with sides: they must not hear each other over any path. */
   readonly sides?: readonly (readonly string[])[]
   readonly selected: ReadonlySet<string>
+  /** True while `select.pick` has not picked: the nodes here are stand-ins, with which a run is checked and planned. */
+  readonly isTentative?: boolean
 }
 
-/** Makes the random choices of every fault from the experiment's seed and the fault's name, so that adding a fault changes no other. */
+/**
+ * Makes the random choices of every fault from the experiment's seed and the fault's name, so that adding a fault changes no other.
+ * `starts`: of a run, with the nodes that it has picked.
+ */
 export function compile(
   experiment: Pick<Experiment, 'seed' | 'faults'>,
   nodes: readonly SelectableNode[],
+  starts: readonly Pick<FaultStart, 'fault' | 'picked'>[] = [],
 ): CompiledFault[] {
   const honest = nodes.filter(isHonest)
-  return experiment.faults.map(fault => compileFault(fault, honest, experiment.seed))
+  return experiment.faults.map(fault => {
+    const names = starts.find(start => start.fault === fault.name)?.picked?.nodes
+    const compiled = compileFault(fault, names ? { names } : fault.select, honest, experiment.seed)
+    return fault.select.pick && !names ? { ...compiled, isTentative: true } : compiled
+  })
 }
 
-function compileFault(fault: ExperimentFault, nodes: readonly SelectableNode[], seed: string): CompiledFault {
-  const rng = seededRng(`${seed}/${fault.name}`)
-  const chosen = selectNodes(nodes, fault.select, rng)
+function compileFault(
+  fault: ExperimentFault,
+  select: Select,
+  nodes: readonly SelectableNode[],
+  seed: string,
+): CompiledFault {
+  const rng = seededRng(`${seed}/${fault.repetition?.hasSameTargets ? fault.repetition.of : fault.name}`)
+  const chosen = selectNodes(nodes, select, rng)
   const selected = new Set(chosen.map(({ name }) => name))
   const { action } = fault
   const link = linkOf(action)

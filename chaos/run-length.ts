@@ -1,13 +1,14 @@
 // The maximum length of an experiment's run. Pure.
 
 import { MAX_FAULT_MS } from '../api/experiment.ts'
-import type { Experiment, ExperimentFault } from '../api/experiment-values.ts'
+import type { Experiment } from '../api/experiment-values.ts'
 import { MAX_SAMPLES, type TestnetFacts } from '../api/run.ts'
 import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
-import { type CompiledFault, endOf } from './matrix.ts'
+import { type CompiledFault, endOf, lengthOf } from './matrix.ts'
 
 const OBSERVE_BLOCKS = 10
 const MIN_OBSERVE_MS = 5_000
+const MIN_WAIT_MS = 60_000
 /** A height that a fault waits for may come later than the nominal block rate predicts, by this factor. */
 const LATE_HEIGHT_FACTOR = 2
 /** Checkpoint intervals in which a healthy chain almost certainly finalizes a new block, despite forks. */
@@ -51,9 +52,36 @@ export function settleMs(experiment: Pick<Experiment, 'heal' | 'steadyState'>, p
   )
 }
 
-/** Milliseconds after the start of the injection phase at which a fault begins at the latest. */
-export const latestStartMs = ({ atMs, whenHeight }: ExperimentFault, { blockIntervalMs }: Pace): number =>
-  whenHeight === undefined ? atMs : Math.min(MAX_FAULT_MS, whenHeight * blockIntervalMs * LATE_HEIGHT_FACTOR)
+/** Returns the default time limit for an event, and that for the turn of a proposer, in milliseconds. */
+export const usualWaitMs = (pace: Pace): number =>
+  Math.max(MIN_WAIT_MS, Math.max(DOUBTFUL_BLOCKS, CERTAIN_CHECKPOINTS * checkpointBlocks(pace)) * pace.blockIntervalMs)
+
+/** Returns how long a fault waits for its height or its event, in milliseconds. */
+export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFault[], pace: Pace): number {
+  const { after, height, event, withinMs } = fault.when ?? {}
+  if (height !== undefined)
+    return withinMs ?? Math.min(MAX_FAULT_MS, height * pace.blockIntervalMs * LATE_HEIGHT_FACTOR)
+  if (event === undefined) return 0
+  // Other faults may have to cause the event.
+  const timed = after ? [] : all.filter(other => !other.fault.when)
+  return withinMs ?? usualWaitMs(pace) + Math.max(0, endOf(timed))
+}
+
+/** Returns when each fault begins at the latest, by its name: milliseconds after the start of the injection phase. */
+export function latestStarts(all: readonly CompiledFault[], pace: Pace): ReadonlyMap<string, number> {
+  const starts = new Map<string, number>()
+  const startOf = (compiled: CompiledFault): number => {
+    const { name, atMs, when, select } = compiled.fault
+    if (starts.has(name)) return starts.get(name)!
+    const before = all.find(({ fault }) => fault.name === when?.after?.fault)
+    const since = before ? startOf(before) + Math.max(lengthOf(before) + ALLOWANCE_MS, when?.after?.periodMs ?? 0) : 0
+    const due = when ? since + longestWaitMs(compiled, all, pace) + when.delayMs : atMs
+    starts.set(name, Math.min(MAX_FAULT_MS, due + (select.pick === 'next-proposer' ? usualWaitMs(pace) : 0)))
+    return starts.get(name)!
+  }
+  all.forEach(startOf)
+  return starts
+}
 
 /** Milliseconds of the wait for a steady state and of everything after it, without the verdict. */
 export interface RunLength {
@@ -66,7 +94,8 @@ export function runLength(
   compiled: readonly CompiledFault[],
   pace: Pace,
 ): RunLength {
-  const waits = Math.max(0, ...compiled.map(({ fault }) => latestStartMs(fault, pace) - fault.atMs))
+  const latest = latestStarts(compiled, pace)
+  const waits = Math.max(0, ...compiled.map(({ fault }) => latest.get(fault.name)! - fault.atMs))
   return {
     steadyMs: experiment.steadyState.withinMs,
     restMs: endOf(compiled) + waits + experiment.heal.withinMs + settleMs(experiment, pace),

@@ -9,20 +9,32 @@ export interface SelectableNode {
   readonly group: string
   readonly role: string
   readonly region: string
-  /** Needed of attackers only (check-attacks.ts). */
+  /** Needed of attackers (check-attacks.ts), and to pick by weight. */
   readonly weight?: number
 }
 
-/** Nodes that match every criterion given, then a seeded sample of them; in the testnet's order. May be empty. */
-export function selectNodes<N extends SelectableNode>(nodes: readonly N[], select: Select, rng: Rng): N[] {
+/** Returns the nodes that match every criterion given, in the testnet's order. */
+export function matchingNodes<N extends SelectableNode>(nodes: readonly N[], select: Select): N[] {
   const among = (list: readonly string[] | undefined, value: string): boolean => !list || list.includes(value)
-  const matching = nodes.filter(
+  return nodes.filter(
     ({ name, group, role, region }) =>
       among(select.names, name) &&
       among(select.groups, group) &&
       among(select.roles, role) &&
       among(select.regions, region),
   )
+}
+
+/** Returns the nodes with the most weight, in the testnet's order; of equal ones the first. */
+export function heaviestNodes<N extends SelectableNode>(nodes: readonly N[], count = 1): N[] {
+  const heaviest = new Set(nodes.toSorted((a, b) => (b.weight ?? 0) - (a.weight ?? 0)).slice(0, count))
+  return nodes.filter(node => heaviest.has(node))
+}
+
+/** Returns a seeded sample of the matching nodes, in the testnet's order; with `pick`, stand-ins for planning. May be empty. */
+export function selectNodes<N extends SelectableNode>(nodes: readonly N[], select: Select, rng: Rng): N[] {
+  const matching = matchingNodes(nodes, select)
+  if (select.pick) return heaviestNodes(matching, select.count)
   const wanted = select.count ?? shareOf(matching.length, select.share ?? 1)
   return sampleInOrder(matching, wanted, rng)
 }

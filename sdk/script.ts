@@ -8,6 +8,8 @@ export class Script {
   #state: ScriptState
   readonly #inForce = new Set<string>()
   readonly #over = new Set<string>()
+  /** The nodes that the runner has picked, by fault. */
+  readonly picked = new Map<string, string[]>()
   readonly #reports = new EventEmitter().setMaxListeners(0)
 
   constructor(first: FaultSpec) {
@@ -32,7 +34,11 @@ export class Script {
   }
 
   /** Takes the runner's report on a fault that all its targets have, or have had. */
-  report(name: string, { isOver }: { readonly isOver: boolean }): void {
+  report(
+    name: string,
+    { isOver, picked }: { readonly isOver: boolean; readonly picked?: readonly string[] | undefined },
+  ): void {
+    if (picked) this.picked.set(name, [...picked])
     this.#inForce.add(name)
     if (isOver) this.#over.add(name)
     this.#reports.emit('report')

@@ -42,6 +42,23 @@ const rules: readonly Rule[] = [
     fieldPath: '.duration',
   },
   {
+    path: `${FAULT}.when`,
+    rule: 'has(self.height) ? !has(self.event) : has(self.event) || has(self.after)',
+    message: 'a fault waits for a height or an event, for the end of another fault (after), or for both in turn',
+  },
+  {
+    path: FAULT,
+    rule: '!has(self.repeat) || (has(self.duration) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(self.duration) : has(self.when) && has(self.when.event)))',
+    message: 'needs a duration, and a longer period in every; only with when.event the period may be omitted',
+    fieldPath: '.repeat',
+  },
+  {
+    path: FAULT,
+    rule: "!has(self.select) || !has(self.select.pick) || self.select.pick != 'event-node' || (has(self.when) && has(self.when.event))",
+    message: 'event-node needs an event: add when.event',
+    fieldPath: '.select.pick',
+  },
+  {
     path: `${FAULT}.select`,
     rule: '!has(self.percent) || !has(self.count)',
     message: 'cannot be combined with count: keep one of the two',

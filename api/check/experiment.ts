@@ -47,12 +47,17 @@ const checkApart = ({ spec }: ChaosExperiment): RuleViolation[] =>
 
 const runKind: Kind<ChaosExperiment> = { kind: 'ChaosExperiment', schema: experimentSchema, check: checkExperiment }
 
+const REPEAT_HINT = 'write `repeat: { every: 10s, times: 30 }`'
+/** By the path below a fault. */
+const faultHints = new Map([
+  ['kill.unsynced', 'write `powerLoss: {}` in place of `kill`: it drops the writes that were not synced'],
+  ['every', REPEAT_HINT],
+  ['times', REPEAT_HINT],
+])
+
 export const experimentKind: Kind<ChaosExperiment> = {
   ...runKind,
-  hint: path =>
-    path.slice(-2).join('.') === 'kill.unsynced'
-      ? 'write `powerLoss: {}` in place of `kill`: it drops the writes that were not synced'
-      : undefined,
+  hint: ([, list, , ...below]) => (list === 'faults' ? faultHints.get(below.join('.')) : undefined),
   check: experiment =>
     experiment.spec.matrix ? checkMatrix(experiment, experiment.spec.matrix) : checkExperiment(experiment),
 }

@@ -5,6 +5,7 @@ import type { Path, RuleViolation } from '../errors.ts'
 import { type ChaosExperiment, type FaultSpec, MAX_FAULT_MS } from '../experiment.ts'
 import { actionKinds, kindsIn, type Shape } from '../fault-actions.ts'
 import { milliseconds } from '../units.ts'
+import { checkFaultTimes } from './fault-times.ts'
 
 /** Shapes without two sides, for which a direction has no meaning. */
 const undirected: readonly Shape[] = ['bridge', 'majorities-ring']
@@ -25,7 +26,8 @@ export function checkFaults({ spec }: ChaosExperiment): RuleViolation[] {
     else seen.set(item.name, index)
     violations.push(...checkAction(item, path))
     violations.push(...checkTimes(item, path), ...checkTactic(item, path))
-    const end = milliseconds(item.at ?? '0s') + milliseconds(item.duration ?? '0s')
+    const repeatsMs = ((item.repeat?.times ?? 1) - 1) * milliseconds(item.repeat?.every ?? '0s')
+    const end = milliseconds(item.at ?? '0s') + repeatsMs + milliseconds(item.duration ?? '0s')
     if (end > bound) {
       const run = spec.duration ?? '24h'
       violations.push({
@@ -42,7 +44,7 @@ export function checkFaults({ spec }: ChaosExperiment): RuleViolation[] {
       })
     }
   }
-  return violations
+  return [...violations, ...checkFaultTimes(spec.faults)]
 }
 
 function checkTactic({ attack }: FaultSpec, path: Path): RuleViolation[] {
@@ -58,13 +60,6 @@ function checkTactic({ attack }: FaultSpec, path: Path): RuleViolation[] {
 
 function checkTimes(item: FaultSpec, path: Path): RuleViolation[] {
   const violations: RuleViolation[] = []
-  if (item.at !== undefined && item.when !== undefined)
-    violations.push({
-      path: [...path, 'when'],
-      atKey: true,
-      message: 'cannot be combined with `at`',
-      fix: 'keep one of the two',
-    })
   const stagger = item.kill?.stagger ?? item.pause?.stagger
   if (item.duration === undefined && !item.kill && !item.pause && !item.replace)
     violations.push({

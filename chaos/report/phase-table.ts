@@ -78,8 +78,22 @@ const MAX_PRODUCERS = 24
 const producersOf = (phases: readonly PhaseFigures[]): string[] =>
   [...new Set(phases.flatMap(({ producers }) => producers?.map(({ node }) => node) ?? []))].slice(0, MAX_PRODUCERS)
 
-/** `split: miner-0, miner-2 | miner-1, miner-3` */
-export function targetText({ fault, nodes, sides }: FaultTargets): string {
-  const parts = sides.length > 1 ? sides.map(side => listed(side, MAX_NAMED)).join(' | ') : listed(nodes, MAX_NAMED)
-  return `${fault}: ${parts}`
-}
+/** Returns one line for each fault of the file: `split: miner-0, miner-2 | miner-1, miner-3`. */
+export const targetTexts = ({ targets }: Pick<Verdict, 'targets'>): string[] =>
+  [...Map.groupBy(targets, ({ fault, repetitionOf }) => repetitionOf ?? fault)].map(([name, all]) => {
+    const [first, other] = new Set(all.map(nodesText))
+    if (all.length === 1) return `${name}: ${first}`
+    if (other === undefined) return `${name}, ${all.length} times: ${first}`
+    if (all[0]!.sides.length > 1) return `${name}, ${all.length} times with changing sides, first: ${first}`
+    const hits = [
+      ...Map.groupBy(
+        all.flatMap(({ nodes }) => nodes),
+        node => node,
+      ),
+    ]
+    const counts = hits.sort(([, a], [, b]) => b.length - a.length).map(([node, { length }]) => `${node} (${length})`)
+    return `${name}, ${all.length} times: ${listed(counts, MAX_NAMED)}`
+  })
+
+const nodesText = ({ nodes, sides }: FaultTargets): string =>
+  sides.length > 1 ? sides.map(side => listed(side, MAX_NAMED)).join(' | ') : listed(nodes, MAX_NAMED)

@@ -3,7 +3,7 @@ import type { Finding, Verdict } from '../../api/verdict.ts'
 import { wrap } from '../../foundation/width.ts'
 import { fidelityLines, simulationText } from '../verdict/wording.ts'
 import { aligned, type LineOptions, page, type ResultTone, resultLines } from './lines.ts'
-import { phaseTable, targetText } from './phase-table.ts'
+import { phaseTable, targetTexts } from './phase-table.ts'
 
 export interface TextOptions extends LineOptions {
   /** Evidence of findings that passed as well. */
@@ -32,11 +32,7 @@ export function verdictText(verdict: Verdict, { verbose = false, ...options }: T
     if (verbose || tone !== 'good') more.push(...finding.evidence.flatMap(line => wrap(`- ${line}`, room)))
     lines.push(...more.map(line => `${' '.repeat(indent)}${line}`))
   }
-  lines.push(
-    '',
-    ...verdict.targets.flatMap(targets => wrap(targetText(targets), columns)),
-    ...figures(verdict, columns, verbose),
-  )
+  lines.push('', ...targetTexts(verdict).flatMap(text => wrap(text, columns)), ...figures(verdict, columns, verbose))
   lines.push(
     '',
     ...wrap(`${fidelityLines[verdict.fidelity]}${simulationText(verdict)}`, columns),

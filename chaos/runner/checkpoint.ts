@@ -11,6 +11,7 @@ export const checkpointSchema = runRecordSchema
     phases: true,
     steady: true,
     windows: true,
+    starts: true,
     canaries: true,
     notes: true,
     exits: true,
@@ -32,12 +33,13 @@ const MAX_KEPT_EXITS = 200
 const MAX_KEPT_LINKS = 2_000
 
 export function runCheckpointOf(record: RunRecord): RunCheckpoint {
-  const { version, phases, steady, windows, canaries, notes, exits, historyBefore } = record
+  const { version, phases, steady, windows, starts, canaries, notes, exits, historyBefore } = record
   return structuredClone({
     version,
     phases,
     steady,
     windows: withinLinks(windows),
+    ...(starts && { starts }),
     canaries,
     notes: notes.slice(-MAX_KEPT_NOTES),
     ...(exits && { exits: exits.slice(0, MAX_KEPT_EXITS) }),

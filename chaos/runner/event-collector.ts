@@ -6,7 +6,11 @@ import type { NodeClient } from './node-client.ts'
 import type { Recorder } from './recorder.ts'
 
 const KINDS = 'head,block,reorg,finalized,equivocation,peer,mesh,snapshot'
+/** No finding reads these. */
+const TRIGGER_KINDS = 'sync,voted'
 const RECONNECT_MS = 250
+/** A node may have synced a moment after its restart. */
+const TRIGGER_RECONNECT_MS = 50
 const CONNECT_TIMEOUT_MS = 5_000
 /** Nodes send a comment every ten seconds; a stream silent for longer is dead or its node is paused. */
 const SILENCE_MS = 25_000
@@ -16,11 +20,14 @@ const MAX_EVENT_CHARS = 1_048_576
 /** Receives the events; implemented by Recorder. */
 export type EventSink = Pick<Recorder, 'event' | 'gap'>
 
-/** Resolves once the signal aborts. `history`: also request the events that the node still stores, which contain the current mesh. */
+/**
+ * Resolves once the signal aborts. `history`: also request the events that the node still stores, which contain the current mesh.
+ * `triggers`: also request the kinds for which only faults wait.
+ */
 export async function collectEvents(
   client: NodeClient,
   recorder: EventSink,
-  options: { readonly signal: AbortSignal; readonly history: boolean; readonly now: () => number },
+  options: Pick<FollowOptions, 'signal' | 'history' | 'triggers' | 'now'>,
 ): Promise<void> {
   const { signal, now } = options
   const place = { lastId: undefined as string | undefined, lastAt: now() }
@@ -29,9 +36,7 @@ export async function collectEvents(
   while (!signal.aborted) {
     try {
       await follow(client, recorder, place, {
-        signal,
-        now,
-        history: options.history,
+        ...options,
         first,
         onOpen: () => {
           first = false
@@ -43,7 +48,7 @@ export async function collectEvents(
     }
     if (signal.aborted) break
     lostAt ??= now()
-    await pause(RECONNECT_MS, signal)
+    await pause(options.triggers ? TRIGGER_RECONNECT_MS : RECONNECT_MS, signal)
   }
   // A stream that was down at the end may have missed the last events.
   if (lostAt !== undefined) recorder.gap(client.name, place.lastAt, now())
@@ -53,6 +58,7 @@ interface FollowOptions {
   readonly signal: AbortSignal
   readonly now: () => number
   readonly history: boolean
+  readonly triggers?: boolean
   readonly first: boolean
   readonly onOpen: () => void
 }
@@ -65,7 +71,7 @@ async function follow(
 ): Promise<void> {
   const { signal, now } = options
   const url = new URL('/v1/events', client.endpoint.statusUrl)
-  url.searchParams.set('kinds', KINDS)
+  url.searchParams.set('kinds', options.triggers ? `${KINDS},${TRIGGER_KINDS}` : KINDS)
   // Without a last id, request all stored events if history is wanted or an earlier stream broke before its first event.
   if (place.lastId === undefined && (options.history || !options.first)) url.searchParams.set('after', '0')
   const watchdog = new AbortController()

@@ -1,16 +1,14 @@
 // The injection phase: runs every fault at its time and sends canary transactions.
 import type { FaultWindow } from '../../api/run.ts'
-import { pause } from '../../foundation/pause.ts'
 import type { Connectivity } from '../connectivity.ts'
 import { type CompiledFault, endOf, isLasting, lengthOf, rowId, staggerOf, untilHealOf } from '../matrix.ts'
-import { latestStartMs, runLength } from '../run-length.ts'
+import { runLength } from '../run-length.ts'
 import { plannedConnectivity } from '../timeline.ts'
-import { hitsAllValidators, isPlannedEnd, isPlannedHalt, unseenBlocks } from '../verdict/exits.ts'
-import { heightAt } from '../verdict/healing.ts'
 import { type CanaryPlan, sendCanaries } from './canaries.ts'
 import { runFault } from './fault.ts'
 import { IMPATIENT_MS } from './sampler.ts'
 import type { Session } from './session.ts'
+import { waitForStart } from './start.ts'
 
 /** Nobody knows how many faults a script will have and how long they will last: its first ones get the canaries, early. */
 const SCRIPTED_FAULTS_WITH_CANARIES = 3
@@ -20,8 +18,15 @@ const SCRIPTED_CANARIES_MS = 4_000
 export async function injectFaults(session: Session): Promise<void> {
   const { compiled } = session
   const startedAt = startOfSchedule(session)
+  const runs = new Map<string, Promise<void>>()
+  const run = (each: CompiledFault): Promise<void> =>
+    runs.getOrInsertComputed(each.fault.name, async () => {
+      const before = compiled.find(({ fault }) => fault.name === each.fault.when?.after?.fault)
+      if (before) await run(before)
+      await injectFault(session, each, startedAt)
+    })
   await whileInjecting(session, 'the end of the last fault', startedAt + endOf(compiled), () =>
-    Promise.all(compiled.map(fault => injectFault(session, fault, startedAt))),
+    Promise.all(compiled.map(run)),
   )
 }
 
@@ -49,7 +54,7 @@ function startOfSchedule(session: Session): number {
     const window = windowOf(session, compiled)
     const turns = window?.hits?.length ?? 0
     const isPending = !window || (staggerOf(compiled) > 0 && window.endedAt === null && turns < targets.length)
-    return isPending && fault.whenHeight === undefined ? [fault.atMs + turns * staggerOf(compiled)] : []
+    return isPending && !fault.when ? [fault.atMs + turns * staggerOf(compiled)] : []
   })
   return Math.max(session.enteredAt('inject') ?? now, now - Math.min(...due))
 }
@@ -60,17 +65,18 @@ const windowOf = ({ record }: Session, { fault }: CompiledFault): FaultWindow | 
 /** Runs one fault from its start to its end. `lifted`: of a script, which ends the fault before its duration is over. */
 export async function injectFault(
   session: Session,
-  compiled: CompiledFault,
+  planned: CompiledFault,
   startedAt: number,
   lifted?: AbortSignal,
 ): Promise<void> {
   const { experiment, recorder, now, signal, target, processes } = session
-  const { name, atMs, whenHeight } = compiled.fault
-  const known = windowOf(session, compiled)
+  const { name, atMs, when, select } = planned.fault
+  const known = windowOf(session, planned)
   // A fault that an earlier runner began must be lifted, also after an abort.
-  if (!known && !(await waitForStart(session, compiled, startedAt))) return
+  if (!known && !(await waitForStart(session, planned, startedAt))) return
+  const compiled = session.compiled.find(({ fault }) => fault.name === name)!
   const { targets, sides } = session.fault(name)
-  const plannedStart = whenHeight === undefined ? startedAt + atMs : now()
+  const plannedStart = when || select.pick ? now() : startedAt + atMs
   const window: FaultWindow =
     known ??
     recorder.window({
@@ -118,7 +124,7 @@ export async function injectFault(
   await sending
 }
 
-/** Each fault has canaries of its own, so that a short one gets some, and one that waits for a height too. */
+/** Each fault has canaries of its own, so that a short one gets some, and one that waits for an event too. */
 async function sendCanariesOf(
   session: Session,
   compiled: CompiledFault,
@@ -155,38 +161,11 @@ function sidesByTime(session: Session, startedAt: number): CanaryPlan['sidesAt']
     const faults = session.compiled.flatMap(compiled => {
       const { fault } = compiled
       const atMs =
-        beginningOf(session, compiled) ?? (fault.whenHeight === undefined ? startedAt + fault.atMs : undefined)
+        beginningOf(session, compiled) ?? (fault.when || compiled.isTentative ? undefined : startedAt + fault.atMs)
       return atMs === undefined ? [] : [{ ...compiled, fault: { ...fault, atMs } }]
     })
     const times = faults.map(({ fault }) => `${fault.atMs}+${fault.durationMs}`).join()
     if (known?.times !== times) known = { times, network: plannedConnectivity(session.testnet.nodes, faults) }
     return known.network.at(at).sides()
   }
-}
-
-/** Waits for the time or the height of the fault; false when no node reaches the height in time, or when the signal aborts. */
-async function waitForStart(session: Session, compiled: CompiledFault, startedAt: number): Promise<boolean> {
-  const { fault, targets } = compiled
-  const { sampler, recorder, testnet, signal, now } = session
-  const { name, atMs, whenHeight } = fault
-  if (whenHeight === undefined) {
-    await pause(startedAt + atMs - now(), signal)
-    return !signal.aborted
-  }
-  const highest = (): number => heightAt(sampler.rounds, Number.POSITIVE_INFINITY)
-  if (highest() > whenHeight)
-    recorder.note(`${name} begins immediately: it waits for height ${whenHeight}, and the chain is at ${highest()}`)
-  const deadline = startedAt + latestStartMs(fault, testnet)
-  // An old release may end at its halt height before a sample shows that block, or refuse to execute it and run on.
-  const hasHalted = (node: string): boolean =>
-    isPlannedHalt(sampler.rounds.at(-1)?.digests.get(node)?.problem ?? '', whenHeight) ||
-    recorder.record.exits?.some(exit => exit.node === node && isPlannedEnd(exit, whenHeight)) === true
-  const haveHalted = (): boolean =>
-    fault.action.kind === 'replace' &&
-    hitsAllValidators(compiled, testnet.nodes) &&
-    highest() >= whenHeight - unseenBlocks(testnet.blockIntervalMs) &&
-    targets.every(hasHalted)
-  const isReached = await sampler.until(() => highest() >= whenHeight || haveHalted() || undefined, deadline, signal)
-  if (!isReached) recorder.note(`${name} did not begin: no node reached height ${whenHeight}`)
-  return isReached === true && !signal.aborted
 }

@@ -1,10 +1,13 @@
 // Checks, before any fault, that every node that has joined answers on both ports and is the expected node.
+
+import { isFirst, writtenName } from '../../api/experiment-values.ts'
 import { abilityFor, isMachineAction } from '../../api/fault-actions.ts'
 import type { JoinTime } from '../../api/join-time.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
 import { actsOnProcesses, type CompiledFault, rowId, whyOnlyKernel } from '../matrix.ts'
 import { isOverdue } from '../newcomers.ts'
+import { whyNeverBegins } from '../triggers.ts'
 import { reasonOf } from './node-client.ts'
 import type { Session } from './session.ts'
 import type { ChaosTarget } from './target.ts'
@@ -68,6 +71,10 @@ export function faultProblems(target: ChaosTarget, compiled: readonly CompiledFa
   const problems: string[] = []
   for (const { fault, targets } of compiled)
     if (targets.length === 0) problems.push(`fault ${fault.name}: hits no node of the testnet; fix its selection`)
+  for (const { fault } of compiled.filter(each => isFirst(each.fault))) {
+    const never = whyNeverBegins(fault, target.testnet)
+    if (never !== undefined) problems.push(`fault ${writtenName(fault)}: ${never}`)
+  }
   if (!target.lifecycle && compiled.some(actsOnProcesses))
     problems.push(
       'kill, pause and restart need access to the processes of the nodes; run the experiment where the testnet was started',

@@ -1,10 +1,16 @@
 // The state of a running experiment, for display.
 import type { Branch } from '../../api/branch.ts'
+import type { Repetition } from '../../api/experiment-values.ts'
 import type { PhaseName } from '../../api/run.ts'
 import type { NodeChain } from '../convergence.ts'
 
 export interface FaultProgress {
+  /** As in the file. */
   readonly name: string
+  /** With `repeat`: the one that the other fields describe. */
+  readonly repetition?: Pick<Repetition, 'number' | 'times'>
+  /** The nodes of `select.pick`. Until they are picked, the fault has no targets. */
+  readonly picked?: readonly string[]
   readonly state: 'waiting' | 'injecting' | 'active' | 'lifting' | 'over' | 'failed'
   /** When the state is due to end, milliseconds since the epoch; null when unknown. */
   readonly until: number | null

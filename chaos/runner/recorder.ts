@@ -3,12 +3,14 @@ import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
 import {
   type Canary,
   digestSchema,
+  type FaultStart,
   type FaultWindow,
   MAX_EVENTS,
   MAX_NODE_ERRORS,
   MAX_SAMPLES,
   type NodeExit,
   type PhaseName,
+  type RecordedEvent,
   RUN_VERSION,
   type RunRecord,
   type StatusDigest,
@@ -28,6 +30,8 @@ type Growing<T> = { -readonly [K in keyof T]: T[K] extends readonly (infer E)[] 
 export class Recorder {
   readonly record: Growing<RunRecord>
   readonly newcomers: Newcomers
+  /** They get each new event, also one for which the record has no room. */
+  readonly listeners = new Set<(event: RecordedEvent) => void>()
   readonly #previous = new Map<string, StatusDigest>()
   readonly #statusErrors = new Map<string, string | undefined>()
   readonly #now: () => number
@@ -76,6 +80,14 @@ export class Recorder {
     return window
   }
 
+  /** Returns the entry for the start of this fault, a new one at the first call. */
+  start(fault: string): FaultStart {
+    const known = this.record.starts?.find(start => start.fault === fault)
+    const start = known ?? { fault }
+    if (!known) this.record.starts = [...(this.record.starts ?? []), start]
+    return start
+  }
+
   canary(canary: Canary): Canary {
     this.record.canaries.push(canary)
     return canary
@@ -84,6 +96,7 @@ export class Recorder {
   event(node: string, event: NodeEvent): void {
     if (this.record.events.length < MAX_EVENTS) this.record.events.push({ node, event })
     else this.gap(node, event.at, event.at)
+    for (const listener of this.listeners) listener({ node, event })
   }
 
   /** Records a time in which events may be missing; adjacent ones of a node are merged. Ignored for nodes that have not joined. */

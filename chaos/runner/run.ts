@@ -49,7 +49,7 @@ export interface RunResult {
 
 /** Resolves with the record and its verdict, also when aborted. Rejects with PreflightFailed before any fault. */
 export async function runExperiment(options: ExperimentOptions): Promise<RunResult> {
-  const { experiment, target, script, checkpoint, onCheckpoint = async () => {}, now = Date.now } = options
+  const { experiment, target, script, checkpoint, onCheckpoint, now = Date.now } = options
   if (experiment.injector !== 'auto' && experiment.injector !== target.fidelity)
     throw new PreflightFailed([
       `the ${experiment.injector} injector is not available here: write \`injector: auto\` or \`${target.fidelity}\``,
@@ -63,14 +63,16 @@ export async function runExperiment(options: ExperimentOptions): Promise<RunResu
     now,
     signal: options.signal ? AbortSignal.any([options.signal, ended.signal]) : ended.signal,
     onProgress: options.onProgress ?? (() => {}),
-    note: options.onNote ?? (() => {}),
-    save: async state => {
-      try {
-        await onCheckpoint(state)
-      } catch (error) {
-        abort(`the state of the run could not be stored: ${reasonOf(error)}`)
-      }
-    },
+    note: options.onNote,
+    save:
+      onCheckpoint &&
+      (async state => {
+        try {
+          await onCheckpoint(state)
+        } catch (error) {
+          abort(`the state of the run could not be stored: ${reasonOf(error)}`)
+        }
+      }),
   })
   session.enter('preflight', 'every node to answer', null)
   if (!checkpoint) await preflight(session)
@@ -93,8 +95,9 @@ async function record(session: Session, work: () => Promise<void>, vanished: (re
   const { recorder, sampler, clients, signal, testnet, now } = session
   const collecting = new AbortController()
   const history = testnet.nodes.length <= MAX_NODES_WITH_HISTORY
+  const triggers = session.experiment.faults.some(({ when }) => when?.event)
   const collectors = [...clients.values()].map(client =>
-    collectEvents(client, recorder, { signal: collecting.signal, history, now }),
+    collectEvents(client, recorder, { signal: collecting.signal, history, triggers, now }),
   )
   collectors.push(sampleUsage(session, collecting.signal), feedChain(session, collecting.signal))
   if (session.target.canaries) collectors.push(session.seen.follow(session, collecting.signal))

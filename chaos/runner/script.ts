@@ -62,6 +62,8 @@ export async function injectScript(
     if (problem !== undefined) return abort(problem)
     await injectFault(session, compiledOf(name), startedAt, step.lift.signal)
     const window = windowOf(name)
+    const never = session.record.starts?.find(({ fault }) => fault === name)?.failure
+    if (never !== undefined) abort(`fault ${name} did not begin: ${never}`)
     const [failure] = window?.failures ?? []
     if (failure) abort(`fault ${name} failed at ${failure.node}: ${failure.message}`)
     if (window?.injectedAt && window.liftedAt && window.liftedAt <= window.plannedEnd && !staggerOf(compiledOf(name))) {

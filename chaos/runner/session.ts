@@ -1,5 +1,5 @@
 // The state that the phases of one run share: the clients of its nodes, the record, and the progress for display.
-import type { Experiment } from '../../api/experiment-values.ts'
+import { type Experiment, writtenName } from '../../api/experiment-values.ts'
 import type { PhaseName, RunRecord, TestnetFacts } from '../../api/run.ts'
 import { BranchNames } from '../branches.ts'
 import { Reachability } from '../connectivity.ts'
@@ -31,14 +31,14 @@ export interface SessionOptions {
   /** The last checkpoint of a runner that died. */
   readonly checkpoint: RunCheckpoint | undefined
   /** Resolves when the checkpoint is stored outside this process. A failure ends the run. */
-  readonly save: (checkpoint: RunCheckpoint) => Promise<void>
+  readonly save: ((checkpoint: RunCheckpoint) => Promise<void>) | undefined
   /** Stores a checkpoint without waiting for it. */
-  readonly note: (checkpoint: RunCheckpoint) => void
+  readonly note: ((checkpoint: RunCheckpoint) => void) | undefined
   readonly now: () => number
 }
 
 export class Session {
-  /** Only `revise` changes this and `compiled`. */
+  /** Only `revise` changes this, and only it and `retarget` change `compiled`. */
   experiment: Experiment
   compiled: readonly CompiledFault[] = []
   readonly target: ChaosTarget
@@ -59,8 +59,8 @@ export class Session {
   readonly #faults = new Map<string, FaultProgress>()
   readonly #onProgress: (progress: RunProgress) => void
   readonly #names = new BranchNames()
-  readonly #save: (checkpoint: RunCheckpoint) => Promise<void>
-  readonly #note: (checkpoint: RunCheckpoint) => void
+  readonly #save: SessionOptions['save']
+  readonly #note: SessionOptions['note']
   #notedAt: number
   #exitsAt = 0
   readonly #starts = new Map<string, number>()
@@ -100,15 +100,32 @@ export class Session {
 
   /** Replaces the experiment, also in the record. Faults that have begun keep their targets, which follow from seed and name. */
   revise(experiment: Experiment): void {
-    const { nodes } = this.testnet
     this.experiment = this.recorder.record.experiment = experiment
-    this.compiled = compile(experiment, nodes)
-    for (const compiled of this.compiled) {
-      const { fault, targets } = compiled
-      if (this.#faults.has(fault.name)) continue
-      const sides = fault.action.kind === 'partition' ? new Reachability(nodes, [compiled]).sides() : []
-      this.#faults.set(fault.name, { name: fault.name, state: 'waiting', until: null, targets, sides })
-    }
+    this.compiled = compile(experiment, this.testnet.nodes, this.record.starts)
+    for (const compiled of this.compiled) if (!this.#faults.has(compiled.fault.name)) this.#show(compiled)
+  }
+
+  /** Gives a fault the targets that the record says were picked for it. */
+  retarget(name: string): void {
+    const index = this.compiled.findIndex(({ fault }) => fault.name === name)
+    const faults = [this.compiled[index]!.fault]
+    const [picked] = compile({ ...this.experiment, faults }, this.testnet.nodes, this.record.starts)
+    this.compiled = this.compiled.with(index, picked!)
+    this.#show(picked!)
+  }
+
+  #show(compiled: CompiledFault): void {
+    const { fault, isTentative, selected } = compiled
+    const isCut = fault.action.kind === 'partition' && !isTentative
+    this.#faults.set(fault.name, {
+      name: writtenName(fault),
+      state: 'waiting',
+      until: null,
+      targets: isTentative ? [] : compiled.targets,
+      sides: isCut ? new Reachability(this.testnet.nodes, [compiled]).sides() : [],
+      ...(fault.repetition && { repetition: fault.repetition }),
+      ...(fault.select.pick && !isTentative && { picked: [...selected] }),
+    })
   }
 
   get record(): RunRecord {
@@ -140,8 +157,8 @@ export class Session {
     this.report()
   }
 
-  save(): Promise<void> {
-    return this.#save(runCheckpointOf(this.record))
+  async save(): Promise<void> {
+    await this.#save?.(runCheckpointOf(this.record))
   }
 
   fault(name: string): FaultProgress {
@@ -184,7 +201,7 @@ export class Session {
 
   /** Nodes that a fault keeps down until the end of the run. */
   stoppedForGood(): ReadonlySet<string> {
-    return new Set(this.compiled.filter(stopsForGood).flatMap(({ targets }) => targets))
+    return new Set(this.compiled.filter(stopsForGood).flatMap(({ fault }) => this.fault(fault.name).targets))
   }
 
   /** Handles a new round. A node that restarted or was silent may have lost its rows and gets them again. */
@@ -202,7 +219,7 @@ export class Session {
     const lasting = this.record.windows.some(({ injectedAt, liftedAt }) => injectedAt !== null && liftedAt === null)
     if (!lasting || this.now() - this.#notedAt < NOTE_MS) return
     this.#notedAt = this.now()
-    this.#note(runCheckpointOf(this.record))
+    this.#note?.(runCheckpointOf(this.record))
   }
 
   /** Records the processes that ended by themselves since the wait for a steady state began. */
@@ -226,6 +243,14 @@ export class Session {
         changes.push({ at: this.now(), node, change })
   }
 
+  /** Returns one entry for each fault of the file: of its repetitions the last that has begun, or else the first. */
+  #latestRepetitions(): FaultProgress[] {
+    const shown = new Map<string, FaultProgress>()
+    for (const fault of this.#faults.values())
+      if (fault.state !== 'waiting' || !shown.has(fault.name)) shown.set(fault.name, fault)
+    return [...shown.values()]
+  }
+
   report(): void {
     const last = this.sampler.rounds.at(-1)
     const { canaries } = this.record
@@ -237,7 +262,7 @@ export class Session {
       heads: this.#names.of(last?.views ?? []),
       views: last?.views ?? [],
       silent: last?.silent ?? [],
-      faults: [...this.#faults.values()],
+      faults: this.#latestRepetitions(),
       canaries: { sent: canaries.length - refused, refused },
       notes: this.record.notes,
     })

@@ -67,10 +67,18 @@ export function checkDuringFaults(observations: Observations): Finding | undefin
   const broken = textsOf(answers.filter(({ holds }) => holds === false))
   const open = textsOf(answers.filter(({ holds }) => holds === null))
   const limit = 'set by the experiment'
-  if (broken.length > 0) return measured(false, { value: broken.join('; '), limit, evidence })
-  if (open.length > 0) return unmeasured(open.join('; '), { limit, evidence })
-  return measured(true, { value: evidence.join('; '), limit, evidence })
+  if (broken.length > 0) return measured(false, { value: joined(broken), limit, evidence })
+  if (open.length > 0) return unmeasured(joined(open), { limit, evidence })
+  return measured(true, { value: joined(evidence), limit, evidence })
 }
+
+/** Each repetition of a fault has its own answers. */
+const MAX_ANSWERS = 12
+const joined = (texts: readonly string[]): string =>
+  [
+    ...texts.slice(0, MAX_ANSWERS),
+    ...(texts.length > MAX_ANSWERS ? [`and ${texts.length - MAX_ANSWERS} more`] : []),
+  ].join('; ')
 
 const EARLIER_VOTES = 'votes from before this phase may explain all that was finalized'
 

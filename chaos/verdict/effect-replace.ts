@@ -23,12 +23,12 @@ export function withoutAnswer(observations: Observations, window: Window, node: 
 export function haltText(observations: Observations, window: Window): string {
   const { rounds, nodes } = observations
   const { compiled, from } = window
-  const { whenHeight } = compiled.fault
-  if (whenHeight === undefined || !hitsAllValidators(compiled, nodes)) return ''
+  const height = compiled.fault.when?.height
+  if (height === undefined || !hitsAllValidators(compiled, nodes)) return ''
   if (staggerOf(compiled) > 0 && haltsOf(observations, window).length === 0) return ''
   const after = rounds.filter(({ at, views }) => at > from && views.length > 0)
   // The old release may have ended before a sample showed its last block.
-  const stoppedAt = Math.max(highestSoFar(rounds)(from), Math.min(whenHeight, highestHead(after[0])))
+  const stoppedAt = Math.max(highestSoFar(rounds)(from), Math.min(height, highestHead(after[0])))
   const next = after.find(round => highestHead(round) > stoppedAt)
   const then = next ? `went on at ${stoppedAt + 1}, ${span(next.at - from)} after the swap` : 'did not go on'
   return `; the chain stopped at height ${stoppedAt} and ${then}`

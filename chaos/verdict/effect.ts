@@ -1,4 +1,5 @@
 // Finding 1: each fault took effect, shown by the counters of this fault. Without that the other findings prove nothing.
+import { writtenName } from '../../api/experiment-values.ts'
 import type { ActionKind } from '../../api/fault-actions.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { isLasting, stopsForGood } from '../matrix.ts'
@@ -12,6 +13,7 @@ import { killEffect, pauseEffect, replaceEffect, restartEffect } from './effect-
 import type { FaultEffect } from './effect-seen.ts'
 import { exitText, unexpectedExits } from './exits.ts'
 import type { Observations, Window } from './observations.ts'
+import { causeText, missingText, turnOf, turnsSummary } from './starts.ts'
 import { finding } from './wording.ts'
 
 const { measured, unmeasured } = finding('effect', 'The faults took effect')
@@ -45,24 +47,45 @@ export function checkEffect(observations: Observations): Finding {
   )
   if (missing.length > 0) {
     const [crash] = unexpectedExits(observations)
-    const names = missing.map(({ name }) => name).join(', ')
-    return unmeasured(`not injected: ${names}${crash ? `; ${exitText(observations, crash)}` : ''}`, { limit })
+    const names = missing.map(({ name }) => name)
+    return unmeasured(`${missingText(observations, names)}${crash ? `; ${exitText(observations, crash)}` : ''}`, {
+      limit,
+    })
   }
   const lapsed = windows.find(window => hasLapsed(observations, window))
   if (lapsed)
     return unmeasured(`${lapsed.record.fault} ended before the run, which took longer than planned`, { limit })
 
   const seen = windows.map(window => ({
+    window,
     name: window.compiled.fault.name,
     ...effects[window.compiled.fault.action.kind](observations, window),
   }))
-  const evidence = seen.flatMap(({ name, lines }) => lines.map(line => `${name}: ${line}`))
+  const evidence = seen.flatMap(({ window, name, lines }) =>
+    [causeText(observations, window), turnOf(observations, window)?.text, ...lines].flatMap(line =>
+      line ? `${name}: ${line}` : [],
+    ),
+  )
   const figures = Object.assign({}, ...seen.map(entry => entry.figures))
   const none = seen.find(entry => entry.seen === false)
   if (none) return measured(false, { value: `${none.name} had no effect: ${none.why}`, limit, figures, evidence })
   const unclear = seen.find(entry => entry.seen === null)
   if (unclear) return unmeasured(`${unclear.name}: ${unclear.why}`, { limit, figures, evidence })
-  return measured(true, { value: seen.map(({ why }) => why).join('; '), limit, figures, evidence })
+  const texts: string[] = []
+  for (const [name, own] of Map.groupBy(seen, ({ window }) => writtenName(window.compiled.fault))) {
+    const turns = turnsSummary(
+      observations,
+      own.map(({ window }) => window),
+    )
+    if (turns?.isDoubted) return unmeasured(`${name}: ${turns.text}`, { limit, figures, evidence })
+    const { why, window } = own[0]!
+    const parts = [why, causeText(observations, window)].filter(Boolean).join(', and it ')
+    texts.push(
+      own.length > 1 ? `${name} ${own.length} times, the first time: ${parts}` : parts,
+      ...(turns ? [turns.text] : []),
+    )
+  }
+  return measured(true, { value: texts.join('; '), limit, figures, evidence })
 }
 
 /** The driver ends even a lasting fault after its planned time, in case the runner is gone. A stopped node then answers again. */

@@ -31,7 +31,7 @@ const upgrade =
   ({ targets = names, height = HALT, pid = null, until }: Upgrade = {}): RecordChange =>
   run => {
     const durationMs = until === undefined ? null : until - SWAPPED_AT
-    const fault = { name: 'swap', atMs: 0, whenHeight: height, durationMs, select: { names: targets } }
+    const fault = { name: 'swap', atMs: 0, when: { height, delayMs: 0 }, durationMs, select: { names: targets } }
     run.experiment = {
       ...run.experiment,
       faults: [{ ...fault, action: { kind: 'replace', command: 'new' } }],

@@ -37,7 +37,7 @@ export const hitsAllValidators = ({ targets }: CompiledFault, nodes: readonly Ru
 
 /** Returns the targets of a `replace` that ended by themselves, as planned, at the height for which the fault waited. */
 export function haltsOf({ rounds, nodes, record: run }: Observations, { compiled, record, from }: Window): Halt[] {
-  const { action, whenHeight: height } = compiled.fault
+  const { action, when: { height } = {} } = compiled.fault
   if (action.kind !== 'replace' || height === undefined || !run.exits) return []
   const { blockIntervalMs } = run.testnet
   const highestUntil = highestSoFar(rounds)

@@ -97,7 +97,10 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     ...conclude(record, findings),
     fidelity: record.injector,
     ...(record.simulation && { simulation: record.simulation }),
-    targets: record.windows.map(({ fault, targets, sides }) => ({ fault, nodes: targets, sides })),
+    targets: record.windows.map(({ fault, targets, sides }) => {
+      const repetitionOf = observations.compiled.get(fault)?.fault.repetition?.of
+      return { fault, ...(repetitionOf !== undefined && { repetitionOf }), nodes: targets, sides }
+    }),
     phases: phasesOf(observations),
     findings,
   }

@@ -79,7 +79,9 @@ export function observe(record: RunRecord): Observations {
   const nodes = record.testnet.nodes.map(node => (weights ? { ...node, weight: weights.get(node.name) ?? 0 } : node))
   const names = nodes.map(({ name }) => name)
   const byPeer = new Map(nodes.flatMap(node => [[node.name, node] as const, [node.peerId, node] as const]))
-  const compiled = new Map(compile(record.experiment, record.testnet.nodes).map(fault => [fault.fault.name, fault]))
+  const compiled = new Map(
+    compile(record.experiment, record.testnet.nodes, record.starts).map(fault => [fault.fault.name, fault]),
+  )
   const joining = new Newcomers(nodes)
   const rounds = roundsOf(record, names).map(round => joining.next(round))
   const newcomers = joining.byName

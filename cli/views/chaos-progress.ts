@@ -29,7 +29,7 @@ export function progressLine(progress: RunProgress, now: number): string {
   const { phase, message, heads, silent, faults, until } = progress
   const active = faults
     .filter(({ state }) => state === 'active')
-    .map(fault => `${fault.name}${timeLeftText(fault.until, now)}`)
+    .map(fault => `${faultLabel(fault)}${timeLeftText(fault.until, now)}`)
   const what =
     active.length > 0
       ? ` ${active.join('; ')}`
@@ -52,10 +52,14 @@ const faultMarks: Partial<Record<FaultProgress['state'], readonly [Style, string
   failed: ['bad', glyphs.bad],
 }
 
-function faultLine({ name, state, until, targets, sides }: FaultProgress, now: number, paint: Paint): string {
+const faultLabel = ({ name, repetition }: FaultProgress): string =>
+  repetition ? `${name} ${repetition.number}/${repetition.times}` : name
+
+function faultLine(fault: FaultProgress, now: number, paint: Paint): string {
+  const { state, until, targets, sides } = fault
   const [tone, glyph] = faultMarks[state] ?? (['dim', glyphs.idle] as const)
   const what = sides.length > 1 ? `cuts ${sides.map(side => side.length).join(' from ')} nodes` : nodes(targets)
-  return `${paint(tone, `${glyph} ${name} ${state}`)}${timeLeftText(until, now)}, ${what}`
+  return `${paint(tone, `${glyph} ${faultLabel(fault)} ${state}`)}${timeLeftText(until, now)}${targets.length > 0 ? `, ${what}` : ''}`
 }
 
 function headLines({ heads }: RunProgress, paint: Paint): string[] {

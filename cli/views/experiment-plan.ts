@@ -62,17 +62,27 @@ export function experimentPlanText(plan: ExperimentPlan): string {
 const warningText = ({ fault, fatal, text }: Warning): string =>
   `${fatal ? 'error' : 'warning'}: ${fault ? `${fault}: ` : ''}${text}`
 
-const hits = ({ targets }: Pick<PlannedFault, 'targets'>, most: number): string =>
-  `${plural(targets.length, 'node')}: ${listed(targets, most)}`
+const picked: Readonly<Record<NonNullable<PlannedFault['pick']>, string>> = {
+  'event-node': 'the node of the event',
+  'next-proposer': 'the next proposer',
+  'most-weight': 'the most weight',
+}
 
-function faultLines(
-  { name, kind, fromMs, toMs, targets, sides }: PlannedFault,
-  { finality }: ExperimentPlan,
-): string[] {
+const hits = ({ targets, pick }: PlannedFault, most: number): string =>
+  pick ? picked[pick] : `${plural(targets.length, 'node')}: ${listed(targets, most)}`
+
+function faultLines(fault: PlannedFault, { finality }: ExperimentPlan): string[] {
+  const { name, kind, fromMs, toMs, when, pick, repeat, targets, sides } = fault
   const expectation = (side: PlannedSide): string => expectationOf(side, finality)
-  const from = fromMs === null ? 'when its height is reached' : `from ${span(fromMs)}`
+  const from = fromMs === null ? (when ?? 'after a new block') : `from ${span(fromMs)}`
   const to = toMs === null ? 'until the end' : fromMs === null ? '' : `to ${span(toMs)}`
-  const head = ['', `${name}: ${kind} ${[from, to].filter(Boolean).join(' ')}, on ${hits({ targets }, MAX_NAMED)}`]
+  const time = [repeat && plural(repeat.times, 'time'), from, to].filter(Boolean).join(' ')
+  const varies = repeat && !repeat.hasSameTargets && !pick
+  const head = [
+    '',
+    `${name}: ${kind} ${time}, ${varies ? 'first ' : ''}on ${hits(fault, MAX_NAMED)}`,
+    ...(pick ? [`  only the run shows which of ${listed(targets, MAX_NAMED)} it hits, and who keeps the quorum`] : []),
+  ]
   if (sides.length < 2)
     return [...head, ...sides.map(side => `  the running nodes stay connected: ${expectation(side)}`)]
   return [

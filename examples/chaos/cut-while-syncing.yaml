@@ -12,7 +12,11 @@ spec:
       select: &one { names: [miner-4] }
       kill: {}
     - { name: narrow, at: 15s, duration: 25s, select: *one, bandwidth: { rate: 64kbit/s } }
-    - { name: cut, at: 24s, duration: 10s, select: *one, partition: { shape: isolate } }
+    - name: cut
+      when: { after: down, event: syncing, nodes: *one, delay: 2s }
+      duration: 10s
+      select: *one
+      partition: { shape: isolate }
   during:
     finality: advances
   heal:

@@ -7,14 +7,11 @@ metadata:
 spec:
   testnet: quickstart
   faults:
-    - name: flap-1
+    - name: flap
       duration: 3s
-      select: &load { names: [load-0] }
-      partition: &cut { shape: isolate }
-    - { name: flap-2, at: 6s, duration: 3s, select: *load, partition: *cut }
-    - { name: flap-3, at: 12s, duration: 3s, select: *load, partition: *cut }
-    - { name: flap-4, at: 18s, duration: 3s, select: *load, partition: *cut }
-    - { name: flap-5, at: 24s, duration: 3s, select: *load, partition: *cut }
+      repeat: { every: 6s, times: 5 }
+      select: { names: [load-0] }
+      partition: { shape: isolate }
   heal:
     within: 20s
     lostTransactions: 0

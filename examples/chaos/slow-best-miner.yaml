@@ -10,13 +10,11 @@ spec:
   faults:
     - name: far
       duration: 30s
-      select:
-        groups: [whale]
+      select: { pick: most-weight }
       latency: { delay: 400ms, jitter: 50ms }
     - name: narrow
       duration: 30s
-      select:
-        groups: [whale]
+      select: { pick: most-weight }
       bandwidth: { rate: 64kbit/s }
   during:
     finality: advances

@@ -14,7 +14,7 @@ const EVERY_MS = 250
 const MAX_FAULTS = 64
 /** Allows for judging the record. */
 const JUDGE_MS = 10_000
-/** Entries of the timeline; later ones are dropped. */
+/** Entries of the timeline; the oldest are dropped. */
 const MAX_TIMELINE = 256
 
 const fault = z.object({
@@ -120,7 +120,7 @@ export class ProgressWriter {
   }
 
   #note(at: number, text: string): void {
-    if (this.#timeline.length < MAX_TIMELINE) this.#timeline.push({ at, text })
+    if (this.#timeline.push({ at, text }) > MAX_TIMELINE) this.#timeline.shift()
   }
 
   #write(

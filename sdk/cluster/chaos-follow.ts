@@ -53,6 +53,7 @@ export async function followExperiment(options: FollowOptions): Promise<StoredEx
   let last = options.stored
   let heardAt = started
   let targets: TargetsByFault | undefined
+  let choices = ''
   let aborted = false
   for (;;) {
     try {
@@ -64,7 +65,10 @@ export async function followExperiment(options: FollowOptions): Promise<StoredEx
       heardAt = performance.now()
       if (isOver(last)) return last
       const { status = {} } = last
-      if (status.plan) targets ??= targetsOf(experiment, status.plan.seed, nodes)
+      const latest = JSON.stringify(status.faults?.map(({ repetition, picked }) => [repetition, picked]) ?? [])
+      if (status.plan && (!targets || latest !== choices))
+        targets = targetsOf(experiment, status.plan.seed, nodes, status.faults)
+      choices = latest
       const withinMs = healWithinMs(experiment.spec)
       const progress = targets && progressOf(status, targets, network, withinMs, Date.now())
       if (progress) onProgress(progress)

@@ -1,7 +1,7 @@
 // Derives a runner's progress from the status of an experiment in a cluster and from the operator's view. Pure.
 import type { Branch } from '../../api/branch.ts'
 import type { ChaosExperiment } from '../../api/experiment.ts'
-import { resolveExperiment } from '../../api/experiment-values.ts'
+import { type ExperimentFault, resolveExperiment, writtenName } from '../../api/experiment-values.ts'
 import type { NodeView } from '../../api/read-api.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
@@ -16,14 +16,32 @@ export interface NetworkView {
   readonly heads: readonly Branch[]
 }
 
-export type TargetsByFault = ReadonlyMap<string, Pick<FaultProgress, 'targets' | 'sides'>>
+export type TargetsByFault = ReadonlyMap<string, Pick<FaultProgress, 'targets' | 'sides' | 'repetition'>>
+
+/** Of each fault, what the runner has reported of its choices. */
+type Choices = readonly Pick<NonNullable<ExperimentStatus['faults']>[number], 'name' | 'repetition' | 'picked'>[]
 
 /** The targets of each fault and the sides of partitions, chosen with the runner's seed as the runner does. */
-export function targetsOf(experiment: ChaosExperiment, seed: string, nodes: readonly SelectableNode[]): TargetsByFault {
+export function targetsOf(
+  experiment: ChaosExperiment,
+  seed: string,
+  nodes: readonly SelectableNode[],
+  choices: Choices = [],
+): TargetsByFault {
+  const choiceOf = (fault: ExperimentFault) => choices.find(({ name }) => name === writtenName(fault))
+  const faults = resolveExperiment(experiment).faults.filter(
+    fault => (fault.repetition?.number ?? 1) === (choiceOf(fault)?.repetition ?? 1),
+  )
+  const starts = faults.map(fault => {
+    const picked = choiceOf(fault)?.picked
+    return { fault: fault.name, picked: picked && { nodes: picked } }
+  })
   return new Map(
-    compile({ ...resolveExperiment(experiment), seed }, nodes).map(compiled => {
-      const sides = compiled.fault.action.kind === 'partition' ? new Reachability(nodes, [compiled]).sides() : []
-      return [compiled.fault.name, { targets: compiled.targets, sides }]
+    compile({ seed, faults }, nodes, starts).map(compiled => {
+      const { fault, targets, isTentative } = compiled
+      const sides = fault.action.kind === 'partition' ? new Reachability(nodes, [compiled]).sides() : []
+      const aim = isTentative ? { targets: [], sides: [] } : { targets, sides }
+      return [writtenName(fault), { ...aim, ...(fault.repetition && { repetition: fault.repetition }) }]
     }),
   )
 }
@@ -92,8 +110,10 @@ function faultsOf(
       ...aim,
     })
     if (targets > 0 && recovered >= targets) return of('over', null)
-    if (injected > 0) return ends !== null && now >= ends ? of('lifting', null) : of('active', ends)
+    if (injected > 0)
+      return ends !== null && now >= ends ? of('lifting', null) : of('active', aim.repetition ? null : ends)
     if (phase === 'heal' || phase === 'observe' || phase === 'done') return of('failed', null)
+    if (targets === 0 && aim.targets.length === 0 && targetsByFault.has(name)) return of('waiting', null)
     return begins !== null && now >= begins ? of('injecting', null) : of('waiting', begins)
   })
 }

@@ -62,12 +62,12 @@ const planned = ({ plan }: ExperimentStatus, fault: string): number =>
 /** Empty when they cannot be computed; faults are then shown without their nodes. */
 function faultTargets(
   experiment: ChaosExperiment | undefined,
-  { plan }: ExperimentStatus,
+  { plan, faults }: ExperimentStatus,
   nodes: readonly SelectableNode[],
 ): TargetsByFault {
   if (!experiment || !plan || nodes.length === 0) return new Map()
   try {
-    return targetsOf(experiment, plan.seed, nodes)
+    return targetsOf(experiment, plan.seed, nodes, faults)
   } catch {
     // Its testnet has changed since the start.
     return new Map()

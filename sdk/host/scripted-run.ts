@@ -81,7 +81,8 @@ export class ScriptedRun {
         ended.record.steady ? 'interrupted' : 'not-ready',
       )
     const { nodes } = testnetFacts(expand(testnet), () => '', Date.now())
-    return { name, ...targetsOf(checked, spec.seed ?? checked.metadata.name, nodes).get(name)! }
+    const choices = [{ name, picked: this.#started.script.picked.get(name) }]
+    return { name, ...targetsOf(checked, spec.seed ?? checked.metadata.name, nodes, choices).get(name)! }
   }
 
   /** Resolves when the fault is gone, which it also is when the run has ended. */
@@ -135,12 +136,13 @@ const modelTime = (index: number, isOver: boolean): Pick<FaultSpec, 'at' | 'dura
     ? { at: `${index}m`, duration: '1s' }
     : { at: `${MAX_FAULTS + index}m`, duration: `${2 * (MAX_FAULTS - index) + 1}m` }
 
-function assertUntimed({ name, at, when, duration, ...action }: WrittenFault): void {
+function assertUntimed({ name, at, when, repeat, duration, ...action }: WrittenFault): void {
   const refuse = (message: string, fix: string): never => {
     throw new UsageError(`fault ${name} ${message}`, fix, 'invalid-input')
   }
   if (at !== undefined || when !== undefined)
     refuse('has `at` or `when`, but begins when it is injected', 'wait in the script, for example with `net.until`')
+  if (repeat !== undefined) refuse('has `repeat`, but is injected once', 'inject it in a loop')
   if (action.replace?.keep)
     refuse('has `keep`, but a script lifts all its faults', 'run it as an experiment of its own')
   // These undo themselves, so the time until they are lifted would hide a slow recovery.

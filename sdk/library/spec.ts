@@ -1480,13 +1480,79 @@ export interface ExperimentDocument {
        */
       at?: string
       /**
-       * Begins the fault at a point of the chain instead of at a time. Not with `at`.
+       * Begins the fault at a height, at an event or after another fault (docs/timing.md). Not with `at`.
        */
       when?: {
         /**
-         * The fault begins when any node has reached this block height. From 1 to 1000000000.
+         * Waits for the end of this fault, or of its last repetition. A `height` or an `event` is awaited from then on. For example `halves`. At most 63 characters.
          */
-        height: number
+        after?: string
+        /**
+         * Waits until any node has reached this block height. Not with `event`. From 1 to 1000000000.
+         */
+        height?: number
+        /**
+         * Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block.
+         */
+        event?: 'syncing' | 'restarted' | 'signed' | 'reorged' | 'finalized'
+        /**
+         * The nodes at which the `event` counts. Default: all nodes.
+         */
+        nodes?: {
+          /**
+           * Only nodes of these groups. From 1 to 1024 items.
+           *
+           * @minItems 1
+           * @maxItems 1024
+           */
+          groups?: string[]
+          /**
+           * Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
+           *
+           * @minItems 1
+           * @maxItems 1024
+           */
+          roles?: string[]
+          /**
+           * Only nodes in these regions. From 1 to 1024 items.
+           *
+           * @minItems 1
+           * @maxItems 1024
+           */
+          regions?: string[]
+          /**
+           * Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
+           *
+           * @minItems 1
+           * @maxItems 1024
+           */
+          names?: string[]
+        }
+        /**
+         * Time from what was awaited to the start. Default: `0s`. A duration, at most `1h`.
+         */
+        delay?: string
+        /**
+         * Time limit for the wait for the `height` or the `event`, after which the run is inconclusive. Default: twice the usual time to that height; for an event 64 block intervals, 8 checkpoints or `1m`, whichever is longest, and without `after` also the time of the faults that have no `when`. A duration, from `1s` to `24h`.
+         */
+        within?: string
+      }
+      /**
+       * Injects the fault several times, as `NAME-1`, `NAME-2` and so on. A run holds 256 faults with their repetitions.
+       */
+      repeat?: {
+        /**
+         * How often the fault is injected in all. From 1 to 256.
+         */
+        times: number
+        /**
+         * Time from one start to the next; longer than `duration`. With `when.event` each repetition waits for a new event, and this is the least time and may be omitted. A duration, from `200ms` to `24h`.
+         */
+        every?: string
+        /**
+         * `new`: the seed chooses the nodes and sides again for each repetition. `same`: it chooses once. Default: `new`.
+         */
+        targets?: 'new' | 'same'
       }
       /**
        * How long the fault lasts. Only `kill`, `pause` and `replace` may omit it, and then last until the end of the run. A duration, from `100ms` to `24h`.
@@ -1524,6 +1590,10 @@ export interface ExperimentDocument {
          * @maxItems 1024
          */
         names?: string[]
+        /**
+         * Picks among the matching nodes when the fault begins. `event-node`: the node at which `when.event` happened. `next-proposer`: the validator whose turn is next; the fault waits for a new block after which that is a matching node that runs. `most-weight`: the validator with the most weight in the live set, or `count` of them.
+         */
+        pick?: 'event-node' | 'next-proposer' | 'most-weight'
         /**
          * Only this share of the matching nodes, rounded up and chosen by the seed. Not with `count`. A percentage, from `0.1%` to `100%`.
          */
@@ -1758,7 +1828,7 @@ export interface ExperimentDocument {
         dropWithin?: string
       }
       /**
-       * Limits that must hold while this fault is in force. Its `lag` applies to its targets only.
+       * Limits that must hold while this fault is in force, in each repetition. Its `lag` applies to its targets only.
        */
       during?: {
         /**

@@ -109,8 +109,8 @@ export async function runOn(
       onProgress: now => {
         writer.update(now)
         onProgress?.(now)
-        for (const { name, state } of now.faults)
-          if (state === 'active' || state === 'over') script?.report(name, { isOver: state === 'over' })
+        for (const { name, state, picked } of now.faults)
+          if (state === 'active' || state === 'over') script?.report(name, { isOver: state === 'over', picked })
       },
     })
     keepLastRun(folder, result)

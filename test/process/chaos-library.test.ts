@@ -35,7 +35,7 @@ const chosen = experiments.filter(({ name }) => all || everyday.includes(name))
 if (chosen.length < experiments.length) test.skip('the whole library passes on processes')
 
 /** Fields that are times of the fault, at any depth. */
-const scaled = ['at', 'duration', 'stagger', 'delay', 'jitter', 'ahead', 'behind']
+const scaled = ['at', 'duration', 'every', 'stagger', 'delay', 'jitter', 'ahead', 'behind']
 function scaledBy(value: unknown, factor: number, field = ''): unknown {
   if (Array.isArray(value)) return value.map(item => scaledBy(item, factor))
   if (typeof value === 'object' && value !== null)

@@ -160,6 +160,24 @@ test.each([
   expect(last.at - resumedAt).toBeGreaterThan(950)
 })
 
+test.each([
+  ['during the delay after the event', ({ starts }: RunCheckpoint) => starts?.[0]?.cause !== undefined],
+  ['while the picked node is down', ({ windows }: RunCheckpoint) => Boolean(windows[0]?.injectedAt)],
+])('%s: the fault keeps its event and its node, and each repetition happens once', async (_, dies) => {
+  const toy = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
+  stops.push(() => toy.stop())
+  const when = { event: 'signed', delayMs: 300 } as const
+  const first: ExperimentFault = { ...kill, name: 'kill-1', durationMs: 1_000, when, select: { pick: 'event-node' } }
+  const faults = [first, { ...first, name: 'kill-2', when: { ...when, after: { fault: 'kill-1' } } }]
+  const calls: string[] = []
+  const checkpoint = await diesWhen(toy.target({}, calls), faults, dies)
+  const { record } = await runExperiment({ experiment: experiment(faults), target: toy.target({}, calls), checkpoint })
+  const causes = record.starts!.map(({ cause }) => cause!)
+  expect(causes).toEqual([checkpoint.starts![0]!.cause, expect.anything()])
+  expect(causes[1]!.at).toBeGreaterThanOrEqual(record.windows[0]!.liftedAt!)
+  expect(calls).toEqual(causes.flatMap(({ node }) => [`kill ${node}`, `revive ${node}`]))
+})
+
 test('rows end no later than the lease and the end of the fault', async () => {
   const toy = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
   stops.push(() => toy.stop())

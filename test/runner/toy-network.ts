@@ -270,6 +270,7 @@ export class ToyNetwork {
         role: 'miner',
         region: 'here',
         weight: 1,
+        validator: name,
         peerId,
         host: '127.0.0.1',
       })),

@@ -1,6 +1,7 @@
 // Heads by node over time, coloured and named by branch, with the faults above.
 
 import { nameOfAction } from '../../../api/fault-actions.ts'
+import type { FaultWindow } from '../../../api/run.ts'
 import { plural } from '../../../foundation/format.ts'
 import type { BranchHistory } from '../../branch-history.ts'
 import { staggerOf } from '../../matrix.ts'
@@ -18,7 +19,9 @@ const LANE = 22
 const FAULT_LETTER = 8
 
 export function headsChart(observations: Observations, branches: BranchHistory, axis: TimeAxis): string {
-  const lanes = observations.record.windows.slice(0, MAX_LANES)
+  const { record, compiled } = observations
+  const laneOf = ({ fault }: FaultWindow): string => compiled.get(fault)?.fault.repetition?.of ?? fault
+  const lanes = [...Map.groupBy(record.windows, laneOf)].slice(0, MAX_LANES)
   const names = rowNames(observations)
   const top = 6 + lanes.length * LANE + (lanes.length > 0 ? 8 : 0)
   const bottom = top + names.length * ROW
@@ -30,7 +33,7 @@ export function headsChart(observations: Observations, branches: BranchHistory, 
     'Heads by node over time: one row for each node, with the name of the branch that it followed',
     bottom + 24,
     bands(observations, axis, 4, bottom),
-    ...lanes.map((_, index) => faultLane(observations, index, axis)),
+    ...lanes.map(([name, windows], index) => faultLane(observations, name, windows, index, axis)),
     ...rows,
     element('line', { class: 'frame', x1: axis.x(axis.from), x2: axis.x(axis.to), y1: bottom, y2: bottom }),
     timeTicks(axis, bottom),
@@ -54,39 +57,44 @@ export function rowNames({ names, record }: Observations): string[] {
   )
 }
 
-/** One fault as a bar from its injection to its end; a staggered fault has a bar for each turn. */
-function faultLane({ record, windows }: Observations, index: number, { x, to, zero }: TimeAxis): string {
-  const window = record.windows[index]!
+/** One fault as a bar from its injection to its end, or a bar for each repetition and each turn. */
+function faultLane(
+  observations: Observations,
+  name: string,
+  windows: readonly FaultWindow[],
+  index: number,
+  axis: TimeAxis,
+): string {
+  const { x } = axis
   const y = 6 + index * LANE
-  const compiled = windows.find(other => other.record === window)?.compiled
-  const from = window.injectedAt ?? window.plannedStart
-  const until = window.liftedAt ?? window.endedAt ?? to
-  const turns = compiled && staggerOf(compiled) > 0 ? (window.hits ?? []) : []
-  const spans = turns.length > 0 ? turns.map(hit => ({ from: hit.at, to: hit.until ?? until })) : [{ from, to: until }]
-  const action = record.experiment.faults.find(({ name }) => name === window.fault)?.action
+  const action = observations.compiled.get(windows[0]!.fault)?.fault.action
   const kind = action && nameOfAction(action)
-  const text = `${window.fault}${kind && kind !== window.fault ? ` (${kind})` : ''}${window.injectedAt === null ? ': not injected' : ''}`
-  const title = `${text}, ${offset(from, zero)} to ${offset(until, zero)}, ${plural(window.targets.length, 'node')}`
+  const bars = windows.flatMap(window => barsOf(observations, window, kind, axis))
   return (
-    rowLabel(window.fault, y + 13) +
-    spans
-      .map(part =>
+    rowLabel(name, y + 13) +
+    bars
+      .map(({ from, to, title }) =>
         element(
           'rect',
-          {
-            class: 'fault',
-            x: x(part.from),
-            y: y + 2,
-            width: Math.max(2, x(part.to) - x(part.from)),
-            height: LANE - 6,
-            rx: 2,
-          },
+          { class: 'fault', x: x(from), y: y + 2, width: Math.max(2, x(to) - x(from)), height: LANE - 6, rx: 2 },
           textElement('title', {}, title),
         ),
       )
       .join('') +
-    faultName(kind ?? '', x(spans[0]!.from), x(spans.at(-1)!.to), x(spans[0]!.to), y + 14)
+    faultName(kind ?? '', x(bars[0]!.from), x(bars.at(-1)!.to), x(bars[0]!.to), y + 14)
   )
+}
+
+function barsOf({ windows }: Observations, window: FaultWindow, kind: string | undefined, { to, zero }: TimeAxis) {
+  const compiled = windows.find(other => other.record === window)?.compiled
+  const from = window.injectedAt ?? window.plannedStart
+  const until = window.liftedAt ?? window.endedAt ?? to
+  const turns = compiled && staggerOf(compiled) > 0 ? (window.hits ?? []) : []
+  const text = `${window.fault}${kind && kind !== window.fault ? ` (${kind})` : ''}${window.injectedAt === null ? ': not injected' : ''}`
+  const title = `${text}, ${offset(from, zero)} to ${offset(until, zero)}, ${plural(window.targets.length, 'node')}`
+  return turns.length > 0
+    ? turns.map(hit => ({ from: hit.at, to: hit.until ?? until, title }))
+    : [{ from, to: until, title }]
 }
 
 /** Inside the bar if it fits, otherwise on its right, or on its left near the edge. */

@@ -1,6 +1,6 @@
 // The targets of the faults, and the figures before, during and after them.
 import type { Verdict } from '../../../api/verdict.ts'
-import { phaseTable, targetText } from '../phase-table.ts'
+import { phaseTable, targetTexts } from '../phase-table.ts'
 import { element, textElement } from './markup.ts'
 import { section } from './sections.ts'
 
@@ -8,7 +8,7 @@ export function phasesSection(verdict: Verdict): string {
   const [head = [], ...rows] = phaseTable(verdict, true)
   return section(
     'Before, during and after',
-    element('ul', {}, ...verdict.targets.map(targets => textElement('li', {}, targetText(targets)))),
+    element('ul', {}, ...targetTexts(verdict).map(text => textElement('li', {}, text))),
     element(
       'table',
       { class: 'phases' },

@@ -1,14 +1,14 @@
 // Whether an experiment can run on its testnet, and the plan of its run when it can. Pure.
 import { checkShared } from '../../../api/check/experiment.ts'
 import { VERSION_ANNOTATION } from '../../../api/experiment.ts'
-import { healWithinMs } from '../../../api/experiment-values.ts'
+import { healWithinMs, writtenName } from '../../../api/experiment-values.ts'
 import { nameOfAction } from '../../../api/fault-actions.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../../api/status.ts'
 import { testnetDocument } from '../../../api/testnet.ts'
 import { milliseconds } from '../../../api/units.ts'
 import { checkAgainst, checkNodeCount } from '../../../chaos/check.ts'
 import { compile, isLasting, lengthOf } from '../../../chaos/matrix.ts'
-import { latestStartMs, runLength } from '../../../chaos/run-length.ts'
+import { latestStarts, runLength } from '../../../chaos/run-length.ts'
 import { secondsText } from '../../../foundation/format.ts'
 import { placements } from '../../testnet/expand.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
@@ -61,20 +61,24 @@ export function planOf(experiment: ValidExperiment, testnet: ValidTestnet, now: 
   const pace = { ...chainPromises(testnet), blockIntervalMs: milliseconds(blockInterval), checkpointInterval }
   const length = longestRun(values, compiled, pace)
   const { restMs } = runLength(values, compiled, pace)
+  const latest = latestStarts(compiled, pace)
   const spec = JSON.stringify(testnet.spec)
   return {
     seed: values.seed,
     endsBy: new Date(now + length).toISOString(),
     ...(values.heal.withinMs > healWithinMs(experiment.spec) && { healWithin: secondsText(values.heal.withinMs) }),
     testnet: { uid: testnet.metadata.uid ?? '', ...(spec.length <= MAX_PLANNED_TESTNET_CHARS && { spec }) },
-    faults: compiled.map(each => ({
-      name: each.fault.name,
-      action: nameOfAction(each.fault.action),
-      targets: each.targets.length,
-      at: secondsText(each.fault.atMs),
-      // At the latest: a fault may wait for a height, and one without a duration lasts until the end of the run.
-      until: secondsText(isLasting(each) ? restMs : latestStartMs(each.fault, pace) + lengthOf(each)),
-    })),
+    faults: [...Map.groupBy(compiled, ({ fault }) => writtenName(fault))].map(([name, repetitions]) => {
+      const [first, last] = [repetitions[0]!, repetitions.at(-1)!]
+      return {
+        name,
+        action: nameOfAction(first.fault.action),
+        targets: first.targets.length,
+        at: secondsText(first.fault.atMs),
+        // At the latest: a fault may wait for an event, and one without a duration lasts until the end of the run.
+        until: secondsText(isLasting(last) ? restMs : latest.get(last.fault.name)! + lengthOf(last)),
+      }
+    }),
   }
 }
 

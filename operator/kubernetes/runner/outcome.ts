@@ -1,8 +1,10 @@
 // The runner's part of the experiment's status. Pure. Every write contains all of it, because omitted fields are removed.
 
 import { MAX_CONDITION_MESSAGE_CHARS } from '../../../api/conditions.ts'
+import { writtenName } from '../../../api/experiment-values.ts'
 import type { RunRecord } from '../../../api/run.ts'
 import type { ExperimentPhase, ExperimentStatus } from '../../../api/status.ts'
+import { MAX_LISTED_PICKS } from '../../../api/status.ts'
 import type { Finding, Verdict } from '../../../api/verdict.ts'
 import { attackFiguresOf } from '../../../chaos/report/attack-figures.ts'
 import { findingOutcome, headlineOf } from '../../../chaos/report/outcome.ts'
@@ -51,10 +53,16 @@ export function statusWhile(
     message: message === '' ? 'judging the record' : `waiting for ${message}`,
     ...(startedAt !== undefined && { startedAt: time(startedAt) }),
     fidelity,
-    faults: faults.map(({ name, state, targets }) => {
+    faults: faults.map(({ name, state, targets, repetition, picked }) => {
       const all = targets.length
       const injected = state === 'active' || state === 'lifting' || state === 'over' ? all : 0
-      return { name, targets: all, injected, recovered: state === 'over' ? all : 0 }
+      return {
+        name,
+        ...choiceOf(repetition?.number, picked),
+        targets: all,
+        injected,
+        recovered: state === 'over' ? all : 0,
+      }
     }),
   }
 }
@@ -120,15 +128,25 @@ function endPhase(
 
 const inconclusive = (reason: string): { phase: ExperimentPhase; reason: string } => ({ phase: 'Inconclusive', reason })
 
-function outcomes({ experiment, windows }: RunRecord): NonNullable<RunnerStatus['faults']> {
-  return experiment.faults.map(({ name }) => {
-    const window = windows.find(({ fault }) => fault === name)
+/** What a reader needs to compute the targets of a fault. */
+const choiceOf = (repetition: number | undefined, picked: readonly string[] | undefined) => ({
+  ...(repetition !== undefined && { repetition }),
+  ...(picked && picked.length <= MAX_LISTED_PICKS && { picked: [...picked] }),
+})
+
+function outcomes({ experiment, windows, starts }: RunRecord): NonNullable<RunnerStatus['faults']> {
+  return [...Map.groupBy(experiment.faults, writtenName)].map(([name, repetitions]) => {
+    const window = windows.findLast(({ fault }) => repetitions.some(each => each.name === fault))
     if (!window) return { name, targets: 0, injected: 0, recovered: 0 }
+    const choice = choiceOf(
+      repetitions.find(each => each.name === window.fault)?.repetition?.number,
+      starts?.find(({ fault }) => fault === window.fault)?.picked?.nodes,
+    )
     const { targets, failures, injectedAt, endedAt } = window
     const stuck = new Set(failures.map(({ node }) => node))
     const whole = targets.filter(node => !stuck.has(node)).length
     const injected = injectedAt === null ? whole : targets.length
-    return { name, targets: targets.length, injected, recovered: endedAt === null ? injected : whole }
+    return { name, ...choice, targets: targets.length, injected, recovered: endedAt === null ? injected : whole }
   })
 }
 

@@ -1,5 +1,6 @@
 // One run in a cluster, from reading the stored experiment to writing its final status.
 
+import { writtenName } from '../../../api/experiment-values.ts'
 import { nameOfAction } from '../../../api/fault-actions.ts'
 import { endPhases } from '../../../api/status.ts'
 import { rowId } from '../../../chaos/matrix.ts'
@@ -179,8 +180,8 @@ async function finalStatus(
       ...lapsed,
     ]
     log.info('running', { fidelity: choice.fidelity, notes, takenOver: checkpoint !== undefined })
-    const kinds = new Map(experiment.faults.map(({ name, action }) => [name, nameOfAction(action)]))
-    const held = new Map(experiment.faults.map(({ name }) => [rowId(experiment.name, name), name]))
+    const kinds = new Map(experiment.faults.map(fault => [writtenName(fault), nameOfAction(fault.action)]))
+    const held = new Map(experiment.faults.map(fault => [rowId(experiment.name, fault.name), writtenName(fault)]))
     meters.testnet = expanded.name
     let startedAt = checkpoint?.phases.find(({ phase }) => phase === 'inject')?.at
     let testnetGone = false

@@ -157,16 +157,121 @@ spec:
                           - rule: duration(self) <= duration('24h')
                             message: must be at most 24h
                       when:
-                        description: Begins the fault at a point of the chain instead of at a time. Not with `at`.
+                        description: Begins the fault at a height, at an event or after another fault (docs/timing.md). Not with `at`.
                         type: object
                         properties:
+                          after:
+                            description: Waits for the end of this fault, or of its last repetition. A `height` or an `event` is awaited from then on. For example `halves`. At most 63 characters.
+                            type: string
+                            maxLength: 63
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                           height:
+                            description: Waits until any node has reached this block height. Not with `event`. From 1 to 1000000000.
                             type: integer
                             minimum: 1
                             maximum: 1000000000
-                            description: The fault begins when any node has reached this block height. From 1 to 1000000000.
+                          event:
+                            description: "Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block."
+                            type: string
+                            enum:
+                              - syncing
+                              - restarted
+                              - signed
+                              - reorged
+                              - finalized
+                          nodes:
+                            description: "The nodes at which the `event` counts. Default: all nodes."
+                            type: object
+                            properties:
+                              groups:
+                                description: Only nodes of these groups. From 1 to 1024 items.
+                                minItems: 1
+                                maxItems: 1024
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                x-kubernetes-list-type: atomic
+                              roles:
+                                description: Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
+                                minItems: 1
+                                maxItems: 1024
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                x-kubernetes-list-type: atomic
+                              regions:
+                                description: Only nodes in these regions. From 1 to 1024 items.
+                                minItems: 1
+                                maxItems: 1024
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                x-kubernetes-list-type: atomic
+                              names:
+                                description: Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
+                                minItems: 1
+                                maxItems: 1024
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                x-kubernetes-list-type: atomic
+                          delay:
+                            description: "Time from what was awaited to the start. Default: `0s`. A duration, at most `1h`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) <= duration('1h')
+                                message: must be at most 1h
+                          within:
+                            description: "Time limit for the wait for the `height` or the `event`, after which the run is inconclusive. Default: twice the usual time to that height; for an event 64 block intervals, 8 checkpoints or `1m`, whichever is longest, and without `after` also the time of the faults that have no `when`. A duration, from `1s` to `24h`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('1s')
+                                message: must be at least 1s
+                              - rule: duration(self) <= duration('24h')
+                                message: must be at most 24h
+                        x-kubernetes-validations:
+                          - rule: "has(self.height) ? !has(self.event) : has(self.event) || has(self.after)"
+                            message: a fault waits for a height or an event, for the end of another fault (after), or for both in turn
+                      repeat:
+                        description: Injects the fault several times, as `NAME-1`, `NAME-2` and so on. A run holds 256 faults with their repetitions.
+                        type: object
+                        properties:
+                          times:
+                            type: integer
+                            minimum: 1
+                            maximum: 256
+                            description: How often the fault is injected in all. From 1 to 256.
+                          every:
+                            description: Time from one start to the next; longer than `duration`. With `when.event` each repetition waits for a new event, and this is the least time and may be omitted. A duration, from `200ms` to `24h`.
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('200ms')
+                                message: must be at least 200ms
+                              - rule: duration(self) <= duration('24h')
+                                message: must be at most 24h
+                          targets:
+                            default: new
+                            description: "`new`: the seed chooses the nodes and sides again for each repetition. `same`: it chooses once. Default: `new`."
+                            type: string
+                            enum:
+                              - new
+                              - same
                         required:
-                          - height
+                          - times
                       duration:
                         description: How long the fault lasts. Only `kill`, `pause` and `replace` may omit it, and then last until the end of the run. A duration, from `100ms` to `24h`.
                         type: string
@@ -221,6 +326,13 @@ spec:
                               minLength: 1
                               maxLength: 253
                             x-kubernetes-list-type: atomic
+                          pick:
+                            description: "Picks among the matching nodes when the fault begins. `event-node`: the node at which `when.event` happened. `next-proposer`: the validator whose turn is next; the fault waits for a new block after which that is a matching node that runs. `most-weight`: the validator with the most weight in the live set, or `count` of them."
+                            type: string
+                            enum:
+                              - event-node
+                              - next-proposer
+                              - most-weight
                           percent:
                             description: Only this share of the matching nodes, rounded up and chosen by the seed. Not with `count`. A percentage, from `0.1%` to `100%`.
                             type: string
@@ -673,7 +785,7 @@ spec:
                             message: always-new is a tactic of the strategy lie
                             fieldPath: .tactic
                       during:
-                        description: Limits that must hold while this fault is in force. Its `lag` applies to its targets only.
+                        description: Limits that must hold while this fault is in force, in each repetition. Its `lag` applies to its targets only.
                         type: object
                         properties:
                           finality:
@@ -882,6 +994,12 @@ spec:
                       - rule: has(self.duration) || has(self.kill) || has(self.pause) || has(self.replace)
                         message: "only a kill, a pause or a replacement may last until the end of the run: add a duration"
                         fieldPath: .duration
+                      - rule: "!has(self.repeat) || (has(self.duration) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(self.duration) : has(self.when) && has(self.when.event)))"
+                        message: needs a duration, and a longer period in every; only with when.event the period may be omitted
+                        fieldPath: .repeat
+                      - rule: "!has(self.select) || !has(self.select.pick) || self.select.pick != 'event-node' || (has(self.when) && has(self.when.event))"
+                        message: "event-node needs an event: add when.event"
+                        fieldPath: .select.pick
                       - rule: "!has(self.partition) || self.partition.shape != 'groups' || !has(self.select)"
                         message: does not apply to shape groups, which lists its sides itself
                         fieldPath: .select
@@ -1655,7 +1773,7 @@ spec:
                           until:
                             type: string
                             maxLength: 16
-                            description: Its latest end, counted from `startedAt`, such as `25s`. At most 16 characters.
+                            description: Its latest end, or that of its last repetition, counted from `startedAt`, such as `25s`. At most 16 characters.
                         required:
                           - name
                           - action
@@ -1684,6 +1802,19 @@ spec:
                         minimum: 0
                         maximum: 5000
                         description: Number of nodes that it targets. From 0 to 5000.
+                      repetition:
+                        description: "With `repeat`: the number of the latest repetition, which this entry describes. At least 1."
+                        type: integer
+                        minimum: 1
+                        maximum: 9007199254740991
+                      picked:
+                        description: "With `select.pick`: the nodes that were picked, unless they are too many to list. At most 16 items."
+                        maxItems: 16
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 253
+                        x-kubernetes-list-type: atomic
                       injected:
                         type: integer
                         minimum: 0

@@ -1,0 +1,203 @@
+// The start of a fault: waits for its time or its trigger, and picks its targets. What it has seen goes into `record.starts`, so that
+// another runner neither waits again nor picks other nodes.
+import type { ExperimentFault, Trigger } from '../../api/experiment-values.ts'
+import type { FaultStart, RecordedEvent } from '../../api/run.ts'
+import { span } from '../../foundation/format.ts'
+import { pause } from '../../foundation/pause.ts'
+import { actsOnProcesses, type CompiledFault } from '../matrix.ts'
+import { longestWaitMs, usualWaitMs } from '../run-length.ts'
+import { heaviestNodes, matchingNodes } from '../select.ts'
+import { eventTypes, isSynced, watchedNodes, watchedText } from '../triggers.ts'
+import { hitsAllValidators, isPlannedEnd, isPlannedHalt, unseenBlocks } from '../verdict/exits.ts'
+import { heightAt } from '../verdict/healing.ts'
+import type { Session } from './session.ts'
+
+/** An event that recurs is skipped at this age: it is from the time before a takeover, or its node was paused. */
+const STALE_MS = 2_000
+
+type Cause = NonNullable<FaultStart['cause']>
+type Picked = NonNullable<FaultStart['picked']>
+
+/**
+ * Resolves when the fault is due and `session.compiled` has its targets; with false when it cannot begin, or when the signal
+ * aborts. The fault of `when.after` must be over.
+ */
+export async function waitForStart(session: Session, compiled: CompiledFault, startedAt: number): Promise<boolean> {
+  const { record, signal, now } = session
+  const { fault } = compiled
+  const { when, select } = fault
+  if (!when) await pause(startedAt + fault.atMs - now(), signal)
+  if (signal.aborted || !(when || select.pick)) return !signal.aborted
+  const start = session.recorder.start(fault.name)
+  const giveUp = (reason: string): false => {
+    if (signal.aborted) return false
+    start.failure = reason
+    session.recorder.note(`${fault.name} did not begin: ${reason}`)
+    return false
+  }
+  if (start.failure !== undefined) return false
+  if (when) {
+    const before = record.windows.find(window => window.fault === when.after?.fault)
+    if (when.after && !before?.liftedAt) return false
+    if (!start.cause) {
+      // From the start of the lifting, because the first nodes are back before the last.
+      const since = before
+        ? Math.max(before.liftedAt!, before.plannedStart + (when.after?.periodMs ?? 0))
+        : session.enteredAt('inject')!
+      await pause(since - now(), signal)
+      const cause = await waitForCause(session, compiled, when, since)
+      if (typeof cause === 'string') return giveUp(cause)
+      start.cause = cause
+      if (when.delayMs > 0) await session.save()
+    }
+    await pause(start.cause.at + when.delayMs - now(), signal)
+  }
+  if (select.pick && !start.picked && !signal.aborted) {
+    const picked = await pickTargets(session, fault, start.cause)
+    if (typeof picked === 'string') return giveUp(picked)
+    start.picked = picked
+    session.retarget(fault.name)
+  }
+  // Faults on processes store the state themselves before they act.
+  if (!actsOnProcesses(compiled)) await session.save()
+  return !signal.aborted
+}
+
+/** Returns what set the fault off, or the reason why nothing did. */
+async function waitForCause(
+  session: Session,
+  compiled: CompiledFault,
+  { height, event }: Trigger,
+  since: number,
+): Promise<Cause | string> {
+  const { testnet, now } = session
+  const withinMs = longestWaitMs(compiled, session.compiled, testnet)
+  const deadline = now() + withinMs
+  if (height !== undefined)
+    return (await reachHeight(session, compiled, height, deadline))
+      ? { at: now(), height }
+      : `no node reached height ${height}`
+  if (event === undefined) return { at: now() }
+  const { did, heightIn, recurs } = eventTypes[event]
+  const watched = new Map(watchedNodes(compiled.fault, testnet.nodes).map(node => [node.name, node]))
+  const finalized = session.record.samples.reduce(
+    (most, { at, status }) => (at <= since ? Math.max(most, status?.finalized.height ?? 0) : most),
+    0,
+  )
+  const cause = heightIn
+    ? await firstEvent(session, deadline, ({ node, event: report }) => {
+        if (!watched.has(node) || report.at < since || (recurs && report.at < now() - STALE_MS)) return undefined
+        const height = heightIn(report, watched.get(node)!, finalized)
+        // The node's clock may be a little ahead.
+        return height === undefined ? undefined : { at: Math.min(report.at, now()), node, height }
+      })
+    : await firstRestart(session, deadline, watched, since)
+  if (cause) return cause
+  const nobody = watchedText(compiled.fault, testnet.nodes, 'no node', 'none of')
+  return `${nobody}${watched.size === 1 ? ' never' : ''} ${did} within ${span(withinMs)} (\`when.within\`)`
+}
+
+/** Returns the first result of `look` for the events so far and those that come; undefined at the deadline or after an abort. */
+async function firstEvent<T>(
+  { recorder, signal, now }: Session,
+  deadline: number,
+  look: (event: RecordedEvent) => T | undefined,
+): Promise<T | undefined> {
+  let result: T | undefined
+  const found = new AbortController()
+  const listener = (event: RecordedEvent): void => {
+    result ??= look(event)
+    if (result !== undefined) found.abort()
+  }
+  recorder.record.events.forEach(listener)
+  recorder.listeners.add(listener)
+  await pause(deadline - now(), AbortSignal.any([signal, found.signal]))
+  recorder.listeners.delete(listener)
+  return result
+}
+
+/** Waits for the first answer of a process that started after `since`. The first process of a node that joins is no restart. */
+const firstRestart = (
+  { sampler, recorder, signal }: Session,
+  deadline: number,
+  watched: ReadonlyMap<string, unknown>,
+  since: number,
+): Promise<Cause | undefined> =>
+  sampler.until(
+    rounds => {
+      for (const [node, { startedAt, head }] of rounds.at(-1)?.digests ?? [])
+        if (watched.has(node) && startedAt >= since && startedAt !== recorder.newcomers.byName.get(node)?.startedAt)
+          return { at: startedAt, node, height: head.height }
+      return undefined
+    },
+    deadline,
+    signal,
+  )
+
+async function reachHeight(session: Session, compiled: CompiledFault, height: number, deadline: number) {
+  const { sampler, recorder, testnet, signal } = session
+  const { fault, targets } = compiled
+  const highest = (): number => heightAt(sampler.rounds, Number.POSITIVE_INFINITY)
+  if (highest() > height)
+    recorder.note(`${fault.name} begins immediately: it waits for height ${height}, and the chain is at ${highest()}`)
+  // An old release may end at its halt height before a sample shows that block, or refuse to execute it and run on.
+  const hasHalted = (node: string): boolean =>
+    isPlannedHalt(sampler.rounds.at(-1)?.digests.get(node)?.problem ?? '', height) ||
+    recorder.record.exits?.some(exit => exit.node === node && isPlannedEnd(exit, height)) === true
+  const haveHalted = (): boolean =>
+    fault.action.kind === 'replace' &&
+    hitsAllValidators(compiled, testnet.nodes) &&
+    highest() >= height - unseenBlocks(testnet.blockIntervalMs) &&
+    targets.every(hasHalted)
+  return await sampler.until(() => highest() >= height || haveHalted() || undefined, deadline, signal)
+}
+
+/** Returns the targets, or the reason why there are none. */
+async function pickTargets(session: Session, { select }: ExperimentFault, cause?: Cause): Promise<Picked | string> {
+  const candidates = matchingNodes(session.testnet.nodes, select)
+  if (select.pick === 'event-node') return { nodes: [cause!.node!] }
+  if (select.pick === 'next-proposer') return await nextProposer(session, candidates)
+  const weights = liveWeights(session)
+  const weighed = candidates.map(node => (weights ? { ...node, weight: weights.get(node.validator ?? '') ?? 0 } : node))
+  const nodes = heaviestNodes(
+    weighed.filter(({ weight }) => weight > 0),
+    select.count,
+  ).map(({ name }) => name)
+  return nodes.length > 0 ? { nodes } : 'none of the selected nodes is in the validator set'
+}
+
+/** Returns the weights by key in the newest set that a node has reported; undefined when none has. */
+function liveWeights({ record }: Session): Map<string, number> | undefined {
+  const sets = record.samples.flatMap(({ status }) => status?.validators ?? [])
+  const newest = sets.sort((a, b) => a.fromHeight - b.fromHeight).at(-1)
+  return newest && new Map(newest.members.map(({ key, weight }) => [key, weight]))
+}
+
+/**
+ * Waits for a new head after which it is the turn of a running candidate. The head must be younger than half a block interval, or
+ * the next block may be on its way already.
+ */
+async function nextProposer(session: Session, candidates: Session['testnet']['nodes']): Promise<Picked | string> {
+  const { testnet, now } = session
+  const withinMs = usualWaitMs(testnet)
+  let newest: { hash: string; nextProposer: string; delayMs: number } | undefined
+  let highest = 0
+  /** The times of blocks may lag behind the clock: the block that arrived soonest counts as new. */
+  let leastDelayMs = Number.POSITIVE_INFINITY
+  const picked = await firstEvent(session, now() + withinMs, ({ event }) => {
+    if (event.kind === 'block' && event.nextProposer !== undefined && !isSynced(event)) {
+      leastDelayMs = Math.min(leastDelayMs, event.delayMs)
+      if (event.height > highest) newest = { ...event, nextProposer: event.nextProposer }
+    }
+    if (event.kind !== 'head' || event.hash !== newest?.hash || event.height <= highest) return undefined
+    highest = event.height
+    const ageMs = now() - event.at + newest.delayMs - leastDelayMs
+    const node = candidates.find(({ validator }) => validator === newest!.nextProposer)
+    if (!node || session.isStopped(node.name) || ageMs > testnet.blockIntervalMs / 2) return undefined
+    return { nodes: [node.name], height: event.height + 1 }
+  })
+  if (picked) return picked
+  return newest
+    ? `within ${span(withinMs)} no new block named a selected, running node as the next proposer`
+    : 'no node reports the next proposer (docs/timing.md)'
+}

@@ -1,0 +1,121 @@
+// Faults that repeat, wait or pick their targets: from the file to the plan.
+import { expect, test } from 'vitest'
+import type { ChaosExperiment } from '../api/experiment.ts'
+import { resolveExperiment } from '../api/experiment-values.ts'
+import { parseResources } from '../api/kinds.ts'
+import type { NodeEvent } from '../api/observation.ts'
+import { promisesOfProtocol } from '../api/promises.ts'
+import type { TestnetFacts } from '../api/run.ts'
+import { planExperiment } from './foresight.ts'
+import { compile } from './matrix.ts'
+import { latestStarts } from './run-length.ts'
+import { eventTypes } from './triggers.ts'
+
+const experimentOf = (...faults: string[]) =>
+  resolveExperiment(
+    parseResources(
+      `apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata: { name: test }
+spec: { testnet: net, faults: [${faults.map(fault => `{ ${fault} }`).join(', ')}] }`,
+      'f.yaml',
+    )[0]!.value as ChaosExperiment,
+  )
+const kill = (name: string, more = ''): string => `name: ${name}, duration: 5s, kill: {}, ${more}`
+
+const testnetOf = (protocol: keyof typeof promisesOfProtocol): TestnetFacts => ({
+  ...promisesOfProtocol[protocol],
+  name: 'net',
+  seed: 'net',
+  blockIntervalMs: 1_000,
+  checkpointInterval: 4,
+  quorum: { numerator: 2, denominator: 3 },
+  nodes: [1, 1, 3, 1, 1, 0].map((weight, index) => {
+    const [name, group] = [`n-${index}`, weight > 0 ? 'miner' : 'full']
+    return { name, group, role: group, region: '', weight, peerId: name, host: '', ...(weight && { validator: name }) }
+  }),
+})
+const net = testnetOf('trellis')
+
+test.each([
+  [[kill('a', 'every: 10s, times: 30')], 'repeat: { every: 10s, times: 30 }'],
+  [[kill('a', 'repeat: { every: 5s, times: 2 }')], 'leaves no time between repetitions'],
+  [[kill('a', 'repeat: { times: 2 }')], 'needs a period'],
+  [[kill('a', 'repeat: { every: 6s, times: 2 }'), kill('a-2')], 'like another fault'],
+  [[kill('a', 'repeat: { every: 6s, times: 256 }'), kill('b')], 'these are 257 faults'],
+  [[kill('a', 'repeat: { every: 1h, times: 25 }')], 'the run allows 24h'],
+  [[kill('a', 'when: { after: b }'), kill('b', 'when: { after: a }')], 'a after b after a'],
+  [[kill('a', 'when: { after: a }')], 'waits for its own end'],
+  [[kill('a', 'when: { after: dwn }'), kill('down')], 'did you mean `down`'],
+  [[kill('a', 'when: { after: b }'), 'name: b, kill: {}'], 'lasts until the end of the run'],
+  [[kill('a', 'when: { delay: 1s }')], 'does not say what to wait for'],
+  [[kill('a', 'select: { pick: event-node }')], 'needs an event'],
+  [[kill('a', 'select: { pick: next-proposer, count: 2 }')], 'is one node'],
+])('refuses %s', (faults, text) => {
+  expect(() => experimentOf(...faults)).toThrow(text)
+})
+
+test('repetitions become faults of their own, with new targets or the same', () => {
+  const compiled = (targets: string) =>
+    compile(
+      experimentOf(kill('a', `at: 1s, select: { count: 2 }, repeat: { every: 10s, times: 8, targets: ${targets} }`)),
+      net.nodes,
+    )
+  expect(compiled('new').slice(-1)).toMatchObject([{ fault: { name: 'a-8', atMs: 71_000 } }])
+  const choices = (targets: string): number => new Set(compiled(targets).map(each => each.targets.join())).size
+  expect(choices('same')).toBe(1)
+  expect(choices('new')).toBeGreaterThan(3)
+})
+
+test('a fault that follows a repeated one waits for the last repetition, and each wait has its bound', () => {
+  const experiment = experimentOf(
+    kill('b', 'when: { after: a, delay: 1s }'),
+    kill('a', 'when: { event: signed, within: 20s }, repeat: { times: 2 }'),
+  )
+  expect(experiment.faults.map(({ name, atMs, when }) => [name, atMs, when?.after?.fault])).toEqual([
+    ['b', 11_000, 'a-2'],
+    ['a-1', 0, undefined],
+    ['a-2', 5_000, 'a-1'],
+  ])
+  const latest = latestStarts(compile(experiment, net.nodes), net)
+  expect(Object.fromEntries(latest)).toEqual({ 'a-1': 20_000, 'a-2': 49_000, b: 59_000 })
+})
+
+test('the recorded choice replaces the stand-in', () => {
+  const experiment = experimentOf(kill('a', 'select: { pick: most-weight }'))
+  expect(compile(experiment, net.nodes)).toMatchObject([{ targets: ['n-2'], isTentative: true }])
+  const [picked] = compile(experiment, net.nodes, [{ fault: 'a', picked: { nodes: ['n-4'] } }])
+  expect([picked!.targets, picked!.isTentative]).toEqual([['n-4'], undefined])
+})
+
+test.each([
+  ['trellis', 'select: { pick: next-proposer }', /a lottery or proof of work/],
+  ['exec', 'select: { pick: next-proposer }', /set `chain.promises.blocks`/],
+  ['cometbft', 'select: { pick: next-proposer }', /^$/],
+  ['cometbft', 'select: { pick: most-weight, groups: [full] }', /matches none/],
+  ['cometbft', 'when: { event: reorged }', /has no reorgs/],
+  ['bitcoin', 'when: { event: finalized }', /never final/],
+  ['trellis', 'when: { event: signed, nodes: { groups: [full] } }', /none of these nodes is a validator/],
+] as const)('the plan on %s for %s has the errors %s', (protocol, fields, text) => {
+  const { warnings } = planExperiment(experimentOf(kill('a', fields)), testnetOf(protocol))
+  expect(warnings.flatMap(({ fatal, fault, text }) => (fatal && fault ? text : [])).join()).toMatch(text)
+})
+
+test('the plan has one entry and one warning for 200 repetitions', () => {
+  const brief = 'name: a, duration: 1s, kill: {}, select: { count: 1 }, repeat: { every: 3s, times: 200 }'
+  expect(planExperiment(experimentOf(brief), net)).toMatchObject({
+    faults: [{ name: 'a', fromMs: 0, toMs: 598_000, repeat: { times: 200 } }],
+    warnings: [{ fault: 'a', text: expect.stringContaining('too short') }],
+  })
+})
+
+test.each([
+  [{ producer: 'n-0' }, 7],
+  [{ producer: 'n-1' }, undefined],
+  [{ producer: 'n-1', unsigned: [] }, 7],
+  [{ producer: 'n-1', unsigned: ['n-0'] }, undefined],
+  [{ producer: 'n-0', from: 'sync:unknown' }, undefined],
+])('whether n-0 has just signed the block %o', (fields, height) => {
+  const block = { kind: 'block', height: 7, from: 'unknown', ...fields } as NodeEvent
+  expect(eventTypes.signed.heightIn!(block, net.nodes[0]!, 0)).toBe(height)
+})
