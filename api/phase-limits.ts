@@ -25,7 +25,7 @@ export const phaseLimitFields = {
     .enum(finalities)
     .optional()
     .describe(
-      '`advances`: blocks must be finalized in this phase. `stalls`: none may be; this cannot be judged if a checkpoint from before the phase is finalized in it.',
+      '`advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half.',
     ),
   lag: between(
     blocks,

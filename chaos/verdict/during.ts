@@ -28,7 +28,9 @@ export function checkDuringFaults(observations: Observations): Finding | undefin
     if (!limits) return
     const unclear = whyFinalityUnclear(observations, over, measured.finalized, limits.finality)
     const found = checkLimits(measured, unclear ? { ...limits, finality: undefined } : limits, observations, over)
-    if (unclear) found.unshift({ holds: null, text: `${unclear}, expected "${limits.finality}"` })
+    if (unclear && limits.finality === 'stalls' && over.every(span => comesToAStand(observations, span)))
+      found.unshift({ holds: true, text: 'nothing finalized but one checkpoint, by votes from before this phase' })
+    else if (unclear) found.unshift({ holds: null, text: `${unclear}, expected "${limits.finality}"` })
     answers.push(...found.map(({ holds, text }) => ({ holds, text: `${measured.name}: ${text}` })))
   }
   const limited = [experiment.during, experiment.heal.phase, ...experiment.faults.map(fault => fault.during)]
@@ -96,6 +98,15 @@ function whyFinalityUnclear(
   const usualMs = blocksToFinalize(observations.checkpointBlocks) * observations.record.testnet.blockIntervalMs
   const isChance = spans.every(span => span.to - span.from < usualMs && !lacksQuorum(observations, span))
   return isChance ? 'nothing finalized, which may be chance in so short a time' : undefined
+}
+
+/**
+ * Whether the quorum was missing, and nothing was finalized in the second half of the time. The votes of validators that are gone
+ * count when those of the others arrive, which may be some blocks later.
+ */
+function comesToAStand(observations: Observations, { from, to }: TimeSpan): boolean {
+  const rest = phaseOf(observations, 'during', [{ from: (from + to) / 2, to }])
+  return lacksQuorum(observations, { from, to }) && rest.finalized === 0
 }
 
 /** The rest of each time, from every moment in it at which a fault begins or ends. Finality may pause in a time, but not stop. */

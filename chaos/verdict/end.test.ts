@@ -227,6 +227,10 @@ describe('phase limits', () => {
     run => {
       run.experiment = { ...run.experiment, during: fields }
     }
+  const oldVotesAt = (time: number): RecordChange =>
+    samplesOf(time, 50_000, names, status => {
+      status.finalized = { hash: 'm16', height: 16 }
+    })
   test('are judged only when the experiment sets some', () => expect(finding('during')).toBeUndefined())
   test.each<[string, boolean | null, string, RecordChange]>([
     ['stalled as it should', true, 'nothing finalized', during('stalls')],
@@ -239,6 +243,13 @@ describe('phase limits', () => {
       all(during('stalls'), finalizes(2)),
     ],
     ['only old votes where it should stall', null, 'votes from before', all(during('stalls'), finalizes(1))],
+    [
+      'old votes that count late, without a quorum',
+      true,
+      'but one checkpoint',
+      all(during('stalls'), oldVotesAt(24_000)),
+    ],
+    ['old votes until the end, without a quorum', null, 'votes from before', all(during('stalls'), oldVotesAt(38_000))],
     ['perhaps old votes where it should go on', null, 'votes from before', all(during('advances'), finalizesEarly(4))],
     ['only old votes, long ago', false, 'nothing finalized', all(during('advances'), finalizesEarly(2))],
     ['one slow checkpoint where it should go on', true, '4 heights finalized', all(during('advances'), finalizes(1))],

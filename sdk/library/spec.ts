@@ -1832,7 +1832,7 @@ export interface ExperimentDocument {
        */
       during?: {
         /**
-         * `advances`: blocks must be finalized in this phase. `stalls`: none may be; this cannot be judged if a checkpoint from before the phase is finalized in it.
+         * `advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half.
          */
         finality?: 'advances' | 'stalls'
         /**
@@ -1985,7 +1985,7 @@ export interface ExperimentDocument {
      */
     during?: {
       /**
-       * `advances`: blocks must be finalized in this phase. `stalls`: none may be; this cannot be judged if a checkpoint from before the phase is finalized in it.
+       * `advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half.
        */
       finality?: 'advances' | 'stalls'
       /**
@@ -2186,7 +2186,7 @@ export interface ExperimentDocument {
        */
       observe?: string
       /**
-       * `advances`: blocks must be finalized in this phase. `stalls`: none may be; this cannot be judged if a checkpoint from before the phase is finalized in it.
+       * `advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half.
        */
       finality?: 'advances' | 'stalls'
       /**

@@ -64,7 +64,7 @@ test('every combination of a matrix gets a run, a record and a test suite', asyn
   const records = [1, 2, 3, 4].map(number => parseRunRecord(cli.read(`run-${number}.json`)))
   expect(records.map(({ windows }) => windows[0]?.targets.length)).toEqual([1, 1, 3, 3])
   expect(cli.read('all.xml').match(/<testsuite name="tiny\/shares-\d"/g)).toHaveLength(4)
-  expect(cli.read('all.html').match(/<details/g)).toHaveLength(4)
+  expect(cli.read('all.html').match(/<summary>Run \d: /g)).toHaveLength(4)
   expect(readdirSync(temporary)).toEqual([])
 })
 

@@ -789,7 +789,7 @@ spec:
                         type: object
                         properties:
                           finality:
-                            description: "`advances`: blocks must be finalized in this phase. `stalls`: none may be; this cannot be judged if a checkpoint from before the phase is finalized in it."
+                            description: "`advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half."
                             type: string
                             enum:
                               - advances
@@ -1013,7 +1013,7 @@ spec:
                   type: object
                   properties:
                     finality:
-                      description: "`advances`: blocks must be finalized in this phase. `stalls`: none may be; this cannot be judged if a checkpoint from before the phase is finalized in it."
+                      description: "`advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half."
                       type: string
                       enum:
                         - advances
@@ -1302,7 +1302,7 @@ spec:
                         - rule: duration(self) <= duration('1h')
                           message: must be at most 1h
                     finality:
-                      description: "`advances`: blocks must be finalized in this phase. `stalls`: none may be; this cannot be judged if a checkpoint from before the phase is finalized in it."
+                      description: "`advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half."
                       type: string
                       enum:
                         - advances
