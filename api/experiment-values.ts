@@ -1,5 +1,6 @@
 // An experiment as values, for the runner and the verdict.
 
+import type { Criteria } from './criteria.ts'
 import {
   type ChaosExperiment,
   type FaultSpec,
@@ -11,11 +12,7 @@ import { type FaultAction, resolveAction } from './fault-actions.ts'
 import { type PhaseLimits, resolvePhaseLimits } from './phase-limits.ts'
 import { milliseconds, percentage } from './units.ts'
 
-export interface Select {
-  readonly groups?: readonly string[] | undefined
-  readonly roles?: readonly string[] | undefined
-  readonly regions?: readonly string[] | undefined
-  readonly names?: readonly string[] | undefined
+export interface Select extends Criteria {
   /** 0..1 */
   readonly share?: number | undefined
   readonly count?: number | undefined

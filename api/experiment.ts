@@ -1,11 +1,11 @@
 // The ChaosExperiment kind: the faults of a testnet, their times, and the conditions for passing.
 // The schema keeps units as text; `resolveExperiment` (experiment-values.ts) turns a checked document into values.
 import { z } from 'zod'
+import { criteriaFields } from './criteria.ts'
 import { matrixSchema } from './experiment-matrix.ts'
-import { actionFields, actionKinds, namesSchema } from './fault-actions.ts'
+import { actionFields, actionKinds } from './fault-actions.ts'
 import { documentHeader } from './metadata.ts'
 import { phaseLimitFields } from './phase-limits.ts'
-import { canonicalRole } from './roles.ts'
 import { duration, percent } from './units.ts'
 
 export const MAX_FAULTS = 64
@@ -30,21 +30,11 @@ const name = z
   .regex(/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/, 'expected lowercase letters, digits and dashes')
   .meta({ examples: ['halves'] })
 
-const criteria = z.strictObject({
-  groups: namesSchema.optional().describe('Only nodes of these groups.'),
-  roles: namesSchema
-    .overwrite(roles => roles.map(canonicalRole))
-    .optional()
-    .describe('Only nodes with these roles. `validator` and `miner` select the same nodes.'),
-  regions: namesSchema.optional().describe('Only nodes in these regions.'),
-  names: namesSchema.optional().describe('Only the nodes with these names, such as `miner-0`.'),
-})
-
 const picks = ['event-node', 'next-proposer', 'most-weight'] as const
 export type TargetPick = (typeof picks)[number]
 
 const select = z.strictObject({
-  ...criteria.shape,
+  ...criteriaFields,
   pick: z
     .enum(picks)
     .optional()
@@ -83,7 +73,10 @@ const when = z.strictObject({
     .describe(
       'Waits for this event at a node. `syncing`: it begins to catch up. `restarted`: a new process of it answers. `signed`: it has produced a block or voted. `reorged`: it has reverted blocks. `finalized`: it has finalized a new block.',
     ),
-  nodes: criteria.optional().describe('The nodes at which the `event` counts. Default: all nodes.'),
+  nodes: z
+    .strictObject(criteriaFields)
+    .optional()
+    .describe('The nodes at which the `event` counts. Default: all nodes.'),
   delay: duration({ max: '1h' }).optional().describe('Time from what was awaited to the start. Default: `0s`.'),
   within: duration({ min: '1s', max: '24h' })
     .optional()

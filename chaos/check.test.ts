@@ -147,3 +147,17 @@ test('refuses a testnet with more nodes than a record holds, before the run', ()
     { message: 'the testnet has 1001 nodes, and the record of a run holds 1000' },
   ])
 })
+
+test.each([
+  ['during: {memory: {}}', 'spec.during.memory: '],
+  ['during: {longestPause: {atLeast: 1m, atMost: 30s}}', 'because `atLeast` is above `atMost`'],
+  [
+    'heal: {nodes: [{select: {groups: [minr]}, lag: {atMost: 1}}]}',
+    'spec.heal.nodes[0].select.groups[0]: the testnet has no group',
+  ],
+  ['during: {nodes: [{select: {groups: [load], roles: [miner]}, lag: {atMost: 1}}]}', 'no node matches'],
+])('refuses the limit %s', (limit, problem) =>
+  expect(problemsOf(document('{name: a, duration: 20s, kill: {}}', `  ${limit}`))).toEqual([
+    expect.stringContaining(problem),
+  ]),
+)

@@ -1,6 +1,8 @@
 // What is wrong with an experiment for the testnet it names.
 
+import { isHonest } from '../api/attack.ts'
 import { violationsInRuns } from '../api/check/experiment.ts'
+import type { Criteria } from '../api/criteria.ts'
 import type { Path, RuleViolation } from '../api/errors.ts'
 import type { ChaosExperiment } from '../api/experiment.ts'
 import { MAX_FAULT_MS } from '../api/experiment.ts'
@@ -12,7 +14,7 @@ import { milliseconds } from '../api/units.ts'
 import { pluralIs, secondsText } from '../foundation/format.ts'
 import { checkAttacks } from './check-attacks.ts'
 import { type CompiledFault, compile, endOf, lengthOf, staggerOf, whyOnlyKernel } from './matrix.ts'
-import type { SelectableNode } from './select.ts'
+import { matchingNodes, type SelectableNode } from './select.ts'
 import { fewestNodes, namedNodes } from './shapes/index.ts'
 import { plannedSpan } from './timeline.ts'
 
@@ -52,22 +54,27 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
     message: `the testnet has no ${what} \`${value}\``,
     fix: didYouMean(value, valid) ?? `it has ${valid.slice(0, 16).join(', ')}${valid.length > 16 ? ', ...' : ''}`,
   })
+  const unknownIn = (select: Criteria, path: Path): RuleViolation[] =>
+    (['groups', 'roles', 'regions', 'names'] as const).flatMap(criterion =>
+      (select[criterion] ?? []).flatMap((value, position) =>
+        known[criterion].includes(value)
+          ? []
+          : unknown([...path, criterion, position], criterion.slice(0, -1), value, known[criterion]),
+      ),
+    )
+  for (const { path, select } of nodeLimitsOf(experiment)) {
+    const wrong = unknownIn(select, [...path, 'select'])
+    const isEmpty = wrong.length === 0 && matchingNodes(nodes.filter(isHonest), select).length === 0
+    violations.push(...wrong, ...(isEmpty ? [noMatch(path)] : []))
+  }
   const all = compile(resolveExperiment(experiment), nodes)
   const compiled = all.filter(({ fault }) => isFirst(fault))
   violations.push(...checkAttacks(compiled, nodes, spec.expect === 'apart'))
   for (const [index, fault] of spec.faults.entries()) {
     const path: Path = ['spec', 'faults', index]
     const before = violations.length
-    for (const [field, criteria] of [
-      [['select'], fault.select],
-      [['when', 'nodes'], fault.when?.nodes],
-    ] as const)
-      for (const criterion of ['groups', 'roles', 'regions', 'names'] as const)
-        for (const [position, value] of (criteria?.[criterion] ?? []).entries())
-          if (!known[criterion].includes(value))
-            violations.push(
-              unknown([...path, ...field, criterion, position], criterion.slice(0, -1), value, known[criterion]),
-            )
+    violations.push(...unknownIn(fault.select ?? {}, [...path, 'select']))
+    violations.push(...unknownIn(fault.when?.nodes ?? {}, [...path, 'when', 'nodes']))
     for (const [side, list] of (fault.partition?.groups ?? []).entries()) {
       for (const [position, group] of list.entries()) {
         if (!known.groups.includes(group) && !known.names.includes(group))
@@ -84,11 +91,7 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
     const { selected, targets } = compiled[index]!
     const fewest = fault.partition ? fewestNodes[fault.partition.shape] : 1
     if (selected.size === 0) {
-      violations.push({
-        path: [...path, 'select'],
-        message: 'no node matches all its criteria',
-        fix: 'remove one of them',
-      })
+      violations.push(noMatch(path))
     } else if (selected.size < fewest) {
       violations.push({
         path: [...path, 'select'],
@@ -121,6 +124,24 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
     }
   }
   return [...violations, ...(violations.length === 0 ? buildClashes(all) : [])]
+}
+
+const noMatch = (path: Path): RuleViolation => ({
+  path: [...path, 'select'],
+  message: 'no node matches all its criteria',
+  fix: 'remove one of them',
+})
+
+/** Returns the place and the selection of every limit for single nodes. */
+function nodeLimitsOf({ spec }: ChaosExperiment): { readonly path: Path; readonly select: Criteria }[] {
+  const phases = [
+    { path: ['during'], limits: spec.during },
+    { path: ['heal'], limits: spec.heal },
+    ...spec.faults.map(({ during }, index) => ({ path: ['faults', index, 'during'], limits: during })),
+  ]
+  return phases.flatMap(({ path, limits }) =>
+    (limits?.nodes ?? []).map(({ select }, index) => ({ path: ['spec', ...path, 'nodes', index], select })),
+  )
 }
 
 /**

@@ -425,7 +425,10 @@ const anySideHasQuorum = (network: Reachability, testnet: TestnetFacts): boolean
 
 /** Settings that ask for what the chain does not promise. They are refused, not ignored. */
 function promiseWarnings(experiment: Experiment, { finality, blocks, validators }: TestnetFacts): Warning[] {
-  const has = (name: keyof PhaseLimits): boolean => allLimits(experiment).some(limits => limits[name] !== undefined)
+  const has = (name: keyof PhaseLimits): boolean =>
+    allLimits(experiment).some(
+      limits => limits[name] !== undefined || limits.nodes?.some(({ figure }) => figure === name),
+    )
   const NEVER_FINAL = 'blocks of this testnet are never final'
   const refusals = [
     [finality === 'none' && has('finality'), `${NEVER_FINAL}: remove the limit on \`finality\``],

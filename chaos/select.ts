@@ -1,4 +1,5 @@
 // Selects the nodes that a fault is aimed at.
+import type { Criteria } from '../api/criteria.ts'
 import type { Select } from '../api/experiment-values.ts'
 import { shareOf } from '../api/shares.ts'
 import { type Rng, sampleInOrder } from '../foundation/random.ts'
@@ -14,14 +15,14 @@ export interface SelectableNode {
 }
 
 /** Returns the nodes that match every criterion given, in the testnet's order. */
-export function matchingNodes<N extends SelectableNode>(nodes: readonly N[], select: Select): N[] {
+export function matchingNodes<N extends SelectableNode>(nodes: readonly N[], criteria: Criteria): N[] {
   const among = (list: readonly string[] | undefined, value: string): boolean => !list || list.includes(value)
   return nodes.filter(
     ({ name, group, role, region }) =>
-      among(select.names, name) &&
-      among(select.groups, group) &&
-      among(select.roles, role) &&
-      among(select.regions, region),
+      among(criteria.names, name) &&
+      among(criteria.groups, group) &&
+      among(criteria.roles, role) &&
+      among(criteria.regions, region),
   )
 }
 

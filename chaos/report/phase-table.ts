@@ -2,7 +2,7 @@
 import type { FaultTargets, PhaseFigures, Verdict } from '../../api/verdict.ts'
 import { byteText, percentText, plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import { heaviestUser } from '../verdict/phase-figures.ts'
+import { type UsageFigure, usersOf } from '../verdict/phase-figures.ts'
 
 /** Nodes that are named of one fault, or of one side. */
 const MAX_NAMED = 12
@@ -21,10 +21,10 @@ export function phaseTable({ phases }: Pick<Verdict, 'phases'>, each: boolean): 
     phases.some(phase => (value(phase) ?? null) !== null)
       ? [row(title, phase => unless(value(phase) ?? null, text))]
       : []
-  const most = (title: string, figure: Parameters<typeof heaviestUser>[1], text: (value: number) => string) =>
+  const most = (title: string, figure: UsageFigure, text: (value: number) => string) =>
     optional(
       title,
-      phase => heaviestUser(phase, figure),
+      phase => usersOf(phase, figure)[0],
       ({ node, value }) => `${node} ${text(value)}`,
     )
   return [

@@ -122,16 +122,22 @@ function aimedAt({ fault: { action }, targets, sides }: CompiledFault): readonly
   return isolates && sides ? sides.slice(0, -1).flat() : targets
 }
 
-/** The limits of `heal`, each with its time. The lag counts from the first stable head: until then nodes catch up. */
+/**
+ * The limits of `heal`, each with its time. The lag counts from the first stable head, because nodes catch up until then. Reorgs count
+ * from the first fault, because the first of them come while the last fault is being lifted.
+ */
 function limitsAfter(observations: Observations): (readonly [PhaseLimits, readonly TimeSpan[]])[] {
   const { record, faults, ended } = observations
   if (!record.experiment.heal.phase || !faults) return []
-  const { lag, ...others } = record.experiment.heal.phase
-  const since = (from: number): TimeSpan[] => [{ from, to: ended }]
-  if (!lag) return [[others, since(faults.to)]]
+  const { lag, nodes = [], ...others } = record.experiment.heal.phase
+  const ofNodes = Object.groupBy(nodes, ({ figure }) =>
+    figure === 'lag' || figure === 'reorgDepth' ? figure : 'others',
+  )
+  const since = (from: number, limits: PhaseLimits) => [[limits, [{ from, to: ended }]] as const]
   return [
-    [others, since(faults.to)],
-    [{ lag }, since(healedRounds(observations)[0]?.at ?? faults.to)],
+    ...since(faults.to, { ...others, nodes: ofNodes.others }),
+    ...(lag || ofNodes.lag ? since(healedRounds(observations)[0]?.at ?? faults.to, { lag, nodes: ofNodes.lag }) : []),
+    ...(ofNodes.reorgDepth ? since(faults.from, { nodes: ofNodes.reorgDepth }) : []),
   ]
 }
 

@@ -1,6 +1,6 @@
 // The figures of a phase, and when chance or missing samples leave a limit on them open.
 import { expect, test } from 'vitest'
-import type { PhaseLimits } from '../../api/phase-limits.ts'
+import type { NodeLimit, PhaseLimits } from '../../api/phase-limits.ts'
 import {
   all,
   anotherFault,
@@ -27,6 +27,9 @@ const silentD = (from: number, to: number) => silent(from, to, ['d'])
 const kill = (node: string) => anotherFault({ kind: 'kill' }, [node], 22_000, 24_000)
 const upgrade = anotherFault({ kind: 'replace', command: 'other' }, ['d'], 22_000, 34_000)
 const lightweightD: RecordChange = run => void Object.assign(run.testnet.nodes[3]!, { weight: 0.5 })
+const ofNodes = (names: string[], figure: NodeLimit['figure'], range: object): PhaseLimits => ({
+  nodes: [{ select: { names }, figure, ...range }],
+})
 const anyLag = { lag: { atMost: 50 } }
 
 // During the cut the chain grows at 46 % of its rate, and a, b, c and d produce 5, 3, 5 and 2 blocks.
@@ -67,6 +70,21 @@ test.each<[PhaseLimits, string, boolean | null, RecordChange]>([
   [{ finalityLag: { atMost: 5 } }, 'the remaining samples break it', false, silentD(25_000, 30_000)],
   [{ lag: { atLeast: 5 } }, 'the remaining samples just meet it', true, silentD(25_000, 30_000)],
   [{ lag: { atMost: 5 } }, 'the missing samples could break it', null, silentD(25_000, 30_000)],
+  [{ longestPauseMs: { atLeast: 1_500 } }, 'blocks come every two seconds', true, nothing],
+  [{ longestPauseMs: { atLeast: 1_500 } }, 'unseen blocks could shorten it', null, gaps(25_000, 30_000, names)],
+  [{ longestPauseMs: { atLeast: 9_000 } }, 'the remaining events break it', false, gaps(25_000, 30_000, names)],
+  [ofNodes(['a', 'c'], 'lag', { atMost: 0 }), 'these nodes lead', true, nothing],
+  [ofNodes(['a', 'c'], 'lag', { atMost: 0 }), 'another node is silent', true, silentD(25_000, 30_000)],
+  [ofNodes(['a', 'd'], 'lag', { atMost: 0 }), 'one of them lags', false, nothing],
+  [ofNodes(['a', 'd'], 'lag', { atLeast: 2 }), 'only one of them lags', false, nothing],
+  [ofNodes(['d'], 'lag', { atMost: 50 }), 'that node is silent', null, silentD(25_000, 30_000)],
+  [ofNodes(['d'], 'finalityLag', { atLeast: 3 }), 'nothing is finalized', true, nothing],
+  [ofNodes(['d'], 'finalityLag', { atMost: 3 }), 'nothing is finalized', false, nothing],
+  [ofNodes(['d'], 'reorgDepth', { atMost: 0 }), 'its reorg comes after the fault', true, nothing],
+  [ofNodes(['a'], 'blockShare', { atLeast: 0.3 }), 'it has a third', true, nothing],
+  [ofNodes(['d'], 'blockShare', { atLeast: 0.3 }), 'chance explains its share', null, nothing],
+  [ofNodes(['a'], 'blockShare', { atMost: 0.05 }), 'it has all blocks', false, idle(0, ['b', 'c', 'd'])],
+  [ofNodes(['a'], 'memoryBytes', { atMost: 1 }), 'no node reports memory', null, nothing],
   [anyLag, 'a node is silent for 3 s', null, silentD(25_000, 28_500)],
   [anyLag, 'a node is twice silent for less', true, all(silentD(25_000, 28_000), silentD(29_000, 32_000))],
   [anyLag, 'a node is silent before and after', true, all(silentD(5_000, 21_000), silentD(39_000, 50_000))],
@@ -84,6 +102,18 @@ test.each<[PhaseLimits, string, boolean | null, RecordChange]>([
 
 test('a limit after the faults applies without one on the lag', () =>
   expect(finding('during', heal({ phase: { longestPauseMs: { atMost: 500 } } })).passed).toBe(false))
+
+test.each([
+  [
+    ['b', 'd'],
+    { atLeast: 5, atMost: 5 },
+    true,
+    'after: deepest reorg of b, d: 5 blocks, expected at least 5 blocks and at most 5 blocks',
+  ],
+  [['a', 'b'], { atLeast: 1 }, false, 'after: deepest reorg of a: 0 blocks, expected at least 1 block'],
+])('the reorgs of %j within %j: %s', (nodes, range, passed, value) =>
+  expect(finding('during', heal({ phase: ofNodes(nodes, 'reorgDepth', range) }))).toMatchObject({ passed, value }),
+)
 
 const phaseWith = (name: string, change: RecordChange) => judgeWith(change).phases.find(phase => phase.name === name)!
 

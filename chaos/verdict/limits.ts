@@ -1,12 +1,14 @@
 // Compares the figures of a phase with the limits of the experiment. A limit without a check in `limitChecks` does not compile.
-import type { PhaseLimits } from '../../api/phase-limits.ts'
+import type { NodeLimit, PhaseLimits } from '../../api/phase-limits.ts'
 import { hasRotation } from '../../api/promises.ts'
 import type { PhaseFigures } from '../../api/verdict.ts'
-import { byteText, percentText, plural, span } from '../../foundation/format.ts'
+import { percentText, plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { Reachability, TimeSpan } from '../connectivity.ts'
+import { matchingNodes } from '../select.ts'
+import { blocksIn, nodeFigures } from './node-figures.ts'
 import type { Observations } from './observations.ts'
-import { emptySlotsIn, heaviestUser } from './phase-figures.ts'
+import { emptySlotsIn, type UsageFigure, usersOf } from './phase-figures.ts'
 import { poissonCeiling, poissonFloor } from './poisson.ts'
 import { MISSED_TURNS } from './producers.ts'
 import { type Silence, silencesIn } from './silences.ts'
@@ -63,9 +65,10 @@ const limitChecks: { readonly [Name in keyof Limits]: (limit: Limits[Name], judg
     const isBlind = observations.expected.every(node =>
       spans.some(({ from, to }) => observations.hasGap(node, from, to)),
     )
-    return [
-      answer.holds === false && isBlind ? { holds: null, text: `${answer.text}, but events are missing` } : answer,
-    ]
+    // Unseen blocks would make the pause shorter.
+    const { atLeast = 0, atMost = Number.POSITIVE_INFINITY } = limit
+    const dependsOnLess = answer.holds ? atLeast > 0 : (phase.longestPauseMs ?? 0) > atMost
+    return [isBlind && dependsOnLess ? { holds: null, text: `${answer.text}, but events are missing` } : answer]
   },
   finalityLag: (limit, { phase: { finalityLag, finalityLagUnit = 'block' }, silences }) => [
     doubted(
@@ -85,9 +88,10 @@ const limitChecks: { readonly [Name in keyof Limits]: (limit: Limits[Name], judg
     inRange(phase.inclusion?.medianMs ?? null, limit, 'median time to inclusion', span),
   ],
   p99InclusionMs: (limit, { phase }) => [inRange(phase.inclusion?.p99Ms ?? null, limit, 'p99 time to inclusion', span)],
-  memoryBytes: usageCheck('memoryBytes', 'memory', byteText),
-  cpuShare: usageCheck('cpuShare', 'CPU time', percentText),
-  diskBytes: usageCheck('diskBytes', 'disk space', byteText),
+  memoryBytes: usageCheck('memoryBytes'),
+  cpuShare: usageCheck('cpuShare'),
+  diskBytes: usageCheck('diskBytes'),
+  nodes: (limits, judged) => limits.flatMap(limit => checkNodes(limit, judged)),
 }
 
 /** Returns one answer or more for each limit that is set. */
@@ -115,12 +119,8 @@ function inRange(
   total?: number,
 ): LimitAnswer {
   if (value === null) return { holds: null, text: `${what}: not measured` }
-  const expected = [
-    atLeast !== undefined && `at least ${text(atLeast)}`,
-    atMost !== undefined && `at most ${text(atMost)}`,
-  ]
   const holds = value >= (atLeast ?? Number.NEGATIVE_INFINITY) && value <= (atMost ?? Number.POSITIVE_INFINITY)
-  const says = `${what}: ${text(value)}, expected ${expected.filter(Boolean).join(' and ')}`
+  const says = `${what}: ${text(value)}, expected ${boundsText({ atLeast, atMost }, text)}`
   const isChance =
     total !== undefined &&
     (atLeast === undefined || value * total >= poissonFloor(atLeast * total, IMPOSSIBLE)) &&
@@ -129,6 +129,11 @@ function inRange(
     ? { holds, text: says }
     : { holds: null, text: `${says}; in so short a time that may be chance` }
 }
+
+const boundsText = ({ atLeast, atMost }: Bounds, text: (value: number) => string): string =>
+  [atLeast !== undefined && `at least ${text(atLeast)}`, atMost !== undefined && `at most ${text(atMost)}`]
+    .filter(Boolean)
+    .join(' and ')
 
 /** The figure may be higher than the samples show, if nodes gave none. */
 function doubted(answer: LimitAnswer, gaps: readonly Silence[]): LimitAnswer {
@@ -140,11 +145,37 @@ function doubted(answer: LimitAnswer, gaps: readonly Silence[]): LimitAnswer {
 const dependsOnMore = (value: number | null, { atLeast = 0, atMost }: Bounds): boolean =>
   value !== null && (value < atLeast || (atMost !== undefined && value <= atMost))
 
-function usageCheck(figure: Parameters<typeof heaviestUser>[1], what: string, text: (value: number) => string) {
-  return (limit: Bounds, { phase }: JudgedPhase): LimitAnswer[] => {
-    const most = heaviestUser(phase, figure)
-    return [inRange(most?.value ?? null, limit, most ? `${what} of ${most.node}` : what, text)]
+/** An upper limit is decided by the node that uses the most, a lower limit by the one that uses the least. */
+function usageCheck(figure: UsageFigure) {
+  const { what, text } = nodeFigures[figure]
+  return ({ atLeast, atMost }: Bounds, { phase }: JudgedPhase): LimitAnswer[] => {
+    const users = usersOf(phase, figure)
+    const check = (user: (typeof users)[number] | undefined, limit: Bounds): LimitAnswer =>
+      inRange(user?.value ?? null, limit, user ? `${what} of ${user.node}` : what, text)
+    return [
+      ...(atLeast === undefined ? [] : [check(users.at(-1), { atLeast })]),
+      ...(atMost === undefined ? [] : [check(users[0], { atMost })]),
+    ]
   }
+}
+
+/** Returns the answer for each selected node that does not keep the limit, or one answer for all. */
+function checkNodes(limit: NodeLimit, { phase, observations, spans, silences }: JudgedPhase): LimitAnswer[] {
+  const { what, text, measure, isSampled } = nodeFigures[limit.figure]
+  const values = measure(observations, spans, phase)
+  // Shares of so many blocks vary by chance.
+  const total = limit.figure === 'blockShare' ? blocksIn(phase) : undefined
+  const names = matchingNodes(observations.nodes, limit.select).map(({ name }) => name)
+  const answers = names.map(node => {
+    const value = values(node)
+    const missing = isSampled && dependsOnMore(value, limit) ? silences.filter(silence => silence.node === node) : []
+    return doubted(inRange(value, limit, `${what} of ${node}`, text, total), missing)
+  })
+  const others = answers.filter(({ holds }) => holds !== true)
+  if (others.length > 0 || names.length === 1) return others.length > 0 ? others : answers
+  const all = names.map(node => values(node)!)
+  const range = [...new Set([Math.min(...all), Math.max(...all)].map(text))].join(' to ')
+  return [{ holds: true, text: `${what} of ${listed(names)}: ${range}, expected ${boundsText(limit, text)}` }]
 }
 
 function checkProducers(

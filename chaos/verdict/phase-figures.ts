@@ -21,15 +21,18 @@ export function longestPauseIn({ blocks }: Observations, spans: readonly TimeSpa
   return largest(pauses)
 }
 
-/** Returns the largest distance between a node's head and its newest final block. A node that syncs has old ones, and is left out. */
-export function finalityLagIn(observations: Observations, spans: readonly TimeSpan[]): number | null {
+/**
+ * Returns the largest distance between the head of `node`, or of any node, and its newest final block. A node that syncs has old ones,
+ * and is left out.
+ */
+export function finalityLagIn(observations: Observations, spans: readonly TimeSpan[], node?: string): number | null {
   const lags = observations.rounds
     .filter(({ at, digests }) => isIn(spans, at) && digests.size > 0)
-    .map(({ digests }) => {
-      const all = [...digests.values()]
-      const highestFinal = Math.max(...all.map(({ finalized }) => finalized.height))
-      const following = all.filter(({ head }) => head.height >= highestFinal)
-      return Math.max(0, ...following.map(({ head, finalized }) => distance(observations, head, finalized)))
+    .flatMap(({ digests }) => {
+      const highestFinal = Math.max(...digests.values().map(({ finalized }) => finalized.height))
+      return [...digests]
+        .filter(([name, { head }]) => name === (node ?? name) && head.height >= highestFinal)
+        .map(([, { head, finalized }]) => Math.max(0, distance(observations, head, finalized)))
     })
   return largest(lags)
 }
@@ -83,11 +86,13 @@ export function usageIn({ record }: Observations, spans: readonly TimeSpan[]): N
   })
 }
 
-/** Returns the node with the highest value of a figure; undefined when none reported it. */
-export function heaviestUser(
+export type UsageFigure = Exclude<keyof NodeUsageFigures, 'node'>
+
+/** Returns the nodes that reported the figure, the one with the highest value first. */
+export function usersOf(
   { usage }: Pick<PhaseFigures, 'usage'>,
-  figure: Exclude<keyof NodeUsageFigures, 'node'>,
-): { readonly node: string; readonly value: number } | undefined {
+  figure: UsageFigure,
+): { readonly node: string; readonly value: number }[] {
   const values = usage.flatMap(({ node, [figure]: value }) => (value === null ? [] : [{ node, value }]))
-  return values.sort((a, b) => b.value - a.value)[0]
+  return values.sort((a, b) => b.value - a.value)
 }

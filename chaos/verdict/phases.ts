@@ -68,13 +68,11 @@ export function phaseOf(
   nodes: readonly string[] = observations.names,
 ): PhaseFigures {
   const ms = spans.reduce((sum, { from, to }) => sum + to - from, 0)
-  const parts = spans.map(span => roundsIn(observations, span))
-  const lags = parts.flat().flatMap(round => lagOf(round, nodes) ?? [])
   return {
     name,
     ms: Math.round(ms),
     finalized: hasFinality(observations) ? finalizedIn(observations, spans) : null,
-    lag: lags.length > 0 ? Math.max(...lags) : null,
+    lag: lagIn(observations, spans, nodes),
     blockRate: blockRateIn(observations, spans),
     producers: producersIn(observations, spans),
     longestPauseMs: longestPauseIn(observations, spans),
@@ -85,6 +83,12 @@ export function phaseOf(
     inclusion: inclusionIn(observations, spans),
     usage: usageIn(observations, spans),
   }
+}
+
+/** Returns the largest distance of one of the nodes from the highest head; null when none of them answered. */
+export function lagIn(observations: Observations, spans: readonly TimeSpan[], nodes: readonly string[]): number | null {
+  const lags = spans.flatMap(span => roundsIn(observations, span)).flatMap(round => lagOf(round, nodes) ?? [])
+  return lags.length > 0 ? Math.max(...lags) : null
 }
 
 /** Returns the growth of the highest chain over all rounds in the spans. In a round without any answer it has its last known height. */

@@ -673,12 +673,19 @@ describe('limits on the figures of a phase', () => {
     memoryBytes: [320_000, 'memory of b: 320 kB'],
     cpuShare: [0.25, 'CPU time of a: 25 %'],
     diskBytes: [5_000, 'disk space of a: 5.0 kB'],
-  } satisfies Record<Exclude<keyof PhaseLimits, 'finality' | 'blockRate' | 'producers'>, [number, string]>
+  } satisfies Record<Exclude<keyof PhaseLimits, 'finality' | 'blockRate' | 'producers' | 'nodes'>, [number, string]>
 
   test.each(Object.entries(figures))('%s', (name, [value, text]) => {
     const at = (atMost: number) => finding('during', during({ [name]: { atMost } }))
     expect(at(value)).toMatchObject({ passed: true, value: expect.stringContaining(text) })
     expect(at(value * 0.99)).toMatchObject({ passed: false })
+  })
+
+  test('a lower limit on memory holds for each node, and a limit on one node ignores the others', () => {
+    const memory = (limits: PhaseLimits) => finding('during', during(limits)).passed
+    expect(memory({ memoryBytes: { atLeast: 320_000 } })).toBe(false)
+    expect(memory({ nodes: [{ select: { names: ['b'] }, figure: 'memoryBytes', atLeast: 320_000 }] })).toBe(true)
+    expect(memory({ nodes: [{ select: { names: ['a'] }, figure: 'memoryBytes', atMost: 319_000 }] })).toBe(true)
   })
 
   test('a limit on what no node reported leaves the run inconclusive', () => {

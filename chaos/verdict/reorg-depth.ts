@@ -1,6 +1,7 @@
 // Finding 5: how deep the reorgs went, per node.
 import type { Finding } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
+import type { TimeSpan } from '../connectivity.ts'
 import type { NodeChain } from '../convergence.ts'
 import { lostStretches } from './invariants/durability.ts'
 import { chainContains } from './main-chain.ts'
@@ -15,9 +16,7 @@ export function checkReorgDepth(observations: Observations): Finding {
   const limit = max === undefined ? 'none set' : `at most ${plural(max, 'block')}`
   if (!faults) return unknown('no fault was injected', { limit })
   const reorgs = events('reorg').filter(({ event }) => event.at >= faults.from)
-  // Samples count too, because events may be missing.
-  const deepest = reorgsBetweenSamples(observations)
-  for (const { node, event } of reorgs) deepest.set(node, Math.max(deepest.get(node) ?? 0, event.depth))
+  const deepest = deepestReorgs(observations, { from: faults.from, to: Number.POSITIVE_INFINITY })
   const blind = names.filter(
     node =>
       observations.hasGap(node, faults.from, ended) && !observations.after.some(({ digests }) => digests.has(node)),
@@ -56,8 +55,15 @@ export function checkReorgDepth(observations: Observations): Finding {
   return max === undefined ? unknown(value, fields) : measured(true, { value, ...fields })
 }
 
-/** By node, the most blocks that its chain reverted between two samples since the first fault. */
-function reorgsBetweenSamples(observations: Observations): Map<string, number> {
+/** Returns by node the most blocks that it reverted at once in the time. Samples count too, because events may be missing. */
+export function deepestReorgs(observations: Observations, span: TimeSpan): Map<string, number> {
+  const deepest = reorgsBetweenSamples(observations, span)
+  for (const { node, event } of observations.events('reorg'))
+    if (event.at >= span.from && event.at < span.to) deepest.set(node, Math.max(deepest.get(node) ?? 0, event.depth))
+  return deepest
+}
+
+function reorgsBetweenSamples(observations: Observations, { from, to }: TimeSpan): Map<string, number> {
   const deepest = new Map<string, number>()
   const last = new Map<string, NodeChain & { readonly startedAt: number }>()
   for (const { at, views, digests } of observations.rounds) {
@@ -66,7 +72,7 @@ function reorgsBetweenSamples(observations: Observations): Map<string, number> {
       const startedAt = digests.get(view.name)!.startedAt
       last.set(view.name, { ...view, startedAt })
       // A new process may have lost its data, which reverts nothing. It reports reorganisations as events.
-      if (before?.startedAt !== startedAt || at < observations.faults!.from || before.recent === view.recent) continue
+      if (before?.startedAt !== startedAt || at < from || at >= to || before.recent === view.recent) continue
       const depth = revertedBlocks(observations, before, view)
       if (depth > (deepest.get(view.name) ?? 0)) deepest.set(view.name, depth)
     }

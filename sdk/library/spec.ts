@@ -1888,27 +1888,39 @@ export interface ExperimentDocument {
          */
         longestPause?: {
           /**
+           * Lowest value that passes. A duration, at most `168h`.
+           */
+          atLeast?: string
+          /**
            * Highest value that passes. A duration, at most `168h`.
            */
-          atMost: string
+          atMost?: string
         }
         /**
          * Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots.
          */
         finalityLag?: {
           /**
+           * Lowest value that passes. From 0 to 1000000.
+           */
+          atLeast?: number
+          /**
            * Highest value that passes. From 0 to 1000000.
            */
-          atMost: number
+          atMost?: number
         }
         /**
          * Number of slots without a block, on a chain that promises `blocks: slots` or `duties`.
          */
         missedSlots?: {
           /**
+           * Lowest value that passes. From 0 to 1000000.
+           */
+          atLeast?: number
+          /**
            * Highest value that passes. From 0 to 1000000.
            */
-          atMost: number
+          atMost?: number
         }
         /**
          * Throughput, and time until inclusion.
@@ -1936,18 +1948,26 @@ export interface ExperimentDocument {
              */
             median?: {
               /**
+               * Lowest value that passes. A duration, at most `168h`.
+               */
+              atLeast?: string
+              /**
                * Highest value that passes. A duration, at most `168h`.
                */
-              atMost: string
+              atMost?: string
             }
             /**
              * 99th percentile of the time until inclusion. A run has few canaries, so this is the slowest.
              */
             p99?: {
               /**
+               * Lowest value that passes. A duration, at most `168h`.
+               */
+              atLeast?: string
+              /**
                * Highest value that passes. A duration, at most `168h`.
                */
-              atMost: string
+              atMost?: string
             }
           }
         }
@@ -1956,28 +1976,172 @@ export interface ExperimentDocument {
          */
         memory?: {
           /**
+           * Lowest value that passes. A size, such as `512` or `64KiB`.
+           */
+          atLeast?: number | string
+          /**
            * Highest value that passes. A size, such as `512` or `64KiB`.
            */
-          atMost: number | string
+          atMost?: number | string
         }
         /**
          * Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
          */
         cpu?: {
           /**
+           * Lowest value that passes. A percentage, at most `999%`.
+           */
+          atLeast?: string
+          /**
            * Highest value that passes. A percentage, at most `999%`.
            */
-          atMost: string
+          atMost?: string
         }
         /**
          * Peak size of each node's data. Measured on Linux, and not in a simulated run.
          */
         disk?: {
           /**
+           * Lowest value that passes. A size, such as `512` or `64KiB`.
+           */
+          atLeast?: number | string
+          /**
            * Highest value that passes. A size, such as `512` or `64KiB`.
            */
-          atMost: number | string
+          atMost?: number | string
         }
+        /**
+         * Limits for single nodes or groups. From 1 to 16 items.
+         *
+         * @minItems 1
+         * @maxItems 16
+         */
+        nodes?: {
+          /**
+           * The nodes that match all criteria. Each of them must keep these limits.
+           */
+          select: {
+            /**
+             * Only nodes of these groups. From 1 to 1024 items.
+             *
+             * @minItems 1
+             * @maxItems 1024
+             */
+            groups?: string[]
+            /**
+             * Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
+             *
+             * @minItems 1
+             * @maxItems 1024
+             */
+            roles?: string[]
+            /**
+             * Only nodes in these regions. From 1 to 1024 items.
+             *
+             * @minItems 1
+             * @maxItems 1024
+             */
+            regions?: string[]
+            /**
+             * Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
+             *
+             * @minItems 1
+             * @maxItems 1024
+             */
+            names?: string[]
+          }
+          /**
+           * Largest distance of the node from the highest head, in blocks.
+           */
+          lag?: {
+            /**
+             * Lowest value that passes. From 0 to 1000000.
+             */
+            atLeast?: number
+            /**
+             * Highest value that passes. From 0 to 1000000.
+             */
+            atMost?: number
+          }
+          /**
+           * Largest distance between its head and its newest final block.
+           */
+          finalityLag?: {
+            /**
+             * Lowest value that passes. From 0 to 1000000.
+             */
+            atLeast?: number
+            /**
+             * Highest value that passes. From 0 to 1000000.
+             */
+            atMost?: number
+          }
+          /**
+           * Blocks that its deepest reorg reverted. Under `heal` it counts from the first fault on.
+           */
+          reorgDepth?: {
+            /**
+             * Lowest value that passes. From 0 to 1000000.
+             */
+            atLeast?: number
+            /**
+             * Highest value that passes. From 0 to 1000000.
+             */
+            atMost?: number
+          }
+          /**
+           * Its share of the blocks that were produced.
+           */
+          blockShare?: {
+            /**
+             * Lowest value that passes. A percentage, at most `100%`.
+             */
+            atLeast?: string
+            /**
+             * Highest value that passes. A percentage, at most `100%`.
+             */
+            atMost?: string
+          }
+          /**
+           * Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+           */
+          memory?: {
+            /**
+             * Lowest value that passes. A size, such as `512` or `64KiB`.
+             */
+            atLeast?: number | string
+            /**
+             * Highest value that passes. A size, such as `512` or `64KiB`.
+             */
+            atMost?: number | string
+          }
+          /**
+           * Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
+           */
+          cpu?: {
+            /**
+             * Lowest value that passes. A percentage, at most `999%`.
+             */
+            atLeast?: string
+            /**
+             * Highest value that passes. A percentage, at most `999%`.
+             */
+            atMost?: string
+          }
+          /**
+           * Peak size of each node's data. Measured on Linux, and not in a simulated run.
+           */
+          disk?: {
+            /**
+             * Lowest value that passes. A size, such as `512` or `64KiB`.
+             */
+            atLeast?: number | string
+            /**
+             * Highest value that passes. A size, such as `512` or `64KiB`.
+             */
+            atMost?: number | string
+          }
+        }[]
       }
     }[]
     /**
@@ -2041,27 +2205,39 @@ export interface ExperimentDocument {
        */
       longestPause?: {
         /**
+         * Lowest value that passes. A duration, at most `168h`.
+         */
+        atLeast?: string
+        /**
          * Highest value that passes. A duration, at most `168h`.
          */
-        atMost: string
+        atMost?: string
       }
       /**
        * Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots.
        */
       finalityLag?: {
         /**
+         * Lowest value that passes. From 0 to 1000000.
+         */
+        atLeast?: number
+        /**
          * Highest value that passes. From 0 to 1000000.
          */
-        atMost: number
+        atMost?: number
       }
       /**
        * Number of slots without a block, on a chain that promises `blocks: slots` or `duties`.
        */
       missedSlots?: {
         /**
+         * Lowest value that passes. From 0 to 1000000.
+         */
+        atLeast?: number
+        /**
          * Highest value that passes. From 0 to 1000000.
          */
-        atMost: number
+        atMost?: number
       }
       /**
        * Throughput, and time until inclusion.
@@ -2089,18 +2265,26 @@ export interface ExperimentDocument {
            */
           median?: {
             /**
+             * Lowest value that passes. A duration, at most `168h`.
+             */
+            atLeast?: string
+            /**
              * Highest value that passes. A duration, at most `168h`.
              */
-            atMost: string
+            atMost?: string
           }
           /**
            * 99th percentile of the time until inclusion. A run has few canaries, so this is the slowest.
            */
           p99?: {
             /**
+             * Lowest value that passes. A duration, at most `168h`.
+             */
+            atLeast?: string
+            /**
              * Highest value that passes. A duration, at most `168h`.
              */
-            atMost: string
+            atMost?: string
           }
         }
       }
@@ -2109,28 +2293,172 @@ export interface ExperimentDocument {
        */
       memory?: {
         /**
+         * Lowest value that passes. A size, such as `512` or `64KiB`.
+         */
+        atLeast?: number | string
+        /**
          * Highest value that passes. A size, such as `512` or `64KiB`.
          */
-        atMost: number | string
+        atMost?: number | string
       }
       /**
        * Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
        */
       cpu?: {
         /**
+         * Lowest value that passes. A percentage, at most `999%`.
+         */
+        atLeast?: string
+        /**
          * Highest value that passes. A percentage, at most `999%`.
          */
-        atMost: string
+        atMost?: string
       }
       /**
        * Peak size of each node's data. Measured on Linux, and not in a simulated run.
        */
       disk?: {
         /**
+         * Lowest value that passes. A size, such as `512` or `64KiB`.
+         */
+        atLeast?: number | string
+        /**
          * Highest value that passes. A size, such as `512` or `64KiB`.
          */
-        atMost: number | string
+        atMost?: number | string
       }
+      /**
+       * Limits for single nodes or groups. From 1 to 16 items.
+       *
+       * @minItems 1
+       * @maxItems 16
+       */
+      nodes?: {
+        /**
+         * The nodes that match all criteria. Each of them must keep these limits.
+         */
+        select: {
+          /**
+           * Only nodes of these groups. From 1 to 1024 items.
+           *
+           * @minItems 1
+           * @maxItems 1024
+           */
+          groups?: string[]
+          /**
+           * Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
+           *
+           * @minItems 1
+           * @maxItems 1024
+           */
+          roles?: string[]
+          /**
+           * Only nodes in these regions. From 1 to 1024 items.
+           *
+           * @minItems 1
+           * @maxItems 1024
+           */
+          regions?: string[]
+          /**
+           * Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
+           *
+           * @minItems 1
+           * @maxItems 1024
+           */
+          names?: string[]
+        }
+        /**
+         * Largest distance of the node from the highest head, in blocks.
+         */
+        lag?: {
+          /**
+           * Lowest value that passes. From 0 to 1000000.
+           */
+          atLeast?: number
+          /**
+           * Highest value that passes. From 0 to 1000000.
+           */
+          atMost?: number
+        }
+        /**
+         * Largest distance between its head and its newest final block.
+         */
+        finalityLag?: {
+          /**
+           * Lowest value that passes. From 0 to 1000000.
+           */
+          atLeast?: number
+          /**
+           * Highest value that passes. From 0 to 1000000.
+           */
+          atMost?: number
+        }
+        /**
+         * Blocks that its deepest reorg reverted. Under `heal` it counts from the first fault on.
+         */
+        reorgDepth?: {
+          /**
+           * Lowest value that passes. From 0 to 1000000.
+           */
+          atLeast?: number
+          /**
+           * Highest value that passes. From 0 to 1000000.
+           */
+          atMost?: number
+        }
+        /**
+         * Its share of the blocks that were produced.
+         */
+        blockShare?: {
+          /**
+           * Lowest value that passes. A percentage, at most `100%`.
+           */
+          atLeast?: string
+          /**
+           * Highest value that passes. A percentage, at most `100%`.
+           */
+          atMost?: string
+        }
+        /**
+         * Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+         */
+        memory?: {
+          /**
+           * Lowest value that passes. A size, such as `512` or `64KiB`.
+           */
+          atLeast?: number | string
+          /**
+           * Highest value that passes. A size, such as `512` or `64KiB`.
+           */
+          atMost?: number | string
+        }
+        /**
+         * Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
+         */
+        cpu?: {
+          /**
+           * Lowest value that passes. A percentage, at most `999%`.
+           */
+          atLeast?: string
+          /**
+           * Highest value that passes. A percentage, at most `999%`.
+           */
+          atMost?: string
+        }
+        /**
+         * Peak size of each node's data. Measured on Linux, and not in a simulated run.
+         */
+        disk?: {
+          /**
+           * Lowest value that passes. A size, such as `512` or `64KiB`.
+           */
+          atLeast?: number | string
+          /**
+           * Highest value that passes. A size, such as `512` or `64KiB`.
+           */
+          atMost?: number | string
+        }
+      }[]
     }
     /**
      * The outcome that passes. `healed`: all nodes follow one chain again. `apart`: the sides of a partition finalize different blocks, and each keeps its own chain. Default: `healed`.
@@ -2242,27 +2570,39 @@ export interface ExperimentDocument {
        */
       longestPause?: {
         /**
+         * Lowest value that passes. A duration, at most `168h`.
+         */
+        atLeast?: string
+        /**
          * Highest value that passes. A duration, at most `168h`.
          */
-        atMost: string
+        atMost?: string
       }
       /**
        * Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots.
        */
       finalityLag?: {
         /**
+         * Lowest value that passes. From 0 to 1000000.
+         */
+        atLeast?: number
+        /**
          * Highest value that passes. From 0 to 1000000.
          */
-        atMost: number
+        atMost?: number
       }
       /**
        * Number of slots without a block, on a chain that promises `blocks: slots` or `duties`.
        */
       missedSlots?: {
         /**
+         * Lowest value that passes. From 0 to 1000000.
+         */
+        atLeast?: number
+        /**
          * Highest value that passes. From 0 to 1000000.
          */
-        atMost: number
+        atMost?: number
       }
       /**
        * Throughput, and time until inclusion.
@@ -2290,18 +2630,26 @@ export interface ExperimentDocument {
            */
           median?: {
             /**
+             * Lowest value that passes. A duration, at most `168h`.
+             */
+            atLeast?: string
+            /**
              * Highest value that passes. A duration, at most `168h`.
              */
-            atMost: string
+            atMost?: string
           }
           /**
            * 99th percentile of the time until inclusion. A run has few canaries, so this is the slowest.
            */
           p99?: {
             /**
+             * Lowest value that passes. A duration, at most `168h`.
+             */
+            atLeast?: string
+            /**
              * Highest value that passes. A duration, at most `168h`.
              */
-            atMost: string
+            atMost?: string
           }
         }
       }
@@ -2310,28 +2658,172 @@ export interface ExperimentDocument {
        */
       memory?: {
         /**
+         * Lowest value that passes. A size, such as `512` or `64KiB`.
+         */
+        atLeast?: number | string
+        /**
          * Highest value that passes. A size, such as `512` or `64KiB`.
          */
-        atMost: number | string
+        atMost?: number | string
       }
       /**
        * Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
        */
       cpu?: {
         /**
+         * Lowest value that passes. A percentage, at most `999%`.
+         */
+        atLeast?: string
+        /**
          * Highest value that passes. A percentage, at most `999%`.
          */
-        atMost: string
+        atMost?: string
       }
       /**
        * Peak size of each node's data. Measured on Linux, and not in a simulated run.
        */
       disk?: {
         /**
+         * Lowest value that passes. A size, such as `512` or `64KiB`.
+         */
+        atLeast?: number | string
+        /**
          * Highest value that passes. A size, such as `512` or `64KiB`.
          */
-        atMost: number | string
+        atMost?: number | string
       }
+      /**
+       * Limits for single nodes or groups. From 1 to 16 items.
+       *
+       * @minItems 1
+       * @maxItems 16
+       */
+      nodes?: {
+        /**
+         * The nodes that match all criteria. Each of them must keep these limits.
+         */
+        select: {
+          /**
+           * Only nodes of these groups. From 1 to 1024 items.
+           *
+           * @minItems 1
+           * @maxItems 1024
+           */
+          groups?: string[]
+          /**
+           * Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
+           *
+           * @minItems 1
+           * @maxItems 1024
+           */
+          roles?: string[]
+          /**
+           * Only nodes in these regions. From 1 to 1024 items.
+           *
+           * @minItems 1
+           * @maxItems 1024
+           */
+          regions?: string[]
+          /**
+           * Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
+           *
+           * @minItems 1
+           * @maxItems 1024
+           */
+          names?: string[]
+        }
+        /**
+         * Largest distance of the node from the highest head, in blocks.
+         */
+        lag?: {
+          /**
+           * Lowest value that passes. From 0 to 1000000.
+           */
+          atLeast?: number
+          /**
+           * Highest value that passes. From 0 to 1000000.
+           */
+          atMost?: number
+        }
+        /**
+         * Largest distance between its head and its newest final block.
+         */
+        finalityLag?: {
+          /**
+           * Lowest value that passes. From 0 to 1000000.
+           */
+          atLeast?: number
+          /**
+           * Highest value that passes. From 0 to 1000000.
+           */
+          atMost?: number
+        }
+        /**
+         * Blocks that its deepest reorg reverted. Under `heal` it counts from the first fault on.
+         */
+        reorgDepth?: {
+          /**
+           * Lowest value that passes. From 0 to 1000000.
+           */
+          atLeast?: number
+          /**
+           * Highest value that passes. From 0 to 1000000.
+           */
+          atMost?: number
+        }
+        /**
+         * Its share of the blocks that were produced.
+         */
+        blockShare?: {
+          /**
+           * Lowest value that passes. A percentage, at most `100%`.
+           */
+          atLeast?: string
+          /**
+           * Highest value that passes. A percentage, at most `100%`.
+           */
+          atMost?: string
+        }
+        /**
+         * Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+         */
+        memory?: {
+          /**
+           * Lowest value that passes. A size, such as `512` or `64KiB`.
+           */
+          atLeast?: number | string
+          /**
+           * Highest value that passes. A size, such as `512` or `64KiB`.
+           */
+          atMost?: number | string
+        }
+        /**
+         * Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
+         */
+        cpu?: {
+          /**
+           * Lowest value that passes. A percentage, at most `999%`.
+           */
+          atLeast?: string
+          /**
+           * Highest value that passes. A percentage, at most `999%`.
+           */
+          atMost?: string
+        }
+        /**
+         * Peak size of each node's data. Measured on Linux, and not in a simulated run.
+         */
+        disk?: {
+          /**
+           * Lowest value that passes. A size, such as `512` or `64KiB`.
+           */
+          atLeast?: number | string
+          /**
+           * Highest value that passes. A size, such as `512` or `64KiB`.
+           */
+          atMost?: number | string
+        }
+      }[]
     }
     /**
      * What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their companions, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`.

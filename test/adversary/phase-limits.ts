@@ -80,13 +80,13 @@ const stayed = ({ network }: Simulation, block: SimulatedBlock | undefined): boo
   block !== undefined && network.nodes.some(({ ledger }) => isSimulatedAncestor(block, ledger.head))
 
 const inclusion =
-  (part: number): Draw<{ atMost: number }> =>
+  (part: number): Draw<Bounds> =>
   (simulation, phase) => {
     const sent = simulation.record.canaries.filter(({ submittedAt }) => isIn(phase, submittedAt))
     const times = sent.map(canary => (includedAt(simulation, canary) ?? Number.NaN) - canary.submittedAt)
     if (times.length === 0 || times.some(Number.isNaN)) return undefined
     const ms = times.sort((a, b) => a - b)[Math.ceil(part * times.length) - 1]!
-    return atMost(simulation, [ms - CLOCKS_MS, ms + CLOCKS_MS])
+    return range(simulation, [ms - CLOCKS_MS, ms + CLOCKS_MS])
   }
 
 const usage =
@@ -147,7 +147,7 @@ export const phaseLimitDraws: { readonly [Name in keyof PhaseLimits]-?: Draw<Non
       return Math.max(...times.slice(1).map((at, before) => at - times[before]!))
     }
     const [least, most] = around(phase, longest, CLOSE_MS)
-    return atMost(simulation, [least - CLOCKS_MS, most + CLOCKS_MS])
+    return range(simulation, [least - CLOCKS_MS, most + CLOCKS_MS])
   },
   finalityLag: (simulation, phase) => {
     if (simulation.watcher.sightings.every(({ finalized }) => finalized.height === 0)) return undefined
@@ -156,14 +156,12 @@ export const phaseLimitDraws: { readonly [Name in keyof PhaseLimits]-?: Draw<Non
       const following = round.filter(({ head }) => round.every(({ finalized }) => head.height >= finalized.height))
       return Math.max(0, ...following.map(({ head, finalized }) => head.height - finalized.height))
     })
-    return atMost(simulation, around(phase, lagOf))
+    return range(simulation, around(phase, lagOf))
   },
   missedSlots: (simulation, phase) => {
     const missed = (time: SimulatedPhase): number =>
       simulation.network.schedule.turns.filter(({ at, block }) => isIn(time, at) && !stayed(simulation, block)).length
-    return simulation.record.testnet.blocks === 'slots'
-      ? atMost(simulation, around(phase, missed, CLOSE_MS))
-      : undefined
+    return simulation.record.testnet.blocks === 'slots' ? range(simulation, around(phase, missed, CLOSE_MS)) : undefined
   },
   transactionsPerSecond: (simulation, phase) => {
     const count = (time: SimulatedPhase): number =>
@@ -177,5 +175,15 @@ export const phaseLimitDraws: { readonly [Name in keyof PhaseLimits]-?: Draw<Non
   cpuShare: simulation => {
     const busiest = CPU_SHARE * simulation.network.nodes.length
     return atMost(simulation, [0.99 * busiest, 1.01 * busiest], 0.01)
+  },
+  nodes: (simulation, phase) => {
+    const { name } = simulation.chance.pick(phase.lagging ?? simulation.network.nodes)
+    const lagOf = largestOfRounds(simulation, round => {
+      const own = round.find(({ node }) => node.name === name)
+      return own ? Math.max(...round.map(({ head }) => head.height)) - own.head.height : 0
+    })
+    const [least, most] = around(phase, lagOf, 2 * EDGE_MS)
+    const { limit, ...drawn } = range(simulation, [phase.lagging ? least : 0, most])
+    return { ...drawn, limit: [{ select: { names: [name] }, figure: 'lag', ...limit }] }
   },
 }

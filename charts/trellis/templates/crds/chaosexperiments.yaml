@@ -861,38 +861,50 @@ spec:
                             description: Longest time without a new block on any node.
                             type: object
                             properties:
-                              atMost:
+                              atLeast:
+                                description: Lowest value that passes. A duration, at most `168h`.
                                 type: string
                                 maxLength: 32
                                 pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                description: Highest value that passes. A duration, at most `168h`.
                                 x-kubernetes-validations:
                                   - rule: duration(self) <= duration('168h')
                                     message: must be at most 168h
-                            required:
-                              - atMost
+                              atMost:
+                                description: Highest value that passes. A duration, at most `168h`.
+                                type: string
+                                maxLength: 32
+                                pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                                x-kubernetes-validations:
+                                  - rule: duration(self) <= duration('168h')
+                                    message: must be at most 168h
                           finalityLag:
                             description: "Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots."
                             type: object
                             properties:
-                              atMost:
+                              atLeast:
+                                description: Lowest value that passes. From 0 to 1000000.
                                 type: integer
                                 minimum: 0
                                 maximum: 1000000
+                              atMost:
                                 description: Highest value that passes. From 0 to 1000000.
-                            required:
-                              - atMost
+                                type: integer
+                                minimum: 0
+                                maximum: 1000000
                           missedSlots:
                             description: "Number of slots without a block, on a chain that promises `blocks: slots` or `duties`."
                             type: object
                             properties:
-                              atMost:
+                              atLeast:
+                                description: Lowest value that passes. From 0 to 1000000.
                                 type: integer
                                 minimum: 0
                                 maximum: 1000000
+                              atMost:
                                 description: Highest value that passes. From 0 to 1000000.
-                            required:
-                              - atMost
+                                type: integer
+                                minimum: 0
+                                maximum: 1000000
                           transactions:
                             description: Throughput, and time until inclusion.
                             type: object
@@ -919,34 +931,53 @@ spec:
                                     description: Median time until inclusion.
                                     type: object
                                     properties:
-                                      atMost:
+                                      atLeast:
+                                        description: Lowest value that passes. A duration, at most `168h`.
                                         type: string
                                         maxLength: 32
                                         pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                        description: Highest value that passes. A duration, at most `168h`.
                                         x-kubernetes-validations:
                                           - rule: duration(self) <= duration('168h')
                                             message: must be at most 168h
-                                    required:
-                                      - atMost
+                                      atMost:
+                                        description: Highest value that passes. A duration, at most `168h`.
+                                        type: string
+                                        maxLength: 32
+                                        pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                                        x-kubernetes-validations:
+                                          - rule: duration(self) <= duration('168h')
+                                            message: must be at most 168h
                                   p99:
                                     description: 99th percentile of the time until inclusion. A run has few canaries, so this is the slowest.
                                     type: object
                                     properties:
-                                      atMost:
+                                      atLeast:
+                                        description: Lowest value that passes. A duration, at most `168h`.
                                         type: string
                                         maxLength: 32
                                         pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                        description: Highest value that passes. A duration, at most `168h`.
                                         x-kubernetes-validations:
                                           - rule: duration(self) <= duration('168h')
                                             message: must be at most 168h
-                                    required:
-                                      - atMost
+                                      atMost:
+                                        description: Highest value that passes. A duration, at most `168h`.
+                                        type: string
+                                        maxLength: 32
+                                        pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                                        x-kubernetes-validations:
+                                          - rule: duration(self) <= duration('168h')
+                                            message: must be at most 168h
                           memory:
                             description: Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
                             type: object
                             properties:
+                              atLeast:
+                                description: Lowest value that passes. A size, such as `512` or `64KiB`.
+                                minimum: 0
+                                maximum: 9007199254740991
+                                maxLength: 32
+                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                                x-kubernetes-int-or-string: true
                               atMost:
                                 description: Highest value that passes. A size, such as `512` or `64KiB`.
                                 minimum: 0
@@ -954,26 +985,37 @@ spec:
                                 maxLength: 32
                                 pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
                                 x-kubernetes-int-or-string: true
-                            required:
-                              - atMost
                           cpu:
                             description: Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
                             type: object
                             properties:
-                              atMost:
+                              atLeast:
+                                description: Lowest value that passes. A percentage, at most `999%`.
                                 type: string
                                 maxLength: 32
                                 pattern: ^\d{1,3}(\.\d+)?%$
-                                description: Highest value that passes. A percentage, at most `999%`.
                                 x-kubernetes-validations:
                                   - rule: double(self.replace('%', '')) <= double('999')
                                     message: must be at most 999%
-                            required:
-                              - atMost
+                              atMost:
+                                description: Highest value that passes. A percentage, at most `999%`.
+                                type: string
+                                maxLength: 32
+                                pattern: ^\d{1,3}(\.\d+)?%$
+                                x-kubernetes-validations:
+                                  - rule: double(self.replace('%', '')) <= double('999')
+                                    message: must be at most 999%
                           disk:
                             description: Peak size of each node's data. Measured on Linux, and not in a simulated run.
                             type: object
                             properties:
+                              atLeast:
+                                description: Lowest value that passes. A size, such as `512` or `64KiB`.
+                                minimum: 0
+                                maximum: 9007199254740991
+                                maxLength: 32
+                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                                x-kubernetes-int-or-string: true
                               atMost:
                                 description: Highest value that passes. A size, such as `512` or `64KiB`.
                                 minimum: 0
@@ -981,8 +1023,179 @@ spec:
                                 maxLength: 32
                                 pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
                                 x-kubernetes-int-or-string: true
-                            required:
-                              - atMost
+                          nodes:
+                            description: Limits for single nodes or groups. From 1 to 16 items.
+                            minItems: 1
+                            maxItems: 16
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                select:
+                                  type: object
+                                  properties:
+                                    groups:
+                                      description: Only nodes of these groups. From 1 to 1024 items.
+                                      minItems: 1
+                                      maxItems: 1024
+                                      type: array
+                                      items:
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 253
+                                      x-kubernetes-list-type: atomic
+                                    roles:
+                                      description: Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
+                                      minItems: 1
+                                      maxItems: 1024
+                                      type: array
+                                      items:
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 253
+                                      x-kubernetes-list-type: atomic
+                                    regions:
+                                      description: Only nodes in these regions. From 1 to 1024 items.
+                                      minItems: 1
+                                      maxItems: 1024
+                                      type: array
+                                      items:
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 253
+                                      x-kubernetes-list-type: atomic
+                                    names:
+                                      description: Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
+                                      minItems: 1
+                                      maxItems: 1024
+                                      type: array
+                                      items:
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 253
+                                      x-kubernetes-list-type: atomic
+                                  description: The nodes that match all criteria. Each of them must keep these limits.
+                                lag:
+                                  description: Largest distance of the node from the highest head, in blocks.
+                                  type: object
+                                  properties:
+                                    atLeast:
+                                      description: Lowest value that passes. From 0 to 1000000.
+                                      type: integer
+                                      minimum: 0
+                                      maximum: 1000000
+                                    atMost:
+                                      description: Highest value that passes. From 0 to 1000000.
+                                      type: integer
+                                      minimum: 0
+                                      maximum: 1000000
+                                finalityLag:
+                                  description: Largest distance between its head and its newest final block.
+                                  type: object
+                                  properties:
+                                    atLeast:
+                                      description: Lowest value that passes. From 0 to 1000000.
+                                      type: integer
+                                      minimum: 0
+                                      maximum: 1000000
+                                    atMost:
+                                      description: Highest value that passes. From 0 to 1000000.
+                                      type: integer
+                                      minimum: 0
+                                      maximum: 1000000
+                                reorgDepth:
+                                  description: Blocks that its deepest reorg reverted. Under `heal` it counts from the first fault on.
+                                  type: object
+                                  properties:
+                                    atLeast:
+                                      description: Lowest value that passes. From 0 to 1000000.
+                                      type: integer
+                                      minimum: 0
+                                      maximum: 1000000
+                                    atMost:
+                                      description: Highest value that passes. From 0 to 1000000.
+                                      type: integer
+                                      minimum: 0
+                                      maximum: 1000000
+                                blockShare:
+                                  description: Its share of the blocks that were produced.
+                                  type: object
+                                  properties:
+                                    atLeast:
+                                      description: Lowest value that passes. A percentage, at most `100%`.
+                                      type: string
+                                      maxLength: 32
+                                      pattern: ^\d{1,3}(\.\d+)?%$
+                                      x-kubernetes-validations:
+                                        - rule: double(self.replace('%', '')) <= double('100')
+                                          message: must be at most 100%
+                                    atMost:
+                                      description: Highest value that passes. A percentage, at most `100%`.
+                                      type: string
+                                      maxLength: 32
+                                      pattern: ^\d{1,3}(\.\d+)?%$
+                                      x-kubernetes-validations:
+                                        - rule: double(self.replace('%', '')) <= double('100')
+                                          message: must be at most 100%
+                                memory:
+                                  description: Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+                                  type: object
+                                  properties:
+                                    atLeast:
+                                      description: Lowest value that passes. A size, such as `512` or `64KiB`.
+                                      minimum: 0
+                                      maximum: 9007199254740991
+                                      maxLength: 32
+                                      pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                                      x-kubernetes-int-or-string: true
+                                    atMost:
+                                      description: Highest value that passes. A size, such as `512` or `64KiB`.
+                                      minimum: 0
+                                      maximum: 9007199254740991
+                                      maxLength: 32
+                                      pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                                      x-kubernetes-int-or-string: true
+                                cpu:
+                                  description: Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
+                                  type: object
+                                  properties:
+                                    atLeast:
+                                      description: Lowest value that passes. A percentage, at most `999%`.
+                                      type: string
+                                      maxLength: 32
+                                      pattern: ^\d{1,3}(\.\d+)?%$
+                                      x-kubernetes-validations:
+                                        - rule: double(self.replace('%', '')) <= double('999')
+                                          message: must be at most 999%
+                                    atMost:
+                                      description: Highest value that passes. A percentage, at most `999%`.
+                                      type: string
+                                      maxLength: 32
+                                      pattern: ^\d{1,3}(\.\d+)?%$
+                                      x-kubernetes-validations:
+                                        - rule: double(self.replace('%', '')) <= double('999')
+                                          message: must be at most 999%
+                                disk:
+                                  description: Peak size of each node's data. Measured on Linux, and not in a simulated run.
+                                  type: object
+                                  properties:
+                                    atLeast:
+                                      description: Lowest value that passes. A size, such as `512` or `64KiB`.
+                                      minimum: 0
+                                      maximum: 9007199254740991
+                                      maxLength: 32
+                                      pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                                      x-kubernetes-int-or-string: true
+                                    atMost:
+                                      description: Highest value that passes. A size, such as `512` or `64KiB`.
+                                      minimum: 0
+                                      maximum: 9007199254740991
+                                      maxLength: 32
+                                      pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                                      x-kubernetes-int-or-string: true
+                              required:
+                                - select
+                            x-kubernetes-list-type: atomic
                     required:
                       - name
                     x-kubernetes-validations:
@@ -1085,38 +1298,50 @@ spec:
                       description: Longest time without a new block on any node.
                       type: object
                       properties:
-                        atMost:
+                        atLeast:
+                          description: Lowest value that passes. A duration, at most `168h`.
                           type: string
                           maxLength: 32
                           pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                          description: Highest value that passes. A duration, at most `168h`.
                           x-kubernetes-validations:
                             - rule: duration(self) <= duration('168h')
                               message: must be at most 168h
-                      required:
-                        - atMost
+                        atMost:
+                          description: Highest value that passes. A duration, at most `168h`.
+                          type: string
+                          maxLength: 32
+                          pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                          x-kubernetes-validations:
+                            - rule: duration(self) <= duration('168h')
+                              message: must be at most 168h
                     finalityLag:
                       description: "Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots."
                       type: object
                       properties:
-                        atMost:
+                        atLeast:
+                          description: Lowest value that passes. From 0 to 1000000.
                           type: integer
                           minimum: 0
                           maximum: 1000000
+                        atMost:
                           description: Highest value that passes. From 0 to 1000000.
-                      required:
-                        - atMost
+                          type: integer
+                          minimum: 0
+                          maximum: 1000000
                     missedSlots:
                       description: "Number of slots without a block, on a chain that promises `blocks: slots` or `duties`."
                       type: object
                       properties:
-                        atMost:
+                        atLeast:
+                          description: Lowest value that passes. From 0 to 1000000.
                           type: integer
                           minimum: 0
                           maximum: 1000000
+                        atMost:
                           description: Highest value that passes. From 0 to 1000000.
-                      required:
-                        - atMost
+                          type: integer
+                          minimum: 0
+                          maximum: 1000000
                     transactions:
                       description: Throughput, and time until inclusion.
                       type: object
@@ -1143,34 +1368,53 @@ spec:
                               description: Median time until inclusion.
                               type: object
                               properties:
-                                atMost:
+                                atLeast:
+                                  description: Lowest value that passes. A duration, at most `168h`.
                                   type: string
                                   maxLength: 32
                                   pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                  description: Highest value that passes. A duration, at most `168h`.
                                   x-kubernetes-validations:
                                     - rule: duration(self) <= duration('168h')
                                       message: must be at most 168h
-                              required:
-                                - atMost
+                                atMost:
+                                  description: Highest value that passes. A duration, at most `168h`.
+                                  type: string
+                                  maxLength: 32
+                                  pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                                  x-kubernetes-validations:
+                                    - rule: duration(self) <= duration('168h')
+                                      message: must be at most 168h
                             p99:
                               description: 99th percentile of the time until inclusion. A run has few canaries, so this is the slowest.
                               type: object
                               properties:
-                                atMost:
+                                atLeast:
+                                  description: Lowest value that passes. A duration, at most `168h`.
                                   type: string
                                   maxLength: 32
                                   pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                  description: Highest value that passes. A duration, at most `168h`.
                                   x-kubernetes-validations:
                                     - rule: duration(self) <= duration('168h')
                                       message: must be at most 168h
-                              required:
-                                - atMost
+                                atMost:
+                                  description: Highest value that passes. A duration, at most `168h`.
+                                  type: string
+                                  maxLength: 32
+                                  pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                                  x-kubernetes-validations:
+                                    - rule: duration(self) <= duration('168h')
+                                      message: must be at most 168h
                     memory:
                       description: Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
                       type: object
                       properties:
+                        atLeast:
+                          description: Lowest value that passes. A size, such as `512` or `64KiB`.
+                          minimum: 0
+                          maximum: 9007199254740991
+                          maxLength: 32
+                          pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                          x-kubernetes-int-or-string: true
                         atMost:
                           description: Highest value that passes. A size, such as `512` or `64KiB`.
                           minimum: 0
@@ -1178,26 +1422,37 @@ spec:
                           maxLength: 32
                           pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
                           x-kubernetes-int-or-string: true
-                      required:
-                        - atMost
                     cpu:
                       description: Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
                       type: object
                       properties:
-                        atMost:
+                        atLeast:
+                          description: Lowest value that passes. A percentage, at most `999%`.
                           type: string
                           maxLength: 32
                           pattern: ^\d{1,3}(\.\d+)?%$
-                          description: Highest value that passes. A percentage, at most `999%`.
                           x-kubernetes-validations:
                             - rule: double(self.replace('%', '')) <= double('999')
                               message: must be at most 999%
-                      required:
-                        - atMost
+                        atMost:
+                          description: Highest value that passes. A percentage, at most `999%`.
+                          type: string
+                          maxLength: 32
+                          pattern: ^\d{1,3}(\.\d+)?%$
+                          x-kubernetes-validations:
+                            - rule: double(self.replace('%', '')) <= double('999')
+                              message: must be at most 999%
                     disk:
                       description: Peak size of each node's data. Measured on Linux, and not in a simulated run.
                       type: object
                       properties:
+                        atLeast:
+                          description: Lowest value that passes. A size, such as `512` or `64KiB`.
+                          minimum: 0
+                          maximum: 9007199254740991
+                          maxLength: 32
+                          pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                          x-kubernetes-int-or-string: true
                         atMost:
                           description: Highest value that passes. A size, such as `512` or `64KiB`.
                           minimum: 0
@@ -1205,8 +1460,179 @@ spec:
                           maxLength: 32
                           pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
                           x-kubernetes-int-or-string: true
-                      required:
-                        - atMost
+                    nodes:
+                      description: Limits for single nodes or groups. From 1 to 16 items.
+                      minItems: 1
+                      maxItems: 16
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          select:
+                            type: object
+                            properties:
+                              groups:
+                                description: Only nodes of these groups. From 1 to 1024 items.
+                                minItems: 1
+                                maxItems: 1024
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                x-kubernetes-list-type: atomic
+                              roles:
+                                description: Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
+                                minItems: 1
+                                maxItems: 1024
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                x-kubernetes-list-type: atomic
+                              regions:
+                                description: Only nodes in these regions. From 1 to 1024 items.
+                                minItems: 1
+                                maxItems: 1024
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                x-kubernetes-list-type: atomic
+                              names:
+                                description: Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
+                                minItems: 1
+                                maxItems: 1024
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                x-kubernetes-list-type: atomic
+                            description: The nodes that match all criteria. Each of them must keep these limits.
+                          lag:
+                            description: Largest distance of the node from the highest head, in blocks.
+                            type: object
+                            properties:
+                              atLeast:
+                                description: Lowest value that passes. From 0 to 1000000.
+                                type: integer
+                                minimum: 0
+                                maximum: 1000000
+                              atMost:
+                                description: Highest value that passes. From 0 to 1000000.
+                                type: integer
+                                minimum: 0
+                                maximum: 1000000
+                          finalityLag:
+                            description: Largest distance between its head and its newest final block.
+                            type: object
+                            properties:
+                              atLeast:
+                                description: Lowest value that passes. From 0 to 1000000.
+                                type: integer
+                                minimum: 0
+                                maximum: 1000000
+                              atMost:
+                                description: Highest value that passes. From 0 to 1000000.
+                                type: integer
+                                minimum: 0
+                                maximum: 1000000
+                          reorgDepth:
+                            description: Blocks that its deepest reorg reverted. Under `heal` it counts from the first fault on.
+                            type: object
+                            properties:
+                              atLeast:
+                                description: Lowest value that passes. From 0 to 1000000.
+                                type: integer
+                                minimum: 0
+                                maximum: 1000000
+                              atMost:
+                                description: Highest value that passes. From 0 to 1000000.
+                                type: integer
+                                minimum: 0
+                                maximum: 1000000
+                          blockShare:
+                            description: Its share of the blocks that were produced.
+                            type: object
+                            properties:
+                              atLeast:
+                                description: Lowest value that passes. A percentage, at most `100%`.
+                                type: string
+                                maxLength: 32
+                                pattern: ^\d{1,3}(\.\d+)?%$
+                                x-kubernetes-validations:
+                                  - rule: double(self.replace('%', '')) <= double('100')
+                                    message: must be at most 100%
+                              atMost:
+                                description: Highest value that passes. A percentage, at most `100%`.
+                                type: string
+                                maxLength: 32
+                                pattern: ^\d{1,3}(\.\d+)?%$
+                                x-kubernetes-validations:
+                                  - rule: double(self.replace('%', '')) <= double('100')
+                                    message: must be at most 100%
+                          memory:
+                            description: Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+                            type: object
+                            properties:
+                              atLeast:
+                                description: Lowest value that passes. A size, such as `512` or `64KiB`.
+                                minimum: 0
+                                maximum: 9007199254740991
+                                maxLength: 32
+                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                                x-kubernetes-int-or-string: true
+                              atMost:
+                                description: Highest value that passes. A size, such as `512` or `64KiB`.
+                                minimum: 0
+                                maximum: 9007199254740991
+                                maxLength: 32
+                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                                x-kubernetes-int-or-string: true
+                          cpu:
+                            description: Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
+                            type: object
+                            properties:
+                              atLeast:
+                                description: Lowest value that passes. A percentage, at most `999%`.
+                                type: string
+                                maxLength: 32
+                                pattern: ^\d{1,3}(\.\d+)?%$
+                                x-kubernetes-validations:
+                                  - rule: double(self.replace('%', '')) <= double('999')
+                                    message: must be at most 999%
+                              atMost:
+                                description: Highest value that passes. A percentage, at most `999%`.
+                                type: string
+                                maxLength: 32
+                                pattern: ^\d{1,3}(\.\d+)?%$
+                                x-kubernetes-validations:
+                                  - rule: double(self.replace('%', '')) <= double('999')
+                                    message: must be at most 999%
+                          disk:
+                            description: Peak size of each node's data. Measured on Linux, and not in a simulated run.
+                            type: object
+                            properties:
+                              atLeast:
+                                description: Lowest value that passes. A size, such as `512` or `64KiB`.
+                                minimum: 0
+                                maximum: 9007199254740991
+                                maxLength: 32
+                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                                x-kubernetes-int-or-string: true
+                              atMost:
+                                description: Highest value that passes. A size, such as `512` or `64KiB`.
+                                minimum: 0
+                                maximum: 9007199254740991
+                                maxLength: 32
+                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                                x-kubernetes-int-or-string: true
+                        required:
+                          - select
+                      x-kubernetes-list-type: atomic
                 expect:
                   default: healed
                   description: "The outcome that passes. `healed`: all nodes follow one chain again. `apart`: the sides of a partition finalize different blocks, and each keeps its own chain. Default: `healed`."
@@ -1374,38 +1800,50 @@ spec:
                       description: Longest time without a new block on any node.
                       type: object
                       properties:
-                        atMost:
+                        atLeast:
+                          description: Lowest value that passes. A duration, at most `168h`.
                           type: string
                           maxLength: 32
                           pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                          description: Highest value that passes. A duration, at most `168h`.
                           x-kubernetes-validations:
                             - rule: duration(self) <= duration('168h')
                               message: must be at most 168h
-                      required:
-                        - atMost
+                        atMost:
+                          description: Highest value that passes. A duration, at most `168h`.
+                          type: string
+                          maxLength: 32
+                          pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                          x-kubernetes-validations:
+                            - rule: duration(self) <= duration('168h')
+                              message: must be at most 168h
                     finalityLag:
                       description: "Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots."
                       type: object
                       properties:
-                        atMost:
+                        atLeast:
+                          description: Lowest value that passes. From 0 to 1000000.
                           type: integer
                           minimum: 0
                           maximum: 1000000
+                        atMost:
                           description: Highest value that passes. From 0 to 1000000.
-                      required:
-                        - atMost
+                          type: integer
+                          minimum: 0
+                          maximum: 1000000
                     missedSlots:
                       description: "Number of slots without a block, on a chain that promises `blocks: slots` or `duties`."
                       type: object
                       properties:
-                        atMost:
+                        atLeast:
+                          description: Lowest value that passes. From 0 to 1000000.
                           type: integer
                           minimum: 0
                           maximum: 1000000
+                        atMost:
                           description: Highest value that passes. From 0 to 1000000.
-                      required:
-                        - atMost
+                          type: integer
+                          minimum: 0
+                          maximum: 1000000
                     transactions:
                       description: Throughput, and time until inclusion.
                       type: object
@@ -1432,34 +1870,53 @@ spec:
                               description: Median time until inclusion.
                               type: object
                               properties:
-                                atMost:
+                                atLeast:
+                                  description: Lowest value that passes. A duration, at most `168h`.
                                   type: string
                                   maxLength: 32
                                   pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                  description: Highest value that passes. A duration, at most `168h`.
                                   x-kubernetes-validations:
                                     - rule: duration(self) <= duration('168h')
                                       message: must be at most 168h
-                              required:
-                                - atMost
+                                atMost:
+                                  description: Highest value that passes. A duration, at most `168h`.
+                                  type: string
+                                  maxLength: 32
+                                  pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                                  x-kubernetes-validations:
+                                    - rule: duration(self) <= duration('168h')
+                                      message: must be at most 168h
                             p99:
                               description: 99th percentile of the time until inclusion. A run has few canaries, so this is the slowest.
                               type: object
                               properties:
-                                atMost:
+                                atLeast:
+                                  description: Lowest value that passes. A duration, at most `168h`.
                                   type: string
                                   maxLength: 32
                                   pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                  description: Highest value that passes. A duration, at most `168h`.
                                   x-kubernetes-validations:
                                     - rule: duration(self) <= duration('168h')
                                       message: must be at most 168h
-                              required:
-                                - atMost
+                                atMost:
+                                  description: Highest value that passes. A duration, at most `168h`.
+                                  type: string
+                                  maxLength: 32
+                                  pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                                  x-kubernetes-validations:
+                                    - rule: duration(self) <= duration('168h')
+                                      message: must be at most 168h
                     memory:
                       description: Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
                       type: object
                       properties:
+                        atLeast:
+                          description: Lowest value that passes. A size, such as `512` or `64KiB`.
+                          minimum: 0
+                          maximum: 9007199254740991
+                          maxLength: 32
+                          pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                          x-kubernetes-int-or-string: true
                         atMost:
                           description: Highest value that passes. A size, such as `512` or `64KiB`.
                           minimum: 0
@@ -1467,26 +1924,37 @@ spec:
                           maxLength: 32
                           pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
                           x-kubernetes-int-or-string: true
-                      required:
-                        - atMost
                     cpu:
                       description: Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
                       type: object
                       properties:
-                        atMost:
+                        atLeast:
+                          description: Lowest value that passes. A percentage, at most `999%`.
                           type: string
                           maxLength: 32
                           pattern: ^\d{1,3}(\.\d+)?%$
-                          description: Highest value that passes. A percentage, at most `999%`.
                           x-kubernetes-validations:
                             - rule: double(self.replace('%', '')) <= double('999')
                               message: must be at most 999%
-                      required:
-                        - atMost
+                        atMost:
+                          description: Highest value that passes. A percentage, at most `999%`.
+                          type: string
+                          maxLength: 32
+                          pattern: ^\d{1,3}(\.\d+)?%$
+                          x-kubernetes-validations:
+                            - rule: double(self.replace('%', '')) <= double('999')
+                              message: must be at most 999%
                     disk:
                       description: Peak size of each node's data. Measured on Linux, and not in a simulated run.
                       type: object
                       properties:
+                        atLeast:
+                          description: Lowest value that passes. A size, such as `512` or `64KiB`.
+                          minimum: 0
+                          maximum: 9007199254740991
+                          maxLength: 32
+                          pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                          x-kubernetes-int-or-string: true
                         atMost:
                           description: Highest value that passes. A size, such as `512` or `64KiB`.
                           minimum: 0
@@ -1494,8 +1962,179 @@ spec:
                           maxLength: 32
                           pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
                           x-kubernetes-int-or-string: true
-                      required:
-                        - atMost
+                    nodes:
+                      description: Limits for single nodes or groups. From 1 to 16 items.
+                      minItems: 1
+                      maxItems: 16
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          select:
+                            type: object
+                            properties:
+                              groups:
+                                description: Only nodes of these groups. From 1 to 1024 items.
+                                minItems: 1
+                                maxItems: 1024
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                x-kubernetes-list-type: atomic
+                              roles:
+                                description: Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
+                                minItems: 1
+                                maxItems: 1024
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                x-kubernetes-list-type: atomic
+                              regions:
+                                description: Only nodes in these regions. From 1 to 1024 items.
+                                minItems: 1
+                                maxItems: 1024
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                x-kubernetes-list-type: atomic
+                              names:
+                                description: Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
+                                minItems: 1
+                                maxItems: 1024
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                x-kubernetes-list-type: atomic
+                            description: The nodes that match all criteria. Each of them must keep these limits.
+                          lag:
+                            description: Largest distance of the node from the highest head, in blocks.
+                            type: object
+                            properties:
+                              atLeast:
+                                description: Lowest value that passes. From 0 to 1000000.
+                                type: integer
+                                minimum: 0
+                                maximum: 1000000
+                              atMost:
+                                description: Highest value that passes. From 0 to 1000000.
+                                type: integer
+                                minimum: 0
+                                maximum: 1000000
+                          finalityLag:
+                            description: Largest distance between its head and its newest final block.
+                            type: object
+                            properties:
+                              atLeast:
+                                description: Lowest value that passes. From 0 to 1000000.
+                                type: integer
+                                minimum: 0
+                                maximum: 1000000
+                              atMost:
+                                description: Highest value that passes. From 0 to 1000000.
+                                type: integer
+                                minimum: 0
+                                maximum: 1000000
+                          reorgDepth:
+                            description: Blocks that its deepest reorg reverted. Under `heal` it counts from the first fault on.
+                            type: object
+                            properties:
+                              atLeast:
+                                description: Lowest value that passes. From 0 to 1000000.
+                                type: integer
+                                minimum: 0
+                                maximum: 1000000
+                              atMost:
+                                description: Highest value that passes. From 0 to 1000000.
+                                type: integer
+                                minimum: 0
+                                maximum: 1000000
+                          blockShare:
+                            description: Its share of the blocks that were produced.
+                            type: object
+                            properties:
+                              atLeast:
+                                description: Lowest value that passes. A percentage, at most `100%`.
+                                type: string
+                                maxLength: 32
+                                pattern: ^\d{1,3}(\.\d+)?%$
+                                x-kubernetes-validations:
+                                  - rule: double(self.replace('%', '')) <= double('100')
+                                    message: must be at most 100%
+                              atMost:
+                                description: Highest value that passes. A percentage, at most `100%`.
+                                type: string
+                                maxLength: 32
+                                pattern: ^\d{1,3}(\.\d+)?%$
+                                x-kubernetes-validations:
+                                  - rule: double(self.replace('%', '')) <= double('100')
+                                    message: must be at most 100%
+                          memory:
+                            description: Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+                            type: object
+                            properties:
+                              atLeast:
+                                description: Lowest value that passes. A size, such as `512` or `64KiB`.
+                                minimum: 0
+                                maximum: 9007199254740991
+                                maxLength: 32
+                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                                x-kubernetes-int-or-string: true
+                              atMost:
+                                description: Highest value that passes. A size, such as `512` or `64KiB`.
+                                minimum: 0
+                                maximum: 9007199254740991
+                                maxLength: 32
+                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                                x-kubernetes-int-or-string: true
+                          cpu:
+                            description: Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
+                            type: object
+                            properties:
+                              atLeast:
+                                description: Lowest value that passes. A percentage, at most `999%`.
+                                type: string
+                                maxLength: 32
+                                pattern: ^\d{1,3}(\.\d+)?%$
+                                x-kubernetes-validations:
+                                  - rule: double(self.replace('%', '')) <= double('999')
+                                    message: must be at most 999%
+                              atMost:
+                                description: Highest value that passes. A percentage, at most `999%`.
+                                type: string
+                                maxLength: 32
+                                pattern: ^\d{1,3}(\.\d+)?%$
+                                x-kubernetes-validations:
+                                  - rule: double(self.replace('%', '')) <= double('999')
+                                    message: must be at most 999%
+                          disk:
+                            description: Peak size of each node's data. Measured on Linux, and not in a simulated run.
+                            type: object
+                            properties:
+                              atLeast:
+                                description: Lowest value that passes. A size, such as `512` or `64KiB`.
+                                minimum: 0
+                                maximum: 9007199254740991
+                                maxLength: 32
+                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                                x-kubernetes-int-or-string: true
+                              atMost:
+                                description: Highest value that passes. A size, such as `512` or `64KiB`.
+                                minimum: 0
+                                maximum: 9007199254740991
+                                maxLength: 32
+                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
+                                x-kubernetes-int-or-string: true
+                        required:
+                          - select
+                      x-kubernetes-list-type: atomic
                 injector:
                   default: auto
                   description: "What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their companions, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`."
