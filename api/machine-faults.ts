@@ -5,6 +5,8 @@ import { z } from 'zod'
 const MAX_SKEW_MS = 3_600_000
 /** Of the files that a kill changed, so many are named. */
 export const MAX_NAMED_FILES = 8
+/** In a node's data folder: the faults in force and the files of the native helper. No fault acts on it, and a wipe keeps it. */
+export const MACHINE_FOLDER = '.trellis-machine'
 
 const lease = {
   id: z.string().min(1).max(253),

@@ -4,26 +4,63 @@
 //            ancestor trace the processes of a client.
 //   beside   The program keeps the pid, and the helper is its child. For a node that starts no client.
 //
-// The program finds a socket at the descriptor in TRELLIS_NATIVE_FD. It sends lines "ID VERB", and gets "ID ok" or "ID error TEXT".
-#define _GNU_SOURCE
-#include <errno.h>
+// The program finds a socket at the descriptor in TRELLIS_NATIVE_FD. It sends lines "VERB ARGUMENTS", and gets a line for each: "ok", or
+// the reason why not.
+#include "native.h"
 #include <poll.h>
-#include <signal.h>
-#include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
+#include <stdarg.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
-#include <unistd.h>
+#include <time.h>
+
+#if !defined(__linux__) || !defined(__x86_64__)
+#error "The helper needs Linux on x86-64."
+#endif
 
 /** A request holds at most one path. */
 #define MAX_LINE 8192
 /** The exit code of a node that cannot run. */
 #define EXIT_UNUSABLE 3
+/** The longest sleep while something is due: the clock may be set. */
+#define MAX_SLEEP_MS 1000
+
+pid_t node;
+bool is_node_target;
+char data_folder[PATH_MAX], own_folder[PATH_MAX];
+struct counters *counters;
+static bool is_above;
+
+double now_ms(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_REALTIME, &now);
+  return now.tv_sec * 1e3 + now.tv_nsec / 1e6;
+}
+
+const char *problem(const char *format, ...) {
+  static char text[MAX_LINE];
+  va_list values;
+  va_start(values, format);
+  vsnprintf(text, sizeof text, format, values);
+  va_end(values);
+  return text;
+}
+
+size_t read_text(char *text, size_t size, const char *path_format, ...) {
+  char path[PATH_MAX];
+  va_list values;
+  va_start(values, path_format);
+  vsnprintf(path, sizeof path, path_format, values);
+  va_end(values);
+  size_t length = 0;
+  int file = open(path, O_RDONLY);
+  for (ssize_t count; file >= 0 && (count = read(file, text + length, size - 1 - length)) > 0;) length += count;
+  if (file >= 0) close(file);
+  text[length] = '\0';
+  return length;
+}
 
 static _Noreturn void fail(const char *what) {
   fprintf(stderr, "trellis-native: %s: %s\n", what, strerror(errno));
@@ -49,9 +86,64 @@ static _Noreturn void end_as(int status) {
   _exit(128 + number);
 }
 
+void on_ended(pid_t pid, int status) {
+  if (is_above && pid == node) end_as(status);
+}
+
+/** "open IS_NODE_TARGET FOLDER" is the first request. The folder is the helper's own. */
+static const char *open_request(const char *arguments) {
+  is_node_target = arguments[0] == '1';
+  if (strlen(arguments) < 3 || !realpath(arguments + 2, data_folder)) return problem("%s: %s", arguments, strerror(errno));
+  if (snprintf(own_folder, PATH_MAX, "%s/", data_folder) >= PATH_MAX) return "the path of the data folder is too long";
+  strrchr(data_folder, '/')[1] = '\0';
+  int file = open(problem("%scounters", own_folder), O_RDWR | O_CREAT, 0600);
+  void *mapped = MAP_FAILED;
+  if (file >= 0 && (errno = posix_fallocate(file, 0, sizeof *counters)) == 0)
+    mapped = mmap(NULL, sizeof *counters, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+  if (mapped == MAP_FAILED) return problem("%scounters: %s", own_folder, strerror(errno));
+  close(file);
+  counters = mapped;
+  return NULL;
+}
+
+/** "check" finds out whether the kernel lets the helper trace. */
+static const char *check_request(const char *arguments) {
+  (void)arguments;
+  char scope[8];
+  read_text(scope, sizeof scope, "/proc/sys/kernel/yama/ptrace_scope");
+  if (atoi(scope) > 1) return "this kernel forbids ptrace; set kernel.yama.ptrace_scope to 1";
+  if (access("/proc/thread-self/children", R_OK) < 0) return "this kernel does not list child processes; use one with CONFIG_PROC_CHILDREN";
+  return NULL;
+}
+
+/** Each part of the helper: its request, and what ends its fault in time. `step` returns when it is due again, or INFINITY. */
+static const struct part {
+  const char *verb;
+  const char *(*request)(const char *arguments);
+  double (*step)(void);
+} parts[] = {
+    {"check", check_request, NULL},
+    {"open", open_request, NULL},
+    // Last, because it continues the threads that the others have stopped.
+    {"", NULL, trace_step},
+};
+#define EACH_PART for (const struct part *part = parts; part < parts + sizeof parts / sizeof *parts; part++)
+
 static void answer(int channel, char *line) {
-  const char *id = strsep(&line, " "), *verb = line ? strsep(&line, " ") : "";
-  dprintf(channel, "%s %s\n", id, strcmp(verb, "hello") == 0 ? "ok" : "error unknown request");
+  const char *verb = strsep(&line, " "), *reason = "unknown request";
+  EACH_PART if (part->request && strcmp(verb, part->verb) == 0) reason = part->request(line ? line : "");
+  dprintf(channel, "%s\n", reason ? reason : "ok");
+}
+
+/** Returns the timeout for poll. */
+static int step_all(void) {
+  double next = INFINITY;
+  EACH_PART {
+    double due = part->step ? part->step() : INFINITY;
+    if (due < next) next = due;
+  }
+  double left = next - now_ms();
+  return next == INFINITY ? -1 : left > MAX_SLEEP_MS ? MAX_SLEEP_MS : left > 0 ? (int)left + 1 : 0;
 }
 
 /** Returns false when the other end is closed, or has sent a line that is too long. */
@@ -70,27 +162,23 @@ static bool read_requests(int channel) {
   return length < sizeof buffer;
 }
 
-static _Noreturn void serve(int channel, const sigset_t *blocked, pid_t node, bool is_above) {
+static _Noreturn void serve(int channel, const sigset_t *blocked) {
   struct pollfd watched[] = {{signalfd(-1, blocked, 0), POLLIN, 0}, {channel, POLLIN, 0}};
   if (watched[0].fd < 0) fail("signalfd");
   for (;;) {
-    if (poll(watched, 2, -1) < 0) continue;
+    if (poll(watched, 2, step_all()) < 0) continue;
     if (watched[1].revents && !read_requests(channel)) {
       close(channel);
       watched[1].fd = -1;
     }
     struct signalfd_siginfo received;
     if (!watched[0].revents || read(watched[0].fd, &received, sizeof received) <= 0 || !is_above) continue;
-    int number = received.ssi_signo, status;
-    if (number == SIGCHLD) {
-      for (pid_t ended; (ended = waitpid(-1, &status, WNOHANG)) > 0;)
-        if (ended == node) end_as(status);
-    } else if (number != SIGPIPE) kill(node, number);
+    if (received.ssi_signo != SIGCHLD && received.ssi_signo != SIGPIPE) kill(node, received.ssi_signo);
   }
 }
 
 int main(int count, char **words) {
-  bool is_above = count > 2 && strcmp(words[1], "above") == 0;
+  is_above = count > 2 && strcmp(words[1], "above") == 0;
   if (!is_above && (count <= 2 || strcmp(words[1], "beside") != 0)) {
     fputs("usage: trellis-native above|beside PROGRAM [ARGUMENT...]\n", stderr);
     return EXIT_UNUSABLE;
@@ -111,6 +199,11 @@ int main(int count, char **words) {
     char number[16];
     snprintf(number, sizeof number, "%d", ends[1]);
     setenv("TRELLIS_NATIVE_FD", number, 1);
+    if (is_above) {
+      // The helper leads the process group, and its number stands for the node.
+      snprintf(number, sizeof number, "%d", parent);
+      setenv("TRELLIS_NATIVE_ABOVE", number, 1);
+    }
     sigprocmask(SIG_SETMASK, &before, NULL);
     execvp(words[2], words + 2);
     fail(words[2]);
@@ -118,5 +211,6 @@ int main(int count, char **words) {
   close(ends[1]);
   // Nodes are found by their arguments, and the helper is none.
   for (int index = 1; index < count; index++) memset(words[index], 0, strlen(words[index]));
-  serve(ends[0], &all, is_above ? child : parent, is_above);
+  node = is_above ? child : parent;
+  serve(ends[0], &all);
 }

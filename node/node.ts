@@ -97,7 +97,7 @@ export class Node {
     // Events carry the true time: those of several nodes could not be ordered if one had a skewed clock.
     const observer = new Observer({ log, metrics, now: Date.now })
     let faults: readonly MachineFault[] = []
-    this.#machine = new MachineLeases(processMachine({ runsClient: false }), {
+    this.#machine = new MachineLeases(processMachine({ runsClient: false, dataDir: config.dataDir }), {
       onChange: (id, change, inForce) => {
         faults = inForce
         observer.events.emit({ kind: 'faults', id, change })

@@ -70,7 +70,7 @@ export class Companion {
       standing: standingLinks(config, config),
       onRow: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
     })
-    this.#machine = new MachineLeases(processMachine({ runsClient: true }), {
+    this.#machine = new MachineLeases(processMachine({ runsClient: true, dataDir: config.dataDir }), {
       onChange: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
       onError: error => log.error('ending a fault', { error: String(error) }),
     })

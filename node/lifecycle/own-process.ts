@@ -5,6 +5,7 @@ import { extname, join } from 'node:path'
 import { ownNode } from '../../foundation/own-node.ts'
 import { sendToGroup } from '../../foundation/signals.ts'
 import { HttpError } from '../http/errors.ts'
+import { groupLeader, sparedByFaults } from '../machine/native.ts'
 import type { FromPauseChild, ToPauseChild } from './pause-protocol.ts'
 import { type LifecycleActions, noAction } from './requests.ts'
 import { endStandby, requestStandby } from './standby-file.ts'
@@ -26,10 +27,10 @@ export function ownProcess({ dataDir, adminToken, servers }: OwnProcessOptions):
   let child: ChildProcess | undefined
   return {
     state: () => ({ state: 'running' }),
-    pid: process.pid,
+    pid: groupLeader,
     kill: async (until, wipe) => {
       await requestStandby(dataDir, until, wipe)
-      return { pid: process.pid, afterwards: () => sendToGroup(process.pid, 'SIGKILL') }
+      return { pid: groupLeader, afterwards: () => sendToGroup(groupLeader, 'SIGKILL') }
     },
     revive: async () => {
       await endStandby(dataDir)
@@ -42,6 +43,7 @@ export function ownProcess({ dataDir, adminToken, servers }: OwnProcessOptions):
       // In a group of its own, which the pause does not stop.
       const started = spawn(program, [...args, childScript()], {
         detached: true,
+        env: { ...process.env, ...sparedByFaults },
         stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
       })
       child = started
@@ -51,7 +53,7 @@ export function ownProcess({ dataDir, adminToken, servers }: OwnProcessOptions):
       const { public: open, admin } = servers()
       const send = (message: ToPauseChild, handle?: Server | Socket) => started.send(message, handle, () => {})
       try {
-        send({ kind: 'begin', parent: process.pid, until, dataDir, adminToken })
+        send({ kind: 'begin', parent: groupLeader, until, dataDir, adminToken })
         await untilReady(started)
       } catch (error) {
         started.kill('SIGKILL')
@@ -66,7 +68,7 @@ export function ownProcess({ dataDir, adminToken, servers }: OwnProcessOptions):
       }
     },
     resume: async () => noAction,
-    restart: async () => ({ pid: process.pid, afterwards: () => process.kill(process.pid, 'SIGTERM') }),
+    restart: async () => ({ pid: groupLeader, afterwards: () => process.kill(groupLeader, 'SIGTERM') }),
   }
 }
 

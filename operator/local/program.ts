@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { protocolOf, type Testnet } from '../../api/testnet.ts'
+import { buildNativeHelper, NATIVE_PROBLEM_VARIABLE, type NativeBuild } from '../../foundation/native-build.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { LocalError } from './errors.ts'
 
@@ -44,6 +45,19 @@ export function nodeProgram(env: NodeJS.ProcessEnv, spec?: ProgramSpec, here: st
   if (name === 'node' && env.TRELLIS_NODE_PROGRAM)
     return [process.execPath, ...nodeFlags, resolve(env.TRELLIS_NODE_PROGRAM)]
   return [process.execPath, ...flagsOf(spec), scriptOf(name, sources[name], here)]
+}
+
+let helper: NativeBuild | undefined
+
+/** Puts the native helper (native/README.md) before the command of a node. Where there is none, the node gets the reason instead. */
+export function withHelper(
+  command: readonly string[],
+  runsClient: boolean,
+): { command: readonly string[]; env?: NodeJS.ProcessEnv } {
+  // The cache may have been deleted while the testnet runs.
+  if (!helper || ('program' in helper && !existsSync(helper.program))) helper = buildNativeHelper()
+  if ('problem' in helper) return { command, env: { [NATIVE_PROBLEM_VARIABLE]: helper.problem } }
+  return { command: [helper.program, runsClient ? 'above' : 'beside', ...command] }
 }
 
 /** Program and arguments of the network process of a testnet with namespaces. */

@@ -16,7 +16,7 @@ import { boundLog, tailLog } from './log-file.ts'
 import type { Namespaces } from './network/namespaces.ts'
 import { type OtherBuild, otherBuild } from './other-build.ts'
 import { identityOf, killGroupOf, signalGroup } from './process-identity.ts'
-import { companionEnvironment, nodeEnvironment } from './program.ts'
+import { companionEnvironment, nodeEnvironment, withHelper } from './program.ts'
 import { type Readiness, readinessOf, readyPollMs } from './readiness.ts'
 import { MAX_RECORDED_EXITS, type NodeRecord } from './record.ts'
 import { CRASH_WINDOW_MS, decideRestart, EXIT_UNUSABLE } from './restart-policy.ts'
@@ -106,13 +106,15 @@ export class SupervisedNode {
       boundLog(log)
       fd = openSync(log, 'a', 0o600)
       this.#logStart = fstatSync(fd).size
-      const [cwd, launch] = [nodeFolder(folder, name), this.#launch()]
+      const helper = withHelper(this.#launch(), this.#record.address.client !== undefined)
+      const [cwd, launch] = [nodeFolder(folder, name), helper.command]
       const [command = '', ...args] = network?.enter(this.#record, cwd, launch) ?? launch
       // In a new session, so that Ctrl-C in the terminal reaches only the supervisor, which then ends the nodes in order.
       const child = spawn(command, args, {
         cwd,
         env: {
           ...nodeEnvironment(process.env),
+          ...helper.env,
           ...(this.#record.address.client && { ...companionEnvironment, ...daemonMark(nodeFolder(folder, name)) }),
         },
         detached: true,

@@ -1,0 +1,74 @@
+// What the parts of the helper share. README.md says how they fit together.
+#define _GNU_SOURCE
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <math.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ptrace.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+// main.c
+
+/** The process of Trellis that sends the requests: a node or a companion. */
+extern pid_t node;
+/** False for a companion, which is no part of the machine that faults act on. */
+extern bool is_node_target;
+/** The node's data folder, and the helper's own folder in it. Both have no symbolic links and end with a slash. */
+extern char data_folder[PATH_MAX], own_folder[PATH_MAX];
+/** Totals in a shared mapping of a file, so that they outlast the processes. node/machine/native.ts reads them in this order. */
+extern struct counters {
+  double delayed_calls, failed_calls, stopped_ms, cpu_ms;
+} *counters;
+
+/** Milliseconds since the epoch. */
+double now_ms(void);
+/** Formats the reason why a request failed. The text is valid until the next call. */
+const char *problem(const char *format, ...) __attribute__((format(printf, 1, 2)));
+/** Reads the start of a file, as a string that is empty after an error. Returns its length. */
+size_t read_text(char *text, size_t size, const char *path_format, ...) __attribute__((format(printf, 3, 4)));
+/** Called with the wait status of each process that has ended. */
+void on_ended(pid_t pid, int status);
+
+// trace.c
+
+/** A process can have only one tracer, so all parts share one. It is attached while one of them needs it. */
+enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4 };
+
+struct tracee {
+  pid_t thread, process;
+  bool is_stopped, is_in_group_stop, is_in_vfork;
+  /** It may be in a system call whose start the helper did not see. */
+  bool is_unseen;
+  /** To deliver when it continues. */
+  int signal;
+  /** Its system call, between entry and exit. Otherwise the number is -1. */
+  long call;
+  uint64_t arguments[6];
+  /** It is stopped at the entry of that call, until `held_until`. */
+  bool is_entering;
+  double held_until;
+  /** The call is skipped and fails with this errno. */
+  int error;
+};
+/** All threads of the node and its descendants, while the tracer is attached. */
+extern struct tracee tracees[];
+extern int tracee_count;
+
+/** Whether faults act on this process: all but a companion. */
+bool is_target(pid_t process);
+/** Calls `visit` for the node and each of its descendants, except those with TRELLIS_NATIVE_SPARED in their environment. */
+void each_process(void (*visit)(pid_t process));
+/** Attaches or detaches as needed. Returns NULL, or the reason why it cannot attach. */
+const char *trace_for(enum trace_user user, bool is_needed);
+/** Stops all tracees; they continue when the helper returns to its loop. False when one does not stop within two seconds. */
+bool trace_stop_all(void);
+/** Takes the events of tracees and children, and continues those that are due. Returns when the next is due, or INFINITY. */
+double trace_step(void);

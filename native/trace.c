@@ -1,0 +1,218 @@
+// The one tracer of a node. It is attached only while a fault needs it, and stops at system calls only for faults of the disk.
+#include "native.h"
+#include <dirent.h>
+#include <sys/syscall.h>
+#include <sys/user.h>
+
+/** A client has some dozen threads. */
+#define MAX_TRACEES 4096
+#define STOP_WITHIN_MS 2000
+/** With EXITKILL no process outlives the helper in the middle of a changed call, or syncs without being seen. */
+#define OPTIONS \
+  (PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL)
+#define REGISTER(name) __builtin_offsetof(struct user_regs_struct, name)
+
+struct tracee tracees[MAX_TRACEES];
+int tracee_count;
+static unsigned users;
+static const char *attach_problem;
+
+bool is_target(pid_t process) { return process != node || is_node_target; }
+
+static bool sees_calls(void) { return users & (FOR_DISK | FOR_UNSYNCED); }
+
+/** A number in /proc/PID/status; 0 when the thread has ended. */
+static int status_field(pid_t thread, const char *name) {
+  char text[1024];
+  read_text(text, sizeof text, "/proc/%d/status", thread);
+  const char *field = strstr(text, name);
+  return field && !strstr(text, "\nState:\tZ") ? atoi(field + strlen(name)) : 0;
+}
+
+static bool is_spared(pid_t process) {
+  static char environment[1 << 18];
+  static const char mark[] = "TRELLIS_NATIVE_SPARED=";
+  return memmem(environment, read_text(environment, sizeof environment, "/proc/%d/environ", process), mark, sizeof mark - 1);
+}
+
+static void each_thread(pid_t process, void (*visit)(pid_t thread, pid_t process)) {
+  char path[32];
+  snprintf(path, sizeof path, "/proc/%d/task", process);
+  DIR *threads = opendir(path);
+  if (!threads) return;
+  for (struct dirent *entry; (entry = readdir(threads));)
+    if (atoi(entry->d_name) > 0) visit(atoi(entry->d_name), process);
+  closedir(threads);
+}
+
+static pid_t processes[MAX_TRACEES], helper;
+static int process_count;
+
+static void add_children(pid_t thread, pid_t process) {
+  char children[8192], *rest = children;
+  read_text(children, sizeof children, "/proc/%d/task/%d/children", process, thread);
+  for (pid_t child; (child = strtol(rest, &rest, 10)) > 0 && process_count < MAX_TRACEES;)
+    if (child != node && child != helper && !is_spared(child)) processes[process_count++] = child;
+}
+
+void each_process(void (*visit)(pid_t process)) {
+  helper = getpid();
+  processes[0] = node;
+  process_count = 1;
+  // The orphans of clients.
+  add_children(helper, helper);
+  for (int index = 0; index < process_count; index++) {
+    visit(processes[index]);
+    each_thread(processes[index], add_children);
+  }
+}
+
+static struct tracee *find(pid_t thread) {
+  for (int index = 0; index < tracee_count; index++)
+    if (tracees[index].thread == thread) return &tracees[index];
+  return NULL;
+}
+
+static struct tracee *add(pid_t thread, pid_t process) {
+  if (tracee_count == MAX_TRACEES) {
+    fprintf(stderr, "trellis-native: faults cannot be applied to more than %d threads\n", MAX_TRACEES);
+    _exit(1);
+  }
+  tracees[tracee_count] = (struct tracee){.thread = thread, .process = process, .call = -1};
+  return &tracees[tracee_count++];
+}
+
+static void forget(struct tracee *tracee) {
+  if (tracee) *tracee = tracees[--tracee_count];
+}
+
+static void seize(pid_t thread, pid_t process) {
+  if (find(thread)) return;
+  int error = ptrace(PTRACE_SEIZE, thread, 0, OPTIONS) == 0 ? 0 : errno;
+  // The kernel has attached a thread that a tracee has just started.
+  if (!error || status_field(thread, "\nTracerPid:") == getpid()) add(thread, process);
+  else if (status_field(thread, "\nTgid:") != 0)
+    attach_problem = problem("process %d cannot be traced (%s); end any debugger, and allow ptrace", process, strerror(error));
+}
+
+static void seize_all(pid_t process) { each_thread(process, seize); }
+
+const char *trace_for(enum trace_user user, bool is_needed) {
+  unsigned before = users;
+  bool saw_calls = sees_calls();
+  users = is_needed ? users | user : users & ~user;
+  attach_problem = NULL;
+  // A thread may start another before it is seized.
+  for (int known = -1; users && !before && known != tracee_count;) {
+    known = tracee_count;
+    each_process(seize_all);
+  }
+  if (attach_problem) users = before;
+  for (struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++) {
+    if (!is_needed && user == FOR_DISK) tracee->held_until = 0;
+    bool begins = sees_calls() && !saw_calls && is_target(tracee->process);
+    tracee->is_unseen |= begins;
+    if ((begins || !users) && !tracee->is_stopped) ptrace(PTRACE_INTERRUPT, tracee->thread, 0, 0);
+  }
+  return attach_problem;
+}
+
+/** The start of the kernel's struct ptrace_syscall_info, which older C libraries lack. */
+struct call_info {
+  uint8_t place;
+  uint32_t architecture;
+  uint64_t instruction, stack, number, arguments[6];
+};
+#define GET_SYSCALL_INFO 0x420e
+#define AT_ENTRY 1
+#define X86_64 0xc000003e
+
+static void on_call(struct tracee *tracee) {
+  struct call_info info = {0};
+  if (ptrace(GET_SYSCALL_INFO, tracee->thread, sizeof info, &info) < 0) return;
+  if (info.place == AT_ENTRY) {
+    tracee->call = info.architecture == X86_64 ? (long)info.number : -1;
+    memcpy(tracee->arguments, info.arguments, sizeof info.arguments);
+    tracee->is_entering = true;
+    return;
+  }
+  if (tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(rax), (long)-tracee->error);
+  tracee->call = -1;
+  tracee->error = 0;
+}
+
+static void on_exec(struct tracee *tracee) {
+  pid_t process = tracee->process;
+  unsigned long former = process;
+  ptrace(PTRACE_GETEVENTMSG, process, 0, &former);
+  *tracee = (struct tracee){.thread = process, .process = process, .is_stopped = true, .call = -1};
+  // The thread that called exec has taken the number of its process.
+  if ((pid_t)former != process) forget(find(former));
+  if (is_spared(process)) {
+    ptrace(PTRACE_DETACH, process, 0, 0);
+    forget(find(process));
+  }
+}
+
+/** Returns false when there is no event. */
+static bool take_event(void) {
+  int status;
+  pid_t thread = waitpid(-1, &status, __WALL | WNOHANG);
+  if (thread <= 0) return false;
+  struct tracee *tracee = find(thread);
+  if (!WIFSTOPPED(status)) {
+    forget(tracee);
+    on_ended(thread, status);
+    return true;
+  }
+  if (!tracee) tracee = add(thread, status_field(thread, "\nTgid:"));
+  int event = status >> 16, number = WSTOPSIG(status);
+  tracee->is_stopped = true;
+  tracee->is_in_vfork = event == PTRACE_EVENT_VFORK;
+  tracee->is_in_group_stop = event == PTRACE_EVENT_STOP && number != SIGTRAP;
+  tracee->is_unseen = false;
+  if (number == (SIGTRAP | 0x80)) on_call(tracee);
+  else if (event == PTRACE_EVENT_EXEC) on_exec(tracee);
+  else if (event == 0) tracee->signal = number;
+  return true;
+}
+
+bool trace_stop_all(void) {
+  for (double deadline = now_ms() + STOP_WITHIN_MS; now_ms() < deadline; usleep(200)) {
+    while (take_event()) {}
+    bool are_stopped = true;
+    for (struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++) {
+      if (tracee->is_stopped) continue;
+      ptrace(PTRACE_INTERRUPT, tracee->thread, 0, 0);
+      // After vfork a thread waits in the kernel for its child, which is stopped.
+      are_stopped &= tracee->is_in_vfork;
+    }
+    if (are_stopped) return true;
+  }
+  return false;
+}
+
+static void resume(struct tracee *tracee) {
+  // A container's seccomp filter would reject the usual number -1.
+  if (tracee->is_entering && tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(orig_rax), (long)SYS_getpid);
+  bool sees_next = tracee->error || (sees_calls() && is_target(tracee->process));
+  int request = sees_next ? PTRACE_SYSCALL : users ? PTRACE_CONT : PTRACE_DETACH;
+  if (tracee->is_in_group_stop && request != PTRACE_DETACH) request = PTRACE_LISTEN;
+  ptrace(request, tracee->thread, 0, (long)tracee->signal);
+  tracee->is_stopped = tracee->is_entering = false;
+  tracee->signal = 0;
+  tracee->held_until = 0;
+  if (!sees_next) tracee->call = -1;
+  if (request == PTRACE_DETACH) forget(tracee);
+}
+
+double trace_step(void) {
+  while (take_event()) {}
+  double now = now_ms(), next = INFINITY;
+  for (int index = tracee_count - 1; index >= 0; index--) {
+    struct tracee *tracee = &tracees[index];
+    if (tracee->is_stopped && tracee->held_until <= now) resume(tracee);
+    else if (tracee->is_stopped && tracee->held_until < next) next = tracee->held_until;
+  }
+  return next;
+}

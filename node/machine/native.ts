@@ -1,0 +1,90 @@
+// This process's end of the native helper (native/README.md).
+import { mkdirSync, readFileSync } from 'node:fs'
+import { Socket } from 'node:net'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { MACHINE_FOLDER, type MachineCounters } from '../../api/machine-faults.ts'
+import { NATIVE_PROBLEM_VARIABLE } from '../../foundation/native-build.ts'
+import { noCounters } from './machine.ts'
+
+/** Reads a variable that is meant for this process only. */
+function take(name: string): string | undefined {
+  const value = process.env[name]
+  delete process.env[name]
+  return value
+}
+const descriptor = take('TRELLIS_NATIVE_FD')
+const missing =
+  take(NATIVE_PROBLEM_VARIABLE) ??
+  'this fault needs a helper that the image of the node lacks; build the images on Linux on x86-64 with a C compiler'
+
+/** The process that stands for the node in signals: the helper where it is this process's parent. */
+export const groupLeader = Number(take('TRELLIS_NATIVE_ABOVE') ?? process.pid)
+/** For the environment of a child process that faults must not act on. */
+export const sparedByFaults: NodeJS.ProcessEnv = { TRELLIS_NATIVE_SPARED: '1' }
+
+const ENDED = 'the helper for this fault has ended; restart the node'
+let socket: Socket | undefined
+/** The helper answers in order. */
+const waiting: ((answer: string) => void)[] = []
+
+function connect(): Socket {
+  const opened = new Socket({ fd: Number(descriptor) })
+  createInterface(opened)
+    .on('error', () => {})
+    .on('line', line => waiting.shift()?.(line))
+  return opened.on('close', () => {
+    for (const answer of waiting.splice(0)) answer(ENDED)
+  })
+}
+
+/** Resolves with the reason why the request failed, or with undefined. */
+async function send(line: string): Promise<string | undefined> {
+  if (descriptor === undefined) return missing
+  socket ??= connect()
+  if (socket.destroyed) return ENDED
+  socket.write(`${line}\n`)
+  const answer = await new Promise<string>(resolve => waiting.push(resolve))
+  return answer === 'ok' ? undefined : answer
+}
+
+export class NativeHelper {
+  readonly #folder: string
+  readonly #isNodeTarget: boolean
+  #isOpen = false
+
+  /** `isNodeTarget`: faults act on this process too, and not only on those that it starts. */
+  constructor(dataDir: string, isNodeTarget: boolean) {
+    this.#folder = join(dataDir, MACHINE_FOLDER)
+    this.#isNodeTarget = isNodeTarget
+  }
+
+  /** Resolves with the reason and the fix if this process has no helper, or the kernel does not let the helper trace. */
+  problem(): Promise<string | undefined> {
+    return send('check')
+  }
+
+  /** Sends a request of the table in native/main.c. @throws Error with the helper's reason */
+  async request(verb: string, ...values: readonly (number | string)[]): Promise<void> {
+    if (!this.#isOpen) {
+      mkdirSync(this.#folder, { recursive: true })
+      const reason = await send(`open ${Number(this.#isNodeTarget)} ${this.#folder}`)
+      if (reason !== undefined) throw new Error(reason)
+      this.#isOpen = true
+    }
+    const reason = await send([verb, ...values].join(' '))
+    if (reason !== undefined) throw new Error(reason)
+  }
+
+  /** Totals of all processes that had this data folder. */
+  counters(): MachineCounters {
+    try {
+      const bytes = readFileSync(join(this.#folder, 'counters'))
+      const at = (index: number): number => bytes.readDoubleLE(8 * index)
+      return { delayedCalls: at(0), failedCalls: at(1), stoppedMs: at(2), cpuMs: at(3) }
+    } catch {
+      // No fault has needed the helper yet.
+      return noCounters
+    }
+  }
+}
