@@ -383,6 +383,13 @@ export const isProcessAction = (action: FaultAction): action is ProcessAction =>
 export const isMachineAction = (action: FaultAction): action is MachineAction =>
   action.kind === 'clock' || action.kind === 'cpu' || action.kind === 'disk'
 
+/** Its targets run, but may be slow, silent or unable to work. */
+export const impairsNodes = (action: FaultAction): boolean => action.kind === 'cpu' || action.kind === 'disk'
+
+/** Its targets may end, because they cannot write. */
+export const failsWrites = (action: FaultAction): boolean =>
+  action.kind === 'disk' && (action.full || action.errors > 0)
+
 /** What the machines of its targets must be able to do; undefined when all can make the fault. */
 export const abilityFor = (action: FaultAction): MachineAbility | undefined =>
   isMachineAction(action) ? action.kind : action.kind === 'kill' ? action.loss?.kind : undefined

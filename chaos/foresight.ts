@@ -7,6 +7,7 @@ import {
   type ActionName,
   abilityFor,
   endsProcesses,
+  impairsNodes,
   isProcessAction,
   keepsNodesDown,
   nameOfAction,
@@ -367,7 +368,7 @@ function finalityWarnings(
   if (isFinalByVotes(testnet.finality)) {
     for (const [index, fault] of faults.entries()) {
       const own = experiment.faults.find(({ name }) => name === fault.name)?.during?.finality
-      if ((own ?? wanted) === 'stalls' && quorum(fault))
+      if ((own ?? wanted) === 'stalls' && keepsQuorum(fault, compiled[index]!, compiled, testnet))
         warn('during.finality: a side keeps the quorum, so it will continue to finalize', fault.name)
       const isStalled = wanted === 'advances' && !faults.some(other => mayOutlast(other, fault) && quorum(other))
       if ((isStalled || own === 'advances') && !everHasQuorum(compiled[index]!, compiled, testnet))
@@ -401,6 +402,23 @@ function finalityWarnings(
         text: `finality cannot be judged within ${span(durationMs)}: choose at least ${span(shortest)}`,
       })
   return warnings
+}
+
+/** Whether a side has the quorum even if the nodes do not vote whose CPU or disk has a fault at that time. */
+function keepsQuorum(
+  { sides }: PlannedFault,
+  fault: CompiledFault,
+  all: readonly CompiledFault[],
+  testnet: TestnetFacts,
+): boolean {
+  const { from, to } = plannedSpan(fault)
+  const overlapping = onSameClock(fault, all).filter(
+    other => plannedSpan(other).from < to && plannedSpan(other).to > from,
+  )
+  const impaired = new Set(overlapping.flatMap(other => (impairsNodes(other.fault.action) ? other.targets : [])))
+  return sides.some(({ nodes, hasQuorum }) =>
+    impaired.size === 0 ? hasQuorum : votingPower(new Set(nodes).difference(impaired), testnet).hasQuorum,
+  )
 }
 
 const allLimits = ({ during, heal, faults }: Experiment): PhaseLimits[] =>

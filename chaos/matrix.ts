@@ -1,7 +1,7 @@
 // Turns faults into the link matrix, and the matrix into one row for each node.
 import { isHonest } from '../api/attack.ts'
 import type { Experiment, ExperimentFault, Select } from '../api/experiment-values.ts'
-import { type FaultAction, isProcessAction, keepsNodesDown } from '../api/fault-actions.ts'
+import { type FaultAction, impairsNodes, isProcessAction, keepsNodesDown } from '../api/fault-actions.ts'
 import {
   composeLinks,
   isOpen,
@@ -103,6 +103,10 @@ export const whyOnlyKernel = ({ action }: ExperimentFault): string | undefined =
 
 /** True for faults that end, stop or restart processes. */
 export const actsOnProcesses = ({ fault }: Pick<CompiledFault, 'fault'>): boolean => isProcessAction(fault.action)
+
+/** True for faults that keep their targets from working as usual. */
+export const disturbsNodes = (compiled: CompiledFault): boolean =>
+  actsOnProcesses(compiled) || impairsNodes(compiled.fault.action)
 
 /** Milliseconds from one target's turn to the next one's; 0 when all are hit at once. */
 export const staggerOf = ({ fault: { action } }: Pick<CompiledFault, 'fault'>): number =>

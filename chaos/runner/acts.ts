@@ -1,5 +1,5 @@
 // How to inject each kind of fault into one node and lift it again. fault.ts decides when.
-import type { ProcessAction } from '../../api/fault-actions.ts'
+import { failsWrites, type ProcessAction } from '../../api/fault-actions.ts'
 import type { MachineFault, MachineFaultStatus } from '../../api/machine-faults.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import { type FaultWindow, MAX_MACHINE_COUNTERS } from '../../api/run.ts'
@@ -90,9 +90,11 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
     case 'cpu':
     case 'disk': {
       const item = (_node: string, endsAt: number): MachineFault => ({ ...action, id, endsAt })
-      return leasedActuator(targets, target.machines, item, context, (node, status) => {
-        if (action.kind !== 'clock') setMachineCounters(window, node, status)
-      })
+      if (action.kind === 'clock') return leasedActuator(targets, target.machines, item, context)
+      const counted = (node: string, status: MachineFaultStatus): void => setMachineCounters(window, node, status)
+      // The driver may have given up on a node that could not write. The user asks whether it works once it can.
+      const revive = failsWrites(action) ? (node: string) => context.processes.reviveCrashed(node) : undefined
+      return leasedActuator(targets, target.machines, item, context, counted, revive)
     }
   }
 }
@@ -121,6 +123,7 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
   item: (node: string, endsAt: number) => Item,
   { id, now, target, isStopped, isDown, isGone }: ActuatorContext,
   counted: (node: string, status: Status) => void = () => {},
+  revive: (node: string) => Promise<void> = async () => {},
 ): FaultActuator {
   const lifting = new AbortController()
   // Faults must be lifted even when the run was aborted.
@@ -133,7 +136,8 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
   const late = new Map<string, Promise<boolean>>()
   const put = async (node: string, until: number, signal: AbortSignal, timeoutMs: number): Promise<void> => {
     lapses.set(node, Math.max(lapses.get(node) ?? 0, until))
-    await store.put(node, item(node, Math.ceil(until)), { signal, timeoutMs })
+    const status = await store.put(node, item(node, Math.ceil(until)), { signal, timeoutMs })
+    if (status) counted(node, status)
   }
   const putWhenBack = async (node: string): Promise<boolean> => {
     while (!lifting.signal.aborted) {
@@ -145,6 +149,24 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
       }
     }
     return false
+  }
+  const end = async (node: string): Promise<void> => {
+    // A node that was stopped for the whole time had no traffic to act on.
+    if ((await late.get(node)) === false && isStopped(node)) return
+    // The row of a node that does not answer ends with its lease: there is no need to retry after that.
+    // No packet of a node that is down waits for it, so the heal must not either. Only a net agent can answer for it.
+    while (!isDown(node) || target.fidelity === 'kernel') {
+      try {
+        const status = await store.end(node, id, { signal: always })
+        if (status) counted(node, status)
+        return
+      } catch {
+        const left = (lapses.get(node) ?? 0) - now()
+        if (left <= 0 || isGone() || isDown(node)) return
+        await revive(node)
+        await pause(Math.min(RETRY_MS, left), always)
+      }
+    }
   }
   return {
     targets,
@@ -173,21 +195,8 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
     lift: async node => {
       lifting.abort()
       await renewals.get(node)
-      // A node that was stopped for the whole time had no traffic to act on.
-      if ((await late.get(node)) === false && isStopped(node)) return
-      // The row of a node that does not answer ends with its lease: there is no need to retry after that.
-      // No packet of a node that is down waits for it, so the heal must not either. Only a net agent can answer for it.
-      while (!isDown(node) || target.fidelity === 'kernel') {
-        try {
-          const status = await store.end(node, id, { signal: always })
-          if (status) counted(node, status)
-          return
-        } catch {
-          const left = (lapses.get(node) ?? 0) - now()
-          if (left <= 0 || isGone() || isDown(node)) return
-          await pause(Math.min(RETRY_MS, left), always)
-        }
-      }
+      await end(node)
+      await revive(node)
     },
   }
 }

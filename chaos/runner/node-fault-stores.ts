@@ -20,7 +20,12 @@ export function nodeFaultStores(nodes: readonly NodeEndpoint[]): Pick<ChaosTarge
       inForce: async (node, options) => (await clientOf(node).faults(options)).map(({ id }) => id),
     },
     machines: {
-      put: async (node, fault, options) => await clientOf(node).putMachineFault(fault, options),
+      put: async (node, fault, options) => {
+        const client = clientOf(node)
+        await client.putMachineFault(fault, options)
+        const report = await client.machine(options).catch(() => undefined)
+        return report?.faults.find(({ id }) => id === fault.id)
+      },
       end: async (node, id, options) => await clientOf(node).deleteMachineFault(id, options),
       inForce: async (node, options) => (await clientOf(node).machine(options)).faults.map(({ id }) => id),
     },

@@ -47,6 +47,13 @@ export class Processes {
     })
   }
 
+  /** Starts a node whose process has ended by itself, unless a fault stops it. Never rejects: the verdict names a node that stays down. */
+  async reviveCrashed(node: string): Promise<void> {
+    await this.#next(node, async (driver, { kills, pauses }) => {
+      if (kills.length + pauses.length === 0) await driver.revive(node, this.#always)
+    }).catch(() => {})
+  }
+
   pause(node: string, until: number): Promise<ProcessAct> {
     return this.#next(node, async (driver, { kills, pauses }) => {
       pauses.push(until)

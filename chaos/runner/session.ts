@@ -1,5 +1,6 @@
 // The state that the phases of one run share: the clients of its nodes, the record, and the progress for display.
 import { type Experiment, writtenName } from '../../api/experiment-values.ts'
+import { impairsNodes } from '../../api/fault-actions.ts'
 import type { PhaseName, RunRecord, TestnetFacts } from '../../api/run.ts'
 import { BranchNames } from '../branches.ts'
 import { Reachability } from '../connectivity.ts'
@@ -179,8 +180,10 @@ export class Session {
   isStopped(node: string): boolean {
     if (this.recorder.newcomers.isAwaited(node)) return true
     return this.compiled.some(compiled => {
-      if (!actsOnProcesses(compiled)) return false
       const window = this.record.windows.find(({ fault }) => fault === compiled.fault.name)
+      if (impairsNodes(compiled.fault.action))
+        return Boolean(window?.injectedAt) && compiled.targets.includes(node) && this.#silent.has(node)
+      if (!actsOnProcesses(compiled)) return false
       const hit = window?.hits?.find(other => other.node === node)
       if (!hit) return false
       // Another build runs as soon as its process has answered.

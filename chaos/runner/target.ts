@@ -42,7 +42,9 @@ export interface ChaosTarget {
 
 /** Holds link rows or faults of machines for each node until they end. */
 export interface FaultStore<Item extends { readonly id: string; readonly endsAt: number }, Status = FaultStatus> {
-  put(node: string, item: Item, options: NodeCallOptions): Promise<void>
+  /** May return the counters so far, where a node can lose them before the item ends. */
+  // biome-ignore lint/suspicious/noConfusingVoidType: most stores return nothing
+  put(node: string, item: Item, options: NodeCallOptions): Promise<Status | undefined | void>
   /** Ends the item and returns its last counters; undefined when there are none. */
   end(node: string, id: string, options: NodeCallOptions): Promise<Status | undefined>
   /** Ids in force: an earlier run may have left some. */

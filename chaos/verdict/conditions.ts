@@ -86,7 +86,7 @@ export function overload(observations: Observations): {
   const reasons: string[] = []
   // Most nodes together: a single late node may have a problem of its own, or a fault.
   const lags = rounds.flatMap(({ at, digests }) => {
-    const running = [...digests].filter(([node]) => !observations.isLateByPause(node, at))
+    const running = [...digests].filter(([node]) => !observations.isLateByFault(node, at))
     const ms = median(running.flatMap(([, { lagMs }]) => lagMs ?? []))
     return ms === undefined ? [] : [{ at, ms }]
   })

@@ -27,13 +27,15 @@ function seenAt(kind: ProcessAction['kind'], observations: Observations, window:
   const lines: string[] = []
   const without: string[] = []
   const crashes = unexpectedExits(observations)
+  const { action } = compiled.fault
+  const isFreshStart = action.kind === 'replace' || (action.kind === 'kill' && action.wipe)
   let seen: boolean | null = true
   for (const node of compiled.targets) {
     const hit = record.hits?.find(other => other.node === node) ?? { node, at: from, until: gone }
     // The driver reports whether there was a process to act on; without its report the other faults show it.
     const other = hit.pid === undefined || hit.pid === null ? downBy(observations, window, hit) : undefined
-    // Another build also starts where the process has ended by itself; restarts.ts judges that end.
-    const startsAnyway = kind === 'replace' && observations.record.exits?.some(exit => isBefore(exit, hit))
+    // Another build, or a node without its data, also starts where the process has ended by itself; restarts.ts judges that end.
+    const startsAnyway = isFreshStart && observations.record.exits?.some(exit => isBefore(exit, hit))
     const crash = crashes.find(exit => isBefore(exit, hit))
     const [acted, line] = other
       ? [false, `was already down, by fault ${other}`]

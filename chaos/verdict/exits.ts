@@ -5,6 +5,7 @@ import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { highestHead } from '../convergence.ts'
 import type { CompiledFault } from '../matrix.ts'
+import { covers } from './impairments.ts'
 import type { Observations, RunRound, Window } from './observations.ts'
 import { moment } from './wording.ts'
 
@@ -77,7 +78,10 @@ export function highestSoFar(rounds: readonly RunRound[]): (time: number) => num
 }
 
 /** Returns the ends that the experiment does not explain, the earliest first. */
-export function unexpectedExits(observations: Observations): NodeExit[] {
+export const unexpectedExits = (observations: Observations): NodeExit[] =>
+  unplannedExits(observations).filter(({ node, at }) => !covers(observations.failStops, node, at))
+
+function unplannedExits(observations: Observations): NodeExit[] {
   const halts = allHalts(observations)
   const { exits = [] } = observations.record
   return exits.filter(({ node, at }) => !isHalted(halts, node, at)).sort((a, b) => a.at - b.at)
@@ -91,9 +95,13 @@ export function hiddenFailures(observations: Observations): string[] {
   )
   return names.flatMap(node => {
     const last = rounds.findLast(({ digests }) => digests.has(node))?.digests.get(node)
+    /** Processes that gave up when they were allowed to, by their start. */
+    const excused = new Set<number>()
     for (const { at, digests } of rounds) {
       const { problem = '', startedAt = 0 } = digests.get(node) ?? {}
       if (!problem.startsWith(CONSENSUS_FAILURE) || startedAt === last!.startedAt) continue
+      if (covers(observations.failStops, node, at)) excused.add(startedAt)
+      if (excused.has(startedAt)) continue
       const isHalt = HALT_WORDS.test(problem) && swaps.some(swap => swap.node === node && startedAt < swap.at)
       if (!isHalt) return [`${moment(observations, at)}, ${node} reported "${problem}"`]
     }
@@ -118,7 +126,7 @@ function momentOf({ windows, faults }: Observations, { node, at }: NodeExit): st
 export function whySilent(observations: Observations, node: string, since: number): string | undefined {
   // A companion answers for a moment after its client has ended, and a round ends with its slowest answer.
   const isSince = (exit: NodeExit): boolean => exit.node === node && exit.at >= since - SEEN_WITHIN_MS
-  const exit = observations.record.exits?.some(isSince) && unexpectedExits(observations).find(isSince)
+  const exit = observations.record.exits?.some(isSince) && unplannedExits(observations).find(isSince)
   if (exit) return exitText(observations, exit)
   const error = observations.record.statusErrors?.findLast(other => other.node === node && other.at >= since)
   return error && `${node} reports "${error.message}"`

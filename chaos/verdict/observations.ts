@@ -7,6 +7,7 @@ import { checkpointBlocks, withoutNodes } from '../convergence.ts'
 import { actsOnLinks, actsOnProcesses, type CompiledFault, compile, isLasting, staggerOf } from '../matrix.ts'
 import { type Newcomer, Newcomers } from '../newcomers.ts'
 import { type BlockHistory, blockHistory, lastChain } from './block-history.ts'
+import { exitsIn, failStopSpans, impairedSpans, type NodeSpan } from './impairments.ts'
 import type { EventOf, RunRound } from './rounds.ts'
 import { type ValidatorEra, validatorEras } from './validator-sets.ts'
 
@@ -55,8 +56,10 @@ export interface Observations {
   readonly blocks: BlockHistory
   /** The hashes of the chain that ends in the highest head of the last answers, by height, highest first. */
   readonly finalChain: ReadonlyMap<number, string>
-  /** True while a fault pauses the node, and for the time after it in which the node reports that its timers were late. */
-  isLateByPause(node: string, at: number): boolean
+  /** True while a fault pauses or slows the node, and for the time after it in which the node reports that its timers were late. */
+  isLateByFault(node: string, at: number): boolean
+  /** Times in which a node may end or stop working, because its disk fails or its files are damaged. */
+  readonly failStops: readonly NodeSpan[]
   /** Nodes that should answer at the end. Nodes that join later are included once they have caught up. */
   readonly expected: readonly string[]
   /** Nodes that a fault keeps down until the end. */
@@ -110,11 +113,12 @@ export function observe(record: RunRecord): Observations {
     (byKind.get(kind) ?? []) as unknown as { node: string; event: EventOf<K> }[]
   const byFaults = interruptionsOf(record, compiled, ended)
   const down = byFaults.filter(({ isDown }) => isDown)
-  const pauses = byFaults.filter(({ isPause }) => isPause)
+  const delayed = [...byFaults.filter(({ isPause }) => isPause), ...impairedSpans(record)]
+  const failStops = failStopSpans(record)
   // Shortened, because the times are those of the driver's answers: near them the node may have been running.
   const surelyDown = down.map(outage => ({ ...outage, from: outage.from + EDGE_MS, to: outage.to - EDGE_MS }))
   const outages = [...surelyDown.filter(({ from, to }) => from < to), ...beforeJoining(nodes, newcomers)]
-  const interruptions = [...byFaults, ...outages]
+  const interruptions = [...byFaults, ...outages, ...failStops]
   const stopped = new Set(down.filter(({ to }) => to >= ended).map(({ node }) => node))
   const expected = names.filter(name => !stopped.has(name) && joining.takesPart(name))
   const blocks = blockHistory(events('block'), rounds, byPeer)
@@ -161,8 +165,9 @@ export function observe(record: RunRecord): Observations {
           event.at < to
         )
       }),
-    isLateByPause: (node, at) =>
-      pauses.some(pause => pause.node === node && pause.from <= at && at <= pause.to + LATE_AFTER_PAUSE_MS),
+    failStops,
+    isLateByFault: (node, at) =>
+      delayed.some(span => span.node === node && span.from <= at && at <= span.to + LATE_AFTER_FAULT_MS),
     nodeOf: peer => byPeer.get(peer),
     hasGap: (node, from, to) =>
       record.gaps.some(
@@ -204,7 +209,7 @@ const OLD_BLOCK_MS = 5_000
 /** Longest time between an action and the driver's answer. */
 const EDGE_MS = 250
 /** Nodes report how late their timers were in the last five seconds (node/observe/lateness.ts), and answer within a second. */
-const LATE_AFTER_PAUSE_MS = 6_000
+const LATE_AFTER_FAULT_MS = 6_000
 /** Longest time after the start of a process until it reports events again. */
 const REPORTING_AGAIN_MS = 15_000
 
@@ -318,10 +323,12 @@ export interface Replacement {
 
 /**
  * The processes of nodes that faults replaced, by node, including faults that took effect only in part. Empty for a node that a
- * fault keeps down until the end.
+ * fault keeps down until the end, and for one that may have started over within its process.
  */
-export function replacementsOf({ record, compiled }: Observations): Map<string, Replacement[]> {
-  const replacements = new Map<string, Replacement[]>()
+export function replacementsOf({ record, compiled, failStops }: Observations): Map<string, Replacement[]> {
+  const replacements = new Map<string, Replacement[]>(failStops.map(({ node }) => [node, []]))
+  for (const { node, at } of exitsIn(failStops, record))
+    replacements.get(node)!.push({ endedAt: at, startsAt: at, pid: null })
   for (const window of record.windows) {
     const of = compiled.get(window.fault)
     const action = of?.fault.action
@@ -340,10 +347,11 @@ export function replacementsOf({ record, compiled }: Observations): Map<string, 
 }
 
 /**
- * Whether a fault ended the process that the node had at this time. A process can outlive the driver's answer, as in a pod that
+ * Whether a fault ended, or allowed to end, the process that the node had at this time. A process can outlive the driver's answer, as in a pod that
  * is being deleted, so it counts as running until the next one has started.
  */
-export const wasEndedSince = ({ record, compiled }: Observations, node: string, time: number): boolean =>
+export const wasEndedSince = ({ record, compiled, failStops }: Observations, node: string, time: number): boolean =>
+  failStops.some(span => span.node === node && span.to >= time) ||
   record.windows.some(window => {
     const action = compiled.get(window.fault)?.fault.action
     if (!action || !endsProcesses(action)) return false
@@ -354,11 +362,12 @@ export const wasEndedSince = ({ record, compiled }: Observations, node: string, 
     })
   })
 
-/** Whether a fault may have deleted the node's data between these times: a wipe, or the end of a pod without a volume. */
+/** Whether a fault may have deleted the node's data between these times: a wipe, damage, or the end of a pod without a volume. */
 export const losesDataBetween = ({ record, compiled }: Observations, node: string, from: number, to: number): boolean =>
   record.windows.some(window => {
     const action = compiled.get(window.fault)?.fault.action
-    if (action?.kind !== 'kill' || !(action.wipe || action.how === 'pod')) return false
+    if (action?.kind !== 'kill' || !(action.wipe || action.how === 'pod' || action.loss?.kind === 'damage'))
+      return false
     return hitsOf(window).some(hit => hit.node === node && hit.at >= from - STARTED_MS && hit.at <= to + STARTED_MS)
   })
 

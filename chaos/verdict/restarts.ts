@@ -1,5 +1,6 @@
 // Processes that ended, or replaced others, although no fault ended them.
 import { allHalts, exitText, isHalted, unexpectedExits } from './exits.ts'
+import { covers } from './impairments.ts'
 import { type Observations, type Replacement, replacementsOf } from './observations.ts'
 
 /** A process may start this long before the time that the driver recorded for it. */
@@ -40,7 +41,9 @@ function seenInSamples(observations: Observations, nodes: ReadonlySet<string>): 
     }
   }
   return [...processes].flatMap(([node, [first, ...others]]) => {
-    const unexpected = withoutCause(others, faults.get(node) ?? [])
+    const unexpected = withoutCause(others, faults.get(node) ?? []).filter(
+      ({ startedAt }) => !covers(observations.failStops, node, startedAt),
+    ).length
     if (unexpected === 0) return []
     const pids = [first!, ...others].slice(0, 4).map(({ pid }) => pid)
     const seen = `${node}: process ${pids.join(' was replaced by ')}`
@@ -49,21 +52,22 @@ function seenInSamples(observations: Observations, nodes: ReadonlySet<string>): 
 }
 
 /**
- * How many of these processes no fault started. Each fault starts one process, which no sample may have seen: a process belongs
+ * Returns those of the processes that no fault started. Each fault starts one process, which no sample may have seen: a process belongs
  * to the fault nearest to its start, and later ones to later faults. In a pod the new process starts at once, and waits for the
  * end of a kill.
  */
-function withoutCause(processes: readonly Process[], faults: readonly Replacement[]): number {
+function withoutCause(processes: readonly Process[], faults: readonly Replacement[]): Process[] {
   let left = [...faults].sort((a, b) => a.endedAt - b.endedAt)
-  let without = 0
-  for (const { pid, startedAt, seenAt } of processes) {
+  const without: Process[] = []
+  for (const process of processes) {
+    const { pid, startedAt, seenAt } = process
     // A fault that came after its first answer ended it, and did not start it.
     const possible = left.filter(({ endedAt }) => endedAt <= startedAt + EARLY_MS && endedAt <= seenAt)
     // A fault that ended this process started it only where all processes have the same id, as in pods.
     const distance = ({ startsAt, pid: ended }: Replacement): number =>
       Math.max(0, startedAt - startsAt) + (ended === pid ? SAME_MS : 0)
     const cause = possible.toSorted((a, b) => distance(a) - distance(b))[0]
-    if (cause === undefined) without++
+    if (cause === undefined) without.push(process)
     else left = left.slice(left.indexOf(cause) + 1)
   }
   return without

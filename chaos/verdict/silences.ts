@@ -2,6 +2,7 @@
 import type { TimeSpan } from '../connectivity.ts'
 import { actsOnProcesses } from '../matrix.ts'
 import { allHalts } from './exits.ts'
+import { exitsIn } from './impairments.ts'
 import type { Observations } from './observations.ts'
 
 /** A node that does not answer for this time and number of rounds counts as down. */
@@ -28,10 +29,13 @@ export function silencesIn(observations: Observations, { from, to }: TimeSpan): 
       return [{ node, from: times[0]!, to: times.at(-1)!, isOpen: times === streaks.at(-1) }]
     })
   })
-  const halts = allHalts(observations)
-  const isByHalt = (silence: Silence): boolean =>
-    halts.some(({ node, from }) => node === silence.node && Math.abs(silence.from - from) <= GONE_MS)
-  return silences.filter(silence => !isByFault(observations, silence) && !isByHalt(silence))
+  const ends = [
+    ...allHalts(observations),
+    ...exitsIn(observations.failStops, observations.record).map(({ node, at }) => ({ node, from: at })),
+  ]
+  const isByEnd = (silence: Silence): boolean =>
+    ends.some(({ node, from }) => node === silence.node && Math.abs(silence.from - from) <= GONE_MS)
+  return silences.filter(silence => !isByFault(observations, silence) && !isByEnd(silence))
 }
 
 /** Whether the silence began when a fault stopped the node. `replace` stops it again at its end. */

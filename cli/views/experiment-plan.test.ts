@@ -133,6 +133,11 @@ test.each<[RegExp, string[], string?]>([
 
 test.each<[string, string[], string]>([
   [
+    'finality stalls while half of the validators cannot write',
+    ['duration: 20s, select: { names: [miner-0, miner-1] }, disk: { full: true }'],
+    'during: { finality: stalls }',
+  ],
+  [
     'a fault at a height beside one at a time',
     [`duration: 20s, ${kill('miner-0')}`, `when: { height: 90 }, duration: 20s, ${kill('miner-1')}`],
     advances,

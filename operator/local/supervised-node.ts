@@ -172,7 +172,9 @@ export class SupervisedNode {
         if (wipe) this.#wipe()
         return { pid }
       case 'revive':
-        return this.#record.state === 'killed' ? await this.act('start') : { pid: null }
+        // Earlier crashes may be due to the fault that has just ended.
+        this.#crashes = []
+        return ['killed', 'waiting', 'failed'].includes(this.#record.state) ? await this.act('start') : { pid: null }
       case 'start':
       case 'restart':
         this.#wanted = 'stopped'

@@ -88,6 +88,12 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
     ['a tactic of another strategy', experiment({ attack: { strategy: 'lie', tactic: 'degrade' } }), 'strategy sybil'],
     ['a clock that is right', experiment({ clock: {} }), 'either ahead or behind'],
     ['a clock wrong both ways', experiment({ clock: { ahead: '1s', behind: '1s' } }), 'either ahead or behind'],
+    ['a disk that works', experiment({ disk: { full: false } }), 'give either damage'],
+    [
+      'damage to a full disk',
+      experiment({ disk: { full: true, damage: { file: 'a', how: 'flip' } } }),
+      'give either damage',
+    ],
     ['a clock wrong by too much', experiment({ clock: { ahead: '61m' } }), 'at most 1h'],
     ['turns too far apart', experiment({ kill: { stagger: '61m' } }), 'at most 1h'],
     ['an unknown value of whenBusy', experiment(halves, { whenBusy: 'fight' }), 'Unsupported value'],

@@ -388,6 +388,9 @@ test('preflight names every node that is missing or has another name, and inject
       experiment: experiment({ faults: [{ ...halves, action: { kind: 'kill' } }] }),
     }),
   ).rejects.toThrow('need access to the processes')
+  await expect(
+    run(toy, { experiment: experiment({ faults: [{ ...halves, action: { kind: 'clock', offsetMs: 500 } }] }) }),
+  ).rejects.toThrow(/fault \S+: a: a toy has no clock/)
   const damage = { kind: 'corruption', corruption: 0.1 } as const
   await expect(run(toy, { experiment: experiment({ faults: [{ ...halves, action: damage }] }) })).rejects.toThrow(
     'corruption needs the kernel',

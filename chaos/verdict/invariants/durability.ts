@@ -1,13 +1,16 @@
 // Invariant: the chain at the end continues the chain that the nodes had agreed on. A crash may lose none of these blocks, and a reorg
 // may replace only the newest of those from before the faults.
 import type { BlockRef } from '../../../api/observation.ts'
+import type { TestnetFacts } from '../../../api/run.ts'
 import type { Finding } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { commonHeight } from '../../convergence.ts'
 import { ancestry } from '../block-history.ts'
 import { DEEP_FORK_BLOCKS } from '../healing.ts'
+import { mayHaveLostWrites } from '../impairments.ts'
 import { answersByNode, type ChainAnswer, chainContains, containing } from '../main-chain.ts'
 import { losesDataBetween, type Observations } from '../observations.ts'
+import { highestFinalized } from '../phases.ts'
 import { finding, moment } from '../wording.ts'
 
 const { measured, unknown } = finding('durability', 'Chain survives')
@@ -25,7 +28,7 @@ export function checkDurability(observations: Observations): Finding {
   const { lostBlocks } = record.experiment.heal
   const stretches = lostStretches(observations)
   // The promise is about crashes. Without one, no block may be lost.
-  const survivesCrash = stretches.length > 0 && !hasEndedProcess(observations) ? 'blocks' : record.testnet.survivesCrash
+  const survivesCrash = stretches.length > 0 && !hasEndedProcess(observations) ? 'blocks' : promiseOf(observations)
   const limit = `at most ${plural(lostBlocks, survivesCrash === 'finalized' ? 'final block' : 'block')} gone from every node`
   if (survivesCrash === 'nothing') return unknown('this chain does not promise that blocks survive a crash')
   const promisedUpTo = (at: number): number =>
@@ -47,6 +50,13 @@ export function checkDurability(observations: Observations): Finding {
   )
   const value = evidence[0] ?? 'no block that the nodes had agreed on was lost'
   return measured(lost <= lostBlocks, { value, limit, figures: { lostBlocks: lost }, evidence: evidence.slice(1) })
+}
+
+/** A client need not sync a block before it is final. Without finality, the chain's promise is all that says what must stay. */
+function promiseOf({ record, rounds }: Observations): TestnetFacts['survivesCrash'] {
+  const { survivesCrash } = record.testnet
+  const owesOnlyFinal = survivesCrash === 'blocks' && mayHaveLostWrites(record) && highestFinalized(rounds) > 0
+  return owesOnlyFinal ? 'finalized' : survivesCrash
 }
 
 /** Returns the stretches of agreed blocks that are gone, earliest first. */

@@ -1,7 +1,9 @@
-// Invariant: no node reverts a block that it had finalized, or reports less than before, unless a fault deleted its data.
+// Invariant: no node reverts a block that it had finalized, or reports less than before, unless a fault deleted or damaged its data.
+// A power loss and a failing disk excuse nothing: a node must have synced a block before it calls it final.
 import type { BlockRef } from '../../../api/observation.ts'
 import type { Finding } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
+import { damages } from '../impairments.ts'
 import { answersByNode, type ChainAnswer, containing } from '../main-chain.ts'
 import { losesDataBetween, type Observations } from '../observations.ts'
 import { finding, moment, shortHash } from '../wording.ts'
@@ -36,6 +38,7 @@ function firstSetback(observations: Observations, node: string, answers: readonl
   let best:
     | { block: BlockRef; at: number; startedAt: number; isOn: ReturnType<typeof containing>; wasOnChain: boolean }
     | undefined
+  const damagedAt = Math.min(...damages(record).flatMap(hit => (hit.node === node ? [hit.at] : [])))
   let previous: Setback | undefined
   let doubtful: Setback | undefined
   for (const { at, chain, status } of answers) {
@@ -47,6 +50,8 @@ function firstSetback(observations: Observations, node: string, answers: readonl
       (record.testnet.survivesCrash === 'nothing' || losesDataBetween(observations, node, best.at, at))
     )
       best = undefined
+    // A node may notice damage long after its start, and begin again then.
+    if (best && at > damagedAt && finalized.height < best.block.height) best = undefined
     const isOnChain = best?.isOn(chain)
     if (best && (finalized.height < best.block.height || (best.wasOnChain && isOnChain === false))) {
       const { hash, height } = best.block

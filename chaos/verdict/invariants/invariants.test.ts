@@ -4,6 +4,7 @@ import type { ChainPromises } from '../../../api/promises.ts'
 import type { OldBlock, StatusDigest } from '../../../api/run.ts'
 import {
   all,
+  anotherFault,
   finding,
   heal,
   judgeWith,
@@ -65,6 +66,8 @@ function testCases(id: Parameters<typeof finding>[0], cases: readonly Case[]): v
     if (passed === false) expect(judgeWith(all(change, overloaded)).result).toBe('failed')
   })
 }
+
+const powerLoss = anotherFault({ kind: 'kill', loss: { kind: 'powerLoss' } }, names, 30_000, 32_000)
 
 describe('finality never goes back', () => {
   const lower = (to: number) => answers(['b'], 55_000, to, () => ({ finalized: { hash: 'm12', height: 12 } }))
@@ -254,6 +257,13 @@ describe('the chain survives', () => {
       true,
       '9 blocks gone',
       all(rebuilt(names), promises({ survivesCrash: 'finalized' })),
+    ],
+    ['after a power loss, blocks that were not final', true, '9 blocks gone', all(rebuilt(names), powerLoss)],
+    [
+      'after a power loss, without finality',
+      false,
+      '9 blocks gone',
+      all(rebuilt(names), powerLoss, finalized(names, 0, Infinity, 'm0', 0)),
     ],
     ['where nothing survives', null, 'does not promise', all(rebuilt(names), promises({ survivesCrash: 'nothing' }))],
   ])
