@@ -37,6 +37,8 @@ export interface PlannedSide {
   /** Share of the testnet's weight, 0..1, of the running validators that the first node of the side can hear. */
   readonly weight: number
   readonly hasQuorum: boolean
+  /** Its quorum needs nodes whose CPU or disk has a fault, and these may not vote. */
+  readonly needsImpaired?: true
 }
 
 export interface PlannedFault {
@@ -127,13 +129,23 @@ function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testn
   // At this time the fault is in force at all targets.
   const middle = Number.isFinite(to) ? (from + to) / 2 : from + 1
   const network = plannedConnectivity(testnet.nodes, onSameClock(fault, all)).at(middle)
+  const overlapping = onSameClock(fault, all).filter(
+    other => plannedSpan(other).from < to && plannedSpan(other).to > from,
+  )
+  const impaired = new Set(overlapping.flatMap(other => (impairsNodes(other.fault.action) ? other.targets : [])))
+  const sideOf = (nodes: readonly string[]): PlannedSide => {
+    const heard = network.heardBy(nodes[0]!)
+    const power = votingPower(heard, testnet)
+    const needsImpaired = power.hasQuorum && !votingPower(heard.difference(impaired), testnet).hasQuorum
+    return { nodes, ...power, ...(needsImpaired && { needsImpaired }) }
+  }
   return {
     name,
     kind: nameOfAction(action),
     fromMs: clocksOf(all).get(name) === START ? from : null,
     toMs: isLasting(fault) ? null : to,
     targets: fault.targets,
-    sides: network.sides().map(nodes => ({ nodes, ...votingPower(network.heardBy(nodes[0]!), testnet) })),
+    sides: network.sides().map(sideOf),
   }
 }
 
@@ -368,7 +380,7 @@ function finalityWarnings(
   if (isFinalByVotes(testnet.finality)) {
     for (const [index, fault] of faults.entries()) {
       const own = experiment.faults.find(({ name }) => name === fault.name)?.during?.finality
-      if ((own ?? wanted) === 'stalls' && keepsQuorum(fault, compiled[index]!, compiled, testnet))
+      if ((own ?? wanted) === 'stalls' && fault.sides.some(side => side.hasQuorum && !side.needsImpaired))
         warn('during.finality: a side keeps the quorum, so it will continue to finalize', fault.name)
       const isStalled = wanted === 'advances' && !faults.some(other => mayOutlast(other, fault) && quorum(other))
       if ((isStalled || own === 'advances') && !everHasQuorum(compiled[index]!, compiled, testnet))
@@ -402,23 +414,6 @@ function finalityWarnings(
         text: `finality cannot be judged within ${span(durationMs)}: choose at least ${span(shortest)}`,
       })
   return warnings
-}
-
-/** Whether a side has the quorum even if the nodes do not vote whose CPU or disk has a fault at that time. */
-function keepsQuorum(
-  { sides }: PlannedFault,
-  fault: CompiledFault,
-  all: readonly CompiledFault[],
-  testnet: TestnetFacts,
-): boolean {
-  const { from, to } = plannedSpan(fault)
-  const overlapping = onSameClock(fault, all).filter(
-    other => plannedSpan(other).from < to && plannedSpan(other).to > from,
-  )
-  const impaired = new Set(overlapping.flatMap(other => (impairsNodes(other.fault.action) ? other.targets : [])))
-  return sides.some(({ nodes, hasQuorum }) =>
-    impaired.size === 0 ? hasQuorum : votingPower(new Set(nodes).difference(impaired), testnet).hasQuorum,
-  )
 }
 
 const allLimits = ({ during, heal, faults }: Experiment): PhaseLimits[] =>

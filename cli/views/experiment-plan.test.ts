@@ -74,7 +74,9 @@ spec:
   faults: [${faults.map((fault, index) => `{ name: f${index}, ${fault} }`).join(', ')}]
   ${rest}
 `) as ParsedDocument<ChaosExperiment>
-  return experimentPlanText(planRuns(document, { testnet: testnet(ofTestnet), file: 'net.yaml' }, 0)[0]!.plan)
+  return experimentPlanText(
+    planRuns(document, { testnet: testnet(ofTestnet), file: 'net.yaml', isSimulated: true }, 0)[0]!.plan,
+  )
 }
 const halves = 'partition: { shape: halves }'
 const kill = (nodes: string): string => `select: { names: [${nodes}] }, kill: {}`

@@ -91,11 +91,15 @@ function faultLines(fault: PlannedFault, { finality }: ExperimentPlan): string[]
   ]
 }
 
-function expectationOf({ weight, hasQuorum }: PlannedSide, finality: ExperimentPlan['finality']): string {
+function expectationOf(
+  { weight, hasQuorum, needsImpaired }: PlannedSide,
+  finality: ExperimentPlan['finality'],
+): string {
   if (weight === 0) return 'no validator, so it produces no blocks'
   const share = `${percentText(weight)} of the weight`
   if (finality === 'reported') return share
   if (finality === 'none') return `${share}: keeps producing blocks`
+  if (needsImpaired) return `${share}: finalizes only while nodes with a slow CPU or a faulty disk vote`
   if (hasQuorum) return `${share}, the quorum: keeps finalizing`
   return `${share}, no quorum: ${finality === 'instant' ? 'produces no blocks' : 'produces blocks but finalizes none'}`
 }
