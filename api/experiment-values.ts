@@ -3,6 +3,7 @@
 import type { Criteria } from './criteria.ts'
 import {
   type ChaosExperiment,
+  durationOf,
   type FaultSpec,
   type TargetPick,
   type TriggerEvent,
@@ -169,11 +170,12 @@ function resolveTrigger(spec: NonNullable<FaultSpec['when']>, all: readonly Faul
 function resolveFault(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFault {
   const { percent: share, ...criteria } = spec.select ?? {}
   const during = spec.during && resolvePhaseLimits(spec.during)
+  const duration = durationOf(spec)
   return {
     name: spec.name,
     atMs: milliseconds(spec.at ?? '0s'),
     ...(spec.when && { when: resolveTrigger(spec.when, all) }),
-    durationMs: spec.duration === undefined ? null : milliseconds(spec.duration),
+    durationMs: duration === undefined ? null : milliseconds(duration),
     select: { ...criteria, ...(share !== undefined && { share: percentage(share) }) },
     action: resolveAction(spec),
     ...(during && { during }),

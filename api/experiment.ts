@@ -337,6 +337,9 @@ export const experimentSchema = z
 export type ChaosExperiment = z.infer<typeof experimentSchema>
 export type FaultSpec = z.infer<typeof fault>
 
+/** Returns how long a fault lasts at most; undefined when it lasts until the end of the run. */
+export const durationOf = ({ duration, reorg }: FaultSpec): string | undefined => duration ?? (reorg && '5m')
+
 /** True when the experiment only starts other runs. */
 export const isSeries = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>
   spec.schedule !== undefined || spec.repeat !== undefined || spec.matrix !== undefined

@@ -17,6 +17,7 @@ import { bytesPerSecond, duration, milliseconds, percent, percentage, rate } fro
 
 const MAX_NAMES = 1_024
 const MAX_GROUP_LISTS = 16
+const MAX_REORG_BLOCKS = 100
 /** A relative path with `*` and `?`, no part of which begins with two dots: it cannot leave its folder. */
 const GLOB_PATTERN = /^\.?[\w*?-][\w*?.-]*(\/\.?[\w*?-][\w*?.-]*)*$/
 
@@ -38,12 +39,21 @@ export type Direction = (typeof directions)[number]
 const togetherness = ['together', 'alone'] as const
 export type Together = (typeof togetherness)[number]
 
+export interface ReorgSize {
+  /** Blocks that the selected nodes give up. */
+  readonly depth: number
+  /** Blocks of the other branch, at least. */
+  readonly newBlocks: number
+}
+
 export interface PartitionAction {
   readonly kind: 'partition'
   readonly shape: Shape
   readonly direction: Direction
   readonly groups?: readonly (readonly string[])[] | undefined
   readonly each?: Together | undefined
+  /** The partition ends as soon as its sides have built branches of this size (chaos/reorg.ts). */
+  readonly reorg?: ReorgSize
 }
 
 export interface AttackAction {
@@ -107,7 +117,7 @@ export type FaultAction =
 export type ActionKind = FaultAction['kind']
 
 /** The field of a fault that holds its action. */
-export type ActionName = ActionKind | 'powerLoss'
+export type ActionName = ActionKind | 'powerLoss' | 'reorg'
 
 interface ActionType<Schema extends z.ZodType, Action extends FaultAction> {
   /** Describes the field of this kind in a fault. */
@@ -162,6 +172,25 @@ const actionTypes = {
         ),
     }),
     resolve: fields => ({ kind: 'partition', ...fields }),
+  }),
+  reorg: define({
+    meaning:
+      'Makes the selected nodes give up exactly `depth` blocks. Only on chains whose blocks Trellis triggers. It ends as soon as both branches are built, and `duration` is the limit for that: 5m by default.',
+    schema: z.strictObject({
+      depth: z.int().min(1).max(MAX_REORG_BLOCKS).describe('Blocks that the selected nodes give up.'),
+      newBlocks: z
+        .int()
+        .min(2)
+        .max(2 * MAX_REORG_BLOCKS)
+        .optional()
+        .describe('Blocks of the branch that replaces them; more than `depth`. Default: one more.'),
+    }),
+    resolve: ({ depth, newBlocks = depth + 1 }) => ({
+      kind: 'partition',
+      shape: 'isolate',
+      direction: 'both',
+      reorg: { depth, newBlocks },
+    }),
   }),
   latency: define({
     meaning: 'Delays the traffic to and from the selected nodes.',
@@ -396,6 +425,7 @@ export const abilityFor = (action: FaultAction): MachineAbility | undefined =>
 
 /** The field in which the user wrote the action. */
 export function nameOfAction(action: FaultAction): ActionName {
+  if (action.kind === 'partition' && action.reorg) return 'reorg'
   if (action.kind !== 'kill' || !action.loss) return action.kind
   return action.loss.kind === 'damage' ? 'disk' : 'powerLoss'
 }

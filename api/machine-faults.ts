@@ -33,11 +33,16 @@ export const machineFaultSchema = z.discriminatedUnion('kind', [
     /** Share of the writes and syncs that fail with EIO. */
     errors: z.number().min(0).max(1),
   }),
+  /** The node produces blocks only at these heights. A `reorg` sets it. */
+  z.strictObject({ ...lease, kind: z.literal('production'), from: z.int().optional(), to: z.int().optional() }),
 ])
 export type MachineFault = z.infer<typeof machineFaultSchema>
 
 type WithoutLease<Fault> = Fault extends unknown ? Readonly<Omit<Fault, keyof typeof lease>> : never
-export type MachineAction = WithoutLease<MachineFault>
+export type MachineAction = WithoutLease<Exclude<MachineFault, { kind: 'production' }>>
+
+export const mayProduce = (faults: readonly MachineFault[], height: number): boolean =>
+  faults.every(fault => fault.kind !== 'production' || (height >= (fault.from ?? 0) && height <= (fault.to ?? height)))
 
 const amount = z.number().min(0)
 export const machineCountersSchema = z.object({

@@ -67,6 +67,8 @@ const testnetFactsSchema = z.object({
   checkpointInterval: z.int().min(1),
   quorum: z.object({ numerator: z.int().min(1), denominator: z.int().min(1) }),
   ...promiseFields,
+  /** True when Trellis decides when blocks are produced. */
+  triggersBlocks: z.boolean().optional(),
   /** Longest one-way delay between two regions, with its jitter; 0 when absent. */
   latencyMs: millis.optional(),
   nodes: z.array(runNodeSchema).min(1).max(MAX_RUN_NODES),
@@ -150,6 +152,8 @@ const windowSchema = z.object({
     .array(machineFaultStatusSchema.omit({ id: true }).extend({ node }))
     .max(MAX_MACHINE_COUNTERS)
     .optional(),
+  /** For a reorg: the last common block, and the tips of both branches once they are complete. */
+  reorg: z.object({ fork: ref, lost: ref.optional(), won: ref.optional() }).optional(),
   /** For attacks: what each attacker reported at the end. */
   attacks: z.array(attackReportSchema.extend({ node })).max(MAX_RUN_NODES).optional(),
   /** Counters of the nodes with link rows at the end of the window, without links that carried no bytes. */

@@ -23,6 +23,7 @@ import { plural, span } from '../foundation/format.ts'
 import type { Reachability } from './connectivity.ts'
 import { actsOnLinks, type CompiledFault, compile, endOf, isLasting, linkUnder, staggerOf } from './matrix.ts'
 import { votingPower } from './quorum.ts'
+import { whyNoReorg } from './reorg.ts'
 import { runLength, SAMPLE_MS } from './run-length.ts'
 import { matchingNodes } from './select.ts'
 import { plannedConnectivity, plannedOutages, plannedSpan } from './timeline.ts'
@@ -224,8 +225,9 @@ function isBeforeForGood(compiled: CompiledFault, height: number | undefined): b
 }
 
 /** Events that never come, and targets that cannot be picked. */
-function startWarnings({ fault }: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] {
-  const never = whyNeverBegins(fault, testnet)
+function startWarnings(compiled: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] {
+  const { fault } = compiled
+  const never = whyNeverBegins(fault, testnet) ?? whyNoReorg(compiled, testnet)
   if (never !== undefined) return [{ fatal: true, fault: fault.name, text: never }]
   const isRestarted = all.some(
     other => writtenName(other.fault) !== writtenName(fault) && endsProcesses(other.fault.action),

@@ -18,6 +18,7 @@ import { seededRng } from '../foundation/random.ts'
 import { drops, type Grudge } from './grudge.ts'
 import { type SelectableNode, selectNodes } from './select.ts'
 import { cutOf } from './shapes/index.ts'
+import { losingSide } from './shapes/reorg.ts'
 
 /** A fault with its random choices made. */
 export interface CompiledFault {
@@ -63,7 +64,7 @@ function compileFault(
   const { action } = fault
   const link = linkOf(action)
   if (action.kind !== 'partition') return { fault, link, targets: [...selected], grudge: new Map(), selected }
-  const { grudge, sides } = cutOf(action, chosen, nodes, rng)
+  const { grudge, sides } = cutOf(action, action.reorg ? losingSide(chosen, nodes) : chosen, nodes, rng)
   const unheard = new Set([...grudge.values()].flatMap(set => [...set]))
   const targets = nodes.map(({ name }) => name).filter(name => unheard.has(name) || (grudge.get(name)?.size ?? 0) > 0)
   return { fault, link, targets, grudge, selected, ...(sides && { sides }) }

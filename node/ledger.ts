@@ -239,7 +239,7 @@ export class Ledger {
   }
 
   async #validate(key: SigningKey): Promise<void> {
-    const { config, clock, failed } = this.#context
+    const { config, clock, mayProduce, failed } = this.#context
     const { chain, pool, payloads } = this
     const voter = await Voter.open(chain, key, this.store, vote => this.#castVote(vote))
     this.#voter = voter
@@ -257,6 +257,7 @@ export class Ledger {
       carriers: payloads && (() => this.#betweenBlocks('own payload', () => payloads.build(key, clock()))),
       deliver: block => this.#deliver(block).catch(error => failed('own block', error)),
       now: clock,
+      mayProduce,
       checkedHeight: () => this.#listener?.checkedHeight() ?? 0,
       settled: () => this.importer.settled(MAX_CATCH_UP_INTERVALS * config.genesis.blockIntervalMs),
     })
@@ -311,7 +312,7 @@ export class Ledger {
     storeEvidence(this.store, evidence).catch(error => this.#context.failed('evidence', error))
   }
 
-  /** The chain's clock jumped: the producer computes its wait again. */
+  /** A fault has moved the chain's clock, or the heights that may be produced: the producer computes its wait again. */
   clockMoved(): void {
     this.#producer?.headMoved()
   }

@@ -16,6 +16,8 @@ export interface NodeContext {
   readonly now: () => number
   /** The clock that the chain reads, which a fault may skew (ChainClock). */
   readonly clock: () => number
+  /** False while a fault forbids a block of this height. */
+  readonly mayProduce: (height: number) => boolean
   /** Logs a defect in one piece of work, or an error of the disk. */
   readonly failed: (work: string, error: unknown) => void
 }

@@ -1,6 +1,6 @@
 // One node: opens its store, creates the ledger and the network, serves HTTP, and closes them in order.
 import type { Router } from 'express'
-import type { MachineFault } from '../api/machine-faults.ts'
+import { type MachineFault, mayProduce } from '../api/machine-faults.ts'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { tryParseJson } from '../foundation/json.ts'
@@ -111,6 +111,7 @@ export class Node {
       metrics,
       now: Date.now,
       clock: () => chainTime(faults, Date.now()),
+      mayProduce: height => mayProduce(faults, height),
       observer,
       execution: execution?.port,
       failed: (work, error) => {

@@ -37,7 +37,7 @@ const rules: readonly Rule[] = [
   },
   {
     path: FAULT,
-    rule: 'has(self.duration) || has(self.kill) || has(self.pause) || has(self.replace)',
+    rule: 'has(self.duration) || has(self.reorg) || has(self.kill) || has(self.pause) || has(self.replace)',
     message: 'only a kill, a pause or a replacement may last until the end of the run: add a duration',
     fieldPath: '.duration',
   },
@@ -63,6 +63,12 @@ const rules: readonly Rule[] = [
     rule: '!has(self.percent) || !has(self.count)',
     message: 'cannot be combined with count: keep one of the two',
     fieldPath: '.percent',
+  },
+  {
+    path: `${FAULT}.reorg`,
+    rule: '!has(self.newBlocks) || self.newBlocks > self.depth',
+    message: 'must be more than depth, because the longer branch wins',
+    fieldPath: '.newBlocks',
   },
   {
     path: `${FAULT}.clock`,

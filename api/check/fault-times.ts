@@ -1,6 +1,6 @@
 // Rules for when a fault begins, how it repeats, and targets that are picked while the run goes on.
 import type { Path, RuleViolation } from '../errors.ts'
-import { type FaultSpec, MAX_FAULT_NAME, MAX_RUN_FAULTS } from '../experiment.ts'
+import { durationOf, type FaultSpec, MAX_FAULT_NAME, MAX_RUN_FAULTS } from '../experiment.ts'
 import { repetitionName } from '../experiment-values.ts'
 import { didYouMean } from '../explain.ts'
 import { milliseconds } from '../units.ts'
@@ -51,7 +51,7 @@ function afterRules(fault: FaultSpec, faults: readonly FaultSpec[]): FaultRule[]
   return [
     [!awaited, 'when.after', `there is no fault \`${after}\``, didYouMean(after, names) ?? 'name another fault'],
     [
-      awaited && awaited.duration === undefined,
+      awaited && durationOf(awaited) === undefined,
       'when.after',
       `\`${after}\` lasts until the end of the run`,
       'give it a `duration`',

@@ -2,7 +2,7 @@
 import { secondsText } from '../../foundation/format.ts'
 import { strategyOfTactic } from '../attack.ts'
 import type { Path, RuleViolation } from '../errors.ts'
-import { type ChaosExperiment, type FaultSpec, MAX_FAULT_MS } from '../experiment.ts'
+import { type ChaosExperiment, durationOf, type FaultSpec, MAX_FAULT_MS } from '../experiment.ts'
 import { actionKinds, kindsIn, type Shape } from '../fault-actions.ts'
 import { milliseconds } from '../units.ts'
 import { checkFaultTimes } from './fault-times.ts'
@@ -27,7 +27,7 @@ export function checkFaults({ spec }: ChaosExperiment): RuleViolation[] {
     violations.push(...checkAction(item, path))
     violations.push(...checkTimes(item, path), ...checkTactic(item, path))
     const repeatsMs = ((item.repeat?.times ?? 1) - 1) * milliseconds(item.repeat?.every ?? '0s')
-    const end = milliseconds(item.at ?? '0s') + repeatsMs + milliseconds(item.duration ?? '0s')
+    const end = milliseconds(item.at ?? '0s') + repeatsMs + milliseconds(durationOf(item) ?? '0s')
     if (end > bound) {
       const run = spec.duration ?? '24h'
       violations.push({
@@ -61,7 +61,7 @@ function checkTactic({ attack }: FaultSpec, path: Path): RuleViolation[] {
 function checkTimes(item: FaultSpec, path: Path): RuleViolation[] {
   const violations: RuleViolation[] = []
   const stagger = item.kill?.stagger ?? item.pause?.stagger
-  if (item.duration === undefined && !item.kill && !item.pause && !item.replace)
+  if (durationOf(item) === undefined && !item.kill && !item.pause && !item.replace)
     violations.push({
       path,
       message: `\`${item.name}\` needs a duration`,
@@ -101,7 +101,15 @@ function checkAction(item: FaultSpec, path: Path): RuleViolation[] {
         fix: 'move it into a separate fault; faults may overlap',
       },
     ]
-  const { partition, clock, replace, disk } = item
+  const { partition, clock, replace, disk, reorg } = item
+  if (reorg?.newBlocks !== undefined && reorg.newBlocks <= reorg.depth)
+    return [
+      {
+        path: [...path, 'reorg', 'newBlocks'],
+        message: 'must be more than `depth`, because the longer branch wins',
+        fix: `write at least ${reorg.depth + 1}`,
+      },
+    ]
   if (disk) return checkDisk(disk, [...path, 'disk'])
   if (replace && replace.command === undefined && replace.image === undefined && replace.args === undefined)
     return [

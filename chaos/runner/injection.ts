@@ -2,10 +2,12 @@
 import type { FaultWindow } from '../../api/run.ts'
 import type { Connectivity } from '../connectivity.ts'
 import { type CompiledFault, endOf, isLasting, lengthOf, rowId, staggerOf, untilHealOf } from '../matrix.ts'
+import { reorgOf } from '../reorg.ts'
 import { runLength } from '../run-length.ts'
 import { plannedConnectivity } from '../timeline.ts'
 import { type CanaryPlan, sendCanaries } from './canaries.ts'
-import { runFault } from './fault.ts'
+import { type FaultContext, runFault } from './fault.ts'
+import { runReorg } from './reorg.ts'
 import { IMPATIENT_MS } from './sampler.ts'
 import type { Session } from './session.ts'
 import { waitForStart } from './start.ts'
@@ -94,33 +96,31 @@ export async function injectFault(
       counters: [],
     })
   let sending: Promise<void> | undefined
-  await runFault(
-    compiled,
+  const context: FaultContext = {
+    target,
+    processes,
     window,
-    {
-      target,
-      processes,
-      window,
-      now,
-      id: rowId(experiment.name, name),
-      isStopped: node => session.isStopped(node),
-      isDown: node => session.isDown(node),
-      isAwaited: node => recorder.newcomers.isAwaited(node),
-      isGone: () => session.gone,
-      save: () => session.save(),
-      onRenewal: renew => {
-        if (renew) session.renewals.set(name, renew)
-        else session.renewals.delete(name)
-      },
-      onState: (state, until) => {
-        session.setFault(name, { state, until })
-        if (beginningOf(session, compiled) !== undefined)
-          sending ??= sendCanariesOf(session, compiled, startedAt, lifted)
-      },
-      onLasting: end => session.lasting.push(end),
+    now,
+    id: rowId(experiment.name, name),
+    isStopped: node => session.isStopped(node),
+    isDown: node => session.isDown(node),
+    isAwaited: node => recorder.newcomers.isAwaited(node),
+    isGone: () => session.gone,
+    save: () => session.save(),
+    onRenewal: renew => {
+      if (renew) session.renewals.set(name, renew)
+      else session.renewals.delete(name)
     },
-    lifted ? AbortSignal.any([signal, lifted]) : signal,
-  )
+    onState: (state, until) => {
+      session.setFault(name, { state, until })
+      if (beginningOf(session, compiled) !== undefined) sending ??= sendCanariesOf(session, compiled, startedAt, lifted)
+    },
+    onLasting: end => session.lasting.push(end),
+  }
+  const either = lifted ? AbortSignal.any([signal, lifted]) : signal
+  const run = (ended: AbortSignal) => runFault(compiled, window, context, ended)
+  const reorg = reorgOf(compiled.fault)
+  await (reorg ? runReorg(session, compiled, reorg, window, run, either) : run(either))
   await sending
 }
 
@@ -134,12 +134,14 @@ async function sendCanariesOf(
   const { target, fullClients: clients, recorder, now, signal } = session
   if (!target.canaries) return
   const from = beginningOf(session, compiled)!
+  // Those of a reorg go into the blocks that are given up.
+  const lastsMs = (reorgOf(compiled.fault)?.depth ?? Number.POSITIVE_INFINITY) * session.testnet.blockIntervalMs
   const plan: CanaryPlan = {
     position: session.compiled.findIndex(({ fault }) => fault.name === compiled.fault.name),
     faults: lifted ? SCRIPTED_FAULTS_WITH_CANARIES : session.compiled.length,
     span: {
       from,
-      to: from + Math.min(untilHealOf(compiled), lifted ? SCRIPTED_CANARIES_MS : Number.POSITIVE_INFINITY),
+      to: from + Math.min(untilHealOf(compiled), lastsMs, lifted ? SCRIPTED_CANARIES_MS : Number.POSITIVE_INFINITY),
     },
     lifted,
     sidesAt: sidesByTime(session, startedAt),

@@ -7,6 +7,7 @@ import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
 import { actsOnProcesses, type CompiledFault, rowId, whyOnlyKernel } from '../matrix.ts'
 import { isOverdue } from '../newcomers.ts'
+import { reorgOf, whyNoReorg } from '../reorg.ts'
 import { whyNeverBegins } from '../triggers.ts'
 import { reasonOf } from './node-client.ts'
 import type { Session } from './session.ts'
@@ -71,9 +72,9 @@ export function faultProblems(target: ChaosTarget, compiled: readonly CompiledFa
   const problems: string[] = []
   for (const { fault, targets } of compiled)
     if (targets.length === 0) problems.push(`fault ${fault.name}: hits no node of the testnet; fix its selection`)
-  for (const { fault } of compiled.filter(each => isFirst(each.fault))) {
-    const never = whyNeverBegins(fault, target.testnet)
-    if (never !== undefined) problems.push(`fault ${writtenName(fault)}: ${never}`)
+  for (const each of compiled.filter(({ fault }) => isFirst(fault))) {
+    const never = whyNeverBegins(each.fault, target.testnet) ?? whyNoReorg(each, target.testnet)
+    if (never !== undefined) problems.push(`fault ${writtenName(each.fault)}: ${never}`)
   }
   if (!target.lifecycle && compiled.some(actsOnProcesses))
     problems.push(
@@ -100,10 +101,12 @@ async function inspect(session: Session): Promise<Inspection> {
     problems.push(
       'this chain needs transactions for its blocks, and Trellis cannot create any: give its clients `exec.submit`, or let it make empty blocks',
     )
-  const ours = new Set(compiled.map(({ fault }) => rowId(experiment.name, fault.name)))
+  const ours = new Set(
+    compiled.flatMap(({ fault }) => [fault.name, writtenName(fault)]).map(name => rowId(experiment.name, name)),
+  )
   const stores = [
     target.links,
-    ...(compiled.some(({ fault }) => isMachineAction(fault.action)) ? [target.machines] : []),
+    ...(compiled.some(({ fault }) => isMachineAction(fault.action) || reorgOf(fault)) ? [target.machines] : []),
   ]
   let highest = 0
   const silent: SilentNode[] = []

@@ -1,6 +1,6 @@
 // The injection phase of a scripted experiment: injects and lifts faults when a program asks for it. The experiment in the record
 // is rewritten to what happened, so the judge and the reports see an ordinary one (ADR 37).
-import type { FaultSpec } from '../../api/experiment.ts'
+import { durationOf, type FaultSpec } from '../../api/experiment.ts'
 import type { Experiment } from '../../api/experiment-values.ts'
 import type { ScriptState } from '../../api/script.ts'
 import { span } from '../../foundation/format.ts'
@@ -80,7 +80,7 @@ export async function injectScript(
       for (const fault of faults) {
         if (!steps.has(fault.name)) running.push(play(fault))
         // The targets of a staggered fault have their own times.
-        const isDue = lifted.includes(fault.name) || (isComplete && fault.duration === undefined)
+        const isDue = lifted.includes(fault.name) || (isComplete && durationOf(fault) === undefined)
         if (isDue && !staggerOf(compiledOf(fault.name))) steps.get(fault.name)!.lift.abort()
       }
       if (isComplete && steps.values().every(({ isOver }) => isOver)) break

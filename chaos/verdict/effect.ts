@@ -3,6 +3,7 @@ import { writtenName } from '../../api/experiment-values.ts'
 import type { ActionKind } from '../../api/fault-actions.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { isLasting, stopsForGood } from '../matrix.ts'
+import { reorgOf } from '../reorg.ts'
 import { ALLOWANCE_MS } from '../run-length.ts'
 import { attackEffect } from './attack.ts'
 import { clockEffect } from './effect-clock.ts'
@@ -10,6 +11,7 @@ import { bandwidthEffect, corruptionEffect, latencyEffect, lossEffect } from './
 import { cpuEffect, diskEffect } from './effect-machine.ts'
 import { partitionEffect } from './effect-partition.ts'
 import { killEffect, pauseEffect, replaceEffect, restartEffect } from './effect-processes.ts'
+import { reorgEffect } from './effect-reorg.ts'
 import type { FaultEffect } from './effect-seen.ts'
 import { exitText, unexpectedExits } from './exits.ts'
 import type { Observations, Window } from './observations.ts'
@@ -19,7 +21,10 @@ import { finding } from './wording.ts'
 const { measured, unmeasured } = finding('effect', 'The faults took effect')
 
 const effects: Readonly<Record<ActionKind, (observations: Observations, window: Window) => FaultEffect>> = {
-  partition: partitionEffect,
+  partition: (observations, window) => {
+    const reorg = reorgOf(window.compiled.fault)
+    return reorg ? reorgEffect(observations, window, reorg) : partitionEffect(observations, window)
+  },
   latency: latencyEffect,
   bandwidth: bandwidthEffect,
   loss: lossEffect,

@@ -89,6 +89,7 @@ export function bitcoinApi(parts: ChainApiParts): ChainApi {
 
   async function makeNext(producer: string): Promise<void> {
     try {
+      if (parts.mayProduce?.((await rpc.best()).height + 1) === false) return
       await rpc.produce({ producer, madeAt: Date.now() })
     } catch (error) {
       log.warn('no block produced', { error: String(error) })

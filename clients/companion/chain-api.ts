@@ -84,4 +84,6 @@ export interface ChainApiParts {
   readonly peerAt: (address: string) => string | undefined
   /** The connections that the companion sees, one for each peer; undefined when it cannot see them. */
   readonly connections: () => readonly ClientPeer[] | undefined
+  /** For an API that triggers blocks: false while a fault forbids one of this height. */
+  readonly mayProduce?: (height: number) => boolean
 }

@@ -1,6 +1,8 @@
 // The companion of one node: runs its client, watches or carries its connections, and serves the ports of a node for it, so that
 // everything that reads or breaks nodes works with other clients too.
+
 import type { CompanionConfig, CompanionRoster } from '../../api/companion-config.ts'
+import { type MachineFault, mayProduce } from '../../api/machine-faults.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
 import { protocolOfClient } from '../../api/protocols.ts'
 import type { RunningServer } from '../../foundation/http-listener.ts'
@@ -70,8 +72,12 @@ export class Companion {
       standing: standingLinks(config, config),
       onRow: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
     })
+    let faults: readonly MachineFault[] = []
     this.#machine = new MachineLeases(processMachine({ runsClient: true, dataDir: config.dataDir }), {
-      onChange: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
+      onChange: (id, change, inForce) => {
+        faults = inForce
+        this.#observer.events.emit({ kind: 'faults', id, change })
+      },
       onError: error => log.error('ending a fault', { error: String(error) }),
     })
     this.#client = new ClientProcess({
@@ -89,6 +95,7 @@ export class Companion {
       restart: () => this.#client.restart(),
       peerAt: address => this.#connections.peerAt(address),
       connections: () => this.#connections.connections,
+      mayProduce: height => mayProduce(faults, height),
     })
     this.#watch = new ClientWatch({
       api: this.#api,

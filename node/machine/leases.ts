@@ -45,7 +45,7 @@ export class MachineLeases {
   put(fault: MachineFault): Promise<'applied' | 'replaced'> {
     return this.#inTurn(async () => {
       const { id, kind, endsAt } = fault
-      const reason = (await this.#machine.unsupported())[kind]
+      const reason = kind === 'production' ? undefined : (await this.#machine.unsupported())[kind]
       if (reason !== undefined) throw new HttpError('refused', reason, 'kind')
       const leftMs = endsAt - Date.now()
       if (leftMs <= 0) throw new HttpError('refused', `fault "${id}" ended ${-leftMs} ms ago`, 'endsAt')

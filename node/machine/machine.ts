@@ -31,7 +31,7 @@ export function combineFaults(faults: readonly MachineFault[]): MachineState {
   for (const fault of faults) {
     if (fault.kind === 'clock') state.offsetMs += fault.offsetMs
     else if (fault.kind === 'cpu') state.milliCores = Math.min(state.milliCores, fault.milliCores)
-    else {
+    else if (fault.kind === 'disk') {
       state.full ||= fault.full
       state.delayMs += fault.delayMs
       state.errors += (1 - state.errors) * fault.errors

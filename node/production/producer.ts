@@ -20,6 +20,8 @@ export interface ProducerParts {
   /** Stores, imports and spreads a finished block. */
   readonly deliver: (block: Block) => Promise<void>
   readonly now: () => number
+  /** Default: at every height. Call `headMoved` when the answer may have changed. */
+  readonly mayProduce?: (height: number) => boolean
   /** Height of the best chain whose headers were checked. */
   readonly checkedHeight: () => number
   /** Resolves when all blocks that have arrived are executed, or when that takes too long. */
@@ -51,6 +53,8 @@ export class Producer {
   #since: number | undefined
   #timer: NodeJS.Timeout | undefined
   #draw: Draw | undefined
+  /** True when a fault forbade the last block that was due. */
+  #wasHeld = false
   /** A draw that is finished beside the head. */
   #late: Draw | undefined
   #lateTimer: NodeJS.Timeout | undefined
@@ -87,7 +91,10 @@ export class Producer {
   headMoved(): void {
     if (this.#since === undefined) return
     clearTimeout(this.#timer)
-    const { chain, key } = this.#parts
+    const { chain, key, now } = this.#parts
+    // Otherwise all that were held back would win at once.
+    if (this.#wasHeld) this.#since = now()
+    this.#wasHeld = false
     const { hash: parent, timestamp } = chain.head
     const last = this.#draw
     if (last && last.parent !== parent) this.#finish(last)
@@ -141,8 +148,9 @@ export class Producer {
   }
 
   #build({ parent, ticket }: Draw, candidates = this.#parts.candidates): void {
-    const { chain, key, now, deliver } = this.#parts
-    if (this.#builtOn.includes(parent)) return
+    const { chain, key, now, deliver, mayProduce } = this.#parts
+    this.#wasHeld = mayProduce?.((chain.get(parent)?.height ?? 0) + 1) === false
+    if (this.#wasHeld || this.#builtOn.includes(parent)) return
     // Sync may bring a block that this validator made before it lost its data.
     const self = toHex(key.publicKey)
     if (chain.children(parent).some(child => chain.get(child)?.producer === self)) return

@@ -1,6 +1,8 @@
 // The facts that a chaos run needs about a testnet, for processes of one machine and for pods.
+
 import { isHonest } from '../../api/attack.ts'
 import { joinTimeOf } from '../../api/join-time.ts'
+import { triggeredProtocols } from '../../api/protocols.ts'
 import type { TestnetFacts } from '../../api/run.ts'
 import { seedNodesOf } from './seeds.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
@@ -13,7 +15,7 @@ const isFixed = ({ discovery }: NodeSpec['network']): boolean => !discovery.dht 
  * since the epoch.
  */
 export function testnetFacts(
-  { name, seed, promises, genesis, nodes, links }: ExpandedTestnet,
+  { name, seed, protocol, promises, genesis, nodes, links }: ExpandedTestnet,
   hostOf: (node: string) => string,
   startedAt: number,
 ): TestnetFacts {
@@ -27,6 +29,7 @@ export function testnetFacts(
     checkpointInterval,
     quorum,
     ...promises,
+    triggersBlocks: triggeredProtocols.includes(protocol),
     latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),
     ...(attackers.length > 0 && {
       attackers: attackers.map(node => node.name),

@@ -1465,7 +1465,7 @@ export interface ExperimentDocument {
       finalizing?: boolean
     }
     /**
-     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`. From 1 to 64 items.
+     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `reorg`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`. From 1 to 64 items.
      *
      * @minItems 1
      * @maxItems 64
@@ -1626,6 +1626,19 @@ export interface ExperimentDocument {
          * For the shape `isolate`: the selected nodes still reach each other (`together`), or each is `alone`. Default: `together`.
          */
         each?: 'together' | 'alone'
+      }
+      /**
+       * Makes the selected nodes give up exactly `depth` blocks. Only on chains whose blocks Trellis triggers. It ends as soon as both branches are built, and `duration` is the limit for that: 5m by default.
+       */
+      reorg?: {
+        /**
+         * Blocks that the selected nodes give up. From 1 to 100.
+         */
+        depth: number
+        /**
+         * Blocks of the branch that replaces them; more than `depth`. Default: one more. From 2 to 200.
+         */
+        newBlocks?: number
       }
       /**
        * Delays the traffic to and from the selected nodes.

@@ -408,6 +408,26 @@ spec:
                           - rule: self.direction == 'both' || (!(self.shape in ['bridge', 'majorities-ring']) && (!has(self.groups) || size(self.groups) == 2))
                             message: "a direction needs exactly two sides: write both"
                             fieldPath: .direction
+                      reorg:
+                        description: "Makes the selected nodes give up exactly `depth` blocks. Only on chains whose blocks Trellis triggers. It ends as soon as both branches are built, and `duration` is the limit for that: 5m by default."
+                        type: object
+                        properties:
+                          depth:
+                            type: integer
+                            minimum: 1
+                            maximum: 100
+                            description: Blocks that the selected nodes give up. From 1 to 100.
+                          newBlocks:
+                            description: "Blocks of the branch that replaces them; more than `depth`. Default: one more. From 2 to 200."
+                            type: integer
+                            minimum: 2
+                            maximum: 200
+                        required:
+                          - depth
+                        x-kubernetes-validations:
+                          - rule: "!has(self.newBlocks) || self.newBlocks > self.depth"
+                            message: must be more than depth, because the longer branch wins
+                            fieldPath: .newBlocks
                       latency:
                         description: Delays the traffic to and from the selected nodes.
                         type: object
@@ -1199,12 +1219,12 @@ spec:
                     required:
                       - name
                     x-kubernetes-validations:
-                      - rule: "[has(self.partition), has(self.latency), has(self.bandwidth), has(self.loss), has(self.corruption), has(self.kill), has(self.powerLoss), has(self.pause), has(self.restart), has(self.replace), has(self.clock), has(self.cpu), has(self.disk), has(self.attack)].filter(given, given).size() == 1"
-                        message: "a fault does exactly one thing: give one of partition, latency, bandwidth, loss, corruption, kill, powerLoss, pause, restart, replace, clock, cpu, disk, attack"
+                      - rule: "[has(self.partition), has(self.reorg), has(self.latency), has(self.bandwidth), has(self.loss), has(self.corruption), has(self.kill), has(self.powerLoss), has(self.pause), has(self.restart), has(self.replace), has(self.clock), has(self.cpu), has(self.disk), has(self.attack)].filter(given, given).size() == 1"
+                        message: "a fault does exactly one thing: give one of partition, reorg, latency, bandwidth, loss, corruption, kill, powerLoss, pause, restart, replace, clock, cpu, disk, attack"
                       - rule: "!has(self.at) || !has(self.when)"
                         message: "cannot be combined with at: keep one of the two"
                         fieldPath: .when
-                      - rule: has(self.duration) || has(self.kill) || has(self.pause) || has(self.replace)
+                      - rule: has(self.duration) || has(self.reorg) || has(self.kill) || has(self.pause) || has(self.replace)
                         message: "only a kill, a pause or a replacement may last until the end of the run: add a duration"
                         fieldPath: .duration
                       - rule: "!has(self.repeat) || (has(self.duration) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(self.duration) : has(self.when) && has(self.when.event)))"
@@ -1216,7 +1236,7 @@ spec:
                       - rule: "!has(self.partition) || self.partition.shape != 'groups' || !has(self.select)"
                         message: does not apply to shape groups, which lists its sides itself
                         fieldPath: .select
-                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`. From 1 to 64 items.
+                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `reorg`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`. From 1 to 64 items.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -2386,6 +2406,7 @@ spec:
                             type: string
                             enum:
                               - partition
+                              - reorg
                               - latency
                               - bandwidth
                               - loss

@@ -1,0 +1,41 @@
+// Whether the selected nodes were given exactly the reorg that the experiment asks for.
+import type { ReorgSize } from '../../api/fault-actions.ts'
+import { plural } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+import { partitionEffect } from './effect-partition.ts'
+import type { FaultEffect } from './effect-seen.ts'
+import { chainContains } from './main-chain.ts'
+import type { Observations, Window } from './observations.ts'
+
+/** A node that stays on its branch had the fault: that it does not follow the better chain is for the heal to judge. */
+export function reorgEffect(observations: Observations, window: Window, { depth }: ReorgSize): FaultEffect {
+  const cut = partitionEffect(observations, window)
+  const { fork, lost, won } = window.record.reorg ?? {}
+  if (!fork || !lost || !won)
+    return { ...cut, seen: false, why: 'the two branches were not complete when its `duration` was over' }
+  const built = `${plural(lost.height - fork.height, 'block')} against ${won.height - fork.height}, after height ${fork.height}`
+  const result = (seen: boolean | null, why: string): FaultEffect => ({
+    ...cut,
+    seen,
+    why,
+    lines: [...cut.lines, built],
+  })
+  if (cut.seen !== true) return result(cut.seen, cut.why)
+  if (lost.height - fork.height !== depth) return result(false, `the branches had ${built}`)
+  const reorgs = observations.events('reorg').filter(({ event }) => event.at >= window.from)
+  const stayed: string[] = []
+  for (const node of window.compiled.selected) {
+    // The first that took the tip of its branch from it.
+    const own = reorgs.find(({ node: at, event }) => at === node && event.from.height >= lost.height)?.event
+    if (own && own.depth !== depth) return result(false, `${node} gave up ${plural(own.depth, 'block')}, not ${depth}`)
+    if (own) continue
+    const head = observations.rounds.findLast(({ digests }) => digests.has(node))?.digests.get(node)?.head
+    if (head?.hash !== lost.hash) return result(null, `${node} reported no reorg, and is no longer on its branch`)
+    stayed.push(node)
+  }
+  if (stayed.length === 0) return result(true, `${listed([...window.compiled.selected])} gave up ${built}`)
+  const last = observations.rounds.at(-1)?.views ?? []
+  return last.some(view => chainContains(observations, view, lost) === false)
+    ? result(true, `${listed(stayed)} kept a branch of ${built}`)
+    : result(false, `the other nodes took over the shorter branch: ${built}`)
+}
