@@ -1,0 +1,20 @@
+# One miner gives up exactly six blocks, as the node of a wallet or an indexer might.
+#   trellis chaos run examples/chaos/reorg-of-six.yaml
+apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata:
+  name: reorg-of-six
+spec:
+  testnet: quickstart
+  faults:
+    - name: fork
+      select:
+        names: [miner-0]
+      reorg:
+        depth: 6
+  heal:
+    within: 30s
+    lostTransactions: 0
+    nodes:
+      - select: { names: [miner-0] }
+        reorgDepth: { atLeast: 6, atMost: 6 }
