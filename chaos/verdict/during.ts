@@ -1,4 +1,5 @@
 // Finding: the limits that the experiment sets for figures during and after its faults.
+import { writtenName } from '../../api/experiment-values.ts'
 import type { PhaseLimits } from '../../api/phase-limits.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Finding, PhaseFigures } from '../../api/verdict.ts'
@@ -36,13 +37,14 @@ export function checkDuringFaults(observations: Observations): Finding | undefin
   const limited = [experiment.during, experiment.heal.phase, ...experiment.faults.map(fault => fault.during)]
   if (limited.every(limits => limits === undefined)) return undefined
   if (!faults) return unmeasured('no fault was injected')
-  const spans = inForce(windows)
   // `stalls` must hold in each stretch of faults by itself, the other limits over all of them together.
-  if (experiment.during?.finality === 'stalls' && spans.length > 1) {
-    const { finality, ...rest } = experiment.during
-    for (const span of spans) ask(phaseOf(observations, 'during', [span]), { finality }, [span])
-    ask(phaseOf(observations, 'during', spans), rest, spans)
-  } else ask(phaseOf(observations, 'during', spans), experiment.during, spans)
+  const askStretches = (name: string, limits: PhaseLimits | undefined, over: readonly TimeSpan[], nodes?: string[]) => {
+    const isEach = limits?.finality === 'stalls' && over.length > 1
+    if (isEach) for (const span of over) ask(phaseOf(observations, name, [span]), { finality: 'stalls' }, [span])
+    ask(phaseOf(observations, name, over, nodes), isEach ? { ...limits, finality: undefined } : limits, over)
+  }
+  const spans = inForce(windows)
+  askStretches('during', experiment.during, spans)
   // A short stretch may finalize nothing by chance, but one in which finality stood still is not made up for by the others.
   const askRests = (limits: PhaseLimits | undefined, over: readonly TimeSpan[]): void => {
     if (limits?.finality !== 'advances' || phaseOf(observations, 'during', over).finalized === 0) return
@@ -54,14 +56,21 @@ export function checkDuringFaults(observations: Observations): Finding | undefin
     }
   }
   askRests(experiment.during, spans)
-  for (const window of windows) {
-    const { fault } = window.compiled
-    const time = [heldByAll(window)]
-    if (!fault.during) continue
+  for (const [name, own] of Map.groupBy(windows, ({ compiled }) => writtenName(compiled.fault))) {
+    const { during } = own[0]!.compiled.fault
+    if (!during) continue
+    const times = own.map(heldByAll)
     // A last answer at the moment a node was stopped says nothing about its lag.
-    const running = aimedAt(window.compiled).filter(node => !wasDown(observations, node, time))
-    ask(phaseOf(observations, fault.name, time, running), fault.during, time)
-    askRests(fault.during, time)
+    const running = own.map((window, index) =>
+      aimedAt(window.compiled).filter(node => !wasDown(observations, node, [times[index]!])),
+    )
+    // The lag is that of the targets, which differ between repetitions.
+    const lag = own.length > 1 ? during.lag : undefined
+    askStretches(name, lag ? { ...during, lag: undefined } : during, times, [...new Set(running.flat())])
+    if (lag)
+      for (const [index, time] of times.entries())
+        ask(phaseOf(observations, own[index]!.record.fault, [time], running[index]), { lag }, [time])
+    askRests(during, times)
   }
   for (const [limits, time] of limitsAfter(observations)) ask(phaseOf(observations, 'after', time), limits, time)
   const textsOf = (some: readonly LimitAnswer[]): string[] => [...new Set(some.map(({ text }) => text))]
@@ -74,7 +83,7 @@ export function checkDuringFaults(observations: Observations): Finding | undefin
   return measured(true, { value: joined(evidence), limit, evidence })
 }
 
-/** Each repetition of a fault has its own answers. */
+/** Some limits have an answer for each repetition of a fault. */
 const MAX_ANSWERS = 12
 const joined = (texts: readonly string[]): string =>
   [

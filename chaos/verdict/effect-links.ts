@@ -52,7 +52,8 @@ export function latencyEffect(observations: Observations, window: Window): Fault
   const bytes = countBytes(window)
   if (!bytes) return notCounted
   const figures = { delayedBytes: bytes.delayed }
-  if (bytes.delayed === 0) return { seen: false, why: 'it delayed no traffic', lines: [bytes.line], figures }
+  if (bytes.delayed === 0)
+    return { seen: false, isIdle: true, why: 'it delayed no traffic', lines: [bytes.line], figures }
   // The fastest blocks show the delay best, because others have further delays.
   const before = delays(observations, window, observations.began, observations.injecting)
   const during = delays(observations, window, window.from, window.to)
@@ -80,7 +81,7 @@ export function bandwidthEffect(_observations: Observations, window: Window): Fa
   const line = `the busiest link needed ${percentText(use)} of the ${rateText(action.rate, 6)} it had`
   if (use >= BUSY_SHARE) return { seen: true, why: line, lines: [bytes.line, line], figures }
   const why = `${line}, so it slowed nothing: choose at most ${rateText(needed)}`
-  return { seen: false, why, lines: [bytes.line, line], figures }
+  return { seen: false, isIdle: true, why, lines: [bytes.line, line], figures }
 }
 
 export function lossEffect(_observations: Observations, window: Window): FaultEffect {
@@ -89,7 +90,7 @@ export function lossEffect(_observations: Observations, window: Window): FaultEf
   if (!bytes || action.kind !== 'loss') return notCounted
   const met = bytes.delayed + bytes.held
   const figures = { delayedBytes: bytes.delayed, heldBytes: bytes.held }
-  if (met === 0) return { seen: false, why: 'its links carried no traffic', lines: [bytes.line], figures }
+  if (met === 0) return { seen: false, isIdle: true, why: 'its links carried no traffic', lines: [bytes.line], figures }
   if (action.loss >= 1) {
     const why = `${byteText(met)} lost, nothing got through`
     return { seen: true, why, lines: [why], figures }
@@ -98,7 +99,7 @@ export function lossEffect(_observations: Observations, window: Window): FaultEf
   if (packets.length > 0) {
     const lost = packets.reduce((sum, count) => sum + count, 0)
     const line = `${byteText(met)} exposed to loss, ${plural(lost, 'packet')} lost`
-    return { seen: lost > 0, why: line, lines: [line], figures: { ...figures, lostPackets: lost } }
+    return { seen: lost > 0, isIdle: lost === 0, why: line, lines: [line], figures: { ...figures, lostPackets: lost } }
   }
   const expected = (met / PACKET_BYTES) * action.loss
   const line = `${byteText(met)} exposed to loss, about ${Number(expected.toPrecision(2))} packets lost`

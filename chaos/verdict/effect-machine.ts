@@ -40,6 +40,7 @@ function byCounters(
   const lacking = results.filter(result => result.seen === seen).map(({ line }) => line)
   return {
     seen,
+    isIdle: seen === false,
     why: seen ? `${part} of ${listed(targets)}: ${text(sumOf(machines))}` : lacking.slice(0, 3).join('; '),
     lines: results.map(({ line }) => line),
     figures: Object.fromEntries(proofs.map(counter => [counter, sumOf(machines)(counter)])),

@@ -36,7 +36,7 @@ export function partitionEffect(observations: Observations, window: Window): Fau
   if (leaked > 0) return result(false, `${byteText(leaked)} leaked through`)
   if (crossed.length > 0)
     return result(false, `${plural(new Set(crossed.map(({ block }) => block.hash)).size, 'block')} crossed the cut`)
-  if (held === 0) return result(false, 'it blocked no traffic')
+  if (held === 0) return { ...result(false, 'it blocked no traffic'), isIdle: true }
   return result(true, `${stopped}, nothing crossed`)
 }
 

@@ -30,6 +30,7 @@ function seenAt(kind: ProcessAction['kind'], observations: Observations, window:
   const { action } = compiled.fault
   const isFreshStart = action.kind === 'replace' || (action.kind === 'kill' && action.wipe)
   let seen: boolean | null = true
+  let alreadyDown = 0
   for (const node of compiled.targets) {
     const hit = record.hits?.find(other => other.node === node) ?? { node, at: from, until: gone }
     // The driver reports whether there was a process to act on; without its report the other faults show it.
@@ -44,6 +45,7 @@ function seenAt(kind: ProcessAction['kind'], observations: Observations, window:
         : bySamples(kind, observations, window, hit)
     lines.push(`${node}: ${line}`)
     if (acted === false) without.push(`${node} ${line}`)
+    if (other) alreadyDown++
     seen = both(seen, acted)
   }
   const stagger = staggerOf(compiled)
@@ -54,7 +56,8 @@ function seenAt(kind: ProcessAction['kind'], observations: Observations, window:
       : seen
         ? `${kind} of ${listed(compiled.targets)}${turns}${kind === 'replace' ? haltText(observations, window) : ''}`
         : without.slice(0, 3).join('; ')
-  return { seen, why, lines, figures: { [`${kind}s`]: compiled.targets.length } }
+  const isIdle = alreadyDown > 0 && alreadyDown === without.length
+  return { seen, isIdle, why, lines, figures: { [`${kind}s`]: compiled.targets.length } }
 }
 
 const isBefore = ({ node, at }: NodeExit, hit: Hit): boolean => node === hit.node && at <= hit.at

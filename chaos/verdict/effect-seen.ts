@@ -2,6 +2,8 @@
 export interface FaultEffect {
   /** null when the record does not show it. */
   readonly seen: boolean | null
+  /** True when `seen` is false only because the fault found nothing to act on. */
+  readonly isIdle?: boolean
   readonly why: string
   readonly lines: readonly string[]
   readonly figures: Readonly<Record<string, number>>

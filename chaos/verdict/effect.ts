@@ -15,7 +15,7 @@ import { reorgEffect } from './effect-reorg.ts'
 import type { FaultEffect } from './effect-seen.ts'
 import { exitText, unexpectedExits } from './exits.ts'
 import type { Observations, Window } from './observations.ts'
-import { causeText, missingText, turnOf, turnsSummary } from './starts.ts'
+import { causeText, missingText, turnOf, turnsSummary, waitedInVain } from './starts.ts'
 import { finding } from './wording.ts'
 
 const { measured, unmeasured } = finding('effect', 'The faults took effect')
@@ -39,9 +39,10 @@ const effects: Readonly<Record<ActionKind, (observations: Observations, window: 
   attack: attackEffect,
 }
 
+const limit = 'the record shows that every fault acted on its targets'
+
 export function checkEffect(observations: Observations): Finding {
   const { record, windows } = observations
-  const limit = 'the record shows that every fault acted on its targets'
   const failures = record.windows.flatMap(window =>
     window.failures.map(({ node, message }) => `${window.fault}: ${node}: ${message}`),
   )
@@ -50,47 +51,70 @@ export function checkEffect(observations: Observations): Finding {
   const missing = record.experiment.faults.filter(
     ({ name }) => !windows.some(({ compiled }) => compiled.fault.name === name),
   )
-  if (missing.length > 0) {
-    const [crash] = unexpectedExits(observations)
-    const names = missing.map(({ name }) => name)
-    return unmeasured(`${missingText(observations, names)}${crash ? `; ${exitText(observations, crash)}` : ''}`, {
-      limit,
-    })
-  }
+  if (missing.length === 0) return checkInjected(observations)
+  const [crash] = unexpectedExits(observations)
+  const why = `${missingText(observations, missing)}${crash ? `; ${exitText(observations, crash)}` : ''}`
+  const restTookEffect = windows.length > 0 && waitedInVain(observations, missing) && checkInjected(observations).passed
+  return unmeasured(why, { limit, figures: restTookEffect ? { waitedInVain: missing.length } : {} })
+}
+
+type WindowEffect = FaultEffect & { readonly window: Window; readonly name: string }
+
+function checkInjected(observations: Observations): Finding {
+  const { windows } = observations
   const lapsed = windows.find(window => hasLapsed(observations, window))
   if (lapsed)
     return unmeasured(`${lapsed.record.fault} ended before the run, which took longer than planned`, { limit })
 
-  const seen = windows.map(window => ({
-    window,
-    name: window.compiled.fault.name,
-    ...effects[window.compiled.fault.action.kind](observations, window),
-  }))
-  const evidence = seen.flatMap(({ window, name, lines }) =>
-    [causeText(observations, window), turnOf(observations, window)?.text, ...lines].flatMap(line =>
-      line ? `${name}: ${line}` : [],
-    ),
+  const seen = windows.map(
+    (window): WindowEffect => ({
+      window,
+      name: window.compiled.fault.name,
+      ...effects[window.compiled.fault.action.kind](observations, window),
+    }),
   )
+  const byFault = Map.groupBy(seen, ({ window }) => writtenName(window.compiled.fault))
+  const doubts = [...byFault.values()].flatMap(doubtsAbout)
+  // Those without effect come first, because the evidence is cut short.
+  const evidence = seen
+    .toSorted((a, b) => Number(a.seen === true) - Number(b.seen === true))
+    .flatMap(({ window, name, lines }) =>
+      [causeText(observations, window), turnOf(observations, window)?.text, ...lines].flatMap(line =>
+        line ? `${name}: ${line}` : [],
+      ),
+    )
   const figures = Object.assign({}, ...seen.map(entry => entry.figures))
-  const none = seen.find(entry => entry.seen === false)
+  const none = doubts.find(entry => entry.seen === false)
   if (none) return measured(false, { value: `${none.name} had no effect: ${none.why}`, limit, figures, evidence })
-  const unclear = seen.find(entry => entry.seen === null)
+  const [unclear] = doubts
   if (unclear) return unmeasured(`${unclear.name}: ${unclear.why}`, { limit, figures, evidence })
   const texts: string[] = []
-  for (const [name, own] of Map.groupBy(seen, ({ window }) => writtenName(window.compiled.fault))) {
+  for (const [name, own] of byFault) {
+    const effective = own.filter(entry => entry.seen)
     const turns = turnsSummary(
       observations,
-      own.map(({ window }) => window),
+      effective.map(({ window }) => window),
     )
     if (turns?.isDoubted) return unmeasured(`${name}: ${turns.text}`, { limit, figures, evidence })
-    const { why, window } = own[0]!
+    const { why, window } = effective[0]!
     const parts = [why, causeText(observations, window)].filter(Boolean).join(', and it ')
+    const times = effective.length < own.length ? `${effective.length} of ${own.length}` : own.length
     texts.push(
-      own.length > 1 ? `${name} ${own.length} times, the first time: ${parts}` : parts,
+      own.length > 1 ? `${name} ${times} times, the first time: ${parts}` : parts,
       ...(turns ? [turns.text] : []),
     )
   }
   return measured(true, { value: texts.join('; '), limit, figures, evidence })
+}
+
+/**
+ * Returns the repetitions of one fault that keep it from counting. Of many, some meet a quiet link or a node that is down, or lose
+ * their counters in a takeover. That is accepted while most took effect; one that went wrong never is.
+ */
+function doubtsAbout(repetitions: readonly WindowEffect[]): WindowEffect[] {
+  const unproven = repetitions.filter(({ seen }) => seen !== true)
+  const isMinority = unproven.length < repetitions.length / 2
+  return isMinority ? unproven.filter(({ seen, isIdle }) => seen === false && !isIdle) : unproven
 }
 
 /** The driver ends even a lasting fault after its planned time, in case the runner is gone. A stopped node then answers again. */

@@ -123,7 +123,9 @@ function conclude(record: RunRecord, findings: readonly Finding[]): { result: Re
   const fair = find('conditions')
   if (fair.needed && fair.passed === null) return of('inconclusive', fair.value)
   const fault = find('effect')
-  if (fault.passed !== true) return of('inconclusive', `${NO_PROVEN_EFFECT}: ${fault.value}`)
+  // A network that the earlier faults broke has no events for the later ones.
+  const brokeEarly = fault.figures.waitedInVain && experiment.expect !== 'apart' && find('end').passed === false
+  if (fault.passed !== true && !brokeEarly) return of('inconclusive', `${NO_PROVEN_EFFECT}: ${fault.value}`)
   const failed = findings.filter(({ passed }) => passed === false)
   if (failed.length > 0 && fair.figures.overloaded) return of('inconclusive', `${fair.value}; ${named(failed)}`)
   if (failed.length > 0) {

@@ -1,6 +1,7 @@
 // How faults began that waited for something or picked their targets, and whether a picked proposer was hit in time.
+import type { ExperimentFault } from '../../api/experiment-values.ts'
 import { endsProcesses, stopsNodes } from '../../api/fault-actions.ts'
-import type { FaultStart } from '../../api/run.ts'
+import type { FaultStart, RunRecord } from '../../api/run.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { eventTypes } from '../triggers.ts'
@@ -85,9 +86,21 @@ function announcements({ events, blocks, nodes, injecting, faults, stopped }: Ob
 }
 
 /** Names the faults that were not injected, with the reasons why some could not begin. */
-export function missingText({ record }: Observations, names: readonly string[]): string {
+export function missingText({ record }: Observations, missing: readonly ExperimentFault[]): string {
   const reasons = (record.starts ?? []).flatMap(({ fault, failure }) => (failure ? [`${fault}: ${failure}`] : []))
-  return [`not injected: ${reasons.length > 0 ? listed(names, 3) : listed(names, 12)}`, ...reasons.slice(0, 3)].join(
-    '; ',
-  )
+  const names = missing.map(({ name }) => name)
+  if (reasons.length === 0) return `not injected: ${listed(names, 12)}`
+  const others = names.filter(name => failureOf(record, name) === undefined)
+  return `not injected: ${reasons.slice(0, 3).join('; ')}${others.length > 0 ? `; nor ${listed(others, 3)}` : ''}`
 }
+
+const failureOf = ({ starts }: RunRecord, name: string): string | undefined =>
+  starts?.find(({ fault }) => fault === name)?.failure
+
+/** True when each of the faults is missing because its event or its target never came, or follows such a fault. */
+export const waitedInVain = ({ record }: Observations, missing: readonly ExperimentFault[]): boolean =>
+  missing.every(({ name, when }) =>
+    failureOf(record, name) === undefined
+      ? missing.some(other => other.name === when?.after?.fault)
+      : when?.height === undefined,
+  )
