@@ -35,7 +35,7 @@ export interface Trigger {
   readonly delayMs: number
 }
 
-/** Marks one of the faults that `repeat` makes. Only random choices and texts read it. */
+/** Marks one of the faults that `repeat` makes. The runner treats it like any other. */
 export interface Repetition {
   /** The name in the file. */
   readonly of: string

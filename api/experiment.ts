@@ -39,7 +39,7 @@ const select = z.strictObject({
     .enum(picks)
     .optional()
     .describe(
-      'Picks among the matching nodes when the fault begins. `event-node`: the node at which `when.event` happened. `next-proposer`: the validator whose turn is next; the fault waits for a new block after which that is a matching node that runs. `most-weight`: the validator with the most weight in the live set, or `count` of them.',
+      'Picks among the matching nodes when the fault begins. `event-node`: the node at which `when.event` happened. `next-proposer`: the validator whose turn is next; the fault waits for a new block after which that is a matching node that runs. `most-weight`: the running validator with the most weight in the live set, or `count` of them.',
     ),
   percent: percent({ min: '0.1%' })
     .optional()
@@ -133,7 +133,7 @@ const fault = z.strictObject({
     .strictObject(phaseLimitFields)
     .optional()
     .describe(
-      'Limits that must hold while this fault is in force, in each repetition. Its `lag` applies to its targets only.',
+      'Limits that must hold while this fault is in force, over all its repetitions. Its `lag` applies to its targets only.',
     ),
 })
 

@@ -20,14 +20,24 @@ import { hasRotation, hasSlots, isFinalByVotes } from '../api/promises.ts'
 import type { TestnetFacts } from '../api/run.ts'
 import { MIN_COMPACT_BLOCK_BYTES } from '../api/stacks.ts'
 import { plural, span } from '../foundation/format.ts'
+import { listed } from '../foundation/listed.ts'
 import type { Reachability } from './connectivity.ts'
-import { actsOnLinks, type CompiledFault, compile, endOf, isLasting, linkUnder, staggerOf } from './matrix.ts'
+import {
+  actsOnLinks,
+  type CompiledFault,
+  compile,
+  endOf,
+  isLasting,
+  linkUnder,
+  staggerOf,
+  stopsForGood,
+} from './matrix.ts'
 import { votingPower } from './quorum.ts'
 import { whyNoReorg } from './reorg.ts'
 import { runLength, SAMPLE_MS } from './run-length.ts'
 import { matchingNodes } from './select.ts'
 import { plannedConnectivity, plannedOutages, plannedSpan } from './timeline.ts'
-import { triggerText, whyNeverBegins } from './triggers.ts'
+import { triggerText, watchedNodes, whyNeverBegins } from './triggers.ts'
 import { BUSY_SHARE } from './verdict/effect-links.ts'
 import { meetingOf } from './verdict/effect-partition.ts'
 import { inFlightMs } from './verdict/phases.ts'
@@ -160,7 +170,10 @@ function asWritten(
     const { number = 1, times = 1, hasSameTargets = true } = fault.repetition ?? {}
     if (number > 1) return []
     const { pick } = fault.select
-    const candidates = matchingNodes(nodes, fault.select).filter(node => pick === 'event-node' || node.validator)
+    const matching = pick === 'event-node' ? watchedNodes(fault, nodes) : matchingNodes(nodes, fault.select)
+    const candidates = matching.filter(
+      node => node.validator || (pick === 'event-node' && fault.when?.event !== 'signed'),
+    )
     return {
       ...planned[index]!,
       name: writtenName(fault),
@@ -229,12 +242,24 @@ function startWarnings(compiled: CompiledFault, all: readonly CompiledFault[], t
   const { fault } = compiled
   const never = whyNeverBegins(fault, testnet) ?? whyNoReorg(compiled, testnet)
   if (never !== undefined) return [{ fatal: true, fault: fault.name, text: never }]
-  const isRestarted = all.some(
-    other => writtenName(other.fault) !== writtenName(fault) && endsProcesses(other.fault.action),
+  if (!fault.when?.event) return []
+  const watched = watchedNodes(fault, testnet.nodes).map(({ name }) => name)
+  const others = all.filter(other => writtenName(other.fault) !== writtenName(fault))
+  const warn = (text: string): Warning[] => [{ fatal: false, fault: fault.name, text }]
+  const gone = others.filter(
+    other => stopsForGood(other) && !other.isTentative && !other.fault.when && other.fault.atMs <= fault.atMs,
   )
-  if (fault.when?.event !== 'restarted' || isRestarted) return []
-  const text = 'it waits for a restart, and no other fault restarts a node: add a `kill` or a `restart`'
-  return [{ fatal: false, fault: fault.name, text }]
+  if (watched.every(node => gone.some(({ targets }) => targets.includes(node))))
+    return warn(
+      `it waits for an event at ${listed(watched)}, which another fault has stopped for good: wait at other nodes`,
+    )
+  const isRestarted = others.some(
+    ({ fault, targets, isTentative }) =>
+      endsProcesses(fault.action) && (isTentative || targets.some(node => watched.includes(node))),
+  )
+  return fault.when.event !== 'restarted' || isRestarted
+    ? []
+    : warn('it waits for a restart, and no other fault restarts these nodes: add a `kill` or a `restart`')
 }
 
 function unsupportedWarnings({ fault }: CompiledFault, { unsupported }: TestnetOutlook): Warning[] {

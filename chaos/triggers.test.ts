@@ -101,6 +101,17 @@ test.each([
   expect(warnings.flatMap(({ fatal, fault, text }) => (fatal && fault ? text : [])).join()).toMatch(text)
 })
 
+test.each([
+  ['name: b, kill: {}, select: { names: [n-0] }', 'signed', /has stopped for good/],
+  ['name: b, kill: {}, select: { names: [n-0] }, at: 30s', 'signed', /^$/],
+  [kill('b', 'select: { names: [n-1] }'), 'restarted', /no other fault restarts these nodes/],
+  [kill('b', 'select: { names: [n-0] }'), 'restarted', /^$/],
+])('beside { %s } the plan for a fault that waits until n-0 has %s warns %s', (other, event, text) => {
+  const waiting = kill('a', `when: { event: ${event}, nodes: { names: [n-0] } }, select: { names: [n-5] }`)
+  const { warnings } = planExperiment(experimentOf(waiting, other), net)
+  expect(warnings.flatMap(({ fault, text }) => (fault === 'a' ? text : [])).join()).toMatch(text)
+})
+
 test('the plan has one entry and one warning for 200 repetitions', () => {
   const brief = 'name: a, duration: 1s, kill: {}, select: { count: 1 }, repeat: { every: 3s, times: 200 }'
   expect(planExperiment(experimentOf(brief), net)).toMatchObject({

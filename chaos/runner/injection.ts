@@ -27,7 +27,8 @@ export async function injectFaults(session: Session): Promise<void> {
       if (before) await run(before)
       await injectFault(session, each, startedAt)
     })
-  await whileInjecting(session, 'the end of the last fault', startedAt + endOf(compiled), () =>
+  const isTimed = compiled.every(({ fault }) => !fault.when && fault.select.pick !== 'next-proposer')
+  await whileInjecting(session, 'the end of the last fault', isTimed ? startedAt + endOf(compiled) : null, () =>
     Promise.all(compiled.map(run)),
   )
 }
@@ -36,7 +37,7 @@ export async function injectFaults(session: Session): Promise<void> {
 export async function whileInjecting(
   session: Session,
   awaited: string,
-  until: number,
+  until: number | null,
   work: () => Promise<unknown>,
 ): Promise<void> {
   const { sampler } = session

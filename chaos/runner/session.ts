@@ -58,6 +58,7 @@ export class Session {
   /** True when the testnet no longer exists. */
   gone = false
   readonly #faults = new Map<string, FaultProgress>()
+  readonly #waits = new Set<Pick<RunProgress, 'message' | 'until'>>()
   readonly #onProgress: (progress: RunProgress) => void
   readonly #names = new BranchNames()
   readonly #save: SessionOptions['save']
@@ -156,6 +157,14 @@ export class Session {
     this.#message = message
     this.#until = until
     this.report()
+  }
+
+  /** Shows this wait of a fault in place of that of the phase, until it is over. */
+  async showWait<T>(message: string, until: number, wait: Promise<T>): Promise<T> {
+    const entry = { message, until }
+    this.#waits.add(entry)
+    this.report()
+    return await wait.finally(() => this.#waits.delete(entry))
   }
 
   async save(): Promise<void> {
@@ -262,6 +271,7 @@ export class Session {
       phase: this.#phase,
       message: this.#message,
       until: this.#until,
+      ...this.#waits.values().next().value,
       heads: this.#names.of(last?.views ?? []),
       views: last?.views ?? [],
       silent: last?.silent ?? [],

@@ -73,8 +73,10 @@ async function waitForCause(
   const { testnet, now } = session
   const withinMs = longestWaitMs(compiled, session.compiled, testnet)
   const deadline = now() + withinMs
+  const waitFor = <T>(what: string, wait: Promise<T>): Promise<T> =>
+    session.showWait(`${what}, to begin ${compiled.fault.name}`, deadline, wait)
   if (height !== undefined)
-    return (await reachHeight(session, compiled, height, deadline))
+    return (await waitFor(`height ${height}`, reachHeight(session, compiled, height, deadline)))
       ? { at: now(), height }
       : `no node reached height ${height}`
   if (event === undefined) return { at: now() }
@@ -84,15 +86,19 @@ async function waitForCause(
     (most, { at, status }) => (at <= since ? Math.max(most, status?.finalized.height ?? 0) : most),
     0,
   )
-  const cause = heightIn
-    ? await firstEvent(session, deadline, ({ node, event: report }) => {
+  const first = heightIn
+    ? firstEvent(session, deadline, ({ node, event: report }) => {
         if (!watched.has(node) || report.at < since || (recurs && report.at < now() - STALE_MS)) return undefined
         const height = heightIn(report, watched.get(node)!, finalized)
         // The node's clock may be a little ahead.
         return height === undefined ? undefined : { at: Math.min(report.at, now()), node, height }
       })
-    : await firstRestart(session, deadline, watched, since)
+    : firstRestart(session, deadline, watched, since)
+  const cause = await waitFor(`the event \`${event}\``, first)
   if (cause) return cause
+  const isBlind =
+    event === 'signed' && !session.record.events.some(({ event }) => event.kind === 'block' && event.producer)
+  if (isBlind) return 'no node reports who produces its blocks (docs/any-program.md)'
   const nobody = watchedText(compiled.fault, testnet.nodes, 'no node', 'none of')
   return `${nobody}${watched.size === 1 ? ' never' : ''} ${did} within ${span(withinMs)} (\`when.within\`)`
 }
@@ -160,10 +166,10 @@ async function pickTargets(session: Session, { select }: ExperimentFault, cause?
   const weights = liveWeights(session)
   const weighed = candidates.map(node => (weights ? { ...node, weight: weights.get(node.validator ?? '') ?? 0 } : node))
   const nodes = heaviestNodes(
-    weighed.filter(({ weight }) => weight > 0),
+    weighed.filter(({ name, weight }) => weight > 0 && !session.isStopped(name)),
     select.count,
   ).map(({ name }) => name)
-  return nodes.length > 0 ? { nodes } : 'none of the selected nodes is in the validator set'
+  return nodes.length > 0 ? { nodes } : 'none of the selected nodes is a running validator'
 }
 
 /** Returns the weights by key in the newest set that a node has reported; undefined when none has. */
@@ -184,7 +190,8 @@ async function nextProposer(session: Session, candidates: Session['testnet']['no
   let highest = 0
   /** The times of blocks may lag behind the clock: the block that arrived soonest counts as new. */
   let leastDelayMs = Number.POSITIVE_INFINITY
-  const picked = await firstEvent(session, now() + withinMs, ({ event }) => {
+  const deadline = now() + withinMs
+  const turn = firstEvent(session, deadline, ({ event }) => {
     if (event.kind === 'block' && event.nextProposer !== undefined && !isSynced(event)) {
       leastDelayMs = Math.min(leastDelayMs, event.delayMs)
       if (event.height > highest) newest = { ...event, nextProposer: event.nextProposer }
@@ -196,6 +203,7 @@ async function nextProposer(session: Session, candidates: Session['testnet']['no
     if (!node || session.isStopped(node.name) || ageMs > testnet.blockIntervalMs / 2) return undefined
     return { nodes: [node.name], height: event.height + 1 }
   })
+  const picked = await session.showWait('the turn of a selected validator', deadline, turn)
   if (picked) return picked
   return newest
     ? `within ${span(withinMs)} no new block named a selected, running node as the next proposer`

@@ -65,7 +65,7 @@ const warningText = ({ fault, fatal, text }: Warning): string =>
 const picked: Readonly<Record<NonNullable<PlannedFault['pick']>, string>> = {
   'event-node': 'the node of the event',
   'next-proposer': 'the next proposer',
-  'most-weight': 'the most weight',
+  'most-weight': 'the validators with the most weight',
 }
 
 const hits = ({ targets, pick }: PlannedFault, most: number): string =>

@@ -66,7 +66,8 @@ export async function runTrial(trial: Trial): Promise<TrialOutcome> {
   }
 }
 
-function testnetOf({ style, bug = '', prunes }: Trial, startFile: string): unknown {
+/** Returns the Testnet `mutant`, which produces no block before `startFile` exists. */
+export function testnetOf({ style, bug = '', prunes }: Omit<Trial, 'experiment'>, startFile = '.'): unknown {
   const curl = ['curl', '-sSf', '--noproxy', '*', 'http://{host}:{port.api}/', '-G', '--data-urlencode']
   const program = [process.execPath, join(import.meta.dirname, 'chain/main.ts')]
   const exec = {

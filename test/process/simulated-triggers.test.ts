@@ -82,13 +82,15 @@ test('a node is isolated a moment after its reorg', async () => {
   expect(verdict.findings[0]!.value).toMatch(new RegExp(`began 3\\d\\d ms after ${cause.node} had a reorg`))
 })
 
-test('the validator with the most weight stays down after another fault has ended', async () => {
+test('the validator with the most weight stays down after another fault has ended, and is not picked again', async () => {
   const { record } = await run(
     '{ name: slow, duration: 4s, latency: { delay: 50ms } }',
     '{ name: gone, when: { after: slow, delay: 1s }, select: { pick: most-weight }, kill: {} }',
+    '{ name: next, at: 8s, duration: 2s, select: { pick: most-weight }, pause: {} }',
   )
-  const [slow, gone] = record.windows
+  const [slow, gone, next] = record.windows
   expect(gone!.targets).toEqual(['whale-0'])
+  expect(next!.targets).toEqual(['miner-0'])
   expect(gone!.injectedAt! - slow!.endedAt!).toBeGreaterThanOrEqual(1_000)
 })
 
@@ -121,4 +123,22 @@ test('a hundred repetitions pass, and their report is as short as that of one', 
   const text = verdictText(verdict, { color: false })
   expect(text).toMatch(/\nnap, 100 times: miner-\d \(\d+\), /)
   expect(text.split('\n').length).toBeLessThan(70)
+})
+
+test('two repeated kills pass although they meet at a node once', async () => {
+  const kills = (name: string, fields: string): string => `{ name: ${name}, duration: 3s, ${fields}, kill: {} }`
+  const { verdict } = await run(
+    kills('a', 'repeat: { every: 26s, times: 2 }, select: { names: [miner-0] }'),
+    kills('b', 'at: 1s, repeat: { every: 7s, times: 4 }, select: { names: [miner-0] }'),
+  )
+  expect(verdict.findings[0]).toMatchObject({ value: expect.stringMatching(/a 2 times.*b 3 of 4 times/) })
+  expect(verdict.findings[0]!.evidence[0]).toBe('b-1: miner-0: was already down, by fault a-1')
+})
+
+test('the limits of a fault hold over all its repetitions, most of which get no canary', async () => {
+  const during = 'during: { finality: advances, transactions: { latency: { p99: { atMost: 10s } } } }'
+  const { verdict } = await run(
+    `{ name: slow, duration: 2s, repeat: { every: 3s, times: 25, targets: same }, select: { count: 1 }, latency: { delay: 50ms }, ${during} }`,
+  )
+  expect(verdict.findings.find(({ id }) => id === 'during')!.evidence).toHaveLength(2)
 })

@@ -82,6 +82,20 @@ describe.skipIf(notInstallable)('a partition by the kernel', () => {
     await noRule()
   })
 
+  test('repeats at the node of an event, also under another runner', { tags: 'full' }, async () => {
+    const cut = { name: 'cut', duration: '8s', select: { pick: 'event-node' }, partition: { shape: 'isolate' } }
+    const faults = [{ ...cut, when: { event: 'signed' }, repeat: { every: '12s', times: 3 } }]
+    await chaos.apply('repeated', { faults })
+    await chaos.untilInForce('repeated')
+    const [runner] = await chaos.runners('repeated')
+    await remove(resources.pods, runner!.metadata, { gracePeriodSeconds: 0 })
+    const over = await chaos.untilOver('repeated')
+    expect(over, JSON.stringify(over, null, 1)).toMatchObject({ phase: 'Passed', faults: [{ repetition: 3 }] })
+    const { starts, windows } = await chaos.record('repeated')
+    for (const [index, { sides }] of windows.entries()) expect(sides).toContainEqual([starts![index]!.cause!.node])
+    await noRule()
+  })
+
   test('continues under another runner when its machine is drained', { tags: 'full' }, async () => {
     await apply('drained', { injector: 'kernel' })
     await chaos.untilInForce('drained')

@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { bugs } from '../bugs.ts'
 import { plant, type Style } from '../planting.ts'
-import { hashOf } from './block.ts'
+import { type Block, hashOf } from './block.ts'
 import { Lottery } from './lottery.ts'
 import { joinNetwork } from './network.ts'
 import { Slots } from './slots.ts'
@@ -32,11 +32,14 @@ function answer(from: number): unknown {
     height,
     hash,
     stateRoot,
-    blocks: listsNone ? [] : chain.slice(oldest, oldest + LISTED_BLOCKS),
+    blocks: listsNone ? [] : chain.slice(oldest, oldest + LISTED_BLOCKS).map(withNextProposer),
     ...(STYLE !== 'lottery' && { finalized: { height: finalHeight, hash: chain[finalHeight]!.hash } }),
     ...(STYLE === 'turns' && { validators }),
   }
 }
+
+const withNextProposer = (block: Block): unknown =>
+  replica instanceof Turns ? { ...block, nextProposer: replica.proposerOf(0, block.height + 1) } : block
 
 function submit(text: string): string {
   const id = hashOf(text)

@@ -34,9 +34,9 @@ export class Turns extends Replica {
     this.#accused = this.load('accused') ?? []
   }
 
-  proposerOf(round: number): string {
+  proposerOf(round: number, height = this.chain.length): string {
     const names = Object.keys(this.weights())
-    return names[(this.chain.length + round) % names.length]!
+    return names[(height + round) % names.length]!
   }
 
   pauseMs(): number {
