@@ -1591,7 +1591,7 @@ export interface ExperimentDocument {
          */
         names?: string[]
         /**
-         * Picks among the matching nodes when the fault begins. `event-node`: the node at which `when.event` happened. `next-proposer`: the validator whose turn is next; the fault waits for a new block after which that is a matching node that runs. `most-weight`: the validator with the most weight in the live set, or `count` of them.
+         * Picks among the matching nodes when the fault begins. `event-node`: the node at which `when.event` happened. `next-proposer`: the validator whose turn is next; the fault waits for a new block after which that is a matching node that runs. `most-weight`: the running validator with the most weight in the live set, or `count` of them.
          */
         pick?: 'event-node' | 'next-proposer' | 'most-weight'
         /**
@@ -1841,7 +1841,7 @@ export interface ExperimentDocument {
         dropWithin?: string
       }
       /**
-       * Limits that must hold while this fault is in force, in each repetition. Its `lag` applies to its targets only.
+       * Limits that must hold while this fault is in force, over all its repetitions. Its `lag` applies to its targets only.
        */
       during?: {
         /**

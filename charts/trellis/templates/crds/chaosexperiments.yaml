@@ -327,7 +327,7 @@ spec:
                               maxLength: 253
                             x-kubernetes-list-type: atomic
                           pick:
-                            description: "Picks among the matching nodes when the fault begins. `event-node`: the node at which `when.event` happened. `next-proposer`: the validator whose turn is next; the fault waits for a new block after which that is a matching node that runs. `most-weight`: the validator with the most weight in the live set, or `count` of them."
+                            description: "Picks among the matching nodes when the fault begins. `event-node`: the node at which `when.event` happened. `next-proposer`: the validator whose turn is next; the fault waits for a new block after which that is a matching node that runs. `most-weight`: the running validator with the most weight in the live set, or `count` of them."
                             type: string
                             enum:
                               - event-node
@@ -805,7 +805,7 @@ spec:
                             message: always-new is a tactic of the strategy lie
                             fieldPath: .tactic
                       during:
-                        description: Limits that must hold while this fault is in force, in each repetition. Its `lag` applies to its targets only.
+                        description: Limits that must hold while this fault is in force, over all its repetitions. Its `lag` applies to its targets only.
                         type: object
                         properties:
                           finality:
