@@ -130,6 +130,8 @@ export const companionConfigSchema = z.strictObject({
   /** When given, it kills, pauses and restarts itself and its client on request. Otherwise its supervisor does that. */
   adminToken: z.string().optional(),
   client: clientSchema,
+  /** Thousandths of a core to which it limits the client. Absent in a pod, where the cluster does that. */
+  cpuLimit: z.int().positive().optional(),
   /** The validator whose blocks the companion makes, and the mean time between them. */
   makes: z.strictObject({ producer: publicKey, everyMs: z.number().positive() }).optional(),
   ...roster,

@@ -107,7 +107,6 @@ export function unsupportedOnProcesses(runsClient: boolean): UnsupportedFaults {
   const notYet = (what: string): string => `Trellis cannot yet ${what}; remove the fault`
   return {
     ...(runsClient && { clock: "the clocks of other projects' clients cannot be skewed; remove the fault" }),
-    cpu: notYet('limit the CPU of a node'),
     disk: notYet('make a disk full, slow or failing'),
     powerLoss: notYet('drop the writes that a node has not synced'),
     damage: notYet('damage the files of a node'),

@@ -167,5 +167,7 @@ export const nodeConfigSchema = z.strictObject({
   /** Defines the permanent links; rows from the administration port are composed with them. */
   ...roster,
   load: loadSchema.optional(),
+  /** Thousandths of a core to which the node limits itself. Absent in a pod, where the cluster does that. */
+  cpuLimit: z.int().positive().optional(),
 })
 export type NodeConfig = z.infer<typeof nodeConfigSchema>

@@ -1,5 +1,5 @@
-// Settings of the pods of a group: image, CPU, memory and storage. Nodes on one machine are plain processes and
-// ignore them.
+// Settings of the pods of a group: image, CPU, memory and storage. Of these, only the limits apply to nodes on
+// one machine (operator/local/limits.ts).
 import { z } from 'zod'
 import { canonicalCpu, canonicalMemory, cpu, memory, memoryBytes, milliCores } from './quantity.ts'
 
@@ -25,9 +25,9 @@ const amounts = z
 const resources = z
   .strictObject({
     requests: amounts.describe('What Kubernetes reserves for each node. It must not exceed `limits`.'),
-    limits: amounts.describe('What each node may use at most.'),
+    limits: amounts.describe('What each node may use at most, also on one machine. There a limit on CPU needs Linux.'),
   })
-  .describe("On Kubernetes: CPU and memory of each node. Default: the values of the operator's chart.")
+  .describe("CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits.")
 
 /** `Delete`, because an unused volume costs money and a node that comes back can fetch the chain again. */
 const builtInStorage: Storage = { size: '1Gi', className: undefined, whenScaled: 'Delete' }

@@ -1,41 +1,67 @@
-// Measures the memory, CPU time and disk space of a process with its descendants. Needs Linux's /proc.
+// Measures the memory and CPU time of a process with its descendants. Needs Linux's /proc.
 import { readdirSync, readFileSync } from 'node:fs'
 
 export interface ProcessUsage {
   /** Resident. */
   readonly memoryBytes: number
+  /** The part of that which is not a copy of a file, so the kernel cannot drop it. */
+  readonly anonymousBytes: number
   /** Since the start of the process. */
   readonly cpuMs: number
 }
 
 /** Linux reports times in ticks of this length to programs, whatever its own timer is (USER_HZ in proc(5)). */
-const TICK_MS = 10
+export const CPU_TICK_MS = 10
+/** The name of the process that limits the CPU time of a node. It is not part of the node's usage. */
+export const THROTTLE_NAME = 'trellis-cpu'
 const MAX_PROCESSES = 256
 
-/** Returns the usage of the processes and their descendants together; undefined when all have ended, or without /proc. */
-export function readProcessUsage(roots: readonly number[]): ProcessUsage | undefined {
+/** Empty when the process has ended. */
+function read(pid: number, path: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${path}`, 'utf8')
+  } catch {
+    return ''
+  }
+}
+
+/** Returns the processes and their descendants, parents first. */
+export function processTree(roots: readonly number[]): number[] {
   const pids = [...roots]
-  let total: ProcessUsage | undefined
   for (const pid of pids) {
     try {
-      const read = (path: string): string => readFileSync(`/proc/${pid}/${path}`, 'utf8')
-      const residentKiB = Number(/^VmRSS:\s+(\d+)/m.exec(read('status'))?.[1] ?? 0)
-      // Its user and system time, and those of its children that have ended. The name before them may contain spaces.
-      const ticks = read('stat')
-        .replace(/^.*\) /s, '')
-        .split(' ')
-        .slice(11, 15)
-        .map(Number)
-      total = {
-        memoryBytes: (total?.memoryBytes ?? 0) + 1_024 * residentKiB,
-        cpuMs: (total?.cpuMs ?? 0) + TICK_MS * ticks.reduce((sum, each) => sum + each, 0),
-      }
       const children = readdirSync(`/proc/${pid}/task`).flatMap(
-        task => read(`task/${task}/children`).match(/\d+/g) ?? [],
+        task => read(pid, `task/${task}/children`).match(/\d+/g) ?? [],
       )
       pids.push(...children.map(Number).slice(0, MAX_PROCESSES - pids.length))
     } catch {
       // It has just ended.
+    }
+  }
+  return pids
+}
+
+/** Returns the user and system time of a process, and that of its children that have ended; undefined when it has ended itself. */
+export function readCpuTime(pid: number): { readonly ownMs: number; readonly childrenMs: number } | undefined {
+  // The name before the numbers may contain spaces.
+  const fields = read(pid, 'stat')
+    .replace(/^.*\) /s, '')
+    .split(' ')
+  const sumAt = (index: number): number => CPU_TICK_MS * (Number(fields[index]) + Number(fields[index + 1]))
+  return fields.length > 1 ? { ownMs: sumAt(11), childrenMs: sumAt(13) } : undefined
+}
+
+/** Returns the usage of the processes and their descendants together; undefined when all have ended, or without /proc. */
+export function readProcessUsage(roots: readonly number[]): ProcessUsage | undefined {
+  let total: ProcessUsage | undefined
+  for (const pid of processTree(roots)) {
+    const [status, time] = [read(pid, 'status'), readCpuTime(pid)]
+    if (!time || status.startsWith(`Name:\t${THROTTLE_NAME}\n`)) continue
+    const bytes = (field: string): number => 1_024 * Number(new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(status)?.[1] ?? 0)
+    total = {
+      memoryBytes: (total?.memoryBytes ?? 0) + bytes('VmRSS'),
+      anonymousBytes: (total?.anonymousBytes ?? 0) + bytes('RssAnon'),
+      cpuMs: (total?.cpuMs ?? 0) + time.ownMs + time.childrenMs,
     }
   }
   return total

@@ -20,6 +20,7 @@ import { ownProcess } from './lifecycle/own-process.ts'
 import { LightLedger } from './light/light-ledger.ts'
 import { LightView } from './light/light-view.ts'
 import { MachineLeases } from './machine/leases.ts'
+import type { Machine } from './machine/machine.ts'
 import { processMachine } from './machine/process-machine.ts'
 import { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
@@ -56,6 +57,8 @@ interface Parts {
 /** What an execution client adds to a node. */
 export interface NodeExecution {
   readonly port: ExecutionPort
+  /** That of the node and its client together. */
+  readonly machine: Machine
   /** What the public port shows instead of the node's own view. */
   readonly view: (own: NodeReader) => NodeReader
 }
@@ -97,7 +100,8 @@ export class Node {
     // Events carry the true time: those of several nodes could not be ordered if one had a skewed clock.
     const observer = new Observer({ log, metrics, now: Date.now })
     let faults: readonly MachineFault[] = []
-    this.#machine = new MachineLeases(processMachine({ runsClient: false, dataDir: config.dataDir }), {
+    const machine = execution?.machine ?? processMachine({ config })
+    this.#machine = new MachineLeases(machine, {
       onChange: (id, change, inForce) => {
         faults = inForce
         observer.events.emit({ kind: 'faults', id, change })

@@ -123,7 +123,7 @@ await bundleInParts('node')
 await bundle({
   entryPoints: {
     'node-webrtc': '@libp2p/webrtc',
-    ...entryPointsOf('pause-child', 'signature-worker', 'execution', 'operator', 'runner', 'agent'),
+    ...entryPointsOf('pause-child', 'throttle-child', 'signature-worker', 'execution', 'operator', 'runner', 'agent'),
   },
 })
 await bundleInParts('companion')

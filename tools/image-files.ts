@@ -117,7 +117,7 @@ function writeNotices(
 for (const name of NATIVE_PACKAGES) require(name)
 const runtimeLibraries = runtime(join(target, 'runtime'))
 
-const nodePrograms = ['node', 'companion', 'execution', 'pause-child', 'signature-worker']
+const nodePrograms = ['node', 'companion', 'execution', 'pause-child', 'throttle-child', 'signature-worker']
 bundle(nodePrograms, join(target, 'node'))
 nativePackages(join(target, 'node'))
 writeNotices('node', join(target, 'node'), [...nodePrograms, ...NATIVE_PACKAGES], runtimeLibraries)

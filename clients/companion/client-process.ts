@@ -30,6 +30,8 @@ export interface ClientProcessParts {
   readonly write: (output: Buffer) => void
   /** Called when one of the client's processes ended by itself. */
   readonly onEnd: (end: ClientEnd) => void
+  /** Called with all of the client's processes when one has started or ended. */
+  readonly onPrograms?: (pids: readonly number[]) => void
 }
 
 /** The main process, and the commands that prepare it, have no name. */
@@ -125,6 +127,7 @@ export class ClientProcess {
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     this.#children.add(child)
+    this.#parts.onPrograms?.(this.pids)
     let tail = ''
     const outputs = [child.stdout, child.stderr].map(stream => {
       const lines = wholeLines(name ? `[${name}] ` : '', write)
@@ -146,6 +149,7 @@ export class ClientProcess {
       // `close` instead of `exit`, so that its last words have arrived.
       child.once('close', (code, by) => {
         this.#children.delete(child)
+        this.#parts.onPrograms?.(this.pids)
         if (child.pid === undefined) return
         for (const lines of outputs) lines.flush()
         resolve(signal.aborted ? undefined : { wasRunning: true, reason: subject + endText(code, by, tail), code })

@@ -72,8 +72,9 @@ export class Companion {
       standing: standingLinks(config, config),
       onRow: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
     })
+    const machine = processMachine({ config, client: { isAlone: true } })
     let faults: readonly MachineFault[] = []
-    this.#machine = new MachineLeases(processMachine({ runsClient: true, dataDir: config.dataDir }), {
+    this.#machine = new MachineLeases(machine, {
       onChange: (id, change, inForce) => {
         faults = inForce
         this.#observer.events.emit({ kind: 'faults', id, change })
@@ -82,6 +83,7 @@ export class Companion {
     })
     this.#client = new ClientProcess({
       ...parts,
+      onPrograms: machine.setPrograms,
       write: output => {
         parts.write(output)
         // What fails in a client that is being stopped is no problem.

@@ -19,7 +19,7 @@ export function installBundle(folder: string, files: readonly string[]): void {
     if (isLoader(library)) symlinkSync(`lib/${basename(library)}`, loader)
   }
   copyFileSync(process.execPath, join(folder, 'node'))
-  for (const file of [...files, 'pause-child.js'])
+  for (const file of [...files, 'pause-child.js', 'throttle-child.js'])
     cpSync(join(import.meta.dirname, file), join(folder, file), { recursive: true })
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n')
 }

@@ -2,19 +2,32 @@
 import { unsupportedOnProcesses } from '../../api/machine-faults.ts'
 import type { Machine } from './machine.ts'
 import { NativeHelper } from './native.ts'
+import { Throttle, whyNoThrottle } from './throttle.ts'
 
 export interface ProcessMachineOptions {
-  /** This process is a companion, and faults act only on its client. */
-  readonly runsClient: boolean
-  readonly dataDir: string
+  readonly config: { readonly dataDir: string; readonly cpuLimit?: number | undefined }
+  /** Absent when the node has no client. */
+  readonly client?: {
+    /** This process only watches the client, so faults spare it. */
+    readonly isAlone: boolean
+  }
+}
+
+export interface ProcessMachine extends Machine {
+  /** Names the processes of the client. A CPU limit acts on them and on their descendants. */
+  setPrograms(pids: readonly number[]): void
 }
 
 /** Our own node skews its clock itself (node/clock.ts), so only the machine of a client has to apply clock faults. */
-export function processMachine({ runsClient, dataDir }: ProcessMachineOptions): Machine {
-  const helper = new NativeHelper(dataDir, !runsClient)
+export function processMachine({ config, client }: ProcessMachineOptions): ProcessMachine {
+  const helper = new NativeHelper(config.dataDir, !client?.isAlone)
+  const throttle = new Throttle({ own: client?.isAlone ? null : process.pid, standing: config.cpuLimit ?? null })
   return {
-    unsupported: async () => unsupportedOnProcesses(runsClient),
-    apply: async () => {},
-    counters: async () => helper.counters(),
+    unsupported: async () => ({ ...unsupportedOnProcesses(client !== undefined), cpu: whyNoThrottle() }),
+    apply: async faults => {
+      await throttle.setFaults(faults.filter(fault => fault.kind === 'cpu'))
+    },
+    counters: async () => ({ ...helper.counters(), ...(await throttle.counters()) }),
+    setPrograms: pids => throttle.setPrograms(pids),
   }
 }

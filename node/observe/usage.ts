@@ -10,7 +10,7 @@ const MAX_FILES = 20_000
 /** Returns the usage of the processes with their descendants, and the size of their data; undefined without a process or /proc. */
 export async function measureUsage(pids: readonly number[], dataDir: string): Promise<NodeUsage | undefined> {
   const used = readProcessUsage(pids)
-  return used && { ...used, diskBytes: await bytesBelow(dataDir) }
+  return used && { memoryBytes: used.memoryBytes, cpuMs: used.cpuMs, diskBytes: await bytesBelow(dataDir) }
 }
 
 async function bytesBelow(root: string): Promise<number> {

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { joinTimeOf } from '../../api/join-time.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
+import { milliCores } from '../../api/quantity.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { identities } from '../identities.ts'
@@ -14,6 +15,7 @@ import { withAddressLock } from './address-lock.ts'
 import { planAddresses } from './addresses.ts'
 import { downAdvice } from './advice.ts'
 import { fromSystemError, LocalError } from './errors.ts'
+import { checkLimits, limitsOf } from './limits.ts'
 import { chooseNetwork } from './network/choice.ts'
 import { placesOf } from './places.ts'
 import { identityOf } from './process-identity.ts'
@@ -59,6 +61,7 @@ export async function provision(
       `remove that line to start it; on this machine \`trellis down ${name} --keep-data\` stops a testnet and \`up\` resumes it`,
     )
   }
+  checkLimits(testnet)
   const expanded = expand(testnet, { derive: identities() })
   for (const node of expanded.nodes) for (const program of programsOf(node)) clientCommand(node, [program])
   const { direct, place } = await chooseNetwork(testnet, expanded, progress)
@@ -183,7 +186,9 @@ function writeConfigs(
   const configs = processConfigs(expanded, { ...places, commandOf })
   for (const config of configs) {
     mkdirSync(config.dataDir, { recursive: true, mode: 0o700 })
-    writeFileSync(nodeConfigFile(folder, config.name), JSON.stringify({ ...config, ...access }), { mode: 0o600 })
+    const { cpu } = limitsOf(record.testnet, config.group)
+    const whole = { ...config, ...access, ...(cpu !== undefined && { cpuLimit: milliCores(cpu) }) }
+    writeFileSync(nodeConfigFile(folder, config.name), JSON.stringify(whole), { mode: 0o600 })
   }
   return configs
 }

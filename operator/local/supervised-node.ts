@@ -6,12 +6,14 @@ import { join } from 'node:path'
 import { joinText } from '../../api/join-time.ts'
 import { lastWords } from '../../api/log-line.ts'
 import { explainExit } from '../../api/node-exit.ts'
+import { memoryBytes } from '../../api/quantity.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import type { ProcessAct } from '../../chaos/runner/target.ts'
 import { pause } from '../../foundation/pause.ts'
 import { alarmAt } from './alarm.ts'
 import { daemonMark, killDaemons } from './daemons.ts'
 import { fromSystemError } from './errors.ts'
+import { limitedMemoryBytes } from './limits.ts'
 import { boundLog, tailLog } from './log-file.ts'
 import type { Namespaces } from './network/namespaces.ts'
 import { type OtherBuild, otherBuild } from './other-build.ts'
@@ -51,6 +53,8 @@ export interface SupervisedNodeOptions {
   readonly folder: string
   readonly program: readonly string[]
   readonly record: NodeRecord
+  /** A Kubernetes quantity. */
+  readonly memoryLimit?: string | undefined
   /** Absent where nodes run in the namespaces of the machine. */
   readonly network?: Namespaces | undefined
   readonly onChange: () => void
@@ -74,6 +78,8 @@ export class SupervisedNode {
   /** The build that an experiment left as the node's own. */
   #keptBuild: OtherBuild | undefined
   #crashes: number[] = []
+  /** Why the process was killed for its memory. */
+  #outOfMemory: string | undefined
   /** Size of the log when the process started: what is before it was written by others. */
   #logStart = 0
   /** The wanted state, by which the exit handler recognises a crash. */
@@ -97,6 +103,7 @@ export class SupervisedNode {
     this.#record = { ...this.#record, joins: undefined }
     clearTimeout(this.#timer)
     if (this.#child !== undefined) return
+    this.#outOfMemory = undefined
     const { folder, network } = this.#options
     const name = this.#record.name
     const log = nodeLogFile(folder, name)
@@ -253,14 +260,24 @@ export class SupervisedNode {
     this.#noWake()
   }
 
-  /** To be called periodically: limits the size of the log file, and checks whether a ready node still is. */
+  /** To be called periodically: limits the size of the log file and the memory, and checks whether a ready node still is. */
   async look(): Promise<void> {
     const child = this.#child
     const { state, address } = this.#record
     boundLog(nodeLogFile(this.#options.folder, this.#record.name))
+    await this.#limitMemory()
     if (state !== 'ready' && state !== 'unable') return
     const found = await readinessOf(address.host, address.http)
     if (this.#child === child && this.#record.state === state && found?.state !== state) this.#setReadiness(found)
+  }
+
+  async #limitMemory(): Promise<void> {
+    const { memoryLimit } = this.#options
+    const { process } = this.#record
+    if (memoryLimit === undefined || !process) return
+    const bytes = await limitedMemoryBytes(process.pid)
+    if (bytes <= memoryBytes(memoryLimit) || !signalGroup(process, 'SIGKILL')) return
+    this.#outOfMemory = `was killed with ${Math.ceil(bytes / 2 ** 20)}Mi of memory, above its \`resources.limits.memory\` of ${memoryLimit}`
   }
 
   async #end(force: boolean): Promise<void> {
@@ -293,11 +310,12 @@ export class SupervisedNode {
     const now = Date.now()
     const log = nodeLogFile(this.#options.folder, this.#record.name)
     const lines = tailLog(log, LAST_LINES, this.#logStart)
-    const cause = failure ? { code: null, reason: `cannot be started: ${failure}` } : explainExit(code, signal, lines)
+    const known = failure ? `cannot be started: ${failure}` : this.#outOfMemory
+    const cause = known ? { code: null, reason: known } : explainExit(code, signal, lines)
     const exits = [...(this.#record.exits ?? []), { at: now, ...cause }].slice(-MAX_RECORDED_EXITS)
     this.#record = { ...this.#record, exits }
     const words = signal === null ? lastWords(lines)?.slice(0, MAX_REASON_CHARS) : undefined
-    const how = failure ?? (signal ? `ended by ${signal}` : `exit code ${code}${words ? `: ${words}` : ''}`)
+    const how = failure ?? this.#outOfMemory ?? (signal ? `ended by ${signal}` : `exit code ${code}${words ? `: ${words}` : ''}`)
     const decision =
       failure === undefined
         ? decideRestart(this.#crashes, now, code, this.#options.random)

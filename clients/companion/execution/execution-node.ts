@@ -6,6 +6,7 @@ import type { CompanionRoster } from '../../../api/companion-config.ts'
 import type { ExecutionConfig } from '../../../api/execution-config.ts'
 import { WIPE_FILE } from '../../../api/wipe.ts'
 import type { NodeReader } from '../../../node/http/view.ts'
+import { processMachine } from '../../../node/machine/process-machine.ts'
 import { Node } from '../../../node/node.ts'
 import type { Log } from '../../../node/observe/log.ts'
 import { type ClientEnd, ClientProcess, type ClientProcessParts } from '../client-process.ts'
@@ -52,7 +53,8 @@ export class ExecutionNode {
     this.#rpc = rpc
     const patient = new PatientRpc(rpc, this.#stopped.signal, reason => onEnd({ wasRunning: true, reason }))
     const engine = new Engine(patient, reason => this.#refusal.keep(reason))
-    this.#client = new ClientProcess({ ...parts, config: { client, dataDir: clientDir } })
+    const machine = processMachine({ config, client: { isAlone: false } })
+    this.#client = new ClientProcess({ ...parts, config: { client, dataDir: clientDir }, onPrograms: machine.setPrograms })
     this.#refusal = new KeptRefusal(clientDir)
     this.#watch = new EngineWatch(patient, engine, client.startTimeoutMs)
     this.#ports = new EndpointPorts(config)
@@ -62,6 +64,7 @@ export class ExecutionNode {
     }
     this.#node = new Node(config, log, {
       port: engine,
+      machine,
       view: own => {
         this.#own = own
         return executionView(own, { rpc, watch: this.#watch, ports: this.#ports, failure })

@@ -1,0 +1,80 @@
+// A child process of a node that limits its CPU time with SIGSTOP and SIGCONT: a stopped process cannot continue itself. It is in the
+// node's process group, so a pause stops it too and it cannot undo the pause. It ends with the node.
+import { availableParallelism } from 'node:os'
+import { processTree, readCpuTime, THROTTLE_NAME } from '../../foundation/process-usage.ts'
+import { sendSignal } from '../../foundation/signals.ts'
+import { nextBudgetMs, nextLookMs } from './cpu-budget.ts'
+import type { ThrottleCounters, ThrottleOrder } from './throttle.ts'
+
+/** New descendants are found within this time. Listing them costs more than all else. */
+const LIST_EVERY_MS = 500
+
+const machineCores = availableParallelism()
+let order: ThrottleOrder = { faults: [], standing: null, own: null, programs: [] }
+const counters = { stoppedMs: 0, cpuMs: 0 }
+let descendants = { pids: [] as number[], at: 0 }
+/** Of the processes together; undefined when they have just been named. */
+let cpuMs: number | undefined
+let budgetMs = 0
+const stopped = new Set<number>()
+let last = { at: 0, waitMs: 0, isFault: false }
+let timer: NodeJS.Timeout | undefined
+
+function release(): void {
+  for (const pid of stopped) sendSignal(pid, 'SIGCONT')
+  stopped.clear()
+}
+
+/** Returns the CPU time since the last call. That of a descendant which has ended is then part of its parent's. */
+function measure(now: number): number {
+  if (now - descendants.at >= LIST_EVERY_MS || cpuMs === undefined)
+    descendants = { pids: processTree(order.programs), at: now }
+  let total = order.own === null ? 0 : (readCpuTime(order.own)?.ownMs ?? 0)
+  // One that has ended is forgotten immediately, because another process may get its number.
+  descendants.pids = descendants.pids.filter(pid => {
+    const time = readCpuTime(pid)
+    if (time) total += time.ownMs + time.childrenMs
+    return time
+  })
+  const usedMs = Math.max(0, total - (cpuMs ?? total))
+  cpuMs = total
+  return usedMs
+}
+
+function look(): void {
+  clearTimeout(timer)
+  const now = performance.now()
+  const [elapsedMs, usedMs] = [now - last.at, measure(now)]
+  if (last.isFault) {
+    counters.cpuMs += usedMs
+    // A longer wait was a pause.
+    if (stopped.size > 0) counters.stoppedMs += Math.min(elapsedMs, last.waitMs)
+  }
+  const ofFaults = Math.min(...order.faults.flatMap(({ milliCores, endsAt }) => (endsAt > Date.now() ? milliCores : [])))
+  const milliCores = Math.min(ofFaults, order.standing ?? ofFaults)
+  if (!Number.isFinite(milliCores)) {
+    last = { at: now, waitMs: 0, isFault: false }
+    return release()
+  }
+  budgetMs = nextBudgetMs(budgetMs, milliCores, elapsedMs, usedMs)
+  if (budgetMs < 0) {
+    // At every look, because the end of a pause continues them.
+    for (const pid of [order.own ?? [], descendants.pids].flat()) if (sendSignal(pid, 'SIGSTOP')) stopped.add(pid)
+  } else release()
+  const waitMs = nextLookMs(budgetMs, milliCores, machineCores)
+  last = { at: now, waitMs, isFault: milliCores === ofFaults }
+  timer = setTimeout(look, waitMs)
+}
+
+process.title = THROTTLE_NAME
+process.on('message', (next: ThrottleOrder) => {
+  if (last.waitMs === 0 || String(next.programs) !== String(order.programs)) {
+    release()
+    cpuMs = undefined
+  }
+  order = next
+  look()
+  process.send!(counters satisfies ThrottleCounters, () => {})
+})
+process.on('exit', release)
+for (const end of ['disconnect', 'SIGTERM', 'SIGINT']) process.on(end, () => process.exit(0))

@@ -1,0 +1,104 @@
+// Limits the CPU time of a node and of its client, through a child process (throttle-child.ts) that runs while there is a limit.
+import { type ChildProcess, spawn } from 'node:child_process'
+import { extname, join } from 'node:path'
+import type { MachineCounters } from '../../api/machine-faults.ts'
+import { ownNode } from '../../foundation/own-node.ts'
+import { processTree, readCpuTime } from '../../foundation/process-usage.ts'
+import { sendSignal } from '../../foundation/signals.ts'
+import { sparedByFaults } from './native.ts'
+
+/** The child answers each order with its counters. */
+export interface ThrottleOrder {
+  readonly faults: readonly { readonly milliCores: number; readonly endsAt: number }[]
+  /** Thousandths of a core, without an end. The lowest limit holds. */
+  readonly standing: number | null
+  /** A process that is limited without its descendants. */
+  readonly own: number | null
+  /** Processes that are limited with their descendants. All share one limit. */
+  readonly programs: readonly number[]
+}
+
+/** Of the times in which the limit of a fault held. */
+export type ThrottleCounters = Pick<MachineCounters, 'stoppedMs' | 'cpuMs'>
+
+/** The script beside this file: a bundle in a release, else the source. */
+const childScript = (): string => join(import.meta.dirname, `throttle-child${extname(import.meta.filename)}`)
+
+export const whyNoThrottle = (): string | undefined =>
+  readCpuTime(process.pid)
+    ? undefined
+    : "limiting the CPU time of a node needs Linux's /proc; run the experiment on Linux, or with --simulated"
+
+interface Running {
+  readonly child: ChildProcess
+  /** The orders that it has not answered. */
+  readonly waiting: PromiseWithResolvers<void>[]
+}
+
+export class Throttle {
+  #order: ThrottleOrder
+  #running: Running | undefined
+  #counters: ThrottleCounters = { stoppedMs: 0, cpuMs: 0 }
+
+  constructor(order: Pick<ThrottleOrder, 'own' | 'standing'>) {
+    this.#order = { ...order, faults: [], programs: [] }
+    this.setPrograms([])
+  }
+
+  /** Resolves when they are in force. @throws Error when the child cannot be started */
+  setFaults(faults: ThrottleOrder['faults']): Promise<void> {
+    return this.#set({ faults })
+  }
+
+  setPrograms(programs: readonly number[]): void {
+    // The next renewal of a fault tries again.
+    this.#set({ programs }).catch(() => {})
+  }
+
+  async #set(change: Partial<Pick<ThrottleOrder, 'faults' | 'programs'>>): Promise<void> {
+    this.#order = { ...this.#order, ...change }
+    if (this.#hasLimit) this.#running ??= this.#start()
+    if (!this.#running) return
+    const { child, waiting } = this.#running
+    const answer = Promise.withResolvers<void>()
+    waiting.push(answer)
+    child.send(this.#order, () => {})
+    await answer.promise
+    if (this.#hasLimit || waiting.length > 0) return
+    this.#running = undefined
+    child.kill()
+  }
+
+  /** Totals since the start of this process. */
+  async counters(): Promise<ThrottleCounters> {
+    if (this.#running) await this.#set({}).catch(() => {})
+    return this.#counters
+  }
+
+  get #hasLimit(): boolean {
+    return this.#order.faults.length > 0 || this.#order.standing !== null
+  }
+
+  #start(): Running {
+    const [program, ...args] = ownNode()
+    const child = spawn(program, [...args, childScript()], { env: { ...process.env, ...sparedByFaults }, stdio: ['ignore', 'ignore', 'inherit', 'ipc'] })
+    const running: Running = { child, waiting: [] }
+    const before = this.#counters
+    child.on('message', ({ stoppedMs, cpuMs }: ThrottleCounters) => {
+      this.#counters = { stoppedMs: before.stoppedMs + stoppedMs, cpuMs: before.cpuMs + cpuMs }
+      running.waiting.shift()?.resolve()
+    })
+    const fail = (how: string): void => {
+      if (this.#running !== running) return
+      this.#running = undefined
+      for (const pid of processTree(this.#order.programs)) sendSignal(pid, 'SIGCONT')
+      const error = new Error(`the process that limits the CPU time ${how}`)
+      // This ends the node, which must not run on without its limit.
+      if (this.#order.standing !== null) throw error
+      for (const { reject } of running.waiting) reject(error)
+    }
+    child.on('error', error => fail(`cannot be started: ${error.message}`))
+    child.once('exit', (code, signal) => fail(`ended with ${signal ?? `exit code ${code}`}`))
+    return running
+  }
+}
