@@ -307,7 +307,7 @@ const actionTypes = {
   }),
   clock: define({
     meaning:
-      'Skews the clocks by which the selected nodes produce and check blocks. Needs either `ahead` or `behind`. The clocks of clients of other projects cannot be skewed.',
+      'Skews the wall clocks of the selected nodes. Needs either `ahead` or `behind`, and for clients of other projects Linux on x86-64.',
     schema: z.strictObject({
       ahead: skew.optional().describe('How far the clock is ahead.'),
       behind: skew.optional().describe('How far the clock is behind.'),

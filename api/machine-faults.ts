@@ -103,10 +103,9 @@ export const machineReportSchema = z.object({
 export type MachineReport = z.infer<typeof machineReportSchema>
 
 /** What real processes cannot do on any machine. `plan` refuses this; before a run, each node adds what its own machine lacks. */
-export function unsupportedOnProcesses(runsClient: boolean): UnsupportedFaults {
+export function unsupportedOnProcesses(): UnsupportedFaults {
   const notYet = (what: string): string => `Trellis cannot yet ${what}; remove the fault`
   return {
-    ...(runsClient && { clock: "the clocks of other projects' clients cannot be skewed; remove the fault" }),
     disk: notYet('make a disk full, slow or failing'),
     powerLoss: notYet('drop the writes that a node has not synced'),
     damage: notYet('damage the files of a node'),

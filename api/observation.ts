@@ -7,6 +7,8 @@ export const MAX_CLIENT_PORTS = 64
 
 /** In events: nobody saw the block arrive, and `receivedAt` is when the client was asked. */
 export const UNSEEN = 'unseen'
+/** In events: a client does not say which peer sent a block. */
+export const UNKNOWN_SENDER = 'unknown'
 
 export interface BlockRef {
   /** 64 lowercase hex digits. */
@@ -73,6 +75,14 @@ export interface NodeStatus {
   readonly validators?: ValidatorSet
   /** Only from a node behind NAT. */
   readonly nat?: NatCounters
+  /** Only from a node with a client, while a clock fault is in force. */
+  readonly timestamps?: TimestampCounts
+}
+
+/** The timestamps of a client that showed the offset of its clock faults, and those that showed the true time, since that offset began. */
+export interface TimestampCounts {
+  readonly skewed: number
+  readonly unskewed: number
 }
 
 /** The validators of the blocks from a height up to the node's head. */

@@ -29,6 +29,7 @@ export const validatorSetSchema = z.object({
   fromHeight: count,
   members: z.array(z.object({ key: text, weight: z.number().min(0) })).max(MAX_VALIDATORS),
 })
+export const timestampCountsSchema = z.object({ skewed: count, unskewed: count })
 export const usageSchema = z.object({ memoryBytes: count, cpuMs: count, diskBytes: count })
 
 const nodeStatusSchema = z.object({
@@ -68,6 +69,7 @@ const nodeStatusSchema = z.object({
   validators: validatorSetSchema.optional(),
   startedWith: z.object({ head: ref, finalized: ref }).optional(),
   nat: z.object({ admitted: count, refused: count }).optional(),
+  timestamps: timestampCountsSchema.optional(),
 })
 
 /** The body of GET /status. @throws Error that says in a few words what is wrong with it */

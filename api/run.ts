@@ -11,7 +11,7 @@ import { exitSchema } from './node-exit.ts'
 import type { NodeEvent } from './observation.ts'
 import { finalities } from './phase-limits.ts'
 import { promiseFields } from './promises.ts'
-import { isNodeEvent, linkCountersSchema, stateSchema, usageSchema, validatorSetSchema } from './read-node.ts'
+import { isNodeEvent, linkCountersSchema, stateSchema, timestampCountsSchema, usageSchema, validatorSetSchema } from './read-node.ts'
 
 export const RUN_VERSION = 1
 export const MAX_RUN_NODES = 1_000
@@ -92,6 +92,8 @@ export const digestSchema = z.object({
   reorgs: z.object({ count: z.int().min(0), deepest: z.int().min(0) }),
   /** The node's clock when it answered; a clock fault is not measured without it. */
   clock: millis.optional(),
+  /** Of a client under a clock fault. They count instead of `clock`, which is that of its companion. */
+  timestamps: timestampCountsSchema.optional(),
   /** Largest delay of the event loop in the last seconds, milliseconds; absent when the node reports none. */
   lagMs: millis.optional(),
   /** Why its client does not work although it answers. */

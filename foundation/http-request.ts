@@ -1,5 +1,5 @@
 // HTTP requests with limits on time and size. With node:http, because loading `fetch` costs time and memory.
-import { type RequestOptions, request } from 'node:http'
+import { type IncomingHttpHeaders, type RequestOptions, request } from 'node:http'
 import { urlToHttpOptions } from 'node:url'
 import { boundedText } from './bounded-text.ts'
 
@@ -14,7 +14,7 @@ export interface BoundedRequest extends Pick<RequestOptions, 'method' | 'headers
 export function requestText(
   target: string | Pick<RequestOptions, 'host' | 'port' | 'path'>,
   { body, withinMs, maxBytes, ...options }: BoundedRequest,
-): Promise<{ readonly status: number; readonly text: string }> {
+): Promise<{ readonly status: number; readonly headers: IncomingHttpHeaders; readonly text: string }> {
   const sent = request({ ...(typeof target === 'string' ? urlToHttpOptions(new URL(target)) : target), ...options })
   // A timer instead of AbortSignal.timeout, because thousands of dependent signals are slow to garbage-collect.
   const timer = setTimeout(() => sent.destroy(new Error(`no answer within ${withinMs / 1_000} s`)), withinMs)
@@ -22,7 +22,7 @@ export function requestText(
   return new Promise((resolve, reject) => {
     sent.on('error', reject)
     sent.on('response', answer => {
-      boundedText({ body: answer }, maxBytes).then(text => resolve({ status: answer.statusCode!, text }), reject)
+      boundedText({ body: answer }, maxBytes).then(text => resolve({ status: answer.statusCode!, headers: answer.headers, text }), reject)
     })
     sent.end(body)
   })

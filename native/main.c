@@ -124,6 +124,7 @@ static const struct part {
 } parts[] = {
     {"check", check_request, NULL},
     {"open", open_request, NULL},
+    {"clock", clock_request, clock_step},
     // Last, because it continues the threads that the others have stopped.
     {"", NULL, trace_step},
 };

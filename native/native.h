@@ -37,6 +37,13 @@ size_t read_text(char *text, size_t size, const char *path_format, ...) __attrib
 /** Called with the wait status of each process that has ended. */
 void on_ended(pid_t pid, int status);
 
+// clock.c
+
+const char *clock_request(const char *arguments);
+double clock_step(void);
+/** Called when a tracee has begun another program, before its first instruction. */
+void clock_on_exec(pid_t process);
+
 // trace.c
 
 /** A process can have only one tracer, so all parts share one. It is attached while one of them needs it. */

@@ -151,7 +151,7 @@ static void on_exec(struct tracee *tracee) {
   if (is_spared(process)) {
     ptrace(PTRACE_DETACH, process, 0, 0);
     forget(find(process));
-  }
+  } else clock_on_exec(process);
 }
 
 /** Returns false when there is no event. */

@@ -4,7 +4,7 @@ import type { ChaosExperiment } from '../api/experiment.ts'
 import { isOfTestnet } from '../api/experiment-matrix.ts'
 import { unsupportedOnProcesses } from '../api/machine-faults.ts'
 import type { ParsedDocument } from '../api/parse.ts'
-import { builtInLoad, runsClients, type Testnet } from '../api/testnet.ts'
+import { builtInLoad, type Testnet } from '../api/testnet.ts'
 import { byteCount, milliseconds } from '../api/units.ts'
 import { checkAgainst } from '../chaos/check.ts'
 import { type ExperimentPlan, planExperiment, type TestnetOutlook } from '../chaos/foresight.ts'
@@ -82,7 +82,7 @@ export function planRuns(
       endOf(place, testnet, now),
       now + (run.assignments.some(isOfTestnet) ? 0 : spentMs),
     )
-    const unsupported = 'isSimulated' in place ? {} : unsupportedOnProcesses(runsClients(testnet.spec))
+    const unsupported = 'isSimulated' in place ? {} : unsupportedOnProcesses()
     const plan = planExperiment(experimentOn(run.experiment, testnet), facts, { ...around, unsupported })
     spentMs += Math.max(0, ...plan.faults.map(({ toMs }) => toMs ?? 0))
     planned.push({ ...run, testnet, plan })

@@ -184,6 +184,7 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       startedWith: status.startedWith,
       ...(status.problem !== undefined && { problem: status.problem }),
       clock: now,
+      ...(status.timestamps && { timestamps: status.timestamps }),
       lagMs,
       recent: recentHashes(status),
       ...(peers && { peers: peers.inbound + peers.outbound }),

@@ -1,6 +1,8 @@
-// A clock fault took effect when the node's clock, as its status reports it, differed from the runner's by the fault's offset.
+// A clock fault took effect when the node's clock, as its status reports it, differed from the runner's by the fault's offset. The
+// status of a client counts the client's own timestamps instead.
 
-import { span } from '../../foundation/format.ts'
+import type { TimestampCounts } from '../../api/observation.ts'
+import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { median } from '../../foundation/statistics.ts'
 import { both, type FaultEffect } from './effect-seen.ts'
@@ -18,7 +20,16 @@ export function clockEffect(observations: Observations, window: Window): FaultEf
   const lines: string[] = []
   let right: boolean | null = true
   let worst = 0
+  const clients: ReturnType<typeof byTimestamps>[] = []
   for (const node of window.compiled.targets) {
+    const counts = timestampsOf(inside, node)
+    if (counts) {
+      const client = byTimestamps(node, counts)
+      clients.push(client)
+      lines.push(client.text)
+      right = both(right, client.seen)
+      continue
+    }
     const before = offset(observations, observations.before, node)
     const during = offset(observations, inside, node, window)
     if (before === undefined || during === undefined) {
@@ -38,7 +49,26 @@ export function clockEffect(observations: Observations, window: Window): FaultEf
       : right
         ? `clocks of ${names} were ${signed(wanted)}`
         : `not all clocks of ${names} were ${signed(wanted)}`
-  return { seen: right, why, lines, figures: { clockErrorMs: Math.round(worst) } }
+  const doubt = clients.find(({ seen }) => seen !== true && seen === right)
+  return { seen: right, why: doubt?.text ?? why, lines, figures: { clockErrorMs: Math.round(worst) } }
+}
+
+/** The highest counts of a client in these rounds; undefined for a node without a client. */
+const timestampsOf = (rounds: readonly RunRound[], node: string): TimestampCounts | undefined =>
+  rounds
+    .flatMap(({ digests }) => digests.get(node)?.timestamps ?? [])
+    .sort((a, b) => a.skewed + a.unskewed - b.skewed - b.unskewed)
+    .at(-1)
+
+/** The majority decides, because a client also prints times that are not from its clock. */
+function byTimestamps(node: string, { skewed, unskewed }: TimestampCounts) {
+  if (skewed + unskewed === 0)
+    return {
+      seen: null,
+      text: `${node} wrote no timestamp that shows its clock; let it log with times, or print \`now\` in its status`,
+    }
+  const text = `${node}: ${plural(skewed, 'timestamp')} of its own showed the skewed time, and ${unskewed} the true time`
+  return { seen: skewed > unskewed, text }
 }
 
 /** Around the start and the end of a skew, a sample may show either clock for this long. */

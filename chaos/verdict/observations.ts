@@ -9,6 +9,7 @@ import { type Newcomer, Newcomers } from '../newcomers.ts'
 import { type BlockHistory, blockHistory, lastChain } from './block-history.ts'
 import { exitsIn, failStopSpans, impairedSpans, type NodeSpan } from './impairments.ts'
 import type { EventOf, RunRound } from './rounds.ts'
+import { withTrueTimes } from './skewed-blocks.ts'
 import { type ValidatorEra, validatorEras } from './validator-sets.ts'
 
 export type { RunRound }
@@ -111,6 +112,7 @@ export function observe(record: RunRecord): Observations {
   }
   const events = <K extends NodeEventKind>(kind: K) =>
     (byKind.get(kind) ?? []) as unknown as { node: string; event: EventOf<K> }[]
+  byKind.set('block', withTrueTimes(events('block'), windows, rounds, nodes))
   const byFaults = interruptionsOf(record, compiled, ended)
   const down = byFaults.filter(({ isDown }) => isDown)
   const delayed = [...byFaults.filter(({ isPause }) => isPause), ...impairedSpans(record)]

@@ -7,6 +7,7 @@ import { plural } from '../../foundation/format.ts'
 import { type AskBeacon, beaconRequests, decimal, headerSchema, withData } from './beacon-requests.ts'
 import { type BeaconChain, BeaconValidators, ownersOf, type ValidatorWork } from './beacon-validators.ts'
 import type { ChainApi, ClientBlock } from './chain-api.ts'
+import { askDateHeader } from './client-clock.ts'
 import { type CountedBlock, CountedBlocks, MAX_COUNTED_BLOCKS } from './counted-blocks.ts'
 import { prefixedHash, type StandardApiParts, withoutTransactions } from './standard-api.ts'
 
@@ -85,6 +86,7 @@ export function beaconApi({ config, peerAt }: StandardApiParts): ChainApi {
 
   return {
     ...withoutTransactions,
+    time: () => askDateHeader(config.client),
     async head(onAnswer = () => {}) {
       facts ??= await readFacts(ask, genesis)
       known ??= new CountedBlocks(config.dataDir)

@@ -27,6 +27,7 @@ const hex = z.string().regex(/^[0-9a-f]*$/)
 const headerSchema = z.object({ height: count, confirmations: z.int() })
 const peersSchema = z.array(z.object({ addr: z.string(), inbound: z.boolean() }))
 const poolSchema = z.object({ size: count, bytes: count })
+const totalsSchema = z.object({ timemillis: count })
 const transactionSchema = z.object({ blockhash: hash.optional(), confirmations: z.int().optional() })
 
 const dialects: Readonly<Record<ClientOf<'bitcoin'>, (parts: ChainApiParts) => BitcoinDialect>> = {
@@ -122,6 +123,11 @@ export function bitcoinApi(parts: ChainApiParts): ChainApi {
     async pool() {
       const { size, bytes } = await rpc.ask(poolSchema, 'getmempoolinfo')
       return { count: size, bytes }
+    },
+    async time() {
+      const from = Date.now()
+      const { timemillis: time } = await rpc.ask(totalsSchema, 'getnettotals')
+      return { time, stepMs: 1, from, to: Date.now() }
     },
     async submit(bytes): Promise<Submission> {
       const data = Buffer.from(bytes).toString('hex')

@@ -5,6 +5,7 @@ import type { CompanionConfig } from '../../api/companion-config.ts'
 import type { BlockRef, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
 import type { Submission, TransactionView } from '../../node/http/view.ts'
 import type { Log } from '../../node/observe/log.ts'
+import type { ClientTime } from './client-times.ts'
 import type { ClientLoad, LoadSender } from './load.ts'
 
 interface ClientHead {
@@ -63,6 +64,8 @@ export interface ChainApi {
   submit(bytes: Uint8Array): Promise<Submission>
   /** Returns the sender of this node's share of `spec.load`; absent where the client takes no load. */
   load?(load: ClientLoad): LoadSender
+  /** What the client's own clock shows, as the evidence of a clock fault; undefined when it does not say. */
+  time?(): Promise<ClientTime | undefined>
   /** Returns what is wrong when this line of the client's output says that it has stopped working. */
   problemIn?(line: string): string | undefined
   /** undefined when the client does not know it. */

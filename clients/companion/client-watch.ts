@@ -1,6 +1,6 @@
 // Keeps what the client reports of its chain, peers and pool, and turns changes into events. Asks at every new block, and every
 // second without one.
-import { type BlockRef, type NodeStatus, type PeerStatus, UNSEEN } from '../../api/observation.ts'
+import { type BlockRef, type NodeStatus, type PeerStatus, UNKNOWN_SENDER, UNSEEN } from '../../api/observation.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { Observer } from '../../node/observe/observer.ts'
@@ -80,6 +80,8 @@ export class ClientWatch {
   #chain: readonly ClientBlock[] = []
   /** Hashes of reported blocks. A client that returns to a branch that it had left does not import its blocks again. */
   readonly #seen = new Set<string>()
+  /** When the head was first seen. */
+  headSince = 0
   version = ''
   /** The newest final block; undefined before there is one. */
   finalized: BlockRef | undefined
@@ -356,6 +358,7 @@ export class ClientWatch {
     const isFirstLook = !last && this.startedWith?.head !== undefined
     if (below.length === 0 && lowest > 1 && !isFirstLook) observer.skipped(lowest - 1)
     const receivedAt = now()
+    this.headSince = receivedAt
     for (const block of blocks) {
       if (this.#seen.has(block.hash)) continue
       this.#seen.add(block.hash)
@@ -369,8 +372,8 @@ export class ClientWatch {
 
   /** A block that is seen late has arrived late only if the look before lacked it. Otherwise the look may be what was late. */
   #senderOf({ timestamp }: ClientBlock, seenAt: number): string {
-    if ((this.#headAt ?? this.#startedAt!) - timestamp > FRESH_MS) return 'sync:unknown'
-    return this.#parts.api.reportsBlocks && seenAt - timestamp <= FRESH_MS + LOOK_AFTER_BLOCK_MS ? 'unknown' : UNSEEN
+    if ((this.#headAt ?? this.#startedAt!) - timestamp > FRESH_MS) return `sync:${UNKNOWN_SENDER}`
+    return this.#parts.api.reportsBlocks && seenAt - timestamp <= FRESH_MS + LOOK_AFTER_BLOCK_MS ? UNKNOWN_SENDER : UNSEEN
   }
 
   #comparePeers(found: Awaited<ReturnType<ChainApi['peers']>>): void {

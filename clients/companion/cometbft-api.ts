@@ -8,6 +8,7 @@ import { HttpError } from '../../node/http/errors.ts'
 import type { TransactionView } from '../../node/http/view.ts'
 import { cometbft } from '../presets/cometbft.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
+import { askDateHeader } from './client-clock.ts'
 import { BROADCAST_BATCH, broadcast, cometbftTransactionId, keyValueWrites } from './cometbft-load.ts'
 import { askCometbft, type CometbftMethod, failedTransactions, limits } from './cometbft-rpc.ts'
 import { nextTurn, type RankedValidator } from './cometbft-turns.ts'
@@ -155,6 +156,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       const next = keyValueWrites(config.name, load)
       return { batch: BROADCAST_BATCH, send: accounts => broadcast(url, accounts.map(next)), results: readResults }
     },
+    time: () => askDateHeader(config.client),
     problemIn: consensusFailureIn,
     async transaction(id): Promise<TransactionView | undefined> {
       let height = await heightOf(id)

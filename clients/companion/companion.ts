@@ -21,6 +21,7 @@ import { createMetrics } from '../../node/observe/metrics.ts'
 import { Observer } from '../../node/observe/observer.ts'
 import { measureUsage } from '../../node/observe/usage.ts'
 import type { ChainApi } from './chain-api.ts'
+import { ClientClock } from './client-clock.ts'
 import { ClientProcess, type ClientProcessParts } from './client-process.ts'
 import { ClientWatch } from './client-watch.ts'
 import type { ClientConnections } from './connections.ts'
@@ -45,6 +46,7 @@ export class Companion {
   readonly #parts: CompanionParts
   readonly #startedAt = Date.now()
   readonly #lateness = new Lateness(steadyNow)
+  readonly #clock = new ClientClock(() => this.#api.time?.())
   readonly #metrics
   readonly #observer: Observer
   readonly #links: LinkRows
@@ -72,7 +74,7 @@ export class Companion {
       standing: standingLinks(config, config),
       onRow: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
     })
-    const machine = processMachine({ config, client: { isAlone: true } })
+    const machine = processMachine({ config, client: { isAlone: true, onClock: offsetMs => this.#clock.setOffset(offsetMs) } })
     let faults: readonly MachineFault[] = []
     this.#machine = new MachineLeases(machine, {
       onChange: (id, change, inForce) => {
@@ -86,6 +88,7 @@ export class Companion {
       onPrograms: machine.setPrograms,
       write: output => {
         parts.write(output)
+        this.#clock.read(output)
         // What fails in a client that is being stopped is no problem.
         if (!this.#stopped.signal.aborted) this.#problem.read(output)
       },
@@ -115,6 +118,7 @@ export class Companion {
       watch: this.#watch,
       problem: this.#problem,
       ports: this.#ports,
+      clock: this.#clock,
       startedAt: this.#startedAt,
       lagMs: () => this.#lateness.worstMs,
       dialFailure: () => this.#connections.dialFailure,

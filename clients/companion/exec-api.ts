@@ -6,6 +6,7 @@ import { fill } from '../../api/placeholders.ts'
 import { HttpError } from '../../node/http/errors.ts'
 import type { Submission, TransactionView } from '../../node/http/view.ts'
 import type { ChainApi, ChainApiParts, ClientBlock, ClientPeer } from './chain-api.ts'
+import { type ClientTime, stepOf } from './client-times.ts'
 import { commandRunner, lineRunner, MAX_SHOWN_CHARS } from './exec-commands.ts'
 import { allSucceeded } from './load.ts'
 
@@ -47,6 +48,8 @@ const answerSchema = z.object({
   problem: z.string().nullish(),
   chainId: z.union([z.string().max(256), z.int().transform(String)]).optional(),
   finalized: z.object({ height, hash }).optional(),
+  /** By the client's own clock. */
+  now: time.optional(),
   /** Of the state after the block `hash`. */
   stateRoot: z.string().max(256).optional(),
   /** The weight of each validator of that block. */
@@ -72,8 +75,22 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
   let latest: Answer = { height: 0, version: '', blocks: [] }
   const keyOf = (validator: string): string => producers.get(validator.replace(/^0x/, '')) ?? validator
   let validators: ValidatorSet | undefined
+  const ownKey = producers.get(config.name)
+  /** When the command was started that printed `latest`. */
+  let latestAt = 0
+  /** The newest time from the client's clock, until it is taken. */
+  let shownTime: ClientTime | undefined
+
+  /** Trellis sends an unknown program no request of its own, so this is `now` of an answer, or the time of a new block of its validator. */
+  function timeIn({ now, blocks }: Answer, askedAt: number): ClientTime | undefined {
+    const own = blocks.findLast(({ height, producer }) => height > latest.height && keyOf(producer) === ownKey)
+    const time = now ?? own?.time
+    if (time === undefined) return undefined
+    return { time, stepMs: stepOf(time), from: now === undefined ? latestAt : askedAt, to: Date.now() }
+  }
 
   async function read(from: number): Promise<Answer> {
+    const askedAt = Date.now()
     const answer = answerOf(await query(String(from)), `the command \`${field}\``)
     for (const { hash, height, transactions: ids } of answer.blocks) {
       transactions.delete(hash)
@@ -85,7 +102,9 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
       transactions.delete(hash)
       count -= ids.length
     }
+    shownTime = timeIn(answer, askedAt) ?? shownTime
     latest = answer
+    latestAt = askedAt
     return answer
   }
 
@@ -150,6 +169,11 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
     },
     async pool() {
       return { count: 0, bytes: 0 }
+    },
+    async time() {
+      const time = shownTime
+      shownTime = undefined
+      return time
     },
     submit: async () => ({ kind: 'refused', reason: 'the testnet has no command `submit`' }),
     async transaction(id): Promise<TransactionView | undefined> {

@@ -2,6 +2,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import { endText } from '../../foundation/process-end.ts'
+import { sparedByFaults } from '../../node/machine/native.ts'
 
 const ANSWER_WITHIN_MS = 3_000
 /** A command that keeps running loads its libraries first. */
@@ -28,7 +29,7 @@ function start(
   onPrint = (): void => {},
 ): Started {
   const name = [program, ...args].join(' ').slice(0, MAX_SHOWN_CHARS)
-  const child = spawn(program, args, { cwd: dataDir, env: { ...process.env, ...client.env } })
+  const child = spawn(program, args, { cwd: dataDir, env: { ...process.env, ...client.env, ...sparedByFaults } })
   const { promise: ended, resolve } = Promise.withResolvers<Awaited<Started['ended']>>()
   const started = { child, name, ended, printed: '' }
   let errors = ''

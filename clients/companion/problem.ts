@@ -11,10 +11,10 @@ const LASTING_MS = 10_000
 
 export class ClientProblem {
   readonly #api: Pick<ChainApi, 'problemIn'>
-  readonly #watch: Pick<ClientWatch, 'head' | 'problem'>
+  readonly #watch: Pick<ClientWatch, 'head' | 'headSince' | 'problem'>
   #printed: { readonly text: string; readonly since: number } | undefined
 
-  constructor(api: Pick<ChainApi, 'problemIn'>, watch: Pick<ClientWatch, 'head' | 'problem'>) {
+  constructor(api: Pick<ChainApi, 'problemIn'>, watch: Pick<ClientWatch, 'head' | 'headSince' | 'problem'>) {
     this.#api = api
     this.#watch = watch
   }
@@ -42,6 +42,8 @@ export class ClientProblem {
 
   get #stillPrinted(): string | undefined {
     const printed = this.#printed
-    return printed && (this.#watch.head?.timestamp ?? 0) < printed.since + RECOVERED_AFTER_MS ? printed.text : undefined
+    // With a clock that is ahead, a block has a later time than that at which it was seen.
+    const madeAt = Math.min(this.#watch.head?.timestamp ?? 0, this.#watch.headSince)
+    return printed && madeAt < printed.since + RECOVERED_AFTER_MS ? printed.text : undefined
   }
 }

@@ -2,6 +2,7 @@
 import { z } from 'zod'
 import type { BlockRef } from '../../api/observation.ts'
 import type { ChainApi, ClientBlock } from './chain-api.ts'
+import { askDateHeader } from './client-clock.ts'
 import { postJson } from './json-request.ts'
 import {
   parseAnswer,
@@ -60,6 +61,7 @@ export function substrateApi({ config: { client, genesisHash }, connections }: S
 
   return {
     ...withoutTransactions,
+    time: () => askDateHeader(client),
     async head() {
       version ??= await ask(versionSchema, 'system_version')
       // First, so that it is an ancestor of the head.

@@ -4,6 +4,7 @@ import type { BlockRef, HeadRef, NodeStatus, PeerStatus } from '../../api/observ
 import { HttpError } from '../../node/http/errors.ts'
 import type { BlockDetail, BlockView, NodeReader, Submission, TransactionView } from '../../node/http/view.ts'
 import type { ChainApi, ClientBlock } from './chain-api.ts'
+import type { ClientClock } from './client-clock.ts'
 import type { ClientWatch } from './client-watch.ts'
 import { nodePid } from './node-pid.ts'
 import type { EndpointPorts } from './ports.ts'
@@ -15,6 +16,7 @@ export interface ClientViewParts {
   readonly watch: ClientWatch
   readonly problem: ClientProblem
   readonly ports: EndpointPorts
+  readonly clock: Pick<ClientClock, 'counts'>
   readonly startedAt: number
   readonly lagMs: () => number
   readonly dialFailure: () => string | undefined
@@ -57,6 +59,7 @@ export class ClientView implements NodeReader {
     const problem = this.#parts.problem.text
     const closedPorts = this.#parts.ports.closed
     const validators = this.#parts.api.validators?.()
+    const timestamps = this.#parts.clock.counts
     return {
       name,
       testnet,
@@ -90,6 +93,7 @@ export class ClientView implements NodeReader {
       ...(problem !== undefined && { problem }),
       ...(closedPorts.length > 0 && { closedPorts }),
       ...(parameters && { parameters }),
+      ...(timestamps && { timestamps }),
     }
   }
 

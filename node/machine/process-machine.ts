@@ -1,6 +1,6 @@
 // The machine of a real process: Trellis' own node, or a client beside its companion.
-import { unsupportedOnProcesses } from '../../api/machine-faults.ts'
-import type { Machine } from './machine.ts'
+import { type MachineFault, unsupportedOnProcesses } from '../../api/machine-faults.ts'
+import { combineFaults, type Machine } from './machine.ts'
 import { NativeHelper } from './native.ts'
 import { Throttle, whyNoThrottle } from './throttle.ts'
 
@@ -10,6 +10,8 @@ export interface ProcessMachineOptions {
   readonly client?: {
     /** This process only watches the client, so faults spare it. */
     readonly isAlone: boolean
+    /** Called with the offset that its clock has got; undefined without a clock fault. */
+    readonly onClock: (offsetMs: number | undefined) => void
   }
 }
 
@@ -22,9 +24,24 @@ export interface ProcessMachine extends Machine {
 export function processMachine({ config, client }: ProcessMachineOptions): ProcessMachine {
   const helper = new NativeHelper(config.dataDir, !client?.isAlone)
   const throttle = new Throttle({ own: client?.isAlone ? null : process.pid, standing: config.cpuLimit ?? null })
+  let isSkewed = false
+
+  async function skewClient(faults: readonly MachineFault[]): Promise<void> {
+    if (!client || (faults.length === 0 && !isSkewed)) return
+    const { offsetMs } = combineFaults(faults)
+    await helper.request('clock', offsetMs, Math.max(0, ...faults.map(({ endsAt }) => endsAt)))
+    isSkewed = faults.length > 0
+    client.onClock(isSkewed ? offsetMs : undefined)
+  }
+
   return {
-    unsupported: async () => ({ ...unsupportedOnProcesses(client !== undefined), cpu: whyNoThrottle() }),
+    unsupported: async () => ({
+      ...unsupportedOnProcesses(),
+      cpu: whyNoThrottle(),
+      clock: client && (await helper.problem()),
+    }),
     apply: async faults => {
+      await skewClient(faults.filter(({ kind }) => kind === 'clock'))
       await throttle.setFaults(faults.filter(fault => fault.kind === 'cpu'))
     },
     counters: async () => ({ ...helper.counters(), ...(await throttle.counters()) }),

@@ -140,6 +140,35 @@ export const bugs: Readonly<Record<string, Bug>> = {
       }),
   },
 
+  'bans-for-its-clock': {
+    style: 'lottery',
+    what: 'a node trusts its own clock, and bans a peer for good whose block seems to come from the future',
+    caught: ['clock-behind', 'one-head'],
+    plant: ({ patch, fire }) => {
+      const banned = new Set<string>()
+      patch('receive', (receive, message) => {
+        if (message.blocks.some(({ time }) => time > Date.now() + 1_000)) banned.add(fire(message.from))
+        return banned.has(message.from) ? undefined : receive(message)
+      })
+    },
+  },
+  'tight-import-timeout': {
+    style: 'lottery',
+    what: 'checking a block must not take longer than on a fast machine, and after three timeouts in a row the import stops',
+    caught: ['slow-cpu', 'one-head'],
+    plant: ({ patch, fire }) => {
+      const cpuMs = (): number => (process.cpuUsage().user + process.cpuUsage().system) / 1_000
+      let timeouts = 0
+      patch('prefers', (prefers, chain) => {
+        if (timeouts >= 3) return fire(false)
+        if (!prefers(chain)) return false
+        const deadline = performance.now() + 250
+        for (const doneAt = cpuMs() + 30; cpuMs() < doneAt; ) hashOf(chain.at(-1))
+        timeouts = performance.now() > deadline ? timeouts + 1 : 0
+        return timeouts === 0
+      })
+    },
+  },
   'half-is-a-quorum': {
     style: 'slots',
     what: 'half of the weight finalizes',

@@ -35,9 +35,12 @@ export class EthereumError extends Error {}
 
 export class EthereumRpc {
   readonly #config: Pick<CompanionConfig, 'client' | 'dataDir'>
+  readonly #clientTime: () => number
 
-  constructor(config: Pick<CompanionConfig, 'client' | 'dataDir'>) {
+  /** `clientTime`: what the client's clock shows. It refuses tokens of another time. */
+  constructor(config: Pick<CompanionConfig, 'client' | 'dataDir'>, clientTime: () => number = Date.now) {
     this.#config = config
+    this.#clientTime = clientTime
   }
 
   /** @throws EthereumError for an error that the client answers with, Error when it does not answer */
@@ -57,7 +60,7 @@ export class EthereumRpc {
   /** A JSON Web Token that is valid for a minute (execution-apis, engine/authentication.md). */
   #token(): string {
     const secret = readFileSync(join(this.#config.dataDir, SECRET_FILE), 'utf8').trim().replace(/^0x/, '')
-    const [head, claims] = [{ alg: 'HS256', typ: 'JWT' }, { iat: Math.floor(Date.now() / 1_000) }].map(part =>
+    const [head, claims] = [{ alg: 'HS256', typ: 'JWT' }, { iat: Math.floor(this.#clientTime() / 1_000) }].map(part =>
       Buffer.from(JSON.stringify(part)).toString('base64url'),
     )
     const signature = createHmac('sha256', Buffer.from(secret, 'hex')).update(`${head}.${claims}`).digest('base64url')

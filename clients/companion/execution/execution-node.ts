@@ -9,6 +9,7 @@ import type { NodeReader } from '../../../node/http/view.ts'
 import { processMachine } from '../../../node/machine/process-machine.ts'
 import { Node } from '../../../node/node.ts'
 import type { Log } from '../../../node/observe/log.ts'
+import { askDateHeader, ClientClock } from '../client-clock.ts'
 import { type ClientEnd, ClientProcess, type ClientProcessParts } from '../client-process.ts'
 import type { ClientConnections } from '../connections.ts'
 import { DirectConnections } from '../direct.ts'
@@ -49,12 +50,13 @@ export class ExecutionNode {
     const { config, log, onEnd } = parts
     const { client, clientDir } = config
     this.#nodes = config.nodes
-    const rpc = new EthereumRpc({ client, dataDir: clientDir })
+    const clock = new ClientClock(() => askDateHeader(client))
+    const rpc = new EthereumRpc({ client, dataDir: clientDir }, () => Date.now() + clock.offsetMs)
     this.#rpc = rpc
     const patient = new PatientRpc(rpc, this.#stopped.signal, reason => onEnd({ wasRunning: true, reason }))
     const engine = new Engine(patient, reason => this.#refusal.keep(reason))
-    const machine = processMachine({ config, client: { isAlone: false } })
-    this.#client = new ClientProcess({ ...parts, config: { client, dataDir: clientDir }, onPrograms: machine.setPrograms })
+    const machine = processMachine({ config, client: { isAlone: false, onClock: offsetMs => clock.setOffset(offsetMs) } })
+    this.#client = new ClientProcess({ ...parts, write: output => { parts.write(output); clock.read(output) }, config: { client, dataDir: clientDir }, onPrograms: machine.setPrograms })
     this.#refusal = new KeptRefusal(clientDir)
     this.#watch = new EngineWatch(patient, engine, client.startTimeoutMs)
     this.#ports = new EndpointPorts(config)
@@ -67,7 +69,7 @@ export class ExecutionNode {
       machine,
       view: own => {
         this.#own = own
-        return executionView(own, { rpc, watch: this.#watch, ports: this.#ports, failure })
+        return executionView(own, { rpc, watch: this.#watch, ports: this.#ports, clock, failure })
       },
     })
   }

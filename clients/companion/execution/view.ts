@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { HttpError } from '../../../node/http/errors.ts'
 import type { NodeReader, Submission, TransactionView } from '../../../node/http/view.ts'
 import { canarySender, signToSelf } from '../../presets/ethereum.ts'
+import type { ClientClock } from '../client-clock.ts'
 import { nodePid } from '../node-pid.ts'
 import type { EndpointPorts } from '../ports.ts'
 import type { EngineWatch } from './engine-watch.ts'
@@ -16,11 +17,12 @@ export interface ExecutionViewParts {
   readonly rpc: EthereumRpc
   readonly watch: Pick<EngineWatch, 'answers' | 'pooled' | 'state'>
   readonly ports: Pick<EndpointPorts, 'closed' | 'isSettled'>
+  readonly clock: Pick<ClientClock, 'counts'>
   /** What is wrong with the client. */
   readonly failure: () => string | undefined
 }
 
-export const executionView = (node: NodeReader, { rpc, watch, ports, failure }: ExecutionViewParts): NodeReader => ({
+export const executionView = (node: NodeReader, { rpc, watch, ports, clock, failure }: ExecutionViewParts): NodeReader => ({
   ready: () => node.ready() && watch.answers && ports.isSettled,
   storeFailure: () => node.storeFailure() ?? failure(),
   // Without its client the node has no status, so that no verdict rests on the consensus layer alone.
@@ -35,6 +37,7 @@ export const executionView = (node: NodeReader, { rpc, watch, ports, failure }: 
       pool: { count: watch.pooled, bytes: 0 },
       ...(watch.state && { state: watch.state }),
       ...(ports.closed.length > 0 && { closedPorts: ports.closed }),
+      ...(clock.counts && { timestamps: clock.counts }),
     }
   },
   peers: () => node.peers(),
