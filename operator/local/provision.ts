@@ -166,6 +166,7 @@ function recordOf(
       region,
       peerId,
       address: addresses.get(name)!,
+      limits: limitsOf(testnet, group),
       state: 'stopped',
       process: null,
       restarts: 0,
@@ -186,7 +187,7 @@ function writeConfigs(
   const configs = processConfigs(expanded, { ...places, commandOf })
   for (const config of configs) {
     mkdirSync(config.dataDir, { recursive: true, mode: 0o700 })
-    const { cpu } = limitsOf(record.testnet, config.group)
+    const cpu = record.nodes.find(({ name }) => name === config.name)?.limits?.cpu
     const whole = { ...config, ...access, ...(cpu !== undefined && { cpuLimit: milliCores(cpu) }) }
     writeFileSync(nodeConfigFile(folder, config.name), JSON.stringify(whole), { mode: 0o600 })
   }

@@ -59,6 +59,8 @@ const node = z.object({
    * of `address` lead to the same ports there, and these also over UDP.
    */
   inside: z.object({ host: z.string(), udpPorts: z.array(z.int()) }).optional(),
+  /** `resources.limits`, as Kubernetes quantities. */
+  limits: z.object({ cpu: z.string().optional(), memory: z.string().optional() }).optional(),
   state: z.enum(nodeStates),
   process: process.nullable(),
   /** Restarts by the supervisor, on request or after a crash. */

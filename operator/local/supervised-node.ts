@@ -53,8 +53,6 @@ export interface SupervisedNodeOptions {
   readonly folder: string
   readonly program: readonly string[]
   readonly record: NodeRecord
-  /** A Kubernetes quantity. */
-  readonly memoryLimit?: string | undefined
   /** Absent where nodes run in the namespaces of the machine. */
   readonly network?: Namespaces | undefined
   readonly onChange: () => void
@@ -272,8 +270,8 @@ export class SupervisedNode {
   }
 
   async #limitMemory(): Promise<void> {
-    const { memoryLimit } = this.#options
-    const { process } = this.#record
+    const { process, limits } = this.#record
+    const memoryLimit = limits?.memory
     if (memoryLimit === undefined || !process) return
     const bytes = await limitedMemoryBytes(process.pid)
     if (bytes <= memoryBytes(memoryLimit) || !signalGroup(process, 'SIGKILL')) return

@@ -6,7 +6,6 @@ import { listed } from '../../foundation/listed.ts'
 import { downAdvice, needsWipe } from './advice.ts'
 import { LocalError } from './errors.ts'
 import { tailLog } from './log-file.ts'
-import { limitsOf } from './limits.ts'
 import type { Namespaces } from './network/namespaces.ts'
 import { identityOf } from './process-identity.ts'
 import { cannotRun, type NodeRecord, type TestnetRecord, writeRecord } from './record.ts'
@@ -58,7 +57,6 @@ export class Supervisor {
           folder: options.folder,
           program: options.record.program,
           record,
-          memoryLimit: limitsOf(options.record.testnet, record.group).memory,
           network: options.network,
           random: options.random,
           onChange: () => this.#changed(),
