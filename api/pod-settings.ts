@@ -27,7 +27,9 @@ const resources = z
     requests: amounts.describe('What Kubernetes reserves for each node. It must not exceed `limits`.'),
     limits: amounts.describe('What each node may use at most, also on one machine. There a limit on CPU needs Linux.'),
   })
-  .describe("CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits.")
+  .describe(
+    "CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits.",
+  )
 
 /** `Delete`, because an unused volume costs money and a node that comes back can fetch the chain again. */
 const builtInStorage: Storage = { size: '1Gi', className: undefined, whenScaled: 'Delete' }

@@ -11,7 +11,14 @@ import { exitSchema } from './node-exit.ts'
 import type { NodeEvent } from './observation.ts'
 import { finalities } from './phase-limits.ts'
 import { promiseFields } from './promises.ts'
-import { isNodeEvent, linkCountersSchema, stateSchema, timestampCountsSchema, usageSchema, validatorSetSchema } from './read-node.ts'
+import {
+  isNodeEvent,
+  linkCountersSchema,
+  stateSchema,
+  timestampCountsSchema,
+  usageSchema,
+  validatorSetSchema,
+} from './read-node.ts'
 
 export const RUN_VERSION = 1
 export const MAX_RUN_NODES = 1_000

@@ -22,7 +22,10 @@ export function requestText(
   return new Promise((resolve, reject) => {
     sent.on('error', reject)
     sent.on('response', answer => {
-      boundedText({ body: answer }, maxBytes).then(text => resolve({ status: answer.statusCode!, headers: answer.headers, text }), reject)
+      boundedText({ body: answer }, maxBytes).then(
+        text => resolve({ status: answer.statusCode!, headers: answer.headers, text }),
+        reject,
+      )
     })
     sent.end(body)
   })

@@ -57,7 +57,8 @@ export function readProcessUsage(roots: readonly number[]): ProcessUsage | undef
   for (const pid of processTree(roots)) {
     const [status, time] = [read(pid, 'status'), readCpuTime(pid)]
     if (!time || status.startsWith(`Name:\t${THROTTLE_NAME}\n`)) continue
-    const bytes = (field: string): number => 1_024 * Number(new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(status)?.[1] ?? 0)
+    const bytes = (field: string): number =>
+      1_024 * Number(new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(status)?.[1] ?? 0)
     total = {
       memoryBytes: (total?.memoryBytes ?? 0) + bytes('VmRSS'),
       anonymousBytes: (total?.anonymousBytes ?? 0) + bytes('RssAnon'),

@@ -1,6 +1,11 @@
 /** What each program in dist/ is built from: its entry point, then the other files and folders that the build gives it. */
 export const bundleSources = {
-  node: ['node/main.ts', 'node/lifecycle/pause-child.ts', 'node/machine/throttle-child.ts', 'node/validation/signature-worker.ts'],
+  node: [
+    'node/main.ts',
+    'node/lifecycle/pause-child.ts',
+    'node/machine/throttle-child.ts',
+    'node/validation/signature-worker.ts',
+  ],
   'pause-child': ['node/lifecycle/pause-child.ts'],
   'throttle-child': ['node/machine/throttle-child.ts'],
   'signature-worker': ['node/validation/signature-worker.ts'],

@@ -48,9 +48,14 @@ export function withTrueTimes(
     const mostBehindMs = -sum(suspects.filter(({ offsetMs }) => offsetMs < 0))
     const earliest = Math.min(below?.to ?? Number.NEGATIVE_INFINITY, timestamp + mostBehindMs, latest)
     const clamp = (time: number): number => Math.min(latest, Math.max(earliest, time))
-    const offsetOf = (node: string): number => sum(suspects.filter(({ targets, to }) => targets.includes(node) && earliest <= to))
+    const offsetOf = (node: string): number =>
+      sum(suspects.filter(({ targets, to }) => targets.includes(node) && earliest <= to))
     const maker = nodes.find(({ validator }) => validator === producer)?.name ?? ''
-    const offsets = new Set([offsetOf(maker), 0, ...suspects.flatMap(({ offsetMs, targets }) => [offsetMs, ...targets.map(offsetOf)])])
+    const offsets = new Set([
+      offsetOf(maker),
+      0,
+      ...suspects.flatMap(({ offsetMs, targets }) => [offsetMs, ...targets.map(offsetOf)]),
+    ])
     const miss = (time: number): number => Math.abs(clamp(time) - time)
     const best = [...offsets].map(offset => timestamp - offset).reduce((a, b) => (miss(b) < miss(a) ? b : a))
     // A timestamp that fits the true clock stays as it is, also when the block took a moment to reach that node.

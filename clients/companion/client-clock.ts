@@ -57,7 +57,13 @@ export class ClientClock {
 }
 
 /** Returns the time in the Date header of an HTTP server. @throws Error when it does not answer */
-export async function askDateHeader({ host, api: port }: { readonly host: string; readonly api: number }): Promise<ClientTime | undefined> {
+export async function askDateHeader({
+  host,
+  api: port,
+}: {
+  readonly host: string
+  readonly api: number
+}): Promise<ClientTime | undefined> {
   const from = Date.now()
   const { headers } = await requestText({ host, port, path: '/' }, { method: 'HEAD', withinMs: 3_000, maxBytes: 0 })
   const time = Date.parse(headers.date ?? '')

@@ -373,7 +373,9 @@ export class ClientWatch {
   /** A block that is seen late has arrived late only if the look before lacked it. Otherwise the look may be what was late. */
   #senderOf({ timestamp }: ClientBlock, seenAt: number): string {
     if ((this.#headAt ?? this.#startedAt!) - timestamp > FRESH_MS) return `sync:${UNKNOWN_SENDER}`
-    return this.#parts.api.reportsBlocks && seenAt - timestamp <= FRESH_MS + LOOK_AFTER_BLOCK_MS ? UNKNOWN_SENDER : UNSEEN
+    return this.#parts.api.reportsBlocks && seenAt - timestamp <= FRESH_MS + LOOK_AFTER_BLOCK_MS
+      ? UNKNOWN_SENDER
+      : UNSEEN
   }
 
   #comparePeers(found: Awaited<ReturnType<ChainApi['peers']>>): void {

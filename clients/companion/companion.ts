@@ -74,7 +74,10 @@ export class Companion {
       standing: standingLinks(config, config),
       onRow: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
     })
-    const machine = processMachine({ config, client: { isAlone: true, onClock: offsetMs => this.#clock.setOffset(offsetMs) } })
+    const machine = processMachine({
+      config,
+      client: { isAlone: true, onClock: offsetMs => this.#clock.setOffset(offsetMs) },
+    })
     let faults: readonly MachineFault[] = []
     this.#machine = new MachineLeases(machine, {
       onChange: (id, change, inForce) => {

@@ -50,11 +50,14 @@ function look(): void {
     // A longer wait was a pause.
     if (stopped.size > 0) counters.stoppedMs += Math.min(elapsedMs, last.waitMs)
   }
-  const ofFaults = Math.min(...order.faults.flatMap(({ milliCores, endsAt }) => (endsAt > Date.now() ? milliCores : [])))
+  const ofFaults = Math.min(
+    ...order.faults.flatMap(({ milliCores, endsAt }) => (endsAt > Date.now() ? milliCores : [])),
+  )
   const milliCores = Math.min(ofFaults, order.standing ?? ofFaults)
   if (!Number.isFinite(milliCores)) {
     last = { at: now, waitMs: 0, isFault: false }
-    return release()
+    release()
+    return
   }
   budgetMs = nextBudgetMs(budgetMs, milliCores, elapsedMs, usedMs)
   if (budgetMs < 0) {

@@ -81,7 +81,10 @@ export class Throttle {
 
   #start(): Running {
     const [program, ...args] = ownNode()
-    const child = spawn(program, [...args, childScript()], { env: { ...process.env, ...sparedByFaults }, stdio: ['ignore', 'ignore', 'inherit', 'ipc'] })
+    const child = spawn(program, [...args, childScript()], {
+      env: { ...process.env, ...sparedByFaults },
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    })
     const running: Running = { child, waiting: [] }
     const before = this.#counters
     child.on('message', ({ stoppedMs, cpuMs }: ThrottleCounters) => {

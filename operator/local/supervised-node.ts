@@ -313,7 +313,8 @@ export class SupervisedNode {
     const exits = [...(this.#record.exits ?? []), { at: now, ...cause }].slice(-MAX_RECORDED_EXITS)
     this.#record = { ...this.#record, exits }
     const words = signal === null ? lastWords(lines)?.slice(0, MAX_REASON_CHARS) : undefined
-    const how = failure ?? this.#outOfMemory ?? (signal ? `ended by ${signal}` : `exit code ${code}${words ? `: ${words}` : ''}`)
+    const how =
+      failure ?? this.#outOfMemory ?? (signal ? `ended by ${signal}` : `exit code ${code}${words ? `: ${words}` : ''}`)
     const decision =
       failure === undefined
         ? decideRestart(this.#crashes, now, code, this.#options.random)

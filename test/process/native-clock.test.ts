@@ -19,5 +19,11 @@ test('changes the wall clocks of running and new programs, and nothing else, unt
   await run('cc', ['-pthread', '-o', reader, join(fixtures, 'clock-reader.c')])
   const companion = [process.execPath, join(fixtures, 'clock-readings.ts'), root, reader]
   const { stdout } = await run(built.program, ['above', ...companion], { timeout: 100_000 })
-  expect(JSON.parse(stdout)).toEqual({ monotonicHours: 0, newProgram: -1, sparedProgram: 0, ownHours: 0, afterwards: 0 })
+  expect(JSON.parse(stdout)).toEqual({
+    monotonicHours: 0,
+    newProgram: -1,
+    sparedProgram: 0,
+    ownHours: 0,
+    afterwards: 0,
+  })
 })

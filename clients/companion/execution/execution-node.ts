@@ -55,8 +55,19 @@ export class ExecutionNode {
     this.#rpc = rpc
     const patient = new PatientRpc(rpc, this.#stopped.signal, reason => onEnd({ wasRunning: true, reason }))
     const engine = new Engine(patient, reason => this.#refusal.keep(reason))
-    const machine = processMachine({ config, client: { isAlone: false, onClock: offsetMs => clock.setOffset(offsetMs) } })
-    this.#client = new ClientProcess({ ...parts, write: output => { parts.write(output); clock.read(output) }, config: { client, dataDir: clientDir }, onPrograms: machine.setPrograms })
+    const machine = processMachine({
+      config,
+      client: { isAlone: false, onClock: offsetMs => clock.setOffset(offsetMs) },
+    })
+    this.#client = new ClientProcess({
+      ...parts,
+      write: output => {
+        parts.write(output)
+        clock.read(output)
+      },
+      config: { client, dataDir: clientDir },
+      onPrograms: machine.setPrograms,
+    })
     this.#refusal = new KeptRefusal(clientDir)
     this.#watch = new EngineWatch(patient, engine, client.startTimeoutMs)
     this.#ports = new EndpointPorts(config)

@@ -22,7 +22,10 @@ export interface ExecutionViewParts {
   readonly failure: () => string | undefined
 }
 
-export const executionView = (node: NodeReader, { rpc, watch, ports, clock, failure }: ExecutionViewParts): NodeReader => ({
+export const executionView = (
+  node: NodeReader,
+  { rpc, watch, ports, clock, failure }: ExecutionViewParts,
+): NodeReader => ({
   ready: () => node.ready() && watch.answers && ports.isSettled,
   storeFailure: () => node.storeFailure() ?? failure(),
   // Without its client the node has no status, so that no verdict rests on the consensus layer alone.
