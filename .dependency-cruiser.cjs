@@ -31,10 +31,10 @@ module.exports = {
     })),
     {
       name: 'only-the-node-knows-its-parts',
-      comment: 'others talk to a node over HTTP; the operator signs transactions and shares its log',
+      comment: 'others talk to a node over HTTP; the operator signs transactions, shares its log, and damages its files',
       severity: 'error',
       from: { path: '^operator/', pathNot: tests },
-      to: { path: '^node/', pathNot: '^node/(chain/|observe/log\\.ts$)' },
+      to: { path: '^node/', pathNot: '^node/(chain/|observe/log\\.ts$|machine/lose-data\\.ts$)' },
     },
     {
       name: 'only-down-deletes-data',

@@ -35,11 +35,13 @@ export const machineFaultSchema = z.discriminatedUnion('kind', [
   }),
   /** The node produces blocks only at these heights. A `reorg` sets it. */
   z.strictObject({ ...lease, kind: z.literal('production'), from: z.int().optional(), to: z.int().optional() }),
+  /** Changes nothing. The machine notes which writes have no sync yet, so that a power loss can drop them. */
+  z.strictObject({ ...lease, kind: z.literal('powerLoss') }),
 ])
 export type MachineFault = z.infer<typeof machineFaultSchema>
 
 type WithoutLease<Fault> = Fault extends unknown ? Readonly<Omit<Fault, keyof typeof lease>> : never
-export type MachineAction = WithoutLease<Exclude<MachineFault, { kind: 'production' }>>
+export type MachineAction = WithoutLease<Exclude<MachineFault, { kind: 'production' | 'powerLoss' }>>
 
 export const mayProduce = (faults: readonly MachineFault[], height: number): boolean =>
   faults.every(fault => fault.kind !== 'production' || (height >= (fault.from ?? 0) && height <= (fault.to ?? height)))
@@ -60,21 +62,26 @@ export type MachineCounters = Readonly<z.infer<typeof machineCountersSchema>>
 export const machineFaultStatusSchema = machineCountersSchema.extend({ id: z.string().max(253), since: amount })
 export type MachineFaultStatus = z.infer<typeof machineFaultStatusSchema>
 
+/** What is done to the files of a killed node. */
+export const fileLossSchema = z.discriminatedUnion('kind', [
+  /** What it wrote and did not sync is lost. */
+  z.strictObject({ kind: z.literal('powerLoss') }),
+  z.strictObject({
+    kind: z.literal('damage'),
+    /** A glob below the node's data folder. Every regular file that matches and is not empty is damaged. */
+    file: z.string().max(253),
+    /** `flip` inverts the byte at that place, and `truncate` removes it and all after it. */
+    how: z.enum(['flip', 'truncate']),
+    /** The place as a share of the file's size, see `damagedOffset`. */
+    at: z.number().min(0).max(1),
+  }),
+])
+export type FileLoss = Readonly<z.infer<typeof fileLossSchema>>
+
 /** What a kill does to the data of the node while it is down. */
 export type DataLoss =
   /** The node starts without its chain; keys and configuration stay (api/wipe.ts). */
-  | { readonly kind: 'wipe' }
-  /** What it wrote and did not sync is lost. */
-  | { readonly kind: 'powerLoss' }
-  | {
-      readonly kind: 'damage'
-      /** A glob below the node's data folder. Every regular file that matches and is not empty is damaged. */
-      readonly file: string
-      /** `flip` inverts the byte at that place, and `truncate` removes it and all after it. */
-      readonly how: 'flip' | 'truncate'
-      /** The place as a share of the file's size, see `damagedOffset`. */
-      readonly at: number
-    }
+  { readonly kind: 'wipe' } | FileLoss
 
 /** Offset of the first damaged byte in a file of this size, which must not be 0. */
 export const damagedOffset = (at: number, size: number): number => Math.min(size - 1, Math.floor(at * size))
@@ -101,13 +108,3 @@ export const machineReportSchema = z.object({
   unsupported: z.partialRecord(z.enum(abilities), z.string().max(4_096)),
 })
 export type MachineReport = z.infer<typeof machineReportSchema>
-
-/** What real processes cannot do on any machine. `plan` refuses this; before a run, each node adds what its own machine lacks. */
-export function unsupportedOnProcesses(): UnsupportedFaults {
-  const notYet = (what: string): string => `Trellis cannot yet ${what}; remove the fault`
-  return {
-    disk: notYet('make a disk full, slow or failing'),
-    powerLoss: notYet('drop the writes that a node has not synced'),
-    damage: notYet('damage the files of a node'),
-  }
-}

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { cacheFolder } from './cache-folder.ts'
 import { packageFolder } from './package-folder.ts'
 
@@ -26,8 +26,8 @@ export function buildNativeHelper(env: NodeJS.ProcessEnv = process.env): NativeB
       .sort()
     const hash = createHash('sha256').update(compiler)
     for (const file of files) hash.update(readFileSync(join(folder, file)))
-    const program = join(cacheFolder(), `native-${hash.digest('hex').slice(0, 16)}`, NATIVE_PROGRAM)
-    if (existsSync(program) && runs(program)) return { program }
+    const program = resolve(cacheFolder(), `native-${hash.digest('hex').slice(0, 16)}`, NATIVE_PROGRAM)
+    if (existsSync(program) && runsAsHelper([program])) return { program }
     mkdirSync(dirname(program), { recursive: true })
     const draft = `${program}.${process.pid}`
     const [command = '', ...own] = compiler.split(' ')
@@ -35,7 +35,7 @@ export function buildNativeHelper(env: NodeJS.ProcessEnv = process.env): NativeB
     const built = spawnSync(command, args, { cwd: folder, env, encoding: 'utf8', timeout: BUILD_WITHIN_MS })
     if (built.status !== 0) throw built.error ?? new Error(/.*error.*/.exec(built.stderr)?.[0] ?? `${compiler} failed`)
     renameSync(draft, program)
-    if (!runs(program)) throw new Error(`${program} does not run`)
+    if (!runsAsHelper([program])) throw new Error(`${program} does not run`)
     return { program }
   } catch (error) {
     const fix = 'install a C compiler (Debian: `apt install gcc libc6-dev`), and start the testnet again'
@@ -44,5 +44,5 @@ export function buildNativeHelper(env: NodeJS.ProcessEnv = process.env): NativeB
 }
 
 /** A folder may forbid programs, and a cache may come from a machine with another C library. */
-export const runs = (...[program = '', ...args]: string[]): boolean =>
+export const runsAsHelper = ([program = '', ...args]: readonly string[]): boolean =>
   spawnSync(program, args, { encoding: 'utf8' }).stderr?.startsWith(`usage: ${NATIVE_PROGRAM}`) === true

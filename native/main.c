@@ -109,9 +109,15 @@ static const char *open_request(const char *arguments) {
 /** "check" finds out whether the kernel lets the helper trace. */
 static const char *check_request(const char *arguments) {
   (void)arguments;
-  char scope[8];
-  read_text(scope, sizeof scope, "/proc/sys/kernel/yama/ptrace_scope");
-  if (atoi(scope) > 1) return "this kernel forbids ptrace; set kernel.yama.ptrace_scope to 1";
+  char text[64];
+  int major = 0, minor = 0;
+  read_text(text, sizeof text, "/proc/sys/kernel/osrelease");
+  if (sscanf(text, "%d.%d", &major, &minor) == 2 && major * 1000 + minor < 5003) return "this fault needs Linux 5.3 or newer";
+  // The kernel opens the memory of a process only for one that may trace it.
+  int memory = open(problem("/proc/%d/mem", node), O_RDONLY);
+  if (memory < 0) return "this fault needs ptrace, which the kernel forbids; set kernel.yama.ptrace_scope to 1";
+  close(memory);
+  if (ptrace(PTRACE_CONT, getpid(), 0, 0) < 0 && errno != ESRCH) return "this fault needs ptrace; allow it in the seccomp profile";
   if (access("/proc/thread-self/children", R_OK) < 0) return "this kernel does not list child processes; use one with CONFIG_PROC_CHILDREN";
   return NULL;
 }
@@ -125,6 +131,8 @@ static const struct part {
     {"check", check_request, NULL},
     {"open", open_request, NULL},
     {"clock", clock_request, clock_step},
+    {"disk", disk_request, disk_step},
+    {"unsynced", unsynced_request, unsynced_step},
     // Last, because it continues the threads that the others have stopped.
     {"", NULL, trace_step},
 };

@@ -25,9 +25,10 @@ extern bool is_node_target;
 extern char data_folder[PATH_MAX], own_folder[PATH_MAX];
 /** Totals in a shared mapping of a file, so that they outlast the processes. node/machine/native.ts reads them in this order. */
 extern struct counters {
-  double delayed_calls, failed_calls, stopped_ms, cpu_ms;
+  double delayed_calls, failed_calls;
 } *counters;
 
+static inline bool starts_with(const char *text, const char *start) { return strncmp(text, start, strlen(start)) == 0; }
 /** Milliseconds since the epoch. */
 double now_ms(void);
 /** Formats the reason why a request failed. The text is valid until the next call. */
@@ -49,6 +50,9 @@ void clock_on_exec(pid_t process);
 /** A process can have only one tracer, so all parts share one. It is attached while one of them needs it. */
 enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4 };
 
+/** The number of every call of a 32-bit program. */
+#define FOREIGN_CALL -2
+
 struct tracee {
   pid_t thread, process;
   bool is_stopped, is_in_group_stop, is_in_vfork;
@@ -64,6 +68,8 @@ struct tracee {
   double held_until;
   /** The call is skipped and fails with this errno. */
   int error;
+  /** The file that counts as synced when the call returns, or 0. */
+  ino_t synced;
 };
 /** All threads of the node and its descendants, while the tracer is attached. */
 extern struct tracee tracees[];
@@ -79,3 +85,28 @@ const char *trace_for(enum trace_user user, bool is_needed);
 bool trace_stop_all(void);
 /** Takes the events of tracees and children, and continues those that are due. Returns when the next is due, or INFINITY. */
 double trace_step(void);
+
+// disk.c
+
+/** Enough for /proc/THREAD/fd/DESCRIPTOR. */
+#define MAX_LINK 48
+/** FILLS: it writes bytes that do not come from memory. */
+enum access { OTHER, WRITES, FILLS, SYNCS };
+/** Returns what the tracee's call does to a file, and sets `link` to that file's link in /proc. */
+enum access access_of(const struct tracee *tracee, char link[static MAX_LINK]);
+/** Whether a link in /proc leads to a file or folder that faults act on. If so, it sets `file`. */
+bool is_on_disk(const char *link, struct stat *file);
+const char *disk_request(const char *arguments);
+double disk_step(void);
+/** Decides whether the call waits, and whether it fails. */
+void disk_on_entry(struct tracee *tracee);
+
+// unsynced.c
+
+const char *unsynced_request(const char *arguments);
+double unsynced_step(void);
+/** The call is about to run. */
+void unsynced_before_call(struct tracee *tracee);
+void unsynced_on_synced(ino_t inode);
+/** A thread has returned from a call that may have synced any file. */
+void unsynced_on_unseen(void);

@@ -131,14 +131,16 @@ static void on_call(struct tracee *tracee) {
   struct call_info info = {0};
   if (ptrace(GET_SYSCALL_INFO, tracee->thread, sizeof info, &info) < 0) return;
   if (info.place == AT_ENTRY) {
-    tracee->call = info.architecture == X86_64 ? (long)info.number : -1;
+    tracee->call = info.architecture == X86_64 ? (long)info.number : FOREIGN_CALL;
     memcpy(tracee->arguments, info.arguments, sizeof info.arguments);
     tracee->is_entering = true;
+    disk_on_entry(tracee);
     return;
   }
   if (tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(rax), (long)-tracee->error);
+  unsynced_on_synced(tracee->synced);
   tracee->call = -1;
-  tracee->error = 0;
+  tracee->error = tracee->synced = 0;
 }
 
 static void on_exec(struct tracee *tracee) {
@@ -170,6 +172,7 @@ static bool take_event(void) {
   tracee->is_stopped = true;
   tracee->is_in_vfork = event == PTRACE_EVENT_VFORK;
   tracee->is_in_group_stop = event == PTRACE_EVENT_STOP && number != SIGTRAP;
+  if (tracee->is_unseen) unsynced_on_unseen();
   tracee->is_unseen = false;
   if (number == (SIGTRAP | 0x80)) on_call(tracee);
   else if (event == PTRACE_EVENT_EXEC) on_exec(tracee);
@@ -195,6 +198,7 @@ bool trace_stop_all(void) {
 static void resume(struct tracee *tracee) {
   // A container's seccomp filter would reject the usual number -1.
   if (tracee->is_entering && tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(orig_rax), (long)SYS_getpid);
+  else if (tracee->is_entering) unsynced_before_call(tracee);
   bool sees_next = tracee->error || (sees_calls() && is_target(tracee->process));
   int request = sees_next ? PTRACE_SYSCALL : users ? PTRACE_CONT : PTRACE_DETACH;
   if (tracee->is_in_group_stop && request != PTRACE_DETACH) request = PTRACE_LISTEN;

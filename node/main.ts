@@ -1,6 +1,8 @@
 // A node process: `node main.ts --config FILE...`.
 import { adaptHeapToWorkload } from './heap-policy.ts'
+import { restartWithHelper } from './machine/native.ts'
 
+restartWithHelper('beside')
 adaptHeapToWorkload()
 const { nodeConfigSchema, rosterSchema } = await import('../api/node-config.ts')
 const { Node } = await import('./node.ts')

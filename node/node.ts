@@ -127,6 +127,7 @@ export class Node {
 
   /** Throws StoreError, ConfigError, GenesisError or the system's error for an address; the process then ends. */
   async start(): Promise<void> {
+    await this.#machine.start()
     const { log, now } = this.#context
     const parts = await this.#assemble()
     this.#parts = parts

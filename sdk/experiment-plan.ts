@@ -2,12 +2,13 @@
 import { checkShared, type MatrixRun, testnetOfRun, violationsInRuns } from '../api/check/experiment.ts'
 import type { ChaosExperiment } from '../api/experiment.ts'
 import { isOfTestnet } from '../api/experiment-matrix.ts'
-import { unsupportedOnProcesses } from '../api/machine-faults.ts'
+import { abilityFor } from '../api/fault-actions.ts'
 import type { ParsedDocument } from '../api/parse.ts'
-import { builtInLoad, type Testnet } from '../api/testnet.ts'
+import { builtInLoad, runsClients, type Testnet } from '../api/testnet.ts'
 import { byteCount, milliseconds } from '../api/units.ts'
 import { checkAgainst } from '../chaos/check.ts'
 import { type ExperimentPlan, planExperiment, type TestnetOutlook } from '../chaos/foresight.ts'
+import { unsupportedHere } from '../operator/local/program.ts'
 import { rootOfStateFolders } from '../operator/local/state-folder.ts'
 import { chooseTestnet, type LocalTestnet } from '../operator/local/testnets.ts'
 import { expand, placements } from '../operator/testnet/expand.ts'
@@ -82,8 +83,11 @@ export function planRuns(
       endOf(place, testnet, now),
       now + (run.assignments.some(isOfTestnet) ? 0 : spentMs),
     )
-    const unsupported = 'isSimulated' in place ? {} : unsupportedOnProcesses()
-    const plan = planExperiment(experimentOn(run.experiment, testnet), facts, { ...around, unsupported })
+    const experiment = experimentOn(run.experiment, testnet)
+    const runsHere = !('isSimulated' in place || 'endsAt' in place)
+    const mayLack = runsHere && experiment.faults.some(({ action }) => abilityFor(action))
+    const unsupported = mayLack ? unsupportedHere(runsClients(testnet.spec)) : {}
+    const plan = planExperiment(experiment, facts, { ...around, unsupported })
     spentMs += Math.max(0, ...plan.faults.map(({ toMs }) => toMs ?? 0))
     planned.push({ ...run, testnet, plan })
     return []

@@ -2,13 +2,14 @@
 // registry and uses buildah, which it installs if it is missing; elsewhere it uses Docker or Podman. Archives are cached by
 // what they were built from.
 import { createHash } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, utimes } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { $, ProcessOutput } from 'zx'
 import { cacheFolder } from '../foundation/cache-folder.ts'
 import { exclusively } from '../foundation/exclusively.ts'
+import { buildNativeHelper, NATIVE_PROGRAM } from '../foundation/native-build.ts'
 import { canInstall } from './debian-packages.ts'
 import { installPrograms } from './debian-programs.ts'
 import { type Descriptor, writeArchive } from './image-archive.ts'
@@ -64,13 +65,14 @@ export async function buildImage(name: ImageName, options: ImageOptions = {}): P
   const { log = () => {}, tag = version, revision, labels = {} } = options
   for (const file of [`${name}.js`, INVENTORY_FILE])
     if (!existsSync(join(root, 'dist', file))) throw new Error(`dist/${file} is missing: run \`npm run build\``)
+  const helper = name === 'node' ? stageHelper(log) : []
   const reference = `trellis-${name}:${tag}`
   const folder = join(cacheFolder(), 'images')
   const args = [
     ...buildArguments(revision),
     ...Object.entries(labels).flatMap(([key, text]) => ['--label', `${key}=${text}`]),
   ]
-  const archive = join(folder, `${name}-${key(name, [reference, ...args])}.tar`)
+  const archive = join(folder, `${name}-${key(name, [reference, ...args, ...helper])}.tar`)
   await mkdir(folder, { recursive: true })
   await exclusively(join(folder, 'lock'), MAX_BUILD_MS, async () => {
     if (existsSync(archive)) return utimes(archive, new Date(), new Date())
@@ -87,6 +89,20 @@ export async function buildImage(name: ImageName, options: ImageOptions = {}): P
     await removeOld(folder, name)
   })
   return { reference, archive, bytes: (await stat(archive)).size }
+}
+
+/** Puts the native helper where the Dockerfile finds it. Returns its hash, if there is one. */
+function stageHelper(log: (line: string) => void): string[] {
+  const [built, staged] = [buildNativeHelper(), join(root, 'dist/for-images', NATIVE_PROGRAM)]
+  if ('problem' in built) {
+    log(`nodes of this image will refuse faults of disks: ${built.problem}`)
+    rmSync(staged, { force: true })
+    return []
+  }
+  // In one step: another build may be reading it.
+  cpSync(built.program, `${staged}.${process.pid}`)
+  renameSync(`${staged}.${process.pid}`, staged)
+  return [createHash('sha256').update(readFileSync(staged)).digest('hex')]
 }
 
 /** What the Dockerfile asks for. */

@@ -16,6 +16,7 @@ import { recover } from './recovery.ts'
 import { injectScript, type ScriptSource } from './script.ts'
 import { Session } from './session.ts'
 import { reachSteadyState } from './steady-state.ts'
+import { SyncWatch } from './sync-watch.ts'
 import type { ChaosTarget } from './target.ts'
 
 /** The event history of larger testnets would not fit into the record. */
@@ -80,9 +81,17 @@ export async function runExperiment(options: ExperimentOptions): Promise<RunResu
     session,
     async () => {
       const { record } = session
-      record.steady ||= await reachSteadyState(session)
-      if (!record.steady || (session.signal.aborted && record.windows.length === 0)) return
-      await (script ? injectScript(session, script, abort) : injectFaults(session))
+      const syncs = new SyncWatch(session)
+      try {
+        syncs.add(session.compiled)
+        record.steady ||= await reachSteadyState(session)
+        if (!record.steady || (session.signal.aborted && record.windows.length === 0)) return
+        await (script ? injectScript(session, script, syncs, abort) : injectFaults(session))
+      } finally {
+        // The heal does not wait for it.
+        const ended = syncs.end()
+        session.lasting.push(() => ended)
+      }
       if (!session.signal.aborted) await recover(session)
     },
     abort,

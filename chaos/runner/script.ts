@@ -9,6 +9,7 @@ import { endOf, staggerOf } from '../matrix.ts'
 import { injectFault, whileInjecting } from './injection.ts'
 import { faultProblems, machineProblems } from './preflight.ts'
 import type { Session } from './session.ts'
+import type { SyncWatch } from './sync-watch.ts'
 
 /** The shortest duration that a file may state. */
 const MIN_DURATION_MS = 100
@@ -36,6 +37,7 @@ interface Step {
 export async function injectScript(
   session: Session,
   script: ScriptSource,
+  syncs: SyncWatch,
   abort: (reason: string) => void,
 ): Promise<void> {
   const { now, signal } = session
@@ -53,13 +55,17 @@ export async function injectScript(
     const { name } = written
     // A runner that takes over finds the windows of the one before it.
     const atMs = (windowOf(name)?.plannedStart ?? now()) - startedAt
-    const spec = { ...written, at: asDuration(atMs), duration: written.duration ?? asDuration(limitMs) }
+    let spec = { ...written, at: asDuration(atMs), duration: written.duration ?? asDuration(limitMs) }
     const step: Step = { spec, lift: new AbortController(), isOver: false }
     steps.set(name, step)
     revise()
     const own = [compiledOf(name)]
     const [problem] = [...faultProblems(session.target, own), ...(await machineProblems(session, own))]
     if (problem !== undefined) return abort(problem)
+    if ((await syncs.prepare(compiledOf(name))) && !windowOf(name)) {
+      step.spec = spec = { ...spec, at: asDuration(now() - startedAt) }
+      revise()
+    }
     await injectFault(session, compiledOf(name), startedAt, step.lift.signal)
     const window = windowOf(name)
     const never = session.record.starts?.find(({ fault }) => fault === name)?.failure

@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { CompanionConfig } from '../../api/companion-config.ts'
+import { MACHINE_FOLDER } from '../../api/machine-faults.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { ConfigError } from '../../node/config.ts'
 import { ARCHIVE_FILE, readSetupArchive, type SetupArchive } from '../setup/archive.ts'
@@ -28,7 +29,8 @@ export class ClientFolder {
   wipeIfAsked(): boolean {
     const { dataDir, client } = this.#config
     if (!this.#has(WIPE_FILE)) return false
-    const everything = (): string[] => readdirSync(dataDir).filter(name => name !== WIPE_FILE && name !== ARCHIVE_FILE)
+    const everything = (): string[] =>
+      readdirSync(dataDir).filter(name => ![WIPE_FILE, ARCHIVE_FILE, MACHINE_FOLDER].includes(name))
     const paths = client.chainData.includes('.') ? everything() : [...client.chainData, PREPARED]
     for (const path of paths) rmSync(join(dataDir, path), { recursive: true, force: true })
     // Last: after a crash in between the wipe is repeated.

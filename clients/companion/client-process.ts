@@ -5,6 +5,7 @@ import type { ClientConfig, CompanionConfig } from '../../api/companion-config.t
 import { USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
 import { pause } from '../../foundation/pause.ts'
 import { endText } from '../../foundation/process-end.ts'
+import { sparedByFaults } from '../../node/machine/native.ts'
 import { ClientFolder } from './client-folder.ts'
 import { isListening, whyPortIsTaken } from './ports.ts'
 
@@ -86,7 +87,8 @@ export class ClientProcess {
       const fail = (reason: string): void =>
         this.#parts.onEnd({ wasRunning: false, reason: `cannot be prepared: ${command.join(' ')} ${reason}` })
       const timer = setTimeout(() => fail(tooSlow('end', commandTimeoutMs)), commandTimeoutMs)
-      const end = await this.#run({ command }, signal)
+      // They set up the machine, and are not run again after a fault has hit what they wrote.
+      const end = await this.#run({ command, env: sparedByFaults }, signal)
       clearTimeout(timer)
       if (end?.code === 0) continue
       if (end) fail(end.reason)

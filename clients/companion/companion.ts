@@ -132,6 +132,7 @@ export class Companion {
 
   /** @throws the system's error for a port */
   async start(): Promise<void> {
+    await this.#machine.start()
     await this.#connections.start()
     // The client first: it spends most of its start waiting, and the servers are loaded meanwhile.
     await Promise.all([this.#startClient(), this.#serve()])

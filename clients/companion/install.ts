@@ -1,8 +1,9 @@
 // Copies the companion, Node.js and the libraries that it needs into a folder, from which they run in the image of any client:
 //
 //   FOLDER/loader --library-path FOLDER/lib FOLDER/node FOLDER/companion.js --config FILE...
-import { copyFileSync, cpSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { NATIVE_PROGRAM } from '../../foundation/native-build.ts'
 
 /** The C library's program that loads others; the kernel would look for it in the client's image. */
 const isLoader = (library: string): boolean => basename(library).startsWith('ld-')
@@ -21,6 +22,8 @@ export function installBundle(folder: string, files: readonly string[]): void {
   copyFileSync(process.execPath, join(folder, 'node'))
   for (const file of [...files, 'pause-child.js', 'throttle-child.js'])
     cpSync(join(import.meta.dirname, file), join(folder, file), { recursive: true })
+  const helper = join(import.meta.dirname, NATIVE_PROGRAM)
+  if (existsSync(helper)) copyFileSync(helper, join(folder, NATIVE_PROGRAM))
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n')
 }
 

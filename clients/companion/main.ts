@@ -1,6 +1,7 @@
 // A companion process: `node main.ts --config FILE...`. Its client runs in the same process group.
 // Exit codes: those of a node, and 3 when the client cannot be started, 1 when it ended.
 import { companionConfigSchema, companionRosterSchema } from '../../api/companion-config.ts'
+import { restartWithHelper } from '../../node/machine/native.ts'
 import { runProcess } from '../../node/run-process.ts'
 import { Companion } from './companion.ts'
 import { exitWithClient } from './exit.ts'
@@ -9,7 +10,8 @@ import { loadApi } from './load-api.ts'
 
 const [first, folder] = process.argv.slice(2)
 if (first === '--install' && folder !== undefined) installCompanion(folder)
-else
+else {
+  restartWithHelper('above')
   runProcess({
     schema: companionConfigSchema,
     roster: companionRosterSchema,
@@ -22,3 +24,4 @@ else
         onEnd: end => exitWithClient(config.client.name, end, log),
       }),
   })
+}

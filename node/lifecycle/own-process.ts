@@ -28,7 +28,9 @@ export function ownProcess({ dataDir, adminToken, servers }: OwnProcessOptions):
   return {
     state: () => ({ state: 'running' }),
     pid: groupLeader,
-    kill: async (until, wipe) => {
+    kill: async (until, wipe, loss) => {
+      if (loss !== undefined)
+        throw new HttpError('refused', 'the files of a running node cannot be changed; pause it first')
       await requestStandby(dataDir, until, wipe)
       return { pid: groupLeader, afterwards: () => sendToGroup(groupLeader, 'SIGKILL') }
     },

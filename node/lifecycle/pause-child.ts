@@ -18,20 +18,21 @@ type Begin = Extract<ToPauseChild, { kind: 'begin' }>
 /** The servers for the node's two ports, and the function that stops the node. */
 function prepare({ parent, until: first, dataDir, adminToken }: Begin) {
   let until = first
+  /** Also when the request has failed since: the node must never continue on files that were changed. */
+  let isKilled = false
   const end = (): void => {
-    sendToGroup(parent, 'SIGCONT')
+    sendToGroup(parent, isKilled ? 'SIGKILL' : 'SIGCONT')
     process.exit(0)
   }
   const acts: LifecycleActions = {
     state: () => ({ state: 'paused', until }),
     pid: parent,
-    kill: async (later, wipe) => {
+    kill: async (later, wipe, loss) => {
+      const lose = loss === undefined ? undefined : (await import('./requested-loss.ts')).loseRequested
       await requestStandby(dataDir, later, wipe)
-      const kill = () => {
-        sendToGroup(parent, 'SIGKILL')
-        process.exit(0)
-      }
-      return { pid: parent, afterwards: kill }
+      isKilled = true
+      const lost = await lose?.(dataDir, loss, parent)
+      return { pid: parent, lost, afterwards: end }
     },
     revive: async () => noAction,
     pause: async later => {

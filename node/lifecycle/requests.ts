@@ -2,6 +2,8 @@
 //
 //   PUT    /v1/lifecycle/kill   {"until", "wipe"?}   kills the node; the process that replaces it stands by until then, and
 //                                                    starts without its chain after `wipe`
+//   PUT    /v1/lifecycle/kill   {"until", "loss"}    the same for a node that is paused or down, after a power loss or damage
+//                                                    (`FileLoss`). The response has the evidence in "lost"
 //   DELETE /v1/lifecycle/kill               ends the standby now
 //   PUT    /v1/lifecycle/pause  {"until"}   stops the process until then
 //   DELETE /v1/lifecycle/pause              continues it now
@@ -14,6 +16,7 @@
 // for GET it is the node's process, null while the node is down.
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
+import type { LostData } from '../../api/machine-faults.ts'
 import { HttpError } from '../http/errors.ts'
 
 /** The latest time that a Date can hold. */
@@ -27,7 +30,7 @@ export interface LifecycleActions {
   state(): LifecycleState
   /** The node's process; null while it is down. */
   readonly pid: number | null
-  kill(until: number, wipe: boolean): Promise<ActionResult>
+  kill(until: number, wipe: boolean, loss?: unknown): Promise<ActionResult>
   revive(): Promise<ActionResult>
   pause(until: number): Promise<ActionResult | HandOver>
   resume(): Promise<ActionResult>
@@ -36,6 +39,7 @@ export interface LifecycleActions {
 export interface ActionResult {
   /** The process that the action ends or stops; null when there is none. */
   readonly pid: number | null
+  readonly lost?: LostData | undefined
   /** To be called once the response is sent. */
   readonly afterwards?: () => void
 }
@@ -61,10 +65,10 @@ export async function answerLifecycle(
     response.detachSocket(socket)
     return done.handOver(socket)
   }
-  const { pid, afterwards } = done
+  const { pid, lost, afterwards } = done
   if (afterwards) response.once('finish', () => setImmediate(afterwards))
   response.writeHead(200, { 'content-type': 'application/json', ...(afterwards && { connection: 'close' }) })
-  response.end(JSON.stringify({ ...acts.state(), pid }))
+  response.end(JSON.stringify({ ...acts.state(), pid, lost }))
 }
 
 async function act(
@@ -78,8 +82,8 @@ async function act(
       return allowed(method, { GET: async () => ({ pid: acts.pid }) })
     case '/v1/lifecycle/kill': {
       const kill = async () => {
-        const { until, wipe } = await termsOf(request)
-        return await acts.kill(until, wipe)
+        const { until, wipe, loss } = await termsOf(request)
+        return await acts.kill(until, wipe, loss)
       }
       return allowed(method, { PUT: kill, DELETE: () => acts.revive() })
     }
@@ -110,6 +114,8 @@ async function allowed(
 interface Terms {
   readonly until: number
   readonly wipe: boolean
+  /** Not checked yet (requested-loss.ts). */
+  readonly loss?: unknown
 }
 
 async function termsOf(request: IncomingMessage): Promise<Terms> {
@@ -134,9 +140,9 @@ async function termsOf(request: IncomingMessage): Promise<Terms> {
  */
 export function termsIn(text: string): Terms | undefined {
   try {
-    const { until, wipe = false } = JSON.parse(text) as { until?: unknown; wipe?: unknown }
+    const { until, wipe = false, loss } = JSON.parse(text) as { until?: unknown; wipe?: unknown; loss?: unknown }
     const isDate = typeof until === 'number' && Number.isSafeInteger(until) && until > 0 && until <= MAX_DATE_MS
-    return isDate && typeof wipe === 'boolean' ? { until, wipe } : undefined
+    return isDate && typeof wipe === 'boolean' ? { until, wipe, loss } : undefined
   } catch {
     return undefined
   }

@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { termsIn } from './requests.ts'
 
-const STANDBY_FILE = 'held.json'
+/** native/disk.c spares this name. */
+export const STANDBY_FILE = 'held.json'
 
 /** Milliseconds since the epoch; undefined when the node may start at `now`. An unreadable file is ignored. */
 export async function standbyUntil(folder: string, now: number): Promise<number | undefined> {

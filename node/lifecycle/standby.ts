@@ -21,10 +21,11 @@ export async function standBy(
   const acts: LifecycleActions = {
     state: () => ({ state: 'killed', until: until ?? 0 }),
     pid: null,
-    kill: async (later, wipe) => {
+    kill: async (later, wipe, loss) => {
       await requestStandby(dataDir, later, wipe)
       until = later
-      return noAction
+      if (loss === undefined) return noAction
+      return { pid: null, lost: await (await import('./requested-loss.ts')).loseRequested(dataDir, loss) }
     },
     revive: async () => {
       await endStandby(dataDir)

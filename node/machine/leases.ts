@@ -1,7 +1,7 @@
 // Holds the faults of a node's machine until they end, and tells what each has done.
 import type { MachineCounters, MachineFault, MachineFaultStatus, MachineReport } from '../../api/machine-faults.ts'
 import { HttpError } from '../http/errors.ts'
-import type { Machine } from './machine.ts'
+import type { Machine, MachineLease } from './machine.ts'
 
 /** In force at one time. As many that have expired keep their counters. */
 export const MAX_MACHINE_FAULTS = 16
@@ -15,17 +15,10 @@ export interface MachineListener {
   onError(error: unknown): void
 }
 
-interface Lease {
-  readonly fault: MachineFault
-  readonly since: number
-  /** The machine's totals at that time. */
-  readonly before: MachineCounters
-}
-
 export class MachineLeases {
   readonly #machine: Machine
   readonly #listener: MachineListener
-  readonly #leases = new Map<string, Lease>()
+  readonly #leases = new Map<string, MachineLease>()
   readonly #expired = new Map<string, MachineFaultStatus>()
   #timer: NodeJS.Timeout | undefined
   #changing: Promise<unknown> = Promise.resolve()
@@ -33,6 +26,20 @@ export class MachineLeases {
   constructor(machine: Machine, listener: MachineListener) {
     this.#machine = machine
     this.#listener = listener
+  }
+
+  /** Continues the faults that the node's last process had when it exited. Never rejects. */
+  start(): Promise<void> {
+    return this.#inTurn(async () => {
+      const left = this.#machine.handOver?.(() => [...this.#leases.values()]) ?? []
+      if (left.length === 0) return
+      const totals = await this.#machine.counters()
+      const lasting = left.filter(({ fault }) => fault.endsAt > Date.now())
+      for (const lease of left) if (!lasting.includes(lease)) this.#expired.set(lease.fault.id, statusOf(lease, totals))
+      await this.#machine.apply(lasting.map(({ fault }) => fault))
+      for (const lease of lasting) this.#leases.set(lease.fault.id, lease)
+      for (const { fault } of lasting) this.#changed(fault.id, 'applied')
+    }).catch(error => this.#listener.onError(error))
   }
 
   async report(): Promise<MachineReport> {
@@ -83,7 +90,7 @@ export class MachineLeases {
     return [...this.#leases.values()].flatMap(({ fault }) => (fault.id === id ? [] : [fault]))
   }
 
-  async #remove(lease: Lease): Promise<MachineFaultStatus> {
+  async #remove(lease: MachineLease): Promise<MachineFaultStatus> {
     const { id } = lease.fault
     this.#leases.delete(id)
     await this.#machine.apply(this.#faultsWithout()).finally(() => this.#changed(id, 'ended'))
@@ -118,7 +125,7 @@ export class MachineLeases {
   }
 }
 
-const statusOf = ({ fault, since, before }: Lease, totals: MachineCounters): MachineFaultStatus => ({
+const statusOf = ({ fault, since, before }: MachineLease, totals: MachineCounters): MachineFaultStatus => ({
   id: fault.id,
   since,
   delayedCalls: totals.delayedCalls - before.delayedCalls,

@@ -1,6 +1,13 @@
 // The machine under a node or a client, as faults see it. process-machine.ts is that of real processes, and the simulator has another.
 import type { MachineCounters, MachineFault, UnsupportedFaults } from '../../api/machine-faults.ts'
 
+export interface MachineLease {
+  readonly fault: MachineFault
+  readonly since: number
+  /** The machine's totals at that time. */
+  readonly before: MachineCounters
+}
+
 export interface Machine {
   unsupported(): Promise<UnsupportedFaults>
   /**
@@ -8,8 +15,10 @@ export interface Machine {
    * unsupported. A fault that can keep this process from running must also end by itself, at its `endsAt`. Rejects with the reason.
    */
   apply(faults: readonly MachineFault[]): Promise<void>
-  /** Totals since the start of this process. */
+  /** Totals, which never fall. */
   counters(): Promise<MachineCounters>
+  /** Returns the leases that the node's last process had when it exited, and passes those of `atExit` to the next. */
+  handOver?(atExit: () => readonly MachineLease[]): readonly MachineLease[]
 }
 
 export const noCounters: MachineCounters = { delayedCalls: 0, failedCalls: 0, stoppedMs: 0, cpuMs: 0 }

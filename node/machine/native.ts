@@ -1,10 +1,11 @@
 // This process's end of the native helper (native/README.md).
-import { mkdirSync, readFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { MACHINE_FOLDER, type MachineCounters } from '../../api/machine-faults.ts'
-import { NATIVE_PROBLEM_VARIABLE } from '../../foundation/native-build.ts'
+import { NATIVE_PROBLEM_VARIABLE, NATIVE_PROGRAM, runsAsHelper } from '../../foundation/native-build.ts'
+import { ownNode } from '../../foundation/own-node.ts'
 import { noCounters } from './machine.ts'
 
 /** Reads a variable that is meant for this process only. */
@@ -21,7 +22,21 @@ const missing =
 /** The process that stands for the node in signals: the helper where it is this process's parent. */
 export const groupLeader = Number(take('TRELLIS_NATIVE_ABOVE') ?? process.pid)
 /** For the environment of a child process that faults must not act on. */
-export const sparedByFaults: NodeJS.ProcessEnv = { TRELLIS_NATIVE_SPARED: '1' }
+export const sparedByFaults = { TRELLIS_NATIVE_SPARED: '1' }
+
+/** In an image the helper lies beside the bundles. Starts this program again with it, and then does not return. */
+export function restartWithHelper(place: 'above' | 'beside'): void {
+  const program = join(import.meta.dirname, NATIVE_PROGRAM)
+  if (descriptor !== undefined || !existsSync(program)) return
+  // In the image of a client, it needs the same loader and C library as Node.js.
+  const helper = [...ownNode().slice(0, -1), program]
+  if (!runsAsHelper(helper)) return
+  process.execve!(
+    helper[0]!,
+    [...helper, place, ...ownNode(), ...process.execArgv, ...process.argv.slice(1)],
+    process.env,
+  )
+}
 
 const ENDED = 'the helper for this fault has ended; restart the node'
 let socket: Socket | undefined
@@ -80,8 +95,7 @@ export class NativeHelper {
   counters(): MachineCounters {
     try {
       const bytes = readFileSync(join(this.#folder, 'counters'))
-      const at = (index: number): number => bytes.readDoubleLE(8 * index)
-      return { delayedCalls: at(0), failedCalls: at(1), stoppedMs: at(2), cpuMs: at(3) }
+      return { ...noCounters, delayedCalls: bytes.readDoubleLE(0), failedCalls: bytes.readDoubleLE(8) }
     } catch {
       // No fault has needed the helper yet.
       return noCounters

@@ -1,7 +1,10 @@
 // The machine of a real process: Trellis' own node, or a client beside its companion.
-import { type MachineFault, unsupportedOnProcesses } from '../../api/machine-faults.ts'
+import type { MachineFault } from '../../api/machine-faults.ts'
+import { handOver } from './hand-over.ts'
+import { forgetUnsynced } from './lose-data.ts'
 import { combineFaults, type Machine } from './machine.ts'
 import { NativeHelper } from './native.ts'
+import { realDisk } from './real-disk.ts'
 import { Throttle, whyNoThrottle } from './throttle.ts'
 
 export interface ProcessMachineOptions {
@@ -24,7 +27,9 @@ export interface ProcessMachine extends Machine {
 export function processMachine({ config, client }: ProcessMachineOptions): ProcessMachine {
   const helper = new NativeHelper(config.dataDir, !client?.isAlone)
   const throttle = new Throttle({ own: client?.isAlone ? null : process.pid, standing: config.cpuLimit ?? null })
+  const applyToDisk = realDisk(helper)
   let isSkewed = false
+  forgetUnsynced(config.dataDir)
 
   async function skewClient(faults: readonly MachineFault[]): Promise<void> {
     if (!client || (faults.length === 0 && !isSkewed)) return
@@ -35,16 +40,17 @@ export function processMachine({ config, client }: ProcessMachineOptions): Proce
   }
 
   return {
-    unsupported: async () => ({
-      ...unsupportedOnProcesses(),
-      cpu: whyNoThrottle(),
-      clock: client && (await helper.problem()),
-    }),
+    unsupported: async () => {
+      const problem = await helper.problem()
+      return { cpu: whyNoThrottle(), clock: client && problem, disk: problem, powerLoss: problem }
+    },
     apply: async faults => {
       await skewClient(faults.filter(({ kind }) => kind === 'clock'))
+      await applyToDisk(faults)
       await throttle.setFaults(faults.filter(fault => fault.kind === 'cpu'))
     },
     counters: async () => ({ ...helper.counters(), ...(await throttle.counters()) }),
+    handOver: atExit => handOver(config.dataDir, atExit),
     setPrograms: pids => throttle.setPrograms(pids),
   }
 }

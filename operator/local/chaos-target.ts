@@ -64,7 +64,8 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
     ...nodeFaultStores(nodes),
     testnet: testnetFacts(expanded, node => hosts.get(node) ?? '', record.createdAt),
     lifecycle: {
-      kill: (node, { until, loss }) => controlNode(folder, node, 'kill', { until, wipe: loss?.kind === 'wipe' }),
+      kill: (node, { until, loss }) =>
+        controlNode(folder, node, 'kill', loss?.kind === 'wipe' ? { until, wipe: true } : { until, loss }),
       revive: async node => void (await controlNode(folder, node, 'revive')),
       pause: (node, until) => controlNode(folder, node, 'pause', { until }),
       resume: async node => void (await controlNode(folder, node, 'resume')),

@@ -31,14 +31,19 @@ export async function controlNode(
   folder: string,
   node: string,
   action: NodeAction,
-  { until, build, wipe = false, byHand = false }: ActionOptions = {},
+  { until, build, loss, wipe = false, byHand = false }: ActionOptions = {},
 ): Promise<ProcessAct> {
   const query = new URLSearchParams({
     ...(until !== undefined && { until: String(Math.ceil(until)) }),
     ...(wipe && { wipe: 'true' }),
     ...(byHand && { byHand: 'true' }),
   })
-  return (await ask(folder, 'POST', `/nodes/${encodeURIComponent(node)}/${action}?${query}`, build)) as ProcessAct
+  return (await ask(
+    folder,
+    'POST',
+    `/nodes/${encodeURIComponent(node)}/${action}?${query}`,
+    build ?? loss,
+  )) as ProcessAct
 }
 
 /** Passes a call to the network process of the testnet. Throws LocalError, `refused` when that could not do it. */

@@ -2,6 +2,7 @@
 // Not a Unix socket, because its path is limited to about 100 bytes and that of a state folder may be longer.
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
+import { fileLossSchema } from '../../api/machine-faults.ts'
 import { boundedText } from '../../foundation/bounded-text.ts'
 import { listen, type RunningServer } from '../../foundation/http-listener.ts'
 import type { LocalError } from './errors.ts'
@@ -22,7 +23,7 @@ const MAX_BODY_BYTES = 1_024 * 1_024
  *   GET  /status                                    the record of the testnet
  *   POST /stop                                      ends it and keeps its data; the answer does not wait for that
  *   POST /nodes/NODE/ACTION?until=TIME&wipe=true&byHand=true    one of `nodeActions`; the answer is {"pid"}, what it ended or stopped.
- *                                                   The body of a restart may be an `OtherBuild`
+ *                                                   The body of a restart may be an `OtherBuild`, and that of a kill a `FileLoss`
  *   POST /links/CALL                                one of `LinkCalls`, where the testnet has namespaces; the answer is {"result"}
  */
 export async function serveControl(
@@ -67,8 +68,12 @@ async function route(
     const [wipe, byHand] = ['wipe', 'byHand'].map(name => url.searchParams.get(name) === 'true')
     try {
       const body = await boundedText({ body: request }, MAX_BODY_BYTES)
-      const build = body === '' ? undefined : otherBuildSchema.parse(JSON.parse(body))
-      return answer(response, 200, await supervisor.act(name, action, { until, build, wipe, byHand }))
+      const content: unknown = body === '' ? undefined : JSON.parse(body)
+      const more =
+        action === 'kill'
+          ? { loss: fileLossSchema.optional().parse(content) }
+          : { build: otherBuildSchema.optional().parse(content) }
+      return answer(response, 200, await supervisor.act(name, action, { until, wipe, byHand, ...more }))
     } catch (error) {
       const { message, fix } = error as Partial<LocalError>
       return answer(response, 409, { error: message, fix })

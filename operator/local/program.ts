@@ -2,6 +2,7 @@
 // command, the source for a command that runs from source. So nodes are always from the same build as the command.
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
+import type { UnsupportedFaults } from '../../api/machine-faults.ts'
 import { protocolOf, type Testnet } from '../../api/testnet.ts'
 import { buildNativeHelper, NATIVE_PROBLEM_VARIABLE, type NativeBuild } from '../../foundation/native-build.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
@@ -48,6 +49,13 @@ export function nodeProgram(env: NodeJS.ProcessEnv, spec?: ProgramSpec, here: st
 }
 
 let helper: NativeBuild | undefined
+
+/** The faults that need the native helper, if this machine has none. Before a run, each node adds what its kernel forbids. */
+export function unsupportedHere(runsClients: boolean): UnsupportedFaults {
+  helper ??= buildNativeHelper()
+  const problem = 'problem' in helper ? helper.problem : undefined
+  return { disk: problem, powerLoss: problem, ...(runsClients && { clock: problem }) }
+}
 
 /** Puts the native helper (native/README.md) before the command of a node. Where there is none, the node gets the reason instead. */
 export function withHelper(

@@ -5,11 +5,13 @@ import { closeSync, fstatSync, mkdirSync, openSync, writeFileSync } from 'node:f
 import { join } from 'node:path'
 import { joinText } from '../../api/join-time.ts'
 import { lastWords } from '../../api/log-line.ts'
+import type { FileLoss } from '../../api/machine-faults.ts'
 import { explainExit } from '../../api/node-exit.ts'
 import { memoryBytes } from '../../api/quantity.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import type { ProcessAct } from '../../chaos/runner/target.ts'
 import { pause } from '../../foundation/pause.ts'
+import { forgetUnsynced, loseData } from '../../node/machine/lose-data.ts'
 import { alarmAt } from './alarm.ts'
 import { daemonMark, killDaemons } from './daemons.ts'
 import { fromSystemError } from './errors.ts'
@@ -45,6 +47,8 @@ export interface ActionOptions {
   readonly build?: OtherBuild | undefined
   /** For a kill or a restart: the node starts without its chain (api/wipe.ts). */
   readonly wipe?: boolean | undefined
+  /** For a kill: what is done to the node's files. */
+  readonly loss?: FileLoss | undefined
   /** For a restart: a person wants it, and no experiment. */
   readonly byHand?: boolean | undefined
 }
@@ -108,6 +112,8 @@ export class SupervisedNode {
     let fd: number | undefined
     try {
       mkdirSync(nodeDataFolder(folder, name), { recursive: true, mode: 0o700 })
+      // Another build may not know of them.
+      forgetUnsynced(nodeDataFolder(folder, name))
       boundLog(log)
       fd = openSync(log, 'a', 0o600)
       this.#logStart = fstatSync(fd).size
@@ -159,11 +165,11 @@ export class SupervisedNode {
   /**
    * Resolves when the action is done, with the process that it ended or paused; `start`, `revive` and `restart` do not wait
    * until the node is ready. Killing a killed node or pausing a paused one only changes the end. Throws when the data
-   * folder cannot be marked to be wiped.
+   * folder cannot be changed as requested.
    */
   async act(
     action: NodeAction,
-    { until, build, wipe = false, byHand = false }: ActionOptions = {},
+    { until, build, loss, wipe = false, byHand = false }: ActionOptions = {},
   ): Promise<ProcessAct> {
     if (this.#record.joins) throw new Error(`${this.#record.name} has not joined yet: it ${this.#record.reason}`)
     const pid = this.#child?.pid ?? null
@@ -175,7 +181,8 @@ export class SupervisedNode {
         this.#update({ state: 'killed', reason: undefined })
         this.#undoAt(until, 'revive')
         if (wipe) this.#wipe()
-        return { pid }
+        if (!loss) return { pid }
+        return { pid, lost: loseData(nodeDataFolder(this.#options.folder, this.#record.name), loss, Date.now()) }
       case 'revive':
         // Earlier crashes may be due to the fault that has just ended.
         this.#crashes = []

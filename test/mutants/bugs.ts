@@ -1,5 +1,5 @@
 // The planted bugs. Each stands for a kind of incident, and reproduces the code of no particular client.
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { type Block, hashOf, seal } from './chain/block.ts'
 import type { View } from './chain/replica.ts'
 import type { Bug } from './planting.ts'
@@ -494,6 +494,36 @@ export const bugs: Readonly<Record<string, Bug>> = {
         writeFileSync('log.json', '[')
       })
       patch('stop', () => node.save('log', []))
+    },
+  },
+  'never-syncs': {
+    style: 'turns',
+    what: 'files are replaced without fsync, and an empty one counts as missing',
+    caught: ['power-loss', 'durability'],
+    plant: ({ patch, fire }) => {
+      patch('sync', () => {})
+      patch('load', (load, file) =>
+        statSync(`${file}.json`, { throwIfNoEntry: false })?.size === 0 ? fire() : load(file),
+      )
+    },
+  },
+  'ignores-write-errors': {
+    style: 'turns',
+    what: 'the result of a write is not checked, so the stored state misses blocks',
+    caught: ['disk-full', 'state'],
+    plant: ({ node, patch, fire }) => {
+      patch('save', (save, file, value) => {
+        try {
+          save(file, value)
+        } catch {
+          fire()
+        }
+      })
+      patch('execute', (execute, block, direction) => {
+        execute(block, direction)
+        node.save('state', node.balances)
+        node.balances = node.load('state') ?? {}
+      })
     },
   },
   'prunes-too-much': {

@@ -4,6 +4,7 @@
 import { companionRosterSchema } from '../../../api/companion-config.ts'
 import { executionConfigSchema } from '../../../api/execution-config.ts'
 import { adaptHeapToWorkload } from '../../../node/heap-policy.ts'
+import { restartWithHelper } from '../../../node/machine/native.ts'
 import { runProcess } from '../../../node/run-process.ts'
 import { exitWithClient } from '../exit.ts'
 import { ExecutionNode } from './execution-node.ts'
@@ -12,6 +13,7 @@ import { installNode } from './install.ts'
 const [first, folder] = process.argv.slice(2)
 if (first === '--install' && folder !== undefined) installNode(folder)
 else {
+  restartWithHelper('above')
   adaptHeapToWorkload()
   runProcess({
     schema: executionConfigSchema,

@@ -1,5 +1,6 @@
 // Kills, pauses and restarts nodes in pods: by a request to the node itself (node/lifecycle), by deleting its pod, or
 // by changing the image of the pod.
+import { type FileLoss, lostDataSchema } from '../../../api/machine-faults.ts'
 import { NodeRefused } from '../../../chaos/runner/node-client.ts'
 import type { Lifecycle, ProcessAct } from '../../../chaos/runner/target.ts'
 import { requestText } from '../../../foundation/http-request.ts'
@@ -69,6 +70,11 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
       const wipe = loss?.kind === 'wipe'
       ends.set(node, Math.ceil(until))
       if (how !== 'pod' || wipe) onEnding?.(node)
+      if (loss && loss.kind !== 'wipe') {
+        // The container ends with the node, so the child that serves a pause changes the files first.
+        await ask(node, 'PUT', '/pause', signal, { until })
+        return await ask(node, 'PUT', '/kill', signal, { until, loss })
+      }
       if (how !== 'pod') return await ask(node, 'PUT', '/kill', signal, { until, wipe })
       const last = await lastOf(node, signal, wipe)
       await deletePod(node, signal)
@@ -93,6 +99,7 @@ export function nodeLifecycle(options: NodeLifecycleOptions): Lifecycle {
 interface Terms {
   readonly until: number
   readonly wipe?: boolean
+  readonly loss?: FileLoss
 }
 
 /** Always opens a new connection, because a kept one may lead to a stopped process. */
@@ -112,12 +119,16 @@ async function call(
     withinMs: CALL_TIMEOUT_MS,
     maxBytes: MAX_ANSWER_BYTES,
   })
-  const { pid, error } = objectIn(text)
+  const { pid, lost, error } = objectIn(text)
   if (status >= 300) throw new NodeRefused(status, error?.message ?? `${method} ${url} answered ${status}`)
-  return { pid: typeof pid === 'number' ? pid : null }
+  return { pid: typeof pid === 'number' ? pid : null, ...(lost !== undefined && { lost: lostDataSchema.parse(lost) }) }
 }
 
-function objectIn(text: string): { readonly pid?: unknown; readonly error?: { readonly message?: string } } {
+function objectIn(text: string): {
+  readonly pid?: unknown
+  readonly lost?: unknown
+  readonly error?: { readonly message?: string }
+} {
   try {
     return (JSON.parse(text) ?? {}) as object
   } catch {

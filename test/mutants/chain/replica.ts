@@ -1,5 +1,5 @@
 // What all styles share: the main chain, the pool, the state, the disk and the sync. Nodes trust each other, so nothing is signed.
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { type Block, firstBlock, type Genesis, seal } from './block.ts'
 
 /** A node that cannot attach a branch requests so many more blocks. */
@@ -56,7 +56,15 @@ export abstract class Replica {
 
   save(file: string, value: unknown): void {
     writeFileSync(`${file}.tmp`, JSON.stringify(value))
+    this.sync(`${file}.tmp`)
     renameSync(`${file}.tmp`, `${file}.json`)
+    this.sync('.')
+  }
+
+  sync(path: string): void {
+    const descriptor = openSync(path, 'r')
+    fsyncSync(descriptor)
+    closeSync(descriptor)
   }
 
   weights(): Record<string, number> {

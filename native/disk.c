@@ -1,0 +1,73 @@
+// Makes the disk of a node full, slow or failing: delays or fails the calls that write or sync a file in its data folder.
+#include "native.h"
+#include <sys/syscall.h>
+
+static double until, delay_ms, error_share;
+static int is_full;
+
+/** "disk UNTIL IS_FULL DELAY_MS ERROR_SHARE". An end in the past ends the fault. */
+const char *disk_request(const char *arguments) {
+  if (until == 0) srand48(getpid() ^ (long)now_ms());
+  if (sscanf(arguments, "%lf %d %lf %lf", &until, &is_full, &delay_ms, &error_share) != 4) return "bad request";
+  return trace_for(FOR_DISK, until > now_ms());
+}
+
+double disk_step(void) {
+  if (until > now_ms()) return until;
+  if (until != 0) trace_for(FOR_DISK, false);
+  until = 0;
+  return INFINITY;
+}
+
+bool is_on_disk(const char *link, struct stat *file) {
+  char path[PATH_MAX];
+  ssize_t length = readlink(link, path, sizeof path - 2);
+  if (length < 0) return false;
+  strcpy(path + length, "/");
+  if (!starts_with(path, data_folder) || starts_with(path, own_folder)) return false;
+  // A node that is killed in a pod notes there how long it stays down (node/lifecycle/standby-file.ts).
+  if (starts_with(path + strlen(data_folder), "held.json")) return false;
+  return stat(link, file) == 0 && (S_ISREG(file->st_mode) || S_ISDIR(file->st_mode));
+}
+
+enum access access_of(const struct tracee *tracee, char link[static MAX_LINK]) {
+  enum access access = WRITES;
+  int place = 0;
+  switch (tracee->call) {
+  case SYS_write:
+  case SYS_writev:
+  case SYS_pwrite64:
+  case SYS_pwritev:
+  case SYS_pwritev2:
+    break;
+  case SYS_copy_file_range:
+  case SYS_splice:
+    place = 2;
+    // Falls through.
+  case SYS_sendfile:
+  case SYS_fallocate:
+    access = FILLS;
+    break;
+  case SYS_fsync:
+  case SYS_fdatasync:
+  case SYS_sync_file_range:
+    access = SYNCS;
+    break;
+  default:
+    return OTHER;
+  }
+  snprintf(link, MAX_LINK, "/proc/%d/fd/%d", tracee->thread, (int)tracee->arguments[place]);
+  return access;
+}
+
+void disk_on_entry(struct tracee *tracee) {
+  char link[MAX_LINK];
+  struct stat file;
+  enum access access = until > 0 ? access_of(tracee, link) : OTHER;
+  if (access == OTHER || !is_on_disk(link, &file)) return;
+  tracee->error = is_full && access != SYNCS ? ENOSPC : drand48() < error_share ? EIO : 0;
+  if (tracee->error) counters->failed_calls++;
+  if (delay_ms == 0) return;
+  tracee->held_until = now_ms() + delay_ms;
+  counters->delayed_calls++;
+}

@@ -1,0 +1,131 @@
+// Changes the files of a node whose processes are dead or stopped: drops what it had not synced, or damages files.
+import {
+  type BigIntStats,
+  closeSync,
+  existsSync,
+  fstatSync,
+  ftruncateSync,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  writeSync,
+} from 'node:fs'
+import { join, matchesGlob } from 'node:path'
+import {
+  damagedOffset,
+  type FileLoss,
+  type LostData,
+  MACHINE_FOLDER,
+  MAX_NAMED_FILES,
+} from '../../api/machine-faults.ts'
+import { WIPE_FILE } from '../../api/wipe.ts'
+import { STANDBY_FILE } from '../lifecycle/standby-file.ts'
+
+/** As in native/unsynced.c: Linux writes a file back when its first change is this old. */
+const WRITE_BACK_MS = 30_000
+/** `struct change` in that file. */
+const CHANGE_BYTES = 5 * 8
+
+const logFolder = (dataDir: string): string => join(dataDir, MACHINE_FOLDER, 'unsynced')
+
+/** Deletes the undo logs of an earlier process: they become wrong as soon as another one writes. */
+export const forgetUnsynced = (dataDir: string): void => rmSync(logFolder(dataDir), { recursive: true, force: true })
+
+/**
+ * Returns what was lost; undefined for a power loss of a node whose writes were not watched.
+ * @throws the system's error for a file
+ */
+export function loseData(dataDir: string, loss: FileLoss, now: number): LostData | undefined {
+  const logs = logFolder(dataDir)
+  if (loss.kind === 'powerLoss' && !existsSync(logs)) return undefined
+  const lost: LostData = { bytes: 0, files: [] }
+  for (const [path, stats] of filesBelow(dataDir)) {
+    const file = join(dataDir, path)
+    let bytes = 0
+    if (loss.kind === 'powerLoss') bytes = undo(file, stats, join(logs, `${stats.dev}-${stats.ino}`), now)
+    else if (stats.size > 0 && matchesGlob(path, loss.file)) bytes = damage(file, Number(stats.size), loss)
+    lost.bytes += bytes
+    if (bytes > 0 && lost.files.length < MAX_NAMED_FILES) lost.files.push(path)
+  }
+  // A later power loss of the node, while it is still down, finds nothing more to drop.
+  if (existsSync(logs)) for (const log of readdirSync(logs)) rmSync(join(logs, log))
+  return lost
+}
+
+/** The node's own regular files. Symbolic links are not followed: they may lead out of the testnet's folder. */
+function* filesBelow(root: string, folder = ''): Generator<[string, BigIntStats]> {
+  for (const name of readdirSync(join(root, folder)).sort()) {
+    const path = join(folder, name)
+    if ([MACHINE_FOLDER, STANDBY_FILE, WIPE_FILE].includes(path)) continue
+    const stats = lstatSync(join(root, path), { bigint: true, throwIfNoEntry: false })
+    if (stats?.isDirectory()) yield* filesBelow(root, path)
+    else if (stats?.isFile()) yield [path, stats]
+  }
+}
+
+interface Change {
+  readonly at: number
+  readonly sizeBefore: number
+  readonly offset: number
+  /** What the file had there. */
+  readonly old: Buffer
+  /** False for a change of the size. */
+  readonly isWrite: boolean
+}
+
+/** An incomplete change at the end is left out: its call has not run. */
+function changesIn(log: Buffer): Change[] {
+  const changes: Change[] = []
+  for (let start = 0; start + CHANGE_BYTES <= log.length; ) {
+    const field = (index: number): number => log.readDoubleLE(start + 8 * index)
+    const end = start + CHANGE_BYTES + field(3)
+    if (end > log.length) break
+    const old = log.subarray(start + CHANGE_BYTES, end)
+    changes.push({ at: field(0), sizeBefore: field(1), offset: field(2), old, isWrite: field(4) === 1 })
+    start = end
+  }
+  return changes
+}
+
+/** Returns the number of written bytes that it dropped. */
+function undo(file: string, { birthtimeMs, mode }: BigIntStats, log: string, now: number): number {
+  const changes = existsSync(log) ? changesIn(readFileSync(log)) : []
+  const since = changes[0]?.at
+  if (since === undefined || now - since > WRITE_BACK_MS) return 0
+  // A younger file has only got the inode of the one that was logged. One that was made read-only keeps its writes.
+  if (birthtimeMs > since || !(mode & 0o200n)) return 0
+  return withFile(file, descriptor => {
+    let dropped = 0
+    for (const { sizeBefore, offset, old, isWrite } of changes.reverse()) {
+      if (isWrite) dropped += Math.max(0, fstatSync(descriptor).size - sizeBefore) + old.length
+      ftruncateSync(descriptor, sizeBefore)
+      if (old.length > 0) writeSync(descriptor, old, 0, old.length, offset)
+    }
+    return dropped
+  })
+}
+
+function damage(file: string, size: number, { how, at }: Extract<FileLoss, { kind: 'damage' }>): number {
+  const offset = damagedOffset(at, size)
+  return withFile(file, descriptor => {
+    if (how === 'truncate') {
+      ftruncateSync(descriptor, offset)
+      return size - offset
+    }
+    const byte = Buffer.alloc(1)
+    readSync(descriptor, byte, 0, 1, offset)
+    return writeSync(descriptor, Buffer.of(~byte[0]!), 0, 1, offset)
+  })
+}
+
+function withFile<T>(file: string, work: (descriptor: number) => T): T {
+  const descriptor = openSync(file, 'r+')
+  try {
+    return work(descriptor)
+  } finally {
+    closeSync(descriptor)
+  }
+}

@@ -1,0 +1,176 @@
+// What the native helper does to the calls and files of real processes. clients/disks.test.ts has whole testnets.
+import { spawn } from 'node:child_process'
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import fc from 'fast-check'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { buildNativeHelper } from '../../foundation/native-build.ts'
+import { loseData } from '../../node/machine/lose-data.ts'
+import { NativeHelper } from '../../node/machine/native.ts'
+import { temporaryRoot } from '../local/testnet-folder.ts'
+
+const helper = buildNativeHelper()
+if ('problem' in helper) console.log(`skipped: ${helper.problem}`)
+
+function dataFolder(): string {
+  const { root, remove } = temporaryRoot()
+  onTestFinished(remove)
+  mkdirSync(join(root, 'data'))
+  return join(root, 'data')
+}
+
+/** Runs the script (test/fixtures/disk-user.ts) in a new data folder. */
+async function run(script: string, mode = 'above') {
+  const folder = dataFolder()
+  const user = [process.execPath, join(import.meta.dirname, '../fixtures/disk-user.ts'), folder, script]
+  const child = spawn('program' in helper ? helper.program : '', [mode, ...user], { detached: true })
+  const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr)])
+  expect(errors).toBe('')
+  return {
+    result: JSON.parse(output),
+    counters: new NativeHelper(folder, true).counters(),
+    losePower: (laterMs = 0) => loseData(folder, { kind: 'powerLoss' }, Date.now() + laterMs),
+    read: (file: string) => readFileSync(join(folder, file), 'utf8'),
+  }
+}
+
+const WATCH = "await apply({ kind: 'powerLoss' })"
+const ATTEMPT =
+  "const attempt = work => { try { work(); return 'ok' } catch (error) { return error.code ?? 'failed' } }"
+
+describe.skipIf('problem' in helper)('a power loss', () => {
+  /** Each begins with a file `f` that holds "old", and ends with what it must hold after the power loss. */
+  const cases: Readonly<Record<string, readonly [script: string, kept: string]>> = {
+    'an append': ["fs.appendFileSync(f, '1')", 'old'],
+    'an append after a sync': ["fs.appendFileSync(f, '1', { flush: true }); fs.appendFileSync(f, '2')", 'old1'],
+    'a sync through another descriptor': ["fs.appendFileSync(f, '1'); fs.fdatasyncSync(fs.openSync(f, 'r'))", 'old1'],
+    'a sync by another thread': ["await fs.promises.appendFile(f, '1', { flush: true })", 'old1'],
+    'a sync by another process': ["fs.appendFileSync(f, '1'); sh('sync ' + f)", 'old1'],
+    'a write by another process': ["sh('printf 1 >> ' + f)", 'old'],
+    'a file that is written anew': ["fs.writeFileSync(f, 'new text')", 'old'],
+    'a write of several parts': [
+      "fs.writevSync(fs.openSync(f, 'r+'), [Buffer.from('1'), Buffer.from('234')], 1)",
+      'old',
+    ],
+    'a synchronous write': ["fs.appendFileSync(f, '1'); fs.writeSync(fs.openSync(f, 'as'), '2')", 'old12'],
+    'a rename after a sync': ["fs.writeFileSync('new', '1', { flush: true }); fs.renameSync('new', f)", '1'],
+    'a rename without a sync': ["fs.writeFileSync('new', '1'); fs.renameSync('new', f)", ''],
+    'a new file in the place of a deleted one': [
+      "fs.writeFileSync(f, '1'); fs.rmSync(f); fs.writeFileSync(f, '2', { flush: true })",
+      '2',
+    ],
+    'a file outside of the data folder': [
+      "fs.renameSync(f, '../' + f); fs.symlinkSync('../' + f, f); fs.appendFileSync(f, '1')",
+      'old1',
+    ],
+  }
+
+  test.each(['above', 'beside'])('drops exactly what has no sync, with the helper %s', async mode => {
+    const all = Object.entries(cases).map(([name, [script, kept]], index) => ({ name, script, kept, f: `f${index}` }))
+    const { losePower, read } = await run(
+      [
+        ...all.map(({ f }) => `fs.writeFileSync('${f}', 'old')`),
+        WATCH,
+        ...all.map(({ f, script }) => `{ const f = '${f}'; ${script} }`),
+      ].join('\n'),
+      mode,
+    )
+    expect(losePower()).toEqual({ bytes: 16, files: ['f0', 'f1', 'f10', 'f5', 'f6', 'f7'] })
+    expect(all.map(({ name, f }) => [name, read(f)])).toEqual(all.map(({ name, kept }) => [name, kept]))
+    expect(losePower()).toEqual({ bytes: 0, files: [] })
+  })
+
+  test('leaves each file as it was at its last sync, whatever was done to it', async () => {
+    const place = fc.nat(40)
+    const step = fc.oneof(
+      fc.tuple(place, place).map(([at, n]) => `fs.writeSync(d, '${n}'.repeat(${n}), ${at})`),
+      place.map(n => `fs.writeSync(d, 'p${n}')`),
+      place.map(n => `fs.appendFileSync(f, 'a${n}')`),
+      place.map(n => `fs.ftruncateSync(d, ${n})`),
+      place.map(n => `fs.writeFileSync(f, 'w${n}')`),
+      fc.constant("fs.fsyncSync(d); synced[f] = fs.readFileSync(f, 'utf8')"),
+    )
+    const files = fc.sample(fc.array(step, { maxLength: 12, size: 'max' }), 150)
+    const scripts = files.map(
+      (steps, f) => `{ const f = '${f}', d = fs.openSync(f, 'w+'); synced[f] = ''; ${steps.join('; ')} }`,
+    )
+    const { result, losePower, read } = await run(`const synced = {}; ${WATCH}; ${scripts.join('\n')} return synced`)
+    expect(losePower()!.bytes).toBeGreaterThan(0)
+    for (const [f, steps] of files.entries()) expect(read(`${f}`), steps.join('\n')).toBe(result[f])
+  })
+
+  test('keeps what the kernel would have written back, and what `sync` has covered', async () => {
+    const late = await run(`${WATCH}; fs.writeFileSync('f', '1')`)
+    expect([late.losePower(30_001), late.read('f')]).toEqual([{ bytes: 0, files: [] }, '1'])
+    const synced = await run(`${WATCH}; fs.writeFileSync('f', '1'); sh('sync -f .')`)
+    expect([synced.losePower(), synced.read('f')]).toEqual([{ bytes: 0, files: [] }, '1'])
+  })
+
+  test('drops nothing once the watch has ended, and does not claim that all was synced', async () => {
+    const { losePower, read } = await run(`${WATCH}; fs.writeFileSync('f', '1'); await apply()`)
+    expect([losePower(), read('f')]).toEqual([undefined, '1'])
+  })
+
+  test('drops a write whose sync has failed', async () => {
+    const { result, losePower, read } = await run(`${ATTEMPT}; ${WATCH}
+      const d = fs.openSync('f', 'w'); fs.writeSync(d, '1')
+      await apply({ kind: 'powerLoss' }, { kind: 'disk', errors: 1 })
+      return attempt(() => fs.fsyncSync(d))`)
+    expect([result, losePower(), read('f')]).toEqual(['EIO', { bytes: 1, files: ['f'] }, ''])
+  })
+
+  test('gives up on a program whose syncs it cannot see', async () => {
+    // io_submit without requests.
+    const { result, losePower } = await run(`${WATCH}; fs.writeFileSync('f', '1'); sh('perl -e "syscall(209, 0, 0, 0)"')
+      return await apply({ kind: 'powerLoss', endsAt: Date.now() + 60_000 }).catch(error => error.message)`)
+    expect([result, losePower()]).toEqual([expect.stringContaining('Linux AIO'), undefined])
+  })
+})
+
+describe.skipIf('problem' in helper)('a disk', () => {
+  test('that is full fails the writes of all processes to the data folder, and no others', async () => {
+    const { result, counters, read } = await run(`${ATTEMPT}
+      const d = fs.openSync('f', 'w')
+      await apply({ kind: 'disk', full: true })
+      const during = [() => fs.writeSync(d, '1'), () => sh('printf 2 >> f'), () => fs.fsyncSync(d), () => fs.writeFileSync('../g', '1')].map(attempt)
+      await apply()
+      return [...during, attempt(() => fs.writeSync(d, '3'))]`)
+    expect(result).toEqual(['ENOSPC', 'failed', 'ok', 'ok', 'ok'])
+    expect([read('f'), counters.failedCalls]).toEqual(['3', 2])
+  })
+
+  test('that is slow and failing delays each call, and fails its share', async () => {
+    const { result, counters, read } = await run(`${ATTEMPT}
+      const d = fs.openSync('f', 'w')
+      await apply({ kind: 'disk', delayMs: 5, errors: 0.5 })
+      const began = Date.now(), outcomes = Array.from({ length: 100 }, () => attempt(() => fs.writeSync(d, '1')))
+      return { ms: Date.now() - began, failed: outcomes.filter(outcome => outcome === 'EIO').length }`)
+    expect(result.ms).toBeGreaterThanOrEqual(499)
+    expect(counters).toMatchObject({ delayedCalls: 100, failedCalls: result.failed })
+    expect(read('f').length).toBe(100 - result.failed)
+    expect(Math.abs(result.failed - 50)).toBeLessThan(30)
+  })
+
+  test('is healthy and untraced at the end of its lease, although the node cannot end the fault', async () => {
+    const { result, read } = await run(`
+      await apply({ kind: 'disk', delayMs: 600_000, endsAt: Date.now() + 1_000 })
+      fs.writeFileSync('f', '1')
+      while (!fs.readFileSync('/proc/self/status', 'utf8').includes('TracerPid:\\t0')) {}
+      return true`)
+    expect([result, read('f')]).toEqual([true, '1'])
+  })
+})
+
+test('damage hits the regular files that match, and follows no link', () => {
+  const folder = dataFolder()
+  mkdirSync(join(folder, 'db'))
+  for (const file of ['db/a.log', 'db/b.txt', '../outside.log']) writeFileSync(join(folder, file), '0123')
+  symlinkSync('../../outside.log', join(folder, 'db/link.log'))
+  symlinkSync('..', join(folder, 'up'))
+  const damage = (how: 'flip' | 'truncate', at: number) =>
+    loseData(folder, { kind: 'damage', file: '**/*.log', how, at }, 0)
+  expect(damage('truncate', 0.5)).toEqual({ bytes: 2, files: ['db/a.log'] })
+  expect(damage('flip', 1)).toEqual({ bytes: 1, files: ['db/a.log'] })
+  expect(readFileSync(join(folder, 'db/a.log'))).toEqual(Buffer.of(0x30, 0xce))
+})
