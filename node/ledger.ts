@@ -202,7 +202,7 @@ export class Ledger {
     })
   }
 
-  /** What the node shows as final: unlike `chain.finalized`, it survives a kill. */
+  /** What the node shows as final: unlike `chain.finalized`, it survives a kill and a power loss. */
   get finalized(): Checkpoint {
     return this.votes.finalized
   }

@@ -1,11 +1,14 @@
 // One node: opens its store, creates the ledger and the network, serves HTTP, and closes them in order.
+// When its disk fails, it leaves the network, and opens the store, a ledger and a network again as soon as it can (ADR 53).
 import type { Router } from 'express'
 import { type MachineFault, mayProduce } from '../api/machine-faults.ts'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { tryParseJson } from '../foundation/json.ts'
+import { latest } from '../foundation/latest.ts'
+import { pause } from '../foundation/pause.ts'
 import { BrowserPeers } from './browsers/browser-peers.ts'
-import { type Chain, genesisBlock } from './chain/index.ts'
+import type { Chain } from './chain/index.ts'
 import { chainTime, steadyNow } from './clock.ts'
 import type { ExecutionPort } from './execution/port.ts'
 import { LinkRows } from './faults/link-rows.ts'
@@ -35,23 +38,26 @@ import { measureStore } from './observe/store-sizes.ts'
 import { measureUsage } from './observe/usage.ts'
 import { BlockSilence } from './peers/block-silence.ts'
 import { type AnyStackOptions, createStack } from './stacks/create.ts'
-import { restoreChain, restoreHeaders } from './store/restore.ts'
-import { Store } from './store/store.ts'
-import type { StoreError } from './store/store-error.ts'
-import { wipeIfAsked } from './store/wipe.ts'
+import { openStoredChain } from './store/open.ts'
+import { probeDirectory, type Store } from './store/store.ts'
+import { StoreError } from './store/store-error.ts'
 import type { TraversingStack } from './traversal/index.ts'
 
 const SOFTWARE_VERSION = '0.1.0'
 
 /** How often snapshots and the address book are saved and the store is measured. */
 const MAINTENANCE_MS = 5_000
+/** Between two attempts to open a store that has failed. */
+const REOPEN_MS = 1_000
 
+/** What lasts as long as one open store. */
 interface Parts {
   readonly ledger: Ledger | LightLedger
   readonly network: Network
-  readonly links: LinkRows
   readonly partition: PartitionWatch
-  readonly nat: TraversingStack['nat']
+  readonly view: NodeReader
+  /** Ends production and all connections. Later calls return the same promise. */
+  leave(): Promise<void>
 }
 
 /** What an execution client adds to a node. */
@@ -79,14 +85,16 @@ export class Node {
   readonly #machine: MachineLeases
   readonly #lateness = new Lateness(steadyNow)
   readonly #servers: RunningServer[] = []
+  readonly #links: LinkRows
+  readonly #stopped = new AbortController()
   #parts: Parts | undefined
   #browsers: BrowserPeers | undefined
   #maintenance: NodeJS.Timeout | undefined
   /** On a busy machine it can take longer than its interval, and must not overlap with the next. */
   #maintaining: Promise<void> | undefined
   #ready = false
-  #storeFailure: string | undefined
-  #left: Promise<void> | undefined
+  #storeFailure: StoreError | undefined
+  #recovering: Promise<void> | undefined
 
   constructor(
     config: NodeConfig,
@@ -108,6 +116,11 @@ export class Node {
         this.#parts?.ledger.clockMoved()
       },
       onError: error => log.error('ending a fault', { error: String(error) }),
+    })
+    this.#links = new LinkRows({
+      ownHost: config.announce ?? config.listen.host,
+      standing: standingLinks(config, config),
+      onRow: (id, change) => observer.events.emit({ kind: 'faults', id, change }),
     })
     this.#context = {
       config,
@@ -139,22 +152,23 @@ export class Node {
       genesis: chain.genesisHash,
       peerId: stack.id,
     })
-    if (this.#wiring.servesHttp) await this.#serve(parts)
+    this.#measure()
+    if (this.#wiring.servesHttp) await this.#serve()
     await parts.network.start()
-    // The disk may have failed during the start.
-    if (this.#storeFailure !== undefined) return await this.#leave(parts)
     this.#maintenance = setInterval(() => {
-      this.#maintaining ??= this.#runMaintenance(parts).finally(() => {
+      if (this.#storeFailure) return
+      this.#maintaining ??= this.#runMaintenance(this.#parts!).finally(() => {
         this.#maintaining = undefined
       })
     }, MAINTENANCE_MS)
     this.#ready = true
-    log.info('ready', { addresses: stack.addresses(), sinceMs: now() - this.#startedAt })
+    // The disk may have failed during the start.
+    this.#storeFailed()
+    if (!this.#storeFailure) log.info('ready', { addresses: stack.addresses(), sinceMs: now() - this.#startedAt })
   }
 
-  /** Its link rows, once it has started. */
   get links(): LinkRows {
-    return this.#parts!.links
+    return this.#links
   }
 
   get metrics(): Metrics {
@@ -164,57 +178,84 @@ export class Node {
   /** Applies a changed roster: other nodes, or other links between regions. */
   updateRoster(roster: Roster): void {
     const { config, log } = this.#context
-    this.#parts?.links.stand(standingLinks(config, roster))
+    this.#links.stand(standingLinks(config, roster))
     log.info('roster changed', { nodes: roster.roster.length, links: roster.links.length })
   }
 
   async stop(): Promise<void> {
     this.#ready = false
+    this.#stopped.abort()
     clearInterval(this.#maintenance)
     this.#machine.stop()
     this.#lateness.stop()
     await Promise.all(this.#servers.map(server => server.close()))
+    await this.#recovering
     if (this.#parts === undefined) return
-    const { ledger, links } = this.#parts
-    await this.#leave(this.#parts)
-    links.stop()
-    await ledger.importer.settled()
-    await this.#maintaining
-    await this.#runMaintenance(this.#parts)
+    await this.#settle(this.#parts)
+    this.#links.stop()
+    if (!this.#storeFailure) await this.#runMaintenance(this.#parts)
     this.#context.metrics.stop()
-    await Promise.all([this.#browsers?.stop(), ledger.store.close()])
+    await Promise.all([this.#browsers?.stop(), this.#parts.ledger.store.close()])
   }
 
   /** A node whose disk has failed cannot take part: it leaves the network, and goes on serving HTTP. */
-  #storeFailed({ message }: StoreError): void {
-    // While it starts, the failure ends the process.
-    if (this.#storeFailure !== undefined || this.#parts === undefined) return
-    this.#storeFailure = message
-    this.#context.log.error('no longer ready', { error: message })
-    clearInterval(this.#maintenance)
-    if (this.#ready) void this.#leave(this.#parts)
+  #storeFailed(): void {
+    const failure = this.#parts?.ledger.store.failure
+    if (!failure || this.#storeFailure || !this.#ready) return
+    this.#storeFailure = failure
+    this.#context.log.error('no longer ready', { error: failure.message })
+    this.#recovering = this.#recover()
   }
 
-  #leave({ ledger, network }: Parts): Promise<void> {
-    ledger.end()
-    this.#left ??= network.stop().catch(error => this.#context.log.error('leaving', { error: String(error) }))
-    return this.#left
+  /** Resolves when the node works again, or stops. */
+  async #recover(): Promise<void> {
+    const { config, log } = this.#context
+    const { signal } = this.#stopped
+    for (;;) {
+      await this.#settle(this.#parts!)
+      await this.#parts!.ledger.store.close()
+      await pause(REOPEN_MS, signal)
+      if (signal.aborted) return
+      try {
+        await probeDirectory(config.dataDir)
+        const parts = await this.#assemble(this.#parts!.ledger.store.failure)
+        this.#parts = parts
+        await parts.network.start()
+        if (parts.ledger.store.failure) throw parts.ledger.store.failure
+        this.#storeFailure = undefined
+        return log.info('ready again', { height: parts.ledger.chain.head.height })
+      } catch (error) {
+        if (!(error instanceof StoreError)) throw error
+        this.#storeFailure = error
+      }
+    }
   }
 
-  async #assemble(): Promise<Parts> {
-    const { config, metrics, observer, now, log } = this.#context
-    const genesisHash = genesisBlock(config.genesis).record.hash
-    if (await wipeIfAsked(config.dataDir, genesisHash)) log.info('starting without its chain, as requested')
-    const store = await Store.open(config.dataDir, genesisHash, error => this.#storeFailed(error))
-    const light = config.role === 'light'
-    const chain = await (light ? restoreHeaders : restoreChain)(config.genesis, store)
-    const ledger = light ? new LightLedger(this.#context, chain, store) : await Ledger.open(this.#context, chain, store)
-    const links = new LinkRows({
-      ownHost: config.announce ?? config.listen.host,
-      standing: standingLinks(config, config),
-      onRow: (id, change) => observer.events.emit({ kind: 'faults', id, change }),
-    })
-    const transports = linkTransport(links)
+  /** Resolves when nothing uses the store any more, apart from HTTP. */
+  async #settle({ ledger, leave }: Parts): Promise<void> {
+    await leave()
+    await ledger.importer.settled()
+    await this.#maintaining
+  }
+
+  async #assemble(lastFailure?: StoreError): Promise<Parts> {
+    const { config, log } = this.#context
+    const { store, chain } = await openStoredChain({ config, log, lastFailure, onFailure: () => this.#storeFailed() })
+    try {
+      return await this.#partsOf(store, chain)
+    } catch (error) {
+      await store.close()
+      throw error
+    }
+  }
+
+  async #partsOf(store: Store, chain: Chain): Promise<Parts> {
+    const { config, observer, log, clock } = this.#context
+    const ledger =
+      config.role === 'light'
+        ? new LightLedger(this.#context, chain, store)
+        : await Ledger.open(this.#context, chain, store)
+    const transports = linkTransport(this.#links)
     const options: AnyStackOptions = {
       config,
       genesisHash: chain.genesisHash,
@@ -228,71 +269,7 @@ export class Node {
       : { stack: await this.#wiring.createStack(options) }
     const network = new Network(this.#context, ledger, stack, parseJson(await store.slot('address-book')), traversal)
     ledger.attach(network)
-    const partition = this.#watchForPartition(chain, network)
-    const { clockOffset } = observer
-    metrics.onScrape(() => measure(metrics, { ledger, network, links, partition, clockOffset, now }))
-    if (config.network.stack === 'gossipsub')
-      metrics.get('trellis_node_mesh_low').set(light ? 0 : config.network.gossipsub.dLow)
-    metrics
-      .get('trellis_node_info')
-      .set({ version: SOFTWARE_VERSION, stack: stack.name, role: config.role, region: config.region }, 1)
-    metrics.get('trellis_node_block_interval_seconds').set(config.genesis.blockIntervalMs / 1_000)
-    metrics.get('trellis_node_checkpoint_interval').set(config.genesis.checkpointInterval)
-    return { ledger, network, links, partition, nat }
-  }
-
-  #watchForPartition(chain: Chain, { stack, peering, syncer }: Network): PartitionWatch {
-    const { config, observer, clock } = this.#context
-    const { keeper } = peering
-    const silence = new BlockSilence(config.genesis, steadyNow())
-    const syncing = () => syncer.progress.state === 'syncing'
-    const partition = new PartitionWatch({ chain, stack, keeper, silence, syncing, clock, now: steadyNow })
-    peering.isCutOff = () => partition.isCutOff()
-    observer.events.subscribe(({ event }) => {
-      if (event.kind === 'head') partition.headMoved()
-      // A light node imports no blocks, and all its heads come from peers.
-      if (event.kind === 'head' && config.role === 'light') silence.received(steadyNow())
-      if (event.kind !== 'block') return
-      if (event.from === 'self') return silence.produced(event.producer)
-      silence.received(steadyNow())
-      keeper.delivered(event.from.replace(/^sync:/, ''), steadyNow())
-    })
-    return partition
-  }
-
-  async #serve({ ledger, network, links, partition, nat }: Parts): Promise<void> {
-    const { config, log, metrics, observer, clock } = this.#context
-    const { host, http, admin } = config.listen
-    const onDefect = (error: unknown, path: string): void =>
-      log.error('http', { path, error: error instanceof Error ? (error.stack ?? error.message) : String(error) })
-    const sync = { ...ledger.readers, status: () => network.syncer.ownStatus() }
-    // First, because it may refuse its configuration, and no port should listen then.
-    this.#servers.push(
-      await startAdminServer({
-        host,
-        port: admin,
-        routes: this.#wiring.adminRoutes,
-        ...(config.adminToken !== undefined && { token: config.adminToken }),
-        control: {
-          faults: links,
-          machine: this.#machine,
-          lifecycle: ownProcess({
-            dataDir: config.dataDir,
-            adminToken: config.adminToken,
-            servers: () => {
-              const [admin, open] = this.#servers
-              return { admin: admin!.listening, public: open!.listening }
-            },
-          }),
-          disconnect: peer => network.disconnect(peer, 'administration'),
-          listenForBrowsers: transport => {
-            this.#browsers ??= new BrowserPeers(config, sync)
-            return this.#browsers.listen(transport)
-          },
-        },
-        onDefect,
-      }),
-    )
+    const { partition, unsubscribe } = this.#watchForPartition(chain, network)
     const shown = {
       config,
       version: SOFTWARE_VERSION,
@@ -303,10 +280,95 @@ export class Node {
       partitionSuspected: () => partition.read().suspected,
       lagMs: () => this.#lateness.worstMs,
       ready: () => this.#ready,
-      storeFailure: () => this.#storeFailure,
+      storeFailure: () => this.#storeFailure?.message,
       now: clock,
     }
-    const own = ledger instanceof LightLedger ? new LightView({ ...shown, ledger }) : new FullView({ ...shown, ledger })
+    const view =
+      ledger instanceof LightLedger ? new LightView({ ...shown, ledger }) : new FullView({ ...shown, ledger })
+    let left: Promise<void> | undefined
+    const leave = (): Promise<void> => {
+      ledger.end()
+      unsubscribe()
+      left ??= network.stop().catch(error => log.error('leaving', { error: String(error) }))
+      return left
+    }
+    return { ledger, network, partition, view, leave }
+  }
+
+  #measure(): void {
+    const { config, metrics, observer, now } = this.#context
+    const { clockOffset } = observer
+    metrics.onScrape(() => measure(metrics, { ...this.#parts!, links: this.#links, clockOffset, now }))
+    if (config.network.stack === 'gossipsub')
+      metrics.get('trellis_node_mesh_low').set(config.role === 'light' ? 0 : config.network.gossipsub.dLow)
+    metrics
+      .get('trellis_node_info')
+      .set(
+        { version: SOFTWARE_VERSION, stack: this.#parts!.network.stack.name, role: config.role, region: config.region },
+        1,
+      )
+    metrics.get('trellis_node_block_interval_seconds').set(config.genesis.blockIntervalMs / 1_000)
+    metrics.get('trellis_node_checkpoint_interval').set(config.genesis.checkpointInterval)
+  }
+
+  #watchForPartition(chain: Chain, { stack, peering, syncer }: Network) {
+    const { config, observer, clock } = this.#context
+    const { keeper } = peering
+    const silence = new BlockSilence(config.genesis, steadyNow())
+    const syncing = () => syncer.progress.state === 'syncing'
+    const partition = new PartitionWatch({ chain, stack, keeper, silence, syncing, clock, now: steadyNow })
+    peering.isCutOff = () => partition.isCutOff()
+    const unsubscribe = observer.events.subscribe(({ event }) => {
+      if (event.kind === 'head') partition.headMoved()
+      // A light node imports no blocks, and all its heads come from peers.
+      if (event.kind === 'head' && config.role === 'light') silence.received(steadyNow())
+      if (event.kind !== 'block') return
+      if (event.from === 'self') return silence.produced(event.producer)
+      silence.received(steadyNow())
+      keeper.delivered(event.from.replace(/^sync:/, ''), steadyNow())
+    })
+    return { partition, unsubscribe }
+  }
+
+  async #serve(): Promise<void> {
+    const { config, log, metrics, observer } = this.#context
+    const { host, http, admin } = config.listen
+    const onDefect = (error: unknown, path: string): void => {
+      if (this.#storeFailure) return
+      log.error('http', { path, error: error instanceof Error ? (error.stack ?? error.message) : String(error) })
+    }
+    const sync = latest(() => ({
+      ...this.#parts!.ledger.readers,
+      status: () => this.#parts!.network.syncer.ownStatus(),
+    }))
+    // First, because it may refuse its configuration, and no port should listen then.
+    this.#servers.push(
+      await startAdminServer({
+        host,
+        port: admin,
+        routes: this.#wiring.adminRoutes,
+        ...(config.adminToken !== undefined && { token: config.adminToken }),
+        control: {
+          faults: this.#links,
+          machine: this.#machine,
+          lifecycle: ownProcess({
+            dataDir: config.dataDir,
+            adminToken: config.adminToken,
+            servers: () => {
+              const [admin, open] = this.#servers
+              return { admin: admin!.listening, public: open!.listening }
+            },
+          }),
+          disconnect: peer => this.#parts!.network.disconnect(peer, 'administration'),
+          listenForBrowsers: transport => {
+            this.#browsers ??= new BrowserPeers(config, sync)
+            return this.#browsers.listen(transport)
+          },
+        },
+        onDefect,
+      }),
+    )
+    const own = latest(() => this.#parts!.view)
     const view = this.#execution?.view(own) ?? own
     const onClients = (count: number): void => metrics.get('trellis_node_event_clients').set(count)
     const events = { events: observer.events, startedAt: this.#startedAt, onClients }
@@ -320,6 +382,7 @@ export class Node {
     const { config, metrics, failed } = this.#context
     try {
       await ledger.store.checkWritable()
+      await ledger.store.sealTables()
       await ledger.runMaintenance()
       const book = new TextEncoder().encode(JSON.stringify(network.peering.keeper.book))
       await ledger.store.setSlots({ 'address-book': book })

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
 import {
   createProcess,
+  occupy,
   pauseProcess,
   play,
   resumeProcess,
   runnerProcess,
   type SimulatedProcess,
   schedule,
-  spend,
   virtualNow,
 } from './clock.ts'
 
@@ -18,7 +18,7 @@ async function run(...events: (readonly [SimulatedProcess, number, number])[]): 
   for (const [index, [process, dueMs, costMs]] of events.entries())
     schedule(process, dueMs, () => {
       ran.push([index, virtualNow() - start])
-      spend(costMs)
+      occupy(costMs)
     })
   await play(() => ran.length === events.length)
   return ran

@@ -163,8 +163,8 @@ export function resumeProcess(process: SimulatedProcess): void {
   wakeWhenFree(process)
 }
 
-/** The running event takes this much more CPU time: later events of its process, such as sending, wait for it. */
-export function spend(ms: number): void {
+/** The running event takes this much longer: later events of its process, such as sending, wait for it. */
+export function occupy(ms: number): void {
   current.busyUntil = Math.max(now, current.busyUntil) + ms
 }
 

@@ -71,15 +71,13 @@ function targetOf(world: World): ChaosTarget {
 }
 
 const lifecycleOf = (world: World): Lifecycle => ({
-  kill: async (name, { until, loss }) => ({
-    pid: await world.command(name, { kind: 'kill', until, wipe: loss?.kind === 'wipe' }),
-  }),
+  kill: (name, { until, loss }) => world.command(name, { kind: 'kill', until, loss }),
   revive: async name => void (await world.command(name, { kind: 'start' })),
-  pause: async (name, until) => ({ pid: await world.command(name, { kind: 'pause', until }) }),
+  pause: (name, until) => world.command(name, { kind: 'pause', until }),
   resume: async name => void (await world.command(name, { kind: 'resume' })),
   restart: async (name, _signal, build) => {
     if (build !== undefined) throw new Error('simulated nodes have only one build')
-    return { pid: await world.command(name, { kind: 'restart' }) }
+    return await world.command(name, { kind: 'restart' })
   },
 })
 

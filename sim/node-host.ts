@@ -15,7 +15,8 @@ import {
   type SimulatedTimer,
   schedule,
 } from './clock.ts'
-import type { HostCommand } from './packet.ts'
+import { loseData } from './disk.ts'
+import type { HostCommand, HostResult } from './packet.ts'
 import { receivedChecksum, resetSockets } from './sockets.ts'
 import { writeFile } from './stand-ins/files.ts'
 import { WITNESSED, type WitnessedChain, witness } from './witness.ts'
@@ -43,38 +44,41 @@ export class NodeHost {
   }
 
   /** Call it in the host's kernel. Resolves to the value of the `result` packet. */
-  async execute(command: HostCommand): Promise<number | null> {
+  async execute(command: HostCommand): Promise<HostResult> {
     const process = this.#process
     switch (command.kind) {
       case 'start':
         this.#undo?.close()
         this.#start()
-        return null
+        return { pid: null }
       case 'kill': {
-        if (command.wipe) await writeFile(join(this.#config.dataDir, WIPE_FILE), '')
-        this.#undoAt(command.until, () => this.#start())
-        const ended = this.#kill()
-        if (command.wipe) this.#log.info(WITNESSED, { moment: 'wiped' })
-        return ended
+        const { until, loss } = command
+        const { dataDir } = this.#config
+        this.#undoAt(until, () => this.#start())
+        const pid = this.#kill()
+        if (loss?.kind !== 'wipe') return { pid, ...(loss && { lost: loseData(dataDir, loss) }) }
+        await writeFile(join(dataDir, WIPE_FILE), '')
+        this.#log.info(WITNESSED, { moment: 'wiped' })
+        return { pid }
       }
       case 'pause':
         this.#undoAt(command.until, () => process && resumeProcess(process))
-        if (process?.state !== 'running') return null
+        if (process?.state !== 'running') return { pid: null }
         pauseProcess(process)
-        return process.id
+        return { pid: process.id }
       case 'resume':
         this.#undo?.close()
         if (process) resumeProcess(process)
-        return null
+        return { pid: null }
       case 'restart': {
         if (process) await this.#stop(process)
         const ended = this.#kill()
         this.#start()
-        return ended
+        return { pid: ended }
       }
       case 'checksum':
         this.#witness('last')
-        return receivedChecksum()
+        return { pid: null, checksum: receivedChecksum() }
     }
   }
 

@@ -1,4 +1,5 @@
 // What hosts send each other.
+import type { DataLoss, LostData } from '../api/machine-faults.ts'
 
 /** From one end of a connection to the other. */
 export type Segment =
@@ -8,15 +9,21 @@ export type Segment =
 
 /** From the runner to the host of a node. `until`: when the host undoes it, in milliseconds since the epoch. */
 export type HostCommand =
-  | { readonly kind: 'kill'; readonly until: number; readonly wipe: boolean }
+  | { readonly kind: 'kill'; readonly until: number; readonly loss?: DataLoss | undefined }
   | { readonly kind: 'pause'; readonly until: number }
   | { readonly kind: 'start' | 'resume' | 'restart' | 'checksum' }
+
+export interface HostResult {
+  /** The process that the command ended or paused. */
+  readonly pid: number | null
+  readonly lost?: LostData
+  readonly checksum?: number
+}
 
 export type Packet =
   /** `socket`: the id of the receiving end. */
   | { readonly kind: 'connect'; readonly socket: number; readonly port: number }
   | { readonly kind: 'segment'; readonly socket: number; readonly segment: Segment }
   | { readonly kind: 'command'; readonly call: number; readonly command: HostCommand }
-  /** `value`: the checksum, or the id of the process that the command ended or paused. */
-  | { readonly kind: 'result'; readonly call: number; readonly value: number | null }
+  | { readonly kind: 'result'; readonly call: number; readonly value: HostResult }
   | { readonly kind: 'log'; readonly line: string }

@@ -8,7 +8,7 @@ import { nodeConfigs } from '../operator/testnet/node-config.ts'
 import type { ExpandedTestnet } from '../operator/testnet/spec.ts'
 import { EPOCH } from './clock.ts'
 import { NodeHost } from './node-host.ts'
-import type { HostCommand } from './packet.ts'
+import type { HostCommand, HostResult } from './packet.ts'
 import { type HostMap, receiveConnect, receiveSegment } from './sockets.ts'
 import { type Envelope, sendPacket } from './wire.ts'
 
@@ -30,7 +30,7 @@ export class World {
   readonly #hosts: readonly NodeHost[]
   readonly #onLogLine: (line: string) => void
   /** Commands without a result so far. */
-  readonly #calls = new Map<number, (value: number | null) => void>()
+  readonly #calls = new Map<number, (value: HostResult) => void>()
   #lastCall = 0
 
   /** `onLogLine`: takes the lines of `log` packets. */
@@ -54,7 +54,7 @@ export class World {
   }
 
   /** For the runner. Resolves to the value of the `result` packet. */
-  command(node: string, command: HostCommand): Promise<number | null> {
+  command(node: string, command: HostCommand): Promise<HostResult> {
     const call = ++this.#lastCall
     sendPacket(this.configs.findIndex(({ name }) => name === node) + 1, { kind: 'command', call, command })
     return new Promise(resolve => this.#calls.set(call, resolve))

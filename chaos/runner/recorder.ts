@@ -182,7 +182,7 @@ function digestOf(status: NodeStatus): StatusDigest | null {
       state,
       validators,
       startedWith: status.startedWith,
-      ...(status.problem !== undefined && { problem: status.problem }),
+      ...((status.problem ?? status.storeFailure) !== undefined && { problem: status.problem ?? status.storeFailure }),
       clock: now,
       ...(status.timestamps && { timestamps: status.timestamps }),
       lagMs,

@@ -38,7 +38,7 @@ function publicApp({ view, sync, usage, metrics, events, onDefect }: PublicOptio
   app.disable('x-powered-by')
   app.disable('etag')
 
-  // A kubelet restarts a node whose /healthz fails, which is what a node with a failed disk needs.
+  // A kubelet restarts a node whose /healthz fails, which helps a node whose disk or execution client does not recover.
   app.get('/healthz', (_request, response) => {
     const reason = view.storeFailure()
     response.status(reason === undefined ? 200 : 503).json({ ok: reason === undefined, ...(reason && { reason }) })

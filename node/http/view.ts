@@ -69,7 +69,7 @@ export type Submission =
 export interface NodeReader {
   /** Able to serve: the store is open, the stack listens. */
   ready(): boolean
-  /** Why the store has failed; undefined while it works. Only a restart can change it back. */
+  /** Why the store has failed; undefined while it works. The node opens it again by itself when it can. */
   storeFailure(): string | undefined
   /** Why its client has stopped working. Unlike a failed store, this is no reason to restart the node. */
   problem?(): string | undefined

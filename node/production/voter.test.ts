@@ -73,7 +73,10 @@ test('syncs a vote to the disk before it sends it', async () => {
   })
   await voter.join(0)
   await grow(voter, 4)
-  expect(written).toEqual([[[expect.objectContaining({ key: 's:last-vote' })], { sync: true }], 'fulfilled'])
+  expect(written).toEqual([
+    [expect.arrayContaining([expect.objectContaining({ key: 's:last-vote' })]), { sync: true }],
+    'fulfilled',
+  ])
 })
 
 test('waits for more blocks after an orphaned vote, up to half an interval, and for fewer as finality advances', async () => {

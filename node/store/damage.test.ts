@@ -71,6 +71,44 @@ test.each<{ what: string; damage: (table: string) => void }>([
   await store.close()
 })
 
+function flip(path: string, share: number): void {
+  const bytes = readFileSync(path)
+  bytes[Math.floor(share * bytes.length)]! ^= 0xff
+  writeFileSync(path, bytes)
+}
+const cut = (path: string, share: number): void => truncateSync(path, Math.floor(share * statSync(path).size))
+
+/** Its log then has a synced vote in the middle of 40 blocks. */
+async function useStore(): Promise<void> {
+  const store = (await opened()) as Store
+  for (let height = 1; height <= 40; height++) {
+    await store.putBlock({ hash: hash(BLOCKS + height), height, header: randomBytes(100), body: randomBytes(8_000) })
+    if (height === 20) await store.setSlot('last-vote', Uint8Array.of(7), { sync: true })
+  }
+  await store.close()
+}
+
+test.each<[string, string, () => void]>([
+  ['a changed byte in its log', 'its log has a gap', () => flip(file(/\.log$/), 0.2)],
+  ['a log that ends before a sync', 'lost writes that were synced', () => cut(file(/\.log$/), 0.4)],
+  ['a changed byte in a table', '.ldb has changed', () => flip(file(/\.ldb$/), 0.5)],
+  ['a record of syncs that is cut short', 'SYNCED has changed', () => cut(file(/^SYNCED$/), 0.5)],
+])('a store with %s, which LevelDB would open, is refused', async (_, words, damage) => {
+  await useStore()
+  damage()
+  expect(await opened()).toMatchObject({ code: 'damaged', message: expect.stringContaining(words) })
+})
+
+test('a store that lost only what it had not synced is opened', async () => {
+  await useStore()
+  cut(file(/\.log$/), 0.7)
+  cut(file(/^SYNCED$/), 0)
+  cut(file(/^CHECKSUMS$/), 0.5)
+  const store = (await opened()) as Store
+  expect([await store.slot('last-vote'), await store.has(hash(BLOCKS + 40))]).toEqual([Uint8Array.of(7), false])
+  await store.close()
+})
+
 test('a lock left by a killed process does not block the next start', async () => {
   expect(existsSync(join(directory, 'LOCK'))).toBe(true)
   writeFileSync(join(directory, 'LOCK'), '4711')
@@ -85,6 +123,7 @@ test('a directory that takes no more files is detected before the store needs on
   rmSync(directory, { recursive: true })
   writeFileSync(directory, 'a file in its place')
   await expect(store.checkWritable()).rejects.toMatchObject({ code: 'unwritable' })
+  await expect(store.setSlot('last-vote', Uint8Array.of(7))).rejects.toMatchObject({ code: 'unwritable' })
   await store.close()
 })
 

@@ -149,7 +149,7 @@ export class Snapshots {
   }
 }
 
-/** Certificates survive a restart, or a node alone would forget what is final. */
+/** Certificates survive a power loss, and with them all blocks before them, or a node alone would forget what is final. */
 export async function saveCertificates(chain: Chain, store: Store): Promise<void> {
   const parts = chain.certificates().map(encodeCertificate)
   const bytes = new Uint8Array(parts.reduce((sum, part) => sum + 4 + part.length, 0))
@@ -160,7 +160,7 @@ export async function saveCertificates(chain: Chain, store: Store): Promise<void
     bytes.set(part, offset + 4)
     offset += 4 + part.length
   }
-  await store.setSlot('certificates', bytes)
+  await store.setSlot('certificates', bytes, { sync: true })
 }
 
 function* decodeCertificates(bytes: Uint8Array | undefined): Generator<ReturnType<typeof decodeCertificate>> {

@@ -38,13 +38,12 @@ export function storeErrorOf(directory: string, error: unknown): StoreError | un
       'in-use',
       `data directory ${directory} is in use by another process: stop that node or give this one its own directory`,
     )
-  if (isFull.test(text))
-    return because('full', `the disk of data directory ${directory} is full: free space and restart the node`)
+  if (isFull.test(text)) return because('full', `the disk of data directory ${directory} is full: free some space`)
   if (isDamaged.test(text)) return damagedStore(directory, detail, error)
   if (isUnwritable.test(text))
     return because(
       'unwritable',
-      `data directory ${directory} cannot be written (${detail}): restart the node once it can be`,
+      `data directory ${directory} cannot be written (${detail}): check its disk and its permissions`,
     )
   return undefined
 }

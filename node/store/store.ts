@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
 import { fromHex, toHex } from '../chain/hex.ts'
 import type { Hash } from '../chain/types.ts'
+import { type Operation, Seal } from './seal.ts'
 import { damagedStore, StoreError, storeErrorOf } from './store-error.ts'
 
 export interface StoredBlock {
@@ -47,25 +48,29 @@ const heightKey = (height: number): string => height.toString(16).padStart(14, '
 
 /**
  * Writes are handed to the kernel before a call resolves (LevelDB flushes its log on every write), so what was
- * stored survives `kill -9`; only a power loss could take the last writes, unless they were synced.
+ * stored survives `kill -9`; only a power loss could take the last writes, unless they were synced. A sync also
+ * covers all earlier writes.
  */
 export class Store {
   readonly #db: ClassicLevel<string, Uint8Array>
+  readonly #seal: Seal
   readonly #onFailure: (error: StoreError) => void
   /** Settles when the batch being written is. */
   #turn: Promise<unknown> = Promise.resolve()
   /** Operations that wait for their turn. Each caller waits for its result, so the callers' limits bound this. */
   #pending: { readonly operations: Operation[]; readonly written: Promise<void>; sync: boolean } | undefined
   #base = 0
+  #failure: StoreError | undefined
 
-  private constructor(db: ClassicLevel<string, Uint8Array>, onFailure: (error: StoreError) => void) {
+  private constructor(db: ClassicLevel<string, Uint8Array>, seal: Seal, onFailure: (error: StoreError) => void) {
+    this.#seal = seal
     this.#db = db
     this.#onFailure = onFailure
   }
 
   /**
    * Opens or creates the directory for the chain `genesis`. Throws StoreError. `onFailure` is called for every later
-   * failure to read or write; LevelDB then takes no more writes until it is opened again.
+   * failure to read or write; the store then takes no more writes.
    */
   static async open(
     directory: string,
@@ -74,6 +79,8 @@ export class Store {
   ): Promise<Store> {
     // Before the database object exists: it opens itself on creation.
     await refuseHeadless(directory)
+    const seal = new Seal(directory)
+    await seal.checkTables().catch(error => Promise.reject(storeErrorOf(directory, error) ?? error))
     const db = new ClassicLevel<string, Uint8Array>(directory, {
       valueEncoding: 'view',
       // Small testnets, many processes on one machine: little cache, the operating system has its own.
@@ -85,8 +92,10 @@ export class Store {
     } catch (error) {
       throw storeErrorOf(directory, error) ?? error
     }
-    const store = new Store(db, onFailure)
+    const store = new Store(db, seal, onFailure)
     try {
+      await seal.checkBatches(db)
+      await seal.coverTables(db)
       const found = await store.slot('genesis')
       if (found === undefined) await store.setSlot('genesis', fromHex(genesis))
       else if (toHex(found) !== genesis)
@@ -98,7 +107,7 @@ export class Store {
       if (base) store.#base = Number.parseInt(toHex(base), 16)
     } catch (error) {
       await db.close()
-      throw error
+      throw storeErrorOf(directory, error) ?? error
     }
     return store
   }
@@ -109,23 +118,34 @@ export class Store {
     return storeErrorOf(location, error) ?? damagedStore(location, (error as Error).message, error)
   }
 
+  /** The first failure to read or write. */
+  get failure(): StoreError | undefined {
+    return this.#failure
+  }
+
   /** Throws StoreError when the directory takes no new files: LevelDB itself notices only when it needs one. */
   async checkWritable(): Promise<void> {
-    const probe = join(this.#db.location, PROBE_FILE)
     await this.#guard(async () => {
-      await writeFile(probe, 'yes')
-      await rm(probe, { force: true })
+      await probeDirectory(this.#db.location)
       await access(join(this.#db.location, 'CURRENT'))
     })
   }
 
-  /** Keeps a block. Resolves when it would survive a crash of this process. */
-  async putBlock(block: StoredBlock): Promise<void> {
-    await this.#write([
-      { type: 'put', key: `b:${block.hash}`, value: block.header },
-      ...(block.body ? [{ type: 'put' as const, key: `t:${block.hash}`, value: block.body }] : []),
-      { type: 'put', key: `x:${heightKey(block.height)}:${block.hash}`, value: new Uint8Array() },
-    ])
+  /** Lets the next start notice damage to the tables that exist now. */
+  async sealTables(): Promise<void> {
+    await this.#guard(() => this.#seal.coverTables(this.#db))
+  }
+
+  /** Keeps a block. Resolves when it would survive a crash of this process, or with `sync` a power loss. */
+  async putBlock(block: StoredBlock, { sync = false } = {}): Promise<void> {
+    await this.#write(
+      [
+        { type: 'put', key: `b:${block.hash}`, value: block.header },
+        ...(block.body ? [{ type: 'put' as const, key: `t:${block.hash}`, value: block.body }] : []),
+        { type: 'put', key: `x:${heightKey(block.height)}:${block.hash}`, value: new Uint8Array() },
+      ],
+      sync,
+    )
   }
 
   /** Keeps headers of a snapshot. A restart ignores them until `setBase`. */
@@ -138,20 +158,23 @@ export class Store {
     return this.#base
   }
 
-  /** Moves the store to a snapshot, atomically. `main` is the new main chain from height 1 to the snapshot's block. */
+  /** Moves the store to a snapshot, atomically, and syncs. `main` is the new main chain from height 1 to the snapshot's block. */
   async setBase(main: readonly Hash[], snapshot: Uint8Array): Promise<void> {
     const above = Math.max(0, (await this.mainHeight()) - main.length)
-    await this.#write([
-      ...Array.from(
-        { length: above },
-        (_, index): Operation => ({ type: 'del', key: `m:${heightKey(main.length + 1 + index)}` }),
-      ),
-      ...main.map(
-        (hash, index): Operation => ({ type: 'put', key: `m:${heightKey(index + 1)}`, value: fromHex(hash) }),
-      ),
-      { type: 'put', key: 's:snapshot', value: snapshot },
-      { type: 'put', key: 's:base', value: fromHex(heightKey(main.length)) },
-    ])
+    await this.#write(
+      [
+        ...Array.from(
+          { length: above },
+          (_, index): Operation => ({ type: 'del', key: `m:${heightKey(main.length + 1 + index)}` }),
+        ),
+        ...main.map(
+          (hash, index): Operation => ({ type: 'put', key: `m:${heightKey(index + 1)}`, value: fromHex(hash) }),
+        ),
+        { type: 'put', key: 's:snapshot', value: snapshot },
+        { type: 'put', key: 's:base', value: fromHex(heightKey(main.length)) },
+      ],
+      true,
+    )
     this.#base = main.length
   }
 
@@ -298,7 +321,9 @@ export class Store {
     const { operations, written, sync } = this.#pending!
     this.#pending = undefined
     this.#turn = written.catch(() => undefined)
-    await this.#guard(() => (sync ? this.#db.batch(operations, { sync }) : this.#db.batch(operations)))
+    // After a write that failed halfway, LevelDB would append records that it cannot find again.
+    if (this.#failure) throw this.#failure
+    await this.#guard(() => this.#seal.write(this.#db, operations, sync))
   }
 
   async #get(key: string): Promise<Uint8Array | undefined> {
@@ -311,6 +336,7 @@ export class Store {
     } catch (error) {
       const failure = storeErrorOf(this.#db.location, error)
       if (failure === undefined) throw error
+      this.#failure ??= failure
       this.#onFailure(failure)
       throw failure
     }
@@ -322,7 +348,16 @@ function view(value: Uint8Array | undefined): Uint8Array | undefined {
   return value && new Uint8Array(value.buffer, value.byteOffset, value.length)
 }
 
-type Operation = { type: 'put'; key: string; value: Uint8Array } | { type: 'del'; key: string }
+/** Rejects with StoreError when the directory takes no new files. */
+export async function probeDirectory(directory: string): Promise<void> {
+  const probe = join(directory, PROBE_FILE)
+  try {
+    await writeFile(probe, 'yes')
+    await rm(probe, { force: true })
+  } catch (error) {
+    throw storeErrorOf(directory, error) ?? error
+  }
+}
 
 /** Without the file CURRENT LevelDB takes a directory for a new one, and deletes its tables. */
 async function refuseHeadless(directory: string): Promise<void> {

@@ -168,7 +168,7 @@ export class Importer {
     const running = this.#inFlight.get(hash)
     if (running !== undefined) return running.outcome
     const ready = this.#verifyTransactions(block).then(async bad => {
-      if (bad === undefined) await this.#keep(block, hash)
+      if (bad === undefined) await this.#keep(block, hash, from === 'self')
       return bad
     })
     ready.catch(() => undefined)
@@ -212,14 +212,20 @@ export class Importer {
     return { kind: 'invalid', code: 'bad-signature', message: 'a transaction signature is invalid' }
   }
 
-  /** Stores the block before the chain shows it to any other part. A restart executes stored blocks again. */
-  async #keep(block: Block, hash: Hash): Promise<void> {
-    await this.#parts.store.putBlock({
-      hash,
-      height: block.header.message.height,
-      header: encodeHeader(block.header),
-      body: encodeBody(block.transactions),
-    })
+  /**
+   * Stores the block before the chain shows it to any other part. A restart executes stored blocks again. A producer that lost
+   * its own block with its power could sign another one on the same parent.
+   */
+  async #keep(block: Block, hash: Hash, isOwn: boolean): Promise<void> {
+    await this.#parts.store.putBlock(
+      {
+        hash,
+        height: block.header.message.height,
+        header: encodeHeader(block.header),
+        body: encodeBody(block.transactions),
+      },
+      { sync: isOwn },
+    )
   }
 
   async #execute(block: CheckedBlock, hash: Hash, from: string, receivedAt: number): Promise<ImportOutcome> {

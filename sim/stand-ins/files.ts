@@ -1,19 +1,30 @@
-// In the place of node:fs/promises: files in memory, of which nodes use only names and small texts.
+// In the place of node:fs/promises: the files of sim/disk.ts, of which nodes use only names and small texts.
 import { dirname, sep } from 'node:path'
-import { runMap } from '../run-map.ts'
+import { files, type SimulatedFile, TextFile } from '../disk.ts'
+import { diskCall } from '../machine.ts'
 
-const files = runMap<string, string>()
-
-function existing(path: string): string {
-  const text = files.get(path)
-  if (text === undefined) throw Object.assign(new Error(`ENOENT: no such file, '${path}'`), { code: 'ENOENT' })
-  return text
+function existing(path: string): SimulatedFile {
+  const file = files.get(path)
+  if (file === undefined) throw Object.assign(new Error(`ENOENT: no such file, '${path}'`), { code: 'ENOENT' })
+  return file
 }
 
 export const access = async (path: string): Promise<void> => void existing(path)
-export const readFile = async (path: string): Promise<string> => existing(path)
-export const stat = async (path: string): Promise<{ size: number }> => ({ size: existing(path).length })
-export const writeFile = async (path: string, text: string): Promise<void> => void files.set(path, text)
+export const stat = async (path: string): Promise<{ size: number }> => ({ size: existing(path).size })
+export async function readFile(path: string): Promise<string> {
+  const file = existing(path)
+  if (!(file instanceof TextFile)) throw new Error(`reading ${path} is not simulated`)
+  return file.text
+}
+export async function writeFile(path: string, text: string, { flush = false } = {}): Promise<void> {
+  const file = new TextFile('', false)
+  files.set(path, file)
+  if (text !== '') await diskCall('write', path)
+  file.text = text
+  if (!flush) return
+  await diskCall('fsync', path)
+  file.isSynced = true
+}
 export const readdir = async (path: string): Promise<string[]> =>
   [...files.keys()].filter(file => dirname(file) === path).map(file => file.slice(path.length + sep.length))
 export async function rm(path: string): Promise<void> {

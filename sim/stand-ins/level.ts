@@ -1,7 +1,8 @@
-// In the place of classic-level: what node/store uses of it, in memory. Data stay after the process that wrote them.
-import { join } from 'node:path'
-import { runMap } from '../run-map.ts'
-import { rm, writeFile } from './files.ts'
+// In the place of classic-level: what node/store uses of it, on the simulated disk.
+import { dirname, join } from 'node:path'
+import { files, TextFile } from '../disk.ts'
+import { type LevelOperation, LogFile, TableFile } from '../level-files.ts'
+import { diskCall } from '../machine.ts'
 
 interface Range {
   readonly gte: string
@@ -9,53 +10,98 @@ interface Range {
   readonly reverse?: boolean
   readonly limit?: number
 }
-type Operation =
-  | { readonly type: 'put'; readonly key: string; readonly value: Uint8Array }
-  | { readonly type: 'del'; readonly key: string }
 
-interface Data {
-  readonly values: Map<string, Uint8Array>
-  /** Keys in order, by their first letter; absent after a change. */
-  readonly sorted: Map<string, string[]>
+/** A longer log becomes a part of the table. Less than in a real node, because it keeps overwritten values in memory. */
+const MAX_LOG_BYTES = 256 * 1_024
+const MANIFEST = 'MANIFEST-000001'
+const LEVEL_FILE = /\/(CURRENT|MANIFEST-\d+|\d+\.(log|ldb))$/
+
+const corruption = (what: string): Error =>
+  Object.assign(new Error(`Corruption: ${what}`), { code: 'LEVEL_CORRUPTION' })
+
+function apply(values: Map<string, Uint8Array>, operation: LevelOperation): void {
+  if (operation.type === 'put') values.set(operation.key, operation.value)
+  else values.delete(operation.key)
 }
-const byLocation = runMap<string, Data>()
 
 export class ClassicLevel {
   readonly location: string
-  readonly #data: Data
+  #values = new Map<string, Uint8Array>()
+  /** Keys in order, by their first letter; absent after a change. */
+  readonly #sorted = new Map<string, string[]>()
+  /** In the names of its table and its log. */
+  #number = 0
+  #log = new LogFile()
 
   constructor(location: string) {
     this.location = location
-    this.#data = byLocation.get(location) ?? { values: new Map(), sorted: new Map() }
-    byLocation.set(location, this.#data)
   }
 
   static async destroy(location: string): Promise<void> {
-    byLocation.delete(location)
-    await rm(location)
+    for (const path of [...files.keys()]) if (dirname(path) === location && LEVEL_FILE.test(path)) files.delete(path)
   }
 
   async open(): Promise<void> {
-    await writeFile(join(this.location, 'CURRENT'), '')
+    const [current, manifest] = ['CURRENT', MANIFEST].map(name => files.get(join(this.location, name)) as TextFile)
+    if (current) {
+      if (current.text !== `${MANIFEST}\n`) throw corruption('CURRENT names no manifest')
+      if (!/^\d+\n$/.test(manifest!.text)) throw corruption('the manifest cannot be read')
+      this.#number = Number(manifest!.text)
+      const table = files.get(this.#path('ldb')) as TableFile
+      if (table.isCutShort) throw corruption('not an sstable')
+      this.#values = new Map(table.values)
+      for (const operation of (files.get(this.#path('log')) as LogFile).read()) apply(this.#values, operation)
+    }
+    await this.#writeTable()
   }
 
   async close(): Promise<void> {}
 
   async get(key: string): Promise<Uint8Array | undefined> {
-    return this.#data.values.get(key)
+    return this.#values.get(key)
   }
 
-  async batch(operations: readonly Operation[]): Promise<void> {
-    const { values, sorted } = this.#data
-    for (const operation of operations) {
-      const { key } = operation
-      if (operation.type === 'put' && values.has(key)) values.set(key, operation.value.slice())
-      else {
-        if (operation.type === 'put') values.set(key, operation.value.slice())
-        else values.delete(key)
-        sorted.delete(key[0]!)
-      }
+  /** Calls must not overlap. */
+  async batch(given: readonly LevelOperation[], { sync = false } = {}): Promise<void> {
+    const operations = given.map(each => (each.type === 'put' ? { ...each, value: each.value.slice() } : each))
+    if (this.#log.size > MAX_LOG_BYTES) await this.#writeTable()
+    let isWhole = false
+    try {
+      await diskCall('write', this.#path('log'))
+      isWhole = true
+    } finally {
+      this.#log.append(operations, isWhole)
     }
+    if (sync) {
+      await diskCall('fsync', this.#path('log'))
+      this.#log.sync()
+    }
+    for (const operation of operations) {
+      if (operation.type === 'del' || !this.#values.has(operation.key)) this.#sorted.delete(operation.key[0]!)
+      apply(this.#values, operation)
+    }
+  }
+
+  /** For `leveldb.sstables`. */
+  getProperty(): string {
+    return `--- level 0 ---\n ${this.#number}:0[]\n`
+  }
+
+  #path(extension: 'log' | 'ldb'): string {
+    return `${this.location}/${String(this.#number).padStart(6, '0')}.${extension}`
+  }
+
+  /** Syncs all values, and begins an empty log. */
+  async #writeTable(): Promise<void> {
+    await diskCall('write', this.#path('ldb'))
+    await diskCall('fsync', this.#path('ldb'))
+    for (const extension of ['log', 'ldb'] as const) files.delete(this.#path(extension))
+    this.#number++
+    this.#log = new LogFile()
+    files.set(this.#path('log'), this.#log)
+    files.set(this.#path('ldb'), new TableFile(new Map(this.#values)))
+    files.set(join(this.location, MANIFEST), new TextFile(`${this.#number}\n`, true))
+    files.set(join(this.location, 'CURRENT'), new TextFile(`${MANIFEST}\n`, true))
   }
 
   keys(range: Range): { all(): Promise<string[]>; [Symbol.asyncIterator](): AsyncIterator<string> } {
@@ -69,7 +115,7 @@ export class ClassicLevel {
   }
 
   values(range: Range): { all(): Promise<Uint8Array[]> } {
-    const values = this.#keysIn(range).map(key => this.#data.values.get(key)!)
+    const values = this.#keysIn(range).map(key => this.#values.get(key)!)
     return { all: async () => values }
   }
 
@@ -78,10 +124,9 @@ export class ClassicLevel {
   }
 
   #keysIn({ gte, lt, reverse = false, limit = Number.POSITIVE_INFINITY }: Range): string[] {
-    const { values, sorted } = this.#data
     const first = gte[0]!
-    const all = sorted.get(first) ?? [...values.keys()].filter(key => key[0] === first).sort()
-    sorted.set(first, all)
+    const all = this.#sorted.get(first) ?? [...this.#values.keys()].filter(key => key[0] === first).sort()
+    this.#sorted.set(first, all)
     const keys = all.filter(key => key >= gte && key < lt)
     return (reverse ? keys.reverse() : keys).slice(0, limit)
   }

@@ -1,8 +1,8 @@
 // In the place of node/validation/signature.ts and its threads. Nodes verify the same signatures, so results are shared.
 import type { SignatureJob } from '../../node/chain/types.ts'
 import { areSigned as verify } from '../../node/validation/signature.ts'
-import { spend } from '../clock.ts'
 import { costMs } from '../costs.ts'
+import { spend } from '../machine.ts'
 import { keyOfBytes, sharingResults } from './shared-results.ts'
 
 const verifyOnce = sharingResults(

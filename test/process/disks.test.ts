@@ -1,5 +1,5 @@
-// Nodes whose data is damaged or cannot be written, in a testnet of this machine: one of them is one node's trouble, and
-// `trellis restart` ends it.
+// Nodes whose data is damaged or cannot be written, in a testnet of this machine: one of them is one node's trouble, from
+// which it recovers.
 // @module-tag full
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
@@ -47,28 +47,16 @@ async function equivocations(): Promise<unknown[]> {
   return ((await answer.json()) as { equivocations: unknown[] }).equivocations
 }
 
-test('nodes with a damaged store do not stop the others, and `restart --wipe` brings them back', async () => {
+test('nodes with a damaged store sync their chain again', async () => {
   await cli.run('up', file, '--detach')
-  await grows('boot-0', 6)
+  const height = await grows('boot-0', 6)
   await cli.run('down', 'disks', '--keep-data')
   const manifest = readdirSync(dataOf('miner-0')).find(name => name.startsWith('MANIFEST'))!
   truncateSync(join(dataOf('miner-0'), manifest), 10)
   // LevelDB itself would take it for an empty one.
   rmSync(join(dataOf('boot-0'), 'CURRENT'))
 
-  const up = await cli.run('up', file, '--detach')
-  for (const node of ['miner-0', 'boot-0'])
-    expect(up.stderr).toMatch(
-      new RegExp(`${node} cannot run: data directory .* is damaged .*restart disks ${node} --wipe`),
-    )
-  expect(up.code).toBe(1)
-  const height = await grows('miner-1', 1)
-
-  for (const node of ['miner-0', 'boot-0'])
-    expect(await cli.run('restart', node, '--wipe')).toMatchObject({
-      code: 0,
-      stdout: `${node} is ready again and syncs from the others\n`,
-    })
+  expect(await cli.run('up', file, '--detach')).toMatchObject({ code: 0 })
   await eventually(
     async () => (await heightOf('miner-0')) > height && (await heightOf('boot-0')) > height,
     () => nodes.records(),
@@ -76,6 +64,21 @@ test('nodes with a damaged store do not stop the others, and `restart --wipe` br
   await grows('miner-0', 8)
   // It has forgotten its votes, and casts none against them.
   expect(await equivocations()).toEqual([])
+})
+
+test('the only validator keeps its damaged store, until `restart --wipe`', async () => {
+  const alone = cli.file('alone.yaml', testnet.replace('count: 3', 'count: 1'))
+  await cli.run('up', alone, '--detach')
+  await cli.run('down', 'disks', '--keep-data')
+  rmSync(join(dataOf('miner-0'), 'CURRENT'))
+
+  const up = await cli.run('up', alone, '--detach')
+  expect(up.stderr).toMatch(/miner-0 cannot run: data directory .* is damaged .*restart disks miner-0 --wipe/)
+  expect(up.code).toBe(1)
+  expect(await cli.run('restart', 'miner-0', '--wipe')).toMatchObject({
+    code: 0,
+    stdout: 'miner-0 is ready again and syncs from the others\n',
+  })
 })
 
 /** A small file system in the place of a node's data; undefined where that takes rights that we do not have. */

@@ -185,50 +185,50 @@ function freeDisk(directory: string): void {
 }
 
 describe('a full disk', () => {
-  it.for(['miner-0', 'full-0'])(
-    'takes %s out of the network until it starts again with space',
-    async (name, { skip }) => {
-      const disk = tinyDisk(4_096)
-      if (disk === undefined) return skip('needs root on Linux to mount a small file system')
-      const filler = join(disk, 'filler')
-      const height = async () => (await network.status(name)).head.height
-      try {
-        await create(config => (config.name === name ? { ...config, dataDir: join(disk, 'data') } : config))
-        fill(filler)
-        await network.launch(name)
-        expect(await refusal(name)).toMatch(/free space and restart/)
+  it.for(['miner-0', 'full-0'])('takes %s out of the network until there is space again', async (name, { skip }) => {
+    const disk = tinyDisk(4_096)
+    if (disk === undefined) return skip('needs root on Linux to mount a small file system')
+    const filler = join(disk, 'filler')
+    const height = async () => (await network.status(name)).head.height
+    try {
+      await create(config => (config.name === name ? { ...config, dataDir: join(disk, 'data') } : config))
+      fill(filler)
+      await network.launch(name)
+      expect(await refusal(name)).toMatch(/free some space/)
 
-        rmSync(filler)
-        await network.start()
-        await until('some blocks', 15_000, async () => (await height()) >= 3)
-        const reached = await height()
-        fill(filler)
-        const { host, http } = network.node(name).config.listen
-        const readiness = async () => {
-          const answer = await fetch(`http://${host}:${http}/readyz`)
-          return { status: answer.status, body: (await answer.json()) as unknown }
-        }
-        await until('it is not ready', 15_000, async () => (await readiness()).status === 503)
-        const reason = expect.stringMatching(/disk of data directory .* is full: free space and restart/)
-        expect(await readiness()).toMatchObject({ body: { ready: false, reason } })
-        await expect
-          .poll(() => network.status(name), { timeout: 30_000 })
-          .toMatchObject({ storeFailure: reason, peers: { inbound: 0, outbound: 0 } })
-        // Logged once, although more writes fail after it. The node still stops in order.
-        expect((await network.log(name)).match(/"level":"error".*no longer ready/g)).toHaveLength(1)
-        await network.kill(name, 'SIGTERM')
-        expect(network.node(name).process?.exitCode).toBe(0)
-
-        rmSync(filler)
-        await network.start(name)
-        expect(await height()).toBeGreaterThanOrEqual(reached)
-        await until('more blocks', 15_000, async () => (await height()) >= reached + 3)
-      } finally {
-        await network?.stop()
-        freeDisk(disk)
+      rmSync(filler)
+      await network.start()
+      await until('some blocks', 15_000, async () => (await height()) >= 3)
+      const reached = await height()
+      fill(filler)
+      const { host, http } = network.node(name).config.listen
+      const readiness = async () => {
+        const answer = await fetch(`http://${host}:${http}/readyz`)
+        return { status: answer.status, body: (await answer.json()) as unknown }
       }
-    },
-  )
+      await until('it is not ready', 15_000, async () => (await readiness()).status === 503)
+      const reason = expect.stringMatching(/disk of data directory .* is full: free some space/)
+      expect(await readiness()).toMatchObject({ body: { ready: false, reason } })
+      await expect
+        .poll(() => network.status(name), { timeout: 30_000 })
+        .toMatchObject({ storeFailure: reason, peers: { inbound: 0, outbound: 0 } })
+      // Logged once, although more writes fail after it.
+      expect((await network.log(name)).match(/"level":"error".*no longer ready/g)).toHaveLength(1)
+
+      rmSync(filler)
+      await until('it is ready again', 15_000, async () => (await readiness()).status === 200)
+      expect(await height()).toBeGreaterThanOrEqual(reached)
+      await until('more blocks', 15_000, async () => (await height()) >= reached + 3)
+
+      fill(filler)
+      await until('it is not ready', 15_000, async () => (await readiness()).status === 503)
+      await network.kill(name, 'SIGTERM')
+      expect(network.node(name).process?.exitCode).toBe(0)
+    } finally {
+      await network?.stop()
+      freeDisk(disk)
+    }
+  })
 })
 
 function fill(file: string): void {

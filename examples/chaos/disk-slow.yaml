@@ -1,0 +1,18 @@
+# Each write and sync of two miners takes 100 ms longer. Finality continues.
+#   trellis chaos run examples/chaos/disk-slow.yaml
+apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata:
+  name: disk-slow
+spec:
+  testnet: quickstart
+  faults:
+    - name: slow
+      duration: 20s
+      select:
+        names: [miner-1, miner-2]
+      disk: { delay: 100ms }
+  during:
+    finality: advances
+  heal:
+    within: 30s

@@ -1,0 +1,18 @@
+# Two miners get a twentieth of a core each. Finality continues, and they catch up afterwards.
+#   trellis chaos run examples/chaos/slow-cpu.yaml
+apiVersion: trellis.dev/v1alpha1
+kind: ChaosExperiment
+metadata:
+  name: slow-cpu
+spec:
+  testnet: quickstart
+  faults:
+    - name: slow
+      duration: 20s
+      select:
+        names: [miner-1, miner-2]
+      cpu: { limit: 50m }
+  during:
+    finality: advances
+  heal:
+    within: 30s

@@ -1,0 +1,100 @@
+// Our node under power losses, faults of its disk and a slow CPU, in virtual time.
+// @module-tag untimed
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import { experimentKind } from '../../api/check/experiment.ts'
+import { testnetKind } from '../../api/check/testnet.ts'
+import { stacks } from '../../api/stacks.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
+import { fastRng } from '../../foundation/random.ts'
+import { Simulator } from '../../operator/local/simulator.ts'
+import { parseDraft } from '../campaign/draw.ts'
+import { commandLine, experimentYaml } from '../local/command-line.ts'
+import { passingRun } from '../support/simulated-run.ts'
+
+const header = { apiVersion: 'trellis.dev/v1alpha1', metadata: { name: 'small' } }
+const testnet = (stack = 'websocket', consensus = 'chain') => ({
+  ...header,
+  kind: 'Testnet',
+  spec: {
+    network: { stack, topology: { shape: 'full' } },
+    chain: { consensus, blockInterval: '500ms', finality: { checkpointInterval: 4 } },
+    groups: [{ name: 'miner', role: 'miner', count: 3 }],
+  },
+})
+
+const cli = commandLine()
+const simulator = new Simulator(join(import.meta.dirname, '../../dist/sim.js'))
+afterAll(() => {
+  simulator.stop()
+  return cli.remove()
+})
+
+/**
+ * Some validators lose power twice. A slow disk lets that happen between a write and its sync. In every second case the first
+ * of them is cut off meanwhile, so that no peer can give it back what it has lost.
+ */
+function powerLosses(seed: number) {
+  const rng = fastRng(`power ${seed}`)
+  const ms = (from: number, to: number): string => `${Math.round(from + rng() * (to - from))}ms`
+  const select = { names: ['miner-0', 'miner-1', 'miner-2'].slice(0, 1 + (seed % 3)) }
+  const cut = { name: 'cut', at: '3500ms', duration: '20s', select: { names: ['miner-0'] } }
+  const faults = [
+    { name: 'slow', duration: '12s', select, disk: { delay: ms(1, 80) } },
+    { name: 'first', at: ms(3_100, 3_400), duration: '1s', select, powerLoss: {} },
+    { name: 'second', at: ms(7_000, 11_000), duration: '1s', select, powerLoss: { stagger: ms(0, 300) } },
+    ...(seed % 2 === 0 ? [{ ...cut, partition: { shape: 'isolate' } }] : []),
+  ]
+  return { ...header, kind: 'ChaosExperiment', spec: { testnet: 'small', faults } }
+}
+
+async function expectSurvival(from: number, count: number): Promise<void> {
+  const failures: string[] = []
+  let droppedBytes = 0
+  for (let seed = from; seed < from + count; seed++) {
+    const record = await simulator.run({
+      testnet: parseDraft(seed % 5 === 0 ? testnet('kademlia', 'dag') : testnet(), testnetKind),
+      experiment: parseDraft(powerLosses(seed), experimentKind),
+      seed: `${seed}`,
+      processes: 1,
+    })
+    const { result, reason, findings } = judge(record)
+    if (result !== 'passed') failures.push(`seed ${seed}: ${reason}`)
+    droppedBytes += findings[0]!.figures.droppedBytes ?? 0
+  }
+  expect(failures).toEqual([])
+  expect(droppedBytes).toBeGreaterThan(0)
+}
+
+test('validators that lose power keep their final blocks, and never sign twice', () => expectSurvival(1, 6))
+
+test.for(Array.from({ length: 20 }, (_, index) => 1 + 50 * index))(
+  'the same holds for 50 seeds from %i on',
+  { tags: 'full', timeout: 600_000 },
+  from => expectSurvival(from, 50),
+)
+
+async function logOf(action: string, stack?: string): Promise<string> {
+  const fault = `{ name: fault, at: 5s, duration: 10s, select: { names: [miner-0] }, ${action} }`
+  await passingRun(cli, experimentYaml('small', fault), JSON.stringify(testnet(stack)), '--log', 'nodes.log')
+  return cli.read('nodes.log')
+}
+
+test('a node with a full disk says why it is not ready, and recovers without a restart', async () => {
+  const log = await logOf('disk: { full: true }')
+  expect(log).toMatch(/no longer ready.*is full[\s\S]*ready again/)
+  expect(log.match(/"starting"/g)).toHaveLength(3)
+})
+
+test.for(stacks)('on %s a node recovers from I/O errors', { tags: 'full' }, async stack => {
+  expect(await logOf('disk: { errors: 10% }', stack)).toMatch(/no longer ready.*EIO[\s\S]*ready again/)
+})
+
+test.for(['*.log', '*.ldb', 'MANIFEST-*', '*'].flatMap(file => ['flip', 'truncate'].map(how => ({ file, how }))))(
+  'a node notices a $how of $file, and syncs again',
+  { tags: 'full' },
+  async ({ file, how }) => {
+    const log = await logOf(`disk: { damage: { file: '${file}', how: ${how}, at: 20% } }`)
+    expect(log.match(/deleting its damaged chain/g)).toHaveLength(1)
+  },
+)
