@@ -57,7 +57,10 @@ const faultHints = new Map([
 
 export const experimentKind: Kind<ChaosExperiment> = {
   ...runKind,
-  hint: ([, list, , ...below]) => (list === 'faults' ? faultHints.get(below.join('.')) : undefined),
+  hint: ([, section, field, ...below]) => {
+    if (section === 'heal' && field === 'doubleSigning') return 'remove it: double signing fails every run'
+    return section === 'faults' ? faultHints.get(below.join('.')) : undefined
+  },
   check: experiment =>
     experiment.spec.matrix ? checkMatrix(experiment, experiment.spec.matrix) : checkExperiment(experiment),
 }
