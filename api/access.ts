@@ -39,6 +39,10 @@ export const toVariables = (prefix: string, values: object, suffix = ''): Record
     ]),
   )
 
+/** Returns the URLs of single nodes, such as TRELLIS_VALIDATOR_0_RPC_URL. */
+export const nodeVariables = (nodes: readonly { name: string; endpoints: Endpoints }[]): Record<string, string> =>
+  Object.assign({}, ...nodes.map(({ name, endpoints }) => toVariables(`${name} `, endpoints, ' url')))
+
 /** Returns the environment of an application that uses these endpoints. */
 export const accessVariables = (chain: ChainAccess, endpoints: Endpoints): Record<string, string> => ({
   ...toVariables('', { testnet: chain.testnet }),

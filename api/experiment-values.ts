@@ -1,5 +1,6 @@
 // An experiment as values, for the runner and the verdict.
 
+import { resolveCommand, type UserCommand } from './commands.ts'
 import type { Criteria } from './criteria.ts'
 import {
   type ChaosExperiment,
@@ -51,7 +52,7 @@ export interface ExperimentFault {
   readonly atMs: number
   readonly when?: Trigger | undefined
   readonly repetition?: Repetition | undefined
-  /** null: until the end of the run. */
+  /** null: until the end of the run. Of a step, its timeout. */
   readonly durationMs: number | null
   readonly select: Select
   readonly action: FaultAction
@@ -80,6 +81,7 @@ export interface Experiment {
     readonly includedWithinMs?: number | undefined
     readonly validators?: ChaosExperiment['spec']['heal']['validators']
     readonly observeMs?: number | undefined
+    readonly checks?: readonly (UserCommand & { readonly name: string })[] | undefined
   }
   readonly injector: 'auto' | 'kernel' | 'userspace'
 }
@@ -94,7 +96,7 @@ export const healWithinMs = ({ heal }: Pick<ChaosExperiment['spec'], 'heal'>): n
 export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes = true): Experiment {
   const { within: steadyWithin, samples: steadySamples, finalizing = finalizes, ...unreadSteady } = spec.steadyState
   const { within: _, samples, lostBlocks, maxReorgDepth, lostTransactions, observe, ...more } = spec.heal
-  const { includedWithin, validators, ...phase } = more
+  const { includedWithin, validators, checks, ...phase } = more
   unreadSteady satisfies Record<string, never>
   const [during, healed] = [resolvePhaseLimits(spec.during), resolvePhaseLimits(phase)]
   return {
@@ -114,11 +116,18 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
       ...(lostTransactions !== undefined && { lostTransactions }),
       ...(includedWithin !== undefined && { includedWithinMs: milliseconds(includedWithin) }),
       ...(validators && { validators }),
+      ...(checks && { checks: checks.map(check => ({ name: check.name, ...resolveCommand(check) })) }),
       ...(observe !== undefined && { observeMs: milliseconds(observe) }),
     },
     injector: spec.injector,
   }
 }
+
+/** Returns the commands of the steps and of the checks. */
+export const commandsOf = ({ faults, heal }: Experiment): UserCommand[] => [
+  ...faults.flatMap(({ action }) => (action.kind === 'run' ? [action] : [])),
+  ...(heal.checks ?? []),
+]
 
 export const repetitionName = (name: string, number: number): string => `${name}-${number}`
 

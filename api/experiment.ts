@@ -1,6 +1,7 @@
 // The ChaosExperiment kind: the faults of a testnet, their times, and the conditions for passing.
 // The schema keeps units as text; `resolveExperiment` (experiment-values.ts) turns a checked document into values.
 import { z } from 'zod'
+import { commandFields, MAX_CHECKS } from './commands.ts'
 import { criteriaFields } from './criteria.ts'
 import { matrixSchema } from './experiment-matrix.ts'
 import { actionFields, actionKinds } from './fault-actions.ts'
@@ -121,7 +122,7 @@ const fault = z.strictObject({
   duration: duration({ min: '100ms', max: '24h' })
     .optional()
     .describe(
-      'How long the fault lasts. Only `kill`, `pause` and `replace` may omit it, and then last until the end of the run.',
+      'How long the fault lasts. Only `kill`, `pause` and `replace` may omit it, and then last until the end of the run. A `run` has a `timeout` instead.',
     ),
   select: select
     .optional()
@@ -254,6 +255,13 @@ export const experimentSpecSchema = z.strictObject({
         .describe(
           'Minimum time for which the healed network is observed. The run goes on while a finding is still open. Default: ten block intervals, or the time to finalize a block if that is longer, and at least 5s.',
         ),
+      checks: z
+        .array(z.strictObject({ name: name.describe('Name of the check, unique among the checks.'), ...commandFields }))
+        .max(MAX_CHECKS)
+        .optional()
+        .describe(
+          'Your own commands, which run one after the other at the end (docs/commands.md). An exit code from 1 to 124 fails the run.',
+        ),
       ...phaseLimitFields,
     })
     .prefault({})
@@ -337,8 +345,13 @@ export const experimentSchema = z
 export type ChaosExperiment = z.infer<typeof experimentSchema>
 export type FaultSpec = z.infer<typeof fault>
 
-/** Returns how long a fault lasts at most; undefined when it lasts until the end of the run. */
-export const durationOf = ({ duration, reorg }: FaultSpec): string | undefined => duration ?? (reorg && '5m')
+/** Returns how long the fault lasts at most; undefined when it lasts until the end of the run. */
+export const durationOf = ({ run, duration, reorg }: FaultSpec): string | undefined =>
+  run?.timeout ?? duration ?? (reorg && '5m')
+
+/** True when the experiment has a step or a check of the user. */
+export const hasCommands = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>
+  spec.faults.some(({ run }) => run) || (spec.heal.checks ?? []).length > 0
 
 /** True when the experiment only starts other runs. */
 export const isSeries = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>

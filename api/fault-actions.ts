@@ -9,6 +9,7 @@ import {
   type Tactic,
   tacticSchema,
 } from './attack.ts'
+import { commandFields, resolveCommand, type UserCommand } from './commands.ts'
 import { RATE_MEANING } from './link.ts'
 import type { DataLoss, MachineAbility, MachineAction } from './machine-faults.ts'
 import { image } from './pod-settings.ts'
@@ -114,6 +115,7 @@ export type FaultAction =
   | (Stagger & { readonly kind: 'restart' })
   | (Stagger & { readonly kind: 'replace' } & Build)
   | MachineAction
+  | ({ readonly kind: 'run' } & UserCommand)
 export type ActionKind = FaultAction['kind']
 
 /** The field of a fault that holds its action. */
@@ -390,6 +392,12 @@ const actionTypes = {
       recoverWithinMs: milliseconds(recoverWithin),
       ...(dropWithin && { dropWithinMs: milliseconds(dropWithin) }),
     }),
+  }),
+  run: define({
+    meaning:
+      'Runs your own command as a step (docs/commands.md). Its URLs lead to the first of the selected nodes that runs. If it fails, the run is inconclusive. Not with `duration`.',
+    schema: z.strictObject(commandFields),
+    resolve: fields => ({ kind: 'run', ...resolveCommand(fields) }),
   }),
 } satisfies Record<ActionName, ActionType<z.ZodType, FaultAction>>
 type ActionTypes = typeof actionTypes

@@ -2,6 +2,7 @@
 import { z } from 'zod'
 import { truncated } from '../foundation/truncated.ts'
 import { attackReportSchema } from './attack.ts'
+import { commandRunSchema, MAX_CHECKS } from './commands.ts'
 import { MAX_RUN_FAULTS } from './experiment.ts'
 import type { Experiment, ExperimentFault } from './experiment-values.ts'
 import { actionKinds } from './fault-actions.ts'
@@ -255,6 +256,11 @@ export const runRecordSchema = z.object({
   aborted: message.nullable(),
   windows: z.array(windowSchema).max(MAX_RUN_FAULTS),
   starts: z.array(startSchema).max(MAX_RUN_FAULTS).optional(),
+  /** The user's steps and checks that have begun. */
+  commands: z
+    .array(commandRunSchema)
+    .max(MAX_RUN_FAULTS + MAX_CHECKS)
+    .optional(),
   samples: z.array(sampleSchema).max(MAX_SAMPLES),
   events: z.array(z.object({ node, event: eventSchema })).max(MAX_EVENTS),
   /** Changes of the testnet that the experiment did not make. */

@@ -1,10 +1,12 @@
 // The status of Testnets and ChaosExperiments. Aggregates only: a Testnet's status is below 32 KiB at 5,000 nodes.
 import { z } from 'zod'
 import { attackFiguresSchema } from './attack.ts'
+import { MAX_CHECKS } from './commands.ts'
 import { conditionsSchema, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
 import { MAX_FAULTS } from './experiment.ts'
 import { actionKinds } from './fault-actions.ts'
 import { MAX_GROUPS, MAX_NODES } from './testnet.ts'
+import { findingIds } from './verdict.ts'
 
 /** Head groups listed, the largest first; `headCount` counts all. */
 export const MAX_LISTED_HEADS = 16
@@ -203,7 +205,7 @@ export const experimentStatusSchema = z
       .describe('Figures of an `attack` fault. Those that were not measured are absent.'),
     verdict: z
       .array(z.string().max(512))
-      .max(32)
+      .max(findingIds.length + MAX_FAULTS + MAX_CHECKS)
       .optional()
       .describe('The findings that decided the result, one line each.'),
     fidelity: z

@@ -31,8 +31,8 @@ export const findingIds = [
 export type FindingId = (typeof findingIds)[number]
 
 export interface Finding {
-  /** `own-1`, `own-2`... for the checks that a user of the library added. */
-  readonly id: FindingId | `own-${number}`
+  /** `own-1`, `own-2`... for the checks that a user of the library added; `step-NAME` and `check-NAME` for commands. */
+  readonly id: FindingId | `own-${number}` | `${'step' | 'check'}-${string}`
   readonly title: string
   /** What was measured, for people. */
   readonly value: string
@@ -46,6 +46,8 @@ export interface Finding {
   readonly figures: Readonly<Record<string, number>>
   /** At most MAX_EVIDENCE lines: the observations that decided. */
   readonly evidence: readonly string[]
+  /** Of a step or a check: the end of what its command printed, if anything. */
+  readonly output?: string
 }
 
 export const MAX_EVIDENCE = 16

@@ -122,6 +122,7 @@ export function planExperiment(
         ...briefWarnings(fault, testnet),
         ...idleWarnings(fault, onSameClock(fault, compiled), testnet),
         ...lagWarnings(fault),
+        ...lateStepWarnings(fault, compiled),
         ...rateWarnings(fault, testnet, around),
       ]),
       ...finalityWarnings(experiment, faults, compiled, testnet),
@@ -213,7 +214,11 @@ function clocksOf(all: readonly CompiledFault[]): ReadonlyMap<string, string> {
     clocks.getOrInsertComputed(fault.name, () => {
       const { after, height, event } = fault.when ?? {}
       const before = after && byName.get(after.fault)
-      if (event || fault.select.pick === 'next-proposer' || (before && (height || staggerOf(before) > 0)))
+      if (
+        event ||
+        fault.select.pick === 'next-proposer' ||
+        (before && (height || staggerOf(before) > 0 || before.fault.action.kind === 'run'))
+      )
         return `fault ${fault.name}`
       return before ? clockOf(before) : height ? `height ${height}` : START
     })
@@ -288,7 +293,7 @@ const FEWEST_ROUNDS = 4
 
 function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts): Warning[] {
   const { durationMs, name, action } = fault.fault
-  if (durationMs === null || action.kind === 'restart') return []
+  if (durationMs === null || action.kind === 'restart' || action.kind === 'run') return []
   const blocks = stopsNodes(action) ? 0 : 3 * blockIntervalMs
   const least = Math.max(FEWEST_ROUNDS * SAMPLE_MS, blocks)
   if (durationMs >= least) return []
@@ -352,6 +357,16 @@ function downWarnings(fault: CompiledFault, all: readonly CompiledFault[]): Warn
       ]
     },
   )
+}
+
+/** The heal is measured from the end of the last fault or step, so a step after all faults can hide a slow one. */
+function lateStepWarnings(step: CompiledFault, all: readonly CompiledFault[]): Warning[] {
+  if (step.fault.action.kind !== 'run') return []
+  const faults = all.filter(({ fault }) => fault.action.kind !== 'run')
+  if (faults.length === 0 || step.fault.atMs < endOf(faults)) return []
+  const text =
+    'it runs after all faults, and `heal.within` counts from its end: to test the healed chain, use `heal.checks`'
+  return [{ fatal: false, fault: step.fault.name, text }]
 }
 
 /** The lag of a fault is that of its targets, which have to answer for it. */

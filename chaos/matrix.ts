@@ -92,6 +92,7 @@ function linkOf(action: FaultAction): Link {
     case 'cpu':
     case 'disk':
     case 'attack':
+    case 'run':
       return openLink
   }
 }

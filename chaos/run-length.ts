@@ -24,6 +24,9 @@ const DOUBTFUL_UNKNOWN_BLOCKS = 128
 /** A fault may outlive its planned end by this much: time to inject the last target and to lift the fault in order. */
 export const ALLOWANCE_MS = 4_000
 
+/** A step or a check may take this long to start, because a cluster has to pull its image. Its timeout counts from then. */
+export const COMMAND_START_MS = 120_000
+
 /** Milliseconds between rounds of samples; longer when the record could not hold so many. */
 export const SAMPLE_MS = 500
 
@@ -71,11 +74,12 @@ export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFa
 export function latestStarts(all: readonly CompiledFault[], pace: Pace): ReadonlyMap<string, number> {
   const starts = new Map<string, number>()
   const startOf = (compiled: CompiledFault): number => {
-    const { name, atMs, when, select } = compiled.fault
+    const { name, atMs, when, select, action } = compiled.fault
     if (starts.has(name)) return starts.get(name)!
     const before = all.find(({ fault }) => fault.name === when?.after?.fault)
     const since = before ? startOf(before) + Math.max(lengthOf(before) + ALLOWANCE_MS, when?.after?.periodMs ?? 0) : 0
-    const due = when ? since + longestWaitMs(compiled, all, pace) + when.delayMs : atMs
+    const awaited = when ? since + longestWaitMs(compiled, all, pace) + when.delayMs : atMs
+    const due = awaited + (action.kind === 'run' ? COMMAND_START_MS : 0)
     starts.set(name, Math.min(MAX_FAULT_MS, due + (select.pick === 'next-proposer' ? usualWaitMs(pace) : 0)))
     return starts.get(name)!
   }
@@ -98,9 +102,13 @@ export function runLength(
   const waits = Math.max(0, ...compiled.map(({ fault }) => latest.get(fault.name)! - fault.atMs))
   return {
     steadyMs: experiment.steadyState.withinMs,
-    restMs: endOf(compiled) + waits + experiment.heal.withinMs + settleMs(experiment, pace),
+    restMs: endOf(compiled) + waits + experiment.heal.withinMs + settleMs(experiment, pace) + checksMs(experiment),
   }
 }
+
+/** Returns the longest time that the user's checks take, in milliseconds. */
+export const checksMs = ({ heal }: Pick<Experiment, 'heal'>): number =>
+  (heal.checks ?? []).reduce((sum, { timeoutMs }) => sum + COMMAND_START_MS + timeoutMs, 0)
 
 /** Shortest interval between rounds of samples with which the record can hold the whole run, milliseconds. */
 export function sampleIntervalMs(

@@ -37,10 +37,22 @@ const rules: readonly Rule[] = [
   },
   {
     path: FAULT,
-    rule: 'has(self.duration) || has(self.reorg) || has(self.kill) || has(self.pause) || has(self.replace)',
+    rule: 'has(self.duration) || has(self.reorg) || has(self.run) || has(self.kill) || has(self.pause) || has(self.replace)',
     message: 'only a kill, a pause or a replacement may last until the end of the run: add a duration',
     fieldPath: '.duration',
   },
+  {
+    path: FAULT,
+    rule: '!has(self.run) || !has(self.duration)',
+    message: 'does not apply to a step, which ends with its command: remove it, or set run.timeout',
+    fieldPath: '.duration',
+  },
+  ...[`${FAULT}.run`, 'spec.heal.checks[]'].map(path => ({
+    path,
+    rule: 'has(self.image)',
+    message: 'is missing: in a cluster, name the image in which the command runs',
+    fieldPath: '.image',
+  })),
   {
     path: `${FAULT}.when`,
     rule: 'has(self.height) ? !has(self.event) : has(self.event) || has(self.after)',
@@ -48,7 +60,7 @@ const rules: readonly Rule[] = [
   },
   {
     path: FAULT,
-    rule: '!has(self.repeat) || (has(self.duration) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(self.duration) : has(self.when) && has(self.when.event)))',
+    rule: '!has(self.repeat) || ((has(self.duration) || has(self.run)) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(has(self.run) ? self.run.timeout : self.duration) : has(self.when) && has(self.when.event)))',
     message: 'needs a duration, and a longer period in every; only with when.event the period may be omitted',
     fieldPath: '.repeat',
   },
@@ -192,6 +204,7 @@ export const experimentRules: KindRules = {
   listKeys: {
     'spec.faults': ['name'],
     'spec.faults[].partition.groups[]': [],
+    'spec.heal.checks': ['name'],
     'spec.matrix': ['field'],
     'status.conditions': ['type'],
   },

@@ -32,7 +32,19 @@ export const checkExperiment = (experiment: ChaosExperiment): RuleViolation[] =>
   ...checkSeries(experiment),
   ...checkFaults(experiment),
   ...checkApart(experiment),
+  ...checkNamesOfChecks(experiment),
 ]
+
+const checkNamesOfChecks = ({ spec }: ChaosExperiment): RuleViolation[] =>
+  (spec.heal.checks ?? []).flatMap(({ name }, index, all) =>
+    all.findIndex(other => other.name === name) < index
+      ? {
+          path: ['spec', 'heal', 'checks', index, 'name'],
+          message: `\`${name}\` is already the name of another check`,
+          fix: 'give each check its own name',
+        }
+      : [],
+  )
 
 const checkApart = ({ spec }: ChaosExperiment): RuleViolation[] =>
   spec.expect === 'apart' && spec.heal.lostTransactions !== undefined

@@ -65,10 +65,9 @@ function afterRules(fault: FaultSpec, faults: readonly FaultSpec[]): FaultRule[]
   ]
 }
 
-function repeatRules(
-  { name, repeat, duration, when, select, attack }: FaultSpec,
-  all: readonly FaultSpec[],
-): FaultRule[] {
+function repeatRules(fault: FaultSpec, all: readonly FaultSpec[]): FaultRule[] {
+  const { name, repeat, when, select, attack, run } = fault
+  const duration = durationOf(fault)
   if (!repeat) return []
   const { every, times, targets } = repeat
   const names = Array.from({ length: times }, (_, index) => repetitionName(name, index + 1))
@@ -81,7 +80,7 @@ function repeatRules(
       every && duration && milliseconds(every) <= milliseconds(duration),
       'repeat.every',
       `${every} leaves no time between repetitions of ${duration}`,
-      'it counts from start to start: make it longer than `duration`',
+      `it counts from start to start: make it longer than \`${run ? 'run.timeout' : 'duration'}\``,
     ],
     [
       targets === 'same' && select?.pick,

@@ -61,6 +61,13 @@ function checkTactic({ attack }: FaultSpec, path: Path): RuleViolation[] {
 function checkTimes(item: FaultSpec, path: Path): RuleViolation[] {
   const violations: RuleViolation[] = []
   const stagger = item.kill?.stagger ?? item.pause?.stagger
+  if (item.run && item.duration !== undefined)
+    violations.push({
+      path: [...path, 'duration'],
+      atKey: true,
+      message: 'does not apply to a step, which ends with its command',
+      fix: 'remove it; `run.timeout` limits the time',
+    })
   if (durationOf(item) === undefined && !item.kill && !item.pause && !item.replace)
     violations.push({
       path,

@@ -69,17 +69,16 @@ function testSuite({ verdict, seconds, values }: JudgedRun, attributes: string):
 }
 
 /** The name is the finding's id, which does not change; the title is in the output. */
-function testCase(suite: string, { id, title, value, limit, passed, evidence }: Finding): string {
+function testCase(suite: string, { id, title, value, limit, passed, evidence, output }: Finding): string {
   const outcome =
     passed === null
       ? `<skipped message=${quoted(`${title}: ${value}`)}/>`
       : passed
         ? ''
         : `<failure type=${quoted(id)} message=${quoted(`${title}: ${value}; limit: ${limit}`)}>${escaped(evidence.join('\n'))}</failure>`
-  const output = passed
-    ? `<system-out>${escaped([`${title}: ${value}`, `limit: ${limit}`, ...evidence].join('\n'))}</system-out>`
-    : ''
-  return `    <testcase classname=${quoted(suite)} name=${quoted(id)} time="0">${outcome}${output}</testcase>`
+  const lines = [...(passed ? [`${title}: ${value}`, `limit: ${limit}`, ...evidence] : []), ...(output ? [output] : [])]
+  const printed = lines.length > 0 ? `<system-out>${escaped(lines.join('\n'))}</system-out>` : ''
+  return `    <testcase classname=${quoted(suite)} name=${quoted(id)} time="0">${outcome}${printed}</testcase>`
 }
 
 const entities: Readonly<Record<string, string>> = {

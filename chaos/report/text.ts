@@ -30,7 +30,7 @@ export function verdictText(verdict: Verdict, { verbose = false, ...options }: T
     lines.push(`${paint(tone, marks[tone])} ${finding.title.padEnd(titles)}  ${first}`)
     const more = [...rest, ...(finding.limit ? wrap(`limit: ${finding.limit}`, room) : [])]
     if (verbose || tone !== 'good') more.push(...finding.evidence.flatMap(line => wrap(`- ${line}`, room)))
-    lines.push(...more.map(line => `${' '.repeat(indent)}${line}`))
+    lines.push(...more.map(line => `${' '.repeat(indent)}${line}`), ...outputLines(finding, verbose))
   }
   lines.push('', ...targetTexts(verdict).flatMap(text => wrap(text, columns)), ...figures(verdict, columns, verbose))
   lines.push(
@@ -39,6 +39,15 @@ export function verdictText(verdict: Verdict, { verbose = false, ...options }: T
     ...resultLines(verdict, verdict.reason, options),
   )
   return `${lines.map(line => line.trimEnd()).join('\n')}\n`
+}
+
+/** Lines of output that are shown of a command that succeeded. */
+const LAST_LINES = 3
+
+function outputLines({ output, passed }: Finding, verbose: boolean): string[] {
+  const lines = output?.split('\n') ?? []
+  const isCut = passed && !verbose && lines.length > LAST_LINES
+  return (isCut ? ['…', ...lines.slice(-LAST_LINES)] : lines).map(line => `  | ${line}`)
 }
 
 /** The figures by phase; where they do not fit, a text for each row. */

@@ -74,6 +74,8 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
         if (status.failure !== undefined) window.failures.push({ node, message: status.failure })
       })
     }
+    case 'run':
+      throw new Error('a step is not injected into nodes: runStep runs it')
     case 'attack': {
       const { strategy, tactic, requestsPerSecond } = action
       const order = (_node: string, endsAt: number) => ({

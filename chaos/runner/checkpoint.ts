@@ -1,5 +1,5 @@
 // The state from which another runner can continue a run: the record without most samples and all events. Up to 50 kB plus
-// some hundred bytes for each node, so that it fits into a ConfigMap.
+// some hundred bytes for each node and the output of commands, so that it fits into a ConfigMap.
 import { z } from 'zod'
 import { type RunRecord, runRecordSchema, type Sample } from '../../api/run.ts'
 
@@ -12,6 +12,7 @@ export const checkpointSchema = runRecordSchema
     steady: true,
     windows: true,
     starts: true,
+    commands: true,
     canaries: true,
     notes: true,
     exits: true,
@@ -33,13 +34,15 @@ const MAX_KEPT_EXITS = 200
 const MAX_KEPT_LINKS = 2_000
 
 export function runCheckpointOf(record: RunRecord): RunCheckpoint {
-  const { version, phases, steady, windows, starts, canaries, notes, exits, historyBefore } = record
+  const { version, phases, steady, windows, starts, commands, canaries, notes, exits, historyBefore } = record
   return structuredClone({
     version,
-    phases,
+    // Checks run after the record has ended. A runner that takes over then observes the network again.
+    phases: phases.filter(({ phase }) => phase !== 'done'),
     steady,
     windows: withinLinks(windows),
     ...(starts && { starts }),
+    ...(commands && { commands }),
     canaries,
     notes: notes.slice(-MAX_KEPT_NOTES),
     ...(exits && { exits: exits.slice(0, MAX_KEPT_EXITS) }),

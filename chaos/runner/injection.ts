@@ -6,6 +6,7 @@ import { reorgOf } from '../reorg.ts'
 import { runLength } from '../run-length.ts'
 import { plannedConnectivity } from '../timeline.ts'
 import { type CanaryPlan, sendCanaries } from './canaries.ts'
+import { runStep } from './commands.ts'
 import { type FaultContext, runFault } from './fault.ts'
 import { runReorg } from './reorg.ts'
 import { IMPATIENT_MS } from './sampler.ts'
@@ -96,6 +97,8 @@ export async function injectFault(
       failures: [],
       counters: [],
     })
+  const { action } = compiled.fault
+  if (action.kind === 'run') return await runStep(session, action, window)
   let sending: Promise<void> | undefined
   const context: FaultContext = {
     target,

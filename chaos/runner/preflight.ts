@@ -1,6 +1,6 @@
 // Checks, before any fault, that every node that has joined answers on both ports and is the expected node.
 
-import { isFirst, writtenName } from '../../api/experiment-values.ts'
+import { commandsOf, isFirst, writtenName } from '../../api/experiment-values.ts'
 import { abilityFor, isMachineAction } from '../../api/fault-actions.ts'
 import type { JoinTime } from '../../api/join-time.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -43,6 +43,18 @@ export async function preflight(session: Session): Promise<void> {
   }
 }
 
+/** Prepares the steps and checks. A script may bring steps later. Throws PreflightFailed when they cannot run. */
+export async function prepareCommands({ experiment, target, signal }: Session, isScripted: boolean): Promise<void> {
+  const all = commandsOf(experiment)
+  if (all.length === 0 && !isScripted) return
+  try {
+    if (all.length > 0 && !target.commands) throw new Error('they need processes or pods')
+    await target.commands?.prepare(all, signal)
+  } catch (error) {
+    if (!signal.aborted) throw new PreflightFailed([`steps and checks cannot run: ${reasonOf(error)}`])
+  }
+}
+
 /** Asks the targets of these faults whether their machines can make them, and returns one reason for each fault that one cannot. */
 export async function machineProblems(
   { clients, signal }: Session,
@@ -75,6 +87,10 @@ export function faultProblems(target: ChaosTarget, compiled: readonly CompiledFa
   for (const each of compiled.filter(({ fault }) => isFirst(fault))) {
     const never = whyNeverBegins(each.fault, target.testnet) ?? whyNoReorg(each, target.testnet)
     if (never !== undefined) problems.push(`fault ${writtenName(each.fault)}: ${never}`)
+  }
+  for (const { fault, targets } of compiled.filter(each => each.fault.action.kind === 'run' && isFirst(each.fault))) {
+    const why = target.commands ? target.commands.whyNoStep?.(targets) : 'steps cannot run here'
+    if (why !== undefined) problems.push(`fault ${writtenName(fault)}: ${why}`)
   }
   if (!target.lifecycle && compiled.some(actsOnProcesses))
     problems.push(

@@ -7,10 +7,11 @@ import type { Verdict } from '../../api/verdict.ts'
 import { judge } from '../verdict/judge.ts'
 import { feedChain, sampleUsage } from './background.ts'
 import type { RunCheckpoint } from './checkpoint.ts'
+import { runChecks } from './commands.ts'
 import { collectEvents } from './event-collector.ts'
 import { injectFaults } from './injection.ts'
 import { reasonOf } from './node-client.ts'
-import { PreflightFailed, preflight } from './preflight.ts'
+import { PreflightFailed, preflight, prepareCommands } from './preflight.ts'
 import type { RunProgress } from './progress.ts'
 import { recover } from './recovery.ts'
 import { injectScript, type ScriptSource } from './script.ts'
@@ -76,7 +77,10 @@ export async function runExperiment(options: ExperimentOptions): Promise<RunResu
       }),
   })
   session.enter('preflight', 'every node to answer', null)
-  if (!checkpoint) await preflight(session)
+  if (!checkpoint) {
+    await preflight(session)
+    await prepareCommands(session, script !== undefined)
+  }
   await record(
     session,
     async () => {
@@ -116,8 +120,10 @@ async function record(session: Session, work: () => Promise<void>, vanished: (re
     silentRounds = round.views.length === 0 ? silentRounds + 1 : 0
     if (silentRounds > 0 && silentRounds % SILENT_ROUNDS === 0) void askIfGone(session, vanished)
   })
+  let isComplete = false
   try {
     await work()
+    isComplete = true
   } finally {
     // Before the last round, which ends the record.
     await session.noteChanges()
@@ -125,6 +131,9 @@ async function record(session: Session, work: () => Promise<void>, vanished: (re
     session.noteExits()
     collecting.abort()
     await Promise.all(collectors)
+    // What a check does to the chain is not judged, so the record of the nodes ends here.
+    recorder.phase('done')
+    if (isComplete) await runChecks(session)
     if (signal.aborted) recorder.record.aborted = reasonOf(signal.reason)
     session.enter('done', '', null)
     await Promise.all(session.lasting.map(end => end()))

@@ -6,6 +6,7 @@ import type { ScriptState } from '../../api/script.ts'
 import { span } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
 import { endOf, staggerOf } from '../matrix.ts'
+import { commandEndText, commandRunOf } from '../verdict/commands.ts'
 import { injectFault, whileInjecting } from './injection.ts'
 import { faultProblems, machineProblems } from './preflight.ts'
 import type { Session } from './session.ts'
@@ -70,6 +71,8 @@ export async function injectScript(
     const window = windowOf(name)
     const never = session.record.starts?.find(({ fault }) => fault === name)?.failure
     if (never !== undefined) abort(`fault ${name} did not begin: ${never}`)
+    const run = commandRunOf(session.record, 'step', name)
+    if (run && run.exitCode !== 0) abort(`the step ${name} ${commandEndText(run)}`)
     const [failure] = window?.failures ?? []
     if (failure) abort(`fault ${name} failed at ${failure.node}: ${failure.message}`)
     if (window?.injectedAt && window.liftedAt && window.liftedAt <= window.plannedEnd && !staggerOf(compiledOf(name))) {

@@ -8,6 +8,7 @@ import { actsOnProcesses, type CompiledFault } from '../matrix.ts'
 import { longestWaitMs, usualWaitMs } from '../run-length.ts'
 import { heaviestNodes, matchingNodes } from '../select.ts'
 import { eventTypes, isSynced, watchedNodes, watchedText } from '../triggers.ts'
+import { commandRunOf } from '../verdict/commands.ts'
 import { hitsAllValidators, isPlannedEnd, isPlannedHalt, unseenBlocks } from '../verdict/exits.ts'
 import { heightAt } from '../verdict/healing.ts'
 import type { Session } from './session.ts'
@@ -38,6 +39,8 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
   if (start.failure !== undefined) return false
   if (when) {
     const before = record.windows.find(window => window.fault === when.after?.fault)
+    const step = when.after && commandRunOf(record, 'step', when.after.fault)
+    if (step && step.exitCode !== 0) return giveUp(`the step ${step.name} failed`)
     if (when.after && !before?.liftedAt) return false
     if (!start.cause) {
       // From the start of the lifting, because the first nodes are back before the last.

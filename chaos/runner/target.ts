@@ -9,6 +9,7 @@
 //   contain the fault's own end and are not renewed, because a late renewal would repeat them.
 // - `put` with an id that is in force replaces that item without a gap, and its counters continue.
 // - `end` of an item that is not in force is not an error.
+import type { UserCommand } from '../../api/commands.ts'
 import type { Build } from '../../api/fault-actions.ts'
 import type { LinkRow } from '../../api/link.ts'
 import type { DataLoss, LostData, MachineFault, MachineFaultStatus } from '../../api/machine-faults.ts'
@@ -27,6 +28,8 @@ export interface ChaosTarget {
   readonly machines: FaultStore<MachineFault, MachineFaultStatus>
   /** Absent when the target has no access to the processes. */
   readonly lifecycle?: Lifecycle | undefined
+  /** Absent when the target cannot run the user's steps and checks. */
+  readonly commands?: Commands | undefined
   readonly canaries?: CanarySource | undefined
   /** How long a node may need to start, where the testnet's file allows more than usual. */
   readonly startsWithinMs?: number
@@ -89,6 +92,40 @@ export interface Lifecycle {
    * gets its own build again, and nothing happens if it runs that.
    */
   restart(node: string, signal: AbortSignal, build?: TimedBuild | null): Promise<ProcessAct>
+}
+
+/** Runs the user's commands with the variables of `trellis env`. */
+export interface Commands {
+  /** Keys and passwords in their environment, which must not get into the record. */
+  readonly secrets: readonly string[]
+  /** Whether commands have the URLs of the node. */
+  reaches(node: string): boolean
+  /** Why a step with these targets cannot run, with the fix. */
+  whyNoStep?(targets: readonly string[]): string | undefined
+  /** Called before the first fault, and not by a runner that takes over. Rejects when one of the commands cannot run. */
+  prepare(commands: readonly UserCommand[], signal: AbortSignal): Promise<void>
+  /** Resolves when the command has ended. Rejects with the reason when it cannot be started. */
+  run(command: UserCommand, request: CommandRequest): Promise<CommandEnd>
+  /** Ends a command that an earlier runner started. */
+  abandon?(id: string): Promise<void>
+}
+
+export interface CommandRequest {
+  /** Unique in the run. */
+  readonly id: string
+  /** The node behind TRELLIS_RPC_URL. */
+  readonly node: string
+  readonly onStart: () => void
+  /** Kills the command with all its processes. The result then has only the output. */
+  readonly signal: AbortSignal
+}
+
+export interface CommandEnd {
+  /** The end of its standard output and error. */
+  readonly output: string
+  readonly exitCode?: number | undefined
+  /** What ended it instead, such as `was ended by SIGSEGV`. */
+  readonly problem?: string | undefined
 }
 
 /** Signs transactions of accounts reserved for canaries; the runner has no keys. */

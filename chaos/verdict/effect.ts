@@ -6,6 +6,7 @@ import { isLasting, stopsForGood } from '../matrix.ts'
 import { reorgOf } from '../reorg.ts'
 import { ALLOWANCE_MS } from '../run-length.ts'
 import { attackEffect } from './attack.ts'
+import { stepEffect } from './commands.ts'
 import { clockEffect } from './effect-clock.ts'
 import { bandwidthEffect, corruptionEffect, latencyEffect, lossEffect } from './effect-links.ts'
 import { cpuEffect, diskEffect } from './effect-machine.ts'
@@ -37,6 +38,7 @@ const effects: Readonly<Record<ActionKind, (observations: Observations, window: 
   cpu: cpuEffect,
   disk: diskEffect,
   attack: attackEffect,
+  run: stepEffect,
 }
 
 const limit = 'the record shows that every fault acted on its targets'

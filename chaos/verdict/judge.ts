@@ -6,6 +6,7 @@ import { checkAttackCost } from './attack.ts'
 import { checkBaseline } from './baseline.ts'
 import { checkBlocks } from './blocks.ts'
 import { checkCanaries } from './canaries.ts'
+import { checkCommands, commandEndText, failedStep } from './commands.ts'
 import { checkConditions } from './conditions.ts'
 import { checkDoubleSigning } from './double-signing.ts'
 import { checkDuringFaults } from './during.ts'
@@ -90,7 +91,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
   const findings = Object.values(checks).flatMap(({ check, expects = expected }) =>
     expects === expected ? (check(observations) ?? []) : [],
   )
-  findings.push(...own)
+  findings.push(...checkCommands(observations), ...own)
   return {
     experiment: record.experiment.name,
     testnet: record.testnet.name,
@@ -108,7 +109,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
 
 /**
  * A violated invariant always fails a run. Otherwise a run is inconclusive unless it began in a steady state, ran to its
- * end in valid test conditions, and its faults took effect. Then any failed finding fails it, and a needed finding that could not be
+ * end in valid test conditions, its steps succeeded, and its faults took effect. Then any failed finding fails it, and a needed finding that could not be
  * measured makes it inconclusive.
  */
 function conclude(record: RunRecord, findings: readonly Finding[]): { result: Result; reason: string } {
@@ -120,6 +121,8 @@ function conclude(record: RunRecord, findings: readonly Finding[]): { result: Re
   if (violated.length > 0) return of('failed', named(violated))
   if (aborted !== null) return of('inconclusive', `aborted: ${aborted}`)
   if (!steady) return of('inconclusive', `no steady state to start from${notes.length > 0 ? `: ${notes.at(-1)}` : ''}`)
+  const step = failedStep(record)
+  if (step) return of('inconclusive', `the step ${step.name} ${commandEndText(step)}`)
   const fair = find('conditions')
   if (fair.needed && fair.passed === null) return of('inconclusive', fair.value)
   const fault = find('effect')

@@ -49,10 +49,11 @@ export function heldByAll({ compiled, record, from, to }: Window): TimeSpan {
   return all.from < all.to ? all : { from, to }
 }
 
-/** The time in which any of the faults was in force, without overlaps, in order. */
+/** The time in which any of the faults was in force, without overlaps, in order. Steps count only where there is no other fault. */
 export function inForce(windows: readonly Window[]): TimeSpan[] {
   const spans: { from: number; to: number }[] = []
-  for (const { from, to } of windows.map(heldByAll).sort((a, b) => a.from - b.from)) {
+  const others = windows.filter(({ compiled }) => compiled.fault.action.kind !== 'run')
+  for (const { from, to } of (others.length > 0 ? others : windows).map(heldByAll).sort((a, b) => a.from - b.from)) {
     const last = spans.at(-1)
     if (last && from <= last.to) last.to = Math.max(last.to, to)
     else if (to > from) spans.push({ from, to })

@@ -1,5 +1,5 @@
 // The texts that findings and reports share, and the functions that make a finding.
-import { type Finding, type FindingId, MAX_EVIDENCE, type Result, type Verdict } from '../../api/verdict.ts'
+import { type Finding, MAX_EVIDENCE, type Result, type Verdict } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import type { TimeSpan } from '../connectivity.ts'
 
@@ -40,14 +40,15 @@ type FindingFields = {
   limit?: string
   figures?: Readonly<Record<string, number>>
   evidence?: readonly string[]
+  output?: string | undefined
 }
 
 /** Functions that make the finding with this id and title, one for each outcome. */
-export function finding(id: FindingId, title: string) {
+export function finding(id: Finding['id'], title: string) {
   const make = (
     passed: boolean | null,
     needed: boolean,
-    { value, limit = '', figures = {}, evidence = [] }: FindingFields,
+    { value, limit = '', figures = {}, evidence = [], output }: FindingFields,
   ): Finding => ({
     id,
     title,
@@ -60,6 +61,7 @@ export function finding(id: FindingId, title: string) {
       evidence.length <= MAX_EVIDENCE
         ? evidence
         : [...evidence.slice(0, MAX_EVIDENCE - 1), `and ${evidence.length - MAX_EVIDENCE + 1} more`],
+    ...(output && { output }),
   })
   return {
     /** It was measured against a limit. */

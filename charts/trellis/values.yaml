@@ -95,6 +95,9 @@ rbac:
   create: true
   # -- Adds Testnets and ChaosExperiments to the cluster's roles view, edit and admin. Enable it for one release in each cluster.
   userRoles: true
+  # -- Lets experiments run their steps and checks as pods, if their authors may run pods. It needs `create`, and adds an admission policy
+  # and roles to the whole cluster.
+  commands: true
 
 serviceAccount:
   create: true

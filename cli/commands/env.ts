@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import { nearestOf } from '../../api/explain.ts'
 import { UsageError } from '../../sdk/errors.ts'
-import { defaultNode } from '../../sdk/model/access.ts'
+import { defaultNode, parametersAt } from '../../sdk/model/access.ts'
 import { encode, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 import { exportLines } from '../views/access.ts'
@@ -29,22 +29,16 @@ export function addEnv(program: Command, terminal: Terminal): void {
           const fix = `did you mean ${nearestOf(options.node ?? '', names) ?? names[0]}?`
           throw new UsageError(`${testnet} has no node ${options.node}`, fix, 'not-found')
         }
-        // Some differ between nodes, such as their folders.
-        const { chainId: _, ...parameters } = node.parameters ?? access.parameters
         const document = {
           testnet,
           chainId,
-          parameters,
+          parameters: parametersAt(access, node),
           node: node.name,
           endpoints: node.endpoints,
           accounts,
           nodes: Object.fromEntries(nodes.map(({ name, endpoints }) => [name, endpoints])),
         }
-        terminal.out(
-          options.output
-            ? encode(document, options.output).trimEnd()
-            : exportLines({ ...access, parameters }, node).join('\n'),
-        )
+        terminal.out(options.output ? encode(document, options.output).trimEnd() : exportLines(access, node).join('\n'))
         for (const note of notes) terminal.err(note)
       }),
     )

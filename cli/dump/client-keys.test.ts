@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { parseDocuments } from '../../api/parse.ts'
+import { REDACTED, Redactor, secretsIn } from '../../foundation/redaction.ts'
 import { clientPorts, companionConfigs } from '../../operator/testnet/companion-config.ts'
 import { expand } from '../../operator/testnet/expand.ts'
 import { testnetText } from '../../test/fixtures/api/testnet-cases.ts'
 import { clientKeys } from './client-keys.ts'
-import { REDACTED, Redactor, secretsIn } from './redaction.ts'
 
 test('no key of a client is left in its commands, its files or its log, and its identity stays', () => {
   const command = ['run', '{key}', '0x{key.secp256k1}', 'a:{validator.key}', '{validator.key.secp256k1}', '{id.libp2p}']

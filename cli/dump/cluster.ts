@@ -4,6 +4,7 @@
 import pLimit from 'p-limit'
 import { testnetDocument } from '../../api/testnet.ts'
 import { tryParseJson } from '../../foundation/json.ts'
+import { secretsIn } from '../../foundation/redaction.ts'
 import { ports, TESTNET_LABEL } from '../../operator/kubernetes/build/names.ts'
 import { experiments, testnetOf } from '../../operator/kubernetes/chaos/stored-experiment.ts'
 import { type ApiResource, objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
@@ -22,7 +23,6 @@ import { clientKeys } from './client-keys.ts'
 import { eventsAbout } from './events.ts'
 import { MAX_AT_ONCE, MAX_DUMPED_LOG_BYTES, MAX_DUMPED_NODES, MAX_OBJECTS } from './limits.ts'
 import { type Ask, addAnswers } from './node-answers.ts'
-import { secretsIn } from './redaction.ts'
 
 /** The objects of a testnet. Secrets come first: their values must be known before anything else is written. */
 const kinds: readonly ApiResource[] = [

@@ -3,6 +3,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import pLimit from 'p-limit'
 import type { Testnet } from '../../api/testnet.ts'
+import { secretsIn } from '../../foundation/redaction.ts'
 import { type NodeRecord, readRecord, type TestnetRecord } from '../../operator/local/record.ts'
 import {
   controlFile,
@@ -22,7 +23,6 @@ import { chooseNodes } from './choose-nodes.ts'
 import { clientKeys } from './client-keys.ts'
 import { DUMP_ANSWER_WITHIN_MS, MAX_AT_ONCE, MAX_DUMPED_LOG_BYTES, MAX_DUMPED_NODES, MAX_FILE_BYTES } from './limits.ts'
 import { type Ask, addAnswers, readUntilQuiet } from './node-answers.ts'
-import { secretsIn } from './redaction.ts'
 
 /** Fills the archive and notes in it what is missing. */
 export async function dumpLocal(

@@ -1,7 +1,6 @@
 // The endpoints, chain id and funded accounts of a testnet: for people, and as variables for a shell.
-import { accessVariables, toVariables } from '../../api/access.ts'
 import type { TestnetStatus } from '../../api/status.ts'
-import { defaultNode, type TestnetAccess } from '../../sdk/model/access.ts'
+import { defaultNode, environmentAt, type TestnetAccess } from '../../sdk/model/access.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
 
 /** A few lines with one node and one account. `envCommand`: the command that prints all of them, as it is shown. */
@@ -35,11 +34,6 @@ export function exposureLines({ status }: { readonly status?: TestnetStatus }): 
     : ['these URLs are closed to other pods until a group has `expose: {}` (docs/platform.md)']
 }
 
-/** Lines for a POSIX shell. `node` gives the endpoints that have no node in their names. */
-export function exportLines(access: TestnetAccess, node: TestnetAccess['nodes'][number]): string[] {
-  const variables = [
-    { ...toVariables('', { testnet: access.testnet, node: node.name }), ...accessVariables(access, node.endpoints) },
-    ...access.nodes.map(({ name, endpoints }) => toVariables(`${name} `, endpoints, ' url')),
-  ]
-  return variables.flatMap(Object.entries).map(([name, value]) => `export ${name}=${shellLine(value)}`)
-}
+/** Lines for a POSIX shell. */
+export const exportLines = (access: TestnetAccess, node: TestnetAccess['nodes'][number]): string[] =>
+  Object.entries(environmentAt(access, node)).map(([name, value]) => `export ${name}=${shellLine(value)}`)

@@ -63,6 +63,8 @@ export const operatorConfigSchema = z.strictObject({
       imagePullSecrets: z.array(name).max(16).default([]),
       /** The role with a runner's rights, which the operator binds. A Role must exist in every served namespace. */
       role: z.strictObject({ kind: z.enum(['ClusterRole', 'Role']), name }),
+      /** Name of the admission policy for steps and checks, of its binding, and of the ClusterRole for them. Without it none run. */
+      commands: name.optional(),
       resources: resources({ cpu: '100m', memory: '192Mi', memoryLimit: '1Gi' }),
       /** With `serviceAccountName`, runs share that account instead of each having its own. */
       pod: pod.optional(),

@@ -48,6 +48,12 @@ export async function chainAccess(testnet: Testnet, reported: ChainParameters): 
   return { testnet: name, chainId, parameters, accounts }
 }
 
+/** Returns the keys and passwords among the variables of `trellis env`. */
+export const commandSecrets = (testnet: Testnet, { accounts }: ChainAccess): string[] => [
+  apiPassword(seedOf(testnet)),
+  ...accounts.flatMap(({ privateKey, mnemonic }) => [privateKey, ...(mnemonic ? [mnemonic] : [])]),
+]
+
 const ownAccounts = (testnet: Testnet): ApplicationAccount[] =>
   Array.from({ length: APPLICATION_ACCOUNTS }, (_, index) => {
     const { publicKey, seed } = derive(seedOf(testnet), `canary/${CANARY_ACCOUNTS - APPLICATION_ACCOUNTS + index}`)

@@ -51,6 +51,12 @@ export class ScriptedRun {
     const { within } = checkArguments('experiment', ownSettings, this.#settings)
     const written = { ...fault, name: fault.name ?? this.#freeName(fault) }
     assertUntimed(written)
+    if (written.run && !isLocal)
+      throw new UsageError(
+        `fault ${written.name} has \`run\`, which a script cannot add to a run in a cluster`,
+        'start the command from the script itself',
+        'invalid-input',
+      )
     const { name } = written
     const { file, experiment } = this.#experimentWith([
       ...this.#written.map((each, index) => ({
@@ -66,8 +72,10 @@ export class ScriptedRun {
     if (this.#started) this.#started.script.add(step)
     else {
       const script = new Script(step)
-      // The run is planned as if its first fault lasted for the whole script.
-      const plan = this.#experimentWith([{ ...written, duration: within }])
+      // The run is planned as if its first fault lasted for the whole script. A pause stands in for a step.
+      const plan = this.#experimentWith([
+        written.run ? { name, duration: within, pause: { stagger: '0s' } } : { ...written, duration: within },
+      ])
       this.#started = { script, result: this.#site.run({ ...plan, script }, this.#cancelled.signal) }
     }
     this.#written.push(written)
@@ -114,7 +122,9 @@ export class ScriptedRun {
 
   #experimentWith(faults: readonly WrittenFault[]): ReturnType<typeof readSingleRun> {
     const { name = 'script', within: _within, ...spec } = this.#settings
-    return readSingleRun({ metadata: { name }, spec: { ...spec, faults } }, this.#site.testnet.metadata.name)
+    // A step ends with its command.
+    const timed = faults.map(({ duration, ...fault }) => (fault.run ? fault : { ...fault, duration }))
+    return readSingleRun({ metadata: { name }, spec: { ...spec, faults: timed } }, this.#site.testnet.metadata.name)
   }
 
   /** Returns `partition`, then `partition-2`, and so on. */
@@ -143,6 +153,7 @@ function assertUntimed({ name, at, when, repeat, duration, ...action }: WrittenF
   if (at !== undefined || when !== undefined)
     refuse('has `at` or `when`, but begins when it is injected', 'wait in the script, for example with `net.until`')
   if (repeat !== undefined) refuse('has `repeat`, but is injected once', 'inject it in a loop')
+  if (action.run && duration !== undefined) refuse('has `duration`, but ends with its command', 'set `run.timeout`')
   if (action.replace?.keep)
     refuse('has `keep`, but a script lifts all its faults', 'run it as an experiment of its own')
   // These undo themselves, so the time until they are lifted would hide a slow recovery.

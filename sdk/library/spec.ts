@@ -508,7 +508,7 @@ export interface TestnetDocument {
        */
       websocket?: boolean
       /**
-       * On Kubernetes: CPU and memory of each node. Default: the values of the operator's chart.
+       * CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits.
        */
       resources?: {
         /**
@@ -525,7 +525,7 @@ export interface TestnetDocument {
           memory?: number | string
         }
         /**
-         * What each node may use at most.
+         * What each node may use at most, also on one machine. There a limit on CPU needs Linux.
          */
         limits?: {
           /**
@@ -874,7 +874,7 @@ export interface TestnetDocument {
        */
       websocket?: boolean
       /**
-       * On Kubernetes: CPU and memory of each node. Default: the values of the operator's chart.
+       * CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits.
        */
       resources?: {
         /**
@@ -891,7 +891,7 @@ export interface TestnetDocument {
           memory?: number | string
         }
         /**
-         * What each node may use at most.
+         * What each node may use at most, also on one machine. There a limit on CPU needs Linux.
          */
         limits?: {
           /**
@@ -1465,7 +1465,7 @@ export interface ExperimentDocument {
       finalizing?: boolean
     }
     /**
-     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `reorg`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`. From 1 to 64 items.
+     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `reorg`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`, `run`. From 1 to 64 items.
      *
      * @minItems 1
      * @maxItems 64
@@ -1555,7 +1555,7 @@ export interface ExperimentDocument {
         targets?: 'new' | 'same'
       }
       /**
-       * How long the fault lasts. Only `kill`, `pause` and `replace` may omit it, and then last until the end of the run. A duration, from `100ms` to `24h`.
+       * How long the fault lasts. Only `kill`, `pause` and `replace` may omit it, and then last until the end of the run. A `run` has a `timeout` instead. A duration, from `100ms` to `24h`.
        */
       duration?: string
       /**
@@ -1760,7 +1760,7 @@ export interface ExperimentDocument {
         keep?: boolean
       }
       /**
-       * Skews the clocks by which the selected nodes produce and check blocks. Needs either `ahead` or `behind`. The clocks of clients of other projects cannot be skewed.
+       * Skews the wall clocks of the selected nodes. Needs either `ahead` or `behind`, and for clients of other projects Linux on x86-64.
        */
       clock?: {
         /**
@@ -1839,6 +1839,26 @@ export interface ExperimentDocument {
          * Time limit for each victim to drop an identity that attacks it. Default: no limit. A duration, from `1s` to `1h`.
          */
         dropWithin?: string
+      }
+      /**
+       * Runs your own command as a step (docs/commands.md). Its URLs lead to the first of the selected nodes that runs. If it fails, the run is inconclusive. Not with `duration`.
+       */
+      run?: {
+        /**
+         * The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+         *
+         * @minItems 1
+         * @maxItems 64
+         */
+        command: string[]
+        /**
+         * On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+         */
+        image?: string
+        /**
+         * After this time the command and all its processes are killed, and the run is inconclusive. Default: `60s`. A duration, from `100ms` to `1h`.
+         */
+        timeout?: string
       }
       /**
        * Limits that must hold while this fault is in force, over all its repetitions. Its `lag` applies to its targets only.
@@ -2526,6 +2546,32 @@ export interface ExperimentDocument {
        * Minimum time for which the healed network is observed. The run goes on while a finding is still open. Default: ten block intervals, or the time to finalize a block if that is longer, and at least 5s. A duration, from `1s` to `1h`.
        */
       observe?: string
+      /**
+       * Your own commands, which run one after the other at the end (docs/commands.md). An exit code from 1 to 124 fails the run. At most 16 items.
+       *
+       * @maxItems 16
+       */
+      checks?: {
+        /**
+         * Name of the check, unique among the checks. For example `halves`. At most 63 characters.
+         */
+        name: string
+        /**
+         * The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+         *
+         * @minItems 1
+         * @maxItems 64
+         */
+        command: string[]
+        /**
+         * On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+         */
+        image?: string
+        /**
+         * After this time the command and all its processes are killed, and the run is inconclusive. Default: `60s`. A duration, from `100ms` to `1h`.
+         */
+        timeout?: string
+      }[]
       /**
        * `advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half.
        */

@@ -174,7 +174,7 @@ export interface InjectedFault extends AsyncDisposable {
   readonly targets: readonly string[]
   /** Of a partition: the groups of nodes that still reach each other. */
   readonly sides: readonly (readonly string[])[]
-  /** Ends the fault and resolves when it is gone. A fault with `stagger` runs to its own end. */
+  /** Ends the fault and resolves when it is gone. A step, or a fault with `stagger`, runs to its own end. */
   lift(): Promise<void>
 }
 

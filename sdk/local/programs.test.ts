@@ -4,7 +4,7 @@ import type { Testnet } from '../../api/testnet.ts'
 import { withPrograms } from './programs.ts'
 
 function argumentsFor(protocol: string, args: string[]): readonly string[] | undefined {
-  const experiment = { spec: { faults: [{ name: 'swap', replace: { args } }] } } as ChaosExperiment
+  const experiment = { spec: { heal: {}, faults: [{ name: 'swap', replace: { args } }] } } as ChaosExperiment
   const testnet = { spec: { chain: { protocol }, groups: [{ name: 'a', client: { exec: {} } }] } } as Testnet
   return withPrograms(experiment, testnet, '/files/swap.yaml', {}).spec.faults[0]!.replace!.args
 }

@@ -12,8 +12,10 @@ import type { ProvisionOptions } from '../../operator/local/provision.ts'
 import { UsageError } from '../errors.ts'
 import { findInPath, isExecutable } from '../shell-line.ts'
 
+const SCRIPT = /^\.\.?\/.*\.([cm]?[jt]s|py|rb|sh)$/
+
 /**
- * Returns the experiment with absolute paths in the builds that replace nodes. `file`: that of the experiment, to which paths in it
+ * Returns the experiment with absolute paths in its commands, and in the builds that replace nodes. `file`: that of the experiment, to which paths in it
  * are relative. @throws UsageError when there is no such program, or the nodes of the testnet cannot take the arguments
  */
 export function withPrograms(
@@ -22,25 +24,37 @@ export function withPrograms(
   file: string,
   env: NodeJS.ProcessEnv,
 ): ChaosExperiment {
-  const isFit = runsClients(spec) ? isExecutable : existsSync
-  const find = (command: string, fault: string): string => {
+  const find = (command: string, place: string, field: string, isFit: (path: string) => boolean): string => {
     const program = command.includes('/') ? resolve(dirname(file), command) : findInPath(command, env)
     if (program !== undefined && isFit(program)) return program
     const why = program === undefined ? `${command} is not in PATH` : `${program} is not a program`
-    throw new UsageError(`fault ${fault}: ${why}`, 'correct `replace.command`, or build the program')
+    throw new UsageError(`${place}: ${why}`, `correct \`${field}\`, or build the program`)
+  }
+  const located = <T extends { command: string[] }>(fields: T, place: string): T => {
+    const [program = '', ...args] = fields.command
+    // An interpreter that finds no script exits like a check that has failed.
+    const script = args.slice(0, 1).find(word => SCRIPT.test(word) && !existsSync(absoluteWord(word, file)))
+    if (script) throw new UsageError(`${place}: ${absoluteWord(script, file)} does not exist`, 'correct `command`')
+    const words = [find(program, place, 'command', isExecutable), ...args.map(word => absoluteWord(word, file))]
+    return { ...fields, command: words }
   }
   const faults = experiment.spec.faults.map(fault => {
-    const { name, replace } = fault
+    const { name, replace, run } = fault
+    if (run) return { ...fault, run: located(run, `fault ${name}`) }
     if (!replace) return fault
     const { command, args } = replace
     if (args) checkArguments(args, spec, name)
     const absolute = {
-      ...(command !== undefined && { command: find(command, name) }),
+      ...(command !== undefined && {
+        command: find(command, `fault ${name}`, 'replace.command', runsClients(spec) ? isExecutable : existsSync),
+      }),
       ...(args && { args: args.map(word => absoluteWord(word, file)) }),
     }
     return { ...fault, replace: { ...replace, ...absolute } }
   })
-  return { ...experiment, spec: { ...experiment.spec, faults } }
+  const { heal } = experiment.spec
+  const checks = heal.checks?.map(check => located(check, `check ${check.name}`))
+  return { ...experiment, spec: { ...experiment.spec, faults, heal: { ...heal, ...(checks && { checks }) } } }
 }
 
 function checkArguments(args: readonly string[], spec: Testnet['spec'], fault: string): void {

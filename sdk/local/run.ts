@@ -17,6 +17,7 @@ import { assertNoNamespace, refuse } from '../documents.ts'
 import type { RunRequest, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { type ExperimentSite, type PlannedRun, planRuns } from '../experiment-plan.ts'
+import { localCommands } from './commands.ts'
 import { keepLastRun } from './last-run.ts'
 import { withPrograms } from './programs.ts'
 
@@ -102,7 +103,7 @@ export async function runOn(
   let result: RunResult | undefined
   try {
     result = await runExperiment({
-      target,
+      target: { ...target, commands: localCommands(record, process.env) },
       experiment: values,
       script: source,
       signal,

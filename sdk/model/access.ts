@@ -1,5 +1,5 @@
 // What applications need to use a testnet: `up`, `nodes`, `env` and the library show it (docs/applications.md).
-import type { ChainAccess, Endpoints } from '../../api/access.ts'
+import { accessVariables, type ChainAccess, type Endpoints, nodeVariables, toVariables } from '../../api/access.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { listed } from '../../foundation/listed.ts'
 import { chainAccess, type NodePorts, nodeEndpoints } from '../../operator/testnet/endpoints.ts'
@@ -35,6 +35,19 @@ export function defaultNode({ nodes }: Pick<TestnetAccess, 'nodes'>): TestnetAcc
   const ready = nodes.filter(({ state }) => state === 'ready')
   return ready.find(({ role }) => role === 'full' || role === 'miner') ?? ready[0] ?? nodes[0]
 }
+
+/** Returns the parameters of the chain at this node. Some differ between nodes, such as their folders. */
+export function parametersAt(access: TestnetAccess, node: NodeRow): ChainAccess['parameters'] {
+  const { chainId: _, ...parameters } = node.parameters ?? access.parameters
+  return parameters
+}
+
+/** Returns the variables of `trellis env`. `node` gives the endpoints that have no node in their names. */
+export const environmentAt = (access: TestnetAccess, node: TestnetAccess['nodes'][number]): Record<string, string> => ({
+  ...toVariables('', { testnet: access.testnet, node: node.name }),
+  ...accessVariables({ ...access, parameters: parametersAt(access, node) }, node.endpoints),
+  ...nodeVariables(access.nodes),
+})
 
 function closedPortNotes(rows: readonly NodeRow[]): string[] {
   const closed = rows.flatMap(({ name, state, closedPorts = [] }) =>

@@ -1,5 +1,5 @@
 // Testnets in virtual time. Each run starts its testnet anew, so the same seed gives the same run.
-import type { ChaosExperiment } from '../../api/experiment.ts'
+import { type ChaosExperiment, hasCommands } from '../../api/experiment.ts'
 import type { ParsedDocument } from '../../api/parse.ts'
 import { protocolOf, seedOf, type Testnet } from '../../api/testnet.ts'
 import { checkWithoutKernel } from '../../chaos/check.ts'
@@ -42,6 +42,11 @@ export function assertSimulatedFaults(document: ParsedDocument<ChaosExperiment>)
   if (replaced)
     throw new UsageError(
       `fault ${replaced.name} runs another build of the nodes, which cannot be simulated`,
+      'leave out --simulated',
+    )
+  if (hasCommands(document.value))
+    throw new UsageError(
+      `${document.value.metadata.name} runs your own commands, which cannot be simulated: they would neither follow virtual time nor reach the nodes`,
       'leave out --simulated',
     )
   checkWithoutCluster(document)

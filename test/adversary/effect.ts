@@ -43,6 +43,7 @@ export function weakness(simulation: Simulation, window: FaultWindow): TrueFindi
     case 'clock':
       return isSeen(simulation, window) ? undefined : finding('maybe', 'a target hardly answered during the fault')
     case 'attack':
+    case 'run':
     case 'cpu':
     case 'disk':
       throw new Error(`${action.kind} is not drawn`)

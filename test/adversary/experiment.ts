@@ -56,7 +56,7 @@ const draws = {
     select: named(chance, nodes),
     action: { kind: 'clock', offsetMs: chance.pick([-1, 1]) * chance.whole(500, 5_000) },
   }),
-} satisfies Record<Exclude<ActionKind, 'corruption' | 'replace' | 'attack' | 'cpu' | 'disk'>, Draw>
+} satisfies Record<Exclude<ActionKind, 'corruption' | 'replace' | 'attack' | 'run' | 'cpu' | 'disk'>, Draw>
 export type FaultKind = keyof typeof draws
 
 /** More than half of the faults are partitions, because most findings depend on them. */
@@ -71,8 +71,10 @@ function drawFault(chance: Chance, nodes: readonly RunNode[], name: string, kind
   // Not drawn, so that earlier seeds keep their runs.
   if (fault.action.kind === 'kill' && fault.durationMs % 3 === 0)
     return { ...fault, action: { ...fault.action, wipe: true } }
-  const isReplacement = fault.action.kind === 'restart' && fault.durationMs % 3 === 0
-  return isReplacement ? { ...fault, action: { ...fault.action, kind: 'replace' } } : fault
+  const { action, durationMs } = fault
+  return action.kind === 'restart' && durationMs % 3 === 0
+    ? { ...fault, action: { ...action, kind: 'replace' } }
+    : fault
 }
 
 export function drawExperiment(

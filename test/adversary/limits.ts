@@ -8,7 +8,7 @@ import type { Intervention, Simulation } from './simulation.ts'
 
 type Heal = Experiment['heal']
 /** `experiment.ts` draws the first three, because the runner reads them. The others need stories of their own, in `defects.ts`. */
-type DrawnElsewhere = 'withinMs' | 'samples' | 'observeMs' | 'lostBlocks' | 'validators'
+type DrawnElsewhere = 'withinMs' | 'samples' | 'observeMs' | 'lostBlocks' | 'validators' | 'checks'
 
 /** A limit of `heal` without a draw does not compile. */
 const healDraws: Record<Exclude<keyof Heal, DrawnElsewhere>, Intervention> = {

@@ -83,6 +83,16 @@ export const bugs: Readonly<Record<string, Bug>> = {
         reverted()?.includes(block) ? fire() : execute(block, direction),
       ),
   },
+  'stale-balances': {
+    style: 'lottery',
+    what: 'the index that answers queries for balances keeps the rewards of reverted blocks',
+    caught: ['isolate-miner', 'check-balances'],
+    plant: ({ patch, fire, reverted }) =>
+      patch('balanceOf', (balanceOf, account) => {
+        const kept = reverted()?.filter(({ producer }) => producer === account).length
+        return balanceOf(account) + (kept ? fire(kept) : 0)
+      }),
+  },
   'stores-nothing': {
     style: 'lottery',
     what: 'every start begins at the genesis',

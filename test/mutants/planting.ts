@@ -1,5 +1,5 @@
 // How a bug gets into a sound node: it replaces some of its methods.
-import type { FindingId } from '../../api/verdict.ts'
+import type { Finding } from '../../api/verdict.ts'
 import type { Block } from './chain/block.ts'
 import type { Lottery } from './chain/lottery.ts'
 import type { Replica } from './chain/replica.ts'
@@ -43,7 +43,7 @@ interface BugOf<S extends Style> {
   /** The kind of incident. */
   readonly what: string
   /** The file in examples/chaos/ that catches it, and the finding that fails. */
-  readonly caught: readonly [experiment: string, finding: FindingId]
+  readonly caught: readonly [experiment: string, finding: Finding['id']]
   plant(site: Site<Replicas[S]>): void
 }
 export type Bug = { [S in Style]: BugOf<S> }[Style]

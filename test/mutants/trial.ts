@@ -58,6 +58,7 @@ export async function runTrial(trial: Trial): Promise<TrialOutcome> {
       record: cli
         .read('run.json')
         .replaceAll(cli.home, '/state')
+        .replaceAll(process.execPath, 'node')
         .replaceAll(join(import.meta.dirname, '../..'), '/trellis'),
       tookEffect: logs.some(log => readFileSync(log, 'utf8').includes(EFFECT_MARK)),
     }
@@ -89,13 +90,15 @@ export function testnetOf({ style, bug = '', prunes }: Omit<Trial, 'experiment'>
   }
 }
 
+const checks = [{ name: 'balances', command: [process.execPath, join(import.meta.dirname, 'check-balances.ts')] }]
+
 interface LibraryFault {
   readonly at?: string
   readonly duration?: string
   readonly kill?: { readonly stagger?: string }
 }
 
-/** Keeps only the faults, without their limits. */
+/** Keeps only the faults, without their limits. After a reorg a user of this chain would also check its balances. */
 function experimentOf(name: string): unknown {
   const { spec, ...header } = parse(readFileSync(new URL(`../../examples/chaos/${name}.yaml`, import.meta.url), 'utf8'))
   const seconds = (text = '0s'): number => Number.parseFloat(text)
@@ -109,5 +112,5 @@ function experimentOf(name: string): unknown {
     if (key === 'during') return undefined
     return ['at', 'duration', 'stagger'].includes(key) ? `${Math.round(seconds(value) * scale * 1_000)}ms` : value
   })
-  return { ...header, spec: { testnet: 'mutant', faults } }
+  return { ...header, spec: { testnet: 'mutant', faults, ...(name === 'isolate-miner' && { heal: { checks } }) } }
 }

@@ -8,6 +8,7 @@ import { checkpointSchema, type RunCheckpoint } from '../../chaos/runner/checkpo
 import { LEASE_MS, RENEW_MS } from '../../chaos/runner/fault.ts'
 import { runExperiment } from '../../chaos/runner/run.ts'
 import type { ChaosTarget } from '../../chaos/runner/target.ts'
+import { runCommand } from '../../operator/local/run-command.ts'
 import { ToyNetwork } from './toy-network.ts'
 
 const stops: (() => unknown)[] = []
@@ -222,4 +223,36 @@ test('a checkpoint that cannot be saved ends the run', async () => {
     result: 'inconclusive',
     reason: 'aborted: the state of the run could not be stored: no space left',
   })
+})
+
+test.each([
+  { name: 'has begun', isOver: false, result: 'inconclusive', abandoned: ['step-deploy'] },
+  { name: 'has ended', isOver: true, result: 'passed', abandoned: [] },
+])('a step that $name is not run again', async ({ isOver, result, abandoned }) => {
+  const toy = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
+  stops.push(() => toy.stop())
+  const calls = { started: [] as string[], abandoned: [] as string[] }
+  const target = (started: string[]): ChaosTarget => ({
+    ...toy.target({}, []),
+    commands: {
+      secrets: [],
+      reaches: () => true,
+      prepare: async () => {},
+      run: ({ command }, request) => {
+        started.push(request.id)
+        return runCommand(command, process.env, request)
+      },
+      abandon: async id => void calls.abandoned.push(id),
+    },
+  })
+  const action = { kind: 'run', command: ['true'], timeoutMs: 10_000 } as const
+  const faults = [{ name: 'deploy', atMs: 0, durationMs: action.timeoutMs, select: {}, action }]
+  const checkpoint = await diesWhen(
+    target([]),
+    faults,
+    ({ commands: [step] = [] }) => step !== undefined && (step.endedAt !== null) === isOver,
+  )
+  const { verdict } = await runExperiment({ experiment: experiment(faults), target: target(calls.started), checkpoint })
+  expect(calls).toEqual({ started: [], abandoned })
+  expect(verdict.result, verdict.reason).toBe(result)
 })

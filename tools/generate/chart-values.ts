@@ -68,7 +68,7 @@ export const chartValuesSchema = z.strictObject({
   runner: z.strictObject({ resources: runner.resources, pod: runner.pod.unwrap() }),
   agent: z.strictObject({ image, resources: agent.resources }),
   crds: z.strictObject({ enabled: z.boolean(), keep: z.boolean() }),
-  rbac: z.strictObject({ create: z.boolean(), userRoles: z.boolean() }),
+  rbac: z.strictObject({ create: z.boolean(), userRoles: z.boolean(), commands: z.boolean() }),
   serviceAccount: z.strictObject({ create: z.boolean(), name: objectName, annotations: texts }),
   readApi: z.strictObject({
     subjects: z.array(

@@ -15,10 +15,11 @@ const looks: Partial<Record<FindingOutcome, readonly [tone: string, mark: string
 }
 
 function finding(found: Finding, prefix: string): string {
-  const { id, title, value, limit, passed, evidence } = found
+  const { id, title, value, limit, passed, evidence, output } = found
   const word = findingOutcome(found)
   const [tone, mark] = looks[word] ?? ['open', '○']
-  const list = element('ul', {}, ...evidence.map(line => textElement('li', {}, line)))
+  const items = evidence.map(line => textElement('li', {}, line))
+  const list = element('ul', {}, ...items) + (output ? textElement('pre', {}, output) : '')
   const shown = passed ? element('details', {}, textElement('summary', {}, 'evidence'), list) : list
   return element(
     'div',

@@ -33,6 +33,7 @@ td.when{white-space:nowrap;font-variant-numeric:tabular-nums}
 .finding p{margin:0;overflow-wrap:anywhere}
 .finding ul{margin:4px 0 0;padding-left:18px;font-size:13px;color:var(--soft)}
 .finding summary{margin:0;font-size:13px;font-weight:400;color:var(--soft)}
+.finding pre{margin:6px 0 0;padding:8px 10px;background:var(--card);font-size:12px;white-space:pre-wrap;overflow-wrap:anywhere}
 .finding li{overflow-wrap:anywhere}
 .good{color:var(--good)}.bad{color:var(--bad)}.open{color:var(--soft)}
 svg{display:block;width:100%;height:auto;overflow:hidden}

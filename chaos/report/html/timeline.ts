@@ -3,6 +3,7 @@
 import type { Verdict } from '../../../api/verdict.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { staggerOf } from '../../matrix.ts'
+import { commandEndText, commandRunOf } from '../../verdict/commands.ts'
 import type { Observations } from '../../verdict/observations.ts'
 
 export const MAX_TIMELINE = 60
@@ -26,6 +27,12 @@ export function momentsOf(observations: Observations, verdict: Verdict): Moment[
   const { record, faults, windows } = observations
   const moments: Moment[] = record.phases.map(({ phase, at }) => ({ at, what: phases[phase] ?? phase }))
   for (const { fault, injectedAt, liftedAt, endedAt, targets, failures } of record.windows) {
+    const step = commandRunOf(record, 'step', fault)
+    if (step) {
+      if (injectedAt !== null) moments.push({ at: injectedAt, what: `${fault}: the command started` })
+      moments.push({ at: step.endedAt ?? observations.ended, what: `${fault}: the command ${commandEndText(step)}` })
+      continue
+    }
     const nodes = plural(targets.length, 'node')
     const inTurns = windows.find(({ compiled }) => compiled.fault.name === fault && staggerOf(compiled) > 0)
     if (injectedAt !== null)

@@ -20,6 +20,11 @@
 {{- include "trellis.fullname" . }}-runner
 {{- end -}}
 
+{{/* The admission policy for steps and checks, its binding, and the role of the runners that start them. */}}
+{{- define "trellis.commands" -}}
+{{- include "trellis.fullname" . }}-commands
+{{- end -}}
+
 {{- define "trellis.serviceAccount" -}}
 {{- if .Values.serviceAccount.create -}}
 {{- default (include "trellis.operator" .) .Values.serviceAccount.name -}}

@@ -39,6 +39,9 @@
 {{- if $annotated }}
 {{- $_ := set $config.runner "scrapeAnnotations" true }}
 {{- end }}
+{{- if and .Values.rbac.create .Values.rbac.commands }}
+{{- $_ := set $config.runner "commands" (include "trellis.commands" .) }}
+{{- end }}
 {{- with .Values.runner.pod }}
 {{- $_ := set $config.runner "pod" . }}
 {{- end }}

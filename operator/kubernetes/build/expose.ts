@@ -1,5 +1,5 @@
 // The objects by which applications reach a group with `expose`: who may connect, the Service, the routes to it, and the Secret.
-import { accessVariables, type ChainAccess, type Endpoints } from '../../../api/access.ts'
+import { accessVariables, type ChainAccess, type Endpoints, nodeVariables } from '../../../api/access.ts'
 import type { Expose } from '../../../api/expose.ts'
 import { fill } from '../../../api/placeholders.ts'
 import type { Testnet, TestnetGroup } from '../../../api/testnet.ts'
@@ -8,9 +8,12 @@ import { clientOf } from '../../testnet/expand.ts'
 import type { HttpRoute, Ingress, NetworkPolicy, Secret, Service } from '../runtime/resource.ts'
 import { secret } from './configuration.ts'
 import type { BuildInput, Group } from './input.ts'
-import { environmentSecret, groupLabels, groupObject, groupSelector, ports } from './names.ts'
+import { environmentSecret, groupLabels, groupObject, groupSelector, nodeHost, ports } from './names.ts'
 
 type Input = Pick<BuildInput, 'spec' | 'expanded' | 'namespace' | 'owner'>
+
+/** The Secret of a group has the URLs of so many of its nodes, because a Secret holds 1 MiB. */
+export const MAX_LISTED_NODES = 256
 
 interface ExposedEndpoint {
   /** With `{host}` and `{password}`. */
@@ -37,8 +40,10 @@ export function exposedEndpoints(spec: Testnet['spec'], group: TestnetGroup): Ma
 }
 
 /** Returns the URLs of the group's Service. They contain a password only if one is given. */
-export function serviceUrls({ spec, expanded, namespace }: Input, group: Group, password?: string): Endpoints {
-  const host = `${groupObject(expanded.name, group.name)}.${namespace}.svc`
+export const serviceUrls = (input: Input, group: Group, password?: string): Endpoints =>
+  urlsAt(`${groupObject(input.expanded.name, group.name)}.${input.namespace}.svc`, input, group, password)
+
+function urlsAt(host: string, { spec }: Input, group: Group, password?: string): Endpoints {
   const url = (template: string): string =>
     password === undefined
       ? fill(template.replace(/\/\/[^/@]*@/, '//'), { host, password: '' })
@@ -128,9 +133,14 @@ export const exposeRoutes = (
     spec: { parentRefs, hostnames: [host], rules: [{ backendRefs: [{ name: service, port }] }] },
   }))
 
-/** Has the variables of `trellis env`, with the URLs of the Service. */
+/** Has the variables of `trellis env`, with the URLs of the Service, and those of the group's nodes. */
 export function environmentOf(input: Input, group: Group, chain: ChainAccess): Secret {
   const { name, seed } = input.expanded
-  const variables = accessVariables(chain, serviceUrls(input, group, apiPassword(seed)))
+  const password = apiPassword(seed)
+  const nodes = group.nodes.slice(0, MAX_LISTED_NODES).map(node => ({
+    name: node.name,
+    endpoints: urlsAt(nodeHost(name, node.name, input.namespace), input, group, password),
+  }))
+  const variables = { ...accessVariables(chain, serviceUrls(input, group, password)), ...nodeVariables(nodes) }
   return secret(metadataOf(input, group, undefined, environmentSecret(name, group.name)), variables)
 }

@@ -1,5 +1,6 @@
 // The ChaosExperiment controller. A key is a testnet: all experiments on it are reconciled together.
 
+import { hasCommands } from '../../../api/experiment.ts'
 import type { RunOutcome } from '../../outside-metrics.ts'
 import { OWN_IMAGE_ANNOTATION } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
@@ -17,12 +18,14 @@ import { testnets } from '../testnet/stored-testnet.ts'
 import { BY_NAMESPACE, BY_TESTNET, type Stores } from '../testnet/stores.ts'
 import type { ExperimentHold } from '../testnet/world.ts'
 import { WriteMemory } from '../testnet/write-memory.ts'
+import { enforcedSince } from './command-policy.ts'
 import { holdBy } from './hold.ts'
 import { observeChaos } from './observe.ts'
 import { planChaos } from './plan.ts'
-import { experiments } from './stored-experiment.ts'
+import { isOver } from './run.ts'
+import { checkStoredExperiment, experiments } from './stored-experiment.ts'
 import { BY_TARGET, type ChaosStores } from './stores.ts'
-import type { ExperimentChanges } from './world.ts'
+import type { ChaosWorld, ExperimentChanges } from './world.ts'
 
 /** Retry interval until the informers have listed. */
 const NOT_SYNCED_MS = 1_000
@@ -66,7 +69,8 @@ export class ChaosController {
         refusals: this.#refusals,
       },
     )
-    const { experiments: plans, requeueAfterMs } = planChaos(world, { runner }, Date.now())
+    const policySince = await this.#policySince(world, signal)
+    const { experiments: plans, requeueAfterMs } = planChaos({ ...world, policySince }, { runner }, Date.now())
     let refused = false
     for (const plan of plans) refused = (await this.#carryOut(plan, signal)) || refused
     if (!this.runningOn(key)) await this.#restoreImages(key, signal)
@@ -82,6 +86,13 @@ export class ChaosController {
       if (hold) return hold
     }
     return undefined
+  }
+
+  async #policySince(world: ChaosWorld, signal: AbortSignal): Promise<number | undefined> {
+    const { api, runner } = this.#parts
+    if (runner.commands === undefined) return undefined
+    const open = world.experiments.flatMap(each => (isOver(each) ? [] : (checkStoredExperiment(each).valid ?? [])))
+    return open.some(hasCommands) ? await enforcedSince(api, runner.commands, signal) : undefined
   }
 
   /** Gives pods their own image again, where a runner that replaced it is gone. */

@@ -2,7 +2,7 @@
 import { type Experiment, resolveExperiment } from '../../../api/experiment-values.ts'
 import { milliseconds } from '../../../api/units.ts'
 import type { CompiledFault } from '../../../chaos/matrix.ts'
-import { type Pace, runLength, settleMs } from '../../../chaos/run-length.ts'
+import { checksMs, type Pace, runLength, settleMs } from '../../../chaos/run-length.ts'
 import { checkStoredExperiment, documentOf, type StoredExperiment } from './stored-experiment.ts'
 
 /** Allows for scheduling the runner, pulling its image and connecting to all nodes. */
@@ -45,6 +45,6 @@ export function latestEnd(stored: StoredExperiment): number | undefined {
   const healMs = plan.healWithin === undefined ? experiment.heal.withinMs : milliseconds(plan.healWithin)
   const faultsMs = Math.max(0, ...plan.faults.map(({ until }) => milliseconds(until)))
   // With the usual pace: a testnet with slow blocks is observed for longer, but then no fault is in force any more.
-  const restMs = faultsMs + healMs + settleMs(experiment, USUAL_PACE) + JUDGE_MS
+  const restMs = faultsMs + healMs + settleMs(experiment, USUAL_PACE) + checksMs(experiment) + JUDGE_MS
   return Math.min(endsBy, Date.parse(startedAt) + restMs)
 }

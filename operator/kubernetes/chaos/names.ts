@@ -17,6 +17,8 @@ export const RUNNER_APP = 'trellis-runner'
 // Two dashes, as in build/names.ts: no object of a testnet can have such a name.
 /** Name of the Job, the ServiceAccount, the RoleBinding and the NetworkPolicy. */
 export const runnerObject = (experiment: string): string => `${experiment}--runner`
+/** Name of the RoleBinding that lets the runner start steps and checks. */
+export const commandsObject = (experiment: string): string => `${experiment}--commands`
 /** Name of the ConfigMap with the checkpoint for the runner's successor. */
 export const checkpointObject = (experiment: string): string => `${experiment}--checkpoint`
 /** Name of the ConfigMap with the recorded run. */

@@ -2,6 +2,7 @@
 import { isSeries } from '../../../api/experiment.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { Pod } from '../runtime/resource.ts'
+import { whyNoCommands } from './command-policy.ts'
 import { GONE_WITHIN_MS } from './deadlines.ts'
 import { noticesOf, statusOf } from './experiment-status.ts'
 import { EXPERIMENT_LABEL } from './names.ts'
@@ -48,6 +49,9 @@ export function planChaos(world: ChaosWorld, { runner }: Settings, now: number):
     const checked = checkStoredExperiment(experiment)
     if (!checked.valid) return invalid(experiment, checked.problems, now)
     const { valid } = checked
+    const forbidden = whyNoCommands(valid, world.policySince)
+    if (forbidden && !isRunning(valid) && !valid.metadata.deletionTimestamp)
+      return decideInvalid(valid, 'CommandsForbidden', forbidden, now)
     if (isSeries(valid)) {
       const isNew = valid.spec.matrix !== undefined && !valid.status?.runs?.made
       const never = isNew ? whyNoMatrix(valid, world.storedTestnet) : undefined
@@ -56,7 +60,9 @@ export function planChaos(world: ChaosWorld, { runner }: Settings, now: number):
     }
     const waits = !valid.metadata.deletionTimestamp
     const aborted = isAborted(seriesOf(valid)?.series)
-    const decision = decideRun(valid, { world, runner, now, aborted, busy: waits ? busy(valid) : undefined })
+    // A status that says that it runs proves nothing about its author.
+    const allowed = forbidden ? { ...runner, commands: undefined } : runner
+    const decision = decideRun(valid, { world, runner: allowed, now, aborted, busy: waits ? busy(valid) : undefined })
     if (waits && !isOver({ status: decision.said })) holder ??= name
     return decision
   }

@@ -1,5 +1,6 @@
 // The objects of a run, in the order in which they are created: the rights before the runner. Pure.
 
+import { hasCommands } from '../../../api/experiment.ts'
 import type { PodOptions } from '../../../api/pod-options.ts'
 import type { ExperimentStatus } from '../../../api/status.ts'
 import { scrapeAnnotations, testnetObject } from '../build/names.ts'
@@ -19,6 +20,7 @@ import {
 } from '../runtime/resource.ts'
 import { BACKOFF_LIMIT, GRACE_SECONDS } from './deadlines.ts'
 import {
+  commandsObject,
   RUNNER_METRICS_PORT,
   runnerEnvironment,
   runnerLabels,
@@ -47,10 +49,15 @@ export interface RunnerInput {
 }
 
 export function runnerObjects(input: RunnerInput): WantedObject[] {
+  const { experiment, runner } = input
+  const forCommands = hasCommands(experiment) ? runner.commands : undefined
   return [
     want(resources.networkPolicies, networkPolicy(input)),
-    ...(input.runner.pod?.serviceAccountName ? [] : [want(resources.serviceAccounts, serviceAccount(input))]),
-    want(resources.roleBindings, roleBinding(input)),
+    ...(runner.pod?.serviceAccountName ? [] : [want(resources.serviceAccounts, serviceAccount(input))]),
+    want(resources.roleBindings, roleBinding(input, runnerObject, runner.role)),
+    ...(forCommands
+      ? [want(resources.roleBindings, roleBinding(input, commandsObject, { kind: 'ClusterRole', name: forCommands }))]
+      : []),
     want(resources.jobs, job(input)),
   ]
 }
@@ -94,13 +101,17 @@ const serviceAccount = (input: RunnerInput): ServiceAccount => ({
 const accountName = ({ experiment, runner }: RunnerInput): string =>
   runner.pod?.serviceAccountName ?? runnerObject(experiment.metadata.name)
 
-function roleBinding(input: RunnerInput): RoleBinding {
+function roleBinding(
+  input: RunnerInput,
+  nameFor: (experiment: string) => string,
+  role: RunnerConfig['role'],
+): RoleBinding {
   const { namespace } = metadata(input)
   return {
     apiVersion: 'rbac.authorization.k8s.io/v1',
     kind: 'RoleBinding',
-    metadata: metadata(input),
-    roleRef: { apiGroup: 'rbac.authorization.k8s.io', ...input.runner.role },
+    metadata: { ...metadata(input), name: nameFor(input.experiment.metadata.name) },
+    roleRef: { apiGroup: 'rbac.authorization.k8s.io', ...role },
     subjects: [{ kind: 'ServiceAccount', name: accountName(input), namespace }],
   }
 }

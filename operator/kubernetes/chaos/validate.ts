@@ -1,6 +1,6 @@
 // Whether an experiment can run on its testnet, and the plan of its run when it can. Pure.
 import { checkShared } from '../../../api/check/experiment.ts'
-import { VERSION_ANNOTATION } from '../../../api/experiment.ts'
+import { hasCommands, VERSION_ANNOTATION } from '../../../api/experiment.ts'
 import { healWithinMs, writtenName } from '../../../api/experiment-values.ts'
 import { nameOfAction } from '../../../api/fault-actions.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../../api/status.ts'
@@ -33,6 +33,11 @@ export function whyNot(
     return {
       reason: 'Unsupported',
       message: `Testnet ${testnet.metadata.name} does not allow faults through the kernel: set its spec.chaos.kernel to true, or write \`injector: auto\``,
+    }
+  if (hasCommands(experiment) && !testnet.spec.groups.some(({ expose, count }) => expose && count > 0))
+    return {
+      reason: 'Unsupported',
+      message: `steps and checks reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,
     }
   const faults = checkAgainst(documentOf(experiment), testnet.metadata.name, nodes)
   return faults.length === 0 ? undefined : { reason: 'Invalid', message: problemLines(faults).join('; ') }

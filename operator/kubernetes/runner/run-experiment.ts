@@ -1,6 +1,6 @@
 // One run in a cluster, from reading the stored experiment to writing its final status.
 
-import { writtenName } from '../../../api/experiment-values.ts'
+import { commandsOf, writtenName } from '../../../api/experiment-values.ts'
 import { nameOfAction } from '../../../api/fault-actions.ts'
 import { endPhases } from '../../../api/status.ts'
 import { rowId } from '../../../chaos/matrix.ts'
@@ -23,6 +23,7 @@ import type { RunnerMeters } from './metrics.ts'
 import { type RunnerStatus, statusAfter, statusRefused, statusWhile } from './outcome.ts'
 import { mayPass, persistently } from './persistently.ts'
 import { PodAddresses } from './pod-addresses.ts'
+import { podCommands } from './pod-commands.ts'
 import { RunStorage } from './run-storage.ts'
 import { StatusWriter } from './status-writer.ts'
 import { InvalidInputError, readRunInput, readSecrets } from './stored.ts'
@@ -106,7 +107,7 @@ export async function runStored(options: StoredRunOptions): Promise<void> {
     if (options.stop.aborted) void onStop()
     else options.stop.addEventListener('abort', () => void onStop(), { once: true })
     const storage = new RunStorage(api, writer, stored, options.holder)
-    const parts = { status, storage, signal, abandon, leaving: leaving.signal }
+    const parts = { status, storage, writer, signal, abandon, leaving: leaving.signal }
     const run = finalStatus({ ...options, stop: ending.signal }, parts)
     const last = await Promise.race([run, handedOver.promise])
     log.info('the run is over', { phase: last.phase, reason: last.reason, message: last.message })
@@ -135,6 +136,7 @@ async function isWanted(api: Api, { metadata }: StoredExperiment, signal: AbortS
 interface RunParts {
   readonly status: StatusWriter
   readonly storage: RunStorage
+  readonly writer: Writer
   readonly signal: AbortSignal
   /** Ends this runner without writing a status. */
   readonly abandon: (reason: string) => void
@@ -143,8 +145,8 @@ interface RunParts {
 }
 
 async function finalStatus(
-  { api, name, secretFolder, log, stop, meters }: StoredRunOptions,
-  { status, storage, signal, abandon, leaving }: RunParts,
+  { api, name, holder, secretFolder, log, stop, meters }: StoredRunOptions,
+  { status, storage, writer, signal, abandon, leaving }: RunParts,
 ): Promise<RunnerStatus> {
   // For the time before any fault is in force.
   const early = AbortSignal.any([signal, stop])
@@ -185,11 +187,24 @@ async function finalStatus(
     meters.testnet = expanded.name
     let startedAt = checkpoint?.phases.find(({ phase }) => phase === 'inject')?.at
     let testnetGone = false
+    const commands =
+      commandsOf(experiment).length === 0
+        ? undefined
+        : await podCommands({
+            api,
+            writer,
+            testnet: given.testnet,
+            runner: { namespace: name.namespace, name: holder },
+            prefix: `${name.name}--${stored.metadata.uid?.slice(0, 8)}`,
+            isScripted: script !== undefined,
+            signal,
+          })
     const result = await runExperiment({
       experiment,
       script,
       target: {
         ...target,
+        commands,
         links: meters.metered(target.links, held),
         machines: meters.metered(target.machines, held),
         gone: async () => {

@@ -31,6 +31,7 @@ export interface RunInput {
   readonly endsBy: number
   /** The expanded testnet, with the genesis that it began with. */
   readonly expanded: ExpandedTestnet
+  readonly testnet: Testnet
   readonly testnetUid: string
   /** Generation of the Testnet when this runner started. */
   readonly testnetGeneration: number | undefined
@@ -46,10 +47,10 @@ export async function readRunInput(api: Api, name: ObjectName, signal: AbortSign
     throw new InvalidInputError(`${problems.join('; ')}; check that the operator and the CRDs have the same version`)
   const { plan } = stored.status ?? {}
   if (!plan) throw new InvalidInputError('status.plan is missing: the operator writes it before it starts a runner')
-  const { document, ...testnet } = await readTestnet(api, { ...name, name: valid.spec.testnet }, plan.testnet, signal)
+  const read = await readTestnet(api, { ...name, name: valid.spec.testnet }, plan.testnet, signal)
   const resolve = (faults: FaultSpec[]): Experiment =>
-    experimentOn({ ...documentOf(valid), spec: { ...valid.spec, seed: plan.seed, faults } }, document)
-  return { stored, experiment: resolve(valid.spec.faults), resolve, endsBy: Date.parse(plan.endsBy), ...testnet }
+    experimentOn({ ...documentOf(valid), spec: { ...valid.spec, seed: plan.seed, faults } }, read.testnet)
+  return { stored, experiment: resolve(valid.spec.faults), resolve, endsBy: Date.parse(plan.endsBy), ...read }
 }
 
 /** `planned`: the testnet for which the run was planned. A later spec waits until the run is over. */
@@ -58,9 +59,7 @@ async function readTestnet(
   name: ObjectName,
   planned: NonNullable<ExperimentStatus['plan']>['testnet'],
   signal: AbortSignal,
-): Promise<
-  Pick<RunInput, 'expanded' | 'testnetUid' | 'testnetGeneration' | 'startedAt'> & { readonly document: Testnet }
-> {
+): Promise<Pick<RunInput, 'testnet' | 'expanded' | 'testnetUid' | 'testnetGeneration' | 'startedAt'>> {
   const found = await api.get(testnets, name, signal)
   const isPlanned = planned?.spec !== undefined && planned.uid === found.metadata.uid
   const checked = checkStored(isPlanned ? { ...found, spec: parsedJson(planned.spec) } : found)
@@ -72,7 +71,7 @@ async function readTestnet(
     throw new InvalidInputError(`ConfigMap ${testnetObject(name.name)} has no genesis: wait until the testnet is ready`)
   const document = testnetDocument({ metadata, spec })
   return {
-    document,
+    testnet: document,
     expanded: expand(document, { genesis: genesis.data }),
     testnetUid: metadata.uid ?? '',
     testnetGeneration: metadata.generation,

@@ -138,6 +138,14 @@ export class Api {
     })
   }
 
+  /** Sends a request whose answer is plain text, such as a log. @throws as `send` */
+  async text(request: Omit<Exchange, 'deadlineMs'>): Promise<string> {
+    return await this.#counted({ deadlineMs: REQUEST_TIMEOUT_MS, ...request }, async answer => {
+      if (answer.status !== 200) throw errorOf(answer, await bodyOf(answer))
+      return await answerText(answer)
+    })
+  }
+
   async #counted<T>(exchange: Exchange, use: (answer: HttpAnswer) => Promise<T>): Promise<T> {
     const started = performance.now()
     let code = '<error>'

@@ -131,6 +131,7 @@ data:
         }
       },
       "runner": {
+        "commands": "trellis-commands",
         "image": "registry.example:5000/trellis/operator@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef",
         "imagePullPolicy": "Always",
         "imagePullSecrets": [
@@ -151,6 +152,51 @@ data:
         }
       }
     }
+---
+# Source: trellis/templates/commands.yaml
+# The operator binds it only to the runners of experiments that have passed the policy.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: trellis-commands
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+    team: protocol
+rules:
+  - apiGroups: ['']
+    resources: [pods]
+    verbs: [get, create]
+  - apiGroups: ['']
+    resources: [pods/log]
+    verbs: [get]
+---
+# Source: trellis/templates/commands.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: trellis-commands-operator
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+    team: protocol
+rules:
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
+    resourceNames: [trellis-commands]
+    verbs: [get]
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [clusterroles]
+    resourceNames: [trellis-commands]
+    verbs: [bind]
 ---
 # Source: trellis/templates/roles.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -297,6 +343,28 @@ rules:
   - apiGroups: [trellis.dev]
     resources: [testnets, chaosexperiments]
     verbs: [create, update, patch, delete, deletecollection]
+---
+# Source: trellis/templates/commands.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: trellis-commands-operator
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+    team: protocol
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: trellis-commands-operator
+subjects:
+  - kind: ServiceAccount
+    name: trellis-operator
+    namespace: trellis-system
 ---
 # Source: trellis/templates/roles.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -496,7 +564,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: 0e3e4c5fe14bc94c5730938682349587dd30327b15648922fa95d7ac6fed40d5
+        checksum/configuration: 30a0073e424022db1923d013892fe41fbbc736f89051e4cb57a60df698a7db49
         example.org/scrape: "no"
     spec:
       serviceAccountName: trellis-operator
@@ -585,6 +653,73 @@ spec:
         - name: configuration
           configMap:
             name: trellis-operator
+---
+# Source: trellis/templates/commands.yaml
+# Steps and checks of experiments run as pods, so only those who may run pods themselves may write them (docs/commands.md).
+# It covers all namespaces, because the operator may serve more of them later.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: trellis-commands
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+    team: protocol
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [trellis.dev]
+        apiVersions: ['*']
+        operations: [CREATE, UPDATE]
+        resources: [chaosexperiments]
+  variables:
+    - name: spec
+      expression: dyn(object.spec)
+    - name: hasCommands
+      expression: >-
+        variables.spec.faults.exists(fault, has(fault.run)) ||
+        (has(variables.spec.heal) && has(variables.spec.heal.checks) && size(variables.spec.heal.checks) > 0)
+    - name: onlyStops
+      expression: >-
+        oldObject != null &&
+        dyn(oldObject.spec).all(field, field in variables.spec) &&
+        variables.spec.all(field, field == 'abort' || (field == 'suspend' && variables.spec.suspend) ||
+          (field in dyn(oldObject.spec) && variables.spec[field] == dyn(oldObject.spec)[field]))
+  # The operator has these permissions too, and needs them for the runs of a schedule. One expression may ask for only two.
+  validations:
+    - expression: >-
+        !variables.hasCommands || variables.onlyStops ||
+        authorizer.group('').resource('pods').namespace(request.namespace).check('create').allowed() ||
+        authorizer.group('batch').resource('jobs').namespace(request.namespace).check('create').allowed()
+      reason: Forbidden
+      message: 'steps and checks run as pods: remove them, or ask for the permission to create pods or jobs in this namespace'
+    - expression: >-
+        !variables.hasCommands || variables.onlyStops ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).check('get').allowed()
+      reason: Forbidden
+      message: 'steps and checks run as pods with the keys of the testnet: remove them, or ask for the permission to get secrets in this namespace'
+---
+# Source: trellis/templates/commands.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: trellis-commands
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+    team: protocol
+spec:
+  policyName: trellis-commands
+  validationActions: [Deny]
 ---
 # Source: trellis/templates/tests/testnet.yaml
 apiVersion: v1

@@ -104,6 +104,7 @@ data:
         }
       },
       "runner": {
+        "commands": "trellis-commands",
         "image": "trellis-operator:0.1.0",
         "imagePullPolicy": "IfNotPresent",
         "imagePullSecrets": [],
@@ -122,6 +123,49 @@ data:
         }
       }
     }
+---
+# Source: trellis/templates/commands.yaml
+# The operator binds it only to the runners of experiments that have passed the policy.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: trellis-commands
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+rules:
+  - apiGroups: ['']
+    resources: [pods]
+    verbs: [get, create]
+  - apiGroups: ['']
+    resources: [pods/log]
+    verbs: [get]
+---
+# Source: trellis/templates/commands.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: trellis-commands-operator
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+rules:
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
+    resourceNames: [trellis-commands]
+    verbs: [get]
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [clusterroles]
+    resourceNames: [trellis-commands]
+    verbs: [bind]
 ---
 # Source: trellis/templates/roles.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -264,6 +308,27 @@ rules:
   - apiGroups: [trellis.dev]
     resources: [testnets, chaosexperiments]
     verbs: [create, update, patch, delete, deletecollection]
+---
+# Source: trellis/templates/commands.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: trellis-commands-operator
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: trellis-commands-operator
+subjects:
+  - kind: ServiceAccount
+    name: trellis-operator
+    namespace: trellis-system
 ---
 # Source: trellis/templates/roles.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -451,7 +516,7 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: operator
         # The operator reads its configuration only at start: a change must replace the pod.
-        checksum/configuration: 187211aec43e388392984ac47437656392ae0c113879227e88e948b3562022cb
+        checksum/configuration: e4632887e57c621e32d168379feb269dd2f25a8631ab57eec3ed34b59bf4bfae
     spec:
       serviceAccountName: trellis-operator
       automountServiceAccountToken: true
@@ -514,6 +579,71 @@ spec:
         - name: configuration
           configMap:
             name: trellis-operator
+---
+# Source: trellis/templates/commands.yaml
+# Steps and checks of experiments run as pods, so only those who may run pods themselves may write them (docs/commands.md).
+# It covers all namespaces, because the operator may serve more of them later.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: trellis-commands
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [trellis.dev]
+        apiVersions: ['*']
+        operations: [CREATE, UPDATE]
+        resources: [chaosexperiments]
+  variables:
+    - name: spec
+      expression: dyn(object.spec)
+    - name: hasCommands
+      expression: >-
+        variables.spec.faults.exists(fault, has(fault.run)) ||
+        (has(variables.spec.heal) && has(variables.spec.heal.checks) && size(variables.spec.heal.checks) > 0)
+    - name: onlyStops
+      expression: >-
+        oldObject != null &&
+        dyn(oldObject.spec).all(field, field in variables.spec) &&
+        variables.spec.all(field, field == 'abort' || (field == 'suspend' && variables.spec.suspend) ||
+          (field in dyn(oldObject.spec) && variables.spec[field] == dyn(oldObject.spec)[field]))
+  # The operator has these permissions too, and needs them for the runs of a schedule. One expression may ask for only two.
+  validations:
+    - expression: >-
+        !variables.hasCommands || variables.onlyStops ||
+        authorizer.group('').resource('pods').namespace(request.namespace).check('create').allowed() ||
+        authorizer.group('batch').resource('jobs').namespace(request.namespace).check('create').allowed()
+      reason: Forbidden
+      message: 'steps and checks run as pods: remove them, or ask for the permission to create pods or jobs in this namespace'
+    - expression: >-
+        !variables.hasCommands || variables.onlyStops ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).check('get').allowed()
+      reason: Forbidden
+      message: 'steps and checks run as pods with the keys of the testnet: remove them, or ask for the permission to get secrets in this namespace'
+---
+# Source: trellis/templates/commands.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: trellis-commands
+  labels:
+    app.kubernetes.io/name: trellis-operator
+    app.kubernetes.io/instance: trellis
+    app.kubernetes.io/version: "0.1.0"
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/part-of: trellis
+    helm.sh/chart: trellis-0.1.0
+spec:
+  policyName: trellis-commands
+  validationActions: [Deny]
 ---
 # Source: trellis/templates/tests/testnet.yaml
 apiVersion: v1

@@ -5,3 +5,4 @@ crds:
   enabled: false
 rbac:
   userRoles: false
+  commands: false

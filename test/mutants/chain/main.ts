@@ -57,6 +57,9 @@ function run(): void {
 
 createServer((request, response) => {
   const query = new URL(request.url!, 'http://node').searchParams
+  const account = query.get('account')
+  if (account !== null)
+    return void response.end(JSON.stringify({ balance: replica.balanceOf(account), chain: replica.chain }))
   const text = query.get('transaction')
   if (text !== null && !replica.takesTransactions()) return void response.writeHead(503).end()
   response.end(text === null ? JSON.stringify(answer(Math.max(1, Number(query.get('from'))))) : submit(text))

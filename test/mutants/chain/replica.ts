@@ -172,6 +172,11 @@ export abstract class Replica {
     return undefined
   }
 
+  /** Answers a query of applications, which Trellis does not know. */
+  balanceOf(account: string): number {
+    return this.balances[account] ?? 0
+  }
+
   /** Whether to dial a peer again whose connection has ended. */
   redials(_hasAnswered: boolean): boolean {
     return true

@@ -273,7 +273,7 @@ spec:
                         required:
                           - times
                       duration:
-                        description: How long the fault lasts. Only `kill`, `pause` and `replace` may omit it, and then last until the end of the run. A duration, from `100ms` to `24h`.
+                        description: How long the fault lasts. Only `kill`, `pause` and `replace` may omit it, and then last until the end of the run. A `run` has a `timeout` instead. A duration, from `100ms` to `24h`.
                         type: string
                         maxLength: 32
                         pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -631,7 +631,7 @@ spec:
                             message: "works on one machine only, because the operator restores the image: change the image of the Testnet"
                             fieldPath: .keep
                       clock:
-                        description: Skews the clocks by which the selected nodes produce and check blocks. Needs either `ahead` or `behind`. The clocks of clients of other projects cannot be skewed.
+                        description: Skews the wall clocks of the selected nodes. Needs either `ahead` or `behind`, and for clients of other projects Linux on x86-64.
                         type: object
                         properties:
                           ahead:
@@ -804,6 +804,42 @@ spec:
                           - rule: "!has(self.tactic) || self.tactic != 'always-new' || self.strategy == 'lie'"
                             message: always-new is a tactic of the strategy lie
                             fieldPath: .tactic
+                      run:
+                        description: Runs your own command as a step (docs/commands.md). Its URLs lead to the first of the selected nodes that runs. If it fails, the run is inconclusive. Not with `duration`.
+                        type: object
+                        properties:
+                          command:
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 16384
+                            description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+                            x-kubernetes-list-type: atomic
+                          image:
+                            description: "On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 512
+                            pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
+                          timeout:
+                            default: 60s
+                            description: "After this time the command and all its processes are killed, and the run is inconclusive. Default: `60s`. A duration, from `100ms` to `1h`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('100ms')
+                                message: must be at least 100ms
+                              - rule: duration(self) <= duration('1h')
+                                message: must be at most 1h
+                        required:
+                          - command
+                        x-kubernetes-validations:
+                          - rule: has(self.image)
+                            message: "is missing: in a cluster, name the image in which the command runs"
+                            fieldPath: .image
                       during:
                         description: Limits that must hold while this fault is in force, over all its repetitions. Its `lag` applies to its targets only.
                         type: object
@@ -1219,15 +1255,18 @@ spec:
                     required:
                       - name
                     x-kubernetes-validations:
-                      - rule: "[has(self.partition), has(self.reorg), has(self.latency), has(self.bandwidth), has(self.loss), has(self.corruption), has(self.kill), has(self.powerLoss), has(self.pause), has(self.restart), has(self.replace), has(self.clock), has(self.cpu), has(self.disk), has(self.attack)].filter(given, given).size() == 1"
-                        message: "a fault does exactly one thing: give one of partition, reorg, latency, bandwidth, loss, corruption, kill, powerLoss, pause, restart, replace, clock, cpu, disk, attack"
+                      - rule: "[has(self.partition), has(self.reorg), has(self.latency), has(self.bandwidth), has(self.loss), has(self.corruption), has(self.kill), has(self.powerLoss), has(self.pause), has(self.restart), has(self.replace), has(self.clock), has(self.cpu), has(self.disk), has(self.attack), has(self.run)].filter(given, given).size() == 1"
+                        message: "a fault does exactly one thing: give one of partition, reorg, latency, bandwidth, loss, corruption, kill, powerLoss, pause, restart, replace, clock, cpu, disk, attack, run"
                       - rule: "!has(self.at) || !has(self.when)"
                         message: "cannot be combined with at: keep one of the two"
                         fieldPath: .when
-                      - rule: has(self.duration) || has(self.reorg) || has(self.kill) || has(self.pause) || has(self.replace)
+                      - rule: has(self.duration) || has(self.reorg) || has(self.run) || has(self.kill) || has(self.pause) || has(self.replace)
                         message: "only a kill, a pause or a replacement may last until the end of the run: add a duration"
                         fieldPath: .duration
-                      - rule: "!has(self.repeat) || (has(self.duration) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(self.duration) : has(self.when) && has(self.when.event)))"
+                      - rule: "!has(self.run) || !has(self.duration)"
+                        message: "does not apply to a step, which ends with its command: remove it, or set run.timeout"
+                        fieldPath: .duration
+                      - rule: "!has(self.repeat) || ((has(self.duration) || has(self.run)) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(has(self.run) ? self.run.timeout : self.duration) : has(self.when) && has(self.when.event)))"
                         message: needs a duration, and a longer period in every; only with when.event the period may be omitted
                         fieldPath: .repeat
                       - rule: "!has(self.select) || !has(self.select.pick) || self.select.pick != 'event-node' || (has(self.when) && has(self.when.event))"
@@ -1236,7 +1275,7 @@ spec:
                       - rule: "!has(self.partition) || self.partition.shape != 'groups' || !has(self.select)"
                         message: does not apply to shape groups, which lists its sides itself
                         fieldPath: .select
-                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `reorg`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`. From 1 to 64 items.
+                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `reorg`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`, `run`. From 1 to 64 items.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -1747,6 +1786,54 @@ spec:
                           message: must be at least 1s
                         - rule: duration(self) <= duration('1h')
                           message: must be at most 1h
+                    checks:
+                      description: Your own commands, which run one after the other at the end (docs/commands.md). An exit code from 1 to 124 fails the run. At most 16 items.
+                      maxItems: 16
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 63
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            description: Name of the check, unique among the checks. For example `halves`. At most 63 characters.
+                          command:
+                            minItems: 1
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 16384
+                            description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+                            x-kubernetes-list-type: atomic
+                          image:
+                            description: "On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 512
+                            pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
+                          timeout:
+                            default: 60s
+                            description: "After this time the command and all its processes are killed, and the run is inconclusive. Default: `60s`. A duration, from `100ms` to `1h`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('100ms')
+                                message: must be at least 100ms
+                              - rule: duration(self) <= duration('1h')
+                                message: must be at most 1h
+                        required:
+                          - name
+                          - command
+                        x-kubernetes-validations:
+                          - rule: has(self.image)
+                            message: "is missing: in a cluster, name the image in which the command runs"
+                            fieldPath: .image
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
                     finality:
                       description: "`advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half."
                       type: string
@@ -2420,6 +2507,7 @@ spec:
                               - cpu
                               - disk
                               - attack
+                              - run
                             description: Kind of the fault.
                           targets:
                             type: integer
@@ -2540,8 +2628,8 @@ spec:
                       maximum: 9007199254740991
                       description: Bytes that the victims sent in response. At least 0.
                 verdict:
-                  description: The findings that decided the result, one line each. At most 32 items.
-                  maxItems: 32
+                  description: The findings that decided the result, one line each. At most 106 items.
+                  maxItems: 106
                   type: array
                   items:
                     type: string

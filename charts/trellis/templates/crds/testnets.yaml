@@ -771,7 +771,7 @@ spec:
                                 - rule: quantity(string(self)).compareTo(quantity('16Ti')) <= 0
                                   message: must be at most 16Ti
                         limits:
-                          description: What each node may use at most.
+                          description: What each node may use at most, also on one machine. There a limit on CPU needs Linux.
                           type: object
                           properties:
                             cpu:
@@ -798,7 +798,7 @@ spec:
                                   message: must be at least 1Mi
                                 - rule: quantity(string(self)).compareTo(quantity('16Ti')) <= 0
                                   message: must be at most 16Ti
-                      description: "On Kubernetes: CPU and memory of each node. Default: the values of the operator's chart."
+                      description: "CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits."
                     storage:
                       type: object
                       properties:
@@ -1060,7 +1060,7 @@ spec:
                                   - rule: quantity(string(self)).compareTo(quantity('16Ti')) <= 0
                                     message: must be at most 16Ti
                           limits:
-                            description: What each node may use at most.
+                            description: What each node may use at most, also on one machine. There a limit on CPU needs Linux.
                             type: object
                             properties:
                               cpu:
@@ -1087,7 +1087,7 @@ spec:
                                     message: must be at least 1Mi
                                   - rule: quantity(string(self)).compareTo(quantity('16Ti')) <= 0
                                     message: must be at most 16Ti
-                        description: "On Kubernetes: CPU and memory of each node. Default: the values of the operator's chart."
+                        description: "CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits."
                       storage:
                         type: object
                         properties:

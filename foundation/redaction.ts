@@ -1,5 +1,5 @@
-// Removes secrets from the files of an archive: the values of secret fields, and every copy of them in other text. Pure.
-import { tryParseJson } from '../../foundation/json.ts'
+// Removes secrets from files and output: the values of secret fields, and every copy of them in other text. Pure.
+import { tryParseJson } from './json.ts'
 
 export const REDACTED = '(redacted)'
 /** Shorter secrets are redacted only in their fields: replaced everywhere, they would also hit words of logs. */

@@ -1,0 +1,57 @@
+// The user's own commands: steps among the faults, and checks after the heal (docs/commands.md).
+import { z } from 'zod'
+import { image } from './pod-settings.ts'
+import { duration, milliseconds } from './units.ts'
+
+export const MAX_CHECKS = 16
+export const MAX_OUTPUT_CHARS = 4_096
+
+export const commandFields = {
+  command: z
+    .array(z.string().max(16_384))
+    .min(1)
+    .max(64)
+    .meta({ examples: [['./deploy.sh']] })
+    .describe(
+      'The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file.',
+    ),
+  image: image.optional().describe('On Kubernetes, where it is required: the container image in which it runs.'),
+  timeout: duration({ min: '100ms', max: '1h' })
+    .default('60s')
+    .describe('After this time the command and all its processes are killed, and the run is inconclusive.'),
+}
+
+export interface UserCommand {
+  readonly command: readonly string[]
+  readonly image?: string | undefined
+  readonly timeoutMs: number
+}
+
+export const resolveCommand = ({
+  command,
+  image,
+  timeout,
+}: z.infer<z.ZodObject<typeof commandFields>>): UserCommand => ({
+  command,
+  ...(image !== undefined && { image }),
+  timeoutMs: milliseconds(timeout),
+})
+
+/** One run of a command, in the record. It is stored before the command starts. */
+export const commandRunSchema = z.object({
+  kind: z.enum(['step', 'check']),
+  name: z.string().max(253),
+  /** The node behind TRELLIS_RPC_URL. */
+  node: z.string().max(253),
+  /** null when it has not started. */
+  startedAt: z.number().nullable(),
+  /** null while it runs. */
+  endedAt: z.number().nullable(),
+  /** Present when it ended by itself. */
+  exitCode: z.int().optional(),
+  /** Otherwise what happened to it, such as `was killed after its timeout of 5 s`. */
+  problem: z.string().max(MAX_OUTPUT_CHARS).optional(),
+  /** The end of its standard output and error, without keys. */
+  output: z.string().max(MAX_OUTPUT_CHARS),
+})
+export type CommandRun = z.infer<typeof commandRunSchema>

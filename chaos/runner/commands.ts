@@ -1,0 +1,113 @@
+// Runs the user's steps and checks. Each runs at most once: the record names it, and is stored, before it starts.
+import { stripVTControlCharacters } from 'node:util'
+import { type CommandRun, MAX_OUTPUT_CHARS, type UserCommand } from '../../api/commands.ts'
+import { commandsOf } from '../../api/experiment-values.ts'
+import type { FaultWindow } from '../../api/run.ts'
+import { span } from '../../foundation/format.ts'
+import { Redactor } from '../../foundation/redaction.ts'
+import { commandRunOf, failedStep } from '../verdict/commands.ts'
+import { reasonOf } from './node-client.ts'
+import type { Session } from './session.ts'
+import type { CommandEnd } from './target.ts'
+
+/** Of all commands of a run together, because a checkpoint must fit into a ConfigMap. */
+const MAX_RUN_OUTPUT_CHARS = 128 * 1_024
+const MAX_PROBLEM_CHARS = 1_000
+
+/** Runs the step and fills in its window. Never rejects. */
+export async function runStep(session: Session, command: UserCommand, window: FaultWindow): Promise<void> {
+  const { fault: name } = window
+  // A step holds nothing at its nodes.
+  window.hits = []
+  const run = await runOnce(session, 'step', name, command, window.targets, at => {
+    window.injectedAt = at
+    session.setFault(name, { state: 'active', until: at + command.timeoutMs })
+  })
+  window.targets = [run.node]
+  if (window.injectedAt !== null) window.liftedAt = window.endedAt = window.plannedEnd = run.endedAt!
+  session.setFault(name, { state: run.exitCode === 0 ? 'over' : 'failed', until: null })
+  await session.save()
+}
+
+/** Runs the checks one after the other. After a failed step they would look for what never happened. */
+export async function runChecks(session: Session): Promise<void> {
+  const { experiment, record, testnet, signal, now } = session
+  if (!record.steady || failedStep(record)) return
+  const nodes = testnet.nodes.map(({ name }) => name)
+  for (const check of experiment.heal.checks ?? []) {
+    if (signal.aborted) return
+    session.waitUntil(now() + check.timeoutMs, `the check ${check.name}`)
+    await runOnce(session, 'check', check.name, check, nodes)
+    await session.save()
+  }
+}
+
+async function runOnce(
+  session: Session,
+  kind: CommandRun['kind'],
+  name: string,
+  command: UserCommand,
+  candidates: readonly string[],
+  onStart?: (at: number) => void,
+): Promise<CommandRun> {
+  const { record, signal, now } = session
+  const commands = session.target.commands!
+  const id = `${kind}-${name}`
+  const known = commandRunOf(record, kind, name)
+  if (known) {
+    if (known.endedAt !== null) return known
+    await commands.abandon?.(id).catch(() => {})
+    const problem = 'was cut off when its runner was replaced, and a command never runs twice'
+    return Object.assign(known, { endedAt: now(), problem })
+  }
+  const node = chooseNode(session, candidates)
+  const run: CommandRun = { kind, name, node: node ?? candidates[0]!, startedAt: null, endedAt: null, output: '' }
+  record.commands = [...(record.commands ?? []), run]
+  await session.save()
+
+  const timeUp = new AbortController()
+  let timer: NodeJS.Timeout | undefined
+  const started = (): void => {
+    run.startedAt = now()
+    timer = setTimeout(() => timeUp.abort(), command.timeoutMs)
+    onStart?.(run.startedAt)
+  }
+  let end: CommandEnd
+  try {
+    signal.throwIfAborted()
+    if (node === undefined) throw new Error('it can reach none of the selected nodes')
+    end = await commands.run(command, { id, node, onStart: started, signal: AbortSignal.any([signal, timeUp.signal]) })
+  } catch (error) {
+    end = { output: '', problem: `${run.startedAt === null ? 'could not be started' : 'was lost'}: ${reasonOf(error)}` }
+  }
+  clearTimeout(timer)
+  const redactor = new Redactor()
+  redactor.learn(commands.secrets.flatMap(secret => [secret, secret.replace(/^0x/, '')]))
+  const room = Math.min(MAX_OUTPUT_CHARS, Math.floor(MAX_RUN_OUTPUT_CHARS / commandsOf(session.experiment).length))
+  run.endedAt = now()
+  run.output = lastChars(redactor.text(printable(end.output)), room)
+  if (end.exitCode !== undefined) return Object.assign(run, { exitCode: end.exitCode })
+  const stopped = timeUp.signal.aborted
+    ? `was killed after its timeout of ${span(command.timeoutMs)}`
+    : 'was killed, because the run was aborted'
+  return Object.assign(run, { problem: redactor.text(end.problem ?? stopped).slice(0, MAX_PROBLEM_CHARS) })
+}
+
+/** As `trellis env` chooses: the first that works, and a seed only if there is no other. */
+function chooseNode(session: Session, candidates: readonly string[]): string | undefined {
+  const { testnet, target, sampler } = session
+  const nodes = testnet.nodes.filter(({ name }) => candidates.includes(name) && target.commands!.reaches(name))
+  const digests = sampler.rounds.at(-1)?.digests
+  const running = nodes.filter(({ name }) => digests?.has(name) && !session.isStopped(name))
+  return (running.find(({ role }) => role === 'full' || role === 'miner') ?? running[0] ?? nodes[0])?.name
+}
+
+/** Removes what would control the terminal that shows a report. */
+const printable = (output: string): string =>
+  stripVTControlCharacters(output)
+    .replace(/\r\n?/g, '\n')
+    .replace(/[^\P{Cc}\n\t]/gu, '')
+    .trimEnd()
+
+const lastChars = (text: string, most: number): string =>
+  text.length <= most ? text : `…${text.slice(1 - most).toWellFormed()}`

@@ -1,0 +1,86 @@
+// Findings: one for each step and each check of the user. Only the exit code of a check can fail a run.
+import type { CommandRun, UserCommand } from '../../api/commands.ts'
+import { writtenName } from '../../api/experiment-values.ts'
+import type { RunRecord } from '../../api/run.ts'
+import type { Finding } from '../../api/verdict.ts'
+import { span } from '../../foundation/format.ts'
+import type { FaultEffect } from './effect-seen.ts'
+import type { Observations, Window } from './observations.ts'
+import { finding } from './wording.ts'
+
+/** As in `git bisect run`: 125 is "cannot tell". A shell gives 126 and 127 for what it cannot start, and more for signals. */
+const CANNOT_TELL = 125
+
+export const commandRunOf = (
+  { commands }: Pick<RunRecord, 'commands'>,
+  kind: CommandRun['kind'],
+  name: string,
+): CommandRun | undefined => commands?.find(run => run.kind === kind && run.name === name)
+
+/** Returns the first step that began and did not succeed. */
+export const failedStep = ({ commands }: Pick<RunRecord, 'commands'>): CommandRun | undefined =>
+  commands?.find(({ kind, exitCode }) => kind === 'step' && exitCode !== 0)
+
+/** Returns `ended with exit code 1 after 2 s`, or the like. */
+export function commandEndText({ exitCode, problem = 'did not end', startedAt, endedAt }: CommandRun): string {
+  if (exitCode === undefined) return problem
+  if (exitCode === 126 || exitCode === 127) return `could not start a program (exit code ${exitCode})`
+  return `ended with exit code ${exitCode} after ${span((endedAt ?? 0) - (startedAt ?? 0))}`
+}
+
+export function stepEffect({ record }: Observations, window: Window): FaultEffect {
+  const run = commandRunOf(record, 'step', window.record.fault)
+  const how = run ? commandEndText(run) : 'did not run'
+  return { seen: run?.exitCode === 0 || null, why: `the step ${window.record.fault} ${how}`, lines: [], figures: {} }
+}
+
+export function checkCommands({ record }: Observations): Finding[] {
+  const { faults, heal } = record.experiment
+  const steps = Map.groupBy(
+    faults.filter(({ action }) => action.kind === 'run'),
+    writtenName,
+  )
+  return [
+    ...[...steps].map(([name, repetitions]) =>
+      stepFinding(
+        name,
+        repetitions.map(each => commandRunOf(record, 'step', each.name)),
+      ),
+    ),
+    ...(heal.checks ?? []).map(check => checkFinding(record, check)),
+  ]
+}
+
+const evidenceOf = (runs: readonly CommandRun[]): string[] =>
+  runs.map(run => `${run.name}, with the URLs of ${run.node}, ${commandEndText(run)}`)
+
+function stepFinding(name: string, repetitions: readonly (CommandRun | undefined)[]): Finding {
+  const { measured, unmeasured } = finding(`step-${name}`, `Step ${name}`)
+  const runs = repetitions.filter(run => run !== undefined)
+  const shown = failedStep({ commands: runs }) ?? runs.at(-1)
+  const fields = { limit: 'exit code 0', evidence: evidenceOf(runs), output: shown?.output }
+  if (!shown) return unmeasured('it did not run', fields)
+  const how = `${repetitions.length > 1 ? shown.name : 'it'} ${commandEndText(shown)}`
+  if (shown.exitCode !== 0) return unmeasured(how, fields)
+  if (runs.length < repetitions.length)
+    return unmeasured(`it ran ${runs.length} of ${repetitions.length} times`, fields)
+  return measured(true, { value: runs.length > 1 ? `it ended with exit code 0, ${runs.length} times` : how, ...fields })
+}
+
+function checkFinding(record: RunRecord, { name }: UserCommand & { readonly name: string }): Finding {
+  const { measured, unmeasured } = finding(`check-${name}`, `Check ${name}`)
+  const limit = 'exit code 0'
+  const run = commandRunOf(record, 'check', name)
+  if (!run) return unmeasured(`it did not run${failedStep(record) ? ', because a step failed' : ''}`, { limit })
+  const { exitCode, output } = run
+  const value = `it ${commandEndText(run)}`
+  const fields = {
+    limit,
+    evidence: evidenceOf([run]),
+    output,
+    ...(exitCode !== undefined && { figures: { exitCode } }),
+  }
+  return exitCode === undefined || exitCode >= CANNOT_TELL
+    ? unmeasured(value, fields)
+    : measured(exitCode === 0, { value, ...fields })
+}

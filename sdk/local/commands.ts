@@ -1,0 +1,34 @@
+// The steps and checks of an experiment as processes of this machine.
+import type { Testnet } from '../../api/testnet.ts'
+import type { Commands } from '../../chaos/runner/target.ts'
+import { secretsIn } from '../../foundation/redaction.ts'
+import type { TestnetRecord } from '../../operator/local/record.ts'
+import { runCommand } from '../../operator/local/run-command.ts'
+import { commandSecrets } from '../../operator/testnet/endpoints.ts'
+import { environmentAt, type TestnetAccess } from '../model/access.ts'
+import { nodeRows } from '../model/node-rows.ts'
+import { localAccess } from './access.ts'
+import { observeNodes } from './node-status.ts'
+
+/** What an earlier `trellis env` may have left of another testnet. */
+const STALE = /^TRELLIS_(ACCOUNT_|CHAIN_|.*_URL$)/
+
+export function localCommands(record: TestnetRecord, env: NodeJS.ProcessEnv): Commands {
+  const inherited = Object.fromEntries(Object.entries(env).filter(([name]) => !STALE.test(name)))
+  const secrets = secretsIn({ env })
+  let access: TestnetAccess
+  return {
+    secrets,
+    reaches: () => true,
+    // Once, because a node that a fault has stopped would delay the start of a step.
+    prepare: async () => {
+      const rows = nodeRows(record.nodes, (await observeNodes(record)).nodes)
+      access = (await localAccess(record, { value: rows, notes: [] })).value
+      secrets.push(...commandSecrets(record.testnet as Testnet, access))
+    },
+    run: ({ command }, request) => {
+      const node = access.nodes.find(({ name }) => name === request.node)!
+      return runCommand(command, { ...inherited, ...environmentAt(access, node) }, request)
+    },
+  }
+}

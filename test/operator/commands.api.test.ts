@@ -1,0 +1,247 @@
+// Who may write steps and checks, and what their pods may do: the chart's policy and roles on a real API server, with the operator
+// and the runner under their own permissions. The test plays the kubelet of these pods.
+// @module-tag long
+import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
+import { testnetDocument } from '../../api/testnet.ts'
+import { enforcedSince, policyBindings } from '../../operator/kubernetes/chaos/command-policy.ts'
+import { experiments } from '../../operator/kubernetes/chaos/stored-experiment.ts'
+import { podCommands } from '../../operator/kubernetes/runner/pod-commands.ts'
+import { collectionPath, objectPath, resource, resources } from '../../operator/kubernetes/runtime/resource.ts'
+import { Writer } from '../../operator/kubernetes/runtime/writer.ts'
+import { checkStored, testnets } from '../../operator/kubernetes/testnet/stored-testnet.ts'
+import { type ChartObject, objectsOf, render } from '../chart/chart.ts'
+import { until } from '../cluster/until.ts'
+import { alwaysLeader, apiOf, never } from '../support/api-server.ts'
+import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
+import { ExperimentHandle } from '../support/simulated-runner.ts'
+import { startTestOperator, type TestOperator, testConfig, testRunner } from '../support/test-operator.ts'
+import { testTool } from '../support/test-tools.ts'
+import { TestnetHandle } from '../support/testnet-handle.ts'
+
+const helm = await testTool('Helm 4')
+const POLICY = 'trellis-commands'
+const OPERATOR = 'system:serviceaccount:trellis-system:trellis-operator'
+const namespace = 'lab'
+const runnerOf = (experiment: string): string => `system:serviceaccount:${namespace}:${experiment}--runner`
+const rule = (group: string, kind: string, ...verbs: string[]) => ({ apiGroups: [group], resources: [kind], verbs })
+const [pods, secrets] = [rule('', 'pods', 'create'), rule('', 'secrets', 'get')]
+/** All of them may do anything with experiments. */
+const users = { nobody: [], pods: [pods], secrets: [secrets], author: [pods, secrets] }
+
+const command = { command: ['sh', '-c', 'echo $$'], image: 'tools:1' }
+const cut = { name: 'cut', duration: '10s', partition: { shape: 'halves' } }
+const withStep = { faults: [{ name: 'deploy', run: command }] }
+const withCheck = { faults: [cut], heal: { checks: [{ name: 'mine', ...command }] } }
+const schedule = { cron: '0 0 1 1 *' }
+const REFUSED = /steps and checks run as pods/
+
+describe.skipIf(inject('apiTier').missing !== undefined || 'missing' in helm)('steps and checks in a cluster', () => {
+  let cluster: SimulatedCluster
+  let operator: TestOperator
+  let policy: ChartObject[]
+
+  function handle(name: string): ExperimentHandle {
+    const experiment = new ExperimentHandle(cluster, namespace, name, operator.tail)
+    cluster.kubelet.hold = ({ metadata }) => metadata.labels?.['app.kubernetes.io/name'] !== 'trellis-node'
+    return experiment
+  }
+
+  async function as<T>(user: string, act: (api: ReturnType<typeof apiOf>) => Promise<T>): Promise<T> {
+    const api = apiOf(cluster.tier.kubeconfigOf(user))
+    return await act(api).finally(() => api.close())
+  }
+  const create = (user: string, name: string, spec: object, query = {}) => {
+    const { apiVersion, kind } = experiments
+    const body = { apiVersion, kind, metadata: { name }, spec: { testnet: 'net', ...spec } }
+    const path = collectionPath(experiments, namespace)
+    return as(user, api => api.send({ method: 'POST', path, query, body, signal: never }))
+  }
+  const tryOut = (user: string, spec: object) => create(user, 'tried', spec, { dryRun: 'All' })
+  const change = (user: string, name: string, body: object) => {
+    const request = { path: objectPath(experiments, { namespace, name }), contentType: 'application/merge-patch+json' }
+    return as(user, api => api.send({ method: 'PATCH', ...request, body, signal: never }))
+  }
+  async function apply(object: ChartObject): Promise<void> {
+    const { apiVersion, kind, metadata } = object
+    const plural = `${kind.toLowerCase().replace(/y$/, 'ie')}s`
+    const namespaced = metadata.namespace !== undefined
+    await cluster.writer.apply(resource(apiVersion, kind, plural, { namespaced }), object as never, never)
+  }
+
+  beforeAll(async () => {
+    const names = [...Object.keys(users), OPERATOR, runnerOf('allowed'), runnerOf('plain')]
+    cluster = await simulatedCluster({ users: names.map(name => ({ name })) })
+    const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' }
+    for (const name of [namespace, 'trellis-system'])
+      await apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } })
+    const chart = objectsOf(await render('program' in helm ? helm.program : '', []))
+    policy = chart.filter(({ kind }) => kind.startsWith('ValidatingAdmissionPolicy'))
+    for (const object of chart.filter(({ kind }) => kind.includes('Role'))) await apply(object)
+    const apiVersion = 'rbac.authorization.k8s.io/v1'
+    for (const [name, rules] of Object.entries(users)) {
+      const metadata = { name, namespace }
+      await apply({ apiVersion, kind: 'Role', metadata, rules: [rule('trellis.dev', '*', '*'), ...rules] })
+      await apply({
+        apiVersion,
+        kind: 'RoleBinding',
+        metadata,
+        roleRef: { kind: 'Role', name },
+        subjects: [{ kind: 'User', name }],
+      })
+    }
+    const config = testConfig(namespace, { namespace: 'trellis-system', runner: { ...testRunner, commands: POLICY } })
+    operator = await startTestOperator(cluster.tier.kubeconfigOf(OPERATOR), config)
+    const net = new TestnetHandle(cluster, namespace, 'net', operator.tail)
+    await net.apply({
+      groups: [
+        { name: 'boot', role: 'bootstrap' },
+        { name: 'miners', role: 'miner', count: 2, expose: {} },
+      ],
+    })
+    await net.ready()
+  }, 180_000)
+  afterAll(async () => {
+    await operator?.stop()
+    await cluster?.down()
+  })
+
+  test('do not run without the policy, nor when they were written before it', async () => {
+    await create('nobody', 'unchecked', withStep)
+    expect((await handle('unchecked').becomes('Inconclusive', 'CommandsForbidden')).message).toContain('rbac.commands')
+    await create('nobody', 'sleeper', { ...withCheck, schedule: { cron: '* * * * *' } })
+    await handle('sleeper').becomes('Pending', 'Invalid')
+
+    for (const object of policy) await apply(object)
+    const since = (await enforcedSince(cluster.api, POLICY, never))!
+    await until('the policy counts as enforced', { withinMs: 30_000 }, async () => Date.now() >= since)
+    await change('nobody', 'sleeper', { metadata: { labels: { wake: 'up' } } })
+    const sleeper = handle('sleeper')
+    await sleeper.until('it is refused', async () => (await sleeper.status()).message?.includes('created before'))
+    await sleeper.remove()
+
+    // A forged status gets a runner, but not the permission to create pods.
+    const forged = handle('unchecked')
+    const plan = { seed: 's', endsBy: new Date(Date.now() + 600_000).toISOString(), faults: [] }
+    await forged.say({ phase: 'Pending', plan })
+    await forged.runner()
+    expect(await cluster.get(resources.roleBindings, namespace, 'unchecked--commands')).toBeUndefined()
+    await forged.remove()
+  })
+
+  test('may be written only by users who may create pods and read Secrets', async () => {
+    for (const spec of [withStep, withCheck, { ...withStep, schedule }]) {
+      for (const user of ['nobody', 'pods', 'secrets']) await expect(tryOut(user, spec), user).rejects.toThrow(REFUSED)
+      await tryOut('author', spec)
+    }
+    await tryOut('nobody', { faults: [cut] })
+    await expect(tryOut('author', { faults: [{ name: 'a', run: { command: ['true'] } }] })).rejects.toThrow(
+      /name the image/,
+    )
+  })
+
+  test('of a schedule may be stopped by other users, but not added, changed or resumed', async () => {
+    await create('nobody', 'harmless', { faults: [cut], schedule })
+    await expect(change('nobody', 'harmless', { spec: withStep })).rejects.toThrow(REFUSED)
+    await create('author', 'nightly', { ...withStep, schedule })
+    const other = { faults: [{ name: 'deploy', run: { ...command, image: 'mine:1' } }] }
+    const matrix = [{ field: 'faults.deploy.run.image', values: ['mine:1'] }]
+    for (const spec of [other, { ...other, suspend: true }, { matrix }, { schedule: { cron: '* * * * *' } }])
+      await expect(change('nobody', 'nightly', { spec })).rejects.toThrow(REFUSED)
+    await change('nobody', 'nightly', { spec: { suspend: true } })
+    for (const suspend of [false, null])
+      await expect(change('nobody', 'nightly', { spec: { suspend } })).rejects.toThrow(REFUSED)
+    await change('nobody', 'nightly', { spec: { abort: true } })
+  })
+
+  test('of a series are handed to its runs by the operator', async () => {
+    await create('author', 'twice', { ...withStep, repeat: 2, whenBusy: 'queue' })
+    await handle('twice-1').runner()
+    expect(await cluster.get(resources.roleBindings, namespace, 'twice-1--commands')).toBeDefined()
+    await handle('twice').remove()
+  })
+
+  async function commandsOf(experiment: string, spec: object, isScripted = false) {
+    const stored = handle(experiment)
+    if (!(await stored.stored())) await create('author', experiment, { ...spec, whenBusy: 'queue' })
+    const { metadata: runner } = await stored.runner()
+    const api = apiOf(cluster.tier.kubeconfigOf(runnerOf(experiment)))
+    onTestFinished(() => api.close())
+    const testnet = testnetDocument(checkStored((await cluster.get(testnets, namespace, 'net'))!).valid!)
+    const writer = new Writer(api, alwaysLeader)
+    return await podCommands({ api, writer, testnet, runner, prefix: experiment, isScripted, signal: never })
+  }
+  const timed = { ...command, timeoutMs: 10_000 }
+  const request = (id: string, signal = never) => ({ id, node: 'miners-1', signal, onStart: () => {} })
+  const podOf = (id: string) => cluster.get(resources.pods, namespace, `allowed-${id}`)
+  const created = (id: string) => handle('allowed').until(`the pod of ${id}`, () => podOf(id))
+
+  test('cannot be started by the runner of an experiment that has none', async () => {
+    const commands = await commandsOf('plain', { faults: [cut] })
+    await expect(commands.prepare([timed], never)).rejects.toThrow(/forbidden/i)
+    await handle('plain').remove()
+  })
+
+  test('run in a restricted pod without a token, a key in its spec or the labels of the runner', async () => {
+    const commands = await commandsOf('allowed', withStep)
+    await commands.prepare([timed], never)
+    expect(['boot-0', 'miners-1'].map(commands.reaches)).toEqual([false, true])
+    const ended = commands.run(timed, request('step-deploy'))
+    const pod = await created('step-deploy')
+    expect(pod.metadata.labels).toEqual({
+      'app.kubernetes.io/name': 'trellis-command',
+      'app.kubernetes.io/part-of': 'trellis',
+    })
+    expect(pod.spec).toMatchObject({
+      automountServiceAccountToken: false,
+      volumes: [{ name: 'tmp' }],
+      containers: [{ command: ['sh', '-c', 'echo $$$$'], envFrom: [{ secretRef: { name: 'net-miners.env' } }] }],
+    })
+    expect(pod.spec!.serviceAccountName).toBeUndefined()
+    expect(pod.spec!.containers[0]!.env).toContainEqual({
+      name: 'TRELLIS_RPC_URL',
+      value: '$(TRELLIS_MINERS_1_RPC_URL)',
+    })
+    const { data } = (await cluster.get(resources.secrets, namespace, 'net-miners.env'))!
+    expect(atob(data!.TRELLIS_MINERS_1_RPC_URL!)).toBe('http://net-miners-1.net--nodes.lab.svc:8080')
+    expect(commands.secrets).toContain(atob(data!.TRELLIS_ACCOUNT_0_PRIVATE_KEY!))
+    for (const secret of commands.secrets) expect(JSON.stringify(pod)).not.toContain(secret)
+
+    const state = { terminated: { reason: 'Error', exitCode: 3 } }
+    const containerStatuses = [{ name: 'command', image: 'tools:1', imageID: '', ready: false, restartCount: 0, state }]
+    await cluster.api.send({
+      method: 'PATCH',
+      path: objectPath(resources.pods, pod.metadata, 'status'),
+      contentType: 'application/merge-patch+json',
+      body: { status: { phase: 'Failed', containerStatuses } },
+      signal: never,
+    })
+    expect(await ended).toEqual({ exitCode: 3, output: expect.not.stringMatching(/forbidden/i) })
+    expect(await podOf('step-deploy')).toBeUndefined()
+  })
+
+  test('cannot be added by a script, which anyone may annotate', async () => {
+    const commands = await commandsOf('allowed', withStep, true)
+    await expect(commands.run(timed, request('step-mine'))).rejects.toThrow('a script cannot add a step')
+  })
+
+  test('end with an abort, and with the pod of their runner', async () => {
+    const commands = await commandsOf('allowed', withStep)
+    const stop = new AbortController()
+    const aborted = commands.run(timed, request('step-a', stop.signal))
+    await created('step-a')
+    stop.abort()
+    expect((await aborted).exitCode).toBeUndefined()
+    expect(await podOf('step-a')).toBeUndefined()
+
+    const lost = commands.run(timed, request('step-b')).catch(String)
+    await created('step-b')
+    await handle('allowed').leave(await handle('allowed').runner())
+    expect(await lost).toMatch(/not found/)
+  })
+
+  test('do not run once the policy only warns', async () => {
+    await cluster.patch(policyBindings, { name: POLICY }, { spec: { validationActions: ['Warn'] } })
+    await create('author', 'late', withStep)
+    await handle('late').becomes('Inconclusive', 'CommandsForbidden')
+  })
+})

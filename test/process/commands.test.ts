@@ -1,0 +1,137 @@
+// Steps and checks on real nodes of this machine.
+// @module-tag judging
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import { parseRunRecord } from '../../api/run.ts'
+import { attach } from '../../sdk/library/index.ts'
+import { commandLine, realNodes, testnetYaml } from '../local/command-line.ts'
+
+const cli = commandLine(realNodes)
+beforeAll(() =>
+  cli.up(testnetYaml('quickstart', { miner: 4 }, '{ blockInterval: 500ms, finality: { checkpointInterval: 4 } }')),
+)
+afterAll(() => cli.remove())
+
+const sh = (script: string, more: object = {}) => ({ command: ['sh', '-c', script], ...more })
+const fileOf = (faults: object[], checks: object[] = []): string =>
+  cli.file(
+    'experiment.yaml',
+    JSON.stringify({
+      apiVersion: 'trellis.dev/v1alpha1',
+      kind: 'ChaosExperiment',
+      metadata: { name: 'own' },
+      spec: { testnet: 'quickstart', faults, heal: { checks } },
+    }),
+  )
+async function run(file: string, ...more: string[]) {
+  const { code, stdout, stderr } = await cli.run('chaos', 'run', file, '--record', 'run.json', ...more)
+  return { code, text: stdout + stderr, record: parseRunRecord(cli.read('run.json')) }
+}
+
+test('a step and a check get the variables of `trellis env`, and no report has the keys', {
+  timeout: 180_000,
+}, async () => {
+  const file = fileOf(
+    [
+      {
+        name: 'first',
+        select: { names: ['miner-2'] },
+        run: sh('env | grep ^TRELLIS_ > env; grep -e _0_PRIV -e NODE= env'),
+      },
+      { name: 'nap', when: { after: 'first' }, duration: '2s', select: { names: ['miner-0'] }, pause: {} },
+    ],
+    [{ name: 'mine', ...sh('seq 5000; echo "key 0x$TRELLIS_ACCOUNT_1_PRIVATE_KEY"; exit 7') }],
+  )
+  const { code, text, record } = await run(file, '--report', 'r.html', '--junit', 'r.xml', '--report-json', 'r.json')
+  expect(code, text).toBe(1)
+  expect(text).toContain('FAILED: it ended with exit code 7')
+  const exported = (await cli.run('env', '--node', 'miner-2')).stdout.trim().split('\n')
+  expect(cli.read('env').split('\n')).toEqual(
+    expect.arrayContaining(exported.map(line => line.slice('export '.length))),
+  )
+  const [step, nap] = record.windows
+  expect(nap!.plannedStart - step!.endedAt!).toSatisfy(ms => ms >= 0 && ms < 30_000)
+  expect(record.commands![1]!.output).toHaveLength(4_096)
+  const { accounts } = JSON.parse((await cli.run('env', '-o', 'json')).stdout)
+  for (const report of [text, ...['r.html', 'r.xml', 'r.json', 'run.json'].map(cli.read)]) {
+    expect(report).toContain('TRELLIS_ACCOUNT_0_PRIVATE_KEY=(redacted)')
+    expect(report).toContain('key 0x(redacted)')
+    for (const { privateKey } of accounts) expect(report).not.toContain(privateKey)
+  }
+})
+
+describe('in full', { tags: 'full', timeout: 240_000 }, () => {
+  test('the example passes', async () => {
+    const { code, text, record } = await run(join(import.meta.dirname, '../../examples/commands/transfers.yaml'))
+    expect(code, text).toBe(0)
+    expect(record.commands!.map(({ node }) => node)).toEqual(Array(4).fill('miner-0'))
+    expect(text).toContain('of 30 transfers the miners have executed 30, 30, 30, 30')
+  })
+
+  test('a step that times out is inconclusive, and what depends on it does not run', async () => {
+    const { code, text, record } = await run(
+      fileOf(
+        [
+          { name: 'slow', run: sh('echo waiting; sleep 600', { timeout: '2s' }) },
+          { name: 'crash', when: { after: 'slow' }, duration: '2s', kill: {} },
+        ],
+        [{ name: 'never', command: ['false'] }],
+      ),
+    )
+    expect(code, text).toBe(2)
+    expect(text).toMatch(/Inconclusive: own on quickstart: the step slow was killed after its timeout of 2/)
+    expect(record.windows.map(({ fault }) => fault)).toEqual(['slow'])
+    expect(record.commands).toMatchObject([{ name: 'slow', output: 'waiting' }])
+  })
+
+  test('a step alone repeats at an event, with the URLs of its node', async () => {
+    const when = { event: 'signed' }
+    const { code, text, record } = await run(
+      fileOf([
+        { name: 'ask', when, repeat: { times: 3 }, select: { pick: 'event-node' }, run: sh('echo $TRELLIS_NODE') },
+      ]),
+    )
+    expect(code, text).toBe(0)
+    expect(record.commands!.map(({ output }) => output)).toEqual(record.starts!.map(({ cause }) => cause!.node))
+    expect(record.commands).toHaveLength(3)
+  })
+
+  test('an interrupt ends the step and the run', async () => {
+    const started = cli.start(['chaos', 'run', fileOf([{ name: 'long', run: sh('echo $$ > pid; exec sleep 600') }])])
+    const pid = await vi.waitFor(() => /\d+(?=\n)/.exec(cli.read('pid'))![0], 90_000)
+    started.child.kill('SIGINT')
+    expect((await started.ended).stdout).toContain('it was killed, because the run was aborted')
+    expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH')
+  })
+
+  test('a script injects a step, and has a check', async () => {
+    vi.stubEnv('TRELLIS_HOME', cli.home)
+    await using net = await attach('quickstart')
+    const [done, saved] = [join(cli.folder, 'done'), join(cli.folder, 'saved.yaml')]
+    const verdict = await net.experiment(
+      async chaos => {
+        await (await chaos.inject({ run: { command: ['touch', done] } })).lift()
+        expect(existsSync(done)).toBe(true)
+        await chaos.inject({ pause: {}, select: { names: ['miner-1'] }, duration: '2s' })
+      },
+      { heal: { checks: [{ name: 'done', command: ['test', '-e', done] }] } },
+    )
+    expect(verdict.result, String(verdict)).toBe('passed')
+    expect(verdict.findings.slice(-2).map(({ id }) => id)).toEqual(['step-run', 'check-done'])
+    await verdict.save({ experiment: saved })
+    expect((await cli.run('plan', saved)).code, readFileSync(saved, 'utf8')).toBe(0)
+  })
+
+  test.each<[string[], string[], RegExp]>([
+    [['no-such-program'], [], /check mine: no-such-program is not in PATH/],
+    [['node', './missing.mjs'], [], /check mine: .*missing.mjs does not exist/],
+    [['true'], ['--simulated', '--on', 'testnet.yaml'], /runs your own commands, which cannot be simulated/],
+  ])('the check %j with %j is refused before any fault', async (command, options, reason) => {
+    const file = fileOf([{ name: 'nap', duration: '2s', pause: {} }], [{ name: 'mine', command }])
+    expect(await cli.run('chaos', 'run', file, ...options)).toMatchObject({
+      code: 3,
+      stderr: expect.stringMatching(reason),
+    })
+  })
+})
