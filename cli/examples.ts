@@ -43,7 +43,7 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     example('trellis logs -f', 'follow all nodes until Ctrl-C'),
   ],
   restart: [
-    example('trellis restart quickstart miner-0', 'for example after its disk is writable again'),
+    example('trellis restart quickstart miner-0', 'for example after it could not start on a full disk'),
     example('trellis restart miner-0 --wipe', 'without its data, for example when that is damaged'),
   ],
   fetch: [
