@@ -82,7 +82,7 @@ export interface Build {
 }
 
 /** The values of `kill`, `powerLoss` and `disk.damage`, which differ only in what happens to the node's data. */
-export interface KillAction extends Stagger {
+interface KillAction extends Stagger {
   readonly kind: 'kill'
   /** Absent when the process is killed and the pod stays. */
   readonly how?: 'pod' | undefined

@@ -113,7 +113,7 @@ export function addCounters({ counters }: FaultWindow, node: string, status: Fau
 }
 
 /** Keeps the newest counters of each process of the node. */
-export function setMachineCounters(window: FaultWindow, node: string, { id: _, ...status }: MachineFaultStatus): void {
+function setMachineCounters(window: FaultWindow, node: string, { id: _, ...status }: MachineFaultStatus): void {
   const others = (window.machines ?? []).filter(other => other.node !== node || other.since !== status.since)
   window.machines = [...others, { node, ...status }].slice(0, MAX_MACHINE_COUNTERS)
 }
