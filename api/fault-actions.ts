@@ -55,6 +55,15 @@ export interface PartitionAction {
   readonly each?: Together | undefined
   /** The partition ends as soon as its sides have built branches of this size (chaos/reorg.ts). */
   readonly reorg?: ReorgSize
+  /** For the field `twins`, which chooses its sides itself. */
+  readonly twins?: TwinsTerms | undefined
+}
+
+export interface TwinsTerms {
+  /** Groups and nodes on the side of the twins. */
+  readonly with?: readonly string[] | undefined
+  readonly togetherMs: number
+  readonly catchUpWithinMs: number
 }
 
 export interface AttackAction {
@@ -119,7 +128,7 @@ export type FaultAction =
 export type ActionKind = FaultAction['kind']
 
 /** The field of a fault that holds its action. */
-export type ActionName = ActionKind | 'powerLoss' | 'reorg'
+export type ActionName = ActionKind | 'powerLoss' | 'reorg' | 'twins'
 
 interface ActionType<Schema extends z.ZodType, Action extends FaultAction> {
   /** Describes the field of this kind in a fault. */
@@ -192,6 +201,29 @@ const actionTypes = {
       shape: 'isolate',
       direction: 'both',
       reorg: { depth, newBlocks },
+    }),
+  }),
+  twins: define({
+    meaning:
+      'Starts the twins of the selected validators, which sign with the same keys, and puts the two copies of each on different sides of a partition for the `duration`. The testnet needs a group of role `twin` (docs/twins.md).',
+    schema: z.strictObject({
+      with: namesSchema
+        .optional()
+        .describe(
+          'The groups or nodes on the side of the twins. Default: half of the other nodes, but so many validators that the side has more than two thirds of them.',
+        ),
+      together: duration({ max: '1h' })
+        .default('5s')
+        .describe('How long the twins still run after the partition, so that nodes hear both copies.'),
+      catchUpWithin: duration({ min: '1s', max: '1h' })
+        .default('2m')
+        .describe('Time limit for the twins to start and follow the chain. The partition begins when they do.'),
+    }),
+    resolve: ({ together, catchUpWithin, ...side }) => ({
+      kind: 'partition',
+      shape: 'groups',
+      direction: 'both',
+      twins: { ...side, togetherMs: milliseconds(together), catchUpWithinMs: milliseconds(catchUpWithin) },
     }),
   }),
   latency: define({
@@ -434,6 +466,7 @@ export const abilityFor = (action: FaultAction): MachineAbility | undefined =>
 /** The field in which the user wrote the action. */
 export function nameOfAction(action: FaultAction): ActionName {
   if (action.kind === 'partition' && action.reorg) return 'reorg'
+  if (action.kind === 'partition' && action.twins) return 'twins'
   if (action.kind !== 'kill' || !action.loss) return action.kind
   return action.loss.kind === 'damage' ? 'disk' : 'powerLoss'
 }

@@ -136,7 +136,7 @@ export const nodeConfigSchema = z.strictObject({
   name: z.string().min(1).max(63),
   testnet: z.string().min(1).max(63),
   group: z.string(),
-  role: z.enum(['bootstrap', 'miner', 'full', 'light', 'load', 'attacker']),
+  role: z.enum(['bootstrap', 'miner', 'full', 'light', 'load', 'attacker', 'twin']),
   region: z.string(),
   dataDir: z.string(),
   /** Without a chain the node starts from a snapshot; when absent it executes every block. */
@@ -146,7 +146,7 @@ export const nodeConfigSchema = z.strictObject({
   keys: z.strictObject({
     /** Seed of the network identity (ed25519). */
     network: hex32,
-    /** Seed of the validator key; present on miners. */
+    /** Seed of the validator key; present on miners and their twins. */
     validator: hex32.optional(),
     /** Seeds of an attacker's further network identities. */
     identities: z.array(hex32).max(MAX_IDENTITIES).optional(),

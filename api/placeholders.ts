@@ -16,6 +16,7 @@ export const nodePlaceholders = [
   'validator.key',
   'validator.key.secp256k1',
   'validator.index',
+  'validator.name',
   ...identityPlaceholders,
   'peers',
 ] as const

@@ -66,6 +66,10 @@ const runNodeSchema = z.object({
   peers: z.array(node).max(MAX_RUN_NODES).optional(),
   /** For nodes that join later; they may have joined before the run. */
   joins: joinTimeSchema.optional(),
+  /** The node with the same validator key. It is not among `nodes`, so it is neither sampled nor judged. */
+  twin: z
+    .object({ name: node, peerId: text, host: text, peers: z.array(node).max(MAX_RUN_NODES).optional() })
+    .optional(),
 })
 
 const testnetFactsSchema = z.object({

@@ -238,7 +238,7 @@ const group = z.strictObject({
     .enum(roleNames)
     .transform(canonicalRole)
     .describe(
-      'What the nodes do. `validator` or `miner`: produce blocks and vote; both words mean the same role, which Trellis shows as `miner`. `full`: verify and relay blocks. `bootstrap`: a full node through which the others find peers. `light`: keep headers only (docs/light-nodes.md). `load`: a full node that sends the transactions of `spec.load`. `attacker`: a full node until an `attack` fault begins (docs/attacks.md).',
+      'What the nodes do. `validator` or `miner`: produce blocks and vote; both words mean the same role, which Trellis shows as `miner`. `full`: verify and relay blocks. `bootstrap`: a full node through which the others find peers. `light`: keep headers only (docs/light-nodes.md). `load`: a full node that sends the transactions of `spec.load`. `attacker`: a full node until an `attack` fault begins (docs/attacks.md). `twin`: a second copy of a validator, which runs only during a `twins` fault (docs/twins.md).',
     ),
   count: z
     .int()
@@ -252,6 +252,11 @@ const group = z.strictObject({
     .max(MAX_IDENTITIES)
     .optional()
     .describe('For attackers: the number of peers that each node appears as (docs/attacks.md). Default: `1`.'),
+  twinOf: groupName
+    .optional()
+    .describe(
+      'Required for twins: the group of validators whose keys they have. The first twin copies the first validator, and so on.',
+    ),
   joins: joins
     .optional()
     .describe(
@@ -306,7 +311,7 @@ export const builtInLoad = load.parse({})
 export const MAX_DEFAULT_SENDERS = 16
 /** Whether the nodes of a group are among those: they run from the start, and are more than an address to dial. */
 export const sendsByDefault = ({ role, joins }: Pick<TestnetGroup, 'role' | 'joins'>): boolean =>
-  role !== 'bootstrap' && !joins
+  role !== 'bootstrap' && role !== 'twin' && !joins
 
 export const testnetSpecSchema = z.strictObject({
   seed: z

@@ -15,6 +15,7 @@ export const findingIds = [
   'history',
   'state',
   'signing',
+  'twins',
   'validators',
   'responsive',
   'during',

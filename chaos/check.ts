@@ -13,6 +13,7 @@ import { MAX_RUN_NODES } from '../api/run.ts'
 import { milliseconds } from '../api/units.ts'
 import { pluralIs, secondsText } from '../foundation/format.ts'
 import { checkAttacks } from './check-attacks.ts'
+import { checkTwinFault } from './check-twins.ts'
 import { type CompiledFault, compile, endOf, lengthOf, staggerOf, whyOnlyKernel } from './matrix.ts'
 import { matchingNodes, type SelectableNode } from './select.ts'
 import { fewestNodes, namedNodes } from './shapes/index.ts'
@@ -86,6 +87,10 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
           )
       }
     }
+    for (const [position, name] of (fault.twins?.with ?? []).entries())
+      if (!known.groups.includes(name) && !known.names.includes(name))
+        violations.push(unknown([...path, 'twins', 'with', position], 'group or node', name, known.names))
+    if (fault.twins && violations.length === before) violations.push(...checkTwinFault(index, compiled, nodes))
     violations.push(...onTwoSides(fault.partition?.groups ?? [], nodes, path))
     if (violations.length > before) continue
     const { selected, targets } = compiled[index]!

@@ -8,6 +8,7 @@ export interface ConnectedNode {
   readonly role?: string | undefined
   /** Names of the nodes that it can be connected to; absent where nodes find each other. */
   readonly peers?: readonly string[] | undefined
+  readonly twin?: ConnectedNode | undefined
 }
 
 /** True when a fault blocks all traffic from one node to the other. */
@@ -38,14 +39,18 @@ export class Reachability {
   readonly #classOf = new Map<string, NodeClass>()
   readonly #cuts: readonly CompiledFault[]
   readonly #names: readonly string[]
+  /** The validators of the twins that run, by the names of the twins. */
+  readonly #twins: ReadonlyMap<string, string>
 
   /** `faults` in force, of any kind, and the names of nodes that are down or paused. */
   constructor(
-    nodes: readonly ConnectedNode[],
+    judged: readonly ConnectedNode[],
     faults: readonly CompiledFault[] = [],
     down: ReadonlySet<string> = new Set(),
     paused: ReadonlySet<string> = new Set(),
   ) {
+    this.#twins = new Map(faults.flatMap(({ twins }) => [...(twins ?? [])]))
+    const nodes = [...judged, ...judged.flatMap(({ twin }) => (twin && this.#twins.has(twin.name) ? [twin] : []))]
     this.#names = nodes.map(({ name }) => name)
     this.#cuts = faults.filter(cutsLinks)
     const byLinks = new Map<string, { first: ConnectedNode; members: string[] }>()
@@ -66,7 +71,7 @@ export class Reachability {
     for (const entry of this.#classes) for (const name of entry.members) this.#classOf.set(name, entry)
   }
 
-  /** All nodes whose messages reach the node, itself included. */
+  /** All nodes whose messages reach the node, itself included. A validator is among them when its twin is. */
   heardBy(name: string): ReadonlySet<string> {
     const own = this.#classOf.get(name)
     if (!own) return new Set([name])
@@ -74,10 +79,10 @@ export class Reachability {
     return own.heard
   }
 
-  /** Running nodes grouped by whether they hear each other, in the testnet's order: one side when nothing is cut. */
+  /** Running nodes except twins, grouped by whether they hear each other, in the testnet's order: one side when nothing is cut. */
   sides(): string[][] {
     const sides: string[][] = []
-    for (const name of this.#names.filter(each => this.#classOf.get(each)!.sends)) {
+    for (const name of this.#names.filter(each => this.#classOf.get(each)!.sends && !this.#twins.has(each))) {
       const side = sides.find(([first]) => this.heardBy(first!).has(name) && this.heardBy(name).has(first!))
       if (side) side.push(name)
       else sides.push([name])
@@ -110,6 +115,7 @@ export class Reachability {
       }
       others = unheard
     }
+    for (const [twin, validator] of this.#twins) if (heard.has(twin)) heard.add(validator)
     return heard
   }
 

@@ -21,6 +21,7 @@ import type { TestnetFacts } from '../api/run.ts'
 import { MIN_COMPACT_BLOCK_BYTES } from '../api/stacks.ts'
 import { plural, span } from '../foundation/format.ts'
 import { listed } from '../foundation/listed.ts'
+import { twinWarnings } from './check-twins.ts'
 import type { Reachability } from './connectivity.ts'
 import {
   actsOnLinks,
@@ -119,6 +120,7 @@ export function planExperiment(
         ...unsupportedWarnings(fault, around),
         ...startWarnings(fault, compiled, testnet),
         ...meetingWarnings(fault, testnet),
+        ...twinWarnings(fault, testnet).map(text => ({ fatal: false, fault: fault.fault.name, text })),
         ...briefWarnings(fault, testnet),
         ...idleWarnings(fault, onSameClock(fault, compiled), testnet),
         ...lagWarnings(fault),
@@ -145,6 +147,10 @@ function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testn
     other => plannedSpan(other).from < to && plannedSpan(other).to > from,
   )
   const impaired = new Set(overlapping.flatMap(other => (impairsNodes(other.fault.action) ? other.targets : [])))
+  const withTwins = (nodes: string[]): string[] => [
+    ...nodes,
+    ...[...(fault.twins?.keys() ?? [])].filter(twin => network.heardBy(nodes[0]!).has(twin)),
+  ]
   const sideOf = (nodes: readonly string[]): PlannedSide => {
     const heard = network.heardBy(nodes[0]!)
     const power = votingPower(heard, testnet)
@@ -156,8 +162,8 @@ function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testn
     kind: nameOfAction(action),
     fromMs: clocksOf(all).get(name) === START ? from : null,
     toMs: isLasting(fault) ? null : to,
-    targets: fault.targets,
-    sides: network.sides().map(sideOf),
+    targets: fault.twins ? [...fault.selected] : fault.targets,
+    sides: network.sides().map(withTwins).map(sideOf),
   }
 }
 

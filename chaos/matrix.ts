@@ -1,7 +1,7 @@
 // Turns faults into the link matrix, and the matrix into one row for each node.
 import { isHonest } from '../api/attack.ts'
 import type { Experiment, ExperimentFault, Select } from '../api/experiment-values.ts'
-import { type FaultAction, impairsNodes, isProcessAction, keepsNodesDown } from '../api/fault-actions.ts'
+import { type FaultAction, impairsNodes, isProcessAction, keepsNodesDown, nameOfAction } from '../api/fault-actions.ts'
 import {
   composeLinks,
   isOpen,
@@ -13,6 +13,7 @@ import {
   openLink,
   whyKernelOnly,
 } from '../api/link.ts'
+import { isTwin } from '../api/roles.ts'
 import type { FaultStart } from '../api/run.ts'
 import { seededRng } from '../foundation/random.ts'
 import { drops, type Grudge } from './grudge.ts'
@@ -31,6 +32,8 @@ export interface CompiledFault {
   /** Of a partition with sides: they must not hear each other over any path. */
   readonly sides?: readonly (readonly string[])[]
   readonly selected: ReadonlySet<string>
+  /** Of the fault `twins`: the selected validators by the names of their twins. Only `grudge` names the twins too. */
+  readonly twins?: ReadonlyMap<string, string>
   /** True while `select.pick` has not picked: the nodes here are stand-ins, with which a run is checked and planned. */
   readonly isTentative?: boolean
 }
@@ -44,7 +47,7 @@ export function compile(
   nodes: readonly SelectableNode[],
   starts: readonly Pick<FaultStart, 'fault' | 'picked'>[] = [],
 ): CompiledFault[] {
-  const honest = nodes.filter(isHonest)
+  const honest = nodes.filter(node => isHonest(node) && !isTwin(node))
   return experiment.faults.map(fault => {
     const names = starts.find(start => start.fault === fault.name)?.picked?.nodes
     const compiled = compileFault(fault, names ? { names } : fault.select, honest, experiment.seed)
@@ -59,15 +62,19 @@ function compileFault(
   seed: string,
 ): CompiledFault {
   const rng = seededRng(`${seed}/${fault.repetition?.hasSameTargets ? fault.repetition.of : fault.name}`)
-  const chosen = selectNodes(nodes, select, rng)
+  const chosen = selectNodes(
+    nameOfAction(fault.action) === 'twins' ? nodes.filter(({ twin }) => twin) : nodes,
+    select,
+    rng,
+  )
   const selected = new Set(chosen.map(({ name }) => name))
   const { action } = fault
   const link = linkOf(action)
   if (action.kind !== 'partition') return { fault, link, targets: [...selected], grudge: new Map(), selected }
-  const { grudge, sides } = cutOf(action, action.reorg ? losingSide(chosen, nodes) : chosen, nodes, rng)
+  const { grudge, sides, twins } = cutOf(action, action.reorg ? losingSide(chosen, nodes) : chosen, nodes, rng)
   const unheard = new Set([...grudge.values()].flatMap(set => [...set]))
   const targets = nodes.map(({ name }) => name).filter(name => unheard.has(name) || (grudge.get(name)?.size ?? 0) > 0)
-  return { fault, link, targets, grudge, selected, ...(sides && { sides }) }
+  return { fault, link, targets, grudge, selected, ...(sides && { sides }), ...(twins && { twins }) }
 }
 
 function linkOf(action: FaultAction): Link {
@@ -163,13 +170,15 @@ export const rowId = (experiment: string, fault: string): string => `${experimen
  */
 export function rowsOf(
   compiled: CompiledFault,
-  peers: readonly LinkPeer[],
+  nodes: readonly (LinkPeer & { readonly twin?: LinkPeer | undefined })[],
   id: string,
   endsAt: number,
 ): Map<string, LinkRow> {
   const { link } = compiled
   const rows = new Map<string, LinkRow>()
   if (!actsOnLinks(compiled)) return rows
+  const twins = nodes.flatMap(({ twin }) => (twin && compiled.twins?.has(twin.name) ? [twin] : []))
+  const peers = [...nodes, ...twins].map(({ name, host, peerId }) => ({ name, host, peerId }))
   for (const { name } of peers) {
     const to = peers.filter(peer => peer.name !== name && linkUnder(compiled, name, peer.name) === link)
     const from = link.drop ? peers.filter(peer => peer.name !== name && linkUnder(compiled, peer.name, name).drop) : []

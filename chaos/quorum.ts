@@ -36,3 +36,9 @@ export function votingPower(
   const weight = nodes.reduce((sum, node) => sum + (names.has(node.name) ? node.weight : 0), 0)
   return { weight: total > 0 ? weight / total : 0, hasQuorum: hasQuorum(weight, total, testnet) }
 }
+
+/** Whether two quorums always share a validator that is not among these. With a quorum of 2/3 they must have less than a third. */
+export function isSafeWith(faulty: ReadonlySet<string>, { nodes, quorum }: TestnetFacts): boolean {
+  const weight = sumOfWeights(nodes.filter(({ name }) => faulty.has(name)))
+  return weight * quorum.denominator < sumOfWeights(nodes) * (2 * quorum.numerator - quorum.denominator)
+}

@@ -70,6 +70,10 @@ export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFa
   return withinMs ?? usualWaitMs(pace) + Math.max(0, endOf(timed))
 }
 
+/** The longest time for which twins run before and after their partition. It counts as a later start. */
+const twinsMs = ({ fault: { action } }: CompiledFault): number =>
+  action.kind === 'partition' && action.twins ? action.twins.catchUpWithinMs + action.twins.togetherMs : 0
+
 /** Returns when each fault begins at the latest, by its name: milliseconds after the start of the injection phase. */
 export function latestStarts(all: readonly CompiledFault[], pace: Pace): ReadonlyMap<string, number> {
   const starts = new Map<string, number>()
@@ -79,7 +83,7 @@ export function latestStarts(all: readonly CompiledFault[], pace: Pace): Readonl
     const before = all.find(({ fault }) => fault.name === when?.after?.fault)
     const since = before ? startOf(before) + Math.max(lengthOf(before) + ALLOWANCE_MS, when?.after?.periodMs ?? 0) : 0
     const awaited = when ? since + longestWaitMs(compiled, all, pace) + when.delayMs : atMs
-    const due = awaited + (action.kind === 'run' ? COMMAND_START_MS : 0)
+    const due = awaited + twinsMs(compiled) + (action.kind === 'run' ? COMMAND_START_MS : 0)
     starts.set(name, Math.min(MAX_FAULT_MS, due + (select.pick === 'next-proposer' ? usualWaitMs(pace) : 0)))
     return starts.get(name)!
   }

@@ -12,6 +12,7 @@ export interface SelectableNode {
   readonly region: string
   /** Needed of attackers (check-attacks.ts), and to pick by weight. */
   readonly weight?: number
+  readonly twin?: { readonly name: string } | undefined
 }
 
 /** Returns the nodes that match every criterion given, in the testnet's order. */

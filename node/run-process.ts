@@ -5,8 +5,10 @@ import { flushCompileCache } from 'node:module'
 import { parseArgs } from 'node:util'
 import type { z } from 'zod'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
+import { isTwin } from '../api/roles.ts'
 import { ConfigError, parseLayers, readLayers } from './config.ts'
 import { RosterWatch } from './faults/roster-watch.ts'
+import { stayDormant } from './lifecycle/dormant.ts'
 import { standBy } from './lifecycle/standby.ts'
 import { Log } from './observe/log.ts'
 import { startProblem } from './start-errors.ts'
@@ -29,6 +31,7 @@ export interface ProcessParts<Config extends Roster, R extends Roster> {
 }
 
 type Common = Pick<NodeConfig, 'name' | 'logLevel' | 'dataDir' | 'listen'> & {
+  readonly role: string
   readonly adminToken?: string | undefined
 }
 
@@ -62,6 +65,12 @@ async function run<Config extends Common & Roster, R extends Roster>(
   process.once('SIGTERM', leave)
   process.once('SIGINT', leave)
   await standBy(config, (message, fields) => own.info(message, fields))
+  if (isTwin(config)) {
+    own.info('dormant until a fault starts this twin')
+    const until = await stayDormant(config)
+    own.info('starting as a twin', { until: new Date(until).toISOString() })
+    setTimeout(() => process.kill(process.pid, 'SIGTERM'), until - Date.now())
+  }
   const running = await create(config, own)
   process.off('SIGTERM', leave)
   process.off('SIGINT', leave)

@@ -1,8 +1,10 @@
 // The host of one node. Each start of the node is a process of the simulation; its data stay.
 import { join } from 'node:path'
 import type { NodeConfig } from '../api/node-config.ts'
+import { isTwin } from '../api/roles.ts'
 import { WIPE_FILE } from '../api/wipe.ts'
 import { Attacker } from '../node/attacker/attacker.ts'
+import { stayDormant } from '../node/lifecycle/dormant.ts'
 import { Node } from '../node/node.ts'
 import type { Log } from '../node/observe/log.ts'
 import {
@@ -86,7 +88,9 @@ export class NodeHost {
   #start(): void {
     if (this.#process) return
     this.#process = createProcess(this.#kernel.host, ++this.#starts)
-    schedule(this.#process, START_MS, () => {
+    schedule(this.#process, START_MS, async () => {
+      // A twin needs no timer that ends it, because a simulated runner does not die.
+      if (isTwin(this.#config)) await stayDormant(this.#config)
       this.#node = new (this.#config.role === 'attacker' ? Attacker : Node)(this.#config, this.#log)
       void this.#node.start().then(
         () => this.#witness('started'),
@@ -117,7 +121,8 @@ export class NodeHost {
   }
 
   #witness(moment: Exclude<WitnessedChain['moment'], 'wiped'>): void {
-    if (this.#process && this.#config.role !== 'attacker') witness(this.#log, this.#process.id, moment)
+    if (this.#process && this.#config.role !== 'attacker' && !isTwin(this.#config))
+      witness(this.#log, this.#process.id, moment)
   }
 
   #undoAt(until: number, undo: () => void): void {

@@ -80,7 +80,8 @@ function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[] {
 }
 
 function checkLoad(exec: ExecSettings, role: string, { load, groups }: Spec): RuleViolation[] {
-  const sends = role === 'load' || (load && role !== 'bootstrap' && !groups.some(group => group.role === 'load'))
+  const sends =
+    role === 'load' || (load && role !== 'bootstrap' && role !== 'twin' && !groups.some(group => group.role === 'load'))
   return when(sends && hasOwnQuery(exec) && !exec.submit, {
     path: ['exec', 'submit'],
     message: 'is missing, and this group sends the load',

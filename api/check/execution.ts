@@ -16,6 +16,7 @@ const unfitRoles: Readonly<Record<Role, string | null>> = {
   bootstrap: null,
   light: 'a light node has no payloads to execute',
   load: null,
+  twin: null,
 }
 
 export function checkExecution({ spec }: Testnet): RuleViolation[] {

@@ -104,7 +104,10 @@ function checkTopology({ spec }: Testnet): RuleViolation[] {
   const { shape, degree } = topologyOf(spec)
   const path: Path = ['spec', 'network', 'topology']
   // Light nodes, and those that list their peers, are not part of the topology.
-  const nodes = spec.groups.reduce((sum, { role, peers, count }) => sum + (role === 'light' || peers ? 0 : count), 0)
+  const nodes = spec.groups.reduce(
+    (sum, { role, peers, count }) => sum + (role === 'light' || role === 'twin' || peers ? 0 : count),
+    0,
+  )
   const apart = [
     ...(spec.groups.some(({ role }) => role === 'light') ? ['light ones'] : []),
     ...(spec.groups.some(({ peers }) => peers) ? ['those with `peers`'] : []),

@@ -1,14 +1,17 @@
 // Rules of `groups[].peers`: every node must still have a path to every other.
 import type { RuleViolation } from '../errors.ts'
+import { isTwin } from '../roles.ts'
 import { type Testnet, type TestnetGroup, topologyOf } from '../testnet.ts'
+
+const relays = (group: TestnetGroup): boolean => group.role !== 'light' && !isTwin(group)
 
 export function checkPeers({ spec }: Testnet): RuleViolation[] {
   const { groups } = spec
   const isDiscovered = topologyOf(spec).shape === 'discovered' || groups.some(({ role }) => role === 'bootstrap')
-  const listable = groups.filter(({ role }) => role !== 'light').map(({ name }) => name)
+  const listable = groups.filter(relays).map(({ name }) => name)
   const violations = groups.flatMap((group, index) => {
     const { peers, role } = group
-    if (!peers) return []
+    if (!peers || isTwin(group)) return []
     const violation = (message: string, fix: string) => [{ path: ['spec', 'groups', index, 'peers'], message, fix }]
     if (isDiscovered)
       return violation(
@@ -21,7 +24,7 @@ export function checkPeers({ spec }: Testnet): RuleViolation[] {
     if (unknown)
       return violation(`\`${unknown}\` is no group that relays blocks`, `write some of ${listable.join(', ')}`)
     // Nodes that start with the testnet cannot rely on those that join later.
-    const present = groups.filter(other => other.role !== 'light' && (group.joins || !other.joins))
+    const present = groups.filter(other => relays(other) && (group.joins || !other.joins))
     const apart = unreachedFrom(group, present)
     return apart
       ? violation(`leaves group \`${group.name}\` without a path to ${apart}`, 'list a group that connects them')
@@ -32,11 +35,11 @@ export function checkPeers({ spec }: Testnet): RuleViolation[] {
 
 /** The topology connects the groups without `peers`. Light nodes, and nodes that join later, need one that runs from the start. */
 function checkUnlisted(groups: readonly TestnetGroup[]): RuleViolation[] {
-  const relaying = groups.filter(({ role }) => role !== 'light')
+  const relaying = groups.filter(relays)
   const hasOpenGroup = relaying.some(({ peers, joins }) => !peers && !joins)
   return groups.flatMap((group, index) => {
     const isLight = group.role === 'light'
-    if (hasOpenGroup || group.peers || !(isLight || unreachedFrom(group, relaying))) return []
+    if (hasOpenGroup || group.peers || isTwin(group) || !(isLight || unreachedFrom(group, relaying))) return []
     const message = 'has no peers, because all groups that run from the start list theirs'
     const fix = isLight ? 'remove `peers` from a group that serves light nodes' : 'give it `peers`'
     return [{ path: ['spec', 'groups', index], message, fix }]

@@ -16,12 +16,15 @@ import type { Rule } from './rules.ts'
 
 /** A validator is a miner: it makes blocks. A seed is a bootstrap node. */
 const foreignRoles: Readonly<Record<ForeignProtocol, readonly Role[]>> = {
-  cometbft: ['miner', 'full', 'bootstrap', 'load'],
-  cosmos: ['miner', 'full', 'bootstrap', 'load'],
+  cometbft: ['miner', 'full', 'bootstrap', 'load', 'twin'],
+  cosmos: ['miner', 'full', 'bootstrap', 'load', 'twin'],
   bitcoin: ['miner', 'full', 'load'],
-  exec: ['miner', 'full', 'load'],
+  exec: ['miner', 'full', 'load', 'twin'],
 }
-const WHY_NO_SEEDS = ': its clients start with a list of peers'
+const whyNoRole: Readonly<Partial<Record<Role, string>>> = {
+  bootstrap: ': its clients start with a list of peers',
+  twin: ': miners sign nothing, so a second copy is only one more miner',
+}
 
 /** The shortest time between blocks, and why not less; null where only the client knows. */
 const blockIntervals: Readonly<Record<ForeignProtocol, { readonly leastMs: number; readonly why: string } | null>> = {
@@ -123,7 +126,7 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
           : [
               {
                 path: [...at, 'role'],
-                message: `the protocol \`${protocol}\` has no nodes of role \`${role}\`${role === 'bootstrap' ? WHY_NO_SEEDS : ''}`,
+                message: `the protocol \`${protocol}\` has no nodes of role \`${role}\`${whyNoRole[role] ?? ''}`,
                 fix: 'write `role: validator` for nodes that produce blocks, `role: full` for others',
               },
             ]),

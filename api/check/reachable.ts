@@ -38,7 +38,7 @@ function problemOf(group: TestnetGroup, spec: Testnet['spec']): Problem | undefi
   const intervalMs = milliseconds(spec.chain.blockInterval)
   // In the order of operator/testnet/topology.ts.
   const peered = spec.groups
-    .filter(({ role }) => role !== 'light')
+    .filter(({ role }) => role !== 'light' && role !== 'twin')
     .sort((a, b) => expectedJoinMs(a, intervalMs) - expectedJoinMs(b, intervalMs))
   if (peered.every(other => isUnreachable(other) || other.joins)) return problems.nobody
   const { shape } = spec.network.topology

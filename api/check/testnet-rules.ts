@@ -14,6 +14,7 @@ import { reachableRules } from './reachable.ts'
 import { isGiven, isProducerInCel, type KindRules, type Rule } from './rules.ts'
 import { stackRules } from './stack.ts'
 import { syncRules } from './sync.ts'
+import { twinRules } from './twins.ts'
 import { unchangeableRules } from './unchangeable.ts'
 
 const sum = (role?: string): string =>
@@ -238,6 +239,7 @@ export const testnetRules: KindRules = {
     ...lightRules,
     ...syncRules,
     ...attackerRules,
+    ...twinRules,
     ...reachableRules,
     ...chain,
     ...protocolRules,

@@ -18,6 +18,7 @@ import { checkProtocol } from './protocol.ts'
 import { checkReachable } from './reachable.ts'
 import { checkStack } from './stack.ts'
 import { checkSync } from './sync.ts'
+import { checkTwins } from './twins.ts'
 
 /** All violations of a Testnet that matches the schema. */
 export function checkTestnet(testnet: Testnet): RuleViolation[] {
@@ -30,6 +31,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkSync(testnet),
     ...checkReachable(testnet),
     ...checkAttackers(testnet),
+    ...checkTwins(testnet),
     ...checkChain(testnet),
     ...checkPeers(testnet),
     ...checkProtocol(testnet),

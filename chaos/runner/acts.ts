@@ -66,8 +66,7 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
     case 'bandwidth':
     case 'loss':
     case 'corruption': {
-      const peers = target.testnet.nodes.map(({ name, host, peerId }) => ({ name, host, peerId }))
-      const rows = rowsOf(compiled, peers, id, 0)
+      const rows = rowsOf(compiled, target.testnet.nodes, id, 0)
       const item = (node: string, endsAt: number) => ({ ...rows.get(node)!, endsAt })
       return leasedActuator([...rows.keys()], target.links, item, context, (node, status) => {
         addCounters(window, node, status)

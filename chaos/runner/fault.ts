@@ -21,6 +21,8 @@ const defaultLease: LeaseTiming = { lastsMs: LEASE_MS, renewMs: RENEW_MS }
 export interface FaultContext extends ActuatorContext {
   /** LEASE_MS and RENEW_MS when absent. */
   readonly lease?: LeaseTiming
+  /** Does what the fault needs before it is injected and after it is lifted, and calls `work` in between. */
+  readonly around?: (work: () => Promise<void>, signal: AbortSignal) => Promise<void>
   /** Resolves when the window is stored outside this process. */
   readonly save: () => Promise<void>
   /** Called with a function that injects the fault again into a node that lost it, and with null when the fault ends. */
@@ -43,10 +45,11 @@ export async function runFault(
   for (const { node, at, until } of window.hits ?? [])
     if (until === null) act.adopt?.(node, at + durationMs + ALLOWANCE_MS)
   const stagger = staggerOf(compiled)
+  const { around = work => work() } = context
   context.onState('injecting', null)
   if (isLasting(compiled)) return await untilTheEnd(act, durationMs, stagger, window, context, signal)
   if (stagger > 0) await oneAfterTheOther(act, durationMs, stagger, window, context, signal)
-  else await allAtOnce(act, durationMs, window, context, signal)
+  else await around(() => allAtOnce(act, durationMs, window, context, signal), signal)
   if (window.injectedAt !== null) window.endedAt = context.now()
   context.onState(window.failures.length > 0 ? 'failed' : 'over', null)
   await context.save()

@@ -12,6 +12,7 @@ import { runReorg } from './reorg.ts'
 import { IMPATIENT_MS } from './sampler.ts'
 import type { Session } from './session.ts'
 import { waitForStart } from './start.ts'
+import { withTwins } from './twins.ts'
 
 /** Nobody knows how many faults a script will have and how long they will last: its first ones get the canaries, early. */
 const SCRIPTED_FAULTS_WITH_CANARIES = 3
@@ -111,6 +112,7 @@ export async function injectFault(
     isAwaited: node => recorder.newcomers.isAwaited(node),
     isGone: () => session.gone,
     save: () => session.save(),
+    around: (work, ended) => withTwins(session, compiled, window, work, ended),
     onRenewal: renew => {
       if (renew) session.renewals.set(name, renew)
       else session.renewals.delete(name)

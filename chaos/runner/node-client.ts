@@ -119,6 +119,11 @@ export class NodeClient {
     return await unlessMissing(machineFaultStatusSchema, answer)
   }
 
+  /** Makes a dormant twin run until that time. */
+  async wakeTwin(until: number, options: NodeCallOptions): Promise<void> {
+    await this.#admin('PUT', '/v1/twin', options, { until })
+  }
+
   async putAttack(order: AttackOrder, options: NodeCallOptions): Promise<void> {
     await this.#admin('PUT', `/v1/attacks/${encodeURIComponent(order.id)}`, options, order)
   }

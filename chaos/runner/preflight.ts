@@ -12,6 +12,7 @@ import { whyNeverBegins } from '../triggers.ts'
 import { reasonOf } from './node-client.ts'
 import type { Session } from './session.ts'
 import type { ChaosTarget } from './target.ts'
+import { stopAllTwins } from './twins.ts'
 
 /** The experiment cannot run on this testnet: a problem of usage or environment, not a verdict. */
 export class PreflightFailed extends Error {
@@ -33,6 +34,9 @@ const RETRY_MS = 250
  */
 export async function preflight(session: Session): Promise<void> {
   const { signal, now } = session
+  await stopAllTwins(session).catch(error => {
+    throw new PreflightFailed([`a twin of an earlier run cannot be ended: ${reasonOf(error)}`])
+  })
   const deadline = now() + Math.max(STARTING_MS, session.target.startsWithinMs ?? 0)
   for (;;) {
     const { problems, awaited, mayPass } = await inspect(session)

@@ -7,6 +7,7 @@ import { bridge } from './bridge.ts'
 import { halves, randomHalves } from './halves.ts'
 import { MIN_RING_NODES, majoritiesRing } from './majorities-ring.ts'
 import { isolate, minorityThird } from './minority.ts'
+import { twinsCut } from './twins.ts'
 
 /** Fewest selected nodes with which a shape cuts anything; `isolate` and `minority-third` cut from the rest of the testnet. */
 export const fewestNodes: Readonly<Record<PartitionAction['shape'], number>> = {
@@ -24,6 +25,7 @@ export interface Cut {
   readonly grudge: Grudge
   /** Sides that must not hear each other over any path; absent for shapes in which some nodes hear both sides. */
   readonly sides?: readonly (readonly string[])[]
+  readonly twins?: ReadonlyMap<string, string>
 }
 
 /**
@@ -37,6 +39,7 @@ export function cutOf(
   all: readonly SelectableNode[],
   rng: Rng,
 ): Cut {
+  if (action.twins) return twinsCut(selected, all, action.twins.with && namedNodes(action.twins.with, all))
   const targets = selected.map(({ name }) => name)
   const everyone = all.map(({ name }) => name)
   const between = (sides: readonly (readonly string[])[]): Cut => ({

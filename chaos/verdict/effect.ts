@@ -10,13 +10,13 @@ import { stepEffect } from './commands.ts'
 import { clockEffect } from './effect-clock.ts'
 import { bandwidthEffect, corruptionEffect, latencyEffect, lossEffect } from './effect-links.ts'
 import { cpuEffect, diskEffect } from './effect-machine.ts'
-import { partitionEffect } from './effect-partition.ts'
 import { killEffect, pauseEffect, replaceEffect, restartEffect } from './effect-processes.ts'
 import { reorgEffect } from './effect-reorg.ts'
 import type { FaultEffect } from './effect-seen.ts'
 import { exitText, unexpectedExits } from './exits.ts'
 import type { Observations, Window } from './observations.ts'
 import { causeText, missingText, turnOf, turnsSummary, waitedInVain } from './starts.ts'
+import { cutEffect } from './twins.ts'
 import { finding } from './wording.ts'
 
 const { measured, unmeasured } = finding('effect', 'The faults took effect')
@@ -24,7 +24,7 @@ const { measured, unmeasured } = finding('effect', 'The faults took effect')
 const effects: Readonly<Record<ActionKind, (observations: Observations, window: Window) => FaultEffect>> = {
   partition: (observations, window) => {
     const reorg = reorgOf(window.compiled.fault)
-    return reorg ? reorgEffect(observations, window, reorg) : partitionEffect(observations, window)
+    return reorg ? reorgEffect(observations, window, reorg) : cutEffect(observations, window)
   },
   latency: latencyEffect,
   bandwidth: bandwidthEffect,

@@ -28,6 +28,7 @@ import { checkAttackersRecognised } from './recognised.ts'
 import { checkReconnected } from './reconnected.ts'
 import { checkReorgDepth } from './reorg-depth.ts'
 import { checkResponsive } from './responsive.ts'
+import { checkTwinsNoticed } from './twins.ts'
 import { checkValidators } from './validators.ts'
 import { checkVictimsView } from './victims.ts'
 
@@ -68,6 +69,7 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
   history: { check: checkHistory, expects: 'healed', isDecisive: hasFailed, subject: 'history' },
   state: { check: checkState, isDecisive: hasFailed, subject: 'state' },
   signing: { check: checkSigning, isDecisive: hasFailed, subject: 'double signing' },
+  twins: { check: checkTwinsNoticed },
   validators: { check: checkValidators, expects: 'healed', subject: 'validators' },
   responsive: { check: checkResponsive },
   during: { check: checkDuringFaults },

@@ -147,7 +147,13 @@ export function observe(record: RunRecord): Observations {
       nodes,
       windows
         .filter(({ compiled }) => actsOnLinks(compiled))
-        .map(({ compiled, from, to }) => ({ fault: compiled, from, to })),
+        .flatMap(({ compiled, record, from, to, gone }) => [
+          { fault: compiled, from, to },
+          // Twins sign and relay before and after their partition too.
+          ...(compiled.twins
+            ? [{ fault: { ...compiled, grudge: new Map() }, from: record.plannedStart, to: gone }]
+            : []),
+        ]),
       outages,
     ),
     blocks,

@@ -14,6 +14,7 @@ import { healedRound } from './healing.ts'
 import type { Observations } from './observations.ts'
 import { LEFT_OUT_TURNS, MISSED_TURNS, rejectedProducers, USUAL_TURNS } from './producers.ts'
 import type { Answer } from './splits.ts'
+import { twinnedSince } from './twins.ts'
 import { finding, IMPOSSIBLE, moment } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('validators', 'Validators at work')
@@ -83,14 +84,16 @@ function setChanges(observations: Observations): Answer[] {
       const kind: keyof SetRules | undefined =
         is === 0 ? 'leave' : was === 0 ? 'join' : is < was ? 'loseWeight' : undefined
       return kind
-        ? [{ kind, text: `${name} ${changeWords[kind]} at height ${fromHeight}, ${moment(observations, at)}` }]
+        ? [{ kind, name, text: `${name} ${changeWords[kind]} at height ${fromHeight}, ${moment(observations, at)}` }]
         : []
     })
   })
+  // The chain may punish a validator whose twin ran.
+  const twinned = twinnedSince(observations)
   return Object.entries(rules ?? usualRules).flatMap(([kind, rule]): Answer[] => {
     const own = changes.filter(change => change.kind === kind)
     if (rule === 'expected' && own.length === 0) return [[false, `no validator ${changeWords[kind as keyof SetRules]}`]]
-    return own.map(({ text }) => [rule !== 'forbidden', text])
+    return own.map(({ name, text }) => [rule !== 'forbidden' || twinned.has(name), text])
   })
 }
 

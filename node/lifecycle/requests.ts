@@ -118,7 +118,8 @@ interface Terms {
   readonly loss?: unknown
 }
 
-async function termsOf(request: IncomingMessage): Promise<Terms> {
+/** @throws HttpError for a body that is not valid, or a time that has passed */
+export async function termsOf(request: IncomingMessage): Promise<Terms> {
   const chunks: Buffer[] = []
   let bytes = 0
   for await (const chunk of request as AsyncIterable<Buffer>) {
@@ -160,13 +161,15 @@ export function lifecycleListener(
       if (!isLifecycle(path)) throw new HttpError('busy', `the node is ${acts.state().state}`)
       await answerLifecycle(request, response, path, acts)
     }
-    answer().catch(error => {
-      const { status, code, message } = error instanceof HttpError ? error : new HttpError('internal', String(error))
-      if (response.headersSent) return void response.destroy()
-      response.writeHead(status, { 'content-type': 'application/json' })
-      response.end(JSON.stringify({ error: { code, message } }))
-    })
+    answer().catch(error => answerError(response, error))
   }
+}
+
+export function answerError(response: ServerResponse, error: unknown): void {
+  const { status, code, message } = error instanceof HttpError ? error : new HttpError('internal', String(error))
+  if (response.headersSent) return void response.destroy()
+  response.writeHead(status, { 'content-type': 'application/json' })
+  response.end(JSON.stringify({ error: { code, message } }))
 }
 
 /** Answers the liveness probe, so that no supervisor restarts the process; all other requests go to `others`. */

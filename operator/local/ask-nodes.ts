@@ -2,6 +2,7 @@
 import pLimit from 'p-limit'
 import { isHonest } from '../../api/attack.ts'
 import type { NodeStatus } from '../../api/observation.ts'
+import { isTwin } from '../../api/roles.ts'
 import { askNode } from '../ask-node.ts'
 import type { Observation } from '../testnet/convergence.ts'
 import type { NodeState, TestnetRecord } from './record.ts'
@@ -19,12 +20,12 @@ export interface AskNodesOptions {
   readonly withinMs?: number
 }
 
-/** The status of every node that has joined; null when it did not answer in time or was not asked. */
+/** The status of every node that has joined, except twins; null when it did not answer in time or was not asked. */
 export async function askNodes(
   { name: testnet, nodes }: Pick<TestnetRecord, 'name' | 'nodes'>,
   { states, withinMs = Number.POSITIVE_INFINITY }: AskNodesOptions,
 ): Promise<Observation> {
-  const joined = nodes.filter(({ state }) => state !== 'not-joined')
+  const joined = nodes.filter(node => node.state !== 'not-joined' && !isTwin(node))
   const answers = new Map<string, NodeStatus | null>(joined.map(({ name }) => [name, null]))
   const deadline = Date.now() + withinMs
   const asked = joined.filter(({ state }) => states.includes(state))

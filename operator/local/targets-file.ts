@@ -25,8 +25,8 @@ export function scrapeTargets(
       targets: [`${host}:${http}`],
       labels: { ...labels, group, node },
     })),
-    ...nodes.flatMap(({ name: node, group, address: { host, client: ports } }) => {
-      const client = ports && groupClient(testnet as Testnet, { group })
+    ...nodes.flatMap(({ name: node, group, role, address: { host, client: ports } }) => {
+      const client = ports && role !== 'twin' && groupClient(testnet as Testnet, { group })
       const metrics = client && metricsEndpoint(client)
       if (!metrics) return []
       const own = { group, node, component: 'client', __metrics_path__: metrics.path }

@@ -30,7 +30,7 @@ export interface TestnetParts {
 export function setupNodeOf(clients: readonly PlacedClient[]): string | undefined {
   const byFile = clients.filter(({ node }) => node.client!.settings.exec?.setup)
   const able = byFile.length > 0 ? byFile : clients.filter(({ launch }) => launch.setup)
-  return (able.find(({ node }) => !node.joins) ?? able[0])?.node.name
+  return (able.find(({ node }) => !node.joins && !node.twinOf) ?? able[0])?.node.name
 }
 
 export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<ClientConfig, 'dials'> {

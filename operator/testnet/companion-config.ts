@@ -53,7 +53,7 @@ export function clientPorts(
 }
 
 /**
- * The peers that a node dials. Of each pair, that is the one that joins the running testnet, because the other would by then dial only
+ * The peers that a node dials. Of each pair, that is a twin or the one that joins the running testnet, because the other would by then dial only
  * rarely; or else the one that lists the other's group; or else the later one.
  */
 function dialled({ nodes }: Pick<ExpandedTestnet, 'nodes'>, node: NodeSpec): string[] {
@@ -61,6 +61,7 @@ function dialled({ nodes }: Pick<ExpandedTestnet, 'nodes'>, node: NodeSpec): str
   const lists = (a: NodeSpec, b: NodeSpec): boolean => a.peerGroups?.includes(b.group) === true
   return node.network.static.filter(name => {
     const peer = nodes[order.get(name)!]!
+    if (node.twinOf && !peer.twinOf) return true
     if (!node.joins !== !peer.joins) return Boolean(node.joins)
     return lists(node, peer) === lists(peer, node) ? order.get(name)! < order.get(node.name)! : lists(node, peer)
   })
@@ -82,7 +83,7 @@ export function companionConfigs(
 ): CompanionConfig[] {
   const { name: testnet, genesis, nodes } = expanded
   const addressOf = (name: string): CompanionAddresses => addresses.get(name)!
-  const byKey = new Map(nodes.map(({ name, validator }) => [validator, name]))
+  const byKey = new Map(nodes.map(({ name, validator, twinOf }) => [validator, twinOf ?? name]))
   const late = new Set(nodes.flatMap(({ name, joins }) => (joins ? [name] : [])))
   const shared = {
     testnet,
@@ -178,6 +179,7 @@ export function companionConfigs(
         ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }),
       },
       ...(!client.makesBlocks &&
+        !node.twinOf &&
         validator && {
           makes: { producer: validator, everyMs: (genesis.blockIntervalMs * totalWeight) / node.weight },
         }),

@@ -6,7 +6,7 @@ import { parseResources, type Resource } from '../../api/kinds.ts'
 import { nodeConfigSchema } from '../../api/node-config.ts'
 import type { ParsedDocument } from '../../api/parse.ts'
 import { checkAgainst } from '../../chaos/check.ts'
-import { expand } from './expand.ts'
+import { expand, placements } from './expand.ts'
 import { type NodeAddresses, nodeConfigs } from './node-config.ts'
 
 const folder = new URL('../../examples/', import.meta.url)
@@ -58,6 +58,5 @@ function expectFitting({ value, problem }: ParsedDocument<Resource>): void {
   if (value.kind !== 'ChaosExperiment') return
   const testnet = everything().find(other => other.kind === 'Testnet' && other.metadata.name === value.spec.testnet)
   if (testnet?.kind !== 'Testnet') throw new Error(`no example is the testnet ${value.spec.testnet}`)
-  const { name, nodes } = expand(testnet)
-  expect(checkAgainst(value, name, nodes).map(problem)).toEqual([])
+  expect(checkAgainst(value, testnet.metadata.name, placements(testnet)).map(problem)).toEqual([])
 }

@@ -4,7 +4,7 @@ import { isOpen } from '../../api/link.ts'
 import type { Genesis } from '../../api/node-config.ts'
 import { clientNameOf, presetAlone } from '../../api/protocols.ts'
 import { regionLink } from '../../api/regions.ts'
-import type { Role } from '../../api/roles.ts'
+import { isTwin, type Role } from '../../api/roles.ts'
 import { builtInSettingsOf, mergeSettings, type Settings } from '../../api/settings.ts'
 import {
   builtInLoad,
@@ -28,7 +28,7 @@ import { type Derive, derive as deriveIdentity } from './identity.ts'
 import { chainPromises } from './promises.ts'
 import type { ExpandedTestnet, FundedAccount, NodeSpec, RegionLink } from './spec.ts'
 import { stackParameters } from './stack-parameters.ts'
-import { followings, peerings, withListedPeers } from './topology.ts'
+import { followings, peerings, twinPeerings, withListedPeers } from './topology.ts'
 
 /** The region of every node in a testnet without regions. */
 export const DEFAULT_REGION = 'default'
@@ -60,10 +60,12 @@ export function expand(
   const loadKey = (name: string, index: number): string =>
     derive(seed, `load/${name}/${index}`)[runsClients(spec) ? 'publicKey' : 'seed']
 
-  const nodes = members.map(({ name, group, index, region, settings }): NodeSpec => {
+  const nodes = members.map(({ name, group, index, region, settings, twinOf }): NodeSpec => {
     const network = derive(seed, `network/${name}`)
     const validator =
-      group.role === 'miner' || group.weight !== undefined ? derive(seed, `validator/${name}`) : undefined
+      group.role === 'miner' || group.weight !== undefined || twinOf
+        ? derive(seed, `validator/${twinOf ?? name}`)
+        : undefined
     const weight = validator ? isIn.weight(() => validator.publicKey, settings.weight) : 0
     const { dht, exchange, ...first } = settings.discovery
     const client = clientOf(testnet, group)
@@ -79,7 +81,8 @@ export function expand(
       role: group.role,
       ...(group.sync === 'snapshot' && { sync: group.sync }),
       region,
-      weight,
+      weight: twinOf ? 0 : weight,
+      ...(twinOf && { twinOf }),
       logLevel: settings.logLevel,
       websocket: settings.websocket,
       keys: {
@@ -109,7 +112,9 @@ export function expand(
     return { seed: key, address: publicKey }
   })
   const ownGenesis = (): Genesis => {
-    const validators = nodes.flatMap(({ validator, weight }) => (validator ? [{ publicKey: validator, weight }] : []))
+    const validators = nodes.flatMap(({ validator, weight }) =>
+      validator && weight > 0 ? [{ publicKey: validator, weight }] : [],
+    )
     const sent = senders.flatMap(({ name }) =>
       Array.from({ length: load.accounts }, (_, index) => derive(seed, `load/${name}/${index}`).publicKey),
     )
@@ -145,12 +150,13 @@ export function clientOf(
 
 /** Undefined with discovery. Light nodes relay no blocks, so the topology connects only the others. */
 function staticPeersOf(
-  members: readonly Member[],
+  all: readonly Member[],
   spec: Testnet['spec'],
   seed: string,
 ): ReadonlyMap<string, readonly string[]> | undefined {
   const { shape, degree = 2 } = topologyOf(spec)
   if (shape === 'discovered') return undefined
+  const members = all.filter(({ group }) => !isTwin(group))
   const blockIntervalMs = milliseconds(spec.chain.blockInterval)
   const joinsAt = new Map(members.map(({ name, group }) => [name, expectedJoinMs(group, blockIntervalMs)]))
   const isLight = ({ group }: Member): boolean => group.role === 'light'
@@ -160,7 +166,8 @@ function staticPeersOf(
   const first = full.filter(name => joinsAt.get(name) === 0 && !behindNat.has(name))
   const shaped = peerings(shape, full, degree, seededRng(`${seed}/topology`), name => joinsAt.get(name) ?? 0)
   const relaying = members.filter(member => !isLight(member))
-  return new Map([...withListedPeers(shaped, relaying), ...followings(light, first)])
+  const peers = withListedPeers(shaped, relaying)
+  return new Map([...peers, ...followings(light, first), ...twinPeerings(peers, twinsOf(all))])
 }
 
 /** The weights and accounts of a given genesis. Without one, all nodes are in it with the weights of the spec. */
@@ -180,17 +187,18 @@ const without = (bootstrap: readonly string[], name: string, role: Role): readon
 /** The properties by which experiments select nodes, in the order of the groups. */
 export function placements(
   testnet: Testnet,
-): { name: string; group: string; role: Role; region: string; weight?: number }[] {
+): { name: string; group: string; role: Role; region: string; weight?: number; twin?: { name: string } }[] {
   const settings = testnetSettings(testnet)
-  return testnet.spec.groups.flatMap(group =>
-    membersOf(group, settings, regionsOf(testnet)).map(({ name, region }) => ({
-      name,
-      group: group.name,
-      role: group.role,
-      region,
-      ...(group.role === 'attacker' && group.weight !== undefined && { weight: group.weight }),
-    })),
-  )
+  const members = testnet.spec.groups.flatMap(group => membersOf(group, settings, regionsOf(testnet)))
+  const twins = twinsOf(members)
+  return members.map(({ name, group, region }) => ({
+    name,
+    group: group.name,
+    role: group.role,
+    region,
+    ...(group.role === 'attacker' && group.weight !== undefined && { weight: group.weight }),
+    ...(twins.has(name) && { twin: { name: twins.get(name)! } }),
+  }))
 }
 
 const regionsOf = ({ spec }: Testnet): string[] =>
@@ -202,7 +210,13 @@ interface Member {
   readonly index: number
   readonly region: string
   readonly settings: Settings
+  /** Of a twin: the name of its validator. */
+  readonly twinOf: string | undefined
 }
+
+/** Returns the name of each twin by that of its validator. */
+const twinsOf = (members: readonly Member[]): ReadonlyMap<string, string> =>
+  new Map(members.flatMap(({ name, twinOf }) => (twinOf ? [[twinOf, name]] : [])))
 
 /** The testnet's own settings, over the built-in defaults. */
 function testnetSettings({ spec }: Testnet): Settings {
@@ -218,7 +232,14 @@ function membersOf(group: TestnetGroup, below: Settings, regions: readonly strin
     const override = group.overrides.find(candidate => candidate.index === index)
     const settings = override ? mergeSettings(groupSettings, override) : groupSettings
     const region = settings.region ?? regions[index % regions.length] ?? DEFAULT_REGION
-    return { name: `${group.name}-${index}`, group, index, region, settings }
+    return {
+      name: `${group.name}-${index}`,
+      group,
+      index,
+      region,
+      settings,
+      twinOf: group.twinOf && `${group.twinOf}-${index}`,
+    }
   })
 }
 

@@ -22,6 +22,13 @@ export function testnetFacts(
   const { blockIntervalMs, checkpointInterval, quorum } = genesis
   const attackers = nodes.filter(node => !isHonest(node))
   const hasSeeds = seedNodesOf({ nodes }).length > 0
+  const twins = new Map(nodes.flatMap(node => (node.twinOf ? [[node.twinOf, node]] : [])))
+  const reach = ({ name, peerId, network }: NodeSpec) => ({
+    name,
+    peerId,
+    host: hostOf(name),
+    ...(isFixed(network) && !hasSeeds && { peers: [...new Set([...network.static, ...network.bootstrap])] }),
+  })
   return {
     name,
     seed,
@@ -35,17 +42,24 @@ export function testnetFacts(
       attackers: attackers.map(node => node.name),
       attackerWeight: attackers.reduce((sum, { weight }) => sum + weight, 0),
     }),
-    nodes: nodes.filter(isHonest).map(({ name, group, role, region, weight, peerId, validator, network, joins }) => ({
-      name,
-      group,
-      role,
-      region,
-      weight,
-      peerId,
-      host: hostOf(name),
-      ...(validator !== undefined && { validator }),
-      ...(joins && { joins: joinTimeOf(joins, startedAt) }),
-      ...(isFixed(network) && !hasSeeds && { peers: [...new Set([...network.static, ...network.bootstrap])] }),
-    })),
+    nodes: nodes
+      .filter(node => isHonest(node) && !node.twinOf)
+      .map(node => {
+        const { name, group, role, region, weight, validator, joins } = node
+        const { peerId, host, peers } = reach(node)
+        return {
+          name,
+          group,
+          role,
+          region,
+          weight,
+          peerId,
+          host,
+          ...(validator !== undefined && { validator }),
+          ...(joins && { joins: joinTimeOf(joins, startedAt) }),
+          ...(peers && { peers }),
+          ...(validator && twins.has(name) && { twin: reach(twins.get(name)!) }),
+        }
+      }),
   }
 }

@@ -70,10 +70,13 @@ export class Placeholders {
   /** Returns the content of `{nodes}`: each node with its group, its weight and the values that do not depend on where it runs. */
   all(): Record<string, unknown>[] {
     return [...this.#nodes.values()].map(node => ({
-      ...Object.fromEntries(Object.entries(this.#own(node)).map(([key, value]) => [key, value()])),
+      ...Object.fromEntries(
+        Object.entries(this.#own(node.twinOf ? withoutKey(node) : node)).map(([key, value]) => [key, value()]),
+      ),
       ...Object.fromEntries(identityPlaceholders.map(key => [key, this.identity(node.name, key)])),
       group: node.group,
       weight: node.weight,
+      ...(node.twinOf && { twinOf: node.twinOf }),
     }))
   }
 
@@ -89,7 +92,7 @@ export class Placeholders {
     return Object.hasOwn(own, key) ? own[key]!() : undefined
   }
 
-  #own({ name, index, keys, validator, client }: NodeSpec) {
+  #own({ name, index, keys, validator, client, twinOf }: NodeSpec) {
     return {
       name: () => name,
       index: () => String(index),
@@ -97,10 +100,17 @@ export class Placeholders {
       'key.secp256k1': () => secp256k1Key(client!.publicKey),
       'validator.key': () => keys.validator ?? '',
       'validator.key.secp256k1': () => secp256k1Key(validator),
-      'validator.index': () => (validator ? String(this.#validators.indexOf(name)) : ''),
+      'validator.index': () => (validator ? String(this.#validators.indexOf(twinOf ?? name)) : ''),
+      'validator.name': () => (validator ? (twinOf ?? name) : ''),
     } satisfies Partial<Record<(typeof nodePlaceholders)[number], () => string>>
   }
 }
+
+/** A setup that makes a genesis from all nodes with a key must not get a validator twice. */
+const withoutKey = ({ validator: _, ...node }: NodeSpec): NodeSpec => ({
+  ...node,
+  keys: { network: node.keys.network },
+})
 
 const portValues = (ports: Readonly<Record<string, unknown>>): Record<string, string> =>
   Object.fromEntries(Object.entries(ports).map(([name, port]) => [`port.${name}`, String(port)]))

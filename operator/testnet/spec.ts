@@ -29,8 +29,10 @@ export interface NodeSpec {
   readonly websocket: boolean
   readonly keys: NodeConfig['keys']
   readonly peerId: string
-  /** Public key of the validator; only for those in genesis. */
+  /** Public key of the validator; only for those in genesis, and their twins. */
   readonly validator?: string
+  /** Of a twin: the name of the validator whose key it has. */
+  readonly twinOf?: string
   readonly network: StackParameters & {
     readonly discovery: NodeConfig['network']['discovery']
     readonly limits: NodeConfig['network']['limits']

@@ -1,4 +1,5 @@
 // Chooses the peers of each node for topologies without discovery.
+import { MAX_STATIC_PEERS } from '../../api/testnet.ts'
 import { type Rng, shuffled } from '../../foundation/random.ts'
 
 export type StaticShape = 'full' | 'ring' | 'star' | 'random'
@@ -75,6 +76,18 @@ export function withListedPeers(
     nodes.filter(other => lists(node, other) || lists(other, node)).map(({ name }) => name)
   return new Map(nodes.map(node => [node.name, [...(peers.get(node.name) ?? []), ...listed(node)]]))
 }
+
+/** The peers of each twin: those of its validator, and their twins. Nodes do not dial twins. `twins`: by the names of their validators. */
+export const twinPeerings = (
+  peers: ReadonlyMap<string, readonly string[]>,
+  twins: ReadonlyMap<string, string>,
+): Map<string, string[]> =>
+  new Map(
+    [...twins].map(([validator, twin]) => {
+      const own = peers.get(validator) ?? []
+      return [twin, [...own, ...own.flatMap(peer => twins.get(peer) ?? [])].slice(0, MAX_STATIC_PEERS)]
+    }),
+  )
 
 /** Full nodes that each light node follows without discovery. */
 const FOLLOWED = 2

@@ -27,7 +27,7 @@ export async function reachGoal(
   const deadline = performance.now() + milliseconds(within)
   for (;;) {
     const counted = (await readNodes()).filter(
-      ({ name, state }) => goal.nodes?.includes(name) ?? state !== 'not-joined',
+      ({ name, state, role }) => goal.nodes?.includes(name) ?? (state !== 'not-joined' && role !== 'twin'),
     )
     const behind = counted.filter(
       node => (node.height ?? -1) < (goal.height ?? 0) || (node.finalized ?? 0) < (goal.finalized ?? 0),

@@ -640,9 +640,9 @@ export interface TestnetDocument {
        */
       name: string
       /**
-       * What the nodes do. `validator` or `miner`: produce blocks and vote; both words mean the same role, which Trellis shows as `miner`. `full`: verify and relay blocks. `bootstrap`: a full node through which the others find peers. `light`: keep headers only (docs/light-nodes.md). `load`: a full node that sends the transactions of `spec.load`. `attacker`: a full node until an `attack` fault begins (docs/attacks.md).
+       * What the nodes do. `validator` or `miner`: produce blocks and vote; both words mean the same role, which Trellis shows as `miner`. `full`: verify and relay blocks. `bootstrap`: a full node through which the others find peers. `light`: keep headers only (docs/light-nodes.md). `load`: a full node that sends the transactions of `spec.load`. `attacker`: a full node until an `attack` fault begins (docs/attacks.md). `twin`: a second copy of a validator, which runs only during a `twins` fault (docs/twins.md).
        */
-      role: 'bootstrap' | 'validator' | 'miner' | 'full' | 'light' | 'load' | 'attacker'
+      role: 'bootstrap' | 'validator' | 'miner' | 'full' | 'light' | 'load' | 'attacker' | 'twin'
       /**
        * Number of nodes. All groups together may have 5000. Default: `1`. From 1 to 5000.
        */
@@ -651,6 +651,10 @@ export interface TestnetDocument {
        * For attackers: the number of peers that each node appears as (docs/attacks.md). Default: `1`. From 1 to 32.
        */
       identities?: number
+      /**
+       * Required for twins: the group of validators whose keys they have. The first twin copies the first validator, and so on. A name, such as `miners`. At most 20 characters.
+       */
+      twinOf?: string
       /**
        * Starts the nodes later, without a chain, so that they must sync. Needs either `height` or `after`. A group that has joined stays joined. Default: they start with the testnet.
        */
@@ -702,7 +706,7 @@ export interface TestnetDocument {
              */
             exec?: {
               /**
-               * The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets SIGTERM. A word that begins with `./` or `../` is a path relative to this file. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.index}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{peers}`, `{peers.GROUP}`, `{port.NAME}`. From 1 to 64 items.
+               * The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets SIGTERM. A word that begins with `./` or `../` is a path relative to this file. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{peers}`, `{peers.GROUP}`, `{port.NAME}`. From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
@@ -1465,7 +1469,7 @@ export interface ExperimentDocument {
       finalizing?: boolean
     }
     /**
-     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `reorg`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`, `run`. From 1 to 64 items.
+     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `reorg`, `twins`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`, `run`. From 1 to 64 items.
      *
      * @minItems 1
      * @maxItems 64
@@ -1639,6 +1643,26 @@ export interface ExperimentDocument {
          * Blocks of the branch that replaces them; more than `depth`. Default: one more. From 2 to 200.
          */
         newBlocks?: number
+      }
+      /**
+       * Starts the twins of the selected validators, which sign with the same keys, and puts the two copies of each on different sides of a partition for the `duration`. The testnet needs a group of role `twin` (docs/twins.md).
+       */
+      twins?: {
+        /**
+         * The groups or nodes on the side of the twins. Default: half of the other nodes, but so many validators that the side has more than two thirds of them. From 1 to 1024 items.
+         *
+         * @minItems 1
+         * @maxItems 1024
+         */
+        with?: string[]
+        /**
+         * How long the twins still run after the partition, so that nodes hear both copies. Default: `5s`. A duration, at most `1h`.
+         */
+        together?: string
+        /**
+         * Time limit for the twins to start and follow the chain. The partition begins when they do. Default: `2m`. A duration, from `1s` to `1h`.
+         */
+        catchUpWithin?: string
       }
       /**
        * Delays the traffic to and from the selected nodes.

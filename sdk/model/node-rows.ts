@@ -1,6 +1,7 @@
 // One row per node, from the record of its process or pod and from its own status. Pure.
 import type { NodeStatus } from '../../api/observation.ts'
 import type { NodeView, NodeViewState } from '../../api/read-api.ts'
+import { isTwin, TWIN_NOTE } from '../../api/roles.ts'
 import type { NodeRecord, NodeState } from '../../operator/local/record.ts'
 import { reportedView } from '../../operator/testnet/reported-view.ts'
 
@@ -23,14 +24,18 @@ export function nodeRows(nodes: readonly NodeRecord[], statuses: ReadonlyMap<str
       role: node.role,
       group: node.group,
       region: node.region,
-      state: isUnable ? 'unable' : node.state === 'ready' && status === undefined ? 'silent' : node.state,
+      state: isUnable
+        ? 'unable'
+        : node.state === 'ready' && status === undefined && !isTwin(node)
+          ? 'silent'
+          : node.state,
       ...reportedView(status),
       restarts: node.restarts,
       peerId: node.peerId,
       url: `http://${node.address.host}:${node.address.http}`,
       pod: '',
       machine: '',
-      reason: node.reason ?? trouble ?? '',
+      reason: node.reason ?? trouble ?? (isTwin(node) ? TWIN_NOTE : ''),
       pid: node.process?.pid ?? null,
     }
   })

@@ -1,5 +1,6 @@
 // A testnet as `trellis status` shows it. Pure.
 import type { Branch } from '../../api/branch.ts'
+import { isTwin } from '../../api/roles.ts'
 import { BranchNames, chainsOf } from '../../chaos/branches.ts'
 import type { TestnetRecord } from '../../operator/local/record.ts'
 import type { LocalState } from '../../operator/local/testnets.ts'
@@ -18,7 +19,7 @@ export interface TestnetSummary {
   readonly namespace: string
   /** The record's phase, or `dead` when its supervisor is gone. */
   readonly state: TestnetRecord['phase'] | 'dead'
-  /** How many have joined. */
+  /** How many have joined, without twins. */
   readonly nodes: number
   readonly ready: number
   readonly heads: readonly HeadSummary[]
@@ -68,7 +69,7 @@ export function summarize(
     name,
     namespace: '',
     state: standing === 'running' ? (record?.phase ?? 'starting') : standing,
-    nodes: record?.nodes.filter(({ joins }) => !joins).length ?? 0,
+    nodes: record?.nodes.filter(node => !node.joins && !isTwin(node)).length ?? 0,
     ready: following.length,
     heads: heads.map(head => ({ ...head, count: head.members.length })),
     headCount: chainsOf(heads).length,

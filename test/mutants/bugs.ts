@@ -492,6 +492,17 @@ export const bugs: Readonly<Record<string, Bug>> = {
         return { ...view(), validators: Object.fromEntries(Object.keys(node.weights()).map(name => [name, weight])) }
       }),
   },
+  'accuses-another': {
+    style: 'turns',
+    what: 'the proof of a double vote names the validator after the guilty one',
+    caught: ['twins', 'signing'],
+    plant: ({ node, patch, fire }) =>
+      patch('build', (build, time, more) => {
+        const names = Object.keys(node.weights())
+        const next = (name: string): string => fire(names[(names.indexOf(name) + 1) % names.length]!)
+        return build(time, { ...more, doubleSigners: more?.doubleSigners?.map(next) ?? [] })
+      }),
+  },
   'torn-write': {
     style: 'turns',
     what: 'a crash leaves a log that the node cannot read, so it never starts again',

@@ -68,11 +68,14 @@ export async function runTrial(trial: Trial): Promise<TrialOutcome> {
 }
 
 /** Returns the Testnet `mutant`, which produces no block before `startFile` exists. */
-export function testnetOf({ style, bug = '', prunes }: Omit<Trial, 'experiment'>, startFile = '.'): unknown {
+export function testnetOf(
+  { style, experiment, bug = '', prunes }: Omit<Trial, 'experiment'> & Partial<Trial>,
+  startFile = '.',
+): unknown {
   const curl = ['curl', '-sSf', '--noproxy', '*', 'http://{host}:{port.api}/', '-G', '--data-urlencode']
   const program = [process.execPath, join(import.meta.dirname, 'chain/main.ts')]
   const exec = {
-    command: [...program, '{name}', '{genesis}', '{host}', '{port.p2p}', '{port.api}', '{peers}'],
+    command: [...program, '{validator.name}', '{genesis}', '{host}', '{port.p2p}', '{port.api}', '{peers}'],
     status: [...curl, 'from={from}'],
     submit: [...curl, 'transaction={transaction}'],
     chainData: ['chain.json'],
@@ -85,7 +88,10 @@ export function testnetOf({ style, bug = '', prunes }: Omit<Trial, 'experiment'>
     spec: {
       chain: { protocol: 'exec', blockInterval: '300ms', promises: promises[style] },
       chaos: { kernel: false },
-      groups: [{ name: 'miner', role: 'miner', count: NODES, client }],
+      groups: [
+        { name: 'miner', role: 'miner', count: NODES, client },
+        ...(experiment === 'twins' ? [{ name: 'twin', role: 'twin', twinOf: 'miner', client }] : []),
+      ],
     },
   }
 }

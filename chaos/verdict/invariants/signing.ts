@@ -3,6 +3,7 @@ import { isFinalByVotes } from '../../../api/promises.ts'
 import type { Finding } from '../../../api/verdict.ts'
 import { listed } from '../../../foundation/listed.ts'
 import type { Observations } from '../observations.ts'
+import { isOfTwin } from '../twins.ts'
 import { finding, moment } from '../wording.ts'
 import { earliestFirst } from './violation.ts'
 
@@ -15,7 +16,10 @@ export function checkSigning(observations: Observations): Finding | undefined {
   const honest = new Map(nodes.flatMap(({ name, validator }) => (validator ? [[validator, name]] : [])))
   // Nodes also report what they found before this run, and find it again when they sync.
   const earlier = new Set<string>()
-  const proofs = events('equivocation').filter(({ event: { at, producer, height } }) => {
+  const isExcused = isOfTwin(observations)
+  const proofs = events('equivocation').filter(({ event }) => {
+    const { at, producer, height } = event
+    if (isExcused(event)) return false
     if (at < began) earlier.add(`${producer} ${height}`)
     // A beacon node may not know which node has a validator, but all of them belong to the testnet.
     return (honest.has(producer) || record.testnet.blocks === 'duties') && !earlier.has(`${producer} ${height}`)
@@ -33,5 +37,10 @@ export function checkSigning(observations: Observations): Finding | undefined {
   })
   const [first, ...later] = earliestFirst(offences).map(({ text }) => text)
   const fields = { limit, figures: { validators: offences.length }, evidence: later }
-  return measured(first === undefined, { value: first ?? 'no node reported a proof', ...fields })
+  return measured(first === undefined, {
+    value:
+      first ??
+      `no node reported a proof${events('equivocation').some(({ event }) => isExcused(event)) ? ' against a validator without a twin' : ''}`,
+    ...fields,
+  })
 }

@@ -225,7 +225,7 @@ describe('the objects of a testnet', () => {
 })
 
 describe('layers of a configuration', () => {
-  test.each(['quickstart', 'three-regions', 'static-ring', 'weights', 'random-mesh'])(
+  test.each(['quickstart', 'three-regions', 'static-ring', 'weights', 'random-mesh', 'twins'])(
     'merge to what each node of examples/%s.yaml is to read',
     name => {
       const configs = podConfigs(inputOf(example(name)))
@@ -237,8 +237,8 @@ describe('layers of a configuration', () => {
     },
   )
 
-  test('merge to what each companion is to read', () => {
-    const configs = podConfigs(inputOf(example('clients/cometbft')))
+  test.each(['cometbft', 'cometbft-twins'])('merge to what each companion of %s is to read', name => {
+    const configs = podConfigs(inputOf(example(`clients/${name}`)))
     const layers = splitLayers(configs)
     for (const config of configs) {
       const { testnet, group, node, keys } = layers.get(config.name)!

@@ -1,6 +1,7 @@
 // Assesses what was observed: the state of each group's pods, and of the chain by the nodes' answers.
 import { isHonest } from '../../../api/attack.ts'
 import type { JoinTime } from '../../../api/join-time.ts'
+import { isTwin } from '../../../api/roles.ts'
 import { milliseconds } from '../../../api/units.ts'
 import { groupObject, podName } from '../build/names.ts'
 import { TEMPLATE_ANNOTATION } from '../build/revision.ts'
@@ -36,10 +37,16 @@ export function assess(world: TestnetWorld, { groups, owner }: Blueprint, now: n
   const expected = ({ name, nodes }: Blueprint['groups'][number]) => (spec.suspend || awaited.has(name) ? [] : nodes)
   const names = groups.flatMap(group => expected(group).map(node => node.name))
   const ready = names.filter(node => readyPods.has(podName(name, node)))
+  const twins = new Set(groups.flatMap(group => (isTwin(group) ? group.nodes.map(node => node.name) : [])))
+  const answersAmong = (some: readonly string[], heard: Rounds): PollAnswers =>
+    answersOf(
+      some.filter(node => !twins.has(node)),
+      heard,
+      blockIntervalMs,
+      now,
+    )
   // When no pod is up, no node answers, and earlier answers are outdated.
-  const answers = pods.some(isUp)
-    ? answersOf(names, rounds, blockIntervalMs, now)
-    : { ...answersOf(names, nothingHeard, blockIntervalMs, now), asked: true }
+  const answers = pods.some(isUp) ? answersAmong(names, rounds) : { ...answersAmong(names, nothingHeard), asked: true }
   return {
     groups: groups.map(group => {
       const found = stored.get(`${resources.statefulSets.plural}/${groupObject(name, group.name)}`) as
@@ -61,7 +68,7 @@ export function assess(world: TestnetWorld, { groups, owner }: Blueprint, now: n
       ...answers,
       attackers: groups.flatMap(group => (isHonest(group) ? [] : group.nodes.map(node => node.name))),
     },
-    health: chainHealth(answersOf(ready, rounds, blockIntervalMs, now), blockIntervalMs),
+    health: chainHealth(answersAmong(ready, rounds), blockIntervalMs),
     waiting: names.filter(node => !readyPods.has(podName(name, node))),
     awaited,
     blockIntervalMs,

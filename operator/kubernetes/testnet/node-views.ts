@@ -1,6 +1,7 @@
 // The view of a node, from the state of its pod and from its own status.
 import { type JoinTime, joinText } from '../../../api/join-time.ts'
 import type { NodeView, NodeViewState } from '../../../api/read-api.ts'
+import { isTwin, TWIN_NOTE } from '../../../api/roles.ts'
 import { reportedView } from '../../testnet/reported-view.ts'
 import type { NodeSpec } from '../../testnet/spec.ts'
 import { podName, ports } from '../build/names.ts'
@@ -31,7 +32,7 @@ export function nodeViews(
     const answer = rounds.latest.get(name)
     const status = answer?.status ?? rounds.earlier.get(name)?.status
     const joins = awaited.get(group)
-    const silent = answer !== undefined && status === undefined
+    const silent = answer !== undefined && status === undefined && !isTwin({ role })
     const state = joins ? 'not-joined' : stateOf(testnet.spec.suspend, pod, finding, silent)
     const ip = pod?.status?.podIP
     return {
@@ -49,7 +50,9 @@ export function nodeViews(
       reason: joins
         ? joinText(joins)
         : state === 'ready'
-          ? ''
+          ? isTwin({ role })
+            ? TWIN_NOTE
+            : ''
           : (answer?.status?.storeFailure ?? reasonOf(state, finding, answer)),
     }
   })

@@ -428,6 +428,40 @@ spec:
                           - rule: "!has(self.newBlocks) || self.newBlocks > self.depth"
                             message: must be more than depth, because the longer branch wins
                             fieldPath: .newBlocks
+                      twins:
+                        description: Starts the twins of the selected validators, which sign with the same keys, and puts the two copies of each on different sides of a partition for the `duration`. The testnet needs a group of role `twin` (docs/twins.md).
+                        type: object
+                        properties:
+                          with:
+                            description: "The groups or nodes on the side of the twins. Default: half of the other nodes, but so many validators that the side has more than two thirds of them. From 1 to 1024 items."
+                            minItems: 1
+                            maxItems: 1024
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                            x-kubernetes-list-type: atomic
+                          together:
+                            default: 5s
+                            description: "How long the twins still run after the partition, so that nodes hear both copies. Default: `5s`. A duration, at most `1h`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) <= duration('1h')
+                                message: must be at most 1h
+                          catchUpWithin:
+                            default: 2m
+                            description: "Time limit for the twins to start and follow the chain. The partition begins when they do. Default: `2m`. A duration, from `1s` to `1h`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('1s')
+                                message: must be at least 1s
+                              - rule: duration(self) <= duration('1h')
+                                message: must be at most 1h
                       latency:
                         description: Delays the traffic to and from the selected nodes.
                         type: object
@@ -1255,8 +1289,8 @@ spec:
                     required:
                       - name
                     x-kubernetes-validations:
-                      - rule: "[has(self.partition), has(self.reorg), has(self.latency), has(self.bandwidth), has(self.loss), has(self.corruption), has(self.kill), has(self.powerLoss), has(self.pause), has(self.restart), has(self.replace), has(self.clock), has(self.cpu), has(self.disk), has(self.attack), has(self.run)].filter(given, given).size() == 1"
-                        message: "a fault does exactly one thing: give one of partition, reorg, latency, bandwidth, loss, corruption, kill, powerLoss, pause, restart, replace, clock, cpu, disk, attack, run"
+                      - rule: "[has(self.partition), has(self.reorg), has(self.twins), has(self.latency), has(self.bandwidth), has(self.loss), has(self.corruption), has(self.kill), has(self.powerLoss), has(self.pause), has(self.restart), has(self.replace), has(self.clock), has(self.cpu), has(self.disk), has(self.attack), has(self.run)].filter(given, given).size() == 1"
+                        message: "a fault does exactly one thing: give one of partition, reorg, twins, latency, bandwidth, loss, corruption, kill, powerLoss, pause, restart, replace, clock, cpu, disk, attack, run"
                       - rule: "!has(self.at) || !has(self.when)"
                         message: "cannot be combined with at: keep one of the two"
                         fieldPath: .when
@@ -1275,7 +1309,7 @@ spec:
                       - rule: "!has(self.partition) || self.partition.shape != 'groups' || !has(self.select)"
                         message: does not apply to shape groups, which lists its sides itself
                         fieldPath: .select
-                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `reorg`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`, `run`. From 1 to 64 items.
+                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `reorg`, `twins`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`, `run`. From 1 to 64 items.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -2494,6 +2528,7 @@ spec:
                             enum:
                               - partition
                               - reorg
+                              - twins
                               - latency
                               - bandwidth
                               - loss
@@ -2628,8 +2663,8 @@ spec:
                       maximum: 9007199254740991
                       description: Bytes that the victims sent in response. At least 0.
                 verdict:
-                  description: The findings that decided the result, one line each. At most 106 items.
-                  maxItems: 106
+                  description: The findings that decided the result, one line each. At most 107 items.
+                  maxItems: 107
                   type: array
                   items:
                     type: string

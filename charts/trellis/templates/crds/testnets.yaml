@@ -937,7 +937,7 @@ spec:
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         description: Name of the group. Its nodes are called NAME-0, NAME-1 and so on. A name, such as `miners`. At most 20 characters.
                       role:
-                        description: "What the nodes do. `validator` or `miner`: produce blocks and vote; both words mean the same role, which Trellis shows as `miner`. `full`: verify and relay blocks. `bootstrap`: a full node through which the others find peers. `light`: keep headers only (docs/light-nodes.md). `load`: a full node that sends the transactions of `spec.load`. `attacker`: a full node until an `attack` fault begins (docs/attacks.md)."
+                        description: "What the nodes do. `validator` or `miner`: produce blocks and vote; both words mean the same role, which Trellis shows as `miner`. `full`: verify and relay blocks. `bootstrap`: a full node through which the others find peers. `light`: keep headers only (docs/light-nodes.md). `load`: a full node that sends the transactions of `spec.load`. `attacker`: a full node until an `attack` fault begins (docs/attacks.md). `twin`: a second copy of a validator, which runs only during a `twins` fault (docs/twins.md)."
                         type: string
                         enum:
                           - bootstrap
@@ -947,6 +947,7 @@ spec:
                           - light
                           - load
                           - attacker
+                          - twin
                       count:
                         default: 1
                         description: "Number of nodes. All groups together may have 5000. Default: `1`. From 1 to 5000."
@@ -958,6 +959,12 @@ spec:
                         type: integer
                         minimum: 1
                         maximum: 32
+                      twinOf:
+                        description: "Required for twins: the group of validators whose keys they have. The first twin copies the first validator, and so on. A name, such as `miners`. At most 20 characters."
+                        type: string
+                        minLength: 1
+                        maxLength: 20
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       joins:
                         description: "Starts the nodes later, without a chain, so that they must sync. Needs either `height` or `after`. A group that has joined stays joined. Default: they start with the testnet."
                         type: object
@@ -1573,6 +1580,11 @@ spec:
                       - rule: self.role != 'attacker' || !has(self.joins)
                         message: "does not apply to attackers: delay the attack with at"
                         fieldPath: .joins
+                      - rule: (self.role == 'twin') == has(self.twinOf)
+                        message: a group of role twin names its validators here, and no other group does
+                        fieldPath: .twinOf
+                      - rule: self.role != 'twin' || !(has(self.joins) || has(self.peers) || has(self.reachable) || has(self.expose))
+                        message: "twins have none of joins, peers, reachable, expose: remove it"
                       - rule: self.role != 'bootstrap' || self.?reachable.orValue(true)
                         message: "bootstrap nodes must be reachable, because the others dial them first: remove reachable, or write another role"
                         fieldPath: .reachable
@@ -1819,6 +1831,12 @@ spec:
                   fieldPath: .network.topology.shape
                 - rule: self.groups.all(g, g.role != 'attacker') || self.groups.map(g, g.count).sum() <= 1000
                   message: a testnet with attackers has at most 1000 nodes
+                  fieldPath: .groups
+                - rule: self.groups.all(t, !has(t.twinOf) || self.groups.exists(g, g.name == t.twinOf && (g.role == 'miner' || g.role == 'validator') && t.count <= g.count))
+                  message: twinOf must name a group of validators with at least as many nodes
+                  fieldPath: .groups
+                - rule: self.chain.?protocol.orValue('') != 'bitcoin' || self.groups.all(g, g.role != 'twin')
+                  message: "Bitcoin miners sign nothing, so they have no twins: remove them"
                   fieldPath: .groups
                 - rule: self.groups.all(g, g.?reachable.orValue(true)) || (self.chain.?protocol.orValue('trellis') == 'trellis' && !has(self.chain.execution))
                   message: "clients of other projects cannot be put behind NAT: remove reachable, or protocol and execution in spec.chain"

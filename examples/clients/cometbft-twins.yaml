@@ -1,0 +1,12 @@
+# Four CometBFT validators, two of which have a twin for the fault `twins` (docs/twins.md):
+#   trellis chaos run examples/chaos/twins.yaml --on examples/clients/cometbft-twins.yaml
+#   trellis chaos run examples/clients/cometbft-conflict.yaml --on examples/clients/cometbft-twins.yaml
+apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata:
+  name: cometbft-twins
+spec:
+  chain: { protocol: cometbft, blockInterval: 500ms }
+  groups:
+    - { name: validator, role: validator, count: 4 }
+    - { name: twin, role: twin, twinOf: validator, count: 2 }
