@@ -32,9 +32,12 @@ export const damages = (record: RunRecord) =>
     action.kind === 'kill' && action.loss?.kind === 'damage' ? hits : [],
   )
 
-/** Tells whether a fault may have taken writes from a node that a crash alone would have left. */
-export const mayHaveLostWrites = (record: RunRecord): boolean =>
-  begun(record).some(({ action }) => failsWrites(action) || (action.kind === 'kill' && action.loss !== undefined))
+/** Tells whether a fault may have taken writes from the node that a crash alone would have left. */
+export const mayHaveLostWrites = (record: RunRecord, node: string): boolean =>
+  begun(record).some(
+    ({ action, targets }) =>
+      targets.includes(node) && (failsWrites(action) || (action.kind === 'kill' && action.loss !== undefined)),
+  )
 
 /**
  * Returns the times in which a node may stop working rather than go on with data that it cannot trust: while its disk fails, and

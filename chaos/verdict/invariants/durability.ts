@@ -1,7 +1,6 @@
 // Invariant: the chain at the end continues the chain that the nodes had agreed on. A crash may lose none of these blocks, and a reorg
 // may replace only the newest of those from before the faults.
 import type { BlockRef } from '../../../api/observation.ts'
-import type { TestnetFacts } from '../../../api/run.ts'
 import type { Finding } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
 import { commonHeight } from '../../convergence.ts'
@@ -15,12 +14,19 @@ import { finding, moment } from '../wording.ts'
 
 const { measured, unknown } = finding('durability', 'Chain survives')
 
+/** The first round of a run ends within this time. */
+const FIRST_ROUND_MS = 1_000
+/** So many blocks may come in that time, or wait in a buffer of the client. */
+const NEWEST_BLOCKS = 5
+
 /** Consecutive blocks that the nodes had agreed on, and that none of them has any more. */
 export interface LostStretch {
   readonly fromHeight: number
   readonly toHeight: number
   /** When the last node was seen with them; after a reorg, when all were. */
   readonly at: number
+  /** The nodes that had them. */
+  readonly nodes: readonly string[]
 }
 
 export function checkDurability(observations: Observations): Finding {
@@ -28,20 +34,19 @@ export function checkDurability(observations: Observations): Finding {
   const { lostBlocks } = record.experiment.heal
   const stretches = lostStretches(observations)
   // The promise is about crashes. Without one, no block may be lost.
-  const survivesCrash = stretches.length > 0 && !hasEndedProcess(observations) ? 'blocks' : promiseOf(observations)
-  const limit = `at most ${plural(lostBlocks, survivesCrash === 'finalized' ? 'final block' : 'block')} gone from every node`
+  const survivesCrash = stretches.length > 0 && !hasEndedProcess(observations) ? 'blocks' : record.testnet.survivesCrash
   if (survivesCrash === 'nothing') return unknown('this chain does not promise that blocks survive a crash')
-  const promisedUpTo = (at: number): number =>
-    survivesCrash === 'blocks'
-      ? Number.POSITIVE_INFINITY
-      : rounds
-          .filter(round => round.at <= at)
-          .reduce(
-            (most, { digests }) => Math.max(most, ...digests.values().map(({ finalized }) => finalized.height)),
-            0,
-          )
-  const counts = stretches.map(({ fromHeight, toHeight, at }) =>
-    Math.max(0, Math.min(toHeight, promisedUpTo(at)) - fromHeight + 1),
+  const isUnsynced = (stretch: LostStretch): boolean => mayBeUnsynced(observations, stretch)
+  const owesOnlyFinal = (stretch: LostStretch): boolean => survivesCrash === 'finalized' || isUnsynced(stretch)
+  const isUnpromised = survivesCrash === 'blocks' && highestFinalized(rounds) === 0 && stretches.some(isUnsynced)
+  const what = !isUnpromised && (survivesCrash === 'finalized' || stretches.some(isUnsynced)) ? 'final block' : 'block'
+  const limit = `at most ${plural(lostBlocks, what)} gone from every node`
+  const promisedUpTo = (stretch: LostStretch): number => {
+    if (!owesOnlyFinal(stretch)) return Number.POSITIVE_INFINITY
+    return isUnpromised ? storedBefore(observations) : highestFinalized(rounds.filter(({ at }) => at <= stretch.at))
+  }
+  const counts = stretches.map(stretch =>
+    Math.max(0, Math.min(stretch.toHeight, promisedUpTo(stretch)) - stretch.fromHeight + 1),
   )
   const lost = counts.reduce((sum, count) => sum + count, 0)
   const evidence = stretches.map(
@@ -49,14 +54,25 @@ export function checkDurability(observations: Observations): Finding {
       `${plural(toHeight - fromHeight + 1, 'block')} gone from every node: heights ${fromHeight} to ${toHeight}, last seen ${moment(observations, at)}`,
   )
   const value = evidence[0] ?? 'no block that the nodes had agreed on was lost'
-  return measured(lost <= lostBlocks, { value, limit, figures: { lostBlocks: lost }, evidence: evidence.slice(1) })
+  const fields = { limit, figures: { lostBlocks: lost }, evidence: evidence.slice(1) }
+  if (isUnpromised && lost <= lostBlocks)
+    return unknown(`${value}; without finality a client need not have synced them: set \`heal.maxReorgDepth\``, fields)
+  return measured(lost <= lostBlocks, { value, ...fields })
 }
 
-/** A client need not sync a block before it is final. Without finality, the chain's promise is all that says what must stay. */
-function promiseOf({ record, rounds }: Observations): TestnetFacts['survivesCrash'] {
-  const { survivesCrash } = record.testnet
-  const owesOnlyFinal = survivesCrash === 'blocks' && mayHaveLostWrites(record) && highestFinalized(rounds) > 0
-  return owesOnlyFinal ? 'finalized' : survivesCrash
+/** A client need not sync a block before it is final. But a node that was only killed still has what it wrote. */
+function mayBeUnsynced(observations: Observations, { nodes, at }: LostStretch): boolean {
+  const others = nodes.filter(node => !mayHaveLostWrites(observations.record, node))
+  return (
+    others.length < nodes.length &&
+    others.every(node => losesDataBetween(observations, node, at, Number.POSITIVE_INFINITY))
+  )
+}
+
+/** Returns the height up to which the nodes had stored their chain before the run, whose faults take only later writes. */
+function storedBefore({ rounds: [first], began }: Observations): number {
+  // After a takeover the first round is a later one.
+  return first && first.at <= began + FIRST_ROUND_MS ? commonHeight(first) - NEWEST_BLOCKS : 0
 }
 
 /** Returns the stretches of agreed blocks that are gone, earliest first. */
@@ -68,7 +84,7 @@ export function lostStretches(observations: Observations): LostStretch[] {
 
 /** Returns the blocks that all nodes had before the faults and have left since, if these are more than an ordinary fork replaces. */
 function abandoned(observations: Observations): LostStretch[] {
-  const { rounds, faults, finalChain, record } = observations
+  const { rounds, faults, finalChain, record, names: nodes } = observations
   const agreed = rounds.findLast(
     ({ at, views, silent }) => faults && at <= faults.from && views.length > 0 && silent.length === 0,
   )
@@ -83,7 +99,7 @@ function abandoned(observations: Observations): LostStretch[] {
   const toHeight = commonHeight(agreed)
   let depth = 0
   while (isLeft(toHeight - depth)) depth++
-  return depth >= DEEP_FORK_BLOCKS ? [{ fromHeight: toHeight - depth + 1, toHeight, at: agreed.at }] : []
+  return depth >= DEEP_FORK_BLOCKS ? [{ fromHeight: toHeight - depth + 1, toHeight, at: agreed.at, nodes }] : []
 }
 
 function hasEndedProcess({ rounds, names, stopped }: Observations): boolean {
@@ -127,7 +143,8 @@ function lostInCrashes(observations: Observations): LostStretch[] {
       ({ node, how }) => how === 'shrank' || (how === 'restarted' && node === replacement?.maker),
     )
     const at = Math.max(...ends.map(end => end.at))
-    return isForgotten && ends.every(({ how }) => how !== 'kept') ? [{ fromHeight: root.height, toHeight, at }] : []
+    const stretch = { fromHeight: root.height, toHeight, at, nodes: ends.map(({ node }) => node) }
+    return isForgotten && ends.every(({ how }) => how !== 'kept') ? [stretch] : []
   })
 }
 

@@ -67,7 +67,7 @@ function testCases(id: Parameters<typeof finding>[0], cases: readonly Case[]): v
   })
 }
 
-const powerLoss = anotherFault({ kind: 'kill', loss: { kind: 'powerLoss' } }, names, 30_000, 32_000)
+const powerLoss = (nodes = names) => anotherFault({ kind: 'kill', loss: { kind: 'powerLoss' } }, nodes, 30_000, 32_000)
 
 describe('finality never goes back', () => {
   const lower = (to: number) => answers(['b'], 55_000, to, () => ({ finalized: { hash: 'm12', height: 12 } }))
@@ -182,6 +182,13 @@ describe('the chain survives', () => {
       answers(names, 0, Infinity, () => ({ finalized: { hash: 'm0', height: 0 } })),
       restarted(nodes, 50_000),
     )
+  const forgetsAll = all(
+    anew(names),
+    answers(names, 0, 50_000, ({ head }) => ({
+      recent: Array.from({ length: 64 }, (_, depth) => `old-m${head.height - 1_000 - depth}`),
+      head: { ...head, hash: `old-m${head.height - 1_000}` },
+    })),
+  )
   /** All nodes come back with the other blocks, and none is seen with a shorter chain. */
   const swapped = all(rebuilt([]), restarted(names, 50_000))
   const replacedBy =
@@ -258,13 +265,15 @@ describe('the chain survives', () => {
       '9 blocks gone',
       all(rebuilt(names), promises({ survivesCrash: 'finalized' })),
     ],
-    ['after a power loss, blocks that were not final', true, '9 blocks gone', all(rebuilt(names), powerLoss)],
+    ['after a power loss, blocks that were not final', true, '9 blocks gone', all(rebuilt(names), powerLoss())],
+    ['the same at nodes that were only killed', false, '9 blocks gone', all(rebuilt(names), powerLoss(['a']))],
     [
       'after a power loss, without finality',
-      false,
-      '9 blocks gone',
-      all(rebuilt(names), powerLoss, finalized(names, 0, Infinity, 'm0', 0)),
+      null,
+      'need not have synced them',
+      all(rebuilt(names), powerLoss(), finalized(names, 0, Infinity, 'm0', 0)),
     ],
+    ['there, blocks from before the run', false, 'gone from every node', all(forgetsAll, powerLoss())],
     ['where nothing survives', null, 'does not promise', all(rebuilt(names), promises({ survivesCrash: 'nothing' }))],
   ])
   test('where only final blocks survive, those count that any node had finalized before the crash', () => {
