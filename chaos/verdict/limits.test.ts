@@ -25,6 +25,10 @@ const turns = testnet({ blocks: 'turns' })
 const idleD = idle(times.injected, ['d'])
 const silentD = (from: number, to: number) => silent(from, to, ['d'])
 const kill = (node: string) => anotherFault({ kind: 'kill' }, [node], 22_000, 24_000)
+const killedD = all(
+  anotherFault({ kind: 'kill' }, ['d'], times.injected, times.lifted),
+  silentD(times.inject, times.gone),
+)
 const upgrade = anotherFault({ kind: 'replace', command: 'other' }, ['d'], 22_000, 34_000)
 const lightweightD: RecordChange = run => void Object.assign(run.testnet.nodes[3]!, { weight: 0.5 })
 const ofNodes = (names: string[], figure: NodeLimit['figure'], range: object): PhaseLimits => ({
@@ -78,6 +82,8 @@ test.each<[PhaseLimits, string, boolean | null, RecordChange]>([
   [ofNodes(['a', 'd'], 'lag', { atMost: 0 }), 'one of them lags', false, nothing],
   [ofNodes(['a', 'd'], 'lag', { atLeast: 2 }), 'only one of them lags', false, nothing],
   [ofNodes(['d'], 'lag', { atMost: 50 }), 'that node is silent', null, silentD(25_000, 30_000)],
+  [ofNodes(['a', 'd'], 'lag', { atMost: 0 }), 'one of them is killed', true, killedD],
+  [ofNodes(['d'], 'lag', { atMost: 0 }), 'that node is killed', null, killedD],
   [ofNodes(['d'], 'finalityLag', { atLeast: 3 }), 'nothing is finalized', true, nothing],
   [ofNodes(['d'], 'finalityLag', { atMost: 3 }), 'nothing is finalized', false, nothing],
   [ofNodes(['d'], 'reorgDepth', { atMost: 0 }), 'its reorg comes after the fault', true, nothing],

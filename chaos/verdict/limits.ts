@@ -165,7 +165,10 @@ function checkNodes(limit: NodeLimit, { phase, observations, spans, silences }: 
   const values = measure(observations, spans, phase)
   // Shares of so many blocks vary by chance.
   const total = limit.figure === 'blockShare' ? blocksIn(phase) : undefined
-  const names = matchingNodes(observations.nodes, limit.select).map(({ name }) => name)
+  const selected = matchingNodes(observations.nodes, limit.select).map(({ name }) => name)
+  // A selection cannot leave out the nodes that the seed chose for a kill.
+  const running = selected.filter(node => !wasDown(observations, node, spans))
+  const names = running.length > 0 ? running : selected
   const answers = names.map(node => {
     const value = values(node)
     const missing = isSampled && dependsOnMore(value, limit) ? silences.filter(silence => silence.node === node) : []
