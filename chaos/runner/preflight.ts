@@ -65,9 +65,10 @@ export async function machineProblems(
   compiled: readonly CompiledFault[],
 ): Promise<string[]> {
   const problems: string[] = []
-  for (const { fault, targets } of compiled) {
-    const ability = abilityFor(fault.action)
+  for (const [name, own] of Map.groupBy(compiled, ({ fault }) => writtenName(fault))) {
+    const ability = abilityFor(own[0]!.fault.action)
     if (!ability) continue
+    const targets = [...new Set(own.flatMap(each => each.targets))]
     // A node that does not answer is another problem.
     const reports = await Promise.all(
       targets.map(node =>
@@ -78,7 +79,7 @@ export async function machineProblems(
       ),
     )
     const unable = reports.findIndex(report => report?.unsupported[ability] !== undefined)
-    if (unable >= 0) problems.push(`fault ${fault.name}: ${targets[unable]}: ${reports[unable]!.unsupported[ability]}`)
+    if (unable >= 0) problems.push(`fault ${name}: ${targets[unable]}: ${reports[unable]!.unsupported[ability]}`)
   }
   return problems
 }
@@ -88,9 +89,12 @@ export function faultProblems(target: ChaosTarget, compiled: readonly CompiledFa
   const problems: string[] = []
   for (const { fault, targets } of compiled)
     if (targets.length === 0) problems.push(`fault ${fault.name}: hits no node of the testnet; fix its selection`)
-  for (const each of compiled.filter(({ fault }) => isFirst(fault))) {
-    const never = whyNeverBegins(each.fault, target.testnet) ?? whyNoReorg(each, target.testnet)
-    if (never !== undefined) problems.push(`fault ${writtenName(each.fault)}: ${never}`)
+  // The seed gives each repetition other targets.
+  for (const [name, own] of Map.groupBy(compiled, ({ fault }) => writtenName(fault))) {
+    const never = own
+      .map(each => whyNeverBegins(each.fault, target.testnet) ?? whyNoReorg(each, target.testnet))
+      .find(why => why !== undefined)
+    if (never !== undefined) problems.push(`fault ${name}: ${never}`)
   }
   for (const { fault, targets } of compiled.filter(each => each.fault.action.kind === 'run' && isFirst(each.fault))) {
     const why = target.commands ? target.commands.whyNoStep?.(targets) : 'steps cannot run here'
