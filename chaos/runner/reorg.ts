@@ -45,8 +45,9 @@ export async function runReorg(
     await Promise.all(steps.map(step => step.finally(() => ended.abort())))
     window.plannedEnd = Math.min(window.plannedEnd, window.liftedAt ?? window.plannedEnd)
   } else {
+    // As for an event that never came: the run fails if earlier faults have split the network for good.
     if (!signal.aborted)
-      window.failures.push({ node: roles.maker!, message: 'the nodes did not agree on a block from which to fork' })
+      session.recorder.start(compiled.fault.name).failure = 'the nodes did not agree on a block from which to fork'
     session.setFault(compiled.fault.name, { state: 'failed', until: null })
   }
   // Until they have the other branch, the losers must not lengthen their own.

@@ -29,8 +29,12 @@ export function reorgEffect(observations: Observations, window: Window, { depth 
     const own = reorgs.find(({ node: at, event }) => at === node && event.from.height >= lost.height)?.event
     if (own && own.depth !== depth) return result(false, `${node} gave up ${plural(own.depth, 'block')}, not ${depth}`)
     if (own) continue
-    const head = observations.rounds.findLast(({ digests }) => digests.has(node))?.digests.get(node)?.head
-    if (head?.hash !== lost.hash) return result(null, `${node} reported no reorg, and is no longer on its branch`)
+    const view = observations.rounds
+      .findLast(({ digests }) => digests.has(node))
+      ?.views.find(({ name }) => name === node)
+    // Its producer lengthens that branch when it is no longer held.
+    if (!view || !chainContains(observations, view, lost))
+      return result(null, `${node} reported no reorg, and is no longer on its branch`)
     stayed.push(node)
   }
   if (stayed.length === 0) return result(true, `${listed([...window.compiled.selected])} gave up ${built}`)

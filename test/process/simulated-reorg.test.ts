@@ -66,6 +66,27 @@ test.each([
   expect([code === 0, stdout + stderr]).toEqual([false, expect.stringContaining(reason)])
 })
 
+test('a reorg that finds the network split is not injected, and the heal of the split is still judged', async () => {
+  const faults = [
+    '{ name: cut, duration: 40s, select: { groups: [side] }, partition: { shape: isolate } }',
+    '{ name: fork, at: 10s, duration: 10s, select: { groups: [watched] }, reorg: { depth: 1 } }',
+  ]
+  const files = [
+    cli.file('split.yaml', experimentYaml('small', faults.join('\n    - '))),
+    '--on',
+    cli.file('net.yaml', testnetWith()),
+  ]
+  const { stdout } = await cli.run('chaos', 'run', ...files, '--simulated', '-o', 'json')
+  expect(JSON.parse(stdout)).toMatchObject({
+    result: 'inconclusive',
+    reason: expect.stringContaining('fork: the nodes did not agree on a block'),
+    findings: expect.arrayContaining([
+      expect.objectContaining({ id: 'effect', figures: { waitedInVain: 1 } }),
+      expect.objectContaining({ id: 'end', passed: true }),
+    ]),
+  })
+})
+
 describe('the effect', () => {
   let passed: RunRecord | undefined
   test.each<[string, string, (record: RunRecord) => void]>([
