@@ -95,7 +95,7 @@ export async function buildImage(name: ImageName, options: ImageOptions = {}): P
 function stageHelper(log: (line: string) => void): string[] {
   const [built, staged] = [buildNativeHelper(), join(root, 'dist/for-images', NATIVE_PROGRAM)]
   if ('problem' in built) {
-    log(`nodes of this image will refuse faults of disks: ${built.problem}`)
+    log(`nodes of this image will refuse the faults that need the native helper: ${built.problem}`)
     rmSync(staged, { force: true })
     return []
   }

@@ -87,14 +87,12 @@ export async function runExperiment(options: ExperimentOptions): Promise<RunResu
       const { record } = session
       const syncs = new SyncWatch(session)
       try {
-        syncs.add(session.compiled)
+        syncs.start()
         record.steady ||= await reachSteadyState(session)
         if (!record.steady || (session.signal.aborted && record.windows.length === 0)) return
         await (script ? injectScript(session, script, syncs, abort) : injectFaults(session))
       } finally {
-        // The heal does not wait for it.
-        const ended = syncs.end()
-        session.lasting.push(() => ended)
+        syncs.end()
       }
       if (!session.signal.aborted) await recover(session)
     },

@@ -3,23 +3,49 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { MACHINE_FOLDER, machineCountersSchema, machineFaultSchema } from '../../api/machine-faults.ts'
+import {
+  MACHINE_FOLDER,
+  type MachineFault,
+  machineCountersSchema,
+  machineFaultSchema,
+} from '../../api/machine-faults.ts'
 import { tryParseJson } from '../../foundation/json.ts'
-import type { MachineLease } from './machine.ts'
+import { type MachineLease, noCounters } from './machine.ts'
 
 const leasesSchema = z.array(z.object({ fault: machineFaultSchema, since: z.number(), before: machineCountersSchema }))
 
-/** Returns the leases that the last process left, and leaves those of `atExit`. A process that is killed leaves none. */
+const fileIn = (dataDir: string): string => join(dataDir, MACHINE_FOLDER, 'leases.json')
+
+function leave(dataDir: string, leases: readonly MachineLease[]): void {
+  try {
+    if (leases.length > 0) writeFileSync(fileIn(dataDir), JSON.stringify(leases))
+    else rmSync(fileIn(dataDir), { force: true })
+  } catch {
+    // The runner injects them again.
+  }
+}
+
+/**
+ * A process that is killed leaves only its watches for a power loss, which may come while the next one starts. The runner may lift
+ * other faults while the node is down, and could not end them there.
+ */
+export function leaveWatches(dataDir: string, faults: readonly MachineFault[]): void {
+  const watches = faults.filter(({ kind }) => kind === 'powerLoss')
+  leave(
+    dataDir,
+    watches.map(fault => ({ fault, since: Date.now(), before: noCounters })),
+  )
+}
+
+/** Returns the leases that the last process left, and leaves those of `atExit`. */
 export function handOver(dataDir: string, atExit: () => readonly MachineLease[]): MachineLease[] {
-  const file = join(dataDir, MACHINE_FOLDER, 'leases.json')
-  process.once('exit', () => {
-    const leases = atExit().filter(({ fault }) => fault.kind === 'disk' || fault.kind === 'powerLoss')
-    try {
-      if (leases.length > 0) writeFileSync(file, JSON.stringify(leases))
-    } catch {
-      // The runner injects them again.
-    }
-  })
+  const file = fileIn(dataDir)
+  process.once('exit', () =>
+    leave(
+      dataDir,
+      atExit().filter(({ fault }) => fault.kind === 'disk' || fault.kind === 'powerLoss'),
+    ),
+  )
   if (!existsSync(file)) return []
   const text = readFileSync(file, 'utf8')
   rmSync(file)

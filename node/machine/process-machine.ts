@@ -1,6 +1,6 @@
 // The machine of a real process: Trellis' own node, or a client beside its companion.
 import type { MachineFault } from '../../api/machine-faults.ts'
-import { handOver } from './hand-over.ts'
+import { handOver, leaveWatches } from './hand-over.ts'
 import { forgetUnsynced } from './lose-data.ts'
 import { combineFaults, type Machine } from './machine.ts'
 import { NativeHelper } from './native.ts'
@@ -47,6 +47,7 @@ export function processMachine({ config, client }: ProcessMachineOptions): Proce
     apply: async faults => {
       await skewClient(faults.filter(({ kind }) => kind === 'clock'))
       await applyToDisk(faults)
+      leaveWatches(config.dataDir, faults)
       await throttle.setFaults(faults.filter(fault => fault.kind === 'cpu'))
     },
     counters: async () => ({ ...helper.counters(), ...(await throttle.counters()) }),

@@ -2,13 +2,17 @@
 // not the first process of its namespace.
 // @module-tag full
 import { type ChildProcess, spawn } from 'node:child_process'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { cp, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { request } from 'node:http'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
 import { testnetKind } from '../../api/check/testnet.ts'
+import { MACHINE_FOLDER } from '../../api/machine-faults.ts'
 import type { NodeStatus } from '../../api/observation.ts'
+import { NodeClient } from '../../chaos/runner/node-client.ts'
+import { buildNativeHelper, NATIVE_PROGRAM } from '../../foundation/native-build.ts'
+import { nodeLifecycle } from '../../operator/kubernetes/runner/node-lifecycle.ts'
 import { expand } from '../../operator/testnet/expand.ts'
 import { nodeConfigs } from '../../operator/testnet/node-config.ts'
 import { until } from '../cluster/until.ts'
@@ -34,7 +38,7 @@ class Pod {
     this.#file = file
   }
 
-  static async start(folder: string, prefix: readonly string[]): Promise<Pod> {
+  static async start(folder: string, prefix: readonly string[], script = main): Promise<Pod> {
     const groups = [{ name: 'miner', role: 'miner' }]
     const { metadata, ...rest } = { apiVersion: 'trellis.dev/v1alpha1', kind: 'Testnet', metadata: { name: 'alone' } }
     const document = testnetKind.schema.parse({
@@ -47,7 +51,7 @@ class Pod {
     const [config] = nodeConfigs(expanded, addresses, () => join(folder, 'data'))
     const file = join(folder, 'node.json')
     await writeFile(file, JSON.stringify({ ...config, adminToken }))
-    const pod = new Pod([...prefix, process.execPath, main, '--config', file], file)
+    const pod = new Pod([...prefix, process.execPath, script, '--config', file], file)
     pod.#start()
     await pod.untilAnswers()
     return pod
@@ -240,6 +244,55 @@ describe.each([
       { code: 0, signal: null },
     ])
   })
+})
+
+test('a node with the helper beside its bundle loses power and has its files damaged', async ({ skip }) => {
+  const helper = buildNativeHelper()
+  if ('problem' in helper) return skip(helper.problem)
+  const folder = await mkdtemp(join(tmpdir(), 'trellis-lifecycle-'))
+  stops.push(() => rm(folder, { recursive: true, force: true }))
+  await cp(dirname(main), join(folder, 'app'), { recursive: true })
+  await cp(helper.program, join(folder, 'app', NATIVE_PROGRAM))
+  for (const name of ['node_modules', 'package.json']) await symlink(join(main, '../..', name), join(folder, name))
+  // The process of a container leads a process group.
+  const pod = await Pod.start(folder, ['setsid'], join(folder, 'app/node.js'))
+  stops.push(() => pod.stop())
+  const [adminUrl, signal] = [`http://${host}:${ports.admin}`, new AbortController().signal]
+  const client = new NodeClient({ name: 'miner-0', statusUrl: '', adminUrl, adminToken })
+  const unused = () => expect.unreachable()
+  const pods = nodeLifecycle({
+    adminUrl: () => adminUrl,
+    adminToken,
+    deletePod: unused,
+    changeImage: unused,
+    now: Date.now,
+  })
+
+  const end = Date.now() + 60_000
+  await client.putMachineFault({ id: 'watch', kind: 'powerLoss', endsAt: end }, { signal })
+  // So that no sync follows the next write before the power loss.
+  await client.putMachineFault(
+    { id: 'slow', kind: 'disk', endsAt: end, full: false, errors: 0, delayMs: 3_000 },
+    { signal },
+  )
+  await pod.until('a write has landed', async () => {
+    const logs = await readdir(join(folder, 'data', MACHINE_FOLDER, 'unsynced'))
+    return logs.length > 0
+  })
+  const { pid } = await pod.untilAnswers()
+  const power = await pods.kill('miner-0', { until: end, signal, loss: { kind: 'powerLoss' } })
+  expect(power).toMatchObject({ pid, lost: { files: expect.arrayContaining([expect.any(String)]) } })
+  await pod.until('it stands by', async () => (await stateOf().catch(() => '')) === 'killed')
+  const loss = { kind: 'damage', file: 'LOG', how: 'flip', at: 0 } as const
+  expect(await pods.kill('miner-0', { until: end, signal, loss })).toEqual({
+    pid: null,
+    lost: { bytes: 1, files: ['LOG'] },
+  })
+
+  await pods.revive('miner-0', signal)
+  await pod.untilAnswers()
+  expect((await client.machine({ signal })).faults.map(({ id }) => id)).toEqual(['watch'])
+  expect(pod.ends).toEqual([{ code: null, signal: 'SIGKILL' }])
 })
 
 test('refuses a wrong token and invalid times', async () => {
