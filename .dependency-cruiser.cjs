@@ -31,7 +31,8 @@ module.exports = {
     })),
     {
       name: 'only-the-node-knows-its-parts',
-      comment: 'others talk to a node over HTTP; the operator signs transactions, shares its log, and damages its files',
+      comment:
+        'others talk to a node over HTTP; the operator signs transactions, shares its log, and damages its files',
       severity: 'error',
       from: { path: '^operator/', pathNot: tests },
       to: { path: '^node/', pathNot: '^node/(chain/|observe/log\\.ts$|machine/lose-data\\.ts$)' },

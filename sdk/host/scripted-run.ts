@@ -127,9 +127,9 @@ export class ScriptedRun {
     return readSingleRun({ metadata: { name }, spec: { ...spec, faults: timed } }, this.#site.testnet.metadata.name)
   }
 
-  /** Returns `partition`, then `partition-2`, and so on. */
+  /** Returns `partition`, then `partition-2`, and so on. A name has no capitals, so `powerLoss` gives `power-loss`. */
   #freeName(fault: Partial<FaultSpec>): string {
-    const [kind = 'fault'] = kindsIn(fault)
+    const kind = (kindsIn(fault)[0] ?? 'fault').replace(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)
     for (let number = 1; ; number++) {
       const name = number === 1 ? kind : `${kind}-${number}`
       if (!this.#written.some(other => other.name === name)) return name
