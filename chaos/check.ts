@@ -119,6 +119,12 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
       })
     const end = endOf(all.filter(each => writtenName(each.fault) === fault.name))
     const bound = spec.duration === undefined ? MAX_FAULT_MS : milliseconds(spec.duration)
+    if (fault.when && staggerOf(compiled[index]!) === 0 && end > bound)
+      violations.push({
+        path: [...path, 'when'],
+        message: `the fault ends after ${secondsText(end)} at the earliest, and the run allows ${spec.duration ?? '24h'}`,
+        fix: `shorten it or the faults before it${spec.duration === undefined ? '' : ', or raise spec.duration'}`,
+      })
     if (staggerOf(compiled[index]!) > 0 && end > bound) {
       const run = spec.duration ?? '24h'
       violations.push({

@@ -6,21 +6,21 @@ import { parseResources } from '../api/kinds.ts'
 import type { NodeEvent } from '../api/observation.ts'
 import { promisesOfProtocol } from '../api/promises.ts'
 import type { TestnetFacts } from '../api/run.ts'
+import { checkAgainst } from './check.ts'
 import { planExperiment } from './foresight.ts'
 import { compile } from './matrix.ts'
 import { latestStarts } from './run-length.ts'
 import { eventTypes } from './triggers.ts'
 
-const experimentOf = (...faults: string[]) =>
-  resolveExperiment(
-    parseResources(
-      `apiVersion: trellis.dev/v1alpha1
+const documentOf = (...faults: string[]) =>
+  parseResources(
+    `apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata: { name: test }
 spec: { testnet: net, faults: [${faults.map(fault => `{ ${fault} }`).join(', ')}] }`,
-      'f.yaml',
-    )[0]!.value as ChaosExperiment,
-  )
+    'f.yaml',
+  )[0]!.value as ChaosExperiment
+const experimentOf = (...faults: string[]) => resolveExperiment(documentOf(...faults))
 const kill = (name: string, more = ''): string => `name: ${name}, duration: 5s, kill: {}, ${more}`
 
 const testnetOf = (protocol: keyof typeof promisesOfProtocol): TestnetFacts => ({
@@ -110,6 +110,11 @@ test.each([
   const waiting = kill('a', `when: { event: ${event}, nodes: { names: [n-0] } }, select: { names: [n-5] }`)
   const { warnings } = planExperiment(experimentOf(waiting, other), net)
   expect(warnings.flatMap(({ fault, text }) => (fault === 'a' ? text : [])).join()).toMatch(text)
+})
+
+test('the bound of a run counts the faults that a fault waits for', () => {
+  const chain = documentOf('name: a, duration: 20h, kill: {}', 'name: b, duration: 5h, pause: {}, when: { after: a }')
+  expect(checkAgainst(chain, 'net', net.nodes)).toMatchObject([{ path: ['spec', 'faults', 1, 'when'] }])
 })
 
 test('the plan has one entry and one warning for 200 repetitions', () => {

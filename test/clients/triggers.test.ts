@@ -37,7 +37,9 @@ describe.skipIf(!(await hasClient('cometbft')))('five validators of CometBFT, on
     const [, right, all] = /missed [1-3] of 3 turns.* produced (\d+) of (\d+) blocks/.exec(effectOf(record).value) ?? []
     expect(Number(right)).toBeGreaterThan(0.7 * Number(all))
 
-    const withBlocks = (change: (event: { height: number; producer: string }) => object): RunRecord => ({
+    const withBlocks = (
+      change: (event: { height: number; producer: string; delayMs: number }) => object,
+    ): RunRecord => ({
       ...record,
       events: record.events.map(({ node, event }) => ({
         node,
@@ -48,7 +50,11 @@ describe.skipIf(!(await hasClient('cometbft')))('five validators of CometBFT, on
     expect([misled.result, misled.reason]).toEqual(['inconclusive', expect.stringContaining('the wrong next proposer')])
     const keys = new Map(record.testnet.nodes.map(({ name, validator }) => [name, validator]))
     const turns = new Map(record.starts!.map(({ picked }) => [picked!.height, keys.get(picked!.nodes[0]!)]))
-    const late = effectOf(withBlocks(({ height, producer }) => ({ producer: turns.get(height) ?? producer })))
+    const late = effectOf(
+      withBlocks(({ height, delayMs }) =>
+        turns.has(height) ? { producer: turns.get(height), delayMs: delayMs + 10_000 } : {},
+      ),
+    )
     expect(late).toMatchObject({ passed: null, value: expect.stringContaining('it came too late') })
   })
 
