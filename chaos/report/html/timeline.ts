@@ -27,6 +27,9 @@ export function momentsOf(observations: Observations, verdict: Verdict): Moment[
   const { record, faults, windows } = observations
   const moments: Moment[] = record.phases.map(({ phase, at }) => ({ at, what: phases[phase] ?? phase }))
   for (const { fault, injectedAt, liftedAt, endedAt, targets, failures } of record.windows) {
+    // The first and the last repetition stand for the others, which would leave no room for the heal.
+    const { number = 1, times = 1 } = observations.compiled.get(fault)?.fault.repetition ?? {}
+    if (number > 1 && number < times && failures.length === 0) continue
     const step = commandRunOf(record, 'step', fault)
     if (step) {
       if (injectedAt !== null) moments.push({ at: injectedAt, what: `${fault}: the command started` })
