@@ -64,7 +64,8 @@ describe('on one testnet', () => {
           Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4_000)
           heldMs = performance.now() - began
         }
-        await chaos.inject({ kill: {}, select: { names: ['miner-3'] } })
+        const picked = await chaos.inject({ kill: {}, select: { names: ['miner-3'], pick: 'most-weight' } })
+        expect(picked.targets).toEqual(['miner-3'])
         await expect.poll(() => stateOf('miner-3')).toBe('killed')
         await delay(2_000)
       },
