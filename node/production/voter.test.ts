@@ -1,11 +1,13 @@
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { WIPE_FILE } from '../../api/wipe.ts'
 import { certify, hashNetwork, nextBlock } from '../../test/fixtures/node/chain.ts'
 import { blockHash, Chain, type SignedVote } from '../chain/index.ts'
 import { Store } from '../store/store.ts'
+import { markDamaged, wipeIfAsked } from '../store/wipe.ts'
 import { Voter } from './voter.ts'
 
 const { genesis, validators } = hashNetwork(2, 0, { checkpointInterval: 4 })
@@ -62,6 +64,25 @@ test('does not vote up to the target of a vote that a peer has kept, also after 
   await grow(voter, 9)
   await grow(await open(), 18)
   expect(targets()).toEqual([16])
+})
+
+test.each([
+  ['keeps its last vote when it deletes a damaged chain', () => markDamaged(directory), [4, 8, 12]],
+  ['loses its last vote in a wipe', () => writeFile(join(directory, WIPE_FILE), ''), [4, 8, 4, 8, 12]],
+])('%s', async (_, ask, expected) => {
+  const voter = await open()
+  await voter.join(0)
+  await grow(voter, 9)
+  await store.close()
+  await ask()
+  chain = new Chain(genesis)
+  await wipeIfAsked(directory, chain.genesisHash)
+  store = await Store.open(directory, chain.genesisHash)
+  const again = await open()
+  expect(again.hasJoined).toBe(false)
+  await again.join(0)
+  await grow(again, 13)
+  expect(targets()).toEqual(expected)
 })
 
 test('syncs a vote to the disk before it sends it', async () => {

@@ -37,6 +37,8 @@ export class Voter {
     const joinedAt = await store.slot('joined-at')
     if (joinedAt !== undefined) voter.#joinedAt = Number(new TextDecoder().decode(joinedAt))
     else if (last !== undefined) voter.#joinedAt = 0
+    const copied = voter.hasJoined ? undefined : await store.copiedVote()
+    if (copied !== undefined) voter.recall(decodeVote(copied))
     return voter
   }
 
@@ -77,7 +79,7 @@ export class Voter {
         const signature = this.#key.sign(voteSigningRoot(vote, this.#chain.domain))
         const signed: SignedVote = { message: vote, validator: this.#key.publicKey, signature }
         this.#last = signed
-        await this.#store.setSlot('last-vote', encodeVote(signed), { sync: true })
+        await this.#store.saveVote(encodeVote(signed))
         await this.#deliver(signed)
       }
     } finally {

@@ -1,14 +1,24 @@
 // Data directories that a crash, a bad disk or a person has damaged.
 import { randomBytes } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { cp, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { Store } from './store.ts'
-import type { StoreError } from './store-error.ts'
+import { type StoreError, storeErrorOf } from './store-error.ts'
 import { wipeIfAsked } from './wipe.ts'
 
 const genesis = 'a1'.repeat(32)
@@ -92,7 +102,6 @@ test.each<[string, string, () => void]>([
   ['a changed byte in its log', 'its log has a gap', () => flip(file(/\.log$/), 0.2)],
   ['a log that ends before a sync', 'lost writes that were synced', () => cut(file(/\.log$/), 0.4)],
   ['a changed byte in a table', '.ldb has changed', () => flip(file(/\.ldb$/), 0.5)],
-  ['a record of syncs that is cut short', 'SYNCED has changed', () => cut(file(/^SYNCED$/), 0.5)],
 ])('a store with %s, which LevelDB would open, is refused', async (_, words, damage) => {
   await useStore()
   damage()
@@ -102,11 +111,70 @@ test.each<[string, string, () => void]>([
 test('a store that lost only what it had not synced is opened', async () => {
   await useStore()
   cut(file(/\.log$/), 0.7)
-  cut(file(/^SYNCED$/), 0)
+  writeFileSync(file(/^SYNCED$/), new Uint8Array(3))
   cut(file(/^CHECKSUMS$/), 0.5)
   const store = (await opened()) as Store
   expect([await store.slot('last-vote'), await store.has(hash(BLOCKS + 40))]).toEqual([Uint8Array.of(7), false])
   await store.close()
+})
+
+test('a damaged store of another chain is refused for its chain, which deletes nothing', async () => {
+  await useStore()
+  flip(file(/\.log$/), 0.2)
+  await expect(Store.open(directory, 'b2'.repeat(32))).rejects.toMatchObject({ code: 'wrong-chain' })
+})
+
+test('a log that cannot be read for a while is not lost', async () => {
+  await useStore()
+  const log = file(/\.log$/)
+  renameSync(log, `${log}.away`)
+  mkdirSync(log)
+  expect(await opened()).toMatchObject({ code: 'unwritable' })
+  rmSync(log, { recursive: true })
+  renameSync(`${log}.away`, log)
+  const store = (await opened()) as Store
+  expect(await store.has(hash(BLOCKS + 40))).toBe(true)
+  await store.close()
+})
+
+test.each([
+  '000012.log: No such file or directory',
+  '000013.ldb: No such file or directory',
+  '000012.log: Invalid argument',
+  '000013.ldb: Too many open files',
+  '000013.ldb: Permission denied',
+  'MANIFEST-000002: Input/output error',
+])('the error "%s" is no proof of damage', text => {
+  const error = Object.assign(new Error(`IO error: /data/${text}`), { code: 'LEVEL_IO_ERROR' })
+  expect(storeErrorOf('/data', error)?.code).toBe('unwritable')
+})
+
+test('a store opens after a build without the seal has written to it', async () => {
+  await useStore()
+  const db = new ClassicLevel(directory)
+  await db.put(`b:${hash(999)}`, 'header')
+  await db.compactRange('a', 'z')
+  await db.close()
+  const store = (await opened()) as Store
+  expect(await store.has(hash(999))).toBe(true)
+  await store.close()
+})
+
+test('the last batch of a log is synced before the next log begins', async () => {
+  const store = (await opened()) as Store
+  const batch = vi.spyOn(ClassicLevel.prototype, 'batch')
+  onTestFinished(() => batch.mockRestore())
+  const newestLog = () => readdirSync(directory).findLast(name => name.endsWith('.log'))
+  // Whether the batch before each new log was synced.
+  const synced: boolean[] = []
+  for (let height = 1, log = newestLog(); synced.length < 2; height++) {
+    await store.putBlock({ hash: hash(height), height, header: randomBytes(100), body: randomBytes(50_000) })
+    if (log === newestLog()) continue
+    log = newestLog()
+    synced.push(batch.mock.calls.at(-1)!.length > 1)
+  }
+  await store.close()
+  expect(synced).toEqual([true, true])
 })
 
 test('a lock left by a killed process does not block the next start', async () => {

@@ -5,7 +5,7 @@ import type { Log } from '../observe/log.ts'
 import { restoreChain, restoreHeaders } from './restore.ts'
 import { Store } from './store.ts'
 import { StoreError } from './store-error.ts'
-import { askForWipe, wipeIfAsked } from './wipe.ts'
+import { markDamaged, wipeIfAsked } from './wipe.ts'
 
 export interface OpenOptions {
   readonly config: Pick<NodeConfig, 'dataDir' | 'genesis' | 'role' | 'keys'>
@@ -27,7 +27,7 @@ export async function openStoredChain(options: OpenOptions): Promise<{ store: St
     const isSoleValidator = config.genesis.validators.length === 1 && config.keys.validator !== undefined
     if (!(error instanceof StoreError) || error.code !== 'damaged' || isSoleValidator) throw error
     log.warn('deleting its damaged chain, to sync it again', { error: error.message })
-    await askForWipe(config.dataDir)
+    await markDamaged(config.dataDir)
     return await open(options)
   }
 }

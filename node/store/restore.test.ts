@@ -129,17 +129,18 @@ test('a snapshot has the finalized state, even if it was evicted from memory', a
 test.each([
   [
     'another header',
+    'damaged',
     {
       header: (block: Block) => encodeHeader({ ...block.header, message: { ...block.header.message, difficulty: 1 } }),
     },
   ],
-  ['a malformed header', { header: () => new Uint8Array(7) }],
-  ['a malformed body', { body: () => new Uint8Array(7) }],
-])('%s in a stored block is damage, and the chain is not restored', async (_, change) => {
+  ['a malformed header', 'unreadable', { header: () => new Uint8Array(7) }],
+  ['a malformed body', 'unreadable', { body: () => new Uint8Array(7) }],
+])('%s in a stored block makes the chain %s', async (_, code, change) => {
   const blocks = await extend(4)
   const block = blocks[2]!
   const stored = { header: encodeHeader(block.header), body: encodeBody(block.transactions) }
   const changed = Object.fromEntries(Object.entries(change).map(([part, make]) => [part, make(block)]))
   await store.putBlock({ hash: hashOf(block), height: 3, ...stored, ...changed })
-  await expect(restoreChain(network.genesis, store)).rejects.toMatchObject({ code: 'damaged' })
+  await expect(restoreChain(network.genesis, store)).rejects.toMatchObject({ code })
 })

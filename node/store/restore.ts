@@ -24,10 +24,10 @@ const UNFINALIZED_DEPTH = 64
 
 /**
  * Restores the stored chain. Headers were validated before they were stored, so only states are computed again: from the
- * last snapshots, or from genesis. Throws GenesisError, or StoreError when the store is damaged.
+ * last snapshots, or from genesis. Throws GenesisError, or StoreError when the store is damaged or unreadable.
  */
 export function restoreChain(genesis: Genesis, store: Store): Promise<Chain> {
-  return orDamaged(store, async () => {
+  return orStoreError(store, async () => {
     for (;;) {
       const chain = await readChain(genesis, store)
       const bad = await firstBad(chain, store)
@@ -43,15 +43,14 @@ export function restoreChain(genesis: Genesis, store: Store): Promise<Chain> {
 
 /** The same for a node that keeps only headers: there is no state to compute. */
 export function restoreHeaders(genesis: Genesis, store: Store): Promise<Chain> {
-  return orDamaged(store, async () => {
+  return orStoreError(store, async () => {
     const chain = await readChain(genesis, store)
     await indexMain(chain, store)
     return chain
   })
 }
 
-/** Any other error means that the store is damaged: the same code wrote its content. */
-async function orDamaged<T>(store: Store, work: () => Promise<T>): Promise<T> {
+async function orStoreError<T>(store: Store, work: () => Promise<T>): Promise<T> {
   try {
     return await work()
   } catch (error) {
@@ -75,7 +74,7 @@ async function readChain(genesis: Genesis, store: Store): Promise<Chain> {
     const bytes = await store.header(hash)
     const header = bytes && decodeHeader(bytes)
     // LevelDB returns bytes that changed on disk as it finds them: such a header could pass for a head with any work.
-    if (header && blockHash(header.message) !== hash) throw new Error(`the header of block ${hash} is another one`)
+    if (header && blockHash(header.message) !== hash) throw store.damaged(`the header of block ${hash} is another one`)
     const result = header && chain.insertStored(header)
     if (result?.kind === 'invalid' && result.code !== 'below-finalized') await store.removeBlock(hash, height)
   }

@@ -1,8 +1,9 @@
 // Notices damage that LevelDB hides. It skips broken records of its log without an error, and does not verify what it reads from a table.
-import { readFile, rm, writeFile } from 'node:fs/promises'
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import type { ClassicLevel } from 'classic-level'
+import { fromHex, toHex } from '../chain/hex.ts'
 import { damagedStore } from './store-error.ts'
 
 type Level = ClassicLevel<string, Uint8Array>
@@ -12,37 +13,52 @@ export type Operation = { type: 'put'; key: string; value: Uint8Array } | { type
 const SYNCED_FILE = 'SYNCED'
 /** A line for each table, with its name and checksum. Tables never change. */
 const CHECKSUMS_FILE = 'CHECKSUMS'
+/** The last vote and its checksum. */
+const VOTE_FILE = 'VOTE'
+
+/** A log of this size becomes a table. */
+const MAX_LOG_BYTES = 1024 * 1024
+/** About what LevelDB needs in memory for an operation, besides its key and value. */
+const OPERATION_BYTES = 32
 
 const batchKey = (batch: number): string => `q:${batch}`
 
 const unlessMissing = <T>(reading: Promise<T>): Promise<T | undefined> =>
   reading.catch((error: NodeJS.ErrnoException) => (error.code === 'ENOENT' ? undefined : Promise.reject(error)))
 
+const checksum = (data: string | Uint8Array): string => crc32(data).toString(16).padStart(8, '0')
+
 async function checksumOf(path: string): Promise<string | undefined> {
   const bytes = await unlessMissing(readFile(path))
-  return bytes === undefined ? undefined : crc32(bytes).toString(16).padStart(8, '0')
+  return bytes === undefined ? undefined : checksum(bytes)
 }
 
 export class Seal {
   readonly #directory: string
   #checksums = new Map<string, string>()
   #lastBatch = 0
+  #logBytes = 0
+  #isChangingLogs = false
 
   constructor(directory: string) {
     this.#directory = directory
   }
 
-  async remove(): Promise<void> {
-    for (const name of [SYNCED_FILE, CHECKSUMS_FILE]) await rm(join(this.#directory, name), { force: true })
+  async remove({ keepVote }: { readonly keepVote: boolean }): Promise<void> {
+    for (const name of [SYNCED_FILE, CHECKSUMS_FILE, ...(keepVote ? [] : [VOTE_FILE])])
+      await rm(join(this.#directory, name), { force: true })
   }
 
   /** Call it before LevelDB opens the directory, and copies a changed table into a new one. @throws StoreError */
-  async checkTables(): Promise<void> {
-    for (const [, name = '', checksum = ''] of (await this.#read(CHECKSUMS_FILE)).matchAll(/^(\d+\.ldb) (\w{8})$/gm)) {
+  async checkFiles(): Promise<void> {
+    // LevelDB skips a log that it cannot read, and then deletes it.
+    for (const name of (await unlessMissing(readdir(this.#directory))) ?? [])
+      if (/^\d+\.log$/.test(name)) await unlessMissing(readFile(join(this.#directory, name)))
+    for (const [, name = '', known = ''] of (await this.#read(CHECKSUMS_FILE)).matchAll(/^(\d+\.ldb) (\w{8})$/gm)) {
       // LevelDB itself misses a table that it needs.
-      if (((await checksumOf(join(this.#directory, name))) ?? checksum) !== checksum)
+      if (((await checksumOf(join(this.#directory, name))) ?? known) !== known)
         throw damagedStore(this.#directory, `its file ${name} has changed`)
-      this.#checksums.set(name, checksum)
+      this.#checksums.set(name, known)
     }
   }
 
@@ -51,21 +67,48 @@ export class Seal {
     const [key = batchKey(0), another] = await db.keys({ gte: 'q:', lt: 'q:~', limit: 2 }).all()
     if (another !== undefined) throw damagedStore(this.#directory, 'its log has a gap')
     this.#lastBatch = Number(key.slice('q:'.length))
-    const synced = await this.#read(SYNCED_FILE)
-    if (!/^(\d+\n)?$/.test(synced)) throw damagedStore(this.#directory, `its file ${SYNCED_FILE} has changed`)
+    // A power loss can leave anything in a file that was not synced.
+    const [synced = 0] = /^\d+\n$/.exec(await this.#read(SYNCED_FILE)) ?? []
     if (!(this.#lastBatch >= Number(synced))) throw damagedStore(this.#directory, 'it has lost writes that were synced')
   }
 
   /** Writes the operations. Each batch removes the number of the one before it, which therefore stays if a batch is lost. */
-  async write(db: Level, operations: readonly Operation[], sync: boolean): Promise<void> {
+  async write(db: Level, operations: readonly Operation[], mustSync: boolean): Promise<void> {
     const numbered: Operation[] = [
       ...operations,
       { type: 'del', key: batchKey(this.#lastBatch) },
       { type: 'put', key: batchKey(this.#lastBatch + 1), value: new Uint8Array() },
     ]
+    for (const each of numbered)
+      this.#logBytes += OPERATION_BYTES + each.key.length + (each.type === 'put' ? each.value.length : 0)
+    const isLogFull = this.#logBytes >= MAX_LOG_BYTES
+    const sync = mustSync || isLogFull || this.#isChangingLogs
     await (sync ? db.batch(numbered, { sync }) : db.batch(numbered))
     this.#lastBatch++
     if (sync) await writeFile(join(this.#directory, SYNCED_FILE), `${this.#lastBatch}\n`)
+    if (isLogFull && !this.#isChangingLogs) void this.#changeLogs(db)
+  }
+
+  /**
+   * LevelDB does not sync a full log when it begins the next, so a power loss could leave a gap between them. We choose that
+   * moment instead, and sync every batch around it.
+   */
+  async #changeLogs(db: Level): Promise<void> {
+    this.#isChangingLogs = true
+    this.#logBytes = 0
+    // The range has no keys, so this only turns the log into a table. After a failure the next write fails too.
+    await db.compactRange('~', '~').catch(() => {})
+    this.#isChangingLogs = false
+  }
+
+  async copyVote(vote: Uint8Array): Promise<void> {
+    const hex = toHex(vote)
+    await writeFile(join(this.#directory, VOTE_FILE), `${hex} ${checksum(hex)}`)
+  }
+
+  async copiedVote(): Promise<Uint8Array | undefined> {
+    const [hex = '', known] = (await this.#read(VOTE_FILE)).split(' ')
+    return checksum(hex) === known ? fromHex(hex) : undefined
   }
 
   /** Stores the checksums of the tables that LevelDB has finished since the last call. */
@@ -75,11 +118,11 @@ export class Seal {
     if (names.every(name => this.#checksums.has(name))) return
     const checksums = new Map<string, string>()
     for (const name of names) {
-      const checksum = this.#checksums.get(name) ?? (await checksumOf(join(this.#directory, name)))
-      if (checksum !== undefined) checksums.set(name, checksum)
+      const found = this.#checksums.get(name) ?? (await checksumOf(join(this.#directory, name)))
+      if (found !== undefined) checksums.set(name, found)
     }
     this.#checksums = checksums
-    const lines = [...checksums].map(([name, checksum]) => `${name} ${checksum}\n`)
+    const lines = [...checksums].map(entry => `${entry.join(' ')}\n`)
     await writeFile(join(this.#directory, CHECKSUMS_FILE), lines.join(''))
   }
 

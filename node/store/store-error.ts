@@ -1,6 +1,6 @@
 // Recognises what is wrong with a node's data directory from the errors of LevelDB and of the system. Pure.
 
-export type StoreErrorCode = 'in-use' | 'wrong-chain' | 'damaged' | 'full' | 'unwritable'
+export type StoreErrorCode = 'in-use' | 'wrong-chain' | 'damaged' | 'unreadable' | 'full' | 'unwritable'
 
 /** The data directory cannot be used; the message says why and what to do. */
 export class StoreError extends Error {
@@ -12,7 +12,7 @@ export class StoreError extends Error {
   }
 }
 
-/** The stored data is inconsistent: neither waiting nor more space repairs that. */
+/** Files have changed or are lost: neither waiting nor more space repairs that. The node deletes its chain, so this needs proof. */
 export const damagedStore = (directory: string, detail: string, cause?: unknown): StoreError =>
   new StoreError(
     'damaged',
@@ -21,8 +21,8 @@ export const damagedStore = (directory: string, detail: string, cause?: unknown)
   )
 
 const isFull = /no space|quota|file too large|\b(ENOSPC|EDQUOT|EFBIG)\b/i
-/** LevelDB's list names files that are missing, cut short or something else. */
-const isDamaged = /LEVEL_CORRUPTION|LEVEL_IO_ERROR .*(no such file|invalid argument|is a directory)/i
+/** Reading past the end of a table is an invalid argument. Other files are also missing while their folder is away. */
+const isDamaged = /LEVEL_CORRUPTION|LEVEL_IO_ERROR .*(MANIFEST-\d+: no such file|\.ldb: invalid argument)/i
 const isUnwritable = /LEVEL_IO_ERROR|\b(EACCES|EPERM|EROFS|EIO|EMFILE|ENFILE|ENOENT|ENOTDIR|EEXIST|EISDIR)\b/
 
 /** The error as a StoreError; undefined when the data directory is not at fault. */

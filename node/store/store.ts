@@ -80,12 +80,13 @@ export class Store {
     // Before the database object exists: it opens itself on creation.
     await refuseHeadless(directory)
     const seal = new Seal(directory)
-    await seal.checkTables().catch(error => Promise.reject(storeErrorOf(directory, error) ?? error))
+    await seal.checkFiles().catch(error => Promise.reject(storeErrorOf(directory, error) ?? error))
     const db = new ClassicLevel<string, Uint8Array>(directory, {
       valueEncoding: 'view',
       // Small testnets, many processes on one machine: little cache, the operating system has its own.
       cacheSize: 2 * 1024 * 1024,
-      writeBufferSize: 1024 * 1024,
+      // Never reached: the seal begins the next log earlier.
+      writeBufferSize: 4 * 1024 * 1024,
     })
     try {
       await db.open()
@@ -94,15 +95,15 @@ export class Store {
     }
     const store = new Store(db, seal, onFailure)
     try {
-      await seal.checkBatches(db)
-      await seal.coverTables(db)
       const found = await store.slot('genesis')
-      if (found === undefined) await store.setSlot('genesis', fromHex(genesis))
-      else if (toHex(found) !== genesis)
+      if (found !== undefined && toHex(found) !== genesis)
         throw new StoreError(
           'wrong-chain',
           `data directory ${directory} holds the chain ${toHex(found).slice(0, 16)}…, this node is configured for ${genesis.slice(0, 16)}…: use another directory or start the node without its data`,
         )
+      await seal.checkBatches(db)
+      await seal.coverTables(db)
+      if (found === undefined) await store.setSlot('genesis', fromHex(genesis))
       const base = await store.slot('base')
       if (base) store.#base = Number.parseInt(toHex(base), 16)
     } catch (error) {
@@ -112,10 +113,15 @@ export class Store {
     return store
   }
 
-  /** The StoreError for an error that occurred while stored bytes were decoded. */
+  damaged(detail: string): StoreError {
+    return damagedStore(this.#db.location, detail)
+  }
+
+  /** The StoreError for an error that occurred while stored bytes were decoded. Another build may have written them. */
   unreadable(error: unknown): StoreError {
     const { location } = this.#db
-    return storeErrorOf(location, error) ?? damagedStore(location, (error as Error).message, error)
+    const message = `data directory ${location} has a chain that this build cannot read (${(error as Error).message}): run the build that wrote it, or start the node without its data`
+    return storeErrorOf(location, error) ?? new StoreError('unreadable', message, { cause: error })
   }
 
   /** The first failure to read or write. */
@@ -293,6 +299,17 @@ export class Store {
   /** Writes one value. With `sync` it resolves when the value would survive a power loss. */
   async setSlot(name: Slot, value: Uint8Array, { sync = false } = {}): Promise<void> {
     await this.#write([{ type: 'put', key: `s:${name}`, value }], sync)
+  }
+
+  /** Syncs the last vote, and keeps a copy that outlasts the deletion of a damaged chain. */
+  async saveVote(vote: Uint8Array): Promise<void> {
+    await this.setSlot('last-vote', vote, { sync: true })
+    await this.#guard(() => this.#seal.copyVote(vote))
+  }
+
+  /** Returns the copy of `saveVote`. It may be older than the last vote, or missing. */
+  async copiedVote(): Promise<Uint8Array | undefined> {
+    return await this.#guard(() => this.#seal.copiedVote())
   }
 
   /** Writes several values atomically. */

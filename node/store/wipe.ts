@@ -1,4 +1,4 @@
-// Deletes a node's chain at start when that was requested (api/wipe.ts).
+// Deletes a node's chain at start when that was requested (api/wipe.ts), or when it is damaged.
 import { access, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
@@ -8,34 +8,41 @@ import { Seal } from './seal.ts'
 import { Store } from './store.ts'
 import { storeErrorOf } from './store-error.ts'
 
+/** Like WIPE_FILE, but the copy of the last vote stays. */
+const DAMAGED_FILE = 'DAMAGED'
+
 /**
  * True when the chain was deleted: only LevelDB's own files, even damaged ones. The new store is marked as wiped, so that a
  * validator knows that it may have signed before. Throws StoreError.
  */
 export async function wipeIfAsked(directory: string, genesis: Hash): Promise<boolean> {
-  const request = join(directory, WIPE_FILE)
+  const requests = [WIPE_FILE, DAMAGED_FILE].map(name => join(directory, name))
+  const [isWiped, isDamaged] = await Promise.all(requests.map(exists))
+  if (!isWiped && !isDamaged) return false
   try {
-    await access(request)
-  } catch {
-    return false
-  }
-  try {
-    await new Seal(directory).remove()
+    // First, because it takes the lock.
     await ClassicLevel.destroy(directory)
+    await new Seal(directory).remove({ keepVote: !isWiped })
     const store = await Store.open(directory, genesis)
     await store.setSlot('wiped', Uint8Array.of(1), { sync: true }).finally(() => store.close())
     // Last: after a crash in between the node repeats the wipe.
-    await rm(request)
+    for (const request of requests) await rm(request, { force: true })
     return true
   } catch (error) {
     throw storeErrorOf(directory, error) ?? error
   }
 }
 
+const exists = (path: string): Promise<boolean> =>
+  access(path).then(
+    () => true,
+    () => false,
+  )
+
 /** Makes the next `wipeIfAsked` delete the chain, also after a power loss. Throws StoreError. */
-export async function askForWipe(directory: string): Promise<void> {
+export async function markDamaged(directory: string): Promise<void> {
   try {
-    await writeFile(join(directory, WIPE_FILE), '', { flush: true })
+    await writeFile(join(directory, DAMAGED_FILE), '', { flush: true })
   } catch (error) {
     throw storeErrorOf(directory, error) ?? error
   }

@@ -7,7 +7,8 @@ export const upAdvice = ({ file, name }: { readonly file: string; readonly name:
   `\`trellis up ${file} --name ${name}\` starts it again with its data`
 
 /** Whether another start cannot help, so that the node must restart without its data. */
-export const needsWipe = (reason: string): boolean => /\bis damaged\b|\bholds the chain\b/.test(reason)
+export const needsWipe = (reason: string): boolean =>
+  /\bis damaged\b|\bthis build cannot read\b|\bholds the chain\b/.test(reason)
 
 /** For a node that cannot run or work, for this reason. */
 export function restartAdvice(testnet: string, node: string, reason = ''): string {

@@ -13,8 +13,8 @@ export const access = async (path: string): Promise<void> => void existing(path)
 export const stat = async (path: string): Promise<{ size: number }> => ({ size: existing(path).size })
 export async function readFile(path: string): Promise<string> {
   const file = existing(path)
-  if (!(file instanceof TextFile)) throw new Error(`reading ${path} is not simulated`)
-  return file.text
+  // Of a log, nodes only want to know that it can be read.
+  return file instanceof TextFile ? file.text : ''
 }
 export async function writeFile(path: string, text: string, { flush = false } = {}): Promise<void> {
   const file = new TextFile('', false)

@@ -82,6 +82,9 @@ export class ClassicLevel {
     }
   }
 
+  /** `batch` begins a new log by itself, and leaves no gap. */
+  async compactRange(): Promise<void> {}
+
   /** For `leveldb.sstables`. */
   getProperty(): string {
     return `--- level 0 ---\n ${this.#number}:0[]\n`

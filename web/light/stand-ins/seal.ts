@@ -3,7 +3,7 @@ import type { BrowserLevel } from 'browser-level'
 import type { Operation } from '../../../node/store/seal.ts'
 
 export class Seal {
-  async checkTables(): Promise<void> {}
+  async checkFiles(): Promise<void> {}
   async checkBatches(): Promise<void> {}
   async coverTables(): Promise<void> {}
 
