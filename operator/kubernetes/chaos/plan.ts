@@ -50,7 +50,8 @@ export function planChaos(world: ChaosWorld, { runner }: Settings, now: number):
     if (!checked.valid) return invalid(experiment, checked.problems, now)
     const { valid } = checked
     const forbidden = whyNoCommands(valid, world.policySince)
-    if (forbidden && !isRunning(valid) && !valid.metadata.deletionTimestamp)
+    // The runs of a series are created with the operator's rights, so no status may excuse the series.
+    if (forbidden && (isSeries(valid) || !isRunning(valid)) && !valid.metadata.deletionTimestamp)
       return decideInvalid(valid, 'CommandsForbidden', forbidden, now)
     if (isSeries(valid)) {
       const isNew = valid.spec.matrix !== undefined && !valid.status?.runs?.made

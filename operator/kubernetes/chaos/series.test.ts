@@ -322,3 +322,11 @@ describe('a schedule that is changed', () => {
     expect(lab.experiments[2]?.spec).not.toHaveProperty('suspend')
   })
 })
+
+test('a series with unchecked commands creates no run, even if its status says that it runs', () => {
+  const faults = [{ name: 'deploy', run: { command: ['true'], image: 'busybox' } }]
+  const lab = new Lab({ repeat: 2, faults })
+  lab.experiments[0] = { ...lab.series, status: { plan: { seed: 'forged' } } } as StoredExperiment
+  lab.settle()
+  expect([lab.made, lab.series.status?.reason]).toEqual([[], 'CommandsForbidden'])
+})
