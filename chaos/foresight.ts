@@ -365,7 +365,7 @@ function downWarnings(fault: CompiledFault, all: readonly CompiledFault[]): Warn
   )
 }
 
-/** The heal is measured from the end of the last fault or step, so a step after all faults can hide a slow one. */
+/** The heal is measured from the end of the last fault or step, so a step after all faults makes it look short. */
 function lateStepWarnings(step: CompiledFault, all: readonly CompiledFault[]): Warning[] {
   if (step.fault.action.kind !== 'run') return []
   const faults = all.filter(({ fault }) => fault.action.kind !== 'run')

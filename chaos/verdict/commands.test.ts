@@ -1,6 +1,13 @@
 import { expect, test } from 'vitest'
 import type { CommandRun } from '../../api/commands.ts'
-import { all, anotherFault, heal, judgeWith, type RecordChange } from '../../test/fixtures/chaos/record-changes.ts'
+import {
+  all,
+  anotherFault,
+  forked,
+  heal,
+  judgeWith,
+  type RecordChange,
+} from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { verdictHtml } from '../report/html/page.ts'
 import { verdictJunit } from '../report/junit.ts'
@@ -39,6 +46,16 @@ test.each<[string, RecordChange, string, RegExp]>([
   ],
 ])('%s', (_, change, result, reason) => {
   expect(judgeWith(change)).toMatchObject({ result, reason: expect.stringMatching(reason) })
+})
+
+test('a step that outlasts the faults does not hide a slow heal', () => {
+  const slow = all(forked(40_000, 46_000), heal({ withinMs: 4_000 }))
+  const waiting = all(anotherFault({ kind: 'run', ...command }, ['a'], 30_000, 45_000), ran('step', { exitCode: 0 }))
+  expect(judgeWith(slow).result).toBe('failed')
+  expect(judgeWith(all(slow, waiting))).toMatchObject({
+    result: 'inconclusive',
+    reason: expect.stringContaining('it outlasted the faults'),
+  })
 })
 
 test('the limits of `spec.during` apply while a fault is in force, not while only a step runs', () => {

@@ -5,7 +5,8 @@ import type { RunRecord } from '../../api/run.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import type { FaultEffect } from './effect-seen.ts'
-import type { Observations, Window } from './observations.ts'
+import { type Observations, observe, type Window } from './observations.ts'
+import { checkOneHead } from './one-head.ts'
 import { finding } from './wording.ts'
 
 /** As in `git bisect run`: 125 is "cannot tell". A shell gives 126 and 127 for what it cannot start, and more for signals. */
@@ -34,7 +35,22 @@ export function stepEffect({ record }: Observations, window: Window): FaultEffec
   return { seen: run?.exitCode === 0 || null, why: `the step ${window.record.fault} ${how}`, lines: [], figures: {} }
 }
 
-export function checkCommands({ record }: Observations): Finding[] {
+/**
+ * The heal is measured from the end of the last fault or step, so a step that waits for the chain could hide a slow heal. Returns the
+ * step that ended last if the heal is too slow when it is measured from the other faults.
+ */
+function stepHidingSlowHeal({ record, windows, faults }: Observations): string | undefined {
+  const steps = windows.filter(({ compiled }) => compiled.fault.action.kind === 'run')
+  const last = steps.find(({ gone }) => gone === faults?.to)
+  if (!last || steps.length === windows.length || record.experiment.expect === 'apart') return undefined
+  const others = record.windows.filter(window => !steps.some(step => step.record === window))
+  const isSlow = checkOneHead(observe({ ...record, windows: others })).passed === false
+  return isSlow ? writtenName(last.compiled.fault) : undefined
+}
+
+export function checkCommands(observations: Observations): Finding[] {
+  const { record } = observations
+  const hiding = stepHidingSlowHeal(observations)
   const { faults, heal } = record.experiment
   const steps = Map.groupBy(
     faults.filter(({ action }) => action.kind === 'run'),
@@ -45,6 +61,7 @@ export function checkCommands({ record }: Observations): Finding[] {
       stepFinding(
         name,
         repetitions.map(each => commandRunOf(record, 'step', each.name)),
+        name === hiding,
       ),
     ),
     ...(heal.checks ?? []).map(check => checkFinding(record, check)),
@@ -54,7 +71,7 @@ export function checkCommands({ record }: Observations): Finding[] {
 const evidenceOf = (runs: readonly CommandRun[]): string[] =>
   runs.map(run => `${run.name}, with the URLs of ${run.node}, ${commandEndText(run)}`)
 
-function stepFinding(name: string, repetitions: readonly (CommandRun | undefined)[]): Finding {
+function stepFinding(name: string, repetitions: readonly (CommandRun | undefined)[], hidesSlowHeal: boolean): Finding {
   const { measured, unmeasured } = finding(`step-${name}`, `Step ${name}`)
   const runs = repetitions.filter(run => run !== undefined)
   const shown = failedStep({ commands: runs }) ?? runs.at(-1)
@@ -64,6 +81,11 @@ function stepFinding(name: string, repetitions: readonly (CommandRun | undefined
   if (shown.exitCode !== 0) return unmeasured(how, fields)
   if (runs.length < repetitions.length)
     return unmeasured(`it ran ${runs.length} of ${repetitions.length} times`, fields)
+  if (hidesSlowHeal)
+    return unmeasured(
+      'it outlasted the faults, and the nodes had no common head within `heal.within` of their end',
+      fields,
+    )
   return measured(true, { value: runs.length > 1 ? `it ended with exit code 0, ${runs.length} times` : how, ...fields })
 }
 

@@ -7,14 +7,14 @@ import { type KubeObject, resource } from '../runtime/resource.ts'
 import type { ValidExperiment } from './stored-experiment.ts'
 
 /** An API server applies a new policy after about a second, and creation times have whole seconds. */
-export const POLICY_DELAY_MS = 5_000
+const POLICY_DELAY_MS = 5_000
 
 interface PolicyBinding extends KubeObject {
   readonly spec?: { readonly validationActions?: readonly string[] }
 }
 const API_VERSION = 'admissionregistration.k8s.io/v1'
 const clusterWide = { namespaced: false }
-export const policies = resource(API_VERSION, 'ValidatingAdmissionPolicy', 'validatingadmissionpolicies', clusterWide)
+const policies = resource(API_VERSION, 'ValidatingAdmissionPolicy', 'validatingadmissionpolicies', clusterWide)
 export const policyBindings = resource<PolicyBinding>(
   API_VERSION,
   'ValidatingAdmissionPolicyBinding',
