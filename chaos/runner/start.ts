@@ -125,23 +125,31 @@ async function firstEvent<T>(
   return result
 }
 
-/** Waits for the first answer of a process that started after `since`. The first process of a node that joins is no restart. */
-const firstRestart = (
-  { sampler, recorder, signal }: Session,
+/**
+ * Waits for a new process that first answers after `since`; one that is slow to start may be older. The first process of a node that
+ * joins is no restart.
+ */
+function firstRestart(
+  { sampler, recorder, record, signal }: Session,
   deadline: number,
   watched: ReadonlyMap<string, unknown>,
   since: number,
-): Promise<Cause | undefined> =>
-  sampler.until(
+): Promise<Cause | undefined> {
+  const known = new Map<string, number>()
+  for (const { node, at, status } of record.samples) if (status && at <= since) known.set(node, status.startedAt)
+  const isNew = (node: string, startedAt: number): boolean =>
+    startedAt > (known.get(node) ?? since) && startedAt !== recorder.newcomers.byName.get(node)?.startedAt
+  return sampler.until(
     rounds => {
       for (const [node, { startedAt, head }] of rounds.at(-1)?.digests ?? [])
-        if (watched.has(node) && startedAt >= since && startedAt !== recorder.newcomers.byName.get(node)?.startedAt)
-          return { at: startedAt, node, height: head.height }
+        if (watched.has(node) && isNew(node, startedAt))
+          return { at: Math.max(startedAt, since), node, height: head.height }
       return undefined
     },
     deadline,
     signal,
   )
+}
 
 async function reachHeight(session: Session, compiled: CompiledFault, height: number, deadline: number) {
   const { sampler, recorder, testnet, signal } = session

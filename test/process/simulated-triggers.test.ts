@@ -72,6 +72,19 @@ test.each([
   expect(laterMs).toBeLessThan(withinMs)
 })
 
+test('a process that started during the earlier fault counts as restarted when it first answers after it', async () => {
+  const { record } = await run(
+    '{ name: bounce, at: 50ms, duration: 550ms, select: { names: [miner-3] }, restart: {} }',
+    '{ name: again, when: { after: bounce, event: restarted }, duration: 3s, select: { pick: event-node }, kill: {} }',
+  )
+  const [bounce, again] = record.windows
+  const next = record.samples.find(
+    ({ node, status }) => node === 'miner-3' && status && status.startedAt >= bounce!.plannedStart,
+  )
+  expect(next!.status!.startedAt).toBeLessThan(bounce!.liftedAt!)
+  expect(again!.targets).toEqual(['miner-3'])
+})
+
 test('a node is isolated a moment after its reorg', async () => {
   const { record, verdict } = await run(
     '{ name: split, duration: 10s, partition: { shape: halves } }',

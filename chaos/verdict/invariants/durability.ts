@@ -56,7 +56,10 @@ export function checkDurability(observations: Observations): Finding {
   const value = evidence[0] ?? 'no block that the nodes had agreed on was lost'
   const fields = { limit, figures: { lostBlocks: lost }, evidence: evidence.slice(1) }
   if (isUnpromised && lost <= lostBlocks)
-    return unknown(`${value}; without finality a client need not have synced them: set \`heal.maxReorgDepth\``, fields)
+    return unknown(
+      `${value}; without finality a client need not have synced them, and only \`heal.maxReorgDepth\` limits them`,
+      fields,
+    )
   return measured(lost <= lostBlocks, { value, ...fields })
 }
 
