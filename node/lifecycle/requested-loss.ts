@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { fileLossSchema, type LostData } from '../../api/machine-faults.ts'
 import { pause } from '../../foundation/pause.ts'
 import { HttpError } from '../http/errors.ts'
-import { loseData } from '../machine/lose-data.ts'
+import { applyFileLoss } from '../machine/lose-data.ts'
 
 /** The runner waits longer for the answer. */
 const STOPPED_WITHIN_MS = 3_000
@@ -15,7 +15,7 @@ export async function loseRequested(dataDir: string, loss: unknown, group?: numb
   if (!parsed.success) throw new HttpError('bad-request', 'loss: expected a power loss or damage', 'loss')
   for (const deadline = Date.now() + STOPPED_WITHIN_MS; group && isBusy(group); await pause(LOOK_EVERY_MS))
     if (Date.now() > deadline) throw new HttpError('busy', 'a process of the node still waits for its disk; try again')
-  return loseData(dataDir, parsed.data, Date.now())
+  return applyFileLoss(dataDir, parsed.data, Date.now())
 }
 
 /** Whether a thread of the group runs, or waits for a disk. */

@@ -38,7 +38,7 @@ export function leaveWatches(dataDir: string, faults: readonly MachineFault[]): 
 }
 
 /** Returns the leases that the last process left, and leaves those of `atExit`. */
-export function handOver(dataDir: string, atExit: () => readonly MachineLease[]): MachineLease[] {
+export function inheritLeases(dataDir: string, atExit: () => readonly MachineLease[]): MachineLease[] {
   const file = fileIn(dataDir)
   process.once('exit', () =>
     leave(

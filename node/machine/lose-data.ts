@@ -31,14 +31,20 @@ const CHANGE_BYTES = 5 * 8
 
 const logFolder = (dataDir: string): string => join(dataDir, MACHINE_FOLDER, 'unsynced')
 
-/** Deletes the undo logs of an earlier process: they become wrong as soon as another one writes. */
-export const forgetUnsynced = (dataDir: string): void => rmSync(logFolder(dataDir), { recursive: true, force: true })
+/** Deletes the undo logs, which become wrong as soon as another process writes. Their folder says that the node is watched. */
+export function forgetUnsynced(dataDir: string): void {
+  const logs = logFolder(dataDir)
+  if (existsSync(logs)) for (const log of readdirSync(logs)) rmSync(join(logs, log))
+}
+
+/** For a process that does not continue the watch of the one before it. */
+export const forgetWatch = (dataDir: string): void => rmSync(logFolder(dataDir), { recursive: true, force: true })
 
 /**
  * Returns what was lost; undefined for a power loss of a node whose writes were not watched.
  * @throws the system's error for a file
  */
-export function loseData(dataDir: string, loss: FileLoss, now: number): LostData | undefined {
+export function applyFileLoss(dataDir: string, loss: FileLoss, now: number): LostData | undefined {
   const logs = logFolder(dataDir)
   if (loss.kind === 'powerLoss' && !existsSync(logs)) return undefined
   const lost: LostData = { bytes: 0, files: [] }
@@ -51,7 +57,7 @@ export function loseData(dataDir: string, loss: FileLoss, now: number): LostData
     if (bytes > 0 && lost.files.length < MAX_NAMED_FILES) lost.files.push(path)
   }
   // A later power loss of the node, while it is still down, finds nothing more to drop.
-  if (existsSync(logs)) for (const log of readdirSync(logs)) rmSync(join(logs, log))
+  forgetUnsynced(dataDir)
   return lost
 }
 

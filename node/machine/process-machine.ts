@@ -1,7 +1,7 @@
 // The machine of a real process: Trellis' own node, or a client beside its companion.
 import type { MachineFault } from '../../api/machine-faults.ts'
-import { handOver, leaveWatches } from './hand-over.ts'
-import { forgetUnsynced } from './lose-data.ts'
+import { inheritLeases, leaveWatches } from './hand-over.ts'
+import { forgetUnsynced, forgetWatch } from './lose-data.ts'
 import { combineFaults, type Machine } from './machine.ts'
 import { NativeHelper } from './native.ts'
 import { realDisk } from './real-disk.ts'
@@ -51,7 +51,12 @@ export function processMachine({ config, client }: ProcessMachineOptions): Proce
       await throttle.setFaults(faults.filter(fault => fault.kind === 'cpu'))
     },
     counters: async () => ({ ...helper.counters(), ...(await throttle.counters()) }),
-    handOver: atExit => handOver(config.dataDir, atExit),
+    handOver: atExit => {
+      const left = inheritLeases(config.dataDir, atExit)
+      if (!left.some(({ fault }) => fault.kind === 'powerLoss' && fault.endsAt > Date.now()))
+        forgetWatch(config.dataDir)
+      return left
+    },
     setPrograms: pids => throttle.setPrograms(pids),
   }
 }

@@ -11,7 +11,7 @@ import { memoryBytes } from '../../api/quantity.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import type { ProcessAct } from '../../chaos/runner/target.ts'
 import { pause } from '../../foundation/pause.ts'
-import { forgetUnsynced, loseData } from '../../node/machine/lose-data.ts'
+import { applyFileLoss, forgetUnsynced } from '../../node/machine/lose-data.ts'
 import { alarmAt } from './alarm.ts'
 import { daemonMark, killDaemons } from './daemons.ts'
 import { fromSystemError } from './errors.ts'
@@ -182,7 +182,7 @@ export class SupervisedNode {
         this.#undoAt(until, 'revive')
         if (wipe) this.#wipe()
         if (!loss) return { pid }
-        return { pid, lost: loseData(nodeDataFolder(this.#options.folder, this.#record.name), loss, Date.now()) }
+        return { pid, lost: applyFileLoss(nodeDataFolder(this.#options.folder, this.#record.name), loss, Date.now()) }
       case 'revive':
         // Earlier crashes may be due to the fault that has just ended.
         this.#crashes = []

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers'
 import fc from 'fast-check'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { buildNativeHelper } from '../../foundation/native-build.ts'
-import { loseData } from '../../node/machine/lose-data.ts'
+import { applyFileLoss } from '../../node/machine/lose-data.ts'
 import { NativeHelper } from '../../node/machine/native.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 
@@ -30,7 +30,7 @@ async function run(script: string, mode = 'above') {
   return {
     result: JSON.parse(output),
     counters: new NativeHelper(folder, true).counters(),
-    losePower: (laterMs = 0) => loseData(folder, { kind: 'powerLoss' }, Date.now() + laterMs),
+    losePower: (laterMs = 0) => applyFileLoss(folder, { kind: 'powerLoss' }, Date.now() + laterMs),
     read: (file: string) => readFileSync(join(folder, file), 'utf8'),
   }
 }
@@ -169,7 +169,7 @@ test('damage hits the regular files that match, and follows no link', () => {
   symlinkSync('../../outside.log', join(folder, 'db/link.log'))
   symlinkSync('..', join(folder, 'up'))
   const damage = (how: 'flip' | 'truncate', at: number) =>
-    loseData(folder, { kind: 'damage', file: '**/*.log', how, at }, 0)
+    applyFileLoss(folder, { kind: 'damage', file: '**/*.log', how, at }, 0)
   expect(damage('truncate', 0.5)).toEqual({ bytes: 2, files: ['db/a.log'] })
   expect(damage('flip', 1)).toEqual({ bytes: 1, files: ['db/a.log'] })
   expect(readFileSync(join(folder, 'db/a.log'))).toEqual(Buffer.of(0x30, 0xce))
