@@ -1,8 +1,7 @@
 // The partition of the fault `twins`: the selected validators are on one side, and their twins on the other.
-import { grudgeBetween } from '../grudge.ts'
+import { type Grudge, grudgeBetween } from '../grudge.ts'
 import type { SelectableNode } from '../select.ts'
 import { halves } from './halves.ts'
-import type { Cut } from './index.ts'
 
 /**
  * `chosen`: the nodes on the side of the twins, where the experiment names them. `sides` lists no twins, because they are not
@@ -12,7 +11,7 @@ export function twinsCut(
   selected: readonly SelectableNode[],
   all: readonly SelectableNode[],
   chosen: readonly string[] | undefined,
-): Cut {
+): { grudge: Grudge; sides: string[][]; twins: Map<string, string> } {
   const twins = new Map(selected.flatMap(({ name, twin }) => (twin ? [[twin.name, name] as const] : [])))
   const others = all.filter(node => !selected.includes(node))
   const joining = new Set(chosen ?? usualSide(others, selected.length))
