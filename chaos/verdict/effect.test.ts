@@ -24,6 +24,15 @@ const hit =
   run => {
     run.windows[0]!.hits = [{ node: 'b', ...fields }]
   }
+/** The companion of b has the true time, and counts the timestamps of its client. */
+const clientClock = (skewed: number, unskewed: number): RecordChange =>
+  all(
+    clock(3_000),
+    clockAt(0),
+    samplesOf(21_000, 39_000, ['b'], status => {
+      status.timestamps = { skewed, unskewed }
+    }),
+  )
 const next = (status: { pid: number }): void => {
   status.pid = 999
 }
@@ -237,6 +246,9 @@ describe('the faults took effect', () => {
     ['a clock that went ahead', true, 'clocks of b were 3.0 s ahead', all(clock(3_000), clockAt(3_010))],
     ['a clock that went the other way', false, 'not all clocks of b', all(clock(3_000), clockAt(-3_000))],
     ['a clock that hardly moved', false, 'not all clocks of b', all(clock(-3_000), clockAt(-100))],
+    ['a client whose timestamps went ahead', true, 'clocks of b were 3.0 s ahead', clientClock(40, 2)],
+    ['a client whose timestamps did not move', false, 'and 40 the true time', clientClock(2, 40)],
+    ['a client without timestamps', null, 'b wrote no timestamp', clientClock(0, 0)],
     ['a clock that no node reported', null, 'do not show the clocks', clock(3_000)],
     [
       'killed by the driver, too briefly for any sample',

@@ -86,6 +86,18 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
     })
   })
 
+  test('heals after a wrong clock and a CPU limit that a pause interrupts', async () => {
+    const select = (name: string) => ({ names: [name] })
+    const faults = [
+      { name: 'ahead', duration: '15s', select: select('validator-0'), clock: { ahead: '10m' } },
+      { name: 'slow', duration: '15s', select: select('validator-1'), cpu: { limit: '10m' } },
+      { name: 'pause', at: '5s', duration: '4s', select: select('validator-1'), pause: {} },
+    ]
+    await chaos.apply('machines', { faults, heal: { within: '60s' } })
+    const over = await chaos.untilOver('machines', 300_000)
+    expect(over, JSON.stringify(over, null, 1)).toMatchObject({ phase: 'Passed' })
+  })
+
   test('grows by a node, without a restart of the others', async () => {
     const before = await testnet.pods()
     await testnet.changeGroups(group => (group.name === 'full' ? { ...group, count: 2 } : group))
@@ -110,7 +122,11 @@ test.skipIf('missing' in geth)('nodes with geth heal in a cluster', async ({ onT
   const testnet = await space.testnet('geth', [], { chain, groups, image, chaos: { kernel: true } })
   await testnet.untilReady(180_000)
   const chaos = new Experiments(testnet)
-  const faults = [{ name: 'cut', duration: '10s', partition: { shape: 'halves' } }]
+  const faults = [
+    { name: 'cut', duration: '10s', partition: { shape: 'halves' } },
+    { name: 'ahead', at: '12s', duration: '8s', select: { names: ['validator-0'] }, clock: { ahead: '2s' } },
+    { name: 'slow', at: '12s', duration: '8s', select: { names: ['validator-1'] }, cpu: { limit: '20m' } },
+  ]
   await chaos.apply('cut', { faults, heal: { within: '90s', lostTransactions: 0 } })
   const over = await chaos.untilOver('cut', 300_000)
   expect(over, JSON.stringify(over, null, 1)).toMatchObject({ phase: 'Passed', fidelity: 'kernel' })

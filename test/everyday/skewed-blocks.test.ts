@@ -1,0 +1,45 @@
+// Gives the blocks of a client's recorded run the timestamps of skewed clocks. The judge must still know when they were made.
+import { readFileSync } from 'node:fs'
+import { gunzipSync } from 'node:zlib'
+import { expect, test } from 'vitest'
+import { parseRunRecord } from '../../api/run.ts'
+import { observe } from '../../chaos/verdict/observations.ts'
+
+const text = gunzipSync(readFileSync(new URL('../mutants/records/sound-slots.halves.json.gz', import.meta.url))).toString()
+const truth = observe(parseRunRecord(text))
+const { from, to } = truth.faults!
+
+/** The timestamp of a block of this node that is made at this time. */
+type Stamp = (madeAt: number, maker: string | undefined) => number
+const skewOf =
+  (offsetMs: number, node?: string): Stamp =>
+  (madeAt, maker) =>
+    madeAt > from && madeAt < to && (node ?? maker) === maker ? madeAt + offsetMs : madeAt
+
+/** A companion asks this client every second. */
+const BETWEEN_LOOKS_MS = 1_500
+
+test.each<[string, number, Stamp, number]>([
+  ['one clock is behind', -5_000, skewOf(-5_000, 'miner-1'), 500],
+  ['one clock is ahead', 3_600_000, skewOf(3_600_000, 'miner-1'), 500],
+  ['all blocks have the time of a clock that is behind', -3_600_000, skewOf(-3_600_000), 500],
+  ['no block has the time of the skewed clock', -5_000, skewOf(0), 500],
+  ['times stand still until a clock has caught up', -60_000, at => (at > from && at < to ? from : at), BETWEEN_LOOKS_MS],
+  ['times stay ahead after the fault', 60_000, at => (at > from ? Math.min(at, to) + 60_000 : at), BETWEEN_LOOKS_MS],
+])('dates blocks when %s', (_, offsetMs, stamp, toleranceMs) => {
+  const record = parseRunRecord(text)
+  const [fault] = record.experiment.faults
+  const skew = { ...fault!, name: 'skew', select: { names: ['miner-1'] }, action: { kind: 'clock', offsetMs } } as const
+  record.experiment = { ...record.experiment, faults: [fault!, skew] }
+  record.windows.push({ ...record.windows[0]!, fault: 'skew', targets: ['miner-1'] })
+  for (const { event } of record.events) {
+    if (event.kind !== 'block') continue
+    const { madeAt, maker } = truth.blocks.known.get(event.hash)!
+    Object.assign(event, { delayMs: event.receivedAt! - stamp(madeAt, maker) })
+  }
+  const errors = [...observe(record).blocks.known.values()].map(({ hash, madeAt }) =>
+    Math.abs(madeAt - truth.blocks.known.get(hash)!.madeAt),
+  )
+  expect(errors.length).toBeGreaterThan(30)
+  expect(Math.max(...errors)).toBeLessThanOrEqual(toleranceMs)
+})
