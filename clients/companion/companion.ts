@@ -122,6 +122,7 @@ export class Companion {
       problem: this.#problem,
       ports: this.#ports,
       clock: this.#clock,
+      isSlowed: machine.isSlowed,
       startedAt: this.#startedAt,
       lagMs: () => this.#lateness.worstMs,
       dialFailure: () => this.#connections.dialFailure,

@@ -18,6 +18,7 @@ export interface ClientViewParts {
   readonly ports: EndpointPorts
   readonly clock: Pick<ClientClock, 'counts'>
   readonly startedAt: number
+  readonly isSlowed: () => boolean
   readonly lagMs: () => number
   readonly dialFailure: () => string | undefined
   readonly nameOf: (peerId: string) => string
@@ -40,7 +41,8 @@ export class ClientView implements NodeReader {
   }
 
   storeFailure(): string | undefined {
-    const { watch, config } = this.#parts
+    const { watch, config, isSlowed } = this.#parts
+    if (isSlowed()) return undefined
     return watch.failure && `${config.client.name} does not answer on port ${config.client.api}: ${watch.failure}`
   }
 

@@ -21,6 +21,8 @@ export interface ProcessMachineOptions {
 export interface ProcessMachine extends Machine {
   /** Names the processes of the client. A CPU limit acts on them and on their descendants. */
   setPrograms(pids: readonly number[]): void
+  /** A fault limits the CPU time, so a client that does not answer must not be given up. */
+  isSlowed(): boolean
 }
 
 /** Our own node skews its clock itself (node/clock.ts), so only the machine of a client has to apply clock faults. */
@@ -57,6 +59,7 @@ export function processMachine({ config, client }: ProcessMachineOptions): Proce
         forgetWatch(config.dataDir)
       return left
     },
+    isSlowed: () => throttle.hasFault,
     setPrograms: pids => throttle.setPrograms(pids),
   }
 }

@@ -50,6 +50,10 @@ export class Throttle {
     return this.#set({ faults })
   }
 
+  get hasFault(): boolean {
+    return this.#order.faults.length > 0
+  }
+
   setPrograms(programs: readonly number[]): void {
     // The next renewal of a fault tries again.
     this.#set({ programs }).catch(() => {})
@@ -76,7 +80,7 @@ export class Throttle {
   }
 
   get #hasLimit(): boolean {
-    return this.#order.faults.length > 0 || this.#order.standing !== null
+    return this.hasFault || this.#order.standing !== null
   }
 
   #start(): Running {

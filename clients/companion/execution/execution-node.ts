@@ -53,12 +53,12 @@ export class ExecutionNode {
     const clock = new ClientClock(() => askDateHeader(client))
     const rpc = new EthereumRpc({ client, dataDir: clientDir }, () => Date.now() + clock.offsetMs)
     this.#rpc = rpc
-    const patient = new PatientRpc(rpc, this.#stopped.signal, reason => onEnd({ wasRunning: true, reason }))
-    const engine = new Engine(patient, reason => this.#refusal.keep(reason))
     const machine = processMachine({
       config,
       client: { isAlone: false, onClock: offsetMs => clock.setOffset(offsetMs) },
     })
+    const patient = new PatientRpc(rpc, this.#stopped.signal, reason => onEnd({ wasRunning: true, reason }), machine.isSlowed)
+    const engine = new Engine(patient, reason => this.#refusal.keep(reason))
     this.#client = new ClientProcess({
       ...parts,
       write: output => {

@@ -22,13 +22,15 @@ export class PatientRpc {
   readonly #rpc: EthereumRpc
   readonly #signal: AbortSignal
   readonly #giveUp: (reason: string) => never
+  readonly #isSlowed: () => boolean
   readonly #waiting = new Set<Call>()
   #phase: keyof typeof GIVE_UP_AFTER_MS = 'starting'
 
-  constructor(rpc: EthereumRpc, signal: AbortSignal, giveUp: (reason: string) => never) {
+  constructor(rpc: EthereumRpc, signal: AbortSignal, giveUp: (reason: string) => never, isSlowed = () => false) {
     this.#rpc = rpc
     this.#signal = signal
     this.#giveUp = giveUp
+    this.#isSlowed = isSlowed
   }
 
   /** From now on the client has less time for each call. */
@@ -76,8 +78,8 @@ export class PatientRpc {
         } catch (error) {
           call.error = (error as Error).message
         }
-        // A pause of this process does not count.
-        waitedMs += Math.min(steadyNow() - sentAt, ETHEREUM_ANSWER_WITHIN_MS) + RETRY_MS
+        // A pause of this process does not count, and neither does a fault of its CPU.
+        if (!this.#isSlowed()) waitedMs += Math.min(steadyNow() - sentAt, ETHEREUM_ANSWER_WITHIN_MS) + RETRY_MS
         await pause(RETRY_MS, this.#signal)
       }
       return this.#giveUp(describe(call))
