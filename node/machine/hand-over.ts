@@ -1,4 +1,4 @@
-// Passes the faults of a disk from a process that exits to the next one. A client that exits because its disk is full would
+// Passes the faults of disks and clocks from a process that exits to the next one. A client that exits because its disk is full would
 // otherwise start again on a healthy disk, and the count of failed calls would be lost.
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -43,7 +43,7 @@ export function inheritLeases(dataDir: string, atExit: () => readonly MachineLea
   process.once('exit', () =>
     leave(
       dataDir,
-      atExit().filter(({ fault }) => fault.kind === 'disk' || fault.kind === 'powerLoss'),
+      atExit().filter(({ fault }) => ['disk', 'powerLoss', 'clock'].includes(fault.kind)),
     ),
   )
   if (!existsSync(file)) return []

@@ -116,6 +116,8 @@ function experimentOf(name: string): unknown {
   const scale = Math.min(1, ((isStaggered ? 2 : 1) * FAULT_SECONDS) / Math.max(...ends))
   const faults = JSON.parse(JSON.stringify(spec.faults), (key, value) => {
     if (key === 'during') return undefined
+    // This chain needs far less CPU time than our node.
+    if (key === 'limit') return '20m'
     return ['at', 'duration', 'stagger'].includes(key) ? `${Math.round(seconds(value) * scale * 1_000)}ms` : value
   })
   return { ...header, spec: { testnet: 'mutant', faults, ...(name === 'isolate-miner' && { heal: { checks } }) } }

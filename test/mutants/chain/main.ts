@@ -32,6 +32,7 @@ function answer(from: number): unknown {
     height,
     hash,
     stateRoot,
+    now: Date.now(),
     blocks: listsNone ? [] : chain.slice(oldest, oldest + LISTED_BLOCKS).map(withNextProposer),
     ...(STYLE !== 'lottery' && { finalized: { height: finalHeight, hash: chain[finalHeight]!.hash } }),
     ...(STYLE === 'turns' && { validators }),
