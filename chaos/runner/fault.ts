@@ -10,13 +10,18 @@ import { reasonOf } from './node-client.ts'
 
 /** Leases expire this long after their last renewal: the longest that a fault outlives a runner that was killed. */
 export const LEASE_MS = 10_000
+/** A node under a CPU limit can need longer than that to handle a renewal. */
+const CPU_LEASE_MS = 60_000
 export const RENEW_MS = 3_000
 /** Length and renewal interval of leases, milliseconds. */
 export interface LeaseTiming {
   readonly lastsMs: number
   readonly renewMs: number
 }
-const defaultLease: LeaseTiming = { lastsMs: LEASE_MS, renewMs: RENEW_MS }
+const leaseFor = ({ fault }: CompiledFault): LeaseTiming => ({
+  lastsMs: fault.action.kind === 'cpu' ? CPU_LEASE_MS : LEASE_MS,
+  renewMs: RENEW_MS,
+})
 
 export interface FaultContext extends ActuatorContext {
   /** LEASE_MS and RENEW_MS when absent. */
@@ -46,10 +51,11 @@ export async function runFault(
     if (until === null) act.adopt?.(node, at + durationMs + ALLOWANCE_MS)
   const stagger = staggerOf(compiled)
   const { around = work => work() } = context
+  const { lease = leaseFor(compiled) } = context
   context.onState('injecting', null)
   if (isLasting(compiled)) return await untilTheEnd(act, durationMs, stagger, window, context, signal)
   if (stagger > 0) await oneAfterTheOther(act, durationMs, stagger, window, context, signal)
-  else await around(() => allAtOnce(act, durationMs, window, context, signal), signal)
+  else await around(() => allAtOnce(act, durationMs, window, { ...context, lease }, signal), signal)
   if (window.injectedAt !== null) window.endedAt = context.now()
   context.onState(window.failures.length > 0 ? 'failed' : 'over', null)
   await context.save()
@@ -88,10 +94,10 @@ async function allAtOnce(
   act: FaultActuator,
   durationMs: number,
   window: FaultWindow,
-  context: FaultContext,
+  context: FaultContext & { readonly lease: LeaseTiming },
   signal: AbortSignal,
 ): Promise<void> {
-  const { now, lease = defaultLease } = context
+  const { now, lease } = context
   const lapse = (end: number): number =>
     Math.min(act.renew ? now() + lease.lastsMs : Number.POSITIVE_INFINITY, end + ALLOWANCE_MS)
   const renewed = window.injectedAt !== null

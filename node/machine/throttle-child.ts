@@ -8,6 +8,8 @@ import type { ThrottleCounters, ThrottleOrder } from './throttle.ts'
 
 /** New descendants are found within this time. Listing them costs more than all else. */
 const LIST_EVERY_MS = 500
+/** A node that limits itself is not stopped for so long at first, so that it can confirm the fault. It pays for that time later. */
+const CONFIRM_MS = 300
 
 const machineCores = availableParallelism()
 let order: ThrottleOrder = { faults: [], standing: null, own: null, programs: [] }
@@ -16,6 +18,7 @@ let descendants = { pids: [] as number[], at: 0 }
 /** Of the processes together; undefined when they have just been named. */
 let cpuMs: number | undefined
 let budgetMs = 0
+let stopsFrom = 0
 const stopped = new Set<number>()
 let last = { at: 0, waitMs: 0, isFault: false }
 let timer: NodeJS.Timeout | undefined
@@ -60,7 +63,7 @@ function look(): void {
     return
   }
   budgetMs = nextBudgetMs(budgetMs, milliCores, elapsedMs, usedMs)
-  if (budgetMs < 0) {
+  if (budgetMs < 0 && now >= stopsFrom) {
     // At every look, because the end of a pause continues them.
     for (const pid of [order.own ?? [], descendants.pids].flat()) if (sendSignal(pid, 'SIGSTOP')) stopped.add(pid)
   } else release()
@@ -75,6 +78,7 @@ process.on('message', (next: ThrottleOrder) => {
     release()
     cpuMs = undefined
   }
+  if (next.own !== null && next.faults.length > order.faults.length) stopsFrom = performance.now() + CONFIRM_MS
   order = next
   look()
   process.send!(counters satisfies ThrottleCounters, () => {})

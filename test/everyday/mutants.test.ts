@@ -17,6 +17,11 @@ test.each(Object.entries(bugs))('the planted bug %s fails its run', (name, { cau
   expect(findings.flatMap(finding => (finding.passed === false ? [finding.id] : []))).toContain(id)
 })
 
+test.each(['bans-for-its-clock', 'tight-import-timeout'])('the planted bug %s passes a pause', name => {
+  const { result, reason } = judge(recordOf(`${name}.pause-half.json.gz`))
+  expect(result, reason).toBe('passed')
+})
+
 test.each(styles)('the sound chain with %s passes runs that begin before its first block', style => {
   const files = globSync(`sound-${style}*`, { cwd: folder })
   expect(files).not.toEqual([])

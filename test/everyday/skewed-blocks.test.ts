@@ -5,7 +5,9 @@ import { expect, test } from 'vitest'
 import { parseRunRecord } from '../../api/run.ts'
 import { observe } from '../../chaos/verdict/observations.ts'
 
-const text = gunzipSync(readFileSync(new URL('../mutants/records/sound-slots.halves.json.gz', import.meta.url))).toString()
+const text = gunzipSync(
+  readFileSync(new URL('../mutants/records/sound-slots.halves.json.gz', import.meta.url)),
+).toString()
 const truth = observe(parseRunRecord(text))
 const { from, to } = truth.faults!
 
@@ -24,7 +26,12 @@ test.each<[string, number, Stamp, number]>([
   ['one clock is ahead', 3_600_000, skewOf(3_600_000, 'miner-1'), 500],
   ['all blocks have the time of a clock that is behind', -3_600_000, skewOf(-3_600_000), 500],
   ['no block has the time of the skewed clock', -5_000, skewOf(0), 500],
-  ['times stand still until a clock has caught up', -60_000, at => (at > from && at < to ? from : at), BETWEEN_LOOKS_MS],
+  [
+    'times stand still until a clock has caught up',
+    -60_000,
+    at => (at > from && at < to ? from : at),
+    BETWEEN_LOOKS_MS,
+  ],
   ['times stay ahead after the fault', 60_000, at => (at > from ? Math.min(at, to) + 60_000 : at), BETWEEN_LOOKS_MS],
 ])('dates blocks when %s', (_, offsetMs, stamp, toleranceMs) => {
   const record = parseRunRecord(text)

@@ -57,7 +57,12 @@ export class ExecutionNode {
       config,
       client: { isAlone: false, onClock: offsetMs => clock.setOffset(offsetMs) },
     })
-    const patient = new PatientRpc(rpc, this.#stopped.signal, reason => onEnd({ wasRunning: true, reason }), machine.isSlowed)
+    const patient = new PatientRpc(
+      rpc,
+      this.#stopped.signal,
+      reason => onEnd({ wasRunning: true, reason }),
+      machine.isSlowed,
+    )
     const engine = new Engine(patient, reason => this.#refusal.keep(reason))
     this.#client = new ClientProcess({
       ...parts,
