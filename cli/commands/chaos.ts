@@ -94,7 +94,7 @@ async function abortHere(name: string | undefined, terminal: Terminal): Promise<
   if (!(await abortExperiment(folder, claim, ABORT_TIMEOUT_MS))) {
     throw new UsageError(
       `${claim.experiment} (process ${claim.pid}) still runs ${ABORT_TIMEOUT_MS / 1_000} s after the request to end`,
-      `end the process with \`kill -9 ${claim.pid}\`; its faults then end by themselves within ${LEASE_MS / 1_000} s`,
+      `end the process with \`kill -9 ${claim.pid}\`; its faults then end by themselves within ${LEASE_MS / 1_000} s, a CPU limit within a minute`,
     )
   }
   terminal.out(`${claim.experiment} on ${testnet} is aborted; its faults are lifted`)
