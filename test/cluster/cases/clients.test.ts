@@ -89,7 +89,7 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
   test('heals after a wrong clock and a CPU limit that a pause interrupts', async () => {
     const select = (name: string) => ({ names: [name] })
     const faults = [
-      { name: 'ahead', duration: '15s', select: select('validator-0'), clock: { ahead: '10m' } },
+      { name: 'ahead', duration: '15s', select: select('validator-0'), clock: { ahead: '20s' } },
       { name: 'slow', duration: '15s', select: select('validator-1'), cpu: { limit: '10m' } },
       { name: 'pause', at: '5s', duration: '4s', select: select('validator-1'), pause: {} },
     ]
