@@ -9,7 +9,10 @@ static int is_full;
 const char *disk_request(const char *arguments) {
   if (until == 0) srand48(getpid() ^ (long)now_ms());
   if (sscanf(arguments, "%lf %d %lf %lf", &until, &is_full, &delay_ms, &error_share) != 4) return "bad request";
-  return trace_for(FOR_DISK, until > now_ms());
+  const char *reason = trace_for(FOR_DISK, until > now_ms());
+  // Otherwise it would begin when another fault attaches the tracer.
+  if (reason) until = 0;
+  return reason;
 }
 
 double disk_step(void) {

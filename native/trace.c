@@ -8,8 +8,9 @@
 #define MAX_TRACEES 4096
 #define STOP_WITHIN_MS 2000
 /** With EXITKILL no process outlives the helper in the middle of a changed call, or syncs without being seen. */
-#define OPTIONS \
-  (PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL)
+#define OPTIONS                                                                                                         \
+  (PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEVFORKDONE | \
+   PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL)
 #define REGISTER(name) __builtin_offsetof(struct user_regs_struct, name)
 
 struct tracee tracees[MAX_TRACEES];
@@ -51,7 +52,8 @@ static int process_count;
 static void add_children(pid_t thread, pid_t process) {
   char children[8192], *rest = children;
   read_text(children, sizeof children, "/proc/%d/task/%d/children", process, thread);
-  for (pid_t child; (child = strtol(rest, &rest, 10)) > 0 && process_count < MAX_TRACEES;)
+  // A space follows each number. Without it the list was cut there, and the number is that of another process.
+  for (pid_t child; (child = strtol(rest, &rest, 10)) > 0 && *rest == ' ' && process_count < MAX_TRACEES;)
     if (child != node && child != helper && !is_spared(child)) processes[process_count++] = child;
 }
 
@@ -180,6 +182,13 @@ static bool take_event(void) {
   return true;
 }
 
+/** A first thread that has ended before the others cannot stop, nor can one that waits after vfork for its child, which is stopped. */
+static bool cannot_stop(const struct tracee *tracee) {
+  char text[256];
+  read_text(text, sizeof text, "/proc/%d/status", tracee->thread);
+  return strstr(text, "\nState:\tZ") || (tracee->is_in_vfork && strstr(text, "\nState:\tD"));
+}
+
 bool trace_stop_all(void) {
   for (double deadline = now_ms() + STOP_WITHIN_MS; now_ms() < deadline; usleep(200)) {
     while (take_event()) {}
@@ -187,8 +196,7 @@ bool trace_stop_all(void) {
     for (struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++) {
       if (tracee->is_stopped) continue;
       ptrace(PTRACE_INTERRUPT, tracee->thread, 0, 0);
-      // After vfork a thread waits in the kernel for its child, which is stopped.
-      are_stopped &= tracee->is_in_vfork;
+      are_stopped = are_stopped && cannot_stop(tracee);
     }
     if (are_stopped) return true;
   }
