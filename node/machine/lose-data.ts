@@ -1,7 +1,9 @@
 // Changes the files of a node whose processes are dead or stopped: drops what it had not synced, or damages files.
 import {
+  accessSync,
   type BigIntStats,
   closeSync,
+  constants,
   existsSync,
   fstatSync,
   ftruncateSync,
@@ -52,7 +54,9 @@ export function applyFileLoss(dataDir: string, loss: FileLoss, now: number): Los
     const file = join(dataDir, path)
     let bytes = 0
     if (loss.kind === 'powerLoss') bytes = undo(file, stats, join(logs, `${stats.dev}-${stats.ino}`), now)
-    else if (stats.size > 0 && matchesGlob(path, loss.file)) bytes = damage(file, Number(stats.size), loss)
+    // Another name of the file may be outside of the testnet's folder, as in a snapshot that was copied with `cp -l`.
+    else if (stats.size > 0 && stats.nlink === 1n && matchesGlob(path, loss.file))
+      bytes = damage(file, Number(stats.size), loss)
     lost.bytes += bytes
     if (bytes > 0 && lost.files.length < MAX_NAMED_FILES) lost.files.push(path)
   }
@@ -61,14 +65,24 @@ export function applyFileLoss(dataDir: string, loss: FileLoss, now: number): Los
   return lost
 }
 
-/** The node's own regular files. Symbolic links are not followed: they may lead out of the testnet's folder. */
+/** The regular files that the node may change. Symbolic links are not followed: they may lead out of the testnet's folder. */
 function* filesBelow(root: string, folder = ''): Generator<[string, BigIntStats]> {
   for (const name of readdirSync(join(root, folder)).sort()) {
     const path = join(folder, name)
     if ([MACHINE_FOLDER, STANDBY_FILE, WIPE_FILE].includes(path)) continue
     const stats = lstatSync(join(root, path), { bigint: true, throwIfNoEntry: false })
-    if (stats?.isDirectory()) yield* filesBelow(root, path)
-    else if (stats?.isFile()) yield [path, stats]
+    if (stats?.isDirectory() && allows(join(root, path), constants.R_OK | constants.X_OK)) yield* filesBelow(root, path)
+    else if (stats?.isFile() && allows(join(root, path), constants.R_OK | constants.W_OK)) yield [path, stats]
+  }
+}
+
+/** A volume may have a `lost+found` of root, and a client may make a file read-only. */
+function allows(path: string, mode: number): boolean {
+  try {
+    accessSync(path, mode)
+    return true
+  } catch {
+    return false
   }
 }
 
@@ -97,12 +111,12 @@ function changesIn(log: Buffer): Change[] {
 }
 
 /** Returns the number of written bytes that it dropped. */
-function undo(file: string, { birthtimeMs, mode }: BigIntStats, log: string, now: number): number {
+function undo(file: string, { birthtimeMs }: BigIntStats, log: string, now: number): number {
   const changes = existsSync(log) ? changesIn(readFileSync(log)) : []
   const since = changes[0]?.at
   if (since === undefined || now - since > WRITE_BACK_MS) return 0
-  // A younger file has only got the inode of the one that was logged. One that was made read-only keeps its writes.
-  if (birthtimeMs > since || !(mode & 0o200n)) return 0
+  // A younger file has only got the inode of the one that was logged.
+  if (birthtimeMs > since) return 0
   return withFile(file, descriptor => {
     let dropped = 0
     for (const { sizeBefore, offset, old, isWrite } of changes.reverse()) {

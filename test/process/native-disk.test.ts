@@ -1,6 +1,6 @@
 // What the native helper does to the calls and files of real processes. clients/disks.test.ts has whole testnets.
-import { spawn } from 'node:child_process'
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { execFileSync, spawn } from 'node:child_process'
+import { chmodSync, linkSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import fc from 'fast-check'
@@ -168,9 +168,26 @@ test('damage hits the regular files that match, and follows no link', () => {
   for (const file of ['db/a.log', 'db/b.txt', '../outside.log']) writeFileSync(join(folder, file), '0123')
   symlinkSync('../../outside.log', join(folder, 'db/link.log'))
   symlinkSync('..', join(folder, 'up'))
+  linkSync(join(folder, '../outside.log'), join(folder, 'db/hard.log'))
   const damage = (how: 'flip' | 'truncate', at: number) =>
     applyFileLoss(folder, { kind: 'damage', file: '**/*.log', how, at }, 0)
   expect(damage('truncate', 0.5)).toEqual({ bytes: 2, files: ['db/a.log'] })
   expect(damage('flip', 1)).toEqual({ bytes: 1, files: ['db/a.log'] })
   expect(readFileSync(join(folder, 'db/a.log'))).toEqual(Buffer.of(0x30, 0xce))
+})
+
+test('damage passes over what the user of the node may not change', () => {
+  const folder = dataFolder()
+  mkdirSync(join(folder, 'lost+found'), { mode: 0 })
+  for (const file of ['a.log', 'b.log']) writeFileSync(join(folder, file), '0123')
+  for (const [path, mode] of Object.entries({ '..': 0o755, '.': 0o755, 'a.log': 0o444, 'b.log': 0o666 }))
+    chmodSync(join(folder, path), mode)
+  // Root may change everything.
+  const script = `const { applyFileLoss } = await import(process.argv[1])
+    if (process.getuid() === 0) process.setuid(65534)
+    console.log(applyFileLoss(process.argv[2], { kind: 'damage', file: '*.log', how: 'flip', at: 0 }, 0).files.join())`
+  const source = join(import.meta.dirname, '../../node/machine/lose-data.ts')
+  const output = execFileSync(process.execPath, ['--input-type=module', '-e', script, source, folder])
+  chmodSync(join(folder, 'lost+found'), 0o700)
+  expect(String(output)).toBe('b.log\n')
 })
