@@ -1,0 +1,16 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { MACHINE_FOLDER } from '../../api/machine-faults.ts'
+import { measureUsage } from './usage.ts'
+
+test.runIf(process.platform === 'linux')("the size of a node's data leaves out the files of faults", async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'trellis-usage-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  for (const name of ['db', MACHINE_FOLDER]) {
+    mkdirSync(join(folder, name))
+    writeFileSync(join(folder, name, 'file'), '0123')
+  }
+  expect(await measureUsage([process.pid], folder)).toMatchObject({ diskBytes: 4 })
+})
