@@ -4,8 +4,6 @@ import { readdirSync, readFileSync } from 'node:fs'
 export interface ProcessUsage {
   /** Resident. */
   readonly memoryBytes: number
-  /** The part of that which is not a copy of a file, so the kernel cannot drop it. */
-  readonly anonymousBytes: number
   /** Since the start of the process. */
   readonly cpuMs: number
 }
@@ -51,17 +49,33 @@ export function readCpuTime(pid: number): { readonly ownMs: number; readonly chi
   return fields.length > 1 ? { ownMs: sumAt(11), childrenMs: sumAt(13) } : undefined
 }
 
+const isThrottle = (pid: number): boolean => read(pid, 'comm') === `${THROTTLE_NAME}\n`
+
+function readBytes(pid: number, path: string, field: string): number | undefined {
+  const kiB = new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(read(pid, path))?.[1]
+  return kiB === undefined ? undefined : 1_024 * Number(kiB)
+}
+
+/**
+ * Returns the memory of a process and its descendants that is not a copy of a file, so the kernel cannot drop it. What they share
+ * after a fork counts once, except before Linux 5.3 and for the processes of another user.
+ */
+export const readAnonymousBytes = (root: number): number =>
+  processTree([root])
+    .filter(pid => !isThrottle(pid))
+    .reduce(
+      (sum, pid) => sum + (readBytes(pid, 'smaps_rollup', 'Pss_Anon') ?? readBytes(pid, 'status', 'RssAnon') ?? 0),
+      0,
+    )
+
 /** Returns the usage of the processes and their descendants together; undefined when all have ended, or without /proc. */
 export function readProcessUsage(roots: readonly number[]): ProcessUsage | undefined {
   let total: ProcessUsage | undefined
   for (const pid of processTree(roots)) {
-    const [status, time] = [read(pid, 'status'), readCpuTime(pid)]
-    if (!time || status.startsWith(`Name:\t${THROTTLE_NAME}\n`)) continue
-    const bytes = (field: string): number =>
-      1_024 * Number(new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(status)?.[1] ?? 0)
+    const time = readCpuTime(pid)
+    if (!time || isThrottle(pid)) continue
     total = {
-      memoryBytes: (total?.memoryBytes ?? 0) + bytes('VmRSS'),
-      anonymousBytes: (total?.anonymousBytes ?? 0) + bytes('RssAnon'),
+      memoryBytes: (total?.memoryBytes ?? 0) + (readBytes(pid, 'status', 'VmRSS') ?? 0),
       cpuMs: (total?.cpuMs ?? 0) + time.ownMs + time.childrenMs,
     }
   }
