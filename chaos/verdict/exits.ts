@@ -5,7 +5,7 @@ import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { highestHead } from '../convergence.ts'
 import type { CompiledFault } from '../matrix.ts'
-import { covers } from './impairments.ts'
+import { isInSpans } from './impairments.ts'
 import type { Observations, RunRound, Window } from './observations.ts'
 import { moment } from './wording.ts'
 
@@ -79,7 +79,7 @@ export function highestSoFar(rounds: readonly RunRound[]): (time: number) => num
 
 /** Returns the ends that the experiment does not explain, the earliest first. */
 export const unexpectedExits = (observations: Observations): NodeExit[] =>
-  unplannedExits(observations).filter(({ node, at }) => !covers(observations.failStops, node, at))
+  unplannedExits(observations).filter(({ node, at }) => !isInSpans(observations.failStops, node, at))
 
 function unplannedExits(observations: Observations): NodeExit[] {
   const halts = allHalts(observations)
@@ -100,7 +100,7 @@ export function hiddenFailures(observations: Observations): string[] {
     for (const { at, digests } of rounds) {
       const { problem = '', startedAt = 0 } = digests.get(node) ?? {}
       if (!problem.startsWith(CONSENSUS_FAILURE) || startedAt === last!.startedAt) continue
-      if (covers(observations.failStops, node, at)) excused.add(startedAt)
+      if (isInSpans(observations.failStops, node, at)) excused.add(startedAt)
       if (excused.has(startedAt)) continue
       const isHalt = HALT_WORDS.test(problem) && swaps.some(swap => swap.node === node && startedAt < swap.at)
       if (!isHalt) return [`${moment(observations, at)}, ${node} reported "${problem}"`]

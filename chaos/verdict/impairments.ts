@@ -53,9 +53,9 @@ export function failStopSpans(record: RunRecord): NodeSpan[] {
   return [...spansOf(record, failsWrites).map(span => ({ ...span, to: span.to + ENDING_MS })), ...afterDamage]
 }
 
-export const covers = (spans: readonly NodeSpan[], node: string, at: number): boolean =>
+export const isInSpans = (spans: readonly NodeSpan[], node: string, at: number): boolean =>
   spans.some(span => span.node === node && span.from <= at && at <= span.to)
 
 /** Returns the ends of processes in these times. */
 export const exitsIn = (spans: readonly NodeSpan[], { exits = [] }: RunRecord): NodeExit[] =>
-  exits.filter(({ node, at }) => covers(spans, node, at))
+  exits.filter(({ node, at }) => isInSpans(spans, node, at))

@@ -1,6 +1,6 @@
 // Processes that ended, or replaced others, although no fault ended them.
 import { allHalts, exitText, isHalted, unexpectedExits } from './exits.ts'
-import { covers } from './impairments.ts'
+import { isInSpans } from './impairments.ts'
 import { type Observations, type Replacement, replacementsOf } from './observations.ts'
 
 /** A process may start this long before the time that the driver recorded for it. */
@@ -42,7 +42,7 @@ function seenInSamples(observations: Observations, nodes: ReadonlySet<string>): 
   }
   return [...processes].flatMap(([node, [first, ...others]]) => {
     const unexpected = withoutCause(others, faults.get(node) ?? []).filter(
-      ({ startedAt }) => !covers(observations.failStops, node, startedAt),
+      ({ startedAt }) => !isInSpans(observations.failStops, node, startedAt),
     ).length
     if (unexpected === 0) return []
     const pids = [first!, ...others].slice(0, 4).map(({ pid }) => pid)

@@ -1,9 +1,16 @@
 // Dates the blocks of clients by the true clock. A companion knows when a block was made only from its timestamp, and under a clock fault
 // that may be from a skewed clock: its producer's, or a median of several, or that of its parent where times must not go back.
 import { UNKNOWN_SENDER, UNSEEN } from '../../api/observation.ts'
-import type { RunNode } from '../../api/run.ts'
-import type { Window } from './observations.ts'
+import type { FaultWindow, RunNode } from '../../api/run.ts'
+import type { CompiledFault } from '../matrix.ts'
 import type { EventOf, RunRound } from './rounds.ts'
+
+interface Window {
+  readonly compiled: CompiledFault
+  readonly record: FaultWindow
+  readonly from: number
+  readonly gone: number
+}
 
 interface Report {
   readonly node: string

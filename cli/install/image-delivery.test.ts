@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { candidatePrograms, chooseDelivery, type DeliveryInput, type Machine } from './image-delivery.ts'
+import { type ClusterMachine, candidatePrograms, chooseDelivery, type DeliveryInput } from './image-delivery.ts'
 
-const machine = (fields: Partial<Machine> = {}): Machine => ({
+const machine = (fields: Partial<ClusterMachine> = {}): ClusterMachine => ({
   name: 'node-1',
   providerId: '',
   runtime: 'containerd://2.1.4',
@@ -13,7 +13,7 @@ const machine = (fields: Partial<Machine> = {}): Machine => ({
 const image = { reference: 'trellis-node:0.1.0', archive: '/tmp/node.tar' }
 const only = (...names: string[]) => ({ programs: new Map(names.map(name => [name, `/usr/local/bin/${name}`])) })
 
-function chosen(machines: readonly Machine[], input: Partial<DeliveryInput> = {}): string {
+function chosen(machines: readonly ClusterMachine[], input: Partial<DeliveryInput> = {}): string {
   const delivery = chooseDelivery({ machines, ...only(...candidatePrograms), asRoot: true, ...input })
   return 'problem' in delivery ? `${delivery.problem}; ${delivery.fix}` : delivery.commandFor(image)
 }
@@ -22,7 +22,7 @@ const kind = machine({ providerId: 'kind://docker/dev/dev-control-plane' })
 const k3s = { providerId: 'k3s://node-1', version: 'v1.35.4+k3s1' }
 
 describe('loads an image', () => {
-  test.each<[string, Machine, Partial<DeliveryInput>, string]>([
+  test.each<[string, ClusterMachine, Partial<DeliveryInput>, string]>([
     ['into kind', kind, {}, 'kind load image-archive --name dev /tmp/node.tar'],
     [
       'into minikube',
@@ -117,7 +117,7 @@ describe('pushes an image', () => {
 })
 
 describe('says what to do', () => {
-  test.each<[string, Machine[], Partial<DeliveryInput>, RegExp]>([
+  test.each<[string, ClusterMachine[], Partial<DeliveryInput>, RegExp]>([
     [
       'when the program of the cluster is missing',
       [kind],

@@ -9,7 +9,7 @@ export interface Image {
 }
 
 /** A node of the cluster. */
-export interface Machine {
+export interface ClusterMachine {
   readonly name: string
   /** `spec.providerID`, or empty. */
   readonly providerId: string
@@ -23,7 +23,7 @@ export interface Machine {
 }
 
 export interface DeliveryInput {
-  readonly machines: readonly Machine[]
+  readonly machines: readonly ClusterMachine[]
   /** Of `candidatePrograms`, those in PATH, each with its file. */
   readonly programs: ReadonlyMap<string, string>
   readonly asRoot: boolean
@@ -93,7 +93,7 @@ export function chooseDelivery({ machines, programs, asRoot, registry, loadWith 
 const desktopNodes = new Set(['docker-desktop', 'orbstack', 'colima', 'lima-rancher-desktop'])
 
 /** For clusters whose nodes are containers or virtual machines. */
-function clusterLoader({ name, providerId, labels, runtime }: Machine): Loader | undefined {
+function clusterLoader({ name, providerId, labels, runtime }: ClusterMachine): Loader | undefined {
   const [, provider, kind] = /^kind:\/\/([^/]*)\/([^/]+)\//.exec(providerId) ?? []
   if (kind)
     return {
@@ -111,7 +111,7 @@ function clusterLoader({ name, providerId, labels, runtime }: Machine): Loader |
 }
 
 /** For a node that is this machine. Some distributions bring their own containerd, which a plain `ctr` does not reach. */
-function runtimeLoader({ name, version, labels, runtime }: Machine): Loader | undefined {
+function runtimeLoader({ name, version, labels, runtime }: ClusterMachine): Loader | undefined {
   if (runtime.startsWith('docker://'))
     return { to: `Docker of ${name}`, command: ['docker', 'load', '-i'], needsRoot: true }
   if (!runtime.startsWith('containerd://')) return undefined

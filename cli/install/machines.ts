@@ -3,13 +3,13 @@ import { hostname, networkInterfaces } from 'node:os'
 import { resources } from '../../operator/kubernetes/runtime/resource.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { listAll } from '../../sdk/cluster/testnet-objects.ts'
-import type { Machine } from './image-delivery.ts'
+import type { ClusterMachine } from './image-delivery.ts'
 
 /** @throws ApiError, ConnectionError */
 export async function clusterMachines(
   cluster: Cluster,
   signal: AbortSignal,
-): Promise<{ readonly machines: Machine[]; readonly architecture: string }> {
+): Promise<{ readonly machines: ClusterMachine[]; readonly architecture: string }> {
   const nodes = await listAll(cluster, resources.nodes, {}, signal)
   const own = new Set([
     hostname(),

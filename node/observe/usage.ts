@@ -21,8 +21,8 @@ async function bytesBelow(root: string): Promise<number> {
   for (const path of paths) {
     const entry = await stat(path).catch(() => undefined)
     if (!entry?.isDirectory()) bytes += entry?.size ?? 0
+    // The undo logs for a power loss are not the node's data.
     else
-      // The undo logs for a power loss are not the node's data.
       for (const name of (await readdir(path).catch(() => [])).slice(0, MAX_FILES - paths.length))
         if (name !== MACHINE_FOLDER) paths.push(join(path, name))
   }

@@ -10,7 +10,7 @@ export const limitsOf = ({ spec }: Testnet, group: string): Resources['limits'] 
   mergeResources(spec.defaults, spec.groups.find(({ name }) => name === group) ?? {}).limits
 
 /** @throws LocalError when a group has a limit that this system cannot apply */
-export function checkLimits(testnet: Testnet, platform: NodeJS.Platform = process.platform): void {
+export function checkResourceLimits(testnet: Testnet, platform: NodeJS.Platform = process.platform): void {
   const limited = testnet.spec.groups.find(({ name }) => limitsOf(testnet, name).cpu !== undefined)
   if (limited && platform !== 'linux')
     throw new LocalError(

@@ -15,7 +15,7 @@ import { withAddressLock } from './address-lock.ts'
 import { planAddresses } from './addresses.ts'
 import { downAdvice } from './advice.ts'
 import { fromSystemError, LocalError } from './errors.ts'
-import { checkLimits, limitsOf } from './limits.ts'
+import { checkResourceLimits, limitsOf } from './limits.ts'
 import { chooseNetwork } from './network/choice.ts'
 import { placesOf } from './places.ts'
 import { identityOf } from './process-identity.ts'
@@ -61,7 +61,7 @@ export async function provision(
       `remove that line to start it; on this machine \`trellis down ${name} --keep-data\` stops a testnet and \`up\` resumes it`,
     )
   }
-  checkLimits(testnet)
+  checkResourceLimits(testnet)
   const expanded = expand(testnet, { derive: identities() })
   for (const node of expanded.nodes) for (const program of programsOf(node)) clientCommand(node, [program])
   const { direct, place } = await chooseNetwork(testnet, expanded, progress)

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { memoryBytes } from '../../api/quantity.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { readCpuTime } from '../../foundation/process-usage.ts'
-import { checkLimits, limitedMemoryBytes } from '../../operator/local/limits.ts'
+import { checkResourceLimits, limitedMemoryBytes } from '../../operator/local/limits.ts'
 import { readRecord } from '../../operator/local/record.ts'
 import { until } from '../support/network.ts'
 import { type CommandLine, commandLine, realNodes } from './command-line.ts'
@@ -43,7 +43,9 @@ test('a node that is asked without a pause gets only the CPU time of its limit',
     expect(bytes > memoryBytes('10Mi') && bytes < memoryBytes('512Mi'), `${bytes} bytes`).toBe(true)
   }
   expect(record().nodes[0]!.exits).toBeUndefined()
-  expect(() => checkLimits(record().testnet as Testnet, 'darwin')).toThrow('group miner has `resources.limits.cpu`')
+  expect(() => checkResourceLimits(record().testnet as Testnet, 'darwin')).toThrow(
+    'group miner has `resources.limits.cpu`',
+  )
 })
 
 test('a node with more memory than its limit is killed, and its record says why', async () => {

@@ -96,6 +96,17 @@ describe.skipIf(notInstallable)('a partition by the kernel', () => {
     await noRule()
   })
 
+  test('makes a reorg of an exact depth, also under another runner', { tags: 'full' }, async () => {
+    await chaos.apply('reorg', { faults: [{ name: 'fork', select: { names: ['miner-0'] }, reorg: { depth: 4 } }] })
+    await chaos.untilInForce('reorg')
+    const [runner] = await chaos.runners('reorg')
+    await remove(resources.pods, runner!.metadata, { gracePeriodSeconds: 0 })
+    const over = await chaos.untilOver('reorg', 400_000)
+    expect(over, JSON.stringify(over, null, 1)).toMatchObject({ phase: 'Passed' })
+    expect(judge(await chaos.record('reorg')).findings[0]!.value).toContain('miner-0 gave up 4 blocks')
+    await noRule()
+  })
+
   test('continues under another runner when its machine is drained', { tags: 'full' }, async () => {
     await apply('drained', { injector: 'kernel' })
     await chaos.untilInForce('drained')
