@@ -49,7 +49,10 @@ export function checkEffect(observations: Observations): Finding {
     window.failures.map(({ node, message }) => `${window.fault}: ${node}: ${message}`),
   )
   if (failures.length > 0)
-    return unmeasured('a fault could not be injected on all its targets', { limit, evidence: failures })
+    return unmeasured(`a fault could not be injected on all its targets: ${failures[0]}`, {
+      limit,
+      evidence: failures,
+    })
   const missing = record.experiment.faults.filter(
     ({ name }) => !windows.some(({ compiled }) => compiled.fault.name === name),
   )

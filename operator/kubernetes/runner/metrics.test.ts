@@ -43,6 +43,13 @@ test('counts renewals, and measures how far apart nodes got a fault', async () =
   expect(await holder.inForce('a', options)).toEqual(['row'])
 })
 
+test('passes on the counters with which a node answers, also those of a renewal', async () => {
+  const inner = { put: async () => 'counters', end: async () => undefined, inForce: async () => [] }
+  const holder = metered(new Set()).meters.metered<Item, string>(inner, new Map())
+  const put = () => holder.put('a', { id: 'row', endsAt: 1 }, options)
+  expect([await put(), await put()]).toEqual(['counters', 'counters'])
+})
+
 test('shows faults with their kind and their targets', async () => {
   const { meters } = metered(new Set())
   const fault = (name: string, state: FaultProgress['state']): FaultProgress => ({

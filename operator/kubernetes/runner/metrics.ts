@@ -60,17 +60,19 @@ export class RunnerMeters {
         this.#puts.set(fault, puts)
         const renews = puts.has(node)
         const renewals = this.#registered.get('trellis_runner_lease_renewals_total')
-        try {
-          await holder.put(node, item, options)
-        } catch (error) {
+        const status = await holder.put(node, item, options).catch(error => {
           if (renews) renewals.inc({ outcome: 'failed' })
           throw error
+        })
+        if (renews) {
+          renewals.inc({ outcome: 'renewed' })
+          return status
         }
-        if (renews) return renewals.inc({ outcome: 'renewed' })
         puts.set(node, this.#now())
         const times = [...puts.values()]
         const skewMs = times.reduce((a, b) => Math.max(a, b)) - times.reduce((a, b) => Math.min(a, b))
         this.#registered.get('trellis_runner_injection_skew_seconds').set({ fault }, skewMs / 1_000)
+        return status
       },
       end: (node, id, options) => holder.end(node, id, options),
       inForce: (node, options) => holder.inForce(node, options),
