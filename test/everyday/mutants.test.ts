@@ -17,8 +17,13 @@ test.each(Object.entries(bugs))('the planted bug %s fails its run', (name, { cau
   expect(findings.flatMap(finding => (finding.passed === false ? [finding.id] : []))).toContain(id)
 })
 
-test.each(['bans-for-its-clock', 'tight-import-timeout'])('the planted bug %s passes a pause', name => {
-  const { result, reason } = judge(recordOf(`${name}.pause-half.json.gz`))
+test.each([
+  ['bans-for-its-clock', 'pause-half'],
+  ['tight-import-timeout', 'pause-half'],
+  ['accuses-another', 'halves'],
+  ['accuses-another', 'kill-all'],
+])('the planted bug %s passes the older experiment %s', (name, experiment) => {
+  const { result, reason } = judge(recordOf(`${name}.${experiment}.json.gz`))
   expect(result, reason).toBe('passed')
 })
 

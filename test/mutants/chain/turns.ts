@@ -1,10 +1,12 @@
 // Validators propose in turn, and a block is final with the votes of more than two thirds in one round. As in Paxos, the proposer of a
 // later round hears a quorum first and repeats the block with the newest vote, so two rounds never decide differently.
 import type { Block } from './block.ts'
-import { Replica } from './replica.ts'
+import { type Message, Replica } from './replica.ts'
 
 /** A round without a decision ends after so many block intervals. */
 const ROUND_INTERVALS = 2
+/** A node compares a vote with so many earlier ones. */
+const KEPT_VOTES = 256
 
 interface Choice {
   readonly round: number
@@ -24,6 +26,8 @@ interface Ballot {
 export class Turns extends Replica {
   ballot: Ballot = { height: 1, round: 0 }
   readonly #heard = new Map<string, Ballot>()
+  /** The hash of the first vote that was heard, by validator, height and round. */
+  readonly #firstVotes = new Map<string, string>()
   /** Validators that voted twice, and that no block names yet. */
   #accused: readonly string[] = []
   #roundAt = Date.now()
@@ -110,13 +114,20 @@ export class Turns extends Replica {
     return this.ballot
   }
 
+  /** A turn that is due comes first. So both copies of a validator propose, and not only the faster one. */
+  override receive(message: Message): Message | undefined {
+    this.tick(Date.now())
+    return super.receive(message)
+  }
+
   override count(from: string, votes: unknown): void {
-    const [ballot, before] = [votes as Ballot, this.#heard.get(from)]
-    const [a, b] = [ballot.vote, before?.vote]
-    if (a && b && ballot.height === before?.height && a.round === b.round && a.block.hash !== b.block.hash) {
+    const ballot = votes as Ballot
+    const { height, vote } = ballot
+    if (vote && this.#firstVotes.getOrInsert(`${from} ${height} ${vote.round}`, vote.block.hash) !== vote.block.hash) {
       this.#accused = [...new Set([...this.#accused, from])]
       this.save('accused', this.#accused)
     }
+    if (this.#firstVotes.size > KEPT_VOTES) this.#firstVotes.delete(this.#firstVotes.keys().next().value!)
     this.#heard.set(from, ballot)
     const below = this.chain[ballot.height - 1]
     if (below?.signers && below.hash === ballot.signed) below.signers = [...new Set([...below.signers, from])]
