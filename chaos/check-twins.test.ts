@@ -59,3 +59,11 @@ test.each([
     message ? [expect.stringContaining(message)] : [],
   )
 })
+
+test('refuses a selection that names a twin, instead of acting on the other names alone', () => {
+  const nodes = [...nodesOf(4, 1), { name: 'twin-0', group: 'twin', role: 'twin', region: 'default' }]
+  const kill = { twins: undefined, kill: {}, select: { names: ['v-1', 'twin-0'] } }
+  expect(checkAgainst(experimentOf(kill), 'net', nodes)).toMatchObject([
+    { message: expect.stringContaining('`twin-0` names twins') },
+  ])
+})

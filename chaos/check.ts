@@ -9,6 +9,7 @@ import { MAX_FAULT_MS } from '../api/experiment.ts'
 import { isFirst, resolveExperiment, writtenName } from '../api/experiment-values.ts'
 import { didYouMean } from '../api/explain.ts'
 import { nameOfAction } from '../api/fault-actions.ts'
+import { isTwin } from '../api/roles.ts'
 import { MAX_RUN_NODES } from '../api/run.ts'
 import { milliseconds } from '../api/units.ts'
 import { pluralIs, secondsText } from '../foundation/format.ts'
@@ -44,17 +45,21 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
       message: `\`${spec.testnet}\` is not the selected testnet, \`${testnet}\``,
       fix: `write \`testnet: ${testnet}\` or select the other testnet`,
     })
+  const selectable = nodes.filter(node => !isTwin(node))
   const known = {
-    groups: unique(nodes.map(({ group }) => group)),
-    roles: unique(nodes.map(({ role }) => role)),
+    groups: unique(selectable.map(({ group }) => group)),
+    roles: unique(selectable.map(({ role }) => role)),
     regions: unique(nodes.map(({ region }) => region)),
-    names: nodes.map(({ name }) => name),
+    names: selectable.map(({ name }) => name),
   }
-  const unknown = (path: Path, what: string, value: string, valid: readonly string[]): RuleViolation => ({
-    path,
-    message: `the testnet has no ${what} \`${value}\``,
-    fix: didYouMean(value, valid) ?? `it has ${valid.slice(0, 16).join(', ')}${valid.length > 16 ? ', ...' : ''}`,
-  })
+  const unknown = (path: Path, what: string, value: string, valid: readonly string[]): RuleViolation =>
+    nodes.some(node => isTwin(node) && [node.name, node.group, node.role].includes(value))
+      ? { path, message: `\`${value}\` names twins, which an experiment cannot select`, fix: 'name their validators' }
+      : {
+          path,
+          message: `the testnet has no ${what} \`${value}\``,
+          fix: didYouMean(value, valid) ?? `it has ${valid.slice(0, 16).join(', ')}${valid.length > 16 ? ', ...' : ''}`,
+        }
   const unknownIn = (select: Criteria, path: Path): RuleViolation[] =>
     (['groups', 'roles', 'regions', 'names'] as const).flatMap(criterion =>
       (select[criterion] ?? []).flatMap((value, position) =>
@@ -65,7 +70,7 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
     )
   for (const { path, select } of nodeLimitsOf(experiment)) {
     const wrong = unknownIn(select, [...path, 'select'])
-    const isEmpty = wrong.length === 0 && matchingNodes(nodes.filter(isHonest), select).length === 0
+    const isEmpty = wrong.length === 0 && matchingNodes(selectable.filter(isHonest), select).length === 0
     violations.push(...wrong, ...(isEmpty ? [noMatch(path)] : []))
   }
   const all = compile(resolveExperiment(experiment), nodes)
