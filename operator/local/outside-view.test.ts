@@ -40,6 +40,13 @@ describe('a testnet of this machine', () => {
     expect(holding(seen)).toEqual(['Provisioned', 'Connected', 'Finalizing'])
   })
 
+  test('does not report a dormant twin as a node without a branch', () => {
+    const net = record({ a: 'ready', twin: 'ready' })
+    Object.assign(net.nodes[1]!, { role: 'twin' })
+    const seen = seenTestnet(net, round(1_000, ['a', status('a', 10)]))
+    expect(seen).toMatchObject({ nodes: [{ name: 'a' }], desired: 1, ready: 1 })
+  })
+
   test('with a silent node is not Provisioned', () => {
     const seen = seenTestnet(record({ a: 'ready', b: 'paused' }), round(1, ['a', status('a', 10)], ['b', null]))
     expect(seen).toMatchObject({ desired: 2, ready: 1, heights: [{ head: 10, finalized: 4 }] })

@@ -1,4 +1,5 @@
 // Collects the values of the metrics in api/metrics/testnet.ts for a testnet of this machine. Pure.
+import { isTwin } from '../../api/roles.ts'
 import { BranchNames } from '../../chaos/branches.ts'
 import type { RunOutcome } from '../outside-metrics.ts'
 import { experimentPhaseOf } from '../run-phase.ts'
@@ -18,7 +19,7 @@ export function seenTestnet(
   now: Observation,
   names = new BranchNames(),
 ): SeenTestnet {
-  const joined = nodes.filter(({ joins }) => !joins)
+  const joined = nodes.filter(node => !node.joins && !isTwin(node))
   const answered = [...now.nodes.values()].flatMap(status => status ?? [])
   return {
     namespace: LOCAL_NAMESPACE,

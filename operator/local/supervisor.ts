@@ -1,5 +1,6 @@
 // Supervises all node processes of a testnet and writes its record. Requests of other processes arrive through control.ts.
 
+import { isTwin } from '../../api/roles.ts'
 import type { ProcessAct } from '../../chaos/runner/target.ts'
 import { pluralIs } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -99,8 +100,10 @@ export class Supervisor {
       if (signal.aborted || this.#stopping) throw new LocalError('interrupted', 'interrupted', 'run it again')
       const unsettled = nodes.filter(node => node.state !== 'ready' && !cannotRun(node))
       if (unsettled.length === 0) {
-        const [first] = nodes
-        if (nodes.some(node => node.state === 'ready') || first === undefined) break
+        // A dormant twin is ready although it has not tried to start its client.
+        const working = nodes.filter(node => !isTwin(node))
+        const [first] = working
+        if (working.some(node => node.state === 'ready') || first === undefined) break
         const { name } = this.#base
         const reason = first.reason ?? 'no reason given'
         throw new LocalError(

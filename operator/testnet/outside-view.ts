@@ -12,7 +12,7 @@ interface SeenNode {
 export interface SeenTestnet {
   readonly namespace: string
   readonly testnet: string
-  /** All nodes of the spec that have joined. */
+  /** All nodes of the spec that have joined, except twins, which follow no branch. */
   readonly nodes: readonly SeenNode[]
   readonly desired: number
   readonly ready: number
