@@ -152,7 +152,7 @@ export class Supervisor {
   }
 
   #changed(): void {
-    if (!this.#wasReady && this.record.nodes.some(node => node.state === 'ready')) {
+    if (!this.#wasReady && this.record.nodes.some(node => node.state === 'ready' && !isTwin(node))) {
       this.#wasReady = true
       keepFromNowOn(this.#options.folder)
     }

@@ -253,7 +253,8 @@ describe('with a running testnet', () => {
 test('nodes that cannot run: `up` shows their errors and leaves nothing', async () => {
   const cli = commandLine()
   try {
-    cli.file('a.yaml', testnetYaml('net', { refuse: 2 }))
+    // A twin is ready without having tried, so it does not count.
+    cli.file('a.yaml', `${testnetYaml('net', { refuse: 2 })}    - { name: good, role: twin, twinOf: refuse }\n`)
     for (const flags of [[], ['--detach']]) {
       const { code, stderr } = await cli.run('up', 'a.yaml', ...flags)
       expect(stderr).toMatch(/no node of net can run; refuse-0: port 7 is taken; correct that and run it again/)
