@@ -106,6 +106,7 @@ test.each([
   ['{name: a, duration: 1s, clock: {ahead: 1s, behind: 1s}}', 'a clock cannot be ahead and behind'],
   ['{name: a, duration: 1s, clock: {ahead: 2h}}', 'must be at most 1h'],
   ['{name: a, duration: 1s, kill: {unsynced: lost}}', 'write `powerLoss: {}`'],
+  ['{name: a, run: {command: [curl, "{miner-0.api}"]}}', 'run.command[1]: `{miner-0.api}` would not be replaced'],
   ['{name: a, powerLoss: {}}', 'needs a duration'],
   ['{name: a, duration: 1s, disk: {full: false}}', 'does not say what is wrong with the disk'],
   ['{name: a, duration: 1s, disk: {full: true, damage: {file: a, how: flip}}}', 'cannot be combined with `full`'],

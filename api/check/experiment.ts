@@ -33,7 +33,27 @@ export const checkExperiment = (experiment: ChaosExperiment): RuleViolation[] =>
   ...checkFaults(experiment),
   ...checkApart(experiment),
   ...checkNamesOfChecks(experiment),
+  ...checkPlaceholders(experiment),
 ]
+
+/** A word such as `{miner-0.api}`. Unlike a client's command, that of a step or check would get it as it is, and fail a healthy chain. */
+const NODE_PLACEHOLDER = /^\{[a-z][a-z0-9-]*-\d+\.[a-z0-9.-]+\}$/
+
+const checkPlaceholders = ({ spec }: ChaosExperiment): RuleViolation[] =>
+  [
+    ...spec.faults.map(({ run }, index) => ({ path: ['spec', 'faults', index, 'run'], command: run?.command ?? [] })),
+    ...(spec.heal.checks ?? []).map(({ command }, index) => ({ path: ['spec', 'heal', 'checks', index], command })),
+  ].flatMap(({ path, command }) =>
+    command.flatMap((word, index) =>
+      NODE_PLACEHOLDER.test(word)
+        ? {
+            path: [...path, 'command', index],
+            message: `\`${word}\` would not be replaced: steps and checks have no placeholders`,
+            fix: 'let the program read a variable of `trellis env`, such as TRELLIS_MINER_0_RPC_URL for the node miner-0',
+          }
+        : [],
+    ),
+  )
 
 const checkNamesOfChecks = ({ spec }: ChaosExperiment): RuleViolation[] =>
   (spec.heal.checks ?? []).flatMap(({ name }, index, all) =>
