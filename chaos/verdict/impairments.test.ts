@@ -127,7 +127,15 @@ test.each<[string, string, RegExp, RecordChange]>([
   expect(judgeWith(change)).toMatchObject({ result, reason: expect.stringMatching(reason) })
 })
 
+const sparesC: RecordChange = record => {
+  for (const entry of record.windows.flatMap(({ machines = [] }) => machines))
+    if (entry.node === 'c') Object.assign(entry, { failedCalls: 0 })
+}
+const failsAtB = (errors: number) => all(leased({ ...disk, errors }, ['b', 'c'], { failedCalls: 3 }), sparesC)
+
 test.each<[string, boolean | null, string, RecordChange]>([
+  ['random errors that spare a node', true, 'disk of b: 3 calls failed, and none of c', failsAtB(0.2)],
+  ['certain errors that spare a node', false, 'c: 0 calls failed', failsAtB(1)],
   ['a full disk', true, 'disk of b: 3 calls failed', full],
   ['a slow disk', true, 'disk of b: 3 calls delayed', slow],
   ['a disk without calls', false, 'b: 0 calls failed', leased({ ...disk, errors: 0.5 }, ['b'], {})],
