@@ -18,7 +18,7 @@ import {
   testnet,
   withoutEvents,
 } from '../../test/fixtures/chaos/record-changes.ts'
-import { names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { healthySample, names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
 
 const nothing: RecordChange = () => {}
 const turns = testnet({ blocks: 'turns' })
@@ -34,6 +34,17 @@ const lightweightD: RecordChange = run => void Object.assign(run.testnet.nodes[3
 const ofNodes = (names: string[], figure: NodeLimit['figure'], range: object): PhaseLimits => ({
   nodes: [{ select: { names }, figure, ...range }],
 })
+/** During the cut the answers of c, which always has the highest head, have the age that `ageAt` returns. */
+const oldAnswers =
+  (ageAt: (at: number) => number): RecordChange =>
+  run => {
+    run.samples = run.samples.map(sample => {
+      const { round, at, node } = sample
+      return node === 'c' && at > 25_000 && at < 39_000 ? healthySample(round, at - ageAt(at), node) : sample
+    })
+  }
+const polledC = oldAnswers(() => 2_500)
+const frozenC = oldAnswers(at => at - 25_000)
 const anyLag = { lag: { atMost: 50 } }
 
 // During the cut the chain grows at 46 % of its rate, and a, b, c and d produce 5, 3, 5 and 2 blocks.
@@ -84,6 +95,14 @@ test.each<[PhaseLimits, string, boolean | null, RecordChange]>([
   [ofNodes(['d'], 'lag', { atMost: 50 }), 'that node is silent', null, silentD(25_000, 30_000)],
   [ofNodes(['a', 'd'], 'lag', { atMost: 0 }), 'one of them is killed', true, killedD],
   [ofNodes(['d'], 'lag', { atMost: 0 }), 'that node is killed', null, killedD],
+  [ofNodes(['c'], 'lag', { atMost: 0 }), 'it leads, but its answers are old', true, polledC],
+  [ofNodes(['d'], 'lag', { atMost: 4 }), 'it lags, and answers of another node are old', false, polledC],
+  [ofNodes(['c'], 'lag', { atLeast: 1 }), 'only its answers are old', null, polledC],
+  [ofNodes(['c'], 'lag', { atLeast: 4 }), 'old answers cannot hide that much', false, polledC],
+  [ofNodes(['c'], 'lag', { atMost: 0 }), 'its companion repeats one answer', null, frozenC],
+  [{ lag: { atLeast: 6 } }, 'all answers are of one moment', false, nothing],
+  [{ lag: { atLeast: 6 } }, 'an old answer may hide one block', null, polledC],
+  [ofNodes(['twin-0'], 'lag', { atMost: 0 }), 'it selects no node', null, nothing],
   [ofNodes(['d'], 'finalityLag', { atLeast: 3 }), 'nothing is finalized', true, nothing],
   [ofNodes(['d'], 'finalityLag', { atMost: 3 }), 'nothing is finalized', false, nothing],
   [ofNodes(['d'], 'reorgDepth', { atMost: 0 }), 'its reorg comes after the fault', true, nothing],
@@ -130,6 +149,25 @@ test('each phase has the figures of its own time', () => {
     { ms: 20_000, finalized: 0, lag: 5, finalityLag: 17, longestPauseMs: 2_000, producers: producers(5, 3, 5, 2) },
     { ms: 19_850, finalized: 24, lag: 5, finalityLag: 27, blockRate: 1, producers: producers(5, 5, 4, 5) },
   ])
+})
+
+test('blocks that all nodes lose count neither as missed before the faults, nor against the rate after them', () => {
+  const regrown = samplesOf(times.gone, Infinity, names, status => {
+    const height = status.head.height - 25
+    const hashAt = (at: number): string => `${at > 4 ? 'n' : 'm'}${at}`
+    const recent = Array.from({ length: height }, (_, depth) => hashAt(height - depth))
+    Object.assign(status, { head: { hash: hashAt(height), height }, recent })
+  })
+  const { phases } = judgeWith(all(testnet({ blocks: 'slots' }), regrown, silent(30_000, 41_200, names)))
+  expect(phases[0]!.missedSlots).toBe(0)
+  expect(phases[2]!.blockRate).toBeCloseTo(0.95, 1)
+})
+
+test('a node that is stuck on the chain of the others is named with its lag', () => {
+  const stuck = samplesOf(times.gone, Infinity, ['d'], status => {
+    Object.assign(status, { head: { hash: 'm20', height: 20 }, recent: ['m20'] })
+  })
+  expect(finding('one-head', stuck).evidence).toEqual([expect.stringContaining('c, d (29 blocks behind)')])
 })
 
 const heldUntil =

@@ -6,6 +6,7 @@ import { percentText, plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { Reachability, TimeSpan } from '../connectivity.ts'
 import { matchingNodes } from '../select.ts'
+import { hiddenLagIn, staleAnswersIn } from './lag.ts'
 import { blocksIn, nodeFigures } from './node-figures.ts'
 import type { Observations } from './observations.ts'
 import { emptySlotsIn, type UsageFigure, usersOf } from './phase-figures.ts'
@@ -47,9 +48,15 @@ const limitChecks: { readonly [Name in keyof Limits]: (limit: Limits[Name], judg
     const text = `${finalized > 0 ? `${plural(finalized, 'height')} finalized` : 'nothing finalized'}, expected "${limit}"`
     return [doubted({ holds: finalized > 0 === (limit === 'advances'), text }, finalized === 0 ? lasting : [])]
   },
-  lag: (limit, { phase: { lag }, silences }) => [
-    doubted(inRange(lag, limit, 'largest lag', blockText), dependsOnMore(lag, limit) ? silences : []),
-  ],
+  lag: (limit, { phase: { lag }, observations, spans, silences }) => {
+    const answer = unlessHidden(
+      inRange(lag, limit, 'largest lag', blockText),
+      lag,
+      limit,
+      hiddenLagIn(observations, spans),
+    )
+    return [doubted(answer, dependsOnMore(lag, limit) ? [...silences, ...staleAnswersIn(observations, spans)] : [])]
+  },
   blockRate: (limit, { phase: { blockRate, ms }, observations: { record }, lasting }) => {
     const blocks = hasRotation(record.testnet) ? undefined : ms / record.testnet.blockIntervalMs
     return [
@@ -141,6 +148,12 @@ function doubted(answer: LimitAnswer, gaps: readonly Silence[]): LimitAnswer {
   return nodes.length > 0 ? { holds: null, text: `${answer.text}, but ${listed(nodes)} did not answer` } : answer
 }
 
+/** A lag below its lower limit does not fail if `hidden` more blocks would reach that. */
+const unlessHidden = (answer: LimitAnswer, lag: number | null, { atLeast = 0 }: Bounds, hidden: number): LimitAnswer =>
+  lag !== null && lag < atLeast && lag + hidden >= atLeast
+    ? { holds: null, text: `${answer.text}; it may have been ${lag + hidden} between two answers` }
+    : answer
+
 /** Whether a higher value could give another answer. */
 const dependsOnMore = (value: number | null, { atLeast = 0, atMost }: Bounds): boolean =>
   value !== null && (value < atLeast || (atMost !== undefined && value <= atMost))
@@ -166,13 +179,18 @@ function checkNodes(limit: NodeLimit, { phase, observations, spans, silences }: 
   // Shares of so many blocks vary by chance.
   const total = limit.figure === 'blockShare' ? blocksIn(phase) : undefined
   const selected = matchingNodes(observations.nodes, limit.select).map(({ name }) => name)
+  if (selected.length === 0) return [{ holds: null, text: `${what}: the limit selects no node that is judged` }]
   // A selection cannot leave out the nodes that the seed chose for a kill.
   const running = selected.filter(node => !wasDown(observations, node, spans))
   const names = running.length > 0 ? running : selected
+  const isLag = limit.figure === 'lag'
+  const hidden = isLag ? hiddenLagIn(observations, spans) : 0
+  const gaps = isLag ? [...silences, ...staleAnswersIn(observations, spans)] : silences
   const answers = names.map(node => {
     const value = values(node)
-    const missing = isSampled && dependsOnMore(value, limit) ? silences.filter(silence => silence.node === node) : []
-    return doubted(inRange(value, limit, `${what} of ${node}`, text, total), missing)
+    const missing = isSampled && dependsOnMore(value, limit) ? gaps.filter(gap => gap.node === node) : []
+    const answer = inRange(value, limit, `${what} of ${node}`, text, total)
+    return doubted(unlessHidden(answer, value, limit, hidden), missing)
   })
   const others = answers.filter(({ holds }) => holds !== true)
   if (others.length > 0 || names.length === 1) return others.length > 0 ? others : answers

@@ -3,9 +3,9 @@ import type { NodeLimit } from '../../api/phase-limits.ts'
 import type { PhaseFigures } from '../../api/verdict.ts'
 import { byteText, percentText, plural } from '../../foundation/format.ts'
 import type { TimeSpan } from '../connectivity.ts'
+import { lagIn } from './lag.ts'
 import type { Observations } from './observations.ts'
 import { finalityLagIn, type UsageFigure } from './phase-figures.ts'
-import { lagIn } from './phases.ts'
 import { deepestReorgs } from './reorg-depth.ts'
 
 interface NodeFigure {

@@ -1,7 +1,7 @@
 // Finding 4: all nodes on one head, which stays stable while the chain grows.
 import type { Finding } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
-import { highestHead, isOneHead, type SampleRound } from '../convergence.ts'
+import { highestHead, isOneHead, MAX_LAG_BLOCKS, type SampleRound } from '../convergence.ts'
 import { sampleIntervalMs } from '../run-length.ts'
 import { expectedBlocks } from './baseline.ts'
 import { healMoment } from './heal-moment.ts'
@@ -54,8 +54,15 @@ export function checkOneHead(observations: Observations): Finding {
   const last = after.at(-1)!
   const watched = last.at - faults.to
   const groups = chainGroups(observations, last)
+  const memberText = (node: string, head: number): string => {
+    const behind = head - last.digests.get(node)!.head.height
+    return behind > MAX_LAG_BLOCKS ? `${node} (${plural(behind, 'block')} behind)` : node
+  }
   const evidence = [
-    ...groups.map(({ height, hash, members }) => `${height} ${shortHash(hash)}: ${members.join(', ')}`),
+    ...groups.map(
+      ({ height, hash, members }) =>
+        `${height} ${shortHash(hash)}: ${members.map(node => memberText(node, height)).join(', ')}`,
+    ),
     ...(last.silent.length > 0 ? [`no answer: ${last.silent.join(', ')}`] : []),
   ]
   const fields = { limit, figures: { watchedMs: watched, headGroups: groups.length }, evidence }

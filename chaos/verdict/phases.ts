@@ -3,8 +3,9 @@ import { isFinalByVotes } from '../../api/promises.ts'
 import type { PhaseFigures } from '../../api/verdict.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import { highestHead } from '../convergence.ts'
-import { madeAfter } from './block-history.ts'
+import { lastChain, madeAfter } from './block-history.ts'
 import { heightAt } from './healing.ts'
+import { lagIn } from './lag.ts'
 import type { Observations, RunRound, Window } from './observations.ts'
 import {
   emptySlotsIn,
@@ -28,8 +29,12 @@ export function phasesOf(observations: Observations): PhaseFigures[] {
   const of = (name: string, spans: readonly TimeSpan[], nodes?: readonly string[]): PhaseFigures =>
     phaseOf(observations, name, spans, nodes)
   if (!faults) return [of('before', [{ from: began, to: Math.min(injecting, ended) }])]
+  const steady = [{ from: began, to: injecting }]
+  // A slot whose block a fault took later was not missed before the faults.
+  const finalChain = lastChain(observations.blocks, observations.before)
+  const missedSlots = emptySlotsIn({ ...observations, finalChain, ended: injecting }, steady)?.length ?? null
   return [
-    of('before', [{ from: began, to: injecting }]),
+    { ...of('before', steady), missedSlots },
     of('during', inForce(windows)),
     of('after', [{ from: faults.to, to: ended }]),
   ]
@@ -86,12 +91,6 @@ export function phaseOf(
   }
 }
 
-/** Returns the largest distance of one of the nodes from the highest head; null when none of them answered. */
-export function lagIn(observations: Observations, spans: readonly TimeSpan[], nodes: readonly string[]): number | null {
-  const lags = spans.flatMap(span => roundsIn(observations, span)).flatMap(round => lagOf(round, nodes) ?? [])
-  return lags.length > 0 ? Math.max(...lags) : null
-}
-
 /** Returns the growth of the highest chain over all rounds in the spans. In a round without any answer it has its last known height. */
 function blockRateIn({ rounds, record }: Observations, spans: readonly TimeSpan[]): number | null {
   let [blocks, ms] = [0, 0]
@@ -99,7 +98,9 @@ function blockRateIn({ rounds, record }: Observations, spans: readonly TimeSpan[
     const inside = rounds.filter(({ at }) => at >= from && at < to)
     const [first, last] = [inside[0], inside.at(-1)]
     if (!first || !last || !rounds.some(({ at, views }) => at <= first.at && views.length > 0)) continue
-    blocks += heightAt(rounds, last.at) - heightAt(rounds, first.at)
+    // Nodes that were all down may come back with a shorter chain, which then grows from there.
+    const back = first.views.length === 0 ? inside.find(({ silent }) => silent.length === 0) : undefined
+    blocks += heightAt(rounds, last.at) - Math.min(heightAt(rounds, first.at), back ? highestHead(back) : Infinity)
     ms += last.at - first.at
   }
   return ms > 0 ? (Math.max(0, blocks) * record.testnet.blockIntervalMs) / ms : null
@@ -108,15 +109,6 @@ function blockRateIn({ rounds, record }: Observations, spans: readonly TimeSpan[
 /** Clients that report no final block may have none. */
 const hasFinality = ({ record, rounds }: Observations): boolean =>
   isFinalByVotes(record.testnet.finality) || (record.testnet.finality === 'reported' && highestFinalized(rounds) > 0)
-
-const roundsIn = ({ rounds }: Observations, { from, to }: TimeSpan): RunRound[] =>
-  rounds.filter(({ at, views }) => at >= from && at < to && views.length > 0)
-
-/** undefined when none of the nodes answered. */
-const lagOf = (round: RunRound, nodes: readonly string[]): number | undefined => {
-  const heights = round.views.filter(({ name }) => nodes.includes(name)).map(({ height }) => height)
-  return heights.length > 0 ? highestHead(round) - Math.min(...heights) : undefined
-}
 
 /**
  * Heights finalized by any node in the time, according to the samples; null when there are too few. Earlier votes may still

@@ -5,7 +5,7 @@ import { includedAt } from './canaries.ts'
 import { isSimulatedAncestor, type SimulatedBlock } from './ledger.ts'
 import type { SimulatedNode } from './node.ts'
 import type { Simulation, TrueFinding } from './simulation.ts'
-import { CPU_SHARE, DISK_BYTES, MEMORY_BYTES, type Sighting, USAGE_EVERY_MS } from './watcher.ts'
+import { CPU_SHARE, DISK_BYTES, MEMORY_BYTES, PROMPT_MS, type Sighting, USAGE_EVERY_MS } from './watcher.ts'
 
 export interface SimulatedPhase {
   readonly from: number
@@ -73,6 +73,9 @@ const largestOfRounds =
     return Math.max(0, ...rounds.filter(round => isIn(phase, round[0]!.at)).map(figure))
   }
 
+/** Only answers of one moment show the true lag. */
+const hasPromptAnswers = ({ watcher }: Simulation): boolean => watcher.answers.ms[1] <= PROMPT_MS
+
 const roundAt = ({ rounds }: Simulation, time: number) => rounds.findLast(({ at }) => at <= time) ?? rounds[0]!
 const madeIn = ({ network }: Simulation, phase: SimulatedPhase): SimulatedBlock[] =>
   network.blocks.filter(({ madeAt }) => isIn(phase, madeAt))
@@ -108,6 +111,7 @@ export const phaseLimitDraws: { readonly [Name in keyof PhaseLimits]-?: Draw<Non
     return { limit: isSure === isKept ? 'advances' : 'stalls', broken: isKept ? undefined : isPlain ? 'plain' : 'true' }
   },
   lag: (simulation, phase) => {
+    if (!hasPromptAnswers(simulation)) return undefined
     const lagOf = largestOfRounds(simulation, round => {
       const own = round.filter(({ node }) => phase.lagging?.includes(node) ?? true)
       return Math.max(...round.map(({ head }) => head.height)) - Math.min(...own.map(({ head }) => head.height))
@@ -177,6 +181,7 @@ export const phaseLimitDraws: { readonly [Name in keyof PhaseLimits]-?: Draw<Non
     return atMost(simulation, [0.99 * busiest, 1.01 * busiest], 0.01)
   },
   nodes: (simulation, phase) => {
+    if (!hasPromptAnswers(simulation)) return undefined
     const { name } = simulation.chance.pick(phase.lagging ?? simulation.network.nodes)
     const lagOf = largestOfRounds(simulation, round => {
       const own = round.find(({ node }) => node.name === name)

@@ -10,7 +10,7 @@ import type { SimulatedNetwork } from './network.ts'
 import { hasLightRole, type SimulatedNode } from './node.ts'
 
 /** Longest time of an answer without problems, milliseconds. */
-const PROMPT_MS = 40
+export const PROMPT_MS = 40
 
 /** The runner does not read so many blocks below the common head again. */
 const TIP_BLOCKS = 4
