@@ -87,8 +87,20 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
       })
       return leasedActuator(target.testnet.attackers ?? [], attackStore(target.nodes, window), order, context)
     }
+    case 'cpu': {
+      // A node under the limit may be too slow to handle the request that lifts it, so its lease ends with the fault.
+      const end = (): number =>
+        window.injectedAt === null ? context.now() + window.plannedEnd - window.plannedStart : window.plannedEnd
+      const item = (_node: string, endsAt: number) => ({ ...action, id, endsAt: Math.min(endsAt, Math.ceil(end())) })
+      // Only the counters at the end can show that the limit never stopped the node.
+      const put: typeof target.machines.put = async (...args) => {
+        const status = await target.machines.put(...args)
+        return status?.stoppedMs ? status : undefined
+      }
+      const store = { put, end: target.machines.end.bind(target.machines) }
+      return leasedActuator(targets, store, item, context, (node, status) => setMachineCounters(window, node, status))
+    }
     case 'clock':
-    case 'cpu':
     case 'disk': {
       const item = (_node: string, endsAt: number): MachineFault => ({ ...action, id, endsAt })
       if (action.kind === 'clock') return leasedActuator(targets, target.machines, item, context)

@@ -1,30 +1,23 @@
 import { expect, test } from 'vitest'
+import type { FaultAction } from '../../api/fault-actions.ts'
 import type { FaultWindow } from '../../api/run.ts'
 import { type CompiledFault, compile } from '../matrix.ts'
 import { type FaultContext, runFault } from './fault.ts'
 import type { ChaosTarget } from './target.ts'
 
 const nodes = ['a', 'b', 'c'].map(name => ({ name, group: 'miner', role: 'miner' as const, region: 'here', weight: 1 }))
-const [clock] = compile(
-  {
-    seed: 'test',
-    faults: [
-      { name: 'fast', atMs: 0, durationMs: 300, select: { names: ['b'] }, action: { kind: 'clock', offsetMs: 900 } },
-    ],
-  },
-  nodes,
-) as [CompiledFault]
 
-test('a node that comes back gets a fault again only where the fault is aimed at it', async () => {
-  const skewed: string[] = []
-  const machines: ChaosTarget['machines'] = {
-    put: async node => void skewed.push(node),
-    end: async () => undefined,
-    inForce: async () => [],
-  }
+/** Runs a fault on b for 300 ms, and returns its window. */
+async function runOnB(
+  action: FaultAction,
+  machines: Partial<ChaosTarget['machines']>,
+  more: Partial<FaultContext> = {},
+) {
+  const faults = [{ name: 'test', atMs: 0, durationMs: 300, select: { names: ['b'] }, action }]
+  const [compiled] = compile({ seed: 'test', faults }, nodes) as [CompiledFault]
   const plannedStart = Date.now()
   const window: FaultWindow = {
-    fault: 'fast',
+    fault: 'test',
     plannedStart,
     plannedEnd: plannedStart + 300,
     injectedAt: null,
@@ -35,12 +28,10 @@ test('a node that comes back gets a fault again only where the fault is aimed at
     failures: [],
     counters: [],
   }
-  /** Who had the fault when every node had come back once. */
-  const renewed = Promise.withResolvers<string[]>()
   const context: Partial<FaultContext> = {
     target: { machines } as ChaosTarget,
     window,
-    id: 'run/fast',
+    id: 'run/test',
     now: Date.now,
     isStopped: () => false,
     isDown: () => false,
@@ -49,11 +40,52 @@ test('a node that comes back gets a fault again only where the fault is aimed at
     save: async () => {},
     onLasting: () => {},
     onState: () => {},
-    onRenewal: renew => {
-      if (renew) renewed.resolve(Promise.all(['a', 'b', 'c'].map(renew)).then(() => [...skewed]))
-    },
+    onRenewal: () => {},
+    ...more,
   }
-  await runFault(clock, window, context as FaultContext, new AbortController().signal)
+  await runFault(compiled, window, context as FaultContext, new AbortController().signal)
+  return window
+}
+
+test('a node that comes back gets a fault again only where the fault is aimed at it', async () => {
+  const skewed: string[] = []
+  /** Who had the fault when every node had come back once. */
+  const renewed = Promise.withResolvers<string[]>()
+  const window = await runOnB(
+    { kind: 'clock', offsetMs: 900 },
+    { put: async node => void skewed.push(node), end: async () => undefined },
+    {
+      onRenewal: renew => {
+        if (renew) renewed.resolve(Promise.all(['a', 'b', 'c'].map(renew)).then(() => [...skewed]))
+      },
+    },
+  )
   expect(await renewed.promise).toEqual(['b', 'b'])
   expect(window).toMatchObject({ injectedAt: expect.any(Number), endedAt: expect.any(Number), failures: [] })
 })
+
+const cpu = { kind: 'cpu', milliCores: 10 } as const
+const neverStopped = { id: 'run/test', since: 1, delayedCalls: 0, failedCalls: 0, stoppedMs: 0, cpuMs: 10 }
+
+test('the lease of a CPU limit ends with the fault', async () => {
+  const ends: number[] = []
+  const window = await runOnB(
+    cpu,
+    { put: async (_node, { endsAt }) => void ends.push(endsAt), end: async () => undefined },
+    { onRenewal: renew => void renew?.('b') },
+  )
+  expect(ends[0]).toBeGreaterThanOrEqual(window.plannedStart + 300)
+  expect(ends[0]).toBeLessThanOrEqual(window.plannedEnd)
+  expect(ends[1]).toBe(window.plannedEnd)
+})
+
+test.each([
+  ['its start', undefined, 0],
+  ['its end', neverStopped, 1],
+])(
+  'counters of a CPU limit without a stop count only from its end: the last are from %s',
+  async (_, atEnd, recorded) => {
+    const window = await runOnB(cpu, { put: async () => neverStopped, end: async () => atEnd })
+    expect(window.machines ?? []).toHaveLength(recorded)
+  },
+)
