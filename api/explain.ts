@@ -34,14 +34,17 @@ export function explain(issue: Issue, schema: z.ZodType, document: unknown, hint
       const expected = typeName(issue.expected)
       const fields = issue.expected === 'object' ? fieldsAt(schema, path) : []
       const plain = fields.length > 0 ? `its fields are ${list(fields)}` : `write ${expected}`
-      return violation(`expected ${title ?? expected}, got ${nameOf(value)}`, fix || plain)
+      const isEmpty =
+        value === null && typeof path.at(-1) === 'string' && schemaAt(schema, path)?.safeParse({}).success === true
+      const empty = isEmpty ? `write \`${path.at(-1)}: {}\`` : ''
+      return violation(`expected ${title ?? expected}, got ${nameOf(value)}`, fix || empty || plain)
     }
     case 'invalid_value': {
       const values = issue.values.map(String)
       const fix =
         hint(path, value) ??
         didYouMean(String(value), values) ??
-        (values.length === 1 ? `write ${list(values)}` : `choose one of ${list(values)}`)
+        (values.length === 1 ? `write ${list(values)}` : 'choose one of them')
       return violation(`${quote(value)} is not one of ${list(values)}`, fix)
     }
     case 'too_small': {
@@ -61,7 +64,7 @@ export function explain(issue: Issue, schema: z.ZodType, document: unknown, hint
         write || 'correct its name',
       )
     case 'custom':
-      return violation(`${quote(value)} ${issue.message}`, write)
+      return violation(nameOf(value) === 'fields' ? issue.message : `${quote(value)} ${issue.message}`, write)
     default:
       return violation(issue.message, write)
   }

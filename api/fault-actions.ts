@@ -354,7 +354,7 @@ const actionTypes = {
   cpu: define({
     meaning: 'Gives each of the selected nodes only a share of a core.',
     schema: z.strictObject({
-      limit: cpu({ min: '10m', max: '64' }).describe(
+      limit: cpu({ min: '10m', max: '8' }).describe(
         'The most CPU time that a node gets: `50m` is a twentieth of a core.',
       ),
     }),

@@ -9,6 +9,8 @@ const blocks = z.int().min(0).max(1_000_000)
 const rate = z.number().min(0).max(1_000_000)
 
 const MAX_NODE_LIMITS = 16
+/** A smaller number for memory was not meant as bytes. */
+const MIN_PLAIN_BYTES = 1_000_000
 
 /** A lower limit, an upper limit, or both. `parse` reads their unit. */
 function between<S extends z.ZodType>(value: S, parse: (given: z.infer<S>) => number, meaning: string) {
@@ -34,7 +36,7 @@ const shareRange = (meaning: string) => between(percent(), percentage, meaning)
 const ON_LINUX = 'Measured on Linux, and not in a simulated run.'
 const usageFields = {
   memory: between(
-    bytes(),
+    bytes().refine(size => typeof size === 'string' || size >= MIN_PLAIN_BYTES, 'has no unit, and no node is so small'),
     byteCount,
     `Peak resident memory of each node, or of each client without its companion. ${ON_LINUX}`,
   ),

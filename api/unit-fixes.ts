@@ -27,6 +27,8 @@ const size =
   (digits, letters) => {
     const [, prefix, i] = /^([kmgt]?)(i?)(?:b|bytes?|)$/.exec(letters) ?? []
     if (prefix === undefined) return []
+    // A number without a unit is refused only when it is far too small.
+    if (letters === '') return [[`${digits}Mi${suffix}`, 'mebibytes']]
     if (prefix === '') return [[digits, 'bytes']]
     const power = ' kmgt'.indexOf(prefix)
     const bytes = (base: number): string => `${(base ** power).toLocaleString('en')} bytes each`
@@ -61,7 +63,9 @@ const fraction: Readings = (digits, letters) => {
 }
 
 const cpu: Readings = (digits, letters) => {
-  const thousandths = { m: digits, '%': Number(digits) * 10, '': Number(digits) * 1_000 }[letters]
+  // A whole number without a unit is refused only when it is far too many cores.
+  const plain = digits.includes('.') ? Number(digits) * 1_000 : digits
+  const thousandths = { m: digits, '%': Number(digits) * 10, '': plain }[letters]
   return thousandths === undefined ? [] : [[`${thousandths}m`, 'thousandths of a core']]
 }
 

@@ -33,26 +33,36 @@ export const checkExperiment = (experiment: ChaosExperiment): RuleViolation[] =>
   ...checkFaults(experiment),
   ...checkApart(experiment),
   ...checkNamesOfChecks(experiment),
-  ...checkPlaceholders(experiment),
+  ...checkCommandWords(experiment),
 ]
 
 /** A word such as `{miner-0.api}`. Unlike a client's command, that of a step or check would get it as it is, and fail a healthy chain. */
 const NODE_PLACEHOLDER = /^\{[a-z][a-z0-9-]*-\d+\.[a-z0-9.-]+\}$/
 
-const checkPlaceholders = ({ spec }: ChaosExperiment): RuleViolation[] =>
+/** Several words, of which the first is no path: a path may contain spaces. */
+const COMMAND_LINE = /^[^\s/]+\s/
+
+const checkCommandWords = ({ spec }: ChaosExperiment): RuleViolation[] =>
   [
     ...spec.faults.map(({ run }, index) => ({ path: ['spec', 'faults', index, 'run'], command: run?.command ?? [] })),
     ...(spec.heal.checks ?? []).map(({ command }, index) => ({ path: ['spec', 'heal', 'checks', index], command })),
   ].flatMap(({ path, command }) =>
-    command.flatMap((word, index) =>
-      NODE_PLACEHOLDER.test(word)
+    command.flatMap((word, index) => {
+      const at = [...path, 'command', index]
+      if (index === 0 && COMMAND_LINE.test(word))
+        return {
+          path: at,
+          message: `\`${word}\` is not the name of a program, and no shell splits it`,
+          fix: `write each word as an item of the list, or \`[sh, -c, ${JSON.stringify(word)}]\``,
+        }
+      return NODE_PLACEHOLDER.test(word)
         ? {
-            path: [...path, 'command', index],
+            path: at,
             message: `\`${word}\` would not be replaced: steps and checks have no placeholders`,
             fix: 'let the program read a variable of `trellis env`, such as TRELLIS_MINER_0_RPC_URL for the node miner-0',
           }
-        : [],
-    ),
+        : []
+    }),
   )
 
 const checkNamesOfChecks = ({ spec }: ChaosExperiment): RuleViolation[] =>
