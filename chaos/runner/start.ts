@@ -15,6 +15,9 @@ import type { Session } from './session.ts'
 
 /** An event that recurs is skipped at this age: it is from the time before a takeover, or its node was paused. */
 const STALE_MS = 2_000
+/** Clients that named no next proposer in so many blocks never will. */
+const SILENT_BLOCKS = 3
+const NO_NEXT_PROPOSER = 'no node reports the next proposer (docs/timing.md)'
 
 type Cause = NonNullable<FaultStart['cause']>
 type Picked = NonNullable<FaultStart['picked']>
@@ -196,6 +199,9 @@ function liveWeights({ record }: Session): Map<string, number> | undefined {
  */
 async function nextProposer(session: Session, candidates: Session['testnet']['nodes']): Promise<Picked | string> {
   const { testnet, now } = session
+  const blocks = session.record.events.flatMap(({ event }) => (event.kind === 'block' && !isSynced(event) ? event : []))
+  const isUnreported = blocks.every(block => block.nextProposer === undefined)
+  if (isUnreported && new Set(blocks.map(({ height }) => height)).size >= SILENT_BLOCKS) return NO_NEXT_PROPOSER
   const withinMs = usualWaitMs(testnet)
   let newest: { hash: string; nextProposer: string; delayMs: number } | undefined
   let highest = 0
@@ -218,5 +224,5 @@ async function nextProposer(session: Session, candidates: Session['testnet']['no
   if (picked) return picked
   return newest
     ? `within ${span(withinMs)} no new block named a selected, running node as the next proposer`
-    : 'no node reports the next proposer (docs/timing.md)'
+    : NO_NEXT_PROPOSER
 }

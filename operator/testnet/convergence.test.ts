@@ -92,6 +92,12 @@ test.each<{ name: string; now: Observation; missing: TestnetCondition[]; says?: 
     says: /without peers: x, y/,
   },
   {
+    name: 'a program that gets blocks over short connections',
+    now: at({ ...status('x', 'abcd', { peers: 0 }), stack: 'exec' }, status('y', 'abcd')),
+    missing: ['Connected', 'Converged'],
+    says: /without peers: x; blocks arrive, .* let it print `peers`/,
+  },
+  {
     name: 'alone, with the reason',
     now: at(
       { ...status('x', 'abcd', { peers: 0 }), dialFailure: 'no connection in 5000 ms' },

@@ -13,7 +13,7 @@ export type StatusExcerpt = Pick<
   NodeStatus,
   'name' | 'genesis' | 'head' | 'recent' | 'finalized' | 'peers' | 'dialFailure' | 'storeFailure' | 'problem'
 > &
-  Partial<Pick<NodeStatus, 'role'>>
+  Partial<Pick<NodeStatus, 'role' | 'stack'>>
 
 export interface Observation {
   /** Milliseconds since the epoch. */
@@ -198,7 +198,13 @@ function whyAlone(alone: readonly StatusExcerpt[], present: readonly StatusExcer
   const other = alone.find(({ genesis }) => genesis !== usual.genesis)
   if (other) return `; the genesis of ${other.name} differs from that of ${usual.name}`
   const failed = alone.find(({ dialFailure }) => dialFailure !== undefined)
-  return failed ? `; ${failed.name} cannot connect: ${failed.dialFailure}` : ''
+  if (failed) return `; ${failed.name} cannot connect: ${failed.dialFailure}`
+  // Without a list from the client, its peers are the connections that are open at that moment.
+  const getsBlocks = (one: StatusExcerpt): boolean =>
+    one.head.height > 0 && present.some(({ name, head }) => name !== one.name && head.hash === one.head.hash)
+  return alone.some(one => one.stack === 'exec' && getsBlocks(one))
+    ? '; blocks arrive, so if the client closes its connections after each use, let it print `peers` (docs/any-program.md)'
+    : ''
 }
 
 /** All nodes follow one chain, and it grows. */
