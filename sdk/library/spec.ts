@@ -1801,7 +1801,7 @@ export interface ExperimentDocument {
        */
       cpu?: {
         /**
-         * The most CPU time that a node gets: `50m` is a twentieth of a core. An amount of CPU, from `10m` to `64`.
+         * The most CPU time that a node gets: `50m` is a twentieth of a core. An amount of CPU, from `10m` to `8`.
          */
         limit: number | string
       }

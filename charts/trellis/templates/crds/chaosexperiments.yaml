@@ -696,7 +696,7 @@ spec:
                         type: object
                         properties:
                           limit:
-                            description: "The most CPU time that a node gets: `50m` is a twentieth of a core. An amount of CPU, from `10m` to `64`."
+                            description: "The most CPU time that a node gets: `50m` is a twentieth of a core. An amount of CPU, from `10m` to `8`."
                             minimum: 0
                             maximum: 9007199254740991
                             maxLength: 32
@@ -705,8 +705,8 @@ spec:
                             x-kubernetes-validations:
                               - rule: quantity(string(self)).compareTo(quantity('10m')) >= 0
                                 message: must be at least 10m
-                              - rule: quantity(string(self)).compareTo(quantity('64')) <= 0
-                                message: must be at most 64
+                              - rule: quantity(string(self)).compareTo(quantity('8')) <= 0
+                                message: must be at most 8
                         required:
                           - limit
                       disk:
