@@ -49,7 +49,10 @@ export async function recover(session: Session): Promise<void> {
     healed = await sampler.until(stable, latest + NEXT_BLOCK_INTERVALS * session.testnet.blockIntervalMs, signal)
   // The judge overlooks short forks and missed answers, so it may see a heal that needs its observation.
   healed ??= healedRound(observe(recorder.record))
-  const failed = recorder.record.windows.some(({ failures }) => failures.length > 0)
+  const { windows, starts = [] } = recorder.record
+  // When no fault began there is no baseline to return to, and the observation would never settle.
+  const noneBegan = windows.length === 0 && starts.some(({ failure }) => failure !== undefined)
+  const failed = noneBegan || windows.some(({ failures }) => failures.length > 0)
   if (healed && !failed) await watch(session, healed.at, deadline)
   else await findFates(searchOf(session), signal)
 }
