@@ -85,6 +85,8 @@ const char *unsynced_request(const char *arguments) {
   if (mkdir(path_of(NULL), 0700) < 0 && errno != EEXIST) return until = 0, problem("%s: %s", path_of(NULL), strerror(errno));
   const char *reason = trace_for(FOR_UNSYNCED, true);
   if (reason) return end_watch(), reason;
+  // The first stop of a thread counts as a sync of all files, so it should come before the answer.
+  if (begins) trace_stop_all();
   // This thread of the kernel takes requests without a system call.
   for (int index = 0; begins && index < tracee_count; index++) {
     char name[16];

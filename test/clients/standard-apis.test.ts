@@ -103,7 +103,7 @@ test('an old beacon block is read again by its slot', async () => {
   }
   const { api, blocks } = await lookAtBeacon(withSlot)
   const [below, newest] = blocks.slice(-2)
-  expect(await api.reread!(newest!)).toEqual({ ...newest, hash: other })
+  expect(await api.reread!(newest!)).toEqual({ ...newest, nextProposer: undefined, hash: other })
   await expect(api.reread!(below!)).rejects.toThrow('not found')
 })
 
