@@ -12,7 +12,7 @@ import type { Log } from '../../../node/observe/log.ts'
 import { whyUnsupported } from '../../agents/injector.ts'
 import { experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
-import { isNotFound } from '../runtime/api-error.ts'
+import { ApiError, isNotFound } from '../runtime/api-error.ts'
 import type { ObjectName } from '../runtime/resource.ts'
 import { Writer } from '../runtime/writer.ts'
 import { SupersededError } from './claim.ts'
@@ -219,7 +219,9 @@ async function finalStatus(
         try {
           await storage.saveCheckpoint(state, signal)
         } catch (error) {
-          if (!(error instanceof SupersededError) && !mayPass(error)) throw error
+          // The token of a pod ends when the pod is deleted by force, while its process may still run.
+          const isDeleted = error instanceof ApiError && error.status === 401
+          if (!(error instanceof SupersededError) && !mayPass(error) && !isDeleted) throw error
           // A successor may already renew the faults, so they must not be lifted.
           abandon(`the checkpoint could not be stored: ${(error as Error).message}`)
           await new Promise<never>(() => {})
