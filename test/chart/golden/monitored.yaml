@@ -934,7 +934,6 @@ spec:
             summary: No operator is the leader
             description: Trellis has had no leading operator for two minutes. Testnets keep running, but they are not repaired, changed or observed, and no experiment starts.
             runbook_url: https://runbooks.example.org/trellis/OperatorAbsent.md
-  
 ---
 # Source: trellis/templates/commands.yaml
 # Steps and checks of experiments run as pods, so only those who may run pods themselves may write them (docs/commands.md).
