@@ -30,7 +30,7 @@ function testChart(helm: string, line: (typeof helmLines)[number]): void {
     // Generated from the schemas, which have tests of their own.
     const documents = yaml.split(/^---\n/m).filter(document => !/^kind: CustomResourceDefinition$/m.test(document))
     // Versions of Helm differ in the empty lines that they leave after a document.
-    await expect(documents.map(document => document.replace(/\n+$/, '\n')).join('---\n')).toMatchFileSnapshot(
+    await expect(documents.map(document => document.replace(/\s+$/, '\n')).join('---\n')).toMatchFileSnapshot(
       `golden/${set}.yaml`,
     )
   })
