@@ -105,7 +105,11 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
     const before = await kept()
     await net.patch({ suspend: true })
     await net.until('no pods', async () => (await net.pods()).length === 0)
-    await net.becomes('Ready', 'False')
+    await net.becomes('Provisioned', 'False', 'Suspended')
+    // `Ready` is false only while pods end. A suspended testnet has no such condition.
+    await net.until('it has no Ready', async () =>
+      (await net.stored())!.status!.conditions!.every(({ type }) => type !== 'Ready'),
+    )
     await net.patch({ suspend: false })
     await net.ready()
     expect(await kept()).toEqual(before)

@@ -4,6 +4,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { parseRunRecord } from '../../api/run.ts'
+import { overload } from '../../chaos/verdict/conditions.ts'
+import { observe } from '../../chaos/verdict/observations.ts'
 import { attach } from '../../sdk/library/index.ts'
 import { commandLine, realNodes, testnetYaml } from '../local/command-line.ts'
 
@@ -44,7 +46,8 @@ test('a step and a check get the variables of `trellis env`, and no report has t
     [{ name: 'mine', ...sh('seq 5000; echo "key 0x$TRELLIS_ACCOUNT_1_PRIVATE_KEY"; exit 7') }],
   )
   const { code, text, record } = await run(file, '--report', 'r.html', '--junit', 'r.xml', '--report-json', 'r.json')
-  expect(code, text).toBe(1)
+  // A failed check makes a run on an overloaded machine inconclusive, and other test files share this one.
+  expect(code, text).toBe(overload(observe(record)).reasons.length > 0 ? 2 : 1)
   expect(text).toContain('FAILED: it ended with exit code 7')
   const exported = (await cli.run('env', '--node', 'miner-2')).stdout.trim().split('\n')
   expect(cli.read('env').split('\n')).toEqual(
