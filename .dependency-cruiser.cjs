@@ -1,5 +1,5 @@
 // The directions of dependency. Pure folders import no I/O, no clock, no randomness: those are arguments.
-const pure = '^(api|clients/presets|node/(chain|gossip|sync|peers)|operator/testnet)/'
+const pure = '^(api|chaos/explore|clients/presets|node/(chain|gossip|sync|peers)|operator/testnet)/'
 /** The folders that each one may import, beside itself. */
 const layers = {
   foundation: [],

@@ -20,6 +20,17 @@ export function vary<T extends object>(
   assignments: readonly Assignment[],
   prefix = '',
 ): Variation<T> {
+  const varied = withValues(kind, document, assignments, prefix)
+  return 'value' in varied ? checkPlain(kind, varied.value) : varied
+}
+
+/** The same without the check of the result, and so without defaults. */
+export function withValues<Written>(
+  kind: Kind<unknown>,
+  document: Written,
+  assignments: readonly Assignment[],
+  prefix = '',
+): Variation<Written> {
   const violations: RuleViolation[] = []
   let varied: unknown = document
   for (const { field, value, path } of assignments) {
@@ -27,7 +38,7 @@ export function vary<T extends object>(
     if ('at' in found) varied = withValue(varied, found.at, fitting(schemaAt(kind.schema, found.at), value))
     else violations.push({ ...found, path: [...path.slice(0, -2), 'field'] })
   }
-  return violations.length > 0 ? { violations } : checkPlain(kind, varied)
+  return violations.length > 0 ? { violations } : { value: varied as Written }
 }
 
 /** The violation at the place of the matrix value that causes it; undefined when no single value does. */
@@ -50,7 +61,7 @@ export function atItsValue(
 type Missing = Omit<RuleViolation, 'path'>
 
 /** The place of a field that a matrix names by a path below `spec`, items of lists by their names. */
-function locate<T>({ schema }: Kind<T>, document: T, field: string): { readonly at: Path } | Missing {
+function locate({ schema }: Kind<unknown>, document: unknown, field: string): { readonly at: Path } | Missing {
   const isList = (at: Path): boolean => schemaAt(schema, [...at, 0]) !== undefined
   let at: Path = ['spec']
   for (const part of field.split('.')) {

@@ -18,6 +18,7 @@ export const findingIds = [
   'twins',
   'validators',
   'responsive',
+  'bans',
   'during',
   'canaries',
   'blocks',

@@ -317,7 +317,7 @@ function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts):
 }
 
 /** For a fault that will have nothing to act on. `all`: the faults whose times can be compared with its own. */
-export const idleWarnings = (fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] =>
+const idleWarnings = (fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] =>
   fault.isTentative ? [] : actsOnLinks(fault) ? unlinkedWarnings(fault, all, testnet) : downWarnings(fault, all)
 
 /** Faults on links that a fixed topology does not have, or whose ends are killed for all that time. */

@@ -111,6 +111,24 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     example('trellis chaos list nightly -n default', 'the runs of a schedule, with their heal times'),
   ],
   'chaos abort': [example('trellis chaos abort partition-halves', 'lift its faults immediately')],
+  explore: [
+    example('trellis explore examples/quickstart.yaml --simulated --for 2m', 'in virtual time; finds are in found/'),
+    example('trellis explore examples/clients/cometbft.yaml --faults kill,partition', 'real clients, for ten minutes'),
+    example(
+      'trellis explore examples/quickstart.yaml --simulated --vary network.stack=gossipsub,casper',
+      'with a setting that changes from run to run',
+    ),
+    example(
+      'trellis explore examples/quickstart.yaml --context --jobs 8 --for 8h',
+      'eight testnets at a time, in a cluster',
+    ),
+  ],
+  shrink: [
+    example(
+      'trellis shrink examples/partition-halves.yaml --on examples/quickstart.yaml --simulated',
+      'if it fails, the smallest form that still does is in shrunk/',
+    ),
+  ],
   dump: [
     example('trellis dump quickstart', 'quickstart-dump-TIME.tar.gz in this folder'),
     example('trellis dump quickstart -n default -o report.tar.gz', 'from a cluster, into a file of your choice'),

@@ -44,7 +44,8 @@ test('the help fits a screen of 80x24 and leaves a line for the prompt', async (
   expect(lines.length).toBeLessThanOrEqual(23)
   for (const line of lines) expect(line.length, line).toBeLessThanOrEqual(80)
   for (const { parent, name } of commands.map(each => ({ parent: each.parent, name: each.name() })))
-    if (parent === program) expect(terminal.text()).toMatch(new RegExp(`^  ${name} +\\S`, 'm'))
+    if (name === 'uninstall') expect(terminal.text()).toMatch(/^ {2}install .*; see also uninstall$/m)
+    else if (parent === program) expect(terminal.text()).toMatch(new RegExp(`^  ${name} +\\S`, 'm'))
 })
 
 test('every command has examples, and every example has a command', () => {

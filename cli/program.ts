@@ -9,6 +9,7 @@ import { addDemo } from './commands/demo.ts'
 import { addDown } from './commands/down.ts'
 import { addDump } from './commands/dump.ts'
 import { addEnv } from './commands/env.ts'
+import { addExplore } from './commands/explore.ts'
 import { addFetch } from './commands/fetch.ts'
 import { addInit } from './commands/init.ts'
 import { addInstall, addUninstall } from './commands/install.ts'
@@ -43,10 +44,11 @@ export async function main(args: readonly string[], terminal: Terminal): Promise
   }
 }
 
-/** The first screen has no room for empty lines. */
+/** The first screen has no room for empty lines and a heading, and one line stands for `install` and `uninstall`. */
 function formatHelp(command: Command, help: Help): string {
   const text = Help.prototype.formatHelp.call(help, command, help)
-  return command.parent ? text : text.replaceAll('\n\n', '\n')
+  if (command.parent) return text
+  return text.replaceAll(/^(Commands:| {2}uninstall .*|)\n/gm, '').replace(/^ {2}install .*/m, '$&; see also uninstall')
 }
 
 /** All commands. A command that has a result calls `setExit`. */
@@ -82,6 +84,7 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
   addOpen(program, terminal)
   addPlan(program, terminal, setExit)
   addChaos(program, terminal, setExit)
+  addExplore(program, terminal, setExit)
   addDump(program, terminal)
   addCheck(program, terminal, setExit)
   addFetch(program, terminal)

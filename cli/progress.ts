@@ -1,5 +1,5 @@
 // Progress on stderr: what a command waits for. A terminal shows one block of lines that changes in place. Elsewhere a line
-// is printed when its text changed, at most one per PLAIN_INTERVAL_MS.
+// is printed when its text changed, by default at most one per second.
 import { stripVTControlCharacters } from 'node:util'
 import { cut, widthOf } from '../foundation/width.ts'
 
@@ -9,6 +9,8 @@ export interface ProgressSink {
   write(text: string): void
   readonly live: boolean
   columns(): number
+  /** The least time between two lines where it is not live. */
+  readonly intervalMs?: number | undefined
 }
 
 export class ProgressDisplay {
@@ -36,7 +38,7 @@ export class ProgressDisplay {
       this.#sink.write(`${lines.join('\n')}\n`)
       this.#shown = lines.length
     } else {
-      if (this.#now() - this.#lastAt < PLAIN_INTERVAL_MS) return
+      if (this.#now() - this.#lastAt < (this.#sink.intervalMs ?? PLAIN_INTERVAL_MS)) return
       this.#sink.write(`${text}\n`)
     }
     this.#last = text
@@ -63,9 +65,10 @@ export class ProgressDisplay {
   }
 }
 
-export function stderrProgress(live: boolean): ProgressDisplay {
+export function stderrProgress(live: boolean, intervalMs?: number): ProgressDisplay {
   return new ProgressDisplay({
     live,
+    intervalMs,
     write: text => void process.stderr.write(text),
     columns: () => process.stderr.columns || 80,
   })

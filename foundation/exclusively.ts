@@ -9,13 +9,17 @@ const LOOK_EVERY_MS = 200
 /** A holder writes its pid within this time. */
 const CREATING_MS = 10_000
 
-/** Runs `work` while no other process on this machine holds the lock. Throws when it is not free in time. */
+export class LockBusy extends Error {
+  override readonly name = 'LockBusy'
+}
+
+/** Runs `work` while no other process on this machine holds the lock. Throws LockBusy when it is not free in time. */
 export async function exclusively<T>(path: string, withinMs: number, work: () => Promise<T>): Promise<T> {
   const holder = join(path, 'pid')
   const deadline = performance.now() + withinMs
   while (!(await tryLock(path, holder))) {
     if (performance.now() > deadline)
-      throw new Error(
+      throw new LockBusy(
         `the lock ${path} is not free after ${withinMs} ms: process ${await readFile(holder, 'utf8').catch(() => 'unknown')} holds it`,
       )
     await delay(LOOK_EVERY_MS)

@@ -103,7 +103,7 @@ function endOf(place: ExperimentSite | ClusterSite, { spec: { ttl } }: Testnet, 
   return ttl === undefined ? undefined : now + milliseconds(ttl)
 }
 
-function surroundingsOf({ spec }: Testnet, endsAt: number | undefined, now: number): TestnetOutlook {
+export function surroundingsOf({ spec }: Testnet, endsAt: number | undefined, now: number): TestnetOutlook {
   const load = spec.load ?? builtInLoad
   const sends = spec.load !== undefined || spec.groups.some(({ role }) => role === 'load')
   return {

@@ -1,4 +1,4 @@
-// What the simulator knows without the runner: it reads the chain of a node directly, and writes it to the log. The campaign checks
+// What the simulator knows without the runner: it reads the chain of a node directly, and writes it to the log. Tests check
 // verdicts against these lines.
 import type { NodeStatus } from '../api/observation.ts'
 import type { Log } from '../node/observe/log.ts'

@@ -74,6 +74,8 @@ test('a new kind of fault or property of a link does not compile until every pla
     'chaos/agent/preflight.ts',
     'chaos/agent/steering.ts',
     'chaos/agent/tc-commands.ts',
+    'chaos/explore/candidate.ts',
+    'chaos/explore/simplify.ts',
     'chaos/matrix.ts',
     'chaos/runner/acts.ts',
     'chaos/verdict/effect.ts',

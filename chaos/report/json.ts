@@ -1,8 +1,10 @@
 // A verdict or several, and the recorded run, as files.
 import type { RunRecord } from '../../api/run.ts'
+import type { SearchReport } from '../../api/search.ts'
 import type { Comparison, Verdict } from '../../api/verdict.ts'
 
-export const verdictJson = (verdict: Verdict | Comparison): string => `${JSON.stringify(verdict, null, 2)}\n`
+export const verdictJson = (verdict: Verdict | Comparison | SearchReport): string =>
+  `${JSON.stringify(verdict, null, 2)}\n`
 
 /** What `parseRunRecord` reads back. */
 export const runJson = (record: RunRecord): string => `${JSON.stringify(record)}\n`

@@ -1,11 +1,27 @@
 // Verdicts as JUnit XML: one test suite a run, one case a finding. CI systems read failures, skips and errors from it, and
 // follow a case over time by its name. docs/reports.md lists the names.
+import type { SearchReport } from '../../api/search.ts'
 import type { ComparedRun, Finding, Verdict } from '../../api/verdict.ts'
 
-type JudgedRun = Omit<ComparedRun, 'values'> & Partial<ComparedRun>
+type ReportedVerdict = Omit<Verdict, 'fidelity'> & Partial<Verdict>
+type JudgedRun = Pick<ComparedRun, 'seconds'> &
+  Partial<Pick<ComparedRun, 'values'>> & { readonly verdict: ReportedVerdict }
 
 /** `seconds`: how long the run took. */
 export const verdictJunit = (verdict: Verdict, seconds: number): string => runsJunit([{ verdict, seconds }])
+
+/** A test suite for the search as a whole, and one for a failed run of each find. */
+export function searchJunit({ testnet, result, reason, seconds, finds }: SearchReport): string {
+  const whole = { experiment: 'search', testnet, result, reason, targets: [], phases: [], findings: [] }
+  return runsJunit([
+    { verdict: whole, seconds },
+    ...finds.map(({ verdict, folder, values, fails, of, command }) => ({
+      verdict: { ...verdict, testnet, experiment: folder.split('/').at(-1)! },
+      seconds: 0,
+      values: { ...values, fails, of, command },
+    })),
+  ])
+}
 
 /** A test suite for each run; the values of a matrix are properties of it. */
 export function runsJunit(runs: readonly JudgedRun[]): string {
@@ -35,10 +51,10 @@ const totals = ({ tests, failures, errors, skipped }: Counts, seconds: number): 
   `tests="${tests}" failures="${failures}" errors="${errors}" skipped="${skipped}" time="${seconds.toFixed(3)}"`
 
 /** True when a run failed although no finding did: then the case `verdict` reports the failure. */
-const isUnexplained = ({ result, findings }: Verdict): boolean =>
+const isUnexplained = ({ result, findings }: ReportedVerdict): boolean =>
   result === 'failed' && !findings.some(({ passed }) => passed === false)
 
-function countsOf(verdict: Verdict): Counts {
+function countsOf(verdict: ReportedVerdict): Counts {
   const { findings, result } = verdict
   return {
     tests: findings.length + 1,
@@ -58,7 +74,7 @@ function testSuite({ verdict, seconds, values }: JudgedRun, attributes: string):
         ? `<failure type="verdict" message=${quoted(verdict.reason)}/>`
         : ''
   const { fidelity, result, simulation } = verdict
-  const properties = Object.entries({ fidelity, result, ...values, ...simulation })
+  const properties = Object.entries({ ...(fidelity && { fidelity }), result, ...values, ...simulation })
   return [
     `  <testsuite name=${quoted(suite)} ${attributes}>`,
     `    <properties>${properties.map(([name, value]) => `<property name=${quoted(name)} value=${quoted(String(value))}/>`).join('')}</properties>`,

@@ -65,19 +65,26 @@ export function checkEffect(observations: Observations): Finding {
 
 type WindowEffect = FaultEffect & { readonly window: Window; readonly name: string }
 
+const effectsOf = (observations: Observations): WindowEffect[] =>
+  observations.windows.map(window => ({
+    window,
+    name: window.compiled.fault.name,
+    ...effects[window.compiled.fault.action.kind](observations, window),
+  }))
+
+/** Returns the faults that the record shows to have taken effect, by their names in the file. */
+export function effectiveFaults(observations: Observations): string[] {
+  const byFault = Map.groupBy(effectsOf(observations), ({ window }) => writtenName(window.compiled.fault))
+  return [...byFault].flatMap(([name, own]) => (doubtsAbout(own).length === 0 ? name : []))
+}
+
 function checkInjected(observations: Observations): Finding {
   const { windows } = observations
   const lapsed = windows.find(window => hasLapsed(observations, window))
   if (lapsed)
     return unmeasured(`${lapsed.record.fault} ended before the run, which took longer than planned`, { limit })
 
-  const seen = windows.map(
-    (window): WindowEffect => ({
-      window,
-      name: window.compiled.fault.name,
-      ...effects[window.compiled.fault.action.kind](observations, window),
-    }),
-  )
+  const seen = effectsOf(observations)
   const byFault = Map.groupBy(seen, ({ window }) => writtenName(window.compiled.fault))
   const doubts = [...byFault.values()].flatMap(doubtsAbout)
   // Those without effect come first, because the evidence is cut short.

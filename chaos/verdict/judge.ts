@@ -3,6 +3,7 @@ import type { RunRecord } from '../../api/run.ts'
 import type { Finding, FindingId, Result, Verdict } from '../../api/verdict.ts'
 import { checkApart } from './apart.ts'
 import { checkAttackCost } from './attack.ts'
+import { checkBans } from './bans.ts'
 import { checkBaseline } from './baseline.ts'
 import { checkBlocks } from './blocks.ts'
 import { checkCanaries } from './canaries.ts'
@@ -33,7 +34,7 @@ import { checkValidators } from './validators.ts'
 import { checkVictimsView } from './victims.ts'
 
 /** Begins the reason of a run that is inconclusive because of its faults. */
-export const NO_PROVEN_EFFECT = 'no proof that the faults took effect'
+const NO_PROVEN_EFFECT = 'no proof that the faults took effect'
 
 /** Returns undefined when the finding does not apply to the experiment. */
 type Check = (observations: Observations) => Finding | undefined
@@ -72,6 +73,7 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
   twins: { check: checkTwinsNoticed },
   validators: { check: checkValidators, expects: 'healed', subject: 'validators' },
   responsive: { check: checkResponsive },
+  bans: { check: checkBans, expects: 'healed' },
   during: { check: checkDuringFaults },
   canaries: { check: checkCanaries, expects: 'healed', subject: 'transactions' },
   blocks: { check: checkBlocks, expects: 'healed' },
@@ -85,6 +87,14 @@ const checks: Readonly<Record<FindingId, CheckEntry>> = {
 }
 
 const entryOf = (id: Finding['id']): CheckEntry | undefined => checks[id as FindingId]
+
+/** Returns the findings that failed, apart from that on the effect of the faults. Those that explain the others come first. */
+export function failedFindings({ findings }: Pick<Verdict, 'findings'>): Finding[] {
+  const isInvariant = ({ id, figures }: Finding): boolean =>
+    entryOf(id)?.isDecisive === hasFailed || !!figures.conflicts
+  const rank = (finding: Finding): number => (isInvariant(finding) ? 0 : finding.id === 'end' ? 1 : 2)
+  return findings.filter(({ id, passed }) => passed === false && id !== 'effect').sort((a, b) => rank(a) - rank(b))
+}
 
 /** Returns the verdict on a run. `own`: findings of the user's checks, which count like the others. */
 export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict {

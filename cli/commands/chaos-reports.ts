@@ -95,7 +95,7 @@ export const verdictWithoutRecord = (
   findings: [],
 })
 
-const linesFor = ({ columns, paint }: Terminal): LineOptions => ({
+export const linesFor = ({ columns, paint }: Terminal): LineOptions => ({
   color: paint !== plain,
   ...(Number.isFinite(columns) && { width: columns }),
 })

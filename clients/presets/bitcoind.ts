@@ -26,6 +26,7 @@ export const bitcoind: Preset = {
   accounts: async () => (await import('./bitcoin-blocks.ts')).fundedAccounts('regtest'),
   peerId: btcd.peerId,
   canary: btcd.canary,
+  timersMs: [HANDSHAKE_MS],
   healMs: () => CATCH_UP_MS + HANDSHAKE_MS,
   launch: node => ({
     args: ['-regtest', `-datadir=${node.home}`, `-conf=${node.home}/${CONFIG}`],

@@ -57,6 +57,7 @@ export const btcd: GoPreset = {
     const { canaryTransaction } = await import('./bitcoin-blocks.ts')
     return canaryTransaction(runAt, index)
   },
+  timersMs: [STALL_MS],
   healMs: cutMs => CATCH_UP_MS + backoff(cutMs - STALL_MS),
   launch: node => ({
     args: [`--configfile=${node.home}/${CONFIG}`],

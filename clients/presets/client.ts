@@ -118,6 +118,8 @@ export interface Client<Port extends string = never> {
   launch(node: ClientNode<Port>): Launch
   /** How long healthy nodes may need after a partition until all have a new block, by their own timers. Milliseconds. */
   healMs(cutMs: number, hasSeeds: boolean): number
+  /** Times of silence after which it treats a peer differently, in milliseconds. A search draws faults that end around them. */
+  readonly timersMs?: readonly number[]
   /**
    * The transaction of an index for the chaos runner; absent where none can be sent. `runAt`: when the run began, milliseconds
    * since the epoch.

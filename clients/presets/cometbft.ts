@@ -16,6 +16,8 @@ const VOTING_MS = 200
 
 /** Votes, and blocks that some nodes missed. */
 const CATCH_UP_MS = 30_000
+/** Time between two pings (p2p/conn). */
+const PING_MS = 60_000
 /** A peer is dropped when it has not answered a ping for this time (p2p/conn). */
 const SILENT_MS = 45_000
 /** Number and interval of its first redials. Each may take 3 s of jitter and a handshake timeout of 20 s more (p2p/switch). */
@@ -60,6 +62,7 @@ export const cometbft: GoPreset<'metrics'> = {
   },
   peerId: publicKey => bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ID_BYTES)),
   canary: async (runAt, index) => utf8ToBytes(`trellis-${runAt}-${index}=1`),
+  timersMs: [SILENT_MS, PING_MS + SILENT_MS],
   healMs: (cutMs, hasSeeds) =>
     CATCH_UP_MS +
     (hasSeeds ? CRAWL_MS : 0) +

@@ -38,6 +38,12 @@ const MAX_RUNS = 50
 /** The simulator's process ended before the run did, as it does when a node throws. */
 export class SimulationCrashed extends Error {
   override readonly name = 'SimulationCrashed'
+  /** False when a signal ended it, which says nothing about the nodes. */
+  readonly isDefect: boolean
+  constructor(message: string, isDefect = true) {
+    super(message)
+    this.isDefect = isDefect
+  }
 }
 
 /** Runs one job at a time. Later jobs use the same process, whose code is compiled by then; their records do not depend on that. */
@@ -73,6 +79,7 @@ export class Simulator {
       }
       throw new SimulationCrashed(
         `the simulation ended with ${child.signalCode ?? `code ${child.exitCode}`}: ${this.#said.trim()}`,
+        child.signalCode === null,
       )
     } catch (error) {
       this.stop()

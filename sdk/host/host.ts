@@ -2,6 +2,7 @@
 import { randomBytes, randomUUID } from 'node:crypto'
 import { stringify } from 'yaml'
 import { API_VERSION } from '../../api/metadata.ts'
+import type { SearchReport } from '../../api/search.ts'
 import { MAX_TESTNET_NAME, seedOf, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
@@ -145,6 +146,16 @@ export class LibraryHost implements Handlers {
 
   async reports({ record, verdict }: Request<'reports'>): Promise<ReturnType<HostCalls['reports']>> {
     return { report: verdictHtml(record, verdict), junit: verdictJunit(verdict, secondsOf(record.phases)) }
+  }
+
+  async explore({ testnet, options }: Request<'explore'>, signal: AbortSignal): Promise<SearchReport> {
+    const { explore } = await import('../explore/explore.ts')
+    return await explore(testnet, options, silent, signal)
+  }
+
+  async shrink({ experiment, testnet, options }: Request<'shrink'>, signal: AbortSignal): Promise<SearchReport> {
+    const { shrinkExperiment } = await import('../explore/shrink-experiment.ts')
+    return await shrinkExperiment(experiment, testnet, options, silent, signal)
   }
 
   async keep(): Promise<void> {

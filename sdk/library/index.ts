@@ -1,25 +1,29 @@
 // The package's export: testnets and experiments inside your own tests (docs/library.md). It prints nothing.
 import type { RunRecord } from '../../api/run.ts'
+import type { SearchReport } from '../../api/search.ts'
 import { openHost, withHost } from './host-process.ts'
 import { withChecks } from './run-verdict.ts'
 import { runningTestnet, toHostInput } from './running-testnet.ts'
 import type {
   AttachOptions,
   ExperimentInput,
+  ExploreOptions,
   JudgeOptions,
   RunningTestnet,
   RunOnceOptions,
   RunVerdict,
+  ShrinkOptions,
   StartOptions,
   TestnetInput,
 } from './types.ts'
 
 export type { ApplicationAccount as Account, ChainParameters } from '../../api/access.ts'
+export type { Find, SearchKind } from '../../api/search.ts'
 export type { Finding } from '../../api/verdict.ts'
 export { type ErrorCode, TrellisError } from './error.ts'
 export type { ExperimentDocument, TestnetDocument } from './spec.ts'
 export type * from './types.ts'
-export type { RunRecord }
+export type { RunRecord, SearchReport }
 
 /**
  * Starts a testnet and resolves when its nodes are ready. It ends with `stop`, or with this process, even after SIGKILL.
@@ -89,4 +93,37 @@ export async function run(
 export async function judge(record: RunRecord | string | URL, options: JudgeOptions = {}): Promise<RunVerdict> {
   const request = { record: toHostInput(record), own: [] }
   return await withHost(async host => withChecks(host, await host.call('judge', request, options.signal), options))
+}
+
+/**
+ * Searches for experiments that break the testnet, shrinks them, and writes a folder for each distinct failure (docs/explore.md).
+ *
+ * @throws TrellisError when the search cannot begin. What it finds is in the report, and is no error.
+ * @example
+ * const report = await explore('testnet.yaml', { simulated: true, faults: ['kill'], runs: 2, seed: '7', out: 'out/found' })
+ * assert.equal(report.result, 'passed', report.reason)
+ * assert.ok(report.unreached.includes('a sync from scratch'))
+ */
+export async function explore(
+  testnet: TestnetInput,
+  { signal, limits, ...options }: ExploreOptions = {},
+): Promise<SearchReport> {
+  const request = { testnet: toHostInput(testnet), options: { ...options, limits: limits && toHostInput(limits) } }
+  return await withHost(host => host.call('explore', request, signal))
+}
+
+/**
+ * Makes an experiment that fails as small as possible. The report has one find, or none if the experiment does not fail.
+ *
+ * @throws TrellisError when the experiment cannot run
+ * @example
+ * const { finds } = await shrink('experiment.yaml', { on: 'testnet.yaml', simulated: true, out: 'out/shrunk' })
+ * assert.deepEqual(finds, [])
+ */
+export async function shrink(
+  experiment: ExperimentInput,
+  { on, signal, ...options }: ShrinkOptions,
+): Promise<SearchReport> {
+  const request = { experiment: toHostInput(experiment), testnet: toHostInput(on), options }
+  return await withHost(host => host.call('shrink', request, signal))
 }

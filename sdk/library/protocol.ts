@@ -1,14 +1,25 @@
 // The calls of the library to its host process (sdk/host), and the JSON messages that carry them.
 import type { RunRecord } from '../../api/run.ts'
+import type { SearchReport } from '../../api/search.ts'
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import type { ErrorCode } from './error.ts'
-import type { Goal, InjectedFault, NodeReading, RunningTestnet, RunOnceOptions, ScriptOptions } from './types.ts'
+import type {
+  ExploreOptions,
+  Goal,
+  InjectedFault,
+  NodeReading,
+  RunningTestnet,
+  RunOnceOptions,
+  ScriptOptions,
+} from './types.ts'
 
 /** The absolute path of a file, or a document. */
 export type HostInput = string | object
 
 export type HostSettings = Pick<RunOnceOptions, 'cluster' | 'simulated' | 'name' | 'keep' | 'within'>
 export type ScriptSettings = Omit<ScriptOptions, 'checks' | 'signal'>
+
+export type SearchSettings = Omit<ExploreOptions, 'signal' | 'limits'> & { readonly limits?: HostInput | undefined }
 
 export type TestnetLayout = Pick<RunningTestnet, 'name' | 'chainId' | 'parameters' | 'accounts' | 'nodes'>
 
@@ -39,6 +50,8 @@ export interface HostCalls {
   cancel(request: { script: number; hasFailed: boolean }): void
   judge(request: { record: HostInput; own: readonly Finding[] }): JudgedRun
   reports(request: Pick<JudgedRun, 'record' | 'verdict'>): { report: string; junit: string }
+  explore(request: { testnet: HostInput; options: SearchSettings }): SearchReport
+  shrink(request: { experiment: HostInput; testnet: HostInput; options: SearchSettings }): SearchReport
   keep(request: null): void
   stop(request: null): void
 }

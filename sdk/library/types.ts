@@ -1,6 +1,7 @@
 // The public types of the library.
 import type { ApplicationAccount, ChainParameters } from '../../api/access.ts'
 import type { RunRecord } from '../../api/run.ts'
+import type { SearchKind } from '../../api/search.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { ExperimentDocument, TestnetDocument } from './spec.ts'
 
@@ -53,6 +54,41 @@ export interface RunOnceOptions extends StartOptions, JudgeOptions {
   readonly on: TestnetInput
   /** Runs Trellis' own nodes in virtual time. The same seed gives the same run. */
   readonly simulated?: boolean | { readonly seed: string }
+}
+
+interface SearchOptions extends AttachOptions {
+  /** How long it may take, such as `10m`. Default: `10m` for `explore`, `30m` for `shrink`. */
+  readonly for?: string
+  /** Runs Trellis' own nodes in virtual time. */
+  readonly simulated?: boolean
+  /** The folder for the finds and the state of the search. Default: `found` for `explore`, `shrunk` for `shrink`. */
+  readonly out?: string
+  /** Continues the search in that folder. */
+  readonly resume?: boolean
+  /** Runs at a time. Default: one for each core when simulated, 2 in a cluster, otherwise by the number of nodes. */
+  readonly jobs?: number
+  /** For `explore` the seed of the search, a new one by default. For `shrink` the seed of the simulated run that fails. */
+  readonly seed?: string
+}
+
+export interface ExploreOptions extends SearchOptions {
+  /** The kinds of faults to draw. Default: all that the testnet can have and must survive. */
+  readonly faults?: readonly SearchKind[]
+  /** Settings of the testnet to vary, by their paths below `spec`, such as `{ 'network.stack': ['gossipsub', 'casper'] }`. */
+  readonly vary?: Readonly<Record<string, readonly (string | number)[]>>
+  /** An experiment whose limits and checks apply to every run. Its faults are not used. */
+  readonly limits?: ExperimentInput
+  /** Timeouts of your client, such as `90s`. Some faults end just before or after them. */
+  readonly timers?: readonly string[]
+  /** Ends after so many drawn experiments. Default: no limit. */
+  readonly runs?: number
+  /** Ends with so many finds. Default: 10. */
+  readonly finds?: number
+}
+
+export interface ShrinkOptions extends SearchOptions {
+  /** The testnet that is started for each run. */
+  readonly on: TestnetInput
 }
 
 /** The limits of a scripted experiment are those of a file. */

@@ -5,7 +5,7 @@ import { Simulator } from '../../operator/local/simulator.ts'
 import { UsageError } from '../errors.ts'
 
 /** Only a bundle can simulate. A command that runs from source is newer than the one in dist/. */
-function simulatorScript(here = import.meta.dirname): string {
+export function simulatorScript(here = import.meta.dirname): string {
   if (basename(here) === 'dist') return join(here, 'sim.js')
   throw new UsageError('the simulator is older than the source', 'run `npm run build`')
 }

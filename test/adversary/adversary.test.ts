@@ -1,7 +1,7 @@
 // @module-tag untimed
 import { expect, test } from 'vitest'
 import { judge } from '../../chaos/verdict/judge.ts'
-import { Chance } from './chance.ts'
+import { Chance } from '../../foundation/chance.ts'
 import { damage, damageKinds } from './corrupt.ts'
 import { recordedRuns } from './records.ts'
 import { regressions } from './regressions.ts'

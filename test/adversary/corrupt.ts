@@ -2,7 +2,7 @@
 import type { NodeEvent } from '../../api/observation.ts'
 import type { RecordedEvent, RunRecord, Sample, StatusDigest } from '../../api/run.ts'
 import type { Result } from '../../api/verdict.ts'
-import type { Chance } from './chance.ts'
+import type { Chance } from '../../foundation/chance.ts'
 import { enoughForFinality } from './testnet.ts'
 
 /** A record to damage, with its important times. */

@@ -1,7 +1,7 @@
 // Stories of clients that break an invariant or stop doing part of their work, each with a twin that only looks like it.
 import { hasRotation } from '../../api/promises.ts'
+import type { Chance } from '../../foundation/chance.ts'
 import { simulateCanaries } from './canaries.ts'
-import type { Chance } from './chance.ts'
 import { violation } from './invariants.ts'
 import { ancestorAt } from './ledger.ts'
 import { setHeal } from './limits.ts'

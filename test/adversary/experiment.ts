@@ -2,7 +2,7 @@
 import type { Experiment, ExperimentFault, Select } from '../../api/experiment-values.ts'
 import type { ActionKind, FaultAction, ProcessAction, Shape } from '../../api/fault-actions.ts'
 import type { RunNode, TestnetFacts } from '../../api/run.ts'
-import type { Chance } from './chance.ts'
+import type { Chance } from '../../foundation/chance.ts'
 import { enoughForFinality } from './testnet.ts'
 
 type Draw = (chance: Chance, nodes: readonly RunNode[]) => Pick<ExperimentFault, 'select' | 'action'>

@@ -1,6 +1,5 @@
 // The problems of a simulated network at the end of its run, as docs/verdict.md defines them, and how well the record shows them.
 import { isFinalByVotes } from '../../api/promises.ts'
-import { chanceOfAtMost } from './chance.ts'
 import { weakness } from './effect.ts'
 import { conflictOf, healthOf } from './health.ts'
 import { idleValidators, violationsOf } from './invariants.ts'
@@ -275,4 +274,15 @@ function whatStays({
     if (!stays.apart && !stays.unfinalized && !stays.halted) break
   }
   return stays
+}
+
+/** Probability of at most `count` independent events when `mean` are expected (Poisson). */
+function chanceOfAtMost(count: number, mean: number): number {
+  let term = Math.exp(-mean)
+  let sum = term
+  for (let index = 1; index <= count; index++) {
+    term *= mean / index
+    sum += term
+  }
+  return sum
 }

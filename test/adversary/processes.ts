@@ -1,8 +1,8 @@
 // Processes of the simulated nodes. Faults can overlap: a node is down during any kill, and frozen during any pause otherwise.
 // Nodes can also crash.
 import type { ProcessAction } from '../../api/fault-actions.ts'
+import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
-import type { Chance } from './chance.ts'
 import { ancestorAt } from './ledger.ts'
 import type { SimulatedNetwork } from './network.ts'
 import type { SimulatedNode } from './node.ts'

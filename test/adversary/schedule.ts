@@ -1,7 +1,7 @@
 // Who produces the next block, and when.
 
+import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
-import type { Chance } from './chance.ts'
 import type { SimulatedBlock } from './ledger.ts'
 import type { SimulatedNode } from './node.ts'
 

@@ -3,7 +3,7 @@
 import type { Experiment, ExperimentFault } from '../../api/experiment-values.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
 import type { TestnetFacts } from '../../api/run.ts'
-import { Chance } from './chance.ts'
+import { Chance } from '../../foundation/chance.ts'
 import { SimulatedRun } from './run.ts'
 import type { Story } from './simulation.ts'
 

@@ -2,7 +2,7 @@
 // @module-tag untimed
 import { describe, expect, test } from 'vitest'
 import { parseRunRecord, type RunRecord } from '../../api/run.ts'
-import { Chance } from './chance.ts'
+import { Chance } from '../../foundation/chance.ts'
 import { conflictOf } from './health.ts'
 import { recordedRuns } from './records.ts'
 import { SimulatedRun } from './run.ts'

@@ -1,9 +1,9 @@
 // What can happen to a testnet besides the faults of its experiment: one kind of story for each state that the verdict must
 // distinguish.
 import { isFinalByVotes } from '../../api/promises.ts'
+import type { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'
 import { simulateCanaries } from './canaries.ts'
-import type { Chance } from './chance.ts'
 import { defects } from './defects.ts'
 import { drawLimits } from './limits.ts'
 import type { SimulatedNode } from './node.ts'

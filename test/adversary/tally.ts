@@ -71,7 +71,7 @@ export const explained = ({ seed, kind, chain, allowed, why, result, reason }: T
 ]
 
 /** The reason without names and numbers, which differ between runs. */
-export const withoutNames = (reason: string): string =>
+const withoutNames = (reason: string): string =>
   reason
     .replace(/\b[a-z]+-\d+\b/g, 'NODE')
     .replace(/NODE(, NODE)+/g, 'NODES')

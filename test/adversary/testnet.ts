@@ -3,7 +3,7 @@
 import type { ValidatorSet } from '../../api/observation.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
 import type { RunNode, TestnetFacts } from '../../api/run.ts'
-import type { Chance } from './chance.ts'
+import type { Chance } from '../../foundation/chance.ts'
 import { type SimulatedBlock, SimulatedLedger } from './ledger.ts'
 import { hasLightRole, type SimulatedNode } from './node.ts'
 import type { ScheduleKind } from './schedule.ts'

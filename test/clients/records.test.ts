@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { parseRunRecord } from '../../api/run.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
-import { Chance } from '../adversary/chance.ts'
+import { Chance } from '../../foundation/chance.ts'
 import { damage } from '../adversary/corrupt.ts'
 
 const recordOf = (name: string) =>

@@ -8,9 +8,8 @@ import { stacks } from '../../api/stacks.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { fastRng } from '../../foundation/random.ts'
 import { Simulator } from '../../operator/local/simulator.ts'
-import { parseDraft } from '../campaign/draw.ts'
 import { commandLine, experimentYaml } from '../local/command-line.ts'
-import { passingRun } from '../support/simulated-run.ts'
+import { parseDraft, passingRun } from '../support/simulated-run.ts'
 
 const header = { apiVersion: 'trellis.dev/v1alpha1', metadata: { name: 'small' } }
 const testnet = (stack = 'websocket', consensus = 'chain') => ({

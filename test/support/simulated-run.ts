@@ -1,5 +1,6 @@
 // Simulates an experiment that a test expects to pass.
 import { expect } from 'vitest'
+import { type Kind, parseDocuments } from '../../api/parse.ts'
 import { parseRunRecord, type RunRecord } from '../../api/run.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { CommandLine } from '../local/command-line.ts'
@@ -18,3 +19,7 @@ export async function passingRun(
   expect(verdict.result, verdict.reason ?? stderr).toBe('passed')
   return { verdict, record: parseRunRecord(cli.read('run.json')) }
 }
+
+/** Parses a document as the command would read it from a file. @throws InputError */
+export const parseDraft = <T>(draft: object, kind: Kind<T>): T =>
+  parseDocuments(JSON.stringify(draft), 'the draft', [kind])[0]!.value

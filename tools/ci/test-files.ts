@@ -48,7 +48,7 @@ function projectOfFile(path: string, tags: readonly string[]): TestProjectName {
   if (path.endsWith('.api.test.ts')) return 'api'
   if (path.endsWith('.kernel.test.ts')) return 'kernel'
   const tagged = (['judging', 'alone', 'untimed'] as const).find(project => tags.includes(project))
-  return tagged ?? (/^test\/(?!adversary\/|campaign\/)/.test(path) ? 'process' : 'unit')
+  return tagged ?? (/^test\/(?!adversary\/)/.test(path) ? 'process' : 'unit')
 }
 
 /** Returns all test files of the repository, sorted by path. */

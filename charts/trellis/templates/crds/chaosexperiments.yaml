@@ -2663,8 +2663,8 @@ spec:
                       maximum: 9007199254740991
                       description: Bytes that the victims sent in response. At least 0.
                 verdict:
-                  description: The findings that decided the result, one line each. At most 107 items.
-                  maxItems: 107
+                  description: The findings that decided the result, one line each. At most 108 items.
+                  maxItems: 108
                   type: array
                   items:
                     type: string

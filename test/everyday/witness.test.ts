@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest'
 import type { LogLine } from '../../api/log-line.ts'
-import type { NodeEvent } from '../../api/observation.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { observe } from '../../chaos/verdict/observations.ts'
 import { WITNESSED, type WitnessedChain } from '../../sim/witness.ts'
 import { healthyRun } from '../fixtures/chaos/recorded-runs.ts'
-import { chainLostIn, failureBehind, observationCutShort, sometimes, splitAtEndOf, violationIn } from './checks.ts'
+import { chainLostIn, failureBehind, observationCutShort, splitAtEndOf, violationIn } from '../support/witness.ts'
 
 const finalized = (node: string, height: number, hash: string): LogLine => ({
   at: 0,
@@ -56,25 +55,6 @@ test.each([
   const started = [seen('started'), seen('started', { node: 'b' }, joinedAt)]
   const last = [seen('last', {}, 60_000), seen('last', { node: 'b', tip }, 60_000)]
   expect(splitAtEndOf([...started, ...last]) !== undefined).toBe(isSplit)
-})
-
-const { injectedAt, liftedAt } = healthyRun().windows[0]!
-const block = { kind: 'block', at: liftedAt!, height: 9, from: 'b' }
-
-test.each<[string, object[], object[]]>([
-  ['a reorganisation', [{ kind: 'reorg' }], [block]],
-  ['a node that synchronised many blocks', Array(21).fill({ ...block, from: 'sync:b' }), Array(21).fill(block)],
-  ['a sync from scratch', [{ ...block, height: 1 }], [{ ...block, height: 1, at: injectedAt! - 1 }]],
-  [
-    'a peer that was shut out for misbehaviour',
-    [{ kind: 'peer', reason: 'banned' }],
-    [{ kind: 'peer', reason: 'silent' }],
-  ],
-  ['finality that stalled', [], [{ kind: 'finalized', at: liftedAt! - 1 }]],
-])('%s is seen only in a run that has it', (what, having, lacking) => {
-  const isSeen = (events: object[]) =>
-    sometimes[what]!({ ...healthyRun(), events: events.map(event => ({ node: 'a', event: event as NodeEvent })) })
-  expect([isSeen(having), isSeen(lacking)]).toEqual([true, false])
 })
 
 test.each([

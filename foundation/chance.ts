@@ -1,5 +1,5 @@
-// Random choices of one generated run, from a seed.
-import { fastRng, type Rng } from '../../foundation/random.ts'
+// Random choices of everyday kinds, from a seed.
+import { fastRng, type Rng } from './random.ts'
 
 export class Chance {
   readonly rng: Rng
@@ -22,6 +22,11 @@ export class Chance {
     return low + Math.floor(this.rng() * (high - low + 1))
   }
 
+  /** Each order of magnitude between the ends is equally likely. Both must be above 0. */
+  logarithmic(low: number, high: number): number {
+    return low * (high / low) ** this.rng()
+  }
+
   pick<T>(items: readonly T[]): T {
     return items[Math.floor(this.rng() * items.length)]!
   }
@@ -30,15 +35,4 @@ export class Chance {
   wait(mean: number): number {
     return -mean * Math.log(1 - this.rng())
   }
-}
-
-/** Probability of at most `count` independent events when `mean` are expected (Poisson). */
-export function chanceOfAtMost(count: number, mean: number): number {
-  let term = Math.exp(-mean)
-  let sum = term
-  for (let index = 1; index <= count; index++) {
-    term *= mean / index
-    sum += term
-  }
-  return sum
 }

@@ -1,35 +1,10 @@
-// What a campaign checks besides the verdicts. Pure.
+// What the logs of a simulated run show without the judge. Tests compare verdicts with it. Pure.
 import type { LogLine } from '../../api/log-line.ts'
-import type { RunRecord } from '../../api/run.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { observeMs } from '../../chaos/run-length.ts'
 import { healedRound } from '../../chaos/verdict/healing.ts'
-import { type Observations, observe } from '../../chaos/verdict/observations.ts'
-import { FOR_MISBEHAVIOUR } from '../../chaos/verdict/recognised.ts'
+import type { Observations } from '../../chaos/verdict/observations.ts'
 import { WITNESSED, type WitnessedChain } from '../../sim/witness.ts'
-
-/** What must happen in some of the runs. */
-export const sometimes: Readonly<Record<string, (record: RunRecord) => boolean>> = {
-  'a reorganisation': ({ events }) => events.some(({ event }) => event.kind === 'reorg'),
-  'a node that synchronised many blocks': ({ events }) =>
-    events.filter(({ event }) => event.kind === 'block' && event.from.startsWith('sync:')).length > 20,
-  'a sync from scratch': ({ events, windows }) =>
-    events.some(
-      ({ event }) =>
-        event.kind === 'block' &&
-        event.height === 1 &&
-        windows.some(({ injectedAt }) => injectedAt !== null && event.at > injectedAt),
-    ),
-  'a peer that was shut out for misbehaviour': ({ events }) =>
-    events.some(({ event }) => event.kind === 'peer' && FOR_MISBEHAVIOUR.test(event.reason)),
-  'a node that stayed down': record => observe(record).stopped.size > 0,
-  'finality that stalled': ({ events, windows }) =>
-    windows.some(
-      ({ injectedAt, liftedAt }) =>
-        liftedAt !== null &&
-        !events.some(({ event: { kind, at } }) => kind === 'finalized' && at > injectedAt! + 2_000 && at < liftedAt!),
-    ),
-}
 
 /**
  * The first thing in the nodes' logs that must never happen among honest nodes. The judge does not read logs, so this also finds

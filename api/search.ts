@@ -1,0 +1,74 @@
+// The result of a search for failing experiments (docs/explore.md).
+import type { Result, Verdict } from './verdict.ts'
+
+/** The faults that a search draws. `wipe` is a `kill` with `wipe: true`, and `damage` is `disk.damage`. */
+export const searchKinds = [
+  'partition',
+  'kill',
+  'wipe',
+  'restart',
+  'pause',
+  'powerLoss',
+  'disk',
+  'damage',
+  'clock',
+  'cpu',
+  'latency',
+  'loss',
+  'bandwidth',
+  'corruption',
+  'reorg',
+  'twins',
+  'attack',
+] as const
+export type SearchKind = (typeof searchKinds)[number]
+
+/** A failure, and the folder with its testnet, experiment and report. */
+export interface ReportedFailure {
+  readonly folder: string
+  /** The id of the finding that fails, or `crash` when a node ended a simulated run. */
+  readonly finding: string
+  /** Runs the experiment again. */
+  readonly command: string
+  /** Of one run that failed. */
+  readonly verdict: Verdict
+}
+
+/** A confirmed failure. */
+export interface Find extends ReportedFailure {
+  /** One line for each fault of the experiment. */
+  readonly faults: readonly string[]
+  /** The settings that were varied, with the values of this testnet. */
+  readonly values: Readonly<Record<string, string | number>>
+  /** How many runs of this experiment failed, and how many there were. Simulated runs have different seeds. */
+  readonly fails: number
+  readonly of: number
+  /** False when the search ended before every smaller experiment was tried. */
+  readonly isShrunk: boolean
+  /** The drawn experiments that failed in this way. */
+  readonly seen: number
+}
+
+export interface SearchReport {
+  readonly testnet: string
+  /** `failed` with a find. `passed`: nothing was found, and most runs passed. */
+  readonly result: Result
+  readonly reason: string
+  /** The same seed draws the same experiments. */
+  readonly seed: string
+  /** With those of earlier calls, if the search was resumed. */
+  readonly seconds: number
+  /** The drawn experiments by their results. */
+  readonly runs: Readonly<Record<Result, number>>
+  /** The runs that confirmed, shrank and repeated failures. */
+  readonly furtherRuns: number
+  readonly finds: readonly Find[]
+  /** Failures that are no finds. */
+  readonly unconfirmed: readonly (ReportedFailure & { readonly why: string })[]
+  /** The most frequent reasons of inconclusive runs. */
+  readonly inconclusive: readonly { readonly reason: string; readonly runs: number }[]
+  /** What no run has reached. The search says nothing about these states. */
+  readonly unreached: readonly string[]
+  /** The kinds of faults that were left out. */
+  readonly notDrawn: readonly { readonly kind: SearchKind; readonly why: string }[]
+}

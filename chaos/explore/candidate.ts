@@ -1,0 +1,56 @@
+// What a search runs: an ordinary Testnet and ChaosExperiment, as a user would write them.
+import type { z } from 'zod'
+import type { experimentSchema } from '../../api/experiment.ts'
+import { type FaultAction, nameOfAction } from '../../api/fault-actions.ts'
+import type { TestnetFacts } from '../../api/run.ts'
+import type { SearchKind } from '../../api/search.ts'
+import type { testnetSchema } from '../../api/testnet.ts'
+import { secondsText } from '../../foundation/format.ts'
+import type { CompiledFault } from '../matrix.ts'
+
+export type WrittenTestnet = z.input<typeof testnetSchema>
+export type WrittenExperiment = z.input<typeof experimentSchema>
+export type WrittenFault = WrittenExperiment['spec']['faults'][number]
+
+/** Without defaults, so that the files of a find are short. */
+export interface Candidate {
+  readonly testnet: WrittenTestnet
+  readonly experiment: WrittenExperiment
+}
+
+/** A candidate that can run. */
+export interface CheckedCandidate {
+  readonly candidate: Candidate
+  readonly testnet: TestnetFacts
+  /** With their repetitions. */
+  readonly faults: readonly CompiledFault[]
+}
+
+/** Checks a candidate, and may adjust its limits to its faults. Returns the reason when it must not run. */
+export type CandidateCheck = (candidate: Candidate) => CheckedCandidate | string
+
+export const withFaults = ({ testnet, experiment }: Candidate, faults: readonly WrittenFault[]): Candidate => ({
+  testnet,
+  experiment: { ...experiment, spec: { ...experiment.spec, faults: [...faults] } },
+})
+
+/** In a simulated run every random choice follows from the seed of the testnet. */
+export const withSeed = ({ testnet, experiment }: Candidate, seed: string): Candidate => ({
+  testnet: { ...testnet, spec: { ...testnet.spec, seed } },
+  experiment,
+})
+
+export function kindOf(action: FaultAction): SearchKind | 'replace' | 'run' {
+  if (action.kind === 'kill' && action.wipe) return 'wipe'
+  return action.kind === 'kill' && action.loss?.kind === 'damage' ? 'damage' : nameOfAction(action)
+}
+
+export const kindsOf = ({ faults }: CheckedCandidate): string[] => [
+  ...new Set(faults.map(({ fault }) => kindOf(fault.action))),
+]
+
+/** Writes a duration to a tenth of a second. */
+export const tenthsText = (ms: number): string => secondsText(Math.round(ms / 100) * 100)
+
+/** Begins the names of drawn faults: `power-loss`. */
+export const nameOfKind = (kind: string): string => kind.replace(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)

@@ -1,0 +1,60 @@
+// Decides whether a failure is a find: it must happen again, and not happen without the faults.
+import { endOf } from '../matrix.ts'
+import { failedFindings } from '../verdict/judge.ts'
+import { type Candidate, type CheckedCandidate, tenthsText, withFaults } from './candidate.ts'
+import { failsAt, type SearchSite, type TrialRun } from './trial.ts'
+import { SHORTEST_MS } from './variants.ts'
+
+const MAX_REPETITIONS = 3
+const MAX_CONTROL_RUNS = 3
+
+export type Confirmation =
+  /** `run` has failed again, and `of` counts the first failure too. */
+  { readonly run: TrialRun; readonly of: number } | { readonly why: string; readonly failsAnyway: boolean }
+
+export async function confirm(site: SearchSite, checked: CheckedCandidate, finding: string): Promise<Confirmation> {
+  // Nothing but the seed decides a simulated run, so neither the machine nor chance can have caused its failure.
+  const [repeated, doubt] = await Promise.all([
+    repeat(site, checked.candidate, finding),
+    site.isSimulated ? undefined : doubtFromControl(site, checked, finding),
+  ])
+  return doubt ?? repeated
+}
+
+async function repeat(site: SearchSite, candidate: Candidate, finding: string): Promise<Confirmation> {
+  for (let count = 1; count <= MAX_REPETITIONS; count++) {
+    const run = await site.run(candidate)
+    if (failsAt(run, finding)) return { run, of: count + 1 }
+  }
+  return { why: `it failed only 1 of ${MAX_REPETITIONS + 1} runs`, failsAnyway: false }
+}
+
+async function doubtFromControl(
+  site: SearchSite,
+  checked: CheckedCandidate,
+  finding: string,
+): Promise<Confirmation | undefined> {
+  let why = ''
+  for (let count = 1; count <= MAX_CONTROL_RUNS; count++) {
+    const { verdict } = await site.run(controlOf(checked))
+    const holds = (id: string): boolean => verdict.findings.some(each => each.id === id && each.passed === true)
+    const failed = failedFindings(verdict).find(({ id }) => id === finding || id === 'end')
+    if (!failed && holds('end')) return undefined
+    if (failed && holds('conditions'))
+      return { why: `a run without faults fails too: ${failed.title}: ${failed.value}`, failsAnyway: true }
+    why = verdict.reason
+  }
+  return { why: `the runs without faults could not be judged: ${why}`, failsAnyway: false }
+}
+
+/**
+ * Returns a run of the same length without faults. An experiment needs one, so it has a limit that nothing reaches: on bandwidth, or
+ * on CPU time where attackers rule out faults of links.
+ */
+function controlOf({ candidate, faults, testnet }: CheckedCandidate): Candidate {
+  const limit = testnet.attackers ? { cpu: { limit: '8' } } : { bandwidth: { rate: '10Gbit/s' } }
+  const duration = tenthsText(Math.max(SHORTEST_MS, endOf(faults)))
+  const select = { names: [testnet.nodes.find(({ joins }) => !joins)!.name] }
+  const { testnet: same, experiment } = withFaults(candidate, [{ name: 'control', duration, select, ...limit }])
+  return { testnet: same, experiment: { ...experiment, spec: { ...experiment.spec, expect: 'healed' } } }
+}

@@ -1,0 +1,159 @@
+// Draws the faults of one experiment. Each experiment uses only a random part of the kinds, because some faults hide the bugs that
+// others show: a restart clears what a reorg has left behind. Source: Groce et al., "Swarm Testing" (ISSTA 2012).
+import type { TriggerEvent } from '../../api/experiment.ts'
+import type { SearchKind } from '../../api/search.ts'
+import { milliseconds } from '../../api/units.ts'
+import { Chance } from '../../foundation/chance.ts'
+import { shuffled } from '../../foundation/random.ts'
+import { nameOfKind, tenthsText, type WrittenFault } from './candidate.ts'
+import { standsAlone } from './owed.ts'
+import { FaultChoices, type FaultDraft, type SearchSpace, SHORTEST_MS, type Variant, variants } from './variants.ts'
+
+/** Most failures need at most three events (Yuan et al., OSDI 2014). */
+const FAULT_COUNTS = [1, 2, 2, 2, 3, 3, 3, 4, 5]
+const FLAPPING: readonly SearchKind[] = ['partition', 'kill', 'restart', 'pause', 'powerLoss']
+
+/** The variants of these kinds, each as often as its weight says. */
+const deckOf = (kinds: readonly SearchKind[]): Variant[] =>
+  variants.flatMap(variant => (kinds.includes(variant.kind) ? Array(variant.weight ?? 1).fill(variant) : []))
+
+/**
+ * Returns the faults of the experiment with this number. The last faults of successive experiments are dealt from a shuffled deck, so
+ * that even a short search tries every variant. Another `attempt` draws everything else anew.
+ */
+export function drawFaults(
+  space: SearchSpace,
+  kinds: readonly SearchKind[],
+  { seed, number, attempt }: { readonly seed: string; readonly number: number; readonly attempt: number },
+): WrittenFault[] {
+  const deck = deckOf(kinds)
+  const last = shuffled(deck, new Chance(`${seed}/deck/${Math.floor(number / deck.length)}`).rng)[number % deck.length]!
+  const chance = new Chance(`${seed}/${number}/${attempt}`)
+  const swarm = deckOf(kinds.filter(kind => kind === last.kind || chance.is(0.5)))
+  const earlier = Array.from({ length: chance.pick(FAULT_COUNTS) - 1 }, () => chance.pick(swarm))
+  return schedule([...earlier, last], space, chance)
+}
+
+/** Returns one fault of this kind, to find out whether the testnet can have any. */
+export function drawOne(space: SearchSpace, kind: SearchKind, attempt: number): WrittenFault[] {
+  const chance = new Chance(`${kind}/${attempt}`)
+  return schedule([chance.pick(deckOf([kind]))], space, chance)
+}
+
+/** A time: after the end of a fault, or without one after the start of the injection. */
+interface Moment {
+  readonly after?: string | undefined
+  readonly ms: number
+}
+
+interface Placed {
+  readonly fault: WrittenFault
+  readonly kind: SearchKind
+  readonly nodes: readonly string[] | undefined
+  /** Undefined where only the run shows it. */
+  readonly span: { readonly from: Moment; readonly ms: number } | undefined
+}
+
+/** Puts each fault after the one before, into it, or at an event of the recovery from it. */
+function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance): WrittenFault[] {
+  const faults: WrittenFault[] = []
+  /** Of the faults so far, the one that ends last. */
+  let latest: Placed | undefined
+  const add = (kind: SearchKind, draft: FaultDraft, start: Start): void => {
+    const placed = place(`${nameOfKind(kind)}-${faults.length + 1}`, kind, draft, start, space, chance)
+    faults.push(placed.fault)
+    const [own, other] = [placed.span, latest?.span]
+    const endsSooner = own && other && own.from.after === other.from.after && endOfSpan(own) < endOfSpan(other)
+    if (!endsSooner) latest = placed
+  }
+  for (const [index, { kind, draw }] of chosen.entries()) {
+    const choose = new FaultChoices(chance, space, latest?.nodes)
+    const draft = draw(choose)
+    if (draft.durationMs === undefined && index < chosen.length - 1) continue
+    add(kind, draft, drawStart(kind, latest, choose))
+    const { full, errors } = draft.action.disk ?? {}
+    // A node that ignored the error has to read what it wrote, and one that gave up gets its restart.
+    if ((full || errors) && (!space.recoversFromFailedWrites || chance.is(0.3)))
+      add('kill', { ...draft, action: { kill: {} }, durationMs: SHORTEST_MS }, afterEnd(latest, 1_000))
+  }
+  return faults
+}
+
+const endOfSpan = ({ from, ms }: NonNullable<Placed['span']>): number => from.ms + ms
+
+type Start = Moment & {
+  readonly event?: TriggerEvent
+  /** Where the event counts. */
+  readonly nodes?: readonly string[] | undefined
+  readonly withinMs?: number
+}
+
+function afterEnd(before: Placed | undefined, gapMs: number): Moment {
+  if (!before) return { ms: 0 }
+  const { span, fault } = before
+  return span ? { after: span.from.after, ms: endOfSpan(span) + gapMs } : { after: fault.name, ms: gapMs }
+}
+
+function drawStart(kind: SearchKind, before: Placed | undefined, choose: FaultChoices): Start {
+  const { chance } = choose
+  if (standsAlone(kind) || (before && standsAlone(before.kind) && !endsProcess(before.kind)))
+    return afterEnd(before, choose.blocks(chance.between(4, 8)))
+  if (before?.span && !standsAlone(before.kind) && chance.is(0.4))
+    return { after: before.span.from.after, ms: before.span.from.ms + chance.between(0.1, 1) * before.span.ms }
+  if (chance.is(before ? 0.65 : 0.8)) return afterEnd(before, chance.logarithmic(300, choose.blocks(6)))
+  const recovery = before ? recoveryEvents(before, choose) : []
+  const after = before?.fault.name
+  const ms = chance.pick([0, 0, 100, 500])
+  if (recovery.length === 0 || chance.is(0.3))
+    return { after, ms, event: chance.pick(['signed', 'finalized'] as const) }
+  // Such an event may not come, and the run should not wait long for it.
+  return { after, ms, event: chance.pick(recovery), nodes: before!.nodes, withinMs: choose.blocks(20) }
+}
+
+const endsProcess = (kind: SearchKind): boolean => ['kill', 'wipe', 'powerLoss', 'damage'].includes(kind)
+
+/** Returns the events that its targets are likely to have after it. */
+function recoveryEvents({ kind, nodes, fault }: Placed, { space, present }: FaultChoices): TriggerEvent[] {
+  const isLong = milliseconds(fault.duration ?? '0s') >= 10 * space.testnet.blockIntervalMs
+  const isFew = nodes !== undefined && nodes.length < present.length / 3
+  if (endsProcess(kind)) return kind === 'wipe' || (isLong && isFew) ? ['restarted', 'syncing'] : ['restarted']
+  return kind === 'partition' && isLong && isFew ? [space.testnet.finality === 'instant' ? 'syncing' : 'reorged'] : []
+}
+
+function place(
+  name: string,
+  kind: SearchKind,
+  { action, nodes, durationMs }: FaultDraft,
+  start: Start,
+  { testnet }: SearchSpace,
+  chance: Chance,
+): Placed {
+  const { after, event, withinMs } = start
+  const ms = Math.round(start.ms / 100) * 100
+  const isAll = nodes === undefined || nodes.length === testnet.nodes.length
+  const stagger = Object.values(action).map(fields => (fields as { stagger?: string }).stagger)[0]
+  const turnsMs = milliseconds(stagger ?? '0s') * ((nodes?.length ?? 1) - 1)
+  const times =
+    durationMs && !event && turnsMs === 0 && FLAPPING.includes(kind) && chance.is(0.12) ? chance.whole(2, 5) : 1
+  const onceMs = durationMs && Math.max(SHORTEST_MS, durationMs / Math.sqrt(times))
+  const everyMs = (onceMs ?? 0) + chance.between(1_500, 4_000)
+  const watched = start.nodes ?? (event === 'signed' && !isAll ? nodes : undefined)
+  const when = {
+    ...(after !== undefined && { after }),
+    ...(event && { event }),
+    ...(event && watched && { nodes: { names: [...watched] } }),
+    ...(ms > 0 && { delay: tenthsText(ms) }),
+    ...(withinMs && { within: tenthsText(withinMs) }),
+  }
+  const fault: WrittenFault = {
+    name,
+    ...(after !== undefined || event ? { when } : ms > 0 && { at: tenthsText(ms) }),
+    ...(onceMs && { duration: tenthsText(onceMs) }),
+    ...(times > 1 && { repeat: { times, every: tenthsText(everyMs), targets: 'same' } }),
+    ...(!isAll && { select: { names: [...nodes] } }),
+    ...action,
+  }
+  const isTimed = onceMs !== undefined && !event && kind !== 'reorg' && kind !== 'twins'
+  const span = isTimed ? { from: { after, ms }, ms: onceMs + turnsMs + (times - 1) * everyMs } : undefined
+  return { fault, kind, nodes, span }
+}

@@ -1,0 +1,88 @@
+// States in which bugs hide. A search lists those that no run has reached, so that "nothing found" has a meaning.
+import { isFinalByVotes } from '../../api/promises.ts'
+import type { TestnetFacts } from '../../api/run.ts'
+import { isSynced } from '../triggers.ts'
+import type { Observations } from '../verdict/observations.ts'
+import { FOR_MISBEHAVIOUR } from '../verdict/recognised.ts'
+
+interface NotableState {
+  /** Whether the chain can have it. Default: any can. */
+  readonly canHave?: (testnet: TestnetFacts) => boolean
+  isIn(observations: Observations): boolean
+}
+
+const DEEP_BLOCKS = 5
+const BEHIND_BLOCKS = 20
+/** Checkpoints that a stall of finality lasts at least. */
+const STALLED_CHECKPOINTS = 4
+
+const hasForks = ({ finality }: TestnetFacts): boolean => finality !== 'instant'
+
+const states: Readonly<Record<string, NotableState>> = {
+  'a reorg': { canHave: hasForks, isIn: ({ events }) => events('reorg').length > 0 },
+  [`a reorg of ${DEEP_BLOCKS} blocks or more`]: {
+    canHave: hasForks,
+    isIn: ({ events }) => events('reorg').some(({ event }) => event.depth >= DEEP_BLOCKS),
+  },
+  [`a node that fetched ${BEHIND_BLOCKS} blocks to catch up`]: {
+    isIn: ({ events, injecting }) => {
+      const fetched = events('block').filter(({ event }) => event.at > injecting && isSynced(event))
+      return [...Map.groupBy(fetched, ({ node }) => node).values()].some(own => own.length >= BEHIND_BLOCKS)
+    },
+  },
+  'a sync from scratch': {
+    isIn: ({ events, injecting, windows, newcomers }) =>
+      newcomers.size > 0 ||
+      events('block').some(({ event }) => event.height === 1 && event.at > injecting) ||
+      windows.some(({ compiled: { fault } }) => fault.action.kind === 'kill' && fault.action.wipe),
+  },
+  'a stall of finality': {
+    canHave: ({ finality }) => isFinalByVotes(finality),
+    isIn: ({ events, faults, checkpointBlocks, record }) => {
+      if (!faults) return false
+      const firsts = Map.groupBy(events('finalized'), ({ event }) => event.height).values()
+      const advances = [...firsts].map(reports => Math.min(...reports.map(({ event }) => event.at)))
+      const times = [faults.from, ...advances.filter(at => at > faults.from && at < faults.to), faults.to].sort(
+        (a, b) => a - b,
+      )
+      const stallMs = STALLED_CHECKPOINTS * checkpointBlocks * record.testnet.blockIntervalMs
+      return times.some((at, index) => index > 0 && at - times[index - 1]! >= stallMs)
+    },
+  },
+  'all nodes down at once': {
+    isIn: ({ rounds, injecting }) => rounds.some(({ at, digests }) => at > injecting && digests.size === 0),
+  },
+  'a node that lost all its peers': {
+    isIn: ({ rounds, injecting }) =>
+      rounds.some(({ at, digests }) => at > injecting && digests.values().some(({ peers }) => peers === 0)),
+  },
+  'a ban that a node reported': {
+    isIn: ({ events }) => events('peer').some(({ event }) => FOR_MISBEHAVIOUR.test(event.reason)),
+  },
+  'a proof of double signing': {
+    canHave: ({ reportsDoubleSigning = false }) => reportsDoubleSigning,
+    isIn: ({ events }) => events('equivocation').length > 0,
+  },
+  'a change of the validators': {
+    canHave: ({ validators }) => validators === 'changing',
+    isIn: ({ eras }) => eras.length > 1,
+  },
+  'a write that was lost with the power': {
+    isIn: ({ windows }) =>
+      windows.some(
+        ({ compiled: { fault }, record }) =>
+          fault.action.kind === 'kill' &&
+          fault.action.loss?.kind === 'powerLoss' &&
+          record.hits?.some(({ lost }) => lost?.bytes),
+      ),
+  },
+  'a write that failed': {
+    isIn: ({ record }) => record.windows.some(({ machines }) => machines?.some(({ failedCalls }) => failedCalls > 0)),
+  },
+}
+
+export const statesIn = (observations: Observations): string[] =>
+  Object.keys(states).filter(name => states[name]!.isIn(observations))
+
+export const possibleStates = (testnet: TestnetFacts): string[] =>
+  Object.keys(states).filter(name => states[name]!.canHave?.(testnet) ?? true)

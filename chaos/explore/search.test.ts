@@ -1,0 +1,113 @@
+// The decisions of the search, on bugs that are functions of the faults. test/process/explore.test.ts runs it on nodes.
+import { expect, test } from 'vitest'
+import type { Finding, Result } from '../../api/verdict.ts'
+import { planCandidate } from '../../sdk/explore/check.ts'
+import { miners, searchOf } from '../../test/fixtures/search.ts'
+import { type CheckedCandidate, kindOf, kindsOf } from './candidate.ts'
+import { search } from './search.ts'
+import type { SearchState } from './state.ts'
+import { reportOf } from './summary.ts'
+import type { SearchSite } from './trial.ts'
+
+/** Returns the finding that fails, and the result if that is not `failed`. */
+type Bug = (checked: CheckedCandidate, runs: number) => Finding['id'] | [Finding['id'], Result] | false
+
+async function explore(
+  bug: Bug,
+  { runs = 24, from = undefined as SearchState | undefined, stopAt = Number.POSITIVE_INFINITY } = {},
+) {
+  const {
+    check,
+    plan,
+    state: fresh,
+  } = searchOf(miners(6), { runs, faults: ['partition', 'kill', 'powerLoss', 'pause'] })
+  const state = from ?? fresh
+  let count = 0
+  const site: SearchSite = {
+    jobs: 2,
+    isSimulated: false,
+    check,
+    hasTimeFor: () => true,
+    run: async candidate => {
+      if (++count >= stopAt) throw new Error('interrupted')
+      const [id, result = id ? 'failed' : 'passed'] = [
+        bug(planCandidate(candidate, { cluster: true }) as CheckedCandidate, count),
+      ].flat() as [string, Result?]
+      const findings = [...new Set(['conditions', 'end', id || 'end'])].map(each => ({
+        id: each,
+        passed: each !== id,
+        figures: {},
+      }))
+      return { candidate, verdict: { result, reason: `${id}`, findings } as never }
+    },
+  }
+  const ignore = (): void => {}
+  await search(state, plan, site, { onChange: ignore, onLead: ignore, onFind: ignore, onDuplicate: ignore }).catch(
+    error => {
+      if (error.message !== 'interrupted') throw error
+    },
+  )
+  const placeOf = (folder: string) => ({ folder, command: '' })
+  return { state, ...reportOf(state, { testnet: 'net', goals: new Map(), cutShort: undefined, placeOf }) }
+}
+
+const longCut: Bug = ({ faults }) =>
+  faults.some(({ fault }) => kindOf(fault.action) === 'partition' && fault.durationMs! >= 9_000) && 'state'
+const anyCrash: Bug = ({ faults }) => faults.some(({ fault }) => fault.action.kind === 'kill') && 'durability'
+
+test('a failure shrinks to one fault on one node of a smaller testnet, with a round time', async () => {
+  const { result, finds, state } = await explore(longCut)
+  expect(result).toBe('failed')
+  expect(finds).toMatchObject([{ folder: '1-state', fails: 10, of: 10, isShrunk: true }])
+  expect(finds[0]!.seen).toBeGreaterThan(1)
+  const { testnet, experiment } = state.finds[0]!.candidate
+  expect(testnet.spec.groups[0]!.count).toBe(3)
+  expect(experiment.spec.faults).toEqual([
+    {
+      name: expect.any(String),
+      duration: expect.stringMatching(/^(10|15)s$/),
+      select: { names: [expect.any(String)] },
+      partition: { shape: 'isolate' },
+    },
+  ])
+})
+
+test('a bug that needs two faults keeps both', async () => {
+  const { finds } = await explore(
+    checked => ['pause', 'partition'].every(kind => kindsOf(checked).includes(kind)) && 'end',
+  )
+  expect(finds.map(({ faults }) => faults.length)).toEqual([2])
+})
+
+test('two bugs get two finds, and a bug that two kinds of faults show gets one', async () => {
+  const { finds } = await explore((...run) => longCut(...run) || anyCrash(...run), { runs: 40 })
+  expect(finds.map(({ finding }) => finding).sort()).toEqual(['durability', 'state'])
+  expect(finds.find(({ finding }) => finding === 'durability')!.faults).toEqual([
+    expect.stringMatching(/^kill-\d: on miner-\d for [23]s$/),
+  ])
+})
+
+test('shrinking does not slip to another finding', async () => {
+  const { finds } = await explore(
+    checked => checked.faults[0]!.fault.name !== 'control' && (checked.faults.length > 1 ? 'state' : 'history'),
+  )
+  expect(finds.find(({ finding }) => finding === 'state')!.faults.join()).toMatch(/times|,/)
+})
+
+test.each<[string, Bug, Result, RegExp]>([
+  ['nothing fails', () => false, 'passed', /nothing found in 24 runs/],
+  ['all runs are inconclusive', () => ['end', 'inconclusive'], 'inconclusive', /24 of 24 runs were inconclusive/],
+  ['one run fails by chance', (_, runs) => runs === 3 && 'state', 'inconclusive', /it failed only 1 of 4 runs/],
+  ['it also fails without faults', () => 'state', 'inconclusive', /a run without faults fails too/],
+])('there is no find when %s', async (_, bug, expected, text) => {
+  const { finds, result, reason, unconfirmed } = await explore(bug)
+  expect({ finds, result }).toEqual({ finds: [], result: expected })
+  expect(unconfirmed[0]?.why ?? reason).toMatch(text)
+})
+
+test.each([2, 5, 9, 14, 25])('a search that is interrupted at run %i continues to the same end', async stopAt => {
+  const { state } = await explore(longCut, { stopAt })
+  const { finds, runs } = await explore(longCut, { from: JSON.parse(JSON.stringify(state)) })
+  expect(finds).toMatchObject([{ finding: 'state', faults: [expect.any(String)], fails: 10, of: 10, isShrunk: true }])
+  expect(runs).toEqual((await explore(longCut)).runs)
+})

@@ -1,0 +1,164 @@
+// The search: it draws experiments while nothing has failed, and confirms, shrinks and repeats each new failure before it goes on.
+import { writtenName } from '../../api/experiment-values.ts'
+import { effectiveFaults } from '../verdict/effect.ts'
+import { failedFindings } from '../verdict/judge.ts'
+import { observe } from '../verdict/observations.ts'
+import { type CheckedCandidate, kindOf, kindsOf } from './candidate.ts'
+import { confirm } from './confirm.ts'
+import { statesIn } from './reached.ts'
+import { checkedOf, REPETITIONS, repeatFind, shrink } from './shrink.ts'
+import { withOnly } from './simplify.ts'
+import { type Confirmed, countRun, type Lead, type SearchState } from './state.ts'
+import { failsAt, failuresOf, type SearchSite, type TrialRun } from './trial.ts'
+
+export interface SearchPlan {
+  /** Returns the experiment with this number; undefined when none was found that can run. */
+  draw(number: number): (CheckedCandidate & Pick<Lead, 'values'>) | undefined
+  /** The search ends after so many drawn experiments, or with so many finds. */
+  readonly runs: number
+  readonly finds: number
+}
+
+/** Keeps what a search finds. Each call follows a change of the state. */
+export interface SearchListener {
+  onChange(): void
+  /** A drawn experiment has failed in a new way. */
+  onLead(lead: Lead, run: TrialRun): void
+  /** `run` is the first that failed in the present form of the find. */
+  onFind(find: Confirmed, run: TrialRun, isOriginal: boolean): void
+  /** The find has turned out to be an earlier one. */
+  onDuplicate(find: Confirmed, of: Confirmed): void
+}
+
+/** Continues the search of the state, and changes the state. Rejects when the site does, and other runs may then still go on. */
+export async function search(
+  state: SearchState,
+  plan: SearchPlan,
+  site: SearchSite,
+  listener: SearchListener,
+): Promise<void> {
+  const further: SearchSite = {
+    ...site,
+    run: async candidate => {
+      const run = await site.run(candidate)
+      state.furtherRuns++
+      return run
+    },
+  }
+  const resumed = [...state.unfinished]
+  const drawn = new Set<Promise<void>>()
+  for (;;) {
+    const open = state.finds.find(({ isShrunk, of }) => !isShrunk || of < REPETITIONS)
+    if (open) {
+      await refine(state, open, further, listener)
+      if (!open.isShrunk) return
+    } else if (state.finds.length >= plan.finds) return
+    else if (state.leads.length > 0) await followLead(state, further, listener)
+    else if (drawn.size < site.jobs && (resumed.length > 0 || state.next < plan.runs)) {
+      const number = resumed.shift() ?? state.next++
+      state.unfinished = [...new Set([...state.unfinished, number])]
+      const trial = tryDrawn(state, number, plan, site, further, listener).then(() => {
+        state.unfinished = state.unfinished.filter(other => other !== number)
+        drawn.delete(trial)
+        listener.onChange()
+      })
+      // A rejected one stays in the set, where the next wait finds it.
+      trial.catch(() => {})
+      drawn.add(trial)
+    } else if (drawn.size > 0) await Promise.race(drawn)
+    else return
+  }
+}
+
+async function tryDrawn(
+  state: SearchState,
+  number: number,
+  plan: SearchPlan,
+  site: SearchSite,
+  further: SearchSite,
+  listener: SearchListener,
+): Promise<void> {
+  const drawn = plan.draw(number)
+  if (!drawn) return
+  let run = await site.run(drawn.candidate)
+  const observations = run.record && observe(run.record)
+  const effective = observations ? effectiveFaults(observations) : []
+  if (run.verdict.result === 'inconclusive' && failedFindings(run.verdict).length > 0 && effective.length > 0) {
+    // An idle fault or a busy machine may have hidden a failure.
+    const again = site.check(withOnly(drawn, effective))
+    if (typeof again !== 'string') run = await further.run(again.candidate)
+  }
+  countRun(state, run.verdict)
+  // An inconclusive run has tested nothing.
+  if (observations && run.verdict.result !== 'inconclusive') {
+    const kinds = drawn.faults.flatMap(({ fault }) =>
+      effective.includes(writtenName(fault)) ? kindOf(fault.action) : [],
+    )
+    state.reached = [...new Set([...state.reached, ...statesIn(observations), ...kinds])]
+  }
+  const [finding] = failuresOf(run.verdict)
+  if (finding === undefined) return
+  const { candidate, verdict } = run
+  const lead = { name: `unconfirmed/${finding}-${number + 1}`, candidate, values: drawn.values, finding, verdict }
+  if (isKnown(state, lead, site)) return
+  state.leads.push(lead)
+  listener.onLead(lead, run)
+}
+
+/** Whether the find fails the same finding with faults of kinds that the lead has too. */
+const explains = ({ finding, triggers }: Confirmed, lead: Lead, site: SearchSite): boolean => {
+  const kinds = kindsOf(checkedOf(site, lead))
+  return failsAt(lead, finding) && triggers.some(trigger => trigger.every(kind => kinds.includes(kind)))
+}
+
+/** Counts a lead that a find explains. */
+function isKnown(state: SearchState, lead: Lead, site: SearchSite): boolean {
+  const known = state.finds.find(find => explains(find, lead, site))
+  if (known) known.seen++
+  return known !== undefined || state.unconfirmed[lead.finding]?.failsAnyway === true
+}
+
+/** Makes the first lead a find, or notes why it is none. */
+async function followLead(state: SearchState, site: SearchSite, listener: SearchListener): Promise<void> {
+  const lead = state.leads[0]!
+  const checked = checkedOf(site, lead)
+  const outcome = isKnown(state, lead, site) ? undefined : await confirm(site, checked, lead.finding)
+  state.leads.shift()
+  if (outcome && 'why' in outcome) state.unconfirmed[lead.finding] = { ...lead, ...outcome }
+  else if (outcome) {
+    const { run, of } = outcome
+    const find: Confirmed = {
+      ...lead,
+      name: `${state.finds.length + 1}-${lead.finding}`,
+      verdict: run.verdict,
+      triggers: [kindsOf(checked)],
+      refusedSteps: [],
+      isShrunk: false,
+      // The repetition of a simulated run is the same run.
+      ...(site.isSimulated ? { fails: 1, of: 1 } : { fails: 2, of }),
+      seen: 1,
+    }
+    delete state.unconfirmed[lead.finding]
+    state.finds.push(find)
+    listener.onFind(find, run, true)
+  }
+  listener.onChange()
+}
+
+async function refine(state: SearchState, find: Confirmed, site: SearchSite, listener: SearchListener): Promise<void> {
+  const onChange = (run?: TrialRun): void => {
+    if (run) listener.onFind(find, run, false)
+    // More shrinking is of no use once it has the form of an earlier find.
+    const same = state.finds.slice(0, state.finds.indexOf(find)).find(other => explains(other, find, site))
+    if (same) {
+      same.seen += find.seen
+      same.triggers.push(...find.triggers)
+      Object.assign(find, { isShrunk: true, of: REPETITIONS })
+      state.finds.splice(state.finds.indexOf(find), 1)
+      listener.onDuplicate(find, same)
+    }
+    listener.onChange()
+  }
+  await shrink(site, find, onChange)
+  await repeatFind(site, find, listener.onChange)
+}

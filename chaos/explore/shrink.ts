@@ -1,0 +1,85 @@
+// Makes a find smaller while the same finding fails, and then measures how often it does.
+import { type Candidate, type CheckedCandidate, kindsOf, withSeed } from './candidate.ts'
+import { type Simplification, simplifications } from './simplify.ts'
+import type { Confirmed } from './state.ts'
+import { failsAt, type SearchSite, type TrialRun } from './trial.ts'
+
+export const REPETITIONS = 10
+/** Ends the shrinking of an experiment with very many faults. */
+const MAX_REFUSED_STEPS = 500
+/** Any change shifts all later chance in a simulated run, so a step gets its own seed and two others. */
+const SEEDS = 3
+/** Runs, one after the other, that are kept in reserve to repeat the result. */
+const RESERVED_RUNS = 2
+
+/** Called after each change of the find, with the run that failed if its candidate is new. */
+type OnChange = (run?: TrialRun) => void
+
+/** Takes simplifications until none is left or the time is short, as many at a time as the site runs. */
+export async function shrink(site: SearchSite, find: Confirmed, onChange: OnChange): Promise<void> {
+  while (!find.isShrunk && site.hasTimeFor(RESERVED_RUNS)) {
+    const steps = nextSteps(site, find)
+    const runs = await Promise.all(steps.map(step => attempt(site, find, step)))
+    find.refusedSteps.push(...steps.flatMap(({ step }, index) => (runs[index] ? [] : step)))
+    find.isShrunk = steps.length === 0 || find.refusedSteps.length >= MAX_REFUSED_STEPS
+    const run = runs.find(Boolean)
+    if (run) {
+      Object.assign(find, { candidate: run.candidate, verdict: run.verdict, fails: 1, of: 1 })
+      const kinds = kindsOf(checkedOf(site, find))
+      if (`${find.triggers.at(-1)}` !== `${kinds}`) find.triggers.push(kinds)
+    }
+    onChange(run)
+  }
+}
+
+/** The candidate of a find has passed the check before. */
+export function checkedOf(site: SearchSite, { candidate }: Pick<Confirmed, 'candidate'>): CheckedCandidate {
+  const checked = site.check(candidate)
+  if (typeof checked === 'string') throw new Error(`an experiment that has run is refused: ${checked}`)
+  return checked
+}
+
+function nextSteps(site: SearchSite, find: Confirmed): Simplification[] {
+  const steps = new Map<string, Simplification>()
+  for (const simpler of simplifications(checkedOf(site, find))) {
+    const checked = find.refusedSteps.includes(simpler.step) ? '' : site.check(simpler.candidate)
+    if (typeof checked === 'string') continue
+    const text = JSON.stringify(checked.candidate)
+    if (text !== JSON.stringify(find.candidate)) steps.getOrInsert(text, { ...simpler, candidate: checked.candidate })
+    if (steps.size === site.jobs) break
+  }
+  return [...steps.values()]
+}
+
+/** Returns a run of the simpler experiment that fails in the same way. */
+async function attempt(site: SearchSite, find: Confirmed, { candidate, isOfTime }: Simplification) {
+  // A shorter time that fails only with luck would make the find worse.
+  const tries = isOfTime ? 1 : site.isSimulated ? SEEDS : find.fails < find.of ? 2 : 1
+  for (let count = 0; count < tries; count++) {
+    const run = await site.run(
+      count === 0 ? candidate : another(site, candidate, `${find.refusedSteps.length}.${count}`),
+    )
+    if (failsAt(run, find.finding)) return run
+  }
+  return undefined
+}
+
+/** Returns the candidate for one more run, in which chance decides anew. */
+function another(site: SearchSite, candidate: Candidate, suffix: string): Candidate {
+  if (!site.isSimulated) return candidate
+  const checked = site.check(
+    withSeed(candidate, `${`${candidate.testnet.spec.seed}`.replace(/\/[\d.]+$/, '')}/${suffix}`),
+  )
+  return typeof checked === 'string' ? candidate : checked.candidate
+}
+
+/** Runs the find until it has had REPETITIONS runs. */
+export async function repeatFind(site: SearchSite, find: Confirmed, onChange: OnChange): Promise<void> {
+  const runs = Array.from({ length: REPETITIONS - find.of }, async (_, index) => {
+    const run = await site.run(another(site, find.candidate, `${find.of + index}`))
+    find.of++
+    if (failsAt(run, find.finding)) find.fails++
+    onChange()
+  })
+  await Promise.all(runs)
+}

@@ -1,0 +1,196 @@
+// The experiments that are one step simpler than a given one, the largest steps first. Some may not be valid.
+import { isFirst } from '../../api/experiment-values.ts'
+import { actionKinds } from '../../api/fault-actions.ts'
+import { canonicalRole } from '../../api/roles.ts'
+import { milliseconds } from '../../api/units.ts'
+import type { CompiledFault } from '../matrix.ts'
+import {
+  type Candidate,
+  type CheckedCandidate,
+  kindOf,
+  nameOfKind,
+  tenthsText,
+  type WrittenFault,
+  withFaults,
+} from './candidate.ts'
+import { SHORTEST_MS } from './variants.ts'
+
+export interface Simplification {
+  /** Names the step. It stays the same while other steps are taken. */
+  readonly step: string
+  readonly candidate: Candidate
+  /** True when it only changes a time. */
+  readonly isOfTime?: boolean
+}
+
+/** With fewer, another failure easily takes the place of the one that is shrunk. */
+const FEWEST_VALIDATORS = 3
+/** Of a fault's targets, so many are tried alone, and so many are left out one by one. */
+const MAX_SINGLES = 3
+const ROUND_SECONDS = [1, 2, 3, 5, 8, 10, 15, 20, 30, 45, 60, 90, 120, 180, 300, 600, 1_200, 1_800, 3_600]
+
+export function* simplifications(checked: CheckedCandidate): Generator<Simplification> {
+  const { candidate } = checked
+  const { faults } = candidate.experiment.spec
+  const compiled = checked.faults.filter(({ fault }) => isFirst(fault))
+  function* ofEachFault(changes: typeof simplerForms, isOfTime = false): Generator<Simplification> {
+    for (const [index, fault] of faults.entries())
+      for (const [step, simpler] of changes(fault, compiled[index]!))
+        yield {
+          step: `${fault.name}: ${step}`,
+          candidate: withFaults(candidate, replaced(faults, index, simpler)),
+          isOfTime,
+        }
+  }
+  for (const kept of smallerLists(faults.map(({ name }) => name).reverse(), faults.length))
+    yield { step: `only ${kept}`, candidate: withOnly(checked, kept) }
+  yield* ofEachFault(simplerForms)
+  yield* ofEachFault(fewerTargets)
+  yield* smallerTestnets(checked)
+  yield* ofEachFault(rounderTimes, true)
+}
+
+/** Returns single items, the halves, and the list without one item (Zeller and Hildebrandt, "Delta Debugging", 2002). */
+function smallerLists(items: readonly string[], most: number): string[][] {
+  const half = Math.ceil(items.length / 2)
+  return [
+    ...(items.length > 1 ? items.slice(0, Math.min(most, 5)).map(item => [item]) : []),
+    ...(items.length > 3 ? [items.slice(0, half), items.slice(half)] : []),
+    ...(items.length > 2 ? items.slice(0, most).map(item => items.filter(other => other !== item)) : []),
+  ]
+}
+
+/** Returns the experiment with only these faults. One that waited for another begins at the time that was planned for it. */
+export function withOnly({ candidate, faults }: CheckedCandidate, names: readonly string[]): Candidate {
+  const planned = faults.filter(({ fault }) => isFirst(fault)).map(({ fault }) => fault.atMs)
+  const kept = candidate.experiment.spec.faults.flatMap((fault, index): WrittenFault[] => {
+    if (!names.includes(fault.name)) return []
+    const after = fault.when?.after
+    return [after === undefined || names.includes(after) ? fault : startingAt(fault, planned[index]!)]
+  })
+  // Nothing needs the wait before the first fault.
+  const earliestMs = Math.min(...kept.flatMap(({ at = '0s', when }) => (when?.after ? [] : milliseconds(at))))
+  return withFaults(
+    candidate,
+    kept.map(fault => (fault.at ? startingAt(fault, milliseconds(fault.at) - earliestMs) : fault)),
+  )
+}
+
+const startingAt = ({ name, at: _at, when: _when, ...rest }: WrittenFault, ms: number): WrittenFault => ({
+  name,
+  ...(ms > 0 && { at: tenthsText(ms) }),
+  ...rest,
+})
+
+/** Replaces one fault, and follows a change of its name. */
+function replaced(faults: readonly WrittenFault[], index: number, simpler: WrittenFault): WrittenFault[] {
+  return faults.map((fault, position) => {
+    if (position === index) return simpler
+    return fault.when?.after === faults[index]!.name
+      ? { ...fault, when: { ...fault.when, after: simpler.name } }
+      : fault
+  })
+}
+
+function without<T extends object>(fields: T, ...names: readonly string[]): T {
+  return Object.fromEntries(Object.entries(fields).filter(([name]) => !names.includes(name))) as T
+}
+
+type Change = readonly [step: string, simpler: WrittenFault]
+
+function* simplerForms(
+  fault: WrittenFault,
+  { fault: { action, atMs }, sides, selected }: CompiledFault,
+): Generator<Change> {
+  const kind = kindOf(action)
+  const as = (other: 'kill' | 'partition', fields: Partial<WrittenFault>): WrittenFault => ({
+    ...without(fault, ...actionKinds),
+    name: fault.name.replace(new RegExp(`^${nameOfKind(kind)}(?=-\\d+$)`), other),
+    ...fields,
+  })
+  const isolated = (names: readonly string[]): WrittenFault =>
+    as('partition', { select: { names: [...names] }, partition: { shape: 'isolate' } })
+  if (fault.repeat) yield ['once', without(fault, 'repeat')]
+  if (fault.repeat && fault.repeat.times > 2)
+    yield ['fewer times', { ...fault, repeat: { ...fault.repeat, times: Math.ceil(fault.repeat.times / 2) } }]
+  if (['wipe', 'damage', 'powerLoss', 'restart'].includes(kind)) yield ['kill', as('kill', { kill: {} })]
+  if (action.kind === 'partition' && (kind !== 'partition' || action.shape !== 'isolate')) {
+    const smallest = kind === 'partition' ? sides?.toSorted((a, b) => a.length - b.length)[0] : [...selected]
+    for (const names of smallest ? [smallest] : [...selected].slice(0, MAX_SINGLES).map(name => [name]))
+      yield [`isolate ${names}`, isolated(names)]
+  }
+  if (fault.when) yield ['at a time', startingAt({ ...fault, ...(fault.select?.pick && named(selected)) }, atMs)]
+  if (fault.duration === undefined && (fault.kill || fault.pause)) yield ['with an end', { ...fault, duration: '10s' }]
+  for (const field of actionKinds)
+    for (const option of ['stagger', 'direction', 'each', 'jitter', 'correlation', 'reordering', 'newBlocks'])
+      if (option in (fault[field] ?? {})) yield [`no ${option}`, { ...fault, [field]: without(fault[field]!, option) }]
+}
+
+const named = (names: Iterable<string>): Pick<WrittenFault, 'select'> => ({ select: { names: [...names] } })
+
+function* fewerTargets(fault: WrittenFault, { selected, sides, isTentative }: CompiledFault): Generator<Change> {
+  if (isTentative || fault.run || (fault.partition && fault.partition.shape !== 'isolate')) return
+  const targets = fault.partition && fault.partition.each !== 'alone' ? (sides?.[0] ?? []) : [...selected]
+  for (const names of smallerLists(targets, MAX_SINGLES)) yield [`only ${names}`, { ...fault, ...named(names) }]
+}
+
+function* rounderTimes(fault: WrittenFault): Generator<Change> {
+  const { at, duration, when } = fault
+  for (const [step, ms] of shorterAndRounder(duration, SHORTEST_MS))
+    yield [`${step} duration`, { ...fault, duration: tenthsText(ms) }]
+  if (at) yield ['at the start', startingAt(fault, 0)]
+  for (const [step, ms] of shorterAndRounder(at, 1_000)) yield [`${step} start`, startingAt(fault, ms)]
+  if (when?.delay) yield ['no delay', { ...fault, when: without(when, 'delay') }]
+  for (const [step, ms] of shorterAndRounder(when?.delay, 1_000))
+    yield [`${step} delay`, { ...fault, when: { ...when, delay: tenthsText(ms) } }]
+}
+
+/** Returns a round time of at most half, and for a time that is not round the next round one: a failure rarely needs less. */
+function shorterAndRounder(text: string | undefined, leastMs: number): [string, number][] {
+  if (text === undefined) return []
+  const ms = milliseconds(text)
+  const round = ROUND_SECONDS.map(seconds => seconds * 1_000).filter(each => each >= leastMs)
+  const [half, next] = [round.findLast(each => each <= ms / 2), round.find(each => each >= ms)]
+  const steps: [string, number | undefined][] = [
+    ['shorter', half],
+    ['round', next === ms ? undefined : next],
+    ['whole', ms > 1_000 && ms % 1_000 !== 0 ? Math.round(ms / 1_000) * 1_000 : undefined],
+  ]
+  return steps.filter((step): step is [string, number] => step[1] !== undefined)
+}
+
+/** Leaves out the load, groups and nodes that no fault names. */
+function* smallerTestnets({
+  candidate: { testnet, experiment },
+  testnet: facts,
+}: CheckedCandidate): Generator<Simplification> {
+  const { spec } = testnet
+  const text = JSON.stringify(experiment.spec)
+  const validators = facts.nodes.filter(({ weight }) => weight > 0).length
+  const withSpec = (step: string, smaller: typeof spec, changed = experiment): Simplification => ({
+    step,
+    candidate: { testnet: { ...testnet, spec: smaller }, experiment: changed },
+  })
+  if (spec.load)
+    yield withSpec('no load', { ...without(spec, 'load'), groups: spec.groups.filter(({ role }) => role !== 'load') })
+  for (const [index, group] of spec.groups.entries()) {
+    const { name, count = 1 } = group
+    const names = Array.from({ length: count }, (_, number) => `${name}-${number}`)
+    const used = names.filter(node => text.includes(`"${node}"`))
+    const spare = canonicalRole(group.role) === 'miner' ? Math.max(0, validators - FEWEST_VALIDATORS) : count
+    const fewest = Math.max(used.length, count - spare)
+    for (const left of new Set([fewest, Math.ceil((fewest + count) / 2), count - 1])) {
+      if (left < fewest || left >= count) continue
+      const groups = left === 0 ? spec.groups.toSpliced(index, 1) : spec.groups.with(index, { ...group, count: left })
+      // Named nodes with a number that no longer exists take that of an unnamed one.
+      const free = names.slice(0, left).filter(node => !used.includes(node))
+      const moved = used.filter(node => names.indexOf(node) >= left)
+      const renamed = moved.reduce((json, node, turn) => json.replaceAll(`"${node}"`, `"${free[turn]}"`), text)
+      yield withSpec(`${left} in ${name}`, { ...spec, groups }, { ...experiment, spec: JSON.parse(renamed) })
+    }
+  }
+  if (spec.network?.regions) {
+    const groups = spec.groups.map(group => without(group, 'region'))
+    yield withSpec('one region', { ...spec, network: without(spec.network, 'regions', 'links'), groups })
+  }
+}

@@ -1,0 +1,76 @@
+// What a search has done so far. It is plain JSON of a bounded size, from which a later process continues.
+import type { MatrixValue } from '../../api/experiment-matrix.ts'
+import type { SearchKind } from '../../api/search.ts'
+import type { Result, Verdict } from '../../api/verdict.ts'
+import type { Candidate } from './candidate.ts'
+
+/** An experiment that has failed once. */
+export interface Lead {
+  /** Of its folder. */
+  readonly name: string
+  readonly candidate: Candidate
+  readonly values: Readonly<Record<string, MatrixValue>>
+  /** The id of the finding that has to fail again. */
+  readonly finding: string
+  readonly verdict: Verdict
+}
+
+/** A lead that is confirmed. Its candidate gets smaller. */
+export interface Confirmed extends Lead {
+  candidate: Candidate
+  verdict: Verdict
+  /** The kinds of faults of each form that has failed. A later failure with all kinds of one of them counts as the same. */
+  readonly triggers: string[][]
+  /** The simplifications after which it did not fail. */
+  refusedSteps: string[]
+  isShrunk: boolean
+  fails: number
+  of: number
+  seen: number
+}
+
+export interface SearchState {
+  readonly seed: string
+  seconds: number
+  /** The number of the next experiment to draw, and those below it that have no result yet. */
+  next: number
+  unfinished: number[]
+  readonly runs: Record<Result, number>
+  furtherRuns: number
+  /** Runs by their reason, without its numbers. */
+  readonly inconclusive: Record<string, { readonly reason: string; runs: number }>
+  /** Notable states, and kinds of faults that took effect. */
+  reached: string[]
+  /** With the reason. */
+  readonly notDrawn: Partial<Record<SearchKind, string>>
+  readonly leads: Lead[]
+  readonly finds: Confirmed[]
+  /** By the finding. `failsAnyway`: also without faults. */
+  readonly unconfirmed: Record<string, Lead & { readonly why: string; readonly failsAnyway: boolean }>
+}
+
+export const newSearch = (seed: string): SearchState => ({
+  seed,
+  seconds: 0,
+  next: 0,
+  unfinished: [],
+  runs: { passed: 0, failed: 0, inconclusive: 0 },
+  furtherRuns: 0,
+  inconclusive: {},
+  reached: [],
+  notDrawn: {},
+  leads: [],
+  finds: [],
+  unconfirmed: {},
+})
+
+/** Further reasons are counted, but not listed. */
+const MAX_REASONS = 64
+
+export function countRun(state: SearchState, { result, reason }: Verdict): void {
+  state.runs[result]++
+  if (result !== 'inconclusive') return
+  const key = reason.replace(/\d+(\.\d+)?/g, '#').slice(0, 80)
+  if (Object.keys(state.inconclusive).length < MAX_REASONS) state.inconclusive[key] ??= { reason, runs: 0 }
+  if (state.inconclusive[key]) state.inconclusive[key].runs++
+}

@@ -1,0 +1,81 @@
+// Turns the state of a search into its report.
+import { stringify } from 'yaml'
+import type { Find, ReportedFailure, SearchKind, SearchReport } from '../../api/search.ts'
+import { plural } from '../../foundation/format.ts'
+import type { WrittenFault } from './candidate.ts'
+import type { Confirmed, Lead, SearchState } from './state.ts'
+
+const LISTED_REASONS = 3
+
+/** Returns the folder of a failure and the command that repeats it. */
+export type PlaceOfFailure = (name: string) => Pick<ReportedFailure, 'folder' | 'command'>
+
+/** Returns `pause-2: on miner-0 for 5s at 3s`, or the like. */
+function faultText({ name, at, when, duration, repeat, select, during: _during, ...action }: WrittenFault): string {
+  const inline = (value: unknown): string => stringify(value, { collectionStyle: 'flow', lineWidth: 0 }).trim()
+  const [[kind, fields] = []] = Object.entries(action)
+  return [
+    `${name}: ${name.startsWith(`${kind}-`) ? '' : `${kind} `}${Object.keys(fields ?? {}).length > 0 ? `${inline(fields)} ` : ''}`,
+    `on ${select ? (select.names?.join(', ') ?? inline(select)) : 'all nodes'}`,
+    duration ? ` for ${duration}` : '',
+    at ? ` at ${at}` : '',
+    when ? ` when ${inline(when)}` : '',
+    repeat ? `, ${repeat.times} times` : '',
+  ].join('')
+}
+
+export function findOf(find: Confirmed, placeOf: PlaceOfFailure): Find {
+  const { name, finding, candidate, values, fails, of, isShrunk, seen, verdict } = find
+  const faults = candidate.experiment.spec.faults.map(faultText)
+  return { ...placeOf(name), finding, faults, values, fails, of, isShrunk, seen, verdict }
+}
+
+interface Circumstances {
+  readonly testnet: string
+  /** The states and kinds of faults that the search was meant to reach, by their names in `reached`, with their texts. */
+  readonly goals: ReadonlyMap<string, string>
+  /** Why it ended before its limits. */
+  readonly cutShort: string | undefined
+  readonly placeOf: PlaceOfFailure
+}
+
+export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf }: Circumstances): SearchReport {
+  const { seed, seconds, runs, furtherRuns } = state
+  const doubted = ({ name, finding, verdict }: Lead, why: string) => ({ ...placeOf(name), finding, why, verdict })
+  const unconfirmed = [
+    ...Object.values(state.unconfirmed).map(lead => doubted(lead, lead.why)),
+    ...state.leads.map(lead => doubted(lead, 'the search ended before it was repeated')),
+  ]
+  return {
+    testnet,
+    ...conclude(state, unconfirmed.length, cutShort),
+    seed,
+    seconds,
+    runs,
+    furtherRuns,
+    finds: state.finds.map(find => findOf(find, placeOf)),
+    unconfirmed,
+    inconclusive: Object.values(state.inconclusive)
+      .sort((a, b) => b.runs - a.runs)
+      .slice(0, LISTED_REASONS),
+    unreached: [...goals].flatMap(([name, text]) =>
+      state.reached.includes(name) || name in state.notDrawn ? [] : text,
+    ),
+    notDrawn: Object.entries(state.notDrawn).map(([kind, why]) => ({ kind: kind as SearchKind, why })),
+  }
+}
+
+function conclude(
+  { runs: { passed, failed, inconclusive }, finds }: SearchState,
+  unconfirmed: number,
+  cutShort: string | undefined,
+): Pick<SearchReport, 'result' | 'reason'> {
+  const runs = plural(passed + failed + inconclusive, 'run')
+  if (finds.length > 0) return { result: 'failed', reason: `${plural(finds.length, 'distinct failure')} in ${runs}` }
+  const why =
+    cutShort ||
+    (unconfirmed > 0 && `${plural(unconfirmed, 'failure')} could not be confirmed`) ||
+    (passed + failed + inconclusive === 0 && 'no run ended in time') ||
+    (inconclusive > passed && `${inconclusive} of ${runs} were inconclusive`)
+  return why ? { result: 'inconclusive', reason: why } : { result: 'passed', reason: `nothing found in ${runs}` }
+}

@@ -1,0 +1,40 @@
+// What a search needs from the world in which it runs.
+import type { RunRecord } from '../../api/run.ts'
+import type { Verdict } from '../../api/verdict.ts'
+import { failedFindings } from '../verdict/judge.ts'
+import type { Candidate, CandidateCheck } from './candidate.ts'
+
+/** One run of a candidate on a testnet of its own. */
+export interface TrialRun {
+  readonly candidate: Candidate
+  readonly verdict: Verdict
+  /** Absent when the run did not begin, was lost, or a node ended the simulation. */
+  readonly record?: RunRecord
+  /** The ends of the logs by node, of a real run that did not pass. */
+  readonly logs?: Readonly<Record<string, readonly string[]>>
+}
+
+export interface SearchSite {
+  /** How many runs go on at a time. Further calls of `run` wait. */
+  readonly jobs: number
+  /** Whether a run follows from its seed alone. */
+  readonly isSimulated: boolean
+  readonly check: CandidateCheck
+  /** Rejects only when the search must end. */
+  run(candidate: Candidate): Promise<TrialRun>
+  /** Whether so many runs like the last one, one after the other, still fit into the time limit. */
+  hasTimeFor(runs: number): boolean
+}
+
+/** Stands for a finding where a node ended a simulated run, which then has none. */
+const CRASH = 'crash'
+
+/** Returns the ids of the findings that failed a run, the most telling first. An inconclusive run has none. */
+export function failuresOf(verdict: Verdict): string[] {
+  if (verdict.result !== 'failed') return []
+  const ids = failedFindings(verdict).map(({ id }) => id)
+  return ids.length > 0 ? ids : [CRASH]
+}
+
+export const failsAt = ({ verdict }: Pick<TrialRun, 'verdict'>, finding: string): boolean =>
+  failuresOf(verdict).includes(finding)

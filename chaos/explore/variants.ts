@@ -1,0 +1,233 @@
+// The faults that a search draws: one entry for each way in which a kind is used.
+import type { RunNode, TestnetFacts } from '../../api/run.ts'
+import type { SearchKind } from '../../api/search.ts'
+import type { Chance } from '../../foundation/chance.ts'
+import { shuffled } from '../../foundation/random.ts'
+import { votingPower } from '../quorum.ts'
+import { tenthsText, type WrittenFault } from './candidate.ts'
+import { canSpare, type StoragePromises } from './owed.ts'
+
+export interface SearchSpace extends StoragePromises {
+  readonly testnet: TestnetFacts
+  /** Times after which the nodes behave differently, in milliseconds. */
+  readonly timersMs: readonly number[]
+}
+
+/** A fault without its name and its start. */
+export interface FaultDraft {
+  readonly action: Partial<WrittenFault>
+  /** Absent for a fault that chooses among all nodes itself. */
+  readonly nodes?: readonly string[]
+  /** Absent for a fault that lasts until the end of the run. */
+  readonly durationMs?: number
+}
+
+export interface Variant {
+  readonly kind: SearchKind
+  /** How often it is drawn, compared with the others. Default: 1. */
+  readonly weight?: number
+  draw(choose: FaultChoices): FaultDraft
+}
+
+/** `spare`: as much weight as the chain can do without. `blocking`: just more than that. */
+type Size = 'one' | 'spare' | 'blocking' | 'half' | 'all'
+
+/** Shorter faults are hardly seen in the samples. */
+export const SHORTEST_MS = 2_000
+const AROUND_TIMER_SHARE = 0.2
+
+/** The random choices that variants share. */
+export class FaultChoices {
+  readonly chance: Chance
+  readonly space: SearchSpace
+  /** The targets of the fault before. */
+  readonly #before: readonly string[] | undefined
+
+  constructor(chance: Chance, space: SearchSpace, before?: readonly string[]) {
+    this.chance = chance
+    this.space = space
+    this.#before = before
+  }
+
+  /** The nodes that run from the start. */
+  get present(): RunNode[] {
+    return this.space.testnet.nodes.filter(({ joins }) => !joins)
+  }
+
+  /** Returns nodes of one of these sizes. Often they are those of the fault before, because recovery is where the bugs are. */
+  nodes(...sizes: Size[]): string[] {
+    const { chance, present } = this
+    const before = this.#before
+    const size = chance.pick(sizes)
+    const names = (nodes: readonly RunNode[]): string[] => nodes.map(({ name }) => name)
+    if (size === 'all') return names(present)
+    if (size === 'one' && before && chance.is(0.5)) return [chance.pick(before)]
+    if (size === 'one') return chance.is(0.75) ? [this.validator()] : [chance.pick(present).name]
+    const chosen: string[] = []
+    for (const { name } of shuffled(this.#validators, chance.rng)) {
+      const more = [...chosen, name]
+      const fits =
+        size === 'half'
+          ? votingPower(new Set(more), this.space.testnet).weight <= 1 / 2
+          : canSpare(size === 'spare' ? more : chosen, this.space.testnet)
+      if (fits || chosen.length === 0) chosen.push(name)
+    }
+    return names(present.filter(({ name, weight }) => chosen.includes(name) || (weight === 0 && chance.is(0.3))))
+  }
+
+  validator(): string {
+    return this.chance.pick(this.#validators).name
+  }
+
+  /** Returns a duration between so many block intervals, or one just below or above a timer of the nodes. */
+  duration(fewest: number, most: number): number {
+    const { chance, space } = this
+    const timers = space.timersMs.filter(ms => ms >= this.blocks(fewest))
+    if (timers.length > 0 && chance.is(AROUND_TIMER_SHARE)) return chance.pick(timers) * chance.pick([0.9, 1.1, 1.3])
+    return chance.logarithmic(Math.max(SHORTEST_MS, this.blocks(fewest)), this.blocks(most))
+  }
+
+  /** Returns the time of so many blocks. Timeouts do not shrink with the block interval, so a fast chain counts as a slower one. */
+  blocks(count: number): number {
+    return count * Math.max(750, this.space.testnet.blockIntervalMs)
+  }
+
+  get #validators(): RunNode[] {
+    const validators = this.present.filter(({ weight }) => weight > 0)
+    return validators.length > 0 ? validators : this.present
+  }
+}
+
+const anySize: Size[] = ['one', 'one', 'spare', 'blocking', 'half', 'all']
+const isolate = { partition: { shape: 'isolate' } } as const
+
+/** A fault with this action on nodes of these sizes, for a number of block intervals in this range. */
+const on =
+  (sizes: Size[], [fewest, most]: [number, number], action: (choose: FaultChoices) => Partial<WrittenFault>) =>
+  (choose: FaultChoices): FaultDraft => ({
+    action: action(choose),
+    nodes: choose.nodes(...sizes),
+    durationMs: choose.duration(fewest, most),
+  })
+
+const inTurn = (choose: FaultChoices) =>
+  choose.chance.is(0.3) ? { stagger: tenthsText(choose.chance.between(500, choose.blocks(3))) } : {}
+
+// Sizes and moments follow studies of real failures: most need one node cut off (Alquraan et al., OSDI 2018), or a few crashes
+// whose moment matters (Gao et al., FSE 2018).
+export const variants: readonly Variant[] = [
+  { kind: 'partition', weight: 3, draw: on(['one', 'one', 'spare'], [8, 26], () => isolate) },
+  { kind: 'partition', weight: 2, draw: on(['half', 'half', 'blocking'], [6, 26], () => isolate) },
+  {
+    kind: 'partition',
+    draw: on(['one', 'blocking', 'half'], [4, 24], ({ chance }) => ({
+      partition: { shape: 'isolate', direction: chance.pick(['in', 'out'] as const) },
+    })),
+  },
+  {
+    kind: 'partition',
+    draw: choose => ({
+      durationMs: choose.duration(4, 24),
+      ...choose.chance.pick<FaultDraft>([
+        { action: { partition: { shape: 'bridge' } } },
+        { action: { partition: { shape: 'majorities-ring' } } },
+        { action: { partition: { shape: 'isolate', each: 'alone' } }, nodes: choose.nodes('blocking', 'half') },
+      ]),
+    }),
+  },
+  { kind: 'kill', weight: 2, draw: on(['one', 'one', 'spare', 'blocking'], [2, 20], () => ({ kill: {} })) },
+  { kind: 'kill', draw: on(['all'], [2, 6], choose => ({ kill: inTurn(choose) })) },
+  { kind: 'kill', draw: choose => ({ action: { kill: {} }, nodes: [choose.validator()] }) },
+  { kind: 'wipe', draw: on(['one', 'one', 'spare'], [5, 12], () => ({ kill: { wipe: true } })) },
+  {
+    kind: 'restart',
+    draw: choose => ({
+      action: { restart: inTurn(choose) },
+      nodes: choose.nodes('one', 'half', 'all'),
+      durationMs: SHORTEST_MS,
+    }),
+  },
+  { kind: 'pause', draw: on(anySize, [3, 20], () => ({ pause: {} })) },
+  { kind: 'powerLoss', draw: on(['one', 'blocking', 'all', 'all'], [2, 6], () => ({ powerLoss: {} })) },
+  {
+    kind: 'disk',
+    draw: on(['one'], [4, 12], ({ chance }) => ({
+      disk: chance.is(0.6) ? { full: true } : { errors: `${chance.pick([20, 50, 100])}%` },
+    })),
+  },
+  {
+    kind: 'disk',
+    draw: on(anySize, [4, 16], ({ chance }) => ({ disk: { delay: `${Math.round(chance.logarithmic(20, 1_000))}ms` } })),
+  },
+  {
+    kind: 'damage',
+    draw: on(['one'], [5, 8], ({ chance, space }) => ({
+      disk: {
+        damage: {
+          file: chance.pick(space.repairs) ?? '*',
+          how: chance.pick(['flip', 'truncate'] as const),
+          at: `${chance.pick([0, chance.whole(1, 99), 100])}%`,
+        },
+      },
+    })),
+  },
+  ...(['ahead', 'behind'] as const).map(
+    (direction): Variant => ({
+      kind: 'clock',
+      draw: on(['one', 'one', 'spare'], [5, 20], choose => ({
+        clock: { [direction]: tenthsText(choose.chance.logarithmic(1_500, choose.blocks(16))) },
+      })),
+    }),
+  ),
+  {
+    kind: 'cpu',
+    draw: on(['one', 'one', 'spare', 'blocking'], [8, 20], ({ chance }) => ({
+      cpu: { limit: `${chance.pick([10, 10, 20, 50])}m` },
+    })),
+  },
+  {
+    kind: 'latency',
+    draw: on(anySize, [5, 20], choose => {
+      const delayMs = Math.round(choose.chance.logarithmic(50, Math.min(5_000, choose.blocks(2))))
+      const jitter = `${Math.round(delayMs * choose.chance.between(0.1, 0.5))}ms`
+      return { latency: { delay: `${delayMs}ms`, ...(choose.chance.is(0.5) && { jitter }) } }
+    }),
+  },
+  { kind: 'loss', draw: on(anySize, [5, 20], ({ chance }) => ({ loss: { percent: `${chance.whole(5, 40)}%` } })) },
+  {
+    kind: 'bandwidth',
+    draw: on(anySize, [5, 20], ({ chance }) => ({
+      bandwidth: { rate: `${Math.round(chance.logarithmic(4, 64))}kbit/s` },
+    })),
+  },
+  {
+    kind: 'corruption',
+    draw: on(anySize, [8, 20], ({ chance }) => ({ corruption: { percent: `${chance.whole(10, 30)}%` } })),
+  },
+  {
+    kind: 'reorg',
+    draw: choose => {
+      const { testnet } = choose.space
+      const [node, depth] = [choose.validator(), choose.chance.whole(2, 6)]
+      // It ends as soon as the branches are built, and a lottery may need several times the mean for that.
+      const meanMs = (depth * testnet.blockIntervalMs) / votingPower(new Set([node]), testnet).weight
+      return { action: { reorg: { depth } }, nodes: [node], durationMs: 3 * meanMs }
+    },
+  },
+  {
+    kind: 'twins',
+    draw: choose => ({
+      action: { twins: {} },
+      nodes: [(choose.chance.pick(choose.present.filter(({ twin }) => twin)) ?? choose.present[0]!).name],
+      durationMs: choose.duration(12, 26),
+    }),
+  },
+  {
+    kind: 'attack',
+    weight: 2,
+    // The judge needs the deliveries of twenty blocks.
+    draw: on(['one'], [27, 36], ({ chance }) => ({
+      attack: { strategy: chance.pick(['flood', 'sybil', 'lie'] as const) },
+    })),
+  },
+]

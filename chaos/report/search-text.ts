@@ -1,0 +1,68 @@
+// The result of a search as lines for a terminal, and a find as the summary in its folder.
+import type { Find, SearchReport } from '../../api/search.ts'
+import { age, plural } from '../../foundation/format.ts'
+import { wrap } from '../../foundation/width.ts'
+import { valuesText } from './comparison.ts'
+import { type LineOptions, page, resultLines } from './lines.ts'
+
+/** `fails 9 of 10 runs` */
+const rateOf = ({ fails, of, verdict }: Find): string =>
+  `fails ${fails} of ${plural(of, 'run')}${verdict.fidelity === 'simulated' ? ' with different seeds, and always with its own' : ''}`
+
+const settingsOf = ({ values }: Find): string[] =>
+  Object.keys(values).length > 0 ? [`with ${valuesText(values)}`] : []
+
+const UNFINISHED = 'The search ended before every smaller form was tried; `--resume` continues it.'
+
+/** `verb`: the name of the command. Ends with a newline. */
+export function searchText(report: SearchReport, verb: string, options: LineOptions): string {
+  const { paint, columns } = page(options)
+  const indented = (text: string): string[] =>
+    wrap(text, columns - 4).map((line, index) => `${index > 0 ? '    ' : '  '}${line}`)
+  const section = (title: string, texts: readonly string[]): string[] =>
+    texts.length > 0 ? [title, ...texts.flatMap(indented), ''] : []
+  const { runs, furtherRuns, seconds, seed } = report
+  const kindsByReason = Map.groupBy(report.notDrawn, ({ why }) => why)
+  const further = furtherRuns > 0 ? `, and ${plural(furtherRuns, 'further run')} to confirm and shrink` : ''
+  const lines = [
+    ...report.finds.flatMap(find => [
+      `${paint('bad', '✘')} ${find.folder}: ${rateOf(find)}`,
+      ...[...find.faults, ...settingsOf(find), find.verdict.reason, ...(find.isShrunk ? [] : [UNFINISHED])].flatMap(
+        indented,
+      ),
+      // Not wrapped, so that it can be copied.
+      `  ${find.command}`,
+      '',
+    ]),
+    ...report.unconfirmed.flatMap(({ folder, why, verdict }) =>
+      section(`${paint('open', '○')} ${folder}: not confirmed`, [verdict.reason, why]),
+    ),
+    ...section(
+      'Inconclusive runs:',
+      report.inconclusive.map(({ reason, runs }) => `${runs} like this: ${reason}`),
+    ),
+    ...section(
+      'Not drawn:',
+      [...kindsByReason].map(([why, all]) => `${all.map(({ kind }) => kind).join(', ')}: ${why}`),
+    ),
+    ...section('No run reached:', report.unreached),
+    ...wrap(
+      `${runs.passed} passed, ${runs.failed} failed, ${runs.inconclusive} inconclusive${further}; ${age(seconds * 1_000)}, seed ${seed}`,
+      columns,
+    ),
+    ...resultLines({ ...report, experiment: verb }, report.reason, options),
+  ]
+  return `${lines.join('\n')}\n`
+}
+
+export const findSummary = (find: Find): string =>
+  `${[
+    `# ${find.folder.split('/').at(-1)}`,
+    `This experiment ${rateOf(find)}.`,
+    [...find.faults, ...settingsOf(find)].map(line => `- ${line}`).join('\n'),
+    `> ${find.verdict.reason}`,
+    'To repeat it:',
+    `    ${find.command}`,
+    'verdict.txt and report.html show one run that failed. original/ has the experiment before it was shrunk.',
+    ...(find.isShrunk ? [] : [UNFINISHED]),
+  ].join('\n\n')}\n`

@@ -1,0 +1,117 @@
+// trellis explore TESTNET: searches for experiments that break it. trellis shrink EXPERIMENT: makes one that fails smaller.
+import { type Command, InvalidArgumentError } from 'commander'
+import { nearestOf } from '../../api/explain.ts'
+import { type SearchKind, type SearchReport, searchKinds } from '../../api/search.ts'
+import { exitCodes } from '../../api/verdict.ts'
+import { verdictJson } from '../../chaos/report/json.ts'
+import { searchJunit } from '../../chaos/report/junit.ts'
+import { searchText } from '../../chaos/report/search-text.ts'
+import type { StepListener } from '../../sdk/driver.ts'
+import { listenForInterrupts } from '../../sdk/interrupts.ts'
+import type { SearchSettings } from '../../sdk/library/protocol.ts'
+import type { ExitCode, SetExit } from '../exit-codes.ts'
+import { encode, outputOption } from '../output.ts'
+import { stderrProgress } from '../progress.ts'
+import type { Terminal } from '../terminal.ts'
+import { checkReports, linesFor, type ReportOptions, writeReport } from './chaos-reports.ts'
+import { numberFrom } from './numbers.ts'
+import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
+
+/** Between two lines of progress in a log. */
+const LOGGED_PROGRESS_MS = 30_000
+
+type SearchFlags = SearchSettings & PlaceOptions & Pick<ReportOptions, 'output' | 'reportJson' | 'junit'>
+type Search = (settings: SearchSettings, progress: StepListener, signal: AbortSignal) => Promise<SearchReport>
+
+export function addExplore(program: Command, terminal: Terminal, setExit: SetExit): void {
+  const explore = program
+    .command('explore <file>')
+    .description('search for the smallest experiments that break a Testnet')
+    .option('--faults <kinds>', `draw only these, separated by commas: ${searchKinds.join(', ')}`, parseKinds)
+    .option('--vary <field=values>', 'vary a field of the Testnet, such as network.stack=gossipsub,casper', addVaried)
+    .option('--limits <file>', 'apply the limits and checks of this ChaosExperiment to every run')
+    .option('--timers <times>', 'timeouts of your client, such as 20s,2m; some faults end around them', text =>
+      text.split(','),
+    )
+    .option('--runs <count>', 'end after drawing this many experiments', numberFrom(1))
+    .option('--finds <count>', 'end with this many finds; 10 by default', numberFrom(1))
+    .option('--seed <seed>', 'the same seed draws the same experiments; a new one by default')
+  addSearchOptions(explore, '10m', 'found').action(async (file: string, flags: SearchFlags) => {
+    const { explore } = await import('../../sdk/explore/explore.ts')
+    await runShown('explore', (...rest) => explore(file, ...rest), flags)
+  })
+  const shrink = program
+    .command('shrink <file>')
+    .description('make a ChaosExperiment that fails as small as possible')
+    .requiredOption('--on <file>', 'the Testnet, which is started for each run')
+    .option('--seed <seed>', 'the seed with which the simulated run fails')
+  addSearchOptions(shrink, '30m', 'shrunk').action(
+    async (file: string, { on, ...flags }: SearchFlags & { on: string }) => {
+      const { shrinkExperiment } = await import('../../sdk/explore/shrink-experiment.ts')
+      await runShown('shrink', (...rest) => shrinkExperiment(file, on, ...rest), flags)
+    },
+  )
+
+  async function runShown(verb: string, search: Search, flags: SearchFlags): Promise<void> {
+    const { output, reportJson, junit, context, namespace, kubeconfig, ...settings } = flags
+    checkReports(flags)
+    const cluster = await clusterOf(flags, terminal)
+    cluster?.close()
+    const choice = cluster && { context: context === true ? undefined : context, namespace, kubeconfig }
+    const progress = stderrProgress(terminal.live, LOGGED_PROGRESS_MS)
+    const interrupts = listenForInterrupts(() => progress.line('ending the runs that have begun'))
+    // The processes of the runs remove their testnets without this one.
+    interrupts.force.addEventListener('abort', () => process.exit(130))
+    try {
+      const report = await search(
+        { ...settings, ...(choice && { cluster: choice }) } as SearchSettings,
+        progress,
+        interrupts.stop,
+      )
+      progress.clear()
+      if (reportJson) writeReport(reportJson, verdictJson(report))
+      if (junit) writeReport(junit, searchJunit(report))
+      terminal.out(
+        output === 'json' || output === 'yaml' ? encode(report, output) : searchText(report, verb, linesFor(terminal)),
+      )
+      setExit(exitCodes[report.result] as ExitCode)
+    } finally {
+      progress.clear()
+      interrupts.release()
+    }
+  }
+}
+
+const addSearchOptions = (command: Command, time: string, folder: string): Command =>
+  addPlaceOptions(
+    command
+      .option('--for <time>', `end after this time; ${time} by default`)
+      .option('--simulated', 'run the nodes in virtual time')
+      .option(
+        '--jobs <count>',
+        'runs at a time; by default as many as the cores carry, or 2 in a cluster',
+        numberFrom(1),
+      )
+      .option('--out <folder>', `where the finds and the state of the search go; ${folder}/ by default`)
+      .option('--resume', 'continue the search in that folder')
+      .option('--report-json <file>', 'write the result as JSON')
+      .option('--junit <file>', 'write the result as JUnit XML')
+      .addOption(outputOption(['table', 'json', 'yaml'])),
+  )
+
+function parseKinds(text: string, earlier: readonly SearchKind[] = []): SearchKind[] {
+  const kinds = text.split(',').map(word => {
+    const kind = searchKinds.find(known => known === word.trim())
+    if (kind) return kind
+    const nearest = nearestOf(word, searchKinds)
+    throw new InvalidArgumentError(nearest ? `Did you mean ${nearest}?` : `Choose among ${searchKinds.join(', ')}.`)
+  })
+  return [...earlier, ...kinds]
+}
+
+function addVaried(text: string, earlier: SearchSettings['vary']): SearchSettings['vary'] {
+  const [, field, values] = /^([^=]+)=(.+)$/.exec(text) ?? []
+  if (!field || !values)
+    throw new InvalidArgumentError('Expected FIELD=VALUE,VALUE, such as chain.blockInterval=500ms,2s.')
+  return { ...earlier, [field]: values.split(',') }
+}

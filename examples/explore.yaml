@@ -1,0 +1,15 @@
+# A small, fast testnet for a search: few nodes make many runs, and most bugs need no more.
+#   trellis explore examples/explore.yaml --simulated --for 2m --vary network.stack=gossipsub,websocket,casper,kademlia
+apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata:
+  name: explore
+spec:
+  chain:
+    blockInterval: 500ms
+    finality: { checkpointInterval: 4 }
+  groups:
+    - { name: boot, role: bootstrap }
+    - { name: miner, role: miner, count: 4 }
+    # It runs only during a fault `twins`.
+    - { name: twin, role: twin, twinOf: miner }

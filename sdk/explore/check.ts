@@ -1,0 +1,139 @@
+// Checks a candidate as `trellis plan` would, and gives a drawn one the time limits that its faults call for.
+import { experimentKind } from '../../api/check/experiment.ts'
+import { testnetKind } from '../../api/check/testnet.ts'
+import type { RuleViolation } from '../../api/errors.ts'
+import { type ChaosExperiment, USUAL_HEAL_MS } from '../../api/experiment.ts'
+import { checkPlain } from '../../api/parse.ts'
+import type { TestnetFacts } from '../../api/run.ts'
+import { runsClients, type Testnet } from '../../api/testnet.ts'
+import { milliseconds } from '../../api/units.ts'
+import { checkAgainst, checkForMachine, checkWithoutKernel } from '../../chaos/check.ts'
+import { checkpointBlocks } from '../../chaos/convergence.ts'
+import {
+  type Candidate,
+  type CheckedCandidate,
+  tenthsText,
+  type WrittenExperiment,
+  type WrittenTestnet,
+} from '../../chaos/explore/candidate.ts'
+import { mayRemoveValidators, type StoragePromises, whyNotOwed } from '../../chaos/explore/owed.ts'
+import { planExperiment, type Warning } from '../../chaos/foresight.ts'
+import { compile, endOf } from '../../chaos/matrix.ts'
+import { RecentMap } from '../../foundation/bounded-map.ts'
+import { unsupportedHere } from '../../operator/local/program.ts'
+import { expand, placements } from '../../operator/testnet/expand.ts'
+import { testnetFacts } from '../../operator/testnet/facts.ts'
+import { experimentOn } from '../../operator/testnet/heal-time.ts'
+import { surroundingsOf } from '../experiment-plan.ts'
+import type { CommonSettings } from './settings.ts'
+
+const MAX_KNOWN_TESTNETS = 16
+/** The default of `steadyState.within`. */
+const USUAL_STEADY_MS = 60_000
+/** Block intervals in which any chain has healed, however slow it is. */
+const HEAL_BLOCKS = 30
+
+export interface PlannedCandidate extends CheckedCandidate {
+  /** With their defaults. */
+  readonly documents: { readonly testnet: Testnet; readonly experiment: ChaosExperiment }
+  readonly warnings: readonly Warning[]
+}
+
+interface ExpandedCandidate {
+  readonly testnet: Testnet
+  readonly facts: TestnetFacts
+}
+
+/** Deriving the keys takes most of the time of a check. */
+const known = new RecentMap<string, ExpandedCandidate | string>(MAX_KNOWN_TESTNETS)
+
+const violationText = ([first]: readonly RuleViolation[]): string => first!.message
+
+/** Returns the testnet with its defaults and its nodes, or why it is not valid. */
+export function expandWritten(written: WrittenTestnet): ExpandedCandidate | string {
+  const key = JSON.stringify(written)
+  const before = known.get(key)
+  if (before) return before
+  const checked = checkPlain(testnetKind, written)
+  const expanded =
+    'value' in checked
+      ? { testnet: checked.value, facts: testnetFacts(expand(checked.value), () => '', 0) }
+      : violationText(checked.violations)
+  known.set(key, expanded)
+  return expanded
+}
+
+/** Returns the candidate with its faults and the warnings of its plan, or why it cannot run in this world. */
+export function planCandidate(candidate: Candidate, { cluster, simulated }: CommonSettings): PlannedCandidate | string {
+  const expanded = expandWritten(candidate.testnet)
+  if (typeof expanded === 'string') return expanded
+  const { testnet, facts } = expanded
+  const checked = checkPlain(experimentKind, candidate.experiment)
+  if ('violations' in checked) return violationText(checked.violations)
+  const { value: experiment } = checked
+  const hasKernel = testnet.spec.chaos?.kernel ?? !cluster
+  const violations = [
+    ...checkAgainst(experiment, facts.name, placements(testnet)),
+    ...(cluster ? [] : checkForMachine(experiment)),
+    ...(hasKernel && (cluster || runsClients(testnet.spec)) ? [] : checkWithoutKernel(experiment)),
+  ]
+  if (violations.length > 0) return violationText(violations)
+  const values = experimentOn(experiment, testnet)
+  const { ttl } = testnet.spec
+  const { warnings } = planExperiment(values, facts, {
+    ...surroundingsOf(testnet, ttl === undefined || simulated ? undefined : milliseconds(ttl), 0),
+    unsupported: cluster || simulated ? {} : unsupportedHere(runsClients(testnet.spec)),
+  })
+  const fatal = warnings.find(warning => warning.fatal)
+  if (fatal) return fatal.text
+  return {
+    candidate,
+    testnet: facts,
+    faults: compile(values, facts.nodes),
+    documents: { testnet, experiment },
+    warnings,
+  }
+}
+
+/** Trellis' own node survives its disk (ADR 53). No client of another project promises that. */
+export const storagePromises = ({ spec }: Testnet): StoragePromises =>
+  runsClients(spec)
+    ? { recoversFromFailedWrites: false, repairs: [] }
+    : { recoversFromFailedWrites: true, repairs: ['*.log', '*.*'] }
+
+/** Returns why a healthy network might not pass the candidate; undefined when it has to. */
+export const whyNotExpectedToPass = (planned: PlannedCandidate): string | undefined =>
+  whyNotOwed(planned, storagePromises(planned.documents.testnet)) ?? planned.warnings[0]?.text
+
+/** Returns the candidate with time limits in which a healthy network recovers from its faults. `given`: the user's, which win. */
+export function withOwedLimits(planned: PlannedCandidate, given: Partial<WrittenExperiment['spec']>): Candidate {
+  const { candidate, documents, faults, testnet: facts } = planned
+  const spanMs = endOf(faults)
+  const neededMs = (changes: Partial<ChaosExperiment['spec']>): number => {
+    const { spec } = documents.experiment
+    const unlimited = { ...spec, heal: { ...spec.heal, within: undefined }, ...changes }
+    return experimentOn({ ...documents.experiment, spec: unlimited }, documents.testnet).heal.withinMs
+  }
+  // A node may not have reached its peers between the faults either, and its backoff has then grown all the time.
+  const silence = { name: 'all', duration: tenthsText(spanMs), pause: { stagger: '0s' } }
+  const skewMs = faults.reduce(
+    (sum, { fault: { action } }) => sum + (action.kind === 'clock' ? Math.abs(action.offsetMs) : 0),
+    0,
+  )
+  const healMs = Math.max(
+    neededMs({}),
+    neededMs({ faults: [silence] }),
+    USUAL_HEAL_MS + Math.min(spanMs, USUAL_HEAL_MS),
+    HEAL_BLOCKS * facts.blockIntervalMs,
+  )
+  const steadyMs = (20 + 6 * checkpointBlocks(facts)) * facts.blockIntervalMs
+  const inFives = (ms: number, mostMs: number): string => tenthsText(Math.min(mostMs, Math.ceil(ms / 5_000) * 5_000))
+  const heal = {
+    within: inFives(healMs + skewMs, 7_200_000),
+    ...(mayRemoveValidators(planned) && { validators: { leave: 'allowed' as const } }),
+    ...given.heal,
+  }
+  const steadyState = { within: inFives(steadyMs, 3_600_000), ...given.steadyState }
+  const spec = { ...candidate.experiment.spec, ...(steadyMs > USUAL_STEADY_MS && { steadyState }), heal }
+  return { ...candidate, experiment: { ...candidate.experiment, spec } }
+}

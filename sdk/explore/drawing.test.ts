@@ -1,0 +1,166 @@
+import { describe, expect, test } from 'vitest'
+import { searchKinds } from '../../api/search.ts'
+import { kindOf, type WrittenFault } from '../../chaos/explore/candidate.ts'
+import { cometbft, miners, searchOf } from '../../test/fixtures/search.ts'
+
+const drawn = (...given: Parameters<typeof searchOf>) => {
+  const { plan } = searchOf(...given)
+  return Array.from({ length: 60 }, (_, number) => plan.draw(number) ?? []).flat()
+}
+const kindsIn = (all: ReturnType<typeof drawn>) =>
+  new Set(all.flatMap(({ faults }) => faults.map(({ fault }) => kindOf(fault.action))))
+const withTwins = <Spec extends { groups: object[] }>(spec: Spec, count = 1) => ({
+  ...spec,
+  groups: [...spec.groups, { name: 'twin', role: 'twin', twinOf: 'miner', count }],
+})
+
+test('a seed draws the same experiments, and another seed others', () => {
+  const second = (seed: string) => searchOf(miners(4), { seed }).plan.draw(1)!.candidate
+  expect(second('a')).toEqual(second('a'))
+  expect(second('a')).not.toEqual(second('b'))
+})
+
+test('sixty experiments have every kind of fault, and every way to begin', () => {
+  const all = drawn({ ...withTwins(miners(4)), chaos: { kernel: true } })
+  expect(all).toHaveLength(60)
+  expect(new Set(searchKinds).difference(kindsIn(all))).toEqual(new Set(['attack']))
+  const faults = all.flatMap(({ candidate }) => candidate.experiment.spec.faults)
+  const ways: ((fault: WrittenFault) => unknown)[] = [
+    ({ at }) => at,
+    ({ when }) => when?.after,
+    ({ when }) => when?.event,
+    ({ repeat }) => repeat,
+    ({ duration }) => duration === undefined,
+  ]
+  for (const way of ways) expect(faults.some(way), `${way}`).toBe(true)
+})
+
+test('only the kinds that the user names are drawn', () => {
+  expect(kindsIn(drawn(cometbft(4), { faults: ['kill', 'partition'] }))).toEqual(new Set(['kill', 'partition']))
+})
+
+test('partitions cut off just under a third, just over it, and half of the weight', () => {
+  const sizes = drawn(cometbft(12), { faults: ['partition'] }).flatMap(({ faults }) =>
+    faults.map(({ selected }) => selected.size),
+  )
+  expect(new Set(sizes)).toEqual(new Set([1, 3, 4, 6, 12]))
+})
+
+test('some faults end just before and after the timers of the client and of the user', () => {
+  const all = drawn(cometbft(4), { faults: ['partition'], timers: ['200s'] })
+  const durations = all.flatMap(({ faults }) => faults.map(({ fault }) => fault.durationMs))
+  expect(durations).toEqual(expect.arrayContaining([40_500, 49_500, 180_000, 220_000]))
+})
+
+test('each run gets one of the listed settings', () => {
+  const all = drawn(miners(4), {
+    vary: { 'testnet.network.stack': ['casper', 'websocket'], 'groups.miner.count': ['5', 7] },
+  })
+  const settings = all.map(
+    ({ candidate, testnet }) => `${candidate.testnet.spec.network?.stack} ${testnet.nodes.length}`,
+  )
+  expect(new Set(settings)).toEqual(new Set(['casper 5', 'casper 7', 'websocket 5', 'websocket 7']))
+  expect(all.map(({ values }) => Object.values(values).join(' '))).toEqual(settings)
+})
+
+test("the user's limits win over those that follow from the faults", () => {
+  const limits = { spec: { faults: [{ name: 'unused', pause: {} }], heal: { within: '7s', maxReorgDepth: 3 } } }
+  const { spec } = searchOf(miners(4), { limits }).plan.draw(0)!.candidate.experiment
+  expect(spec.heal).toEqual(limits.spec.heal)
+})
+
+test('a kind that the nodes refuse is drawn no more', () => {
+  const { plan, state, onRefusal } = searchOf(cometbft(4), { faults: ['powerLoss', 'pause'] })
+  onRefusal!(state, 'fault power-loss-2: miner-0: the kernel forbids ptrace')
+  expect(state.notDrawn).toEqual({ powerLoss: 'miner-0: the kernel forbids ptrace' })
+  expect(kindsIn([0, 1, 2, 3].map(number => plan.draw(number)!))).toEqual(new Set(['pause']))
+})
+
+test.each<[Parameters<typeof searchOf>[1], RegExp]>([
+  [{ faults: ['twins'] }, /no fault `twins` can be drawn for net: the testnet has no twins/],
+  [{ vary: { 'network.stak': ['casper'] } }, /--vary network.stak casper: `spec.network` has no field `stak`/],
+  [{ vary: { 'network.stack': ['casper', 'pigeons'] } }, /--vary network.stack pigeons: spec.network.stack: /],
+  [{ for: '10' }, /options: for: /],
+])('%j is refused', (options, message) => {
+  expect(() => searchOf(miners(4), options)).toThrow(message)
+})
+
+describe('what a chain must survive', () => {
+  const on = (...numbers: number[]) => ({
+    duration: '10s',
+    select: { names: numbers.map(number => `miner-${number}`) },
+  })
+  const wipe = { kill: { wipe: true } }
+  const ring = { ...miners(7), network: { topology: { shape: 'ring' } } }
+  const forgetful = { ...cometbft(4), chain: { protocol: 'cometbft', promises: { survivesCrash: 'nothing' } } }
+  test.each<[string, object, Partial<WrittenFault>[], RegExp | undefined]>([
+    ['a power loss of all', cometbft(4), [{ duration: '5s', powerLoss: {} }], undefined],
+    ['one wipe among four', cometbft(4), [{ ...on(0), ...wipe }], undefined],
+    ['one wipe among three', cometbft(3), [{ ...on(0), ...wipe }], /would not have the quorum/],
+    [
+      'a wipe, and a wrong clock on another',
+      cometbft(4),
+      [
+        { ...on(0), ...wipe },
+        { ...on(1), at: '20s', clock: { ahead: '5s' } },
+      ],
+      /quorum/,
+    ],
+    [
+      'a wipe in a partition',
+      cometbft(4),
+      [
+        { ...on(0), ...wipe },
+        { ...on(1), at: '5s', partition: { shape: 'isolate' } },
+      ],
+      /overlap/,
+    ],
+    ['twins of a third', withTwins(miners(3)), [{ ...on(0), twins: {} }], /a third of the weight or more/],
+    ['twins of a quarter', withTwins(miners(4)), [{ ...on(0), twins: {} }], undefined],
+    ['a full disk of our node', miners(4), [{ ...on(0), disk: { full: true } }], undefined],
+    ['a full disk of a client', cometbft(4), [{ ...on(0), disk: { full: true } }], /a restart must follow/],
+    [
+      'the same with a restart',
+      cometbft(4),
+      [
+        { ...on(0), disk: { full: true } },
+        { ...on(0), at: '11s', kill: {} },
+      ],
+      undefined,
+    ],
+    ['damage to a client', cometbft(4), [{ ...on(0), disk: { damage: { file: '*', how: 'flip' } } }], /damaged files/],
+    ['a kill of all that may forget everything', forgetful, [{ duration: '5s', kill: {} }], /quorum/],
+    ['a validator that stays down', miners(4), [{ select: on(0).select, kill: {} }], undefined],
+    [
+      'the same where it may be removed',
+      cometbft(4),
+      [{ select: on(0).select, kill: {} }],
+      /without one of its validators/,
+    ],
+    [
+      'two that stay down and break a ring',
+      ring,
+      [{ select: on(0, 3).select, kill: {} }],
+      /could not reach each other/,
+    ],
+  ])('%s', (_, spec, faults, reason) => {
+    const { check, candidateWith } = searchOf(spec)
+    const checked = check(candidateWith(faults))
+    expect(typeof checked === 'string' ? checked : undefined).toEqual(reason && expect.stringMatching(reason))
+  })
+
+  test('a quorum of a half promises nothing', () => {
+    expect(() => searchOf({ ...miners(4), chain: { finality: { quorum: '1/2' } } })).toThrow(/two sides finalize/)
+  })
+
+  test.each([
+    ['30s', undefined],
+    ['50s', { leave: 'allowed' }],
+  ])('a validator that is away for %s may be removed: %j', (duration, validators) => {
+    const { check, candidateWith } = searchOf(cometbft(4))
+    const checked = check(candidateWith([{ ...on(0), duration, kill: {} }]))
+    expect(typeof checked === 'string' ? checked : checked.candidate.experiment.spec.heal?.validators).toEqual(
+      validators,
+    )
+  })
+})

@@ -1,0 +1,185 @@
+// What a search of one testnet draws: its kinds of faults, its settings and its limits.
+import { dirname } from 'node:path'
+import { testnetKind } from '../../api/check/testnet.ts'
+import { formatPath } from '../../api/errors.ts'
+import { type Assignment, assignmentsText, TESTNET, valuesOf } from '../../api/experiment-matrix.ts'
+import { type SearchKind, searchKinds } from '../../api/search.ts'
+import { runsClients, type Testnet } from '../../api/testnet.ts'
+import { milliseconds } from '../../api/units.ts'
+import { vary, withValues } from '../../api/vary.ts'
+import {
+  type Candidate,
+  type CandidateCheck,
+  nameOfKind,
+  type WrittenExperiment,
+  type WrittenFault,
+  type WrittenTestnet,
+  withSeed,
+} from '../../chaos/explore/candidate.ts'
+import { drawFaults, drawOne } from '../../chaos/explore/draw.ts'
+import { possibleStates } from '../../chaos/explore/reached.ts'
+import type { SearchPlan } from '../../chaos/explore/search.ts'
+import type { SearchState } from '../../chaos/explore/state.ts'
+import type { SearchSpace } from '../../chaos/explore/variants.ts'
+import { Chance } from '../../foundation/chance.ts'
+import { clientOf } from '../../operator/testnet/expand.ts'
+import { refuse } from '../documents.ts'
+import { UsageError } from '../errors.ts'
+import { readSingleRun } from '../host/inputs.ts'
+import type { HostInput } from '../library/protocol.ts'
+import { withPrograms } from '../local/programs.ts'
+import { assertSimulatedFaults } from '../simulated/driver.ts'
+import { expandWritten, planCandidate, storagePromises, whyNotExpectedToPass, withOwedLimits } from './check.ts'
+import type { SearchRequest } from './run-search.ts'
+import type { CommonSettings, ExploreSettings, SearchedTestnet } from './settings.ts'
+
+const USUAL_FINDS = 10
+/** Draws of one experiment, and of one kind of fault, before it is given up. */
+const MAX_ATTEMPTS = 30
+/** Timeouts of dials, the backoff after a prune, the idle time of a sync, and the longest backoff of a dial. */
+const OWN_TIMERS_MS = [5_000, 15_000, 30_000, 60_000]
+/** A real fault around a timer may take this share of the time limit. */
+const LONGEST_FAULT_SHARE = 0.1
+
+type Drawing = Pick<SearchRequest, 'origins' | 'subject' | 'check' | 'goals' | 'planOf' | 'onRefusal'>
+
+/** `limitMs`: the time limit of the search. @throws InputError or UsageError when it cannot draw what the settings ask for */
+export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings, limitMs: number): Drawing {
+  const { testnet, written, folder } = searched
+  const {
+    faults: wanted,
+    vary: varied = {},
+    timers = [],
+    runs = Number.POSITIVE_INFINITY,
+    finds = USUAL_FINDS,
+  } = settings
+  const limits = readLimits(settings.limits, searched, settings)
+  const settingsOf = variations(varied, searched)
+  const timersMs = [
+    ...timers.map(milliseconds),
+    ...timersOf(testnet).filter(ms => settings.simulated || ms <= LONGEST_FAULT_SHARE * limitMs),
+  ]
+  const spaceOf = (variant: WrittenTestnet): SearchSpace | undefined => {
+    const expanded = expandWritten(variant)
+    if (typeof expanded !== 'string') return { testnet: expanded.facts, timersMs, ...storagePromises(expanded.testnet) }
+  }
+  const candidateOf = (variant: WrittenTestnet, faults: WrittenFault[]): Candidate => {
+    const spec = { testnet: testnet.metadata.name, faults, ...limits.spec }
+    const { apiVersion } = written
+    return { testnet: variant, experiment: { apiVersion, kind: 'ChaosExperiment', metadata: { name: 'found' }, spec } }
+  }
+  const check: CandidateCheck = candidate => {
+    const planned = planCandidate(candidate, settings)
+    if (typeof planned === 'string') return planned
+    return whyNotExpectedToPass(planned) ?? planCandidate(withOwedLimits(planned, limits.spec), settings)
+  }
+  const kinds = [...new Set(wanted ?? searchKinds)]
+
+  /** Returns why no fault of the kind can be drawn; undefined when one can. */
+  const whyNotDrawn = (kind: SearchKind): string | undefined => {
+    const reasons = new Set<string>()
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      const checked = check(candidateOf(written, drawOne(spaceOf(written)!, kind, attempt)))
+      if (typeof checked !== 'string') return undefined
+      reasons.add(checked)
+    }
+    return [...reasons][0]
+  }
+  const notDrawn = kinds.flatMap(kind => [whyNotDrawn(kind) ?? []].flat().map(why => [kind, why] as const))
+  const [first] = notDrawn
+  if (first && (wanted || notDrawn.length === kinds.length))
+    throw new UsageError(
+      `no fault \`${first[0]}\` can be drawn for ${testnet.metadata.name}: ${first[1]}`,
+      wanted ? 'leave it out of --faults, or change the testnet' : 'change the testnet or the limits',
+    )
+
+  const planOf = (state: SearchState): SearchPlan => {
+    Object.assign(state.notDrawn, Object.fromEntries(notDrawn))
+    const { seed } = state
+    const draw: SearchPlan['draw'] = number => {
+      const left = kinds.filter(kind => !(kind in state.notDrawn))
+      if (left.length === 0) throw new UsageError(Object.values(state.notDrawn).join('; '), 'choose other faults')
+      for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+        // Not every combination of the settings is a valid testnet, or can have the fault that is due.
+        const { variant, values } = settingsOf(new Chance(`${seed}/${number}/settings/${Math.floor(attempt / 5)}`))
+        const own = settings.simulated ? withSeed(candidateOf(variant, []), `${seed}-${number + 1}`).testnet : variant
+        const space = spaceOf(own)
+        const checked = space && check(candidateOf(own, drawFaults(space, left, { seed, number, attempt })))
+        if (typeof checked === 'object') return { ...checked, values }
+      }
+      return undefined
+    }
+    return { draw, runs, finds }
+  }
+  return {
+    origins: { testnet: folder, experiment: limits.folder },
+    subject: [written, kinds, varied, timers, limits.spec],
+    check,
+    goals: new Map([
+      ...possibleStates(spaceOf(written)!.testnet).map(name => [name, name] as const),
+      ...kinds.map(kind => [kind, `a fault \`${kind}\` that took effect`] as const),
+    ]),
+    planOf,
+    onRefusal: (state, reason) => {
+      // Only the nodes know what their kernel allows.
+      for (const [, name, why] of reason.matchAll(/\bfault ([a-z-]+)-\d+: (.*)/g))
+        for (const kind of kinds) if (nameOfKind(kind) === name) state.notDrawn[kind] = why!
+    },
+  }
+}
+
+function timersOf(testnet: Testnet): number[] {
+  const { spec } = testnet
+  if (!runsClients(spec)) return OWN_TIMERS_MS
+  return [...new Set(spec.groups.flatMap(group => clientOf(testnet, group)?.client.timersMs ?? []))]
+}
+
+/** Reads what an experiment demands, without its faults. */
+function readLimits(
+  input: HostInput | undefined,
+  { testnet, folder }: SearchedTestnet,
+  { simulated, cluster }: CommonSettings,
+): { readonly spec: Partial<WrittenExperiment['spec']>; readonly folder: string } {
+  if (input === undefined) return { spec: {}, folder }
+  const { file, experiment } = readSingleRun(input, testnet.metadata.name)
+  const { value } = experiment.parsed
+  const alone = { ...value, spec: { ...value.spec, faults: [] } }
+  if (value.spec.expect === 'apart')
+    refuse(experiment.parsed, [
+      { path: ['spec', 'expect'], message: 'a search demands that the network heals', fix: 'remove it' },
+    ])
+  if (simulated) assertSimulatedFaults({ ...experiment.parsed, value: alone })
+  else if (!cluster) withPrograms(alone, testnet, file, process.env)
+  const { steadyState, during, heal, injector } = experiment.written.spec as WrittenExperiment['spec']
+  return { spec: JSON.parse(JSON.stringify({ steadyState, during, heal, injector })), folder: dirname(file) }
+}
+
+/** Returns a function that draws one value for each field. @throws UsageError when a field or a value is not valid */
+function variations(varied: Readonly<Record<string, readonly (string | number)[]>>, { written }: SearchedTestnet) {
+  const fields = Object.entries(varied).map(([field, values]) =>
+    values.map((value): Assignment => ({ field: field.replace(new RegExp(`^${TESTNET}`), ''), value, path: [] })),
+  )
+  const drawAll = (chance: Chance): Assignment[] => fields.map(values => chance.pick(values))
+  for (const [index, values] of fields.entries())
+    for (const assignment of values) {
+      // It may be valid only with certain values of the other fields.
+      const results = Array.from({ length: fields.length > 1 ? MAX_ATTEMPTS : 1 }, (_, attempt) =>
+        vary<object>(testnetKind, written, drawAll(new Chance(`${attempt}`)).with(index, assignment)),
+      )
+      const alone = vary<object>(testnetKind, written, [assignment])
+      const [violation] =
+        'violations' in alone && results.every(result => 'violations' in result) ? alone.violations : []
+      if (!violation) continue
+      const place = violation.path[0] === 'spec' ? `${formatPath(violation.path)}: ` : ''
+      throw new UsageError(
+        `--vary ${assignmentsText([assignment])}: ${place}${violation.message}`,
+        violation.fix,
+        'invalid-input',
+      )
+    }
+  return (chance: Chance) => {
+    const assignments = drawAll(chance)
+    const result = withValues(testnetKind, written, assignments)
+    return { variant: 'value' in result ? result.value : written, values: valuesOf(assignments) }
+  }
+}

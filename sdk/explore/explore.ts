@@ -1,0 +1,23 @@
+// Searches for experiments that break a testnet (docs/explore.md).
+import { randomBytes } from 'node:crypto'
+import type { SearchReport } from '../../api/search.ts'
+import { milliseconds } from '../../api/units.ts'
+import type { StepListener } from '../driver.ts'
+import type { HostInput, SearchSettings } from '../library/protocol.ts'
+import { drawingFor } from './drawing.ts'
+import { runSearch } from './run-search.ts'
+import { exploreSettingsSchema, readSearch } from './settings.ts'
+
+/** Returns the report, also when the signal aborts. @throws InputError or UsageError when the search cannot begin */
+export async function explore(
+  input: HostInput,
+  options: SearchSettings,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<SearchReport> {
+  const { settings, ...searched } = readSearch(exploreSettingsSchema, options, input)
+  const { out = 'found', seed = randomBytes(3).toString('hex') } = settings
+  const limitMs = milliseconds(settings.for ?? '10m')
+  const request = { settings: { ...settings, out }, limitMs, testnet: searched.testnet, seed }
+  return await runSearch({ ...request, ...drawingFor(searched, settings, limitMs) }, progress, signal)
+}

@@ -1,0 +1,31 @@
+// Paths in a testnet or an experiment are relative to its file, so they change when it is written to another folder.
+import { isAbsolute, resolve } from 'node:path'
+import type { Candidate } from '../../chaos/explore/candidate.ts'
+
+/** The folders of the user's files. */
+export interface Origins {
+  readonly testnet: string
+  readonly experiment: string
+}
+
+const COMMAND_FIELDS = ['command', 'setup', 'prepare', 'status', 'watch', 'submit']
+
+/** Returns the candidate with each relative path of a command resolved, and then written by `write` (rules: sdk/local/programs.ts). */
+export function withPaths(candidate: Candidate, origins: Origins, write: (absolute: string) => string): Candidate {
+  const moved = (value: unknown, from: string, field = '', isProgram = true): unknown => {
+    const isCommand = COMMAND_FIELDS.includes(field)
+    if (Array.isArray(value)) return value.map((item, index) => moved(item, from, field, index === 0))
+    if (typeof value === 'object' && value !== null) {
+      // Their keys are the user's, and their values are no commands.
+      if (['env', 'files', 'endpoints', 'ports', 'metadata', 'pod'].includes(field)) return value
+      return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, moved(inner, from, name)]))
+    }
+    if (typeof value !== 'string' || !(isCommand || field === 'args')) return value
+    const isPath = isCommand && isProgram ? value.includes('/') && !isAbsolute(value) : /^\.\.?\//.test(value)
+    return isPath ? write(resolve(from, value)) : value
+  }
+  return {
+    testnet: moved(candidate.testnet, origins.testnet),
+    experiment: moved(candidate.experiment, origins.experiment),
+  } as Candidate
+}

@@ -1,0 +1,175 @@
+// Runs a search within its time limit, in one of the three worlds, and keeps its folder up to date.
+import { mkdirSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
+import pLimit from 'p-limit'
+import type { SearchReport } from '../../api/search.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import type { CandidateCheck } from '../../chaos/explore/candidate.ts'
+import { type SearchPlan, search } from '../../chaos/explore/search.ts'
+import { REPETITIONS } from '../../chaos/explore/shrink.ts'
+import type { SearchState } from '../../chaos/explore/state.ts'
+import { reportOf } from '../../chaos/explore/summary.ts'
+import type { TrialRun } from '../../chaos/explore/trial.ts'
+import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
+import { age, plural } from '../../foundation/format.ts'
+import { truncated } from '../../foundation/truncated.ts'
+import { placements } from '../../operator/testnet/expand.ts'
+import type { StepListener } from '../driver.ts'
+import { UsageError } from '../errors.ts'
+import { planCandidate } from './check.ts'
+import { SearchFolder } from './folder.ts'
+import type { Origins } from './paths.ts'
+import type { CommonSettings } from './settings.ts'
+import { realTrials, simulatedTrials } from './trials.ts'
+
+/** Nodes of all testnets together that one core runs without overload. Measured with the test chain and CometBFT. */
+const NODES_PER_CORE = 4
+const CLUSTER_JOBS = 2
+/** Runs in a row without a steady state after which the search gives up: at its beginning, and once a run has had one. */
+const MAX_UNSTEADY = { first: 3, later: 20 }
+const PROGRESS_MS = 1_000
+const MAX_LINE_CHARS = 160
+
+export interface SearchRequest {
+  readonly settings: CommonSettings & { readonly out: string }
+  readonly limitMs: number
+  readonly testnet: Testnet
+  readonly origins: Origins
+  /** Everything that must be the same when the search is resumed. */
+  readonly subject: unknown
+  /** For a new search. */
+  readonly seed: string
+  readonly check: CandidateCheck
+  /** See `reportOf`. */
+  readonly goals: ReadonlyMap<string, string>
+  planOf(state: SearchState): SearchPlan
+  /** Called with the reason of each run that has no record. */
+  onRefusal?(state: SearchState, reason: string): void
+}
+
+/** Returns the report, also when the signal aborts. No process or testnet of the search is left by then. @throws UsageError */
+export async function runSearch(
+  request: SearchRequest,
+  progress: StepListener,
+  stop: AbortSignal,
+): Promise<SearchReport> {
+  const { out } = request.settings
+  const fix = 'name another folder with --out'
+  try {
+    mkdirSync(out, { recursive: true })
+    return await exclusively(join(out, '.lock'), PROGRESS_MS, () => searchInFolder(request, progress, stop))
+  } catch (error) {
+    if (error instanceof LockBusy) throw new UsageError(`another search uses ${out}`, fix)
+    const { syscall, message } = error as NodeJS.ErrnoException
+    throw syscall ? new UsageError(`${out} cannot be written: ${message}`, fix) : error
+  }
+}
+
+async function searchInFolder(
+  request: SearchRequest,
+  progress: StepListener,
+  stop: AbortSignal,
+): Promise<SearchReport> {
+  const { settings, origins, limitMs, check } = request
+  const trials = settings.simulated ? simulatedTrials() : realTrials(settings, origins)
+  const folder = new SearchFolder(settings.out, request.subject, settings, origins)
+  const state = folder.open(request.seed)
+  const plan = request.planOf(state)
+  const jobs = settings.jobs ?? usualJobs(request)
+  const [began, secondsBefore] = [performance.now(), state.seconds]
+  const leftMs = (): number => limitMs - (performance.now() - began)
+  const save = (): void => {
+    state.seconds = Math.round(secondsBefore + (limitMs - leftMs()) / 1_000)
+    folder.save(state)
+  }
+  const ended = new AbortController()
+  const signal = AbortSignal.any([stop, ended.signal])
+  const limit = pLimit(jobs)
+  const running = new Set<Promise<unknown>>()
+  let [lastFailureMs, unsteady] = [0, 0]
+  let cutShort: string | undefined
+  const noteRun = ({ record, verdict }: TrialRun, tookMs: number): void => {
+    if (verdict.result === 'failed') lastFailureMs = tookMs
+    if (!record) request.onRefusal?.(state, verdict.reason)
+    unsteady = record?.steady || verdict.result === 'failed' ? 0 : unsteady + 1
+    if (unsteady < Math.max(jobs, MAX_UNSTEADY[state.runs.passed + state.runs.failed > 0 ? 'later' : 'first'])) return
+    cutShort = `${unsteady} runs in a row could not begin: ${verdict.reason}`
+    ended.abort()
+  }
+  const run = (candidate: Parameters<CandidateCheck>[0]): Promise<TrialRun> => {
+    const trial = limit(async () => {
+      signal.throwIfAborted()
+      const planned = planCandidate(candidate, settings)
+      if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
+      const startedAt = performance.now()
+      const result = await trials.run(planned, signal)
+      noteRun(result, performance.now() - startedAt)
+      return result
+    })
+    const settled: Promise<unknown> = trial.catch(() => {}).then(() => running.delete(settled))
+    running.add(settled)
+    return trial
+  }
+  const tick = (): void => (leftMs() > 0 ? progress.update(progressText(state, leftMs())) : ended.abort())
+  const timer = setInterval(tick, PROGRESS_MS)
+  progress.line(`${plural(jobs, 'run')} at a time, for ${age(limitMs)} at most; seed ${state.seed}`)
+  try {
+    save()
+    const hasTimeFor = (runs: number): boolean => leftMs() > runs * lastFailureMs
+    await search(
+      state,
+      plan,
+      { jobs, isSimulated: settings.simulated === true, check, run, hasTimeFor },
+      {
+        onChange: save,
+        onLead: (lead, failed) => {
+          folder.saveRun(lead.name, failed)
+          progress.line(truncated(`a run failed: ${lead.verdict.reason}`, MAX_LINE_CHARS))
+        },
+        onFind: (find, failed, isOriginal) => {
+          folder.saveRun(find.name, failed)
+          if (!isOriginal) return
+          folder.saveRun(join(find.name, 'original'), failed)
+          progress.line(`confirmed: ${folder.placeOf(find.name).folder}`)
+        },
+        onDuplicate: (find, of) => progress.line(`${find.name} is the same failure as ${of.name}`),
+      },
+    )
+  } catch (error) {
+    if (!signal.aborted) throw error
+    if (stop.aborted) cutShort = 'it was interrupted; `--resume` continues it'
+  } finally {
+    clearInterval(timer)
+    ended.abort()
+    if (running.size > 0 && !settings.simulated) progress.update('taking the testnets down')
+    while (running.size > 0) await Promise.all(running)
+    trials.close()
+  }
+  save()
+  return reportOf(state, {
+    testnet: request.testnet.metadata.name,
+    goals: request.goals,
+    cutShort,
+    placeOf: folder.placeOf,
+  })
+}
+
+function usualJobs({ settings, testnet }: SearchRequest): number {
+  if (settings.cluster) return CLUSTER_JOBS
+  const cores = availableParallelism()
+  const nodes = placements(testnet).filter(({ role }) => role !== 'twin').length
+  return settings.simulated ? cores : Math.min(cores, Math.max(1, Math.floor((cores * NODES_PER_CORE) / nodes)))
+}
+
+/** `12 runs, 1 find, 7m left | shrinking 1-end: 2 faults` */
+function progressText({ runs, furtherRuns, finds, leads }: SearchState, leftMs: number): string {
+  const open = finds.find(({ isShrunk, of }) => !isShrunk || of < REPETITIONS)
+  const doing = !open
+    ? leads.length > 0 && 'confirming a failure'
+    : open.isShrunk
+      ? `repeating ${open.name}: ${open.fails} of ${open.of} failed`
+      : `shrinking ${open.name}: ${plural(open.candidate.experiment.spec.faults.length, 'fault')}`
+  const done = runs.passed + runs.failed + runs.inconclusive + furtherRuns
+  return `${plural(done, 'run')} done, ${plural(finds.length, 'find')}, ${age(leftMs)} left${doing ? ` | ${doing}` : ''}`
+}

@@ -1,0 +1,74 @@
+// The options of `explore` and `shrink`, and their files.
+import { dirname } from 'node:path'
+import { z } from 'zod'
+import { MAX_COMBINATIONS } from '../../api/experiment-matrix.ts'
+import { searchKinds } from '../../api/search.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { duration } from '../../api/units.ts'
+import type { WrittenTestnet } from '../../chaos/explore/candidate.ts'
+import { assertNoNamespace, readTestnetFile } from '../documents.ts'
+import { UsageError } from '../errors.ts'
+import { checkArguments, hostSettingsSchema, readHostInput } from '../host/inputs.ts'
+import type { HostInput, SearchSettings } from '../library/protocol.ts'
+import { assertSimulated } from '../simulated/driver.ts'
+
+const MAX_JOBS = 256
+const MAX_FINDS = 100
+const MAX_VARIED = 16
+
+export const shrinkSettingsSchema = hostSettingsSchema.pick({ cluster: true }).extend({
+  for: duration({ min: '1s', max: '336h' }).optional(),
+  simulated: z.boolean().optional(),
+  out: z.string().min(1).optional(),
+  resume: z.boolean().optional(),
+  jobs: z.int().min(1).max(MAX_JOBS).optional(),
+  seed: z.string().min(1).max(64).optional(),
+})
+
+export const exploreSettingsSchema = shrinkSettingsSchema.extend({
+  faults: z.array(z.enum(searchKinds)).min(1).optional(),
+  vary: z
+    .record(
+      z.string().max(253),
+      z
+        .array(z.union([z.number(), z.string().min(1).max(128)]))
+        .min(1)
+        .max(MAX_COMBINATIONS),
+    )
+    .refine(fields => Object.keys(fields).length <= MAX_VARIED, `expected at most ${MAX_VARIED} fields`)
+    .optional(),
+  limits: z.union([z.string(), z.looseObject({})]).optional(),
+  timers: z
+    .array(duration({ min: '1s', max: '1h' }))
+    .max(16)
+    .optional(),
+  runs: z.int().min(1).optional(),
+  finds: z.int().min(1).max(MAX_FINDS).optional(),
+})
+
+export type ExploreSettings = z.infer<typeof exploreSettingsSchema>
+export type CommonSettings = z.infer<typeof shrinkSettingsSchema>
+
+export interface SearchedTestnet {
+  readonly testnet: Testnet
+  readonly written: WrittenTestnet
+  /** Paths in it are relative to this folder. */
+  readonly folder: string
+}
+
+/** Checks the options and reads the testnet. @throws InputError, UsageError */
+export function readSearch<Settings extends CommonSettings>(
+  schema: z.ZodType<Settings>,
+  options: SearchSettings,
+  input: HostInput,
+): SearchedTestnet & { readonly settings: Settings } {
+  const settings = checkArguments('options', schema, options)
+  const { file, documents } = readHostInput(input, 'Testnet')
+  const { testnet, written } = readTestnetFile(file, undefined, documents)
+  if (settings.simulated && settings.cluster)
+    throw new UsageError('a simulated search works only on this machine', 'leave out the cluster', 'invalid-input')
+  if (settings.simulated) assertSimulated(testnet)
+  if (!settings.cluster) assertNoNamespace(testnet)
+  const { apiVersion, kind } = testnet
+  return { settings, testnet, written: { apiVersion, kind, ...written } as WrittenTestnet, folder: dirname(file) }
+}

@@ -1,0 +1,77 @@
+// Shrinks an experiment that a person has found to fail: a search that draws only that one.
+import { dirname } from 'node:path'
+import type { SearchReport } from '../../api/search.ts'
+import { seedOf } from '../../api/testnet.ts'
+import { milliseconds } from '../../api/units.ts'
+import { type CandidateCheck, type WrittenExperiment, withSeed } from '../../chaos/explore/candidate.ts'
+import { whyNotOwed } from '../../chaos/explore/owed.ts'
+import type { StepListener } from '../driver.ts'
+import { UsageError } from '../errors.ts'
+import { planRuns } from '../experiment-plan.ts'
+import { readSingleRun } from '../host/inputs.ts'
+import type { HostInput, SearchSettings } from '../library/protocol.ts'
+import { planLocalRuns } from '../local/run.ts'
+import { assertSimulatedFaults } from '../simulated/driver.ts'
+import { planCandidate, storagePromises } from './check.ts'
+import { runSearch } from './run-search.ts'
+import { readSearch, shrinkSettingsSchema } from './settings.ts'
+
+/** Real runs after which an experiment that has not failed is given up. */
+const REAL_RUNS = 3
+
+/** Returns the report, also when the signal aborts. @throws InputError or UsageError when the experiment cannot run */
+export async function shrinkExperiment(
+  input: HostInput,
+  on: HostInput,
+  options: SearchSettings,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<SearchReport> {
+  const { settings, testnet, written, folder } = readSearch(shrinkSettingsSchema, options, on)
+  const { simulated, cluster, seed = seedOf(testnet) } = settings
+  if (settings.seed !== undefined && !simulated) throw new UsageError('--seed needs --simulated', 'add it')
+  const { file, experiment } = readSingleRun(input, testnet.metadata.name)
+  const { parsed } = experiment
+  if (simulated) assertSimulatedFaults(parsed)
+  // For their errors, which name the place in the file.
+  if (cluster) planRuns(parsed, { testnet, endsAt: undefined }, Date.now())
+  else planLocalRuns(parsed, file, { testnet, file, ...(simulated && { isSimulated: true }) }, process.env)
+  const plain = parsed.plain as WrittenExperiment
+  // As in `chaos run --seed`, another seed also changes which nodes the faults choose.
+  const reseeded = seed !== seedOf(testnet) && { seed: `${plain.spec.seed ?? plain.metadata.name}/${seed}` }
+  const given = {
+    testnet: written,
+    experiment: { ...plain, spec: { ...plain.spec, testnet: testnet.metadata.name, ...reseeded } },
+  }
+  const original = planCandidate(simulated ? withSeed(given, seed) : given, settings)
+  if (typeof original === 'string') throw new UsageError(`${plain.metadata.name} cannot run: ${original}`, 'correct it')
+  const storage = storagePromises(testnet)
+  const isOwed = whyNotOwed(original, storage) === undefined
+  // A smaller form must not fail merely because it asks more of the chain than the original did.
+  const check: CandidateCheck = candidate => {
+    const planned = planCandidate(candidate, settings)
+    if (typeof planned === 'string') return planned
+    const warning = planned.warnings.length > original.warnings.length ? planned.warnings.at(-1)!.text : undefined
+    return warning ?? (isOwed ? whyNotOwed(planned, storage) : undefined) ?? planned
+  }
+  const report = await runSearch(
+    {
+      settings: { ...settings, out: settings.out ?? 'shrunk' },
+      limitMs: milliseconds(settings.for ?? '30m'),
+      testnet,
+      origins: { testnet: folder, experiment: dirname(file) },
+      subject: original.candidate,
+      seed,
+      check,
+      goals: new Map(),
+      planOf: () => ({ draw: () => ({ ...original, values: {} }), runs: simulated ? 1 : REAL_RUNS, finds: 1 }),
+    },
+    progress,
+    signal,
+  )
+  const reasons = {
+    passed: 'it does not fail, so there is nothing to shrink',
+    failed: 'it still fails in a smaller form',
+  }
+  return report.result === 'inconclusive' ? report : { ...report, reason: reasons[report.result] }
+}

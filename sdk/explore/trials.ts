@@ -1,0 +1,114 @@
+// Runs one candidate on a testnet of its own: in a simulator, or through the library on this machine or in a cluster.
+import { seedOf } from '../../api/testnet.ts'
+import type { Verdict } from '../../api/verdict.ts'
+import type { Candidate } from '../../chaos/explore/candidate.ts'
+import type { TrialRun } from '../../chaos/explore/trial.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
+import { truncated } from '../../foundation/truncated.ts'
+import { SimulationCrashed, Simulator } from '../../operator/local/simulator.ts'
+import { UsageError } from '../errors.ts'
+import { TrellisError } from '../library/error.ts'
+import { HostProcess } from '../library/host-process.ts'
+import { simulatorScript } from '../simulated/simulator.ts'
+import type { PlannedCandidate } from './check.ts'
+import { type Origins, withPaths } from './paths.ts'
+import type { CommonSettings } from './settings.ts'
+
+/** A simulation reports its progress five times a second. */
+const SILENT_SIMULATOR_MS = 120_000
+const LOG_LINES = 2_000
+const MAX_LOGGED_NODES = 32
+const MAX_REASON_CHARS = 1_000
+/** Removes a testnet from a cluster if the machine of the search is lost. */
+const BACKSTOP_TTL = '6h'
+
+export interface Trials {
+  /** A run that cannot begin or is lost is inconclusive. Rejects with the signal's reason, or when no run can work. */
+  run(planned: PlannedCandidate, signal: AbortSignal): Promise<TrialRun>
+  close(): void
+}
+
+const withoutRecord = (candidate: Candidate, fields: Pick<Verdict, 'result' | 'reason' | 'fidelity'>): TrialRun => ({
+  candidate,
+  verdict: {
+    experiment: candidate.experiment.metadata.name,
+    testnet: candidate.testnet.metadata.name,
+    ...fields,
+    reason: truncated(fields.reason, MAX_REASON_CHARS),
+    targets: [],
+    phases: [],
+    findings: [],
+  },
+})
+
+/** Simulators are used again, because a first run takes up to twice as long. */
+export function simulatedTrials(): Trials {
+  const script = simulatorScript()
+  const idle: Simulator[] = []
+  return {
+    async run({ candidate, documents }, signal) {
+      const simulator = idle.pop() ?? new Simulator(script)
+      const silent = new AbortController()
+      const watchdog = setTimeout(() => silent.abort(), SILENT_SIMULATOR_MS)
+      try {
+        const job = { ...documents, seed: seedOf(documents.testnet), processes: 1 }
+        const record = await simulator.run(job, AbortSignal.any([signal, silent.signal]), () => watchdog.refresh())
+        return { candidate, record, verdict: judge(record) }
+      } catch (error) {
+        signal.throwIfAborted()
+        const { message } = error as Error
+        const fidelity = 'simulated'
+        if (error instanceof SimulationCrashed && error.isDefect) {
+          // Before the error it prints the last lines of the logs, which are JSON.
+          const lines = message.replace(/^.*?: /, '').split('\n')
+          const reason = `a node crashed: ${lines.filter(line => !line.startsWith('{')).join(' ')}`
+          return { ...withoutRecord(candidate, { result: 'failed', reason, fidelity }), logs: { nodes: lines } }
+        }
+        const reason = silent.signal.aborted
+          ? 'virtual time stood still, as it does when a node loops forever'
+          : message
+        return withoutRecord(candidate, { result: 'inconclusive', reason, fidelity })
+      } finally {
+        clearTimeout(watchdog)
+        idle.push(simulator)
+      }
+    },
+    close: () => {
+      for (const simulator of idle) simulator.stop()
+    },
+  }
+}
+
+/** Each run has its own host process, which removes the testnet even when this process is killed. */
+export function realTrials({ cluster }: CommonSettings, origins: Origins): Trials {
+  let hasStarted = false
+  return {
+    async run({ candidate }, signal) {
+      const { testnet, experiment } = cluster ? candidate : withPaths(candidate, origins, path => path)
+      const host = new HostProcess()
+      try {
+        const request = cluster
+          ? { testnet: { ...testnet, spec: { ttl: BACKSTOP_TTL, ...testnet.spec } }, options: { cluster } }
+          : { testnet, options: {} }
+        const { nodes } = await host.call('start', request, signal)
+        hasStarted = true
+        const { record, verdict } = await host.call('run', { experiment }, signal)
+        const logged = verdict.result === 'failed' ? nodes.slice(0, MAX_LOGGED_NODES) : []
+        const logs = logged.map(async ({ name }) => [
+          name,
+          await host.call('logs', { node: name, tail: LOG_LINES }, signal).catch(error => [String(error)]),
+        ])
+        return { candidate, record, verdict, logs: Object.fromEntries(await Promise.all(logs)) }
+      } catch (error) {
+        signal.throwIfAborted()
+        if (!(error instanceof TrellisError)) throw error
+        if (!hasStarted && ['invalid-input', 'refused'].includes(error.code))
+          throw new UsageError(error.message, 'then start the search again', error.code)
+        return withoutRecord(candidate, { result: 'inconclusive', reason: error.message, fidelity: 'userspace' })
+      } finally {
+        await host.close().catch(() => {})
+      }
+    },
+    close: () => {},
+  }
+}

@@ -1,0 +1,88 @@
+// `trellis explore` and `shrink` on our node in virtual time. A limit that the node cannot keep stands for a bug.
+// @module-tag untimed
+import { existsSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, expect, test, vi } from 'vitest'
+import { parse } from 'yaml'
+import type { SearchReport } from '../../api/search.ts'
+import { commandLine, experimentYaml, testnetYaml } from '../local/command-line.ts'
+
+const cli = commandLine()
+afterAll(() => cli.remove())
+
+const chain = '{ blockInterval: 500ms, finality: { checkpointInterval: 4 } }'
+const testnet = cli.file(
+  'net.yaml',
+  testnetYaml('net', { miner: 4 }, chain).replace('network: {', 'network: { stack: websocket,'),
+)
+const strict = (...faults: string[]): string =>
+  cli.file('strict.yaml', `${experimentYaml('net', faults.join('\n    - '))}  heal: { maxReorgDepth: 1 }\n`)
+const explore = (...more: string[]) => ['explore', testnet, '--simulated', '--seed', 'one', '--jobs', '1', ...more]
+
+test('a search that finds nothing passes, and says what it has not tested', async () => {
+  const { code, stdout } = await cli.run(...explore('--faults', 'pause', '--runs', '2', '--junit', 'none.xml'))
+  expect(code, stdout).toBe(0)
+  expect(stdout).toMatch(/No run reached:.*a sync from scratch.*✔ Passed: explore on net: nothing found in 2 runs/s)
+  expect(cli.read('none.xml')).toContain('<testsuites tests="1" failures="0" errors="0"')
+})
+
+test('a search that is killed continues, and the command of its find repeats the same run', async () => {
+  const limits = strict('{ name: unused, pause: {} }')
+  const options = explore('--faults', 'partition,pause', '--limits', limits, '--finds', '1', '--out', 'a b')
+  const first = cli.start(options)
+  await vi.waitFor(() => expect(first.output().stderr).toContain('confirmed: a b/1-reorg-depth'), 600_000)
+  expect(await cli.run(...options, '--resume')).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('another search uses a b'),
+  })
+  first.child.kill('SIGKILL')
+  await first.ended
+  expect(await cli.run(...options)).toMatchObject({ code: 3, stderr: expect.stringContaining('--resume continues it') })
+  const other = await cli.run(...options, '--resume', '--timers', '9s')
+  expect(other).toMatchObject({ code: 3, stderr: expect.stringContaining('had other files or options') })
+
+  const { code, stdout } = await cli.run(...options, '--resume', '-o', 'json', '--junit', 'found.xml')
+  expect(code, stdout).toBe(1)
+  const [find] = (JSON.parse(stdout) as SearchReport).finds
+  expect(find).toMatchObject({ finding: 'reorg-depth', faults: [expect.any(String)], of: 10, isShrunk: true })
+  expect(readdirSync(join(cli.folder, find!.folder)).sort()).toEqual([
+    'experiment.yaml',
+    'original',
+    'report.html',
+    'run.json',
+    'summary.md',
+    'testnet.yaml',
+    'verdict.txt',
+  ])
+  expect(cli.read('a b/1-reorg-depth/summary.md')).toContain(`fails ${find!.fails} of 10 runs`)
+  expect(cli.read('found.xml')).toMatch(/<testsuite name="net\/1-reorg-depth".*<failure type="reorg-depth"/s)
+  const again = await cli.shell(`${find!.command} -o json`).ended
+  expect(again.code).toBe(1)
+  expect(JSON.parse(again.stdout).simulation).toEqual(find!.verdict.simulation)
+})
+
+test('an interrupted search is inconclusive, and a damaged state is refused', async () => {
+  const started = cli.start(explore('--out', 'cut'))
+  await vi.waitFor(() => expect(existsSync(join(cli.folder, 'cut/search.json'))).toBe(true), 600_000)
+  started.child.kill('SIGINT')
+  expect(await started.ended).toMatchObject({ code: 2, stdout: expect.stringContaining('it was interrupted') })
+  cli.file('cut/search.json', cli.read('cut/search.json').replace('"furtherRuns":0', '"furtherRuns":null'))
+  expect(await cli.run(...explore('--out', 'cut', '--resume'))).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('is damaged'),
+  })
+})
+
+test("a person's experiment shrinks to the fault that matters", { tags: 'full' }, async () => {
+  const file = strict(
+    '{ name: slow, duration: 6s, latency: { delay: 20ms } }',
+    '{ name: split, when: { after: slow }, duration: 23.4s, partition: { shape: random-halves } }',
+    '{ name: again, at: 35s, duration: 3s, select: { count: 1 }, restart: {} }',
+  )
+  const { code, stdout } = await cli.run('shrink', file, '--on', testnet, '--simulated', '--seed', '5', '--jobs', '1')
+  expect(code, stdout).toBe(1)
+  expect(parse(cli.read('shrunk/1-reorg-depth/experiment.yaml')).spec).toMatchObject({
+    faults: [{ name: 'split', duration: expect.stringMatching(/^\d+s$/), partition: { shape: 'isolate' } }],
+    heal: { maxReorgDepth: 1 },
+  })
+})
