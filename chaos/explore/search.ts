@@ -157,6 +157,7 @@ async function refine(state: SearchState, find: Confirmed, site: SearchSite, lis
       state.finds.splice(state.finds.indexOf(find), 1)
       listener.onDuplicate(find, same)
     }
+    for (const lead of state.leads.splice(0)) if (!isKnown(state, lead, site)) state.leads.push(lead)
     listener.onChange()
   }
   await shrink(site, find, onChange)

@@ -1,5 +1,5 @@
 // `npm run bench -- [--long] NAME...`: runs benchmarks and prints their tables. A table that a page shows is replaced there.
-// `clients`, its part `cosmos` and `mutants` also take `--only REGEX` and `--trials N`, and `versus` and `attacks` take `--only REGEX`. A selection
+// `clients`, its part `cosmos`, `mutants` and `explore` also take `--only REGEX` and `--trials N`, and `versus` and `attacks` take `--only REGEX`. A selection
 // of rows is only printed, and so is everything with `--dry-run`.
 
 import { loadavg } from 'node:os'
@@ -9,6 +9,7 @@ import { chaosCluster } from './chaos-cluster.ts'
 import { cosmosRows } from './clients/cosmos.ts'
 import { clientsBench } from './clients/index.ts'
 import { cluster } from './cluster.ts'
+import { explore } from './explore.ts'
 import { floodBench } from './flood.ts'
 import { following } from './following.ts'
 import { commit, machine } from './machine.ts'
@@ -39,6 +40,7 @@ const benches: Readonly<Record<string, Bench>> = {
   'chaos-cluster': chaosCluster,
   attacks,
   mutants,
+  explore,
 }
 
 const { values, positionals: names } = parseArgs({

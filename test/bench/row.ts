@@ -22,9 +22,9 @@ export interface Row {
 export interface BenchOptions {
   /** The whole measurement instead of the version of a few minutes. */
   readonly long: boolean
-  /** For `clients` and `mutants`: the rows to measure, by their names up to a colon. For `versus`: its parts. */
+  /** For `clients`, `mutants` and `explore`: the rows to measure, by their names up to a colon. For `versus`: its parts. */
   readonly only: RegExp
-  /** For `clients`: how often to measure each, and for `mutants` each sound chain, instead of the usual number. */
+  /** For `clients`: how often to measure each, for `mutants` each sound chain and for `explore` each bug, instead of the usual number. */
   readonly trials?: number | undefined
   /** Progress, for people. */
   readonly say: (line: string) => void

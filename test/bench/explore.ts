@@ -1,0 +1,162 @@
+// How many planted bugs `trellis explore` finds, how small it makes them, and whether it finds any in healthy builds.
+// `--only` selects among `node-BUG`, `chain-BUG`, `healthy-node`, `healthy-cometbft` and `speed`. Each bug gets one search, five with
+// `--long`, or `--trials`. A search takes up to ten minutes, or SEARCH_FOR. With FOUND=FOLDER the finds stay there.
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { $ } from 'zx'
+import type { SearchReport } from '../../api/search.ts'
+import { stacks } from '../../api/stacks.ts'
+import { commandLine, realNodes } from '../local/command-line.ts'
+import { temporaryRoot } from '../local/testnet-folder.ts'
+import { bugs } from '../mutants/bugs.ts'
+import { type NodeBug, nodeBugs } from '../mutants/node-bugs.ts'
+import { testnetOf } from '../mutants/trial.ts'
+import { type Bench, type BenchOptions, median, type Row } from './row.ts'
+import { checkoutOf } from './versus/builds.ts'
+
+const root = join(import.meta.dirname, '../..')
+const example = (name: string): string => join(root, 'examples', name)
+const OLD_COMMIT = '0e89cae0'
+const SPEED_RUNS = 40
+const ownNode = [example('explore.yaml'), '--simulated', '--vary', `network.stack=${stacks}`]
+const oneFind = ['--finds', '1', '--for', process.env.SEARCH_FOR ?? '10m']
+
+interface Searched {
+  readonly report: SearchReport
+  /** Until the first find was confirmed. */
+  readonly foundAfterSeconds: number | undefined
+}
+
+export const explore: Bench = async options => {
+  const { only, long } = options
+  const own = Object.entries(nodeBugs).filter(([name]) => only.test(`node-${name}`))
+  const chain = Object.entries(bugs).filter(([name]) => only.test(`chain-${name}`))
+  const searches = { node: new Map<string, Searched[]>(), chain: new Map<string, Searched[]>() }
+  for (const [name, bug] of own)
+    searches.node.set(name, await withPlanted(bug, launcher => repeated(`node-${name}`, ownNode, options, launcher)))
+  for (const [name, { style }] of chain) {
+    const { root: folder, remove } = temporaryRoot()
+    writeFileSync(join(folder, 'net.json'), JSON.stringify(testnetOf({ style, bug: name, experiment: 'twins' })))
+    searches.chain.set(name, await repeated(`chain-${name}`, [join(folder, 'net.json')], options).finally(remove))
+  }
+  const rows = [...bugRows('node', searches.node, '>= 90 %'), ...bugRows('chain', searches.chain, '>= 80 %')]
+  if (only.test('healthy-node')) rows.push(await healthy('healthy-node', ownNode, long ? 10_000 : 200, options))
+  if (only.test('healthy-cometbft'))
+    rows.push(await healthy('healthy-cometbft', [example('clients/cometbft-twins.yaml')], long ? 200 : 10, options))
+  if (only.test('speed')) rows.push(await speed(options))
+  return rows
+}
+
+async function search(
+  name: string,
+  args: readonly string[],
+  { say }: BenchOptions,
+  launcher?: string,
+): Promise<Searched> {
+  const cli = commandLine(realNodes, launcher)
+  const out = process.env.FOUND ? resolve(process.env.FOUND, name) : 'found'
+  const began = performance.now()
+  let foundAfterSeconds: number | undefined
+  try {
+    const { child, ended } = cli.start(['explore', ...args, '--seed', name, '--out', out, '-o', 'json'])
+    child.stderr!.on('data', text => {
+      if (/^confirmed: /m.test(String(text))) foundAfterSeconds ??= (performance.now() - began) / 1_000
+    })
+    const { stdout, stderr } = await ended
+    if (stdout === '') throw new Error(`${name}: no report:\n${stderr}`)
+    const report = JSON.parse(stdout) as SearchReport
+    say(
+      `${name}: ${report.reason}${report.finds.map(({ finding, faults }) => `; ${finding}: ${faults.join(' | ')}`).join('')}`,
+    )
+    return { report, foundAfterSeconds }
+  } finally {
+    await cli.remove()
+  }
+}
+
+async function repeated(name: string, args: readonly string[], options: BenchOptions, launcher?: string) {
+  const { long, trials = long ? 5 : 1 } = options
+  const all: Searched[] = []
+  while (all.length < trials)
+    all.push(await search(`${name}-${all.length + 1}`, [...args, ...oneFind], options, launcher))
+  return all
+}
+
+/** Builds a copy of this checkout with the bug, and calls `use` with its command. */
+async function withPlanted<T>(
+  { edit: [file, sound, planted] }: NodeBug,
+  use: (launcher: string) => Promise<T>,
+): Promise<T> {
+  const { root: copy, remove } = temporaryRoot()
+  try {
+    await $({ cwd: root })`git ls-files -z | tar --null -cT - | tar -xC ${copy}`
+    await $({ cwd: root, quiet: true })`cp -al node_modules ${copy} || cp -an node_modules ${copy}`
+    const path = join(copy, 'node', file)
+    writeFileSync(path, readFileSync(path, 'utf8').replace(sound, planted))
+    await $({ cwd: copy })`${process.execPath} tools/build.mjs`
+    return await use(join(copy, 'bin/trellis'))
+  } finally {
+    remove()
+  }
+}
+
+function bugRows(family: string, searches: ReadonlyMap<string, readonly Searched[]>, aim: string): Row[] {
+  const all = [...searches.values()].flat()
+  if (all.length === 0) return []
+  const timesOf = (some: readonly Searched[]): number[] =>
+    some.flatMap(({ foundAfterSeconds }) => foundAfterSeconds ?? [])
+  const sizesOf = (some: readonly Searched[]): number[] =>
+    some.flatMap(({ report }) => report.finds.map(({ faults }) => faults.length))
+  const cells = [...searches].flatMap(([bug, own]): Row[] => {
+    const cell = (column: string, value: number, text = `${Math.round(value)}`): Row => ({
+      name: `${family}-${bug}`,
+      unit: '',
+      column,
+      value,
+      text: Number.isNaN(value) ? '' : text,
+    })
+    const found = timesOf(own).length
+    return [
+      cell('found', found, `${found} of ${own.length}`),
+      cell('after seconds', median(timesOf(own))),
+      cell('drawn runs', median(own.map(({ report: { runs } }) => runs.passed + runs.failed + runs.inconclusive))),
+      cell('faults', median(sizesOf(own))),
+    ]
+  })
+  return [
+    ...cells,
+    {
+      name: `${family}: searches that found their bug`,
+      value: (100 * timesOf(all).length) / all.length,
+      unit: '%',
+      aim,
+    },
+    { name: `${family}: median size of a shrunk experiment`, value: median(sizesOf(all)), unit: 'faults', aim: '<= 2' },
+  ]
+}
+
+async function healthy(name: string, args: readonly string[], count: number, options: BenchOptions): Promise<Row> {
+  const { runs, finds } = (await search(name, [...args, '--runs', `${count}`, '--for', '24h'], options)).report
+  const note = `${runs.passed} passed, ${runs.failed} failed, ${runs.inconclusive} inconclusive`
+  return { name, note, value: finds.length, unit: 'finds', aim: '0' }
+}
+
+async function speed(options: BenchOptions): Promise<Row> {
+  const perHour = async (work: () => Promise<unknown>): Promise<number> => {
+    const began = performance.now()
+    await work()
+    return (SPEED_RUNS * 3_600_000) / (performance.now() - began)
+  }
+  const cwd = await checkoutOf(OLD_COMMIT)
+  const testnet = example('quickstart.yaml')
+  const floor = await perHour(
+    () =>
+      $({
+        cwd,
+        quiet: true,
+      })`bin/trellis chaos run examples/partition-halves.yaml --on ${testnet} --simulated --seeds ${SPEED_RUNS}`,
+  )
+  const value = await perHour(() => search('speed', [testnet, '--simulated', '--runs', `${SPEED_RUNS}`], options))
+  const name = `simulated runs of the quickstart, against \`chaos run --seeds\` at ${OLD_COMMIT}`
+  return { name, value, unit: 'an hour', floor, ratio: value / floor, aim: '>= 2 x' }
+}
