@@ -26,7 +26,7 @@ export type SearchKind = (typeof searchKinds)[number]
 /** A failure, and the folder with its testnet, experiment and report. */
 export interface ReportedFailure {
   readonly folder: string
-  /** The id of the finding that fails, or `crash` when a node ended a simulated run. */
+  /** The id of the finding that fails, or `crash-` and a hash of the error when a simulated run crashed or hung. */
   readonly finding: string
   /** Runs the experiment again. */
   readonly command: string
@@ -38,7 +38,7 @@ export interface ReportedFailure {
 export interface Find extends ReportedFailure {
   /** One line for each fault of the experiment. */
   readonly faults: readonly string[]
-  /** The settings that were varied, with the values of this testnet. */
+  /** The values that were drawn for the varied settings. Shrinking may have lowered counts since. */
   readonly values: Readonly<Record<string, string | number>>
   /** How many runs of this experiment failed, and how many there were. Simulated runs have different seeds. */
   readonly fails: number
@@ -54,7 +54,7 @@ export interface SearchReport {
   /** `failed` with a find. `passed`: nothing was found, and most runs passed. */
   readonly result: Result
   readonly reason: string
-  /** The same seed draws the same experiments. */
+  /** With the same options it draws the same experiments. */
   readonly seed: string
   /** With those of earlier calls, if the search was resumed. */
   readonly seconds: number

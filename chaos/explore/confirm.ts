@@ -2,11 +2,13 @@
 import { endOf } from '../matrix.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { type Candidate, type CheckedCandidate, tenthsText, withFaults } from './candidate.ts'
-import { failsAt, type SearchSite, type TrialRun } from './trial.ts'
+import { failsAt, type SearchSite, type TrialRun, wasDisturbed } from './trial.ts'
 import { SHORTEST_MS } from './variants.ts'
 
 const MAX_REPETITIONS = 3
 const MAX_CONTROL_RUNS = 3
+/** After so many the finding is known to fail without faults, and is followed no more. */
+const CONTROL_FAILURES = 2
 
 export type Confirmation =
   /** `run` has failed again, and `of` counts the first failure too. */
@@ -34,17 +36,18 @@ async function doubtFromControl(
   checked: CheckedCandidate,
   finding: string,
 ): Promise<Confirmation | undefined> {
-  let why = ''
-  for (let count = 1; count <= MAX_CONTROL_RUNS; count++) {
+  let [why, failures] = ['', 0]
+  for (let count = 1; count <= MAX_CONTROL_RUNS && failures < CONTROL_FAILURES; count++) {
     const { verdict } = await site.run(controlOf(checked))
-    const holds = (id: string): boolean => verdict.findings.some(each => each.id === id && each.passed === true)
-    const failed = failedFindings(verdict).find(({ id }) => id === finding || id === 'end')
-    if (!failed && holds('end')) return undefined
-    if (failed && holds('conditions'))
-      return { why: `a run without faults fails too: ${failed.title}: ${failed.value}`, failsAnyway: true }
-    why = verdict.reason
+    const same = failedFindings(verdict).find(({ id }) => id === finding)
+    const isHealthy = verdict.findings.some(({ id, passed }) => id === 'end' && passed)
+    if (same && !wasDisturbed(verdict)) {
+      failures++
+      why = `a run without faults fails too: ${same.title}: ${same.value}`
+    } else if (isHealthy && !same && failures === 0) return undefined
+    else if (failures === 0) why = `no run without faults was healthy: ${verdict.reason}`
   }
-  return { why: `the runs without faults could not be judged: ${why}`, failsAnyway: false }
+  return { why, failsAnyway: failures >= CONTROL_FAILURES }
 }
 
 /**

@@ -11,6 +11,8 @@ import { FaultChoices, type FaultDraft, type SearchSpace, SHORTEST_MS, type Vari
 
 /** Most failures need at most three events (Yuan et al., OSDI 2014). */
 const FAULT_COUNTS = [1, 2, 2, 2, 3, 3, 3, 4, 5]
+/** A variant that is refused so often does not suit the testnet, and another takes its place. */
+const DEALT_ATTEMPTS = 10
 const FLAPPING: readonly SearchKind[] = ['partition', 'kill', 'restart', 'pause', 'powerLoss']
 
 /** The variants of these kinds, each as often as its weight says. */
@@ -27,8 +29,9 @@ export function drawFaults(
   { seed, number, attempt }: { readonly seed: string; readonly number: number; readonly attempt: number },
 ): WrittenFault[] {
   const deck = deckOf(kinds)
-  const last = shuffled(deck, new Chance(`${seed}/deck/${Math.floor(number / deck.length)}`).rng)[number % deck.length]!
+  const dealt = shuffled(deck, new Chance(`${seed}/deck/${Math.floor(number / deck.length)}`).rng)
   const chance = new Chance(`${seed}/${number}/${attempt}`)
+  const last = attempt < DEALT_ATTEMPTS ? dealt[number % deck.length]! : chance.pick(deck)
   const swarm = deckOf(kinds.filter(kind => kind === last.kind || chance.is(0.5)))
   const earlier = Array.from({ length: chance.pick(FAULT_COUNTS) - 1 }, () => chance.pick(swarm))
   return schedule([...earlier, last], space, chance)
@@ -117,7 +120,9 @@ function recoveryEvents({ kind, nodes, fault }: Placed, { space, present }: Faul
   const isLong = milliseconds(fault.duration ?? '0s') >= 10 * space.testnet.blockIntervalMs
   const isFew = nodes !== undefined && nodes.length < present.length / 3
   if (endsProcess(kind)) return kind === 'wipe' || (isLong && isFew) ? ['restarted', 'syncing'] : ['restarted']
-  return kind === 'partition' && isLong && isFew ? [space.testnet.finality === 'instant' ? 'syncing' : 'reorged'] : []
+  if (kind !== 'partition' || !isLong || !isFew) return []
+  const produces = present.some(({ name, weight }) => weight > 0 && nodes.includes(name))
+  return [produces && space.testnet.finality !== 'instant' && !fault.partition?.direction ? 'reorged' : 'syncing']
 }
 
 function place(

@@ -2,7 +2,7 @@
 import { abilityFor, endsProcesses, failsWrites } from '../../api/fault-actions.ts'
 import type { TestnetFacts } from '../../api/run.ts'
 import type { TimeSpan } from '../connectivity.ts'
-import { type CompiledFault, endOf, isLasting, lengthOf } from '../matrix.ts'
+import { actsOnLinks, type CompiledFault, isLasting } from '../matrix.ts'
 import { isSafeWith, votingPower } from '../quorum.ts'
 import { plannedConnectivity, plannedSpan } from '../timeline.ts'
 import { type CheckedCandidate, kindOf } from './candidate.ts'
@@ -13,15 +13,15 @@ export interface StoragePromises {
   readonly recoversFromFailedWrites: boolean
   /** Globs of the files whose damage a node repairs by itself. */
   readonly repairs: readonly string[]
+  /** Whether a validator that has lost its data still never signs twice. */
+  readonly signsSafelyAfterWipe: boolean
 }
 
-/** A chain whose validators change may remove one that is away for longer. The default of the Cosmos SDK is 50 blocks. */
-const TOLERATED_BLOCKS = 40
+/** Block intervals without another fault before a wipe, in which the chain moves on, and without a fault of links after it. */
+const BEFORE_WIPE_BLOCKS = 4
+const AFTER_WIPE_BLOCKS = 10
 
-/**
- * Whether no other fault may be in force with this one. A validator without its data has forgotten what it signed, which is harmless
- * only if the chain has moved on meanwhile. The others choose sides or victims that another fault would change.
- */
+/** Whether no other fault may be in force with this one: it might take the last copy of a block, or change the sides or the victims. */
 export const standsAlone = (kind: string): boolean => ['wipe', 'damage', 'reorg', 'twins', 'attack'].includes(kind)
 
 /** Whether the other validators have the quorum without these nodes. */
@@ -35,13 +35,17 @@ export function whyNotOwed({ testnet, faults }: CheckedCandidate, storage: Stora
   if (testnet.finality !== 'none' && !isSafeWith(new Set(), testnet))
     return 'with a quorum of a half or less, any delay may let two sides finalize different blocks'
   if (!canSpare(faulty, testnet)) return 'the other validators would not have the quorum without its targets'
-  if (faults.some(({ twins }) => twins) && !isSafeWith(faulty, testnet))
+  const forgets = ({ fault }: CompiledFault): boolean =>
+    kindOf(fault.action) === 'wipe' && !storage.signsSafelyAfterWipe && testnet.finality !== 'none'
+  if (faults.some(fault => fault.twins || forgets(fault)) && !isSafeWith(faulty, testnet))
     return 'a third of the weight or more could sign twice'
   for (const compiled of faults) {
     const { action } = compiled.fault
     const others = faults.filter(other => other !== compiled)
     if (standsAlone(kindOf(action)) && others.some(other => overlap(plannedSpan(other), plannedSpan(compiled))))
       return `\`${kindOf(action)}\` must not overlap with another fault`
+    if (forgets(compiled) && others.some(other => isNearWipe(other, compiled, testnet)))
+      return 'a validator without its data may sign twice, unless the chain moves on and it can catch up'
     if (abilityFor(action) === 'damage' && storage.repairs.length === 0)
       return 'the clients do not promise to start with damaged files'
     if (
@@ -67,6 +71,12 @@ function makesFaulty(compiled: CompiledFault, { survivesCrash }: TestnetFacts): 
 
 const overlap = (a: TimeSpan, b: TimeSpan): boolean => a.from <= b.to && b.from <= a.to
 
+function isNearWipe(other: CompiledFault, wipe: CompiledFault, { blockIntervalMs }: TestnetFacts): boolean {
+  const { from, to } = plannedSpan(wipe)
+  const afterMs = actsOnLinks(other) ? AFTER_WIPE_BLOCKS * blockIntervalMs : 0
+  return overlap(plannedSpan(other), { from: from - BEFORE_WIPE_BLOCKS * blockIntervalMs, to: to + afterMs })
+}
+
 const restartsAfter = (restart: CompiledFault, failure: CompiledFault): boolean =>
   endsProcesses(restart.fault.action) &&
   !restart.isTentative &&
@@ -79,12 +89,4 @@ function whyNotStoppedForGood(lasting: readonly CompiledFault[], testnet: Testne
     return 'the chain does not promise to go on as before without one of its validators'
   const sides = plannedConnectivity(testnet.nodes, lasting).at(Number.MAX_SAFE_INTEGER).sides()
   return sides.length > 1 ? 'the nodes that keep running could not reach each other' : undefined
-}
-
-/** Whether the chain may remove a validator, because the faults keep it away for so long. */
-export function mayRemoveValidators({ testnet, faults }: CheckedCandidate): boolean {
-  const awayMs = (node: string): number =>
-    faults.reduce((sum, fault) => sum + (fault.selected.has(node) ? lengthOf(fault) : 0), 0)
-  const longestMs = Math.min(endOf(faults), Math.max(...testnet.nodes.map(({ name }) => awayMs(name))))
-  return testnet.validators === 'changing' && longestMs > TOLERATED_BLOCKS * testnet.blockIntervalMs
 }

@@ -14,7 +14,7 @@ type Bug = (checked: CheckedCandidate, runs: number) => Finding['id'] | [Finding
 
 async function explore(
   bug: Bug,
-  { runs = 24, from = undefined as SearchState | undefined, stopAt = Number.POSITIVE_INFINITY } = {},
+  { runs = 24, jobs = 2, from = undefined as SearchState | undefined, stopAt = Number.POSITIVE_INFINITY } = {},
 ) {
   const {
     check,
@@ -24,7 +24,7 @@ async function explore(
   const state = from ?? fresh
   let count = 0
   const site: SearchSite = {
-    jobs: 2,
+    jobs,
     isSimulated: false,
     check,
     hasTimeFor: () => true,
@@ -48,7 +48,10 @@ async function explore(
     },
   )
   const placeOf = (folder: string) => ({ folder, command: '' })
-  return { state, ...reportOf(state, { testnet: 'net', goals: new Map(), cutShort: undefined, placeOf }) }
+  return {
+    state,
+    ...reportOf(state, { testnet: 'net', goals: { states: [], kinds: [] }, cutShort: undefined, placeOf }),
+  }
 }
 
 const longCut: Bug = ({ faults }) =>
@@ -87,6 +90,31 @@ test('two bugs get two finds, and a bug that two kinds of faults show gets one',
   ])
 })
 
+test('a smaller form that fails once by chance does not replace a find', async () => {
+  let [isFound, hasFailedAlone] = [false, false]
+  const { finds } = await explore(
+    checked => {
+      const hasBoth = ['pause', 'partition'].every(kind => kindsOf(checked).includes(kind))
+      const isChance =
+        isFound && !hasFailedAlone && checked.faults.length === 1 && checked.faults[0]!.fault.name !== 'control'
+      isFound ||= hasBoth
+      hasFailedAlone ||= isChance
+      return (hasBoth || isChance) && 'end'
+    },
+    { jobs: 1 },
+  )
+  expect(hasFailedAlone).toBe(true)
+  expect(finds).toMatchObject([{ faults: { length: 2 }, fails: 10 }])
+})
+
+test('runs that are lost do not count against a find', async () => {
+  const { finds } = await explore(
+    (checked, runs) => (runs % 3 === 0 ? ['conditions', 'inconclusive'] : longCut(checked, runs)),
+    { jobs: 1 },
+  )
+  expect(finds).toMatchObject([{ faults: { length: 1 }, fails: 10, of: 10 }])
+})
+
 test('shrinking does not slip to another finding', async () => {
   const { finds } = await explore(
     checked => checked.faults[0]!.fault.name !== 'control' && (checked.faults.length > 1 ? 'state' : 'history'),
@@ -96,7 +124,12 @@ test('shrinking does not slip to another finding', async () => {
 
 test.each<[string, Bug, Result, RegExp]>([
   ['nothing fails', () => false, 'passed', /nothing found in 24 runs/],
-  ['all runs are inconclusive', () => ['end', 'inconclusive'], 'inconclusive', /24 of 24 runs were inconclusive/],
+  [
+    'all runs are inconclusive, although a finding fails',
+    () => ['end', 'inconclusive'],
+    'inconclusive',
+    /it was inconclusive twice/,
+  ],
   ['one run fails by chance', (_, runs) => runs === 3 && 'state', 'inconclusive', /it failed only 1 of 4 runs/],
   ['it also fails without faults', () => 'state', 'inconclusive', /a run without faults fails too/],
 ])('there is no find when %s', async (_, bug, expected, text) => {

@@ -9,7 +9,12 @@ import { statesIn } from './reached.ts'
 import { checkedOf, REPETITIONS, repeatFind, shrink } from './shrink.ts'
 import { withOnly } from './simplify.ts'
 import { type Confirmed, countRun, type Lead, type SearchState } from './state.ts'
-import { failsAt, failuresOf, type SearchSite, type TrialRun } from './trial.ts'
+import { failsAt, failuresOf, type SearchSite, type TrialRun, wasDisturbed } from './trial.ts'
+
+/** Runs of one candidate until one is neither lost nor overloaded. */
+const MAX_DISTURBED = 3
+/** Further ones are counted as runs, but get no folder. */
+const MAX_UNCONFIRMED = 20
 
 export interface SearchPlan {
   /** Returns the experiment with this number; undefined when none was found that can run. */
@@ -22,7 +27,7 @@ export interface SearchPlan {
 /** Keeps what a search finds. Each call follows a change of the state. */
 export interface SearchListener {
   onChange(): void
-  /** A drawn experiment has failed in a new way. */
+  /** A finding of a drawn experiment has failed in a new way. */
   onLead(lead: Lead, run: TrialRun): void
   /** `run` is the first that failed in the present form of the find. */
   onFind(find: Confirmed, run: TrialRun, isOriginal: boolean): void
@@ -40,9 +45,11 @@ export async function search(
   const further: SearchSite = {
     ...site,
     run: async candidate => {
-      const run = await site.run(candidate)
-      state.furtherRuns++
-      return run
+      for (let count = 1; ; count++) {
+        const run = await site.run(candidate)
+        state.furtherRuns++
+        if (count === MAX_DISTURBED || site.isSimulated || !wasDisturbed(run.verdict)) return run
+      }
     },
   }
   const resumed = [...state.unfinished]
@@ -83,10 +90,9 @@ async function tryDrawn(
   let run = await site.run(drawn.candidate)
   const observations = run.record && observe(run.record)
   const effective = observations ? effectiveFaults(observations) : []
-  if (run.verdict.result === 'inconclusive' && failedFindings(run.verdict).length > 0 && effective.length > 0) {
-    // An idle fault or a busy machine may have hidden a failure.
-    const again = site.check(withOnly(drawn, effective))
-    if (typeof again !== 'string') run = await further.run(again.candidate)
+  if (hiddenFailure(run)) {
+    const reduced = effective.length > 0 ? site.check(withOnly(drawn, effective)) : ''
+    run = await further.run(typeof reduced === 'string' ? drawn.candidate : reduced.candidate)
   }
   countRun(state, run.verdict)
   // An inconclusive run has tested nothing.
@@ -96,26 +102,35 @@ async function tryDrawn(
     )
     state.reached = [...new Set([...state.reached, ...statesIn(observations), ...kinds])]
   }
-  const [finding] = failuresOf(run.verdict)
+  const hidden = hiddenFailure(run)
+  const [finding = hidden] = failuresOf(run.verdict)
   if (finding === undefined) return
   const { candidate, verdict } = run
   const lead = { name: `unconfirmed/${finding}-${number + 1}`, candidate, values: drawn.values, finding, verdict }
-  if (isKnown(state, lead, site)) return
-  state.leads.push(lead)
+  if (isKnown(state, lead, site) || (hidden && state.unconfirmed.length >= MAX_UNCONFIRMED)) return
+  if (hidden) state.unconfirmed.push({ ...lead, why: 'it was inconclusive twice', failsAnyway: false })
+  else state.leads.push(lead)
   listener.onLead(lead, run)
 }
 
-/** Whether the find fails the same finding with faults of kinds that the lead has too. */
-const explains = ({ finding, triggers }: Confirmed, lead: Lead, site: SearchSite): boolean => {
+/** Returns a finding that failed in an inconclusive run. An idle fault or a busy machine may hide a real failure. */
+const hiddenFailure = ({ verdict }: TrialRun): string | undefined =>
+  verdict.result === 'inconclusive' ? failedFindings(verdict)[0]?.id : undefined
+
+/** Whether each fails the finding of the other, and the lead has all kinds of faults that the find needs. */
+function explains(find: Confirmed, lead: Lead, site: SearchSite): boolean {
   const kinds = kindsOf(checkedOf(site, lead))
-  return failsAt(lead, finding) && triggers.some(trigger => trigger.every(kind => kinds.includes(kind)))
+  const isAlike = find.finding === lead.finding || (failsAt(lead, find.finding) && failsAt(find, lead.finding))
+  return isAlike && find.triggers.some(trigger => trigger.every(kind => kinds.includes(kind)))
 }
 
 /** Counts a lead that a find explains. */
 function isKnown(state: SearchState, lead: Lead, site: SearchSite): boolean {
   const known = state.finds.find(find => explains(find, lead, site))
   if (known) known.seen++
-  return known !== undefined || state.unconfirmed[lead.finding]?.failsAnyway === true
+  return (
+    known !== undefined || state.unconfirmed.some(({ finding, failsAnyway }) => failsAnyway && finding === lead.finding)
+  )
 }
 
 /** Makes the first lead a find, or notes why it is none. */
@@ -124,8 +139,10 @@ async function followLead(state: SearchState, site: SearchSite, listener: Search
   const checked = checkedOf(site, lead)
   const outcome = isKnown(state, lead, site) ? undefined : await confirm(site, checked, lead.finding)
   state.leads.shift()
-  if (outcome && 'why' in outcome) state.unconfirmed[lead.finding] = { ...lead, ...outcome }
-  else if (outcome) {
+  if (outcome && 'why' in outcome) {
+    if (outcome.failsAnyway || state.unconfirmed.length < MAX_UNCONFIRMED)
+      state.unconfirmed.push({ ...lead, ...outcome })
+  } else if (outcome) {
     const { run, of } = outcome
     const find: Confirmed = {
       ...lead,
@@ -138,7 +155,6 @@ async function followLead(state: SearchState, site: SearchSite, listener: Search
       ...(site.isSimulated ? { fails: 1, of: 1 } : { fails: 2, of }),
       seen: 1,
     }
-    delete state.unconfirmed[lead.finding]
     state.finds.push(find)
     listener.onFind(find, run, true)
   }
@@ -158,6 +174,8 @@ async function refine(state: SearchState, find: Confirmed, site: SearchSite, lis
       listener.onDuplicate(find, same)
     }
     for (const lead of state.leads.splice(0)) if (!isKnown(state, lead, site)) state.leads.push(lead)
+    for (const lead of state.unconfirmed.splice(0))
+      if (!state.finds.some(each => explains(each, lead, site))) state.unconfirmed.push(lead)
     listener.onChange()
   }
   await shrink(site, find, onChange)

@@ -1,5 +1,6 @@
 // Makes a find smaller while the same finding fails, and then measures how often it does.
 import { type Candidate, type CheckedCandidate, kindsOf, withSeed } from './candidate.ts'
+import { confirm } from './confirm.ts'
 import { type Simplification, simplifications } from './simplify.ts'
 import type { Confirmed } from './state.ts'
 import { failsAt, type SearchSite, type TrialRun } from './trial.ts'
@@ -22,13 +23,20 @@ export async function shrink(site: SearchSite, find: Confirmed, onChange: OnChan
     const runs = await Promise.all(steps.map(step => attempt(site, find, step)))
     find.refusedSteps.push(...steps.flatMap(({ step }, index) => (runs[index] ? [] : step)))
     find.isShrunk = steps.length === 0 || find.refusedSteps.length >= MAX_REFUSED_STEPS
-    const run = runs.find(Boolean)
-    if (run) {
-      Object.assign(find, { candidate: run.candidate, verdict: run.verdict, fails: 1, of: 1 })
+    const index = runs.findIndex(Boolean)
+    const run = runs[index]
+    // A real run may have failed by chance, and a smaller testnet may fail without any fault.
+    const outcome = run && (site.isSimulated ? { run, of: 1 } : await confirm(site, checkedOf(site, run), find.finding))
+    if (outcome && 'run' in outcome) {
+      const { candidate, verdict } = outcome.run
+      Object.assign(find, { candidate, verdict, fails: site.isSimulated ? 1 : 2, of: outcome.of })
       const kinds = kindsOf(checkedOf(site, find))
       if (`${find.triggers.at(-1)}` !== `${kinds}`) find.triggers.push(kinds)
+      onChange(outcome.run)
+    } else {
+      if (outcome) find.refusedSteps.push(steps[index]!.step)
+      onChange()
     }
-    onChange(run)
   }
 }
 

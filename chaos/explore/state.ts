@@ -45,8 +45,8 @@ export interface SearchState {
   readonly notDrawn: Partial<Record<SearchKind, string>>
   readonly leads: Lead[]
   readonly finds: Confirmed[]
-  /** By the finding. `failsAnyway`: also without faults. */
-  readonly unconfirmed: Record<string, Lead & { readonly why: string; readonly failsAnyway: boolean }>
+  /** `failsAnyway`: also without faults. */
+  readonly unconfirmed: (Lead & { readonly why: string; readonly failsAnyway: boolean })[]
 }
 
 export const newSearch = (seed: string): SearchState => ({
@@ -61,7 +61,7 @@ export const newSearch = (seed: string): SearchState => ({
   notDrawn: {},
   leads: [],
   finds: [],
-  unconfirmed: {},
+  unconfirmed: [],
 })
 
 /** Further reasons are counted, but not listed. */

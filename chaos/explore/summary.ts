@@ -30,10 +30,15 @@ export function findOf(find: Confirmed, placeOf: PlaceOfFailure): Find {
   return { ...placeOf(name), finding, faults, values, fails, of, isShrunk, seen, verdict }
 }
 
+/** The notable states that the chain can have, and the kinds of faults that the search was asked to draw. */
+export interface SearchGoals {
+  readonly states: readonly string[]
+  readonly kinds: readonly SearchKind[]
+}
+
 interface Circumstances {
   readonly testnet: string
-  /** The states and kinds of faults that the search was meant to reach, by their names in `reached`, with their texts. */
-  readonly goals: ReadonlyMap<string, string>
+  readonly goals: SearchGoals
   /** Why it ended before its limits. */
   readonly cutShort: string | undefined
   readonly placeOf: PlaceOfFailure
@@ -43,9 +48,10 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
   const { seed, seconds, runs, furtherRuns } = state
   const doubted = ({ name, finding, verdict }: Lead, why: string) => ({ ...placeOf(name), finding, why, verdict })
   const unconfirmed = [
-    ...Object.values(state.unconfirmed).map(lead => doubted(lead, lead.why)),
+    ...state.unconfirmed.map(lead => doubted(lead, lead.why)),
     ...state.leads.map(lead => doubted(lead, 'the search ended before it was repeated')),
   ]
+  const idle = goals.kinds.filter(kind => !state.reached.includes(kind) && !(kind in state.notDrawn))
   return {
     testnet,
     ...conclude(state, unconfirmed.length, cutShort),
@@ -58,9 +64,10 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
     inconclusive: Object.values(state.inconclusive)
       .sort((a, b) => b.runs - a.runs)
       .slice(0, LISTED_REASONS),
-    unreached: [...goals].flatMap(([name, text]) =>
-      state.reached.includes(name) || name in state.notDrawn ? [] : text,
-    ),
+    unreached: [
+      ...goals.states.filter(name => !state.reached.includes(name)),
+      ...(idle.length > 0 ? [`an effect of these faults: ${idle.join(', ')}`] : []),
+    ],
     notDrawn: Object.entries(state.notDrawn).map(([kind, why]) => ({ kind: kind as SearchKind, why })),
   }
 }

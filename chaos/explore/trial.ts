@@ -1,6 +1,7 @@
 // What a search needs from the world in which it runs.
 import type { RunRecord } from '../../api/run.ts'
 import type { Verdict } from '../../api/verdict.ts'
+import { seededRng } from '../../foundation/random.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import type { Candidate, CandidateCheck } from './candidate.ts'
 
@@ -26,15 +27,23 @@ export interface SearchSite {
   hasTimeFor(runs: number): boolean
 }
 
-/** Stands for a finding where a node ended a simulated run, which then has none. */
-const CRASH = 'crash'
-
 /** Returns the ids of the findings that failed a run, the most telling first. An inconclusive run has none. */
 export function failuresOf(verdict: Verdict): string[] {
   if (verdict.result !== 'failed') return []
   const ids = failedFindings(verdict).map(({ id }) => id)
-  return ids.length > 0 ? ids : [CRASH]
+  return ids.length > 0 ? ids : [crashOf(verdict)]
 }
+
+/** A simulation that crashed has no findings. Its id follows from the error, without names of nodes, hashes and numbers. */
+function crashOf({ reason }: Verdict): string {
+  const error = reason.replace(/[\w-]*\d[\w.]*/g, '#')
+  return `crash-${Math.floor(seededRng(error)() * 16 ** 4).toString(16)}`
+}
+
+/** Whether the run says nothing about its faults, because it was lost or the machine was overloaded. */
+export const wasDisturbed = ({ result, reason, findings }: Verdict): boolean =>
+  result === 'inconclusive' &&
+  (reason.startsWith('aborted') || !findings.some(({ id, passed }) => id === 'conditions' && passed))
 
 export const failsAt = ({ verdict }: Pick<TrialRun, 'verdict'>, finding: string): boolean =>
   failuresOf(verdict).includes(finding)

@@ -10,7 +10,7 @@ const rateOf = ({ fails, of, verdict }: Find): string =>
   `fails ${fails} of ${plural(of, 'run')}${verdict.fidelity === 'simulated' ? ' with different seeds, and always with its own' : ''}`
 
 const settingsOf = ({ values }: Find): string[] =>
-  Object.keys(values).length > 0 ? [`with ${valuesText(values)}`] : []
+  Object.keys(values).length > 0 ? [`drawn with ${valuesText(values)}`] : []
 
 const UNFINISHED = 'The search ended before every smaller form was tried; `--resume` continues it.'
 

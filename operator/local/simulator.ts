@@ -38,7 +38,7 @@ const MAX_RUNS = 50
 /** The simulator's process ended before the run did, as it does when a node throws. */
 export class SimulationCrashed extends Error {
   override readonly name = 'SimulationCrashed'
-  /** False when a signal ended it, which says nothing about the nodes. */
+  /** False when another process ended it, which says nothing about the nodes. A full heap is a defect. */
   readonly isDefect: boolean
   constructor(message: string, isDefect = true) {
     super(message)
@@ -79,7 +79,7 @@ export class Simulator {
       }
       throw new SimulationCrashed(
         `the simulation ended with ${child.signalCode ?? `code ${child.exitCode}`}: ${this.#said.trim()}`,
-        child.signalCode === null,
+        child.signalCode === null || child.signalCode === 'SIGABRT',
       )
     } catch (error) {
       this.stop()

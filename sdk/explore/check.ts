@@ -16,9 +16,9 @@ import {
   type WrittenExperiment,
   type WrittenTestnet,
 } from '../../chaos/explore/candidate.ts'
-import { mayRemoveValidators, type StoragePromises, whyNotOwed } from '../../chaos/explore/owed.ts'
+import { type StoragePromises, whyNotOwed } from '../../chaos/explore/owed.ts'
 import { planExperiment, type Warning } from '../../chaos/foresight.ts'
-import { compile, endOf } from '../../chaos/matrix.ts'
+import { compile, endOf, whyOnlyKernel } from '../../chaos/matrix.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { unsupportedHere } from '../../operator/local/program.ts'
 import { expand, placements } from '../../operator/testnet/expand.ts'
@@ -71,15 +71,16 @@ export function planCandidate(candidate: Candidate, { cluster, simulated }: Comm
   const checked = checkPlain(experimentKind, candidate.experiment)
   if ('violations' in checked) return violationText(checked.violations)
   const { value: experiment } = checked
-  const hasKernel = testnet.spec.chaos?.kernel ?? !cluster
   const violations = [
     ...checkAgainst(experiment, facts.name, placements(testnet)),
     ...(cluster ? [] : checkForMachine(experiment)),
-    ...(hasKernel && (cluster || runsClients(testnet.spec)) ? [] : checkWithoutKernel(experiment)),
+    ...(cluster || runsClients(testnet.spec) ? [] : checkWithoutKernel(experiment)),
   ]
   if (violations.length > 0) return violationText(violations)
   const values = experimentOn(experiment, testnet)
-  const { ttl } = testnet.spec
+  const { ttl, chaos } = testnet.spec
+  const [onlyKernel] = (chaos?.kernel ?? !cluster) ? [] : values.faults.flatMap(fault => whyOnlyKernel(fault) ?? [])
+  if (onlyKernel) return `${onlyKernel}, and the testnet does not have \`chaos.kernel: true\``
   const { warnings } = planExperiment(values, facts, {
     ...surroundingsOf(testnet, ttl === undefined || simulated ? undefined : milliseconds(ttl), 0),
     unsupported: cluster || simulated ? {} : unsupportedHere(runsClients(testnet.spec)),
@@ -98,8 +99,8 @@ export function planCandidate(candidate: Candidate, { cluster, simulated }: Comm
 /** Trellis' own node survives its disk (ADR 53). No client of another project promises that. */
 export const storagePromises = ({ spec }: Testnet): StoragePromises =>
   runsClients(spec)
-    ? { recoversFromFailedWrites: false, repairs: [] }
-    : { recoversFromFailedWrites: true, repairs: ['*.log', '*.*'] }
+    ? { recoversFromFailedWrites: false, repairs: [], signsSafelyAfterWipe: false }
+    : { recoversFromFailedWrites: true, repairs: ['*.log', '*.*'], signsSafelyAfterWipe: true }
 
 /** Returns why a healthy network might not pass the candidate; undefined when it has to. */
 export const whyNotExpectedToPass = (planned: PlannedCandidate): string | undefined =>
@@ -130,8 +131,9 @@ export function withOwedLimits(planned: PlannedCandidate, given: Partial<Written
   const inFives = (ms: number, mostMs: number): string => tenthsText(Math.min(mostMs, Math.ceil(ms / 5_000) * 5_000))
   const heal = {
     within: inFives(healMs + skewMs, 7_200_000),
-    ...(mayRemoveValidators(planned) && { validators: { leave: 'allowed' as const } }),
     ...given.heal,
+    // Such a chain does not say for how long a validator may be away.
+    ...(facts.validators === 'changing' && { validators: { leave: 'allowed' as const, ...given.heal?.validators } }),
   }
   const steadyState = { within: inFives(steadyMs, 3_600_000), ...given.steadyState }
   const spec = { ...candidate.experiment.spec, ...(steadyMs > USUAL_STEADY_MS && { steadyState }), heal }

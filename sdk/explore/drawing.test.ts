@@ -69,17 +69,20 @@ test("the user's limits win over those that follow from the faults", () => {
   expect(spec.heal).toEqual(limits.spec.heal)
 })
 
-test('a kind that the nodes refuse is drawn no more', () => {
-  const { plan, state, onRefusal } = searchOf(cometbft(4), { faults: ['powerLoss', 'pause'] })
-  onRefusal!(state, 'fault power-loss-2: miner-0: the kernel forbids ptrace')
-  expect(state.notDrawn).toEqual({ powerLoss: 'miner-0: the kernel forbids ptrace' })
-  expect(kindsIn([0, 1, 2, 3].map(number => plan.draw(number)!))).toEqual(new Set(['pause']))
+test('a kind that the nodes refuse is drawn no more, and is an error if the user has named it', () => {
+  const refusal = 'fault power-loss-2: miner-0: the kernel forbids ptrace'
+  const { plan, state, onRefusal } = searchOf(cometbft(4))
+  onRefusal!(state, refusal)
+  expect(state.notDrawn.powerLoss).toBe('miner-0: the kernel forbids ptrace')
+  expect(kindsIn(Array.from({ length: 24 }, (_, number) => plan.draw(number)!))).not.toContain('powerLoss')
+  expect(() => searchOf(cometbft(4), { faults: ['powerLoss'] }).onRefusal!(state, refusal)).toThrow(/forbids ptrace/)
 })
 
 test.each<[Parameters<typeof searchOf>[1], RegExp]>([
   [{ faults: ['twins'] }, /no fault `twins` can be drawn for net: the testnet has no twins/],
   [{ vary: { 'network.stak': ['casper'] } }, /--vary network.stak casper: `spec.network` has no field `stak`/],
   [{ vary: { 'network.stack': ['casper', 'pigeons'] } }, /--vary network.stack pigeons: spec.network.stack: /],
+  [{ faults: ['wipe'], vary: { 'groups.miner.count': [1, 2] } }, /no fault `wipe` can be drawn/],
   [{ for: '10' }, /options: for: /],
 ])('%j is refused', (options, message) => {
   expect(() => searchOf(miners(4), options)).toThrow(message)
@@ -114,6 +117,33 @@ describe('what a chain must survive', () => {
         { ...on(1), at: '5s', partition: { shape: 'isolate' } },
       ],
       /overlap/,
+    ],
+    [
+      'a wipe just after a stall',
+      cometbft(4),
+      [
+        { ...on(1, 2), pause: {} },
+        { ...on(0), at: '11s', ...wipe },
+      ],
+      /may sign twice/,
+    ],
+    [
+      'a cut just after a wipe',
+      cometbft(4),
+      [
+        { ...on(0), ...wipe },
+        { ...on(0), at: '12s', partition: { shape: 'isolate' } },
+      ],
+      /may sign twice/,
+    ],
+    [
+      'a kill just after a wipe',
+      cometbft(4),
+      [
+        { ...on(0), ...wipe },
+        { ...on(0), at: '12s', kill: {} },
+      ],
+      undefined,
     ],
     ['twins of a third', withTwins(miners(3)), [{ ...on(0), twins: {} }], /a third of the weight or more/],
     ['twins of a quarter', withTwins(miners(4)), [{ ...on(0), twins: {} }], undefined],
@@ -154,13 +184,10 @@ describe('what a chain must survive', () => {
   })
 
   test.each([
-    ['30s', undefined],
-    ['50s', { leave: 'allowed' }],
-  ])('a validator that is away for %s may be removed: %j', (duration, validators) => {
-    const { check, candidateWith } = searchOf(cometbft(4))
-    const checked = check(candidateWith([{ ...on(0), duration, kill: {} }]))
-    expect(typeof checked === 'string' ? checked : checked.candidate.experiment.spec.heal?.validators).toEqual(
-      validators,
-    )
+    [{ join: 'forbidden' }, { leave: 'allowed', join: 'forbidden' }],
+    [{ leave: 'forbidden' }, { leave: 'forbidden' }],
+  ] as const)('a chain whose validators change may remove one, with the limits %j: %j', (validators, expected) => {
+    const limits = { spec: { faults: [{ name: 'unused', pause: {} }], heal: { validators } } }
+    expect(searchOf(cometbft(4), { limits }).plan.draw(0)!.candidate.experiment.spec.heal?.validators).toEqual(expected)
   })
 })

@@ -79,11 +79,14 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   const whyNotDrawn = (kind: SearchKind): string | undefined => {
     const reasons = new Set<string>()
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      const checked = check(candidateOf(written, drawOne(spaceOf(written)!, kind, attempt)))
+      const { variant } = settingsOf(new Chance(`${attempt}`))
+      const space = spaceOf(variant)
+      if (!space) continue
+      const checked = check(candidateOf(variant, drawOne(space, kind, attempt)))
       if (typeof checked !== 'string') return undefined
       reasons.add(checked)
     }
-    return [...reasons][0]
+    return [...reasons][0] ?? 'hardly any combination of the varied settings is a valid testnet'
   }
   const notDrawn = kinds.flatMap(kind => [whyNotDrawn(kind) ?? []].flat().map(why => [kind, why] as const))
   const [first] = notDrawn
@@ -96,6 +99,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   const planOf = (state: SearchState): SearchPlan => {
     Object.assign(state.notDrawn, Object.fromEntries(notDrawn))
     const { seed } = state
+    let empty = 0
     const draw: SearchPlan['draw'] = number => {
       const left = kinds.filter(kind => !(kind in state.notDrawn))
       if (left.length === 0) throw new UsageError(Object.values(state.notDrawn).join('; '), 'choose other faults')
@@ -105,9 +109,15 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
         const own = settings.simulated ? withSeed(candidateOf(variant, []), `${seed}-${number + 1}`).testnet : variant
         const space = spaceOf(own)
         const checked = space && check(candidateOf(own, drawFaults(space, left, { seed, number, attempt })))
-        if (typeof checked === 'object') return { ...checked, values }
+        if (typeof checked !== 'object') continue
+        empty = 0
+        return { ...checked, values }
       }
-      return undefined
+      if (++empty < MAX_ATTEMPTS) return undefined
+      throw new UsageError(
+        `none of ${empty} experiments in a row could be drawn`,
+        'vary fewer settings, or allow more faults',
+      )
     }
     return { draw, runs, finds }
   }
@@ -115,15 +125,15 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     origins: { testnet: folder, experiment: limits.folder },
     subject: [written, kinds, varied, timers, limits.spec],
     check,
-    goals: new Map([
-      ...possibleStates(spaceOf(written)!.testnet).map(name => [name, name] as const),
-      ...kinds.map(kind => [kind, `a fault \`${kind}\` that took effect`] as const),
-    ]),
+    goals: { states: possibleStates(spaceOf(written)!.testnet), kinds },
     planOf,
     onRefusal: (state, reason) => {
       // Only the nodes know what their kernel allows.
       for (const [, name, why] of reason.matchAll(/\bfault ([a-z-]+)-\d+: (.*)/g))
-        for (const kind of kinds) if (nameOfKind(kind) === name) state.notDrawn[kind] = why!
+        for (const kind of kinds.filter(each => nameOfKind(each) === name)) {
+          if (wanted) throw new UsageError(`the nodes refuse the fault \`${kind}\`: ${why}`, 'leave it out of --faults')
+          state.notDrawn[kind] = why!
+        }
     },
   }
 }

@@ -31,7 +31,7 @@ interface StoredSearch {
 
 const hashOf = (value: unknown): string => hash('sha256', JSON.stringify(value))
 const failuresIn = ({ finds, leads, unconfirmed }: SearchState): string[] =>
-  [...finds, ...leads, ...Object.values(unconfirmed)].map(({ name }) => name)
+  [...finds, ...leads, ...unconfirmed].map(({ name }) => name)
 
 export class SearchFolder {
   readonly #path: string

@@ -9,7 +9,7 @@ import type { CandidateCheck } from '../../chaos/explore/candidate.ts'
 import { type SearchPlan, search } from '../../chaos/explore/search.ts'
 import { REPETITIONS } from '../../chaos/explore/shrink.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
-import { reportOf } from '../../chaos/explore/summary.ts'
+import { reportOf, type SearchGoals } from '../../chaos/explore/summary.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { age, plural } from '../../foundation/format.ts'
@@ -41,8 +41,7 @@ export interface SearchRequest {
   /** For a new search. */
   readonly seed: string
   readonly check: CandidateCheck
-  /** See `reportOf`. */
-  readonly goals: ReadonlyMap<string, string>
+  readonly goals: SearchGoals
   planOf(state: SearchState): SearchPlan
   /** Called with the reason of each run that has no record. */
   onRefusal?(state: SearchState, reason: string): void
@@ -125,7 +124,7 @@ async function searchInFolder(
         onChange: save,
         onLead: (lead, failed) => {
           folder.saveRun(lead.name, failed)
-          progress.line(truncated(`a run failed: ${lead.verdict.reason}`, MAX_LINE_CHARS))
+          progress.line(truncated(`${lead.verdict.result}: ${lead.verdict.reason}`, MAX_LINE_CHARS))
         },
         onFind: (find, failed, isOriginal) => {
           folder.saveRun(find.name, failed)

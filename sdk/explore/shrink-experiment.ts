@@ -63,7 +63,7 @@ export async function shrinkExperiment(
       subject: original.candidate,
       seed,
       check,
-      goals: new Map(),
+      goals: { states: [], kinds: [] },
       planOf: () => ({ draw: () => ({ ...original, values: {} }), runs: simulated ? 1 : REAL_RUNS, finds: 1 }),
     },
     progress,
@@ -71,7 +71,7 @@ export async function shrinkExperiment(
   )
   const reasons = {
     passed: 'it does not fail, so there is nothing to shrink',
-    failed: 'it still fails in a smaller form',
+    failed: 'it fails, and this is its smallest form so far',
   }
   return report.result === 'inconclusive' ? report : { ...report, reason: reasons[report.result] }
 }

@@ -16,6 +16,7 @@ import type { CommonSettings } from './settings.ts'
 
 /** A simulation reports its progress five times a second. */
 const SILENT_SIMULATOR_MS = 120_000
+const HUNG = 'the simulation hung: virtual time stood still, as it does when a node loops forever'
 const LOG_LINES = 2_000
 const MAX_LOGGED_NODES = 32
 const MAX_REASON_CHARS = 1_000
@@ -58,16 +59,13 @@ export function simulatedTrials(): Trials {
         signal.throwIfAborted()
         const { message } = error as Error
         const fidelity = 'simulated'
-        if (error instanceof SimulationCrashed && error.isDefect) {
-          // Before the error it prints the last lines of the logs, which are JSON.
-          const lines = message.replace(/^.*?: /, '').split('\n')
-          const reason = `a node crashed: ${lines.filter(line => !line.startsWith('{')).join(' ')}`
-          return { ...withoutRecord(candidate, { result: 'failed', reason, fidelity }), logs: { nodes: lines } }
-        }
-        const reason = silent.signal.aborted
-          ? 'virtual time stood still, as it does when a node loops forever'
-          : message
-        return withoutRecord(candidate, { result: 'inconclusive', reason, fidelity })
+        if (silent.signal.aborted) return withoutRecord(candidate, { result: 'failed', reason: HUNG, fidelity })
+        if (!(error instanceof SimulationCrashed && error.isDefect))
+          return withoutRecord(candidate, { result: 'inconclusive', reason: message, fidelity })
+        // Before the error it prints the last lines of the logs, which are JSON. The first may be cut.
+        const lines = message.replace(/^.*?: /, '').split('\n')
+        const reason = `the simulation crashed: ${lines.slice(lines.findLastIndex(line => line.endsWith('}')) + 1).join(' ')}`
+        return { ...withoutRecord(candidate, { result: 'failed', reason, fidelity }), logs: { nodes: lines } }
       } finally {
         clearTimeout(watchdog)
         idle.push(simulator)

@@ -1,4 +1,5 @@
 // The simulator that belongs to this command.
+import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { Simulator } from '../../operator/local/simulator.ts'
@@ -6,7 +7,7 @@ import { UsageError } from '../errors.ts'
 
 /** Only a bundle can simulate. A command that runs from source is newer than the one in dist/. */
 export function simulatorScript(here = import.meta.dirname): string {
-  if (basename(here) === 'dist') return join(here, 'sim.js')
+  if (basename(here) === 'dist' && existsSync(join(here, 'sim.js'))) return join(here, 'sim.js')
   throw new UsageError('the simulator is older than the source', 'run `npm run build`')
 }
 
