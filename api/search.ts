@@ -38,6 +38,8 @@ export interface ReportedFailure {
 export interface Find extends ReportedFailure {
   /** One line for each fault of the experiment. */
   readonly faults: readonly string[]
+  /** The size of its testnet. */
+  readonly nodes: number
   /** The values that were drawn for the varied settings. Shrinking may have lowered counts since. */
   readonly values: Readonly<Record<string, string | number>>
   /** How many runs of this experiment failed, and how many there were. Simulated runs have different seeds. */

@@ -2,6 +2,7 @@
 import { stringify } from 'yaml'
 import type { Find, ReportedFailure, SearchKind, SearchReport } from '../../api/search.ts'
 import { plural } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
 import type { WrittenFault } from './candidate.ts'
 import type { Confirmed, Lead, SearchState } from './state.ts'
 
@@ -27,7 +28,8 @@ function faultText({ name, at, when, duration, repeat, select, during: _during, 
 export function findOf(find: Confirmed, placeOf: PlaceOfFailure): Find {
   const { name, finding, candidate, values, fails, of, isShrunk, seen, verdict } = find
   const faults = candidate.experiment.spec.faults.map(faultText)
-  return { ...placeOf(name), finding, faults, values, fails, of, isShrunk, seen, verdict }
+  const nodes = candidate.testnet.spec.groups.reduce((sum, { count = 1 }) => sum + count, 0)
+  return { ...placeOf(name), finding, faults, nodes, values, fails, of, isShrunk, seen, verdict }
 }
 
 /** The notable states that the chain can have, and the kinds of faults that the search was asked to draw. */
@@ -78,7 +80,11 @@ function conclude(
   cutShort: string | undefined,
 ): Pick<SearchReport, 'result' | 'reason'> {
   const runs = plural(passed + failed + inconclusive, 'run')
-  if (finds.length > 0) return { result: 'failed', reason: `${plural(finds.length, 'distinct failure')} in ${runs}` }
+  if (finds.length > 0)
+    return {
+      result: 'failed',
+      reason: `${plural(finds.length, 'distinct failure')} in ${runs}: ${listed(finds.map(({ name }) => name))}`,
+    }
   const why =
     cutShort ||
     (unconfirmed > 0 && `${plural(unconfirmed, 'failure')} could not be confirmed`) ||

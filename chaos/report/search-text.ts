@@ -6,13 +6,20 @@ import { valuesText } from './comparison.ts'
 import { type LineOptions, page, resultLines } from './lines.ts'
 
 /** `fails 9 of 10 runs` */
-const rateOf = ({ fails, of, verdict }: Find): string =>
-  `fails ${fails} of ${plural(of, 'run')}${verdict.fidelity === 'simulated' ? ' with different seeds, and always with its own' : ''}`
+function rateOf({ fails, of, verdict }: Find): string {
+  const rate = `fails ${fails} of ${plural(of, 'run')}`
+  if (verdict.fidelity !== 'simulated') return rate
+  return of === 1
+    ? 'fails with its seed, and has not run with others'
+    : `${rate} with different seeds, and always with its own`
+}
 
-const settingsOf = ({ values }: Find): string[] =>
-  Object.keys(values).length > 0 ? [`drawn with ${valuesText(values)}`] : []
+const settingsOf = ({ nodes, values }: Find): string[] => [
+  `a testnet of ${plural(nodes, 'node')}${Object.keys(values).length > 0 ? `, drawn with ${valuesText(values)}` : ''}`,
+]
 
-const UNFINISHED = 'The search ended before every smaller form was tried; `--resume` continues it.'
+const UNFINISHED =
+  'The search ended before every smaller form was tried; the same command with `--resume` continues it.'
 
 /** `verb`: the name of the command. Ends with a newline. */
 export function searchText(report: SearchReport, verb: string, options: LineOptions): string {
@@ -45,7 +52,7 @@ export function searchText(report: SearchReport, verb: string, options: LineOpti
       'Not drawn:',
       [...kindsByReason].map(([why, all]) => `${all.map(({ kind }) => kind).join(', ')}: ${why}`),
     ),
-    ...section('No run reached:', report.unreached),
+    ...section('No run reached:', runs.passed + runs.failed > 0 ? report.unreached : []),
     ...wrap(
       `${runs.passed} passed, ${runs.failed} failed, ${runs.inconclusive} inconclusive${further}; ${age(seconds * 1_000)}, seed ${seed}`,
       columns,
@@ -61,8 +68,8 @@ export const findSummary = (find: Find): string =>
     `This experiment ${rateOf(find)}.`,
     [...find.faults, ...settingsOf(find)].map(line => `- ${line}`).join('\n'),
     `> ${find.verdict.reason}`,
-    'To repeat it:',
+    'To repeat it, in this folder:',
     `    ${find.command}`,
-    'verdict.txt and report.html show one run that failed. original/ has the experiment before it was shrunk.',
+    'verdict.txt and report.html show one run that failed. original/ has the experiment as it first failed.',
     ...(find.isShrunk ? [] : [UNFINISHED]),
   ].join('\n\n')}\n`

@@ -2,14 +2,16 @@
 import { type Command, InvalidArgumentError } from 'commander'
 import { nearestOf } from '../../api/explain.ts'
 import { type SearchKind, type SearchReport, searchKinds } from '../../api/search.ts'
+import { duration } from '../../api/units.ts'
 import { exitCodes } from '../../api/verdict.ts'
 import { verdictJson } from '../../chaos/report/json.ts'
 import { searchJunit } from '../../chaos/report/junit.ts'
 import { searchText } from '../../chaos/report/search-text.ts'
 import type { StepListener } from '../../sdk/driver.ts'
+import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import type { SearchSettings } from '../../sdk/library/protocol.ts'
-import type { ExitCode, SetExit } from '../exit-codes.ts'
+import { type ExitCode, exitCode, type SetExit } from '../exit-codes.ts'
 import { encode, outputOption } from '../output.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
@@ -31,7 +33,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
     .option('--vary <field=values>', 'vary a field of the Testnet, such as network.stack=gossipsub,casper', addVaried)
     .option('--limits <file>', 'apply the limits and checks of this ChaosExperiment to every run')
     .option('--timers <times>', 'timeouts of your client, such as 20s,2m; some faults end around them', text =>
-      text.split(','),
+      text.split(',').map(parseTime),
     )
     .option('--runs <count>', 'end after drawing this many experiments', numberFrom(1))
     .option('--finds <count>', 'end with this many finds; 10 by default', numberFrom(1))
@@ -54,6 +56,8 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
 
   async function runShown(verb: string, search: Search, flags: SearchFlags): Promise<void> {
     const { output, reportJson, junit, context, namespace, kubeconfig, ...settings } = flags
+    if (flags.simulated && (context ?? namespace ?? kubeconfig))
+      throw new UsageError('--simulated works only on this machine', 'leave out --context')
     checkReports(flags)
     const cluster = await clusterOf(flags, terminal)
     cluster?.close()
@@ -61,7 +65,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
     const progress = stderrProgress(terminal.live, LOGGED_PROGRESS_MS)
     const interrupts = listenForInterrupts(() => progress.line('ending the runs that have begun'))
     // The processes of the runs remove their testnets without this one.
-    interrupts.force.addEventListener('abort', () => process.exit(130))
+    interrupts.force.addEventListener('abort', () => process.exit(exitCode.interrupted))
     try {
       const report = await search(
         { ...settings, ...(choice && { cluster: choice }) } as SearchSettings,
@@ -85,7 +89,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
 const addSearchOptions = (command: Command, time: string, folder: string): Command =>
   addPlaceOptions(
     command
-      .option('--for <time>', `end after this time; ${time} by default`)
+      .option('--for <time>', `end after this time; ${time} by default`, parseTime)
       .option('--simulated', 'run the nodes in virtual time')
       .option(
         '--jobs <count>',
@@ -98,6 +102,11 @@ const addSearchOptions = (command: Command, time: string, folder: string): Comma
       .option('--junit <file>', 'write the result as JUnit XML')
       .addOption(outputOption(['table', 'json', 'yaml'])),
   )
+
+function parseTime(text: string): string {
+  if (duration().safeParse(text).success) return text
+  throw new InvalidArgumentError('Expected a time with its unit, such as 90s or 10m.')
+}
 
 function parseKinds(text: string, earlier: readonly SearchKind[] = []): SearchKind[] {
   const kinds = text.split(',').map(word => {

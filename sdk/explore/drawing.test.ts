@@ -64,9 +64,9 @@ test('each run gets one of the listed settings', () => {
 })
 
 test("the user's limits win over those that follow from the faults", () => {
-  const limits = { spec: { faults: [{ name: 'unused', pause: {} }], heal: { within: '7s', maxReorgDepth: 3 } } }
+  const limits = { heal: { within: '7s', maxReorgDepth: 3 } }
   const { spec } = searchOf(miners(4), { limits }).plan.draw(0)!.candidate.experiment
-  expect(spec.heal).toEqual(limits.spec.heal)
+  expect(spec.heal).toEqual(limits.heal)
 })
 
 test('a kind that the nodes refuse is drawn no more, and is an error if the user has named it', () => {
@@ -187,7 +187,7 @@ describe('what a chain must survive', () => {
     [{ join: 'forbidden' }, { leave: 'allowed', join: 'forbidden' }],
     [{ leave: 'forbidden' }, { leave: 'forbidden' }],
   ] as const)('a chain whose validators change may remove one, with the limits %j: %j', (validators, expected) => {
-    const limits = { spec: { faults: [{ name: 'unused', pause: {} }], heal: { validators } } }
+    const limits = { heal: { validators } }
     expect(searchOf(cometbft(4), { limits }).plan.draw(0)!.candidate.experiment.spec.heal?.validators).toEqual(expected)
   })
 })

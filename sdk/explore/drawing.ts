@@ -1,5 +1,4 @@
 // What a search of one testnet draws: its kinds of faults, its settings and its limits.
-import { dirname } from 'node:path'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { formatPath } from '../../api/errors.ts'
 import { type Assignment, assignmentsText, TESTNET, valuesOf } from '../../api/experiment-matrix.ts'
@@ -11,7 +10,6 @@ import {
   type Candidate,
   type CandidateCheck,
   nameOfKind,
-  type WrittenExperiment,
   type WrittenFault,
   type WrittenTestnet,
   withSeed,
@@ -23,15 +21,11 @@ import type { SearchState } from '../../chaos/explore/state.ts'
 import type { SearchSpace } from '../../chaos/explore/variants.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { clientOf } from '../../operator/testnet/expand.ts'
-import { refuse } from '../documents.ts'
 import { UsageError } from '../errors.ts'
-import { readSingleRun } from '../host/inputs.ts'
-import type { HostInput } from '../library/protocol.ts'
-import { withPrograms } from '../local/programs.ts'
-import { assertSimulatedFaults } from '../simulated/driver.ts'
 import { expandWritten, planCandidate, storagePromises, whyNotExpectedToPass, withOwedLimits } from './check.ts'
+import { readLimits } from './limits.ts'
 import type { SearchRequest } from './run-search.ts'
-import type { CommonSettings, ExploreSettings, SearchedTestnet } from './settings.ts'
+import type { ExploreSettings, SearchedTestnet } from './settings.ts'
 
 const USUAL_FINDS = 10
 /** Draws of one experiment, and of one kind of fault, before it is given up. */
@@ -66,7 +60,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   const candidateOf = (variant: WrittenTestnet, faults: WrittenFault[]): Candidate => {
     const spec = { testnet: testnet.metadata.name, faults, ...limits.spec }
     const { apiVersion } = written
-    return { testnet: variant, experiment: { apiVersion, kind: 'ChaosExperiment', metadata: { name: 'found' }, spec } }
+    return { testnet: variant, experiment: { apiVersion, kind: 'ChaosExperiment', metadata: { name: 'drawn' }, spec } }
   }
   const check: CandidateCheck = candidate => {
     const planned = planCandidate(candidate, settings)
@@ -123,7 +117,13 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   }
   return {
     origins: { testnet: folder, experiment: limits.folder },
-    subject: [written, kinds, varied, timers, limits.spec],
+    subject: {
+      'the testnet': written,
+      '--faults': wanted,
+      '--vary': settings.vary,
+      '--timers': settings.timers,
+      '--limits': settings.limits && limits.spec,
+    },
     check,
     goals: { states: possibleStates(spaceOf(written)!.testnet), kinds },
     planOf,
@@ -142,26 +142,6 @@ function timersOf(testnet: Testnet): number[] {
   const { spec } = testnet
   if (!runsClients(spec)) return OWN_TIMERS_MS
   return [...new Set(spec.groups.flatMap(group => clientOf(testnet, group)?.client.timersMs ?? []))]
-}
-
-/** Reads what an experiment demands, without its faults. */
-function readLimits(
-  input: HostInput | undefined,
-  { testnet, folder }: SearchedTestnet,
-  { simulated, cluster }: CommonSettings,
-): { readonly spec: Partial<WrittenExperiment['spec']>; readonly folder: string } {
-  if (input === undefined) return { spec: {}, folder }
-  const { file, experiment } = readSingleRun(input, testnet.metadata.name)
-  const { value } = experiment.parsed
-  const alone = { ...value, spec: { ...value.spec, faults: [] } }
-  if (value.spec.expect === 'apart')
-    refuse(experiment.parsed, [
-      { path: ['spec', 'expect'], message: 'a search demands that the network heals', fix: 'remove it' },
-    ])
-  if (simulated) assertSimulatedFaults({ ...experiment.parsed, value: alone })
-  else if (!cluster) withPrograms(alone, testnet, file, process.env)
-  const { steadyState, during, heal, injector } = experiment.written.spec as WrittenExperiment['spec']
-  return { spec: JSON.parse(JSON.stringify({ steadyState, during, heal, injector })), folder: dirname(file) }
 }
 
 /** Returns a function that draws one value for each field. @throws UsageError when a field or a value is not valid */

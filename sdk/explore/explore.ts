@@ -16,6 +16,8 @@ export async function explore(
   signal: AbortSignal,
 ): Promise<SearchReport> {
   const { settings, ...searched } = readSearch(exploreSettingsSchema, options, input)
+  if (searched.hasExperiment && settings.limits === undefined)
+    progress.line('the experiment in the same file is not used; `--limits FILE` would apply its limits to every run')
   const { out = 'found', seed = randomBytes(3).toString('hex') } = settings
   const limitMs = milliseconds(settings.for ?? '10m')
   const request = { settings: { ...settings, out }, limitMs, testnet: searched.testnet, seed }

@@ -1,6 +1,6 @@
 // The folder of a search: its state, from which it can be resumed, and a folder for each failure.
 import { hash } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { Document, isCollection, visit } from 'yaml'
 import { newSearch, type SearchState } from '../../chaos/explore/state.ts'
@@ -10,6 +10,7 @@ import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import { findSummary } from '../../chaos/report/search-text.ts'
 import { verdictText } from '../../chaos/report/text.ts'
+import { truncated } from '../../foundation/truncated.ts'
 import { UsageError } from '../errors.ts'
 import { PROGRAM } from '../program-names.ts'
 import { shellLine } from '../shell-line.ts'
@@ -21,10 +22,16 @@ const STATE_VERSION = 1
 /** What a run leaves in a folder beside its two files. */
 const RUN_FILES = ['report.html', 'run.json', 'logs']
 
+/** The names that a search gives to files and folders. */
+const OWN_NAME = /^(\d+-.+|unconfirmed|search\.json)$/
+
+/** What must be the same when a search is resumed, by the words for it in an error. */
+export type SearchSubject = Readonly<Record<string, unknown>>
+
 interface StoredSearch {
   readonly version: number
-  /** A hash of what is searched, and one of `state`. */
-  readonly subject: string
+  readonly subject: SearchSubject
+  /** Of `state`. */
   readonly checksum: string
   readonly state: SearchState
 }
@@ -35,41 +42,58 @@ const failuresIn = ({ finds, leads, unconfirmed }: SearchState): string[] =>
 
 export class SearchFolder {
   readonly #path: string
-  readonly #subject: string
+  readonly #subject: SearchSubject
   readonly #settings: CommonSettings
   readonly #origins: Origins
   /** The failures that have a folder. */
   #names: readonly string[] = []
 
-  /** `subject`: everything that must be the same when the search is resumed. */
-  constructor(path: string, subject: unknown, settings: CommonSettings, origins: Origins) {
+  constructor(path: string, subject: SearchSubject, settings: CommonSettings, origins: Origins) {
     this.#path = path
-    this.#subject = hashOf([subject, settings.simulated === true, Boolean(settings.cluster)])
+    this.#subject = { ...subject, '--simulated': settings.simulated === true, '--context': Boolean(settings.cluster) }
     this.#settings = settings
     this.#origins = origins
   }
 
-  /** Returns the state to continue from. @throws UsageError when the folder has another search, which it leaves as it is */
+  /** Returns the state to continue from. @throws UsageError when a search would overwrite files, which it leaves as they are */
   open(seed: string): SearchState {
-    const file = join(this.#path, STATE_FILE)
-    if (!existsSync(file)) return newSearch(seed)
-    const anew = `to begin anew, delete ${this.#path} or name another folder with --out`
-    const stored = readStored(file)
-    if (!stored) throw new UsageError(`${file} is damaged or from another version of Trellis`, anew)
+    const anew = 'name another folder with --out'
+    const stored = readStored(join(this.#path, STATE_FILE))
+    if (!stored) {
+      const other = readdirSync(this.#path).find(name => OWN_NAME.test(name))
+      if (other === undefined) return newSearch(seed)
+      throw new UsageError(
+        `${join(this.#path, other)} is damaged, or no search of this version of Trellis wrote it`,
+        anew,
+      )
+    }
     const { state, subject } = stored
     if (!this.#settings.resume) {
       if (failuresIn(state).length === 0) return newSearch(seed)
-      throw new UsageError(`${this.#path} has the failures of an earlier search`, `--resume continues it; ${anew}`)
+      throw new UsageError(`${this.#path} has the failures of an earlier search`, `--resume continues it, or ${anew}`)
     }
-    if (subject !== this.#subject || (this.#settings.seed ?? state.seed) !== state.seed)
-      throw new UsageError(`the search in ${this.#path} had other files or options`, `resume it with those; ${anew}`)
+    const before: SearchSubject = { ...subject, '--seed': state.seed }
+    const changes = Object.entries({ ...this.#subject, '--seed': this.#settings.seed ?? state.seed }).flatMap(
+      ([what, now]) => {
+        const then = JSON.stringify(before[what] ?? null)
+        return then === JSON.stringify(now ?? null)
+          ? []
+          : `${what} (then: ${then === 'null' ? 'none' : truncated(then, 80)})`
+      },
+    )
+    if (changes.length > 0)
+      throw new UsageError(
+        `the search in ${this.#path} differs in ${changes.join(', ')}`,
+        `resume it as it was, or ${anew}`,
+      )
     this.#names = failuresIn(state)
     return state
   }
 
   /** Writes the state in one step, and removes the folders of failures that it no longer has. */
   save(state: SearchState): void {
-    for (const find of state.finds) this.#write(join(find.name, 'summary.md'), findSummary(findOf(find, this.placeOf)))
+    const inside: PlaceOfFailure = folder => ({ folder, command: this.#commandIn('.') })
+    for (const find of state.finds) this.#write(join(find.name, 'summary.md'), findSummary(findOf(find, inside)))
     const stored: StoredSearch = { version: STATE_VERSION, subject: this.#subject, checksum: hashOf(state), state }
     this.#write(`${STATE_FILE}.new`, JSON.stringify(stored))
     renameSync(join(this.#path, `${STATE_FILE}.new`), join(this.#path, STATE_FILE))
@@ -93,22 +117,19 @@ export class SearchFolder {
       this.#write(join(name, 'logs', `${node}.log`), `${lines.join('\n')}\n`)
   }
 
-  readonly placeOf: PlaceOfFailure = name => {
-    const folder = join(this.#path, name)
+  readonly placeOf: PlaceOfFailure = name => ({
+    folder: join(this.#path, name),
+    command: this.#commandIn(join(this.#path, name)),
+  })
+
+  #commandIn(folder: string): string {
     const [testnet, experiment] = [join(folder, 'testnet.yaml'), join(folder, 'experiment.yaml')]
     const { cluster, simulated } = this.#settings
     if (!cluster)
-      return {
-        folder,
-        command: shellLine(PROGRAM, 'chaos', 'run', experiment, '--on', testnet, ...(simulated ? ['--simulated'] : [])),
-      }
+      return shellLine(PROGRAM, 'chaos', 'run', experiment, '--on', testnet, ...(simulated ? ['--simulated'] : []))
     const chosen = Object.entries(cluster).flatMap(([flag, value]) => (value ? [`--${flag}`, value] : []))
     const flags = chosen.length > 0 ? chosen : ['--context']
-    const lines = [
-      shellLine(PROGRAM, 'up', testnet, ...flags),
-      shellLine(PROGRAM, 'chaos', 'run', experiment, ...flags),
-    ]
-    return { folder, command: lines.join(' && ') }
+    return `${shellLine(PROGRAM, 'up', testnet, ...flags)} && ${shellLine(PROGRAM, 'chaos', 'run', experiment, ...flags)}`
   }
 
   #write(name: string, text: string): void {

@@ -12,13 +12,13 @@ import type { SearchState } from '../../chaos/explore/state.ts'
 import { reportOf, type SearchGoals } from '../../chaos/explore/summary.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
-import { age, plural } from '../../foundation/format.ts'
+import { age, plural, span } from '../../foundation/format.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { placements } from '../../operator/testnet/expand.ts'
 import type { StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { planCandidate } from './check.ts'
-import { SearchFolder } from './folder.ts'
+import { SearchFolder, type SearchSubject } from './folder.ts'
 import type { Origins } from './paths.ts'
 import type { CommonSettings } from './settings.ts'
 import { realTrials, simulatedTrials } from './trials.ts'
@@ -36,8 +36,7 @@ export interface SearchRequest {
   readonly limitMs: number
   readonly testnet: Testnet
   readonly origins: Origins
-  /** Everything that must be the same when the search is resumed. */
-  readonly subject: unknown
+  readonly subject: SearchSubject
   /** For a new search. */
   readonly seed: string
   readonly check: CandidateCheck
@@ -60,7 +59,8 @@ export async function runSearch(
     return await exclusively(join(out, '.lock'), PROGRESS_MS, () => searchInFolder(request, progress, stop))
   } catch (error) {
     if (error instanceof LockBusy) throw new UsageError(`another search uses ${out}`, fix)
-    const { syscall, message } = error as NodeJS.ErrnoException
+    const { syscall, code, message } = error as NodeJS.ErrnoException
+    if (code === 'EEXIST') throw new UsageError(`${out} is a file`, fix)
     throw syscall ? new UsageError(`${out} cannot be written: ${message}`, fix) : error
   }
 }
@@ -112,7 +112,8 @@ async function searchInFolder(
   }
   const tick = (): void => (leftMs() > 0 ? progress.update(progressText(state, leftMs())) : ended.abort())
   const timer = setInterval(tick, PROGRESS_MS)
-  progress.line(`${plural(jobs, 'run')} at a time, for ${age(limitMs)} at most; seed ${state.seed}`)
+  const which = state.next > 0 ? `continuing the search in ${settings.out}` : `a new search in ${settings.out}`
+  progress.line(`${which}: ${plural(jobs, 'run')} at a time, for ${span(limitMs)} at most; seed ${state.seed}`)
   try {
     save()
     const hasTimeFor = (runs: number): boolean => leftMs() > runs * lastFailureMs

@@ -54,6 +54,8 @@ export interface SearchedTestnet {
   readonly written: WrittenTestnet
   /** Paths in it are relative to this folder. */
   readonly folder: string
+  /** Whether its file also has an experiment. */
+  readonly hasExperiment: boolean
 }
 
 /** Checks the options and reads the testnet. @throws InputError, UsageError */
@@ -70,5 +72,11 @@ export function readSearch<Settings extends CommonSettings>(
   if (settings.simulated) assertSimulated(testnet)
   if (!settings.cluster) assertNoNamespace(testnet)
   const { apiVersion, kind } = testnet
-  return { settings, testnet, written: { apiVersion, kind, ...written } as WrittenTestnet, folder: dirname(file) }
+  return {
+    settings,
+    testnet,
+    written: { apiVersion, kind, ...written } as WrittenTestnet,
+    folder: dirname(file),
+    hasExperiment: documents.length > 1,
+  }
 }

@@ -60,7 +60,7 @@ export async function shrinkExperiment(
       limitMs: milliseconds(settings.for ?? '30m'),
       testnet,
       origins: { testnet: folder, experiment: dirname(file) },
-      subject: original.candidate,
+      subject: { 'the testnet': original.candidate.testnet, 'the experiment': original.candidate.experiment },
       seed,
       check,
       goals: { states: [], kinds: [] },
@@ -71,7 +71,9 @@ export async function shrinkExperiment(
   )
   const reasons = {
     passed: 'it does not fail, so there is nothing to shrink',
-    failed: 'it fails, and this is its smallest form so far',
+    failed: report.finds[0]?.isShrunk
+      ? 'it fails, and no smaller form of the result does'
+      : 'it fails, and may shrink further',
   }
   return report.result === 'inconclusive' ? report : { ...report, reason: reasons[report.result] }
 }

@@ -1,6 +1,7 @@
 // The package's export: testnets and experiments inside your own tests (docs/library.md). It prints nothing.
 import type { RunRecord } from '../../api/run.ts'
 import type { SearchReport } from '../../api/search.ts'
+import { TrellisError } from './error.ts'
 import { openHost, withHost } from './host-process.ts'
 import { withChecks } from './run-verdict.ts'
 import { runningTestnet, toHostInput } from './running-testnet.ts'
@@ -124,6 +125,7 @@ export async function shrink(
   experiment: ExperimentInput,
   { on, signal, ...options }: ShrinkOptions,
 ): Promise<SearchReport> {
+  if (on === undefined) throw new TrellisError('invalid-input', '`shrink` needs the testnet; add the option `on`')
   const request = { experiment: toHostInput(experiment), testnet: toHostInput(on), options }
   return await withHost(host => host.call('shrink', request, signal))
 }

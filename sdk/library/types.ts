@@ -76,8 +76,8 @@ export interface ExploreOptions extends SearchOptions {
   readonly faults?: readonly SearchKind[]
   /** Settings of the testnet to vary, by their paths below `spec`, such as `{ 'network.stack': ['gossipsub', 'casper'] }`. */
   readonly vary?: Readonly<Record<string, readonly (string | number)[]>>
-  /** An experiment whose limits and checks apply to every run. Its faults are not used. */
-  readonly limits?: ExperimentInput
+  /** Limits and checks for every run, or the file of an experiment that has them. Its faults are not used. */
+  readonly limits?: string | URL | Pick<WrittenSpec, 'steadyState' | 'during' | 'heal' | 'injector'>
   /** Timeouts of your client, such as `90s`. Some faults end just before or after them. */
   readonly timers?: readonly string[]
   /** Ends after so many drawn experiments. Default: no limit. */

@@ -35,7 +35,7 @@ test('finds and confirms a bug, leaves no testnet when it is killed, and its com
   expect(globSync('found/1-state/logs/*.log', { cwd: cli.folder })).toHaveLength(4)
   expect(cli.read('found/1-state/testnet.yaml')).toContain('../../chain/main.ts')
   const [command] = /(?<= {4})trellis .*/.exec(cli.read('found/1-state/summary.md'))!
-  const { code, stdout } = await cli.shell(command).ended
+  const { code, stdout } = await cli.shell(`cd found/1-state && ${command}`).ended
   expect(code, stdout).toBe(1)
   expect(stdout).toContain('✘ One state')
 })

@@ -27,7 +27,8 @@ test('a search that finds nothing passes, and says what it has not tested', asyn
 })
 
 test('a search that is killed continues, and the command of its find repeats the same run', async () => {
-  const limits = strict('{ name: unused, pause: {} }')
+  const header = 'apiVersion: trellis.dev/v1alpha1\nkind: ChaosExperiment\nmetadata: { name: limits }'
+  const limits = cli.file('limits.yaml', `${header}\nspec: { heal: { maxReorgDepth: 1 } }`)
   const options = explore('--faults', 'partition,pause', '--limits', limits, '--finds', '1', '--out', 'a b')
   const first = cli.start(options)
   await vi.waitFor(() => expect(first.output().stderr).toContain('confirmed: a b/1-reorg-depth'), 600_000)
@@ -39,7 +40,7 @@ test('a search that is killed continues, and the command of its find repeats the
   await first.ended
   expect(await cli.run(...options)).toMatchObject({ code: 3, stderr: expect.stringContaining('--resume continues it') })
   const other = await cli.run(...options, '--resume', '--timers', '9s')
-  expect(other).toMatchObject({ code: 3, stderr: expect.stringContaining('had other files or options') })
+  expect(other).toMatchObject({ code: 3, stderr: expect.stringContaining('differs in --timers (then: none)') })
 
   const { code, stdout } = await cli.run(...options, '--resume', '-o', 'json', '--junit', 'found.xml')
   expect(code, stdout).toBe(1)
@@ -71,6 +72,15 @@ test('an interrupted search is inconclusive, and a damaged state is refused', as
     code: 3,
     stderr: expect.stringContaining('is damaged'),
   })
+})
+
+test('a folder whose files a search might overwrite is refused', async () => {
+  const mine = cli.file('1-notes', 'mine')
+  expect(await cli.run(...explore('--out', '.'))).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('1-notes is damaged, or no search'),
+  })
+  expect(cli.read(mine)).toBe('mine')
 })
 
 test("a person's experiment shrinks to the fault that matters", { tags: 'full' }, async () => {

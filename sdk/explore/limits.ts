@@ -1,0 +1,50 @@
+// The limits and checks that the user sets for every run of a search.
+import { dirname } from 'node:path'
+import { experimentKind } from '../../api/check/experiment.ts'
+import { testnetKind } from '../../api/check/testnet.ts'
+import { type ChaosExperiment, experimentSchema, experimentSpecSchema } from '../../api/experiment.ts'
+import { API_VERSION } from '../../api/metadata.ts'
+import { type Kind, type ParsedDocument, parseDocuments } from '../../api/parse.ts'
+import type { WrittenExperiment } from '../../chaos/explore/candidate.ts'
+import { refuse } from '../documents.ts'
+import { UsageError } from '../errors.ts'
+import { readInput } from '../input-file.ts'
+import type { HostInput } from '../library/protocol.ts'
+import { withPrograms } from '../local/programs.ts'
+import { assertSimulatedFaults } from '../simulated/driver.ts'
+import type { CommonSettings, SearchedTestnet } from './settings.ts'
+
+/** An experiment that need not name its testnet or have faults. */
+const limitsKind: Kind<unknown> = {
+  kind: experimentKind.kind,
+  schema: experimentSchema.extend({ spec: experimentSpecSchema.partial({ testnet: true, faults: true }) }),
+}
+
+/** Reads them from the file of an experiment, or from the fields of its spec. @throws InputError, UsageError */
+export function readLimits(
+  input: HostInput | undefined,
+  { testnet, folder }: SearchedTestnet,
+  { simulated, cluster }: CommonSettings,
+): { readonly spec: Partial<WrittenExperiment['spec']>; readonly folder: string } {
+  if (input === undefined) return { spec: {}, folder }
+  const header = { apiVersion: API_VERSION, kind: limitsKind.kind, metadata: { name: 'limits' } }
+  const [file, text] =
+    typeof input === 'string' ? [input, readInput(input)] : ['limits', JSON.stringify({ ...header, spec: input })]
+  const found = parseDocuments(text, file, [limitsKind, testnetKind]).find(({ kind }) => kind === limitsKind.kind)
+  if (!found) throw new UsageError(`${file} contains no ChaosExperiment`, 'give --limits a file with one')
+  const parsed = found as ParsedDocument<ChaosExperiment>
+  const { spec } = parsed.value
+  refuse(parsed, [
+    ...(spec.expect === 'apart'
+      ? [{ path: ['spec', 'expect'], message: 'a search demands that the network heals', fix: 'remove it' }]
+      : []),
+    ...(spec.matrix
+      ? [{ path: ['spec', 'matrix'], atKey: true, message: 'does not apply to a search', fix: 'use --vary' }]
+      : []),
+  ])
+  const { steadyState, during, heal, injector } = (parsed.plain as WrittenExperiment).spec
+  const alone = { ...parsed.value, spec: { ...spec, faults: [], schedule: undefined, repeat: undefined } }
+  if (simulated) assertSimulatedFaults({ ...parsed, value: alone })
+  else if (!cluster) withPrograms(alone, testnet, file, process.env)
+  return { spec: JSON.parse(JSON.stringify({ steadyState, during, heal, injector })), folder: dirname(file) }
+}
