@@ -92,13 +92,9 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
       const end = (): number =>
         window.injectedAt === null ? context.now() + window.plannedEnd - window.plannedStart : window.plannedEnd
       const item = (_node: string, endsAt: number) => ({ ...action, id, endsAt: Math.min(endsAt, Math.ceil(end())) })
-      // Only the counters at the end can show that the limit never stopped the node.
-      const put: typeof target.machines.put = async (...args) => {
-        const status = await target.machines.put(...args)
-        return status?.stoppedMs ? status : undefined
-      }
-      const store = { put, end: target.machines.end.bind(target.machines) }
-      return leasedActuator(targets, store, item, context, (node, status) => setMachineCounters(window, node, status))
+      return leasedActuator(targets, withFinalZeros(target.machines), item, context, (node, status) =>
+        setMachineCounters(window, node, status),
+      )
     }
     case 'clock':
     case 'disk': {
@@ -107,7 +103,7 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
       const counted = (node: string, status: MachineFaultStatus): void => setMachineCounters(window, node, status)
       // The driver may have given up on a node that could not write. The user asks whether it works once it can.
       const revive = failsWrites(action) ? (node: string) => context.processes.reviveCrashed(node) : undefined
-      return leasedActuator(targets, target.machines, item, context, counted, revive)
+      return leasedActuator(targets, withFinalZeros(target.machines), item, context, counted, revive)
     }
   }
 }
@@ -122,6 +118,15 @@ export function addCounters({ counters }: FaultWindow, node: string, status: Fau
   if (known) known.links = links
   else counters.push({ node, links })
 }
+
+/** Ignores counters of 0 until the fault ends: only the last ones can show that it has done nothing, and a node may never report them. */
+const withFinalZeros = (store: ChaosTarget['machines']): Omit<ChaosTarget['machines'], 'inForce'> => ({
+  put: async (...args) => {
+    const status = await store.put(...args)
+    return status && status.stoppedMs + status.delayedCalls + status.failedCalls > 0 ? status : undefined
+  },
+  end: (...args) => store.end(...args),
+})
 
 /** Keeps the newest counters of each process of the node. */
 function setMachineCounters(window: FaultWindow, node: string, { id: _, ...status }: MachineFaultStatus): void {

@@ -43,6 +43,19 @@ test('a fault ends by itself at the end of its last renewal, and keeps what it c
   expect(changes).toEqual(['a applied', 'a replaced', 'a ended'])
 })
 
+test.each([
+  [500, 3],
+  [5_000, 1],
+])('a fault that is applied again %i ms after it expired has then counted %i calls', async (lateMs, failedCalls) => {
+  const { leases, machine } = create()
+  await leases.put(slow('a', 1_000))
+  machine.failedCalls += 2
+  await vi.advanceTimersByTimeAsync(1_000 + lateMs)
+  await leases.put(slow('a', 9_000))
+  machine.failedCalls += 1
+  expect(await leases.end('a')).toMatchObject({ failedCalls })
+})
+
 test('ending one fault leaves the others in force', async () => {
   const { leases, machine } = create()
   await Promise.all([leases.put(slow('a', 1_000)), leases.put(slow('b', 1_000))])

@@ -8,6 +8,9 @@ export const MAX_MACHINE_FAULTS = 16
 /** As for link rows: one that is forgotten ends within a day. */
 export const MAX_LEASE_MS = 24 * 3_600_000
 
+/** A node under a CPU limit may handle a renewal only after the lease has expired and set it free. Its counters then continue. */
+const LATE_RENEWAL_MS = 2_000
+
 export interface MachineListener {
   /** Called after a fault has begun, changed or ended. */
   onChange(id: string, change: 'applied' | 'replaced' | 'ended', inForce: readonly MachineFault[]): void
@@ -19,7 +22,7 @@ export class MachineLeases {
   readonly #machine: Machine
   readonly #listener: MachineListener
   readonly #leases = new Map<string, MachineLease>()
-  readonly #expired = new Map<string, MachineFaultStatus>()
+  readonly #expired = new Map<string, { readonly lease: MachineLease; readonly status: MachineFaultStatus }>()
   #timer: NodeJS.Timeout | undefined
   #changing: Promise<unknown> = Promise.resolve()
 
@@ -35,7 +38,8 @@ export class MachineLeases {
       if (left.length === 0) return
       const totals = await this.#machine.counters()
       const lasting = left.filter(({ fault }) => fault.endsAt > Date.now())
-      for (const lease of left) if (!lasting.includes(lease)) this.#expired.set(lease.fault.id, statusOf(lease, totals))
+      for (const lease of left)
+        if (!lasting.includes(lease)) this.#expired.set(lease.fault.id, { lease, status: statusOf(lease, totals) })
       await this.#machine.apply(lasting.map(({ fault }) => fault))
       for (const lease of lasting) this.#leases.set(lease.fault.id, lease)
       for (const { fault } of lasting) this.#changed(fault.id, 'applied')
@@ -61,7 +65,9 @@ export class MachineLeases {
       const known = this.#leases.get(id)
       if (!known && this.#leases.size >= MAX_MACHINE_FAULTS)
         throw new HttpError('refused', `${MAX_MACHINE_FAULTS} faults are in force; end one first`, 'id')
-      const begun = known ?? { since: Date.now(), before: await this.#machine.counters() }
+      const expired = this.#expired.get(id)?.lease
+      const renewed = expired && Date.now() - expired.fault.endsAt < LATE_RENEWAL_MS ? expired : undefined
+      const begun = known ?? renewed ?? { since: Date.now(), before: await this.#machine.counters() }
       await this.#machine.apply([...this.#faultsWithout(id), fault]).catch((error: Error) => {
         throw new HttpError('refused', error.message)
       })
@@ -77,7 +83,7 @@ export class MachineLeases {
   end(id: string): Promise<MachineFaultStatus | undefined> {
     return this.#inTurn(async () => {
       const lease = this.#leases.get(id)
-      return lease ? await this.#remove(lease) : this.#expired.get(id)
+      return lease ? await this.#remove(lease) : this.#expired.get(id)?.status
     })
   }
 
@@ -112,7 +118,7 @@ export class MachineLeases {
 
   async #expire(): Promise<void> {
     for (const lease of [...this.#leases.values()].filter(({ fault }) => fault.endsAt <= Date.now())) {
-      this.#expired.set(lease.fault.id, await this.#remove(lease))
+      this.#expired.set(lease.fault.id, { lease, status: await this.#remove(lease) })
       if (this.#expired.size > MAX_MACHINE_FAULTS) this.#expired.delete(this.#expired.keys().next().value!)
     }
     this.#schedule()

@@ -1,6 +1,7 @@
 // Power losses and faults of disks on whole testnets of real processes. process/native-disk.test.ts tests the method itself.
 // @module-tag full
-// @module-tag judging
+// btcd exits on a full disk, and must start again within seconds to report its counters.
+// @module-tag alone
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import type { RunRecord } from '../../api/run.ts'
 import type { Verdict } from '../../api/verdict.ts'
@@ -41,7 +42,13 @@ const nodes = [
   // It syncs nearly all that it writes.
   { client: 'cometbft', scratch: 'data/*.db/LOG' },
   { client: 'btcd', scratch: '**/metadata/LOG', unsynced: /\.fdb$/, fills: true },
-  { client: 'geth', scratch: '**/nodes/LOG', unsynced: /chaindata.*\.log$/ },
+  // Its database writes the log only when it has enough data, so it needs transactions.
+  {
+    client: 'geth',
+    scratch: '**/nodes/LOG',
+    unsynced: /chaindata.*\.log$/,
+    load: '  load: { rate: 20, payload: 1KiB }\n',
+  },
 ] as const
 
 for (const { client, scratch, ...traits } of nodes)
@@ -50,7 +57,11 @@ for (const { client, scratch, ...traits } of nodes)
     beforeAll(async () => {
       cli = client ? commandLine() : ordinaryUser()
       const groups = `    - { name: miner, role: miner, count: 4, client: ${client} }`
-      await cli.up(client ? clientYaml(client, 'net', groups, {}) : testnetYaml('net', { miner: 4 }, ownChain))
+      await cli.up(
+        client
+          ? clientYaml(client, 'net', groups, {}) + ('load' in traits ? traits.load : '')
+          : testnetYaml('net', { miner: 4 }, ownChain),
+      )
     })
     afterAll(() => cli.remove())
 
