@@ -22,7 +22,11 @@ export const nodeBugs: Readonly<Record<string, NodeBug>> = {
   'gap-in-the-index': {
     what: 'a crash between storing and indexing a block leaves its height empty',
     reverts: 'ebd5e7b7',
-    edit: ['store/restore.ts', 'if (missing.length === 0 && oldHeight <= chain.head.height) return', 'return'],
+    edit: [
+      'store/restore.ts',
+      'if (missing.length === 0 && oldHeight <= chain.head.height) return',
+      'if (oldHeight >= 0) return',
+    ],
   },
   'final-before-stored': {
     what: 'a block is shown as final before that is stored',
