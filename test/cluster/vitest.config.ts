@@ -8,7 +8,7 @@ import { inOrder } from '../in-order.ts'
 // `scrape` also runs alone: with so few samples, one conflict from another case would raise an alert.
 const first = [
   ...['cluster', 'quickstart', 'scrape', 'stacks', 'clients', 'library'],
-  ...['chaos-partition', 'chaos-command', 'gate', 'explore'],
+  ...['chaos-partition', 'chaos-command', 'gate', 'explore', 'cosmos', 'twins', 'disks'],
 ]
 // So that the calm phase does not end with one long file on an idle cluster.
 const longestCalm = ['chaos-control', 'images', 'causes', 'removal']
