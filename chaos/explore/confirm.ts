@@ -11,8 +11,9 @@ const MAX_CONTROL_RUNS = 3
 const CONTROL_FAILURES = 2
 
 export type Confirmation =
-  /** `run` has failed again, and `of` counts the first failure too. */
-  { readonly run: TrialRun; readonly of: number } | { readonly why: string; readonly failsAnyway: boolean }
+  /** `run` has failed again. The counts include the first failure. */
+  | { readonly run: TrialRun; readonly fails: number; readonly of: number }
+  | { readonly why: string; readonly failsAnyway: boolean }
 
 export async function confirm(site: SearchSite, checked: CheckedCandidate, finding: string): Promise<Confirmation> {
   // Nothing but the seed decides a simulated run, so neither the machine nor chance can have caused its failure.
@@ -26,7 +27,8 @@ export async function confirm(site: SearchSite, checked: CheckedCandidate, findi
 async function repeat(site: SearchSite, candidate: Candidate, finding: string): Promise<Confirmation> {
   for (let count = 1; count <= MAX_REPETITIONS; count++) {
     const run = await site.run(candidate)
-    if (failsAt(run, finding)) return { run, of: count + 1 }
+    // The repetition of a simulated run is the same run.
+    if (failsAt(run, finding)) return site.isSimulated ? { run, fails: 1, of: 1 } : { run, fails: 2, of: count + 1 }
   }
   return { why: `it failed only 1 of ${MAX_REPETITIONS + 1} runs`, failsAnyway: false }
 }

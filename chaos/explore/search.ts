@@ -6,7 +6,7 @@ import { observe } from '../verdict/observations.ts'
 import { type CheckedCandidate, kindOf, kindsOf } from './candidate.ts'
 import { confirm } from './confirm.ts'
 import { statesIn } from './reached.ts'
-import { checkedOf, REPETITIONS, repeatFind, shrink } from './shrink.ts'
+import { checkedOf, isUnfinished, REPETITIONS, repeatFind, shrink } from './shrink.ts'
 import { withOnly } from './simplify.ts'
 import { type Confirmed, countRun, type Lead, type SearchState } from './state.ts'
 import { failsAt, failuresOf, type SearchSite, type TrialRun, wasDisturbed } from './trial.ts'
@@ -55,7 +55,7 @@ export async function search(
   const resumed = [...state.unfinished]
   const drawn = new Set<Promise<void>>()
   for (;;) {
-    const open = state.finds.find(({ isShrunk, of }) => !isShrunk || of < REPETITIONS)
+    const open = state.finds.find(isUnfinished)
     if (open) {
       await refine(state, open, further, listener)
       if (!open.isShrunk) return
@@ -119,9 +119,10 @@ const hiddenFailure = ({ verdict }: TrialRun): string | undefined =>
 
 /** Whether each fails the finding of the other, and the lead has all kinds of faults that the find needs. */
 function explains(find: Confirmed, lead: Lead, site: SearchSite): boolean {
-  const kinds = kindsOf(checkedOf(site, lead))
   const isAlike = find.finding === lead.finding || (failsAt(lead, find.finding) && failsAt(find, lead.finding))
-  return isAlike && find.triggers.some(trigger => trigger.every(kind => kinds.includes(kind)))
+  if (!isAlike) return false
+  const kinds = kindsOf(checkedOf(site, lead))
+  return find.triggers.some(trigger => trigger.every(kind => kinds.includes(kind)))
 }
 
 /** Counts a lead that a find explains. */
@@ -143,7 +144,7 @@ async function followLead(state: SearchState, site: SearchSite, listener: Search
     if (outcome.failsAnyway || state.unconfirmed.length < MAX_UNCONFIRMED)
       state.unconfirmed.push({ ...lead, ...outcome })
   } else if (outcome) {
-    const { run, of } = outcome
+    const { run, fails, of } = outcome
     const find: Confirmed = {
       ...lead,
       name: `${state.finds.length + 1}-${lead.finding}`,
@@ -151,8 +152,8 @@ async function followLead(state: SearchState, site: SearchSite, listener: Search
       triggers: [kindsOf(checked)],
       refusedSteps: [],
       isShrunk: false,
-      // The repetition of a simulated run is the same run.
-      ...(site.isSimulated ? { fails: 1, of: 1 } : { fails: 2, of }),
+      fails,
+      of,
       seen: 1,
     }
     state.finds.push(find)

@@ -13,6 +13,8 @@ const SEEDS = 3
 /** Runs, one after the other, that are kept in reserve to repeat the result. */
 const RESERVED_RUNS = 2
 
+export const isUnfinished = ({ isShrunk, of }: Confirmed): boolean => !isShrunk || of < REPETITIONS
+
 /** Called after each change of the find, with the run that failed if its candidate is new. */
 type OnChange = (run?: TrialRun) => void
 
@@ -26,10 +28,11 @@ export async function shrink(site: SearchSite, find: Confirmed, onChange: OnChan
     const index = runs.findIndex(Boolean)
     const run = runs[index]
     // A real run may have failed by chance, and a smaller testnet may fail without any fault.
-    const outcome = run && (site.isSimulated ? { run, of: 1 } : await confirm(site, checkedOf(site, run), find.finding))
+    const outcome =
+      run && (site.isSimulated ? { run, fails: 1, of: 1 } : await confirm(site, checkedOf(site, run), find.finding))
     if (outcome && 'run' in outcome) {
       const { candidate, verdict } = outcome.run
-      Object.assign(find, { candidate, verdict, fails: site.isSimulated ? 1 : 2, of: outcome.of })
+      Object.assign(find, { candidate, verdict, fails: outcome.fails, of: outcome.of })
       const kinds = kindsOf(checkedOf(site, find))
       if (`${find.triggers.at(-1)}` !== `${kinds}`) find.triggers.push(kinds)
       onChange(outcome.run)

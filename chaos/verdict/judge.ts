@@ -33,9 +33,6 @@ import { checkTwinsNoticed } from './twins.ts'
 import { checkValidators } from './validators.ts'
 import { checkVictimsView } from './victims.ts'
 
-/** Begins the reason of a run that is inconclusive because of its faults. */
-const NO_PROVEN_EFFECT = 'no proof that the faults took effect'
-
 /** Returns undefined when the finding does not apply to the experiment. */
 type Check = (observations: Observations) => Finding | undefined
 
@@ -140,7 +137,8 @@ function conclude(record: RunRecord, findings: readonly Finding[]): { result: Re
   const fault = find('effect')
   // A network that the earlier faults broke has no events for the later ones.
   const brokeEarly = fault.figures.waitedInVain && experiment.expect !== 'apart' && find('end').passed === false
-  if (fault.passed !== true && !brokeEarly) return of('inconclusive', `${NO_PROVEN_EFFECT}: ${fault.value}`)
+  if (fault.passed !== true && !brokeEarly)
+    return of('inconclusive', `no proof that the faults took effect: ${fault.value}`)
   const failed = findings.filter(({ passed }) => passed === false)
   if (failed.length > 0 && fair.figures.overloaded) return of('inconclusive', `${fair.value}; ${named(failed)}`)
   if (failed.length > 0) {

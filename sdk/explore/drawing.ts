@@ -71,18 +71,18 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
 
   /** Returns why no fault of the kind can be drawn; undefined when one can. */
   const whyNotDrawn = (kind: SearchKind): string | undefined => {
-    const reasons = new Set<string>()
+    let why: string | undefined
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       const { variant } = settingsOf(new Chance(`${attempt}`))
       const space = spaceOf(variant)
       if (!space) continue
       const checked = check(candidateOf(variant, drawOne(space, kind, attempt)))
       if (typeof checked !== 'string') return undefined
-      reasons.add(checked)
+      why ??= checked
     }
-    return [...reasons][0] ?? 'hardly any combination of the varied settings is a valid testnet'
+    return why ?? 'hardly any combination of the varied settings is a valid testnet'
   }
-  const notDrawn = kinds.flatMap(kind => [whyNotDrawn(kind) ?? []].flat().map(why => [kind, why] as const))
+  const notDrawn = kinds.map(kind => [kind, whyNotDrawn(kind)] as const).filter(([, why]) => why !== undefined)
   const [first] = notDrawn
   if (first && (wanted || notDrawn.length === kinds.length))
     throw new UsageError(
@@ -152,14 +152,14 @@ function variations(varied: Readonly<Record<string, readonly (string | number)[]
   const drawAll = (chance: Chance): Assignment[] => fields.map(values => chance.pick(values))
   for (const [index, values] of fields.entries())
     for (const assignment of values) {
-      // It may be valid only with certain values of the other fields.
-      const results = Array.from({ length: fields.length > 1 ? MAX_ATTEMPTS : 1 }, (_, attempt) =>
-        vary<object>(testnetKind, written, drawAll(new Chance(`${attempt}`)).with(index, assignment)),
-      )
       const alone = vary<object>(testnetKind, written, [assignment])
-      const [violation] =
-        'violations' in alone && results.every(result => 'violations' in result) ? alone.violations : []
-      if (!violation) continue
+      if ('value' in alone) continue
+      // It may be valid only with certain values of the other fields.
+      const combinations = Array.from({ length: MAX_ATTEMPTS }, (_, attempt) =>
+        drawAll(new Chance(`${attempt}`)).with(index, assignment),
+      )
+      if (combinations.some(each => 'value' in vary<object>(testnetKind, written, each))) continue
+      const violation = alone.violations[0]!
       const place = violation.path[0] === 'spec' ? `${formatPath(violation.path)}: ` : ''
       throw new UsageError(
         `--vary ${assignmentsText([assignment])}: ${place}${violation.message}`,

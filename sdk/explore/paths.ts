@@ -1,6 +1,7 @@
 // Paths in a testnet or an experiment are relative to its file, so they change when it is written to another folder.
 import { isAbsolute, resolve } from 'node:path'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
+import { isRelativeWord } from '../local/programs.ts'
 
 /** The folders of the user's files. */
 export interface Origins {
@@ -21,7 +22,7 @@ export function withPaths(candidate: Candidate, origins: Origins, write: (absolu
       return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, moved(inner, from, name)]))
     }
     if (typeof value !== 'string' || !(isCommand || field === 'args')) return value
-    const isPath = isCommand && isProgram ? value.includes('/') && !isAbsolute(value) : /^\.\.?\//.test(value)
+    const isPath = isCommand && isProgram ? value.includes('/') && !isAbsolute(value) : isRelativeWord(value)
     return isPath ? write(resolve(from, value)) : value
   }
   return {

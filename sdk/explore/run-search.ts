@@ -3,11 +3,12 @@ import { mkdirSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import pLimit from 'p-limit'
+import { isTwin } from '../../api/roles.ts'
 import type { SearchReport } from '../../api/search.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import type { CandidateCheck } from '../../chaos/explore/candidate.ts'
+import type { Candidate, CandidateCheck } from '../../chaos/explore/candidate.ts'
 import { type SearchPlan, search } from '../../chaos/explore/search.ts'
-import { REPETITIONS } from '../../chaos/explore/shrink.ts'
+import { isUnfinished } from '../../chaos/explore/shrink.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import { reportOf, type SearchGoals } from '../../chaos/explore/summary.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
@@ -23,7 +24,7 @@ import type { Origins } from './paths.ts'
 import type { CommonSettings } from './settings.ts'
 import { realTrials, simulatedTrials } from './trials.ts'
 
-/** Nodes of all testnets together that one core runs without overload. Measured with the test chain and CometBFT. */
+/** Nodes of all testnets together for each core. Two testnets of the test chain, of four nodes each, fit on two cores. */
 const NODES_PER_CORE = 4
 const CLUSTER_JOBS = 2
 /** Runs in a row without a steady state after which the search gives up: at its beginning, and once a run has had one. */
@@ -96,7 +97,7 @@ async function searchInFolder(
     cutShort = `${unsteady} runs in a row could not begin: ${verdict.reason}`
     ended.abort()
   }
-  const run = (candidate: Parameters<CandidateCheck>[0]): Promise<TrialRun> => {
+  const run = (candidate: Candidate): Promise<TrialRun> => {
     const trial = limit(async () => {
       signal.throwIfAborted()
       const planned = planCandidate(candidate, settings)
@@ -158,13 +159,13 @@ async function searchInFolder(
 function usualJobs({ settings, testnet }: SearchRequest): number {
   if (settings.cluster) return CLUSTER_JOBS
   const cores = availableParallelism()
-  const nodes = placements(testnet).filter(({ role }) => role !== 'twin').length
+  const nodes = placements(testnet).filter(node => !isTwin(node)).length
   return settings.simulated ? cores : Math.min(cores, Math.max(1, Math.floor((cores * NODES_PER_CORE) / nodes)))
 }
 
 /** `12 runs, 1 find, 7m left | shrinking 1-end: 2 faults` */
 function progressText({ runs, furtherRuns, finds, leads }: SearchState, leftMs: number): string {
-  const open = finds.find(({ isShrunk, of }) => !isShrunk || of < REPETITIONS)
+  const open = finds.find(isUnfinished)
   const doing = !open
     ? leads.length > 0 && 'confirming a failure'
     : open.isShrunk

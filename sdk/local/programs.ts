@@ -69,9 +69,11 @@ function checkArguments(args: readonly string[], spec: Testnet['spec'], fault: s
     )
 }
 
-/** Resolves a word that begins with `./` or `../`, which is a path relative to the file. */
+/** Whether a word of a command is a path relative to its file: it begins with `./` or `../`. */
+export const isRelativeWord = (word: string): boolean => /^\.\.?\//.test(word)
+
 const absoluteWord = (word: string, file: string): string =>
-  /^\.\.?\//.test(word) ? resolve(dirname(file), word) : word
+  isRelativeWord(word) ? resolve(dirname(file), word) : word
 
 /** `file`: that of the testnet, to which paths in it are relative. */
 export const programsOf = (
