@@ -62,6 +62,8 @@ export interface SearchReport {
   readonly seconds: number
   /** The drawn experiments by their results. */
   readonly runs: Readonly<Record<Result, number>>
+  /** Those of them that were simulated with fewer nodes or less load than the testnet has. */
+  readonly reducedRuns: number
   /** The runs that confirmed, shrank and repeated failures. */
   readonly furtherRuns: number
   readonly finds: readonly Find[]

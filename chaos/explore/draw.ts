@@ -7,6 +7,7 @@ import { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'
 import { nameOfKind, tenthsText, type WrittenFault } from './candidate.ts'
 import { standsAlone } from './owed.ts'
+import { pairs } from './pairs.ts'
 import { FaultChoices, type FaultDraft, type SearchSpace, SHORTEST_MS, type Variant, variants } from './variants.ts'
 
 /** Most failures need at most three events (Yuan et al., OSDI 2014). */
@@ -17,7 +18,11 @@ const FLAPPING: readonly SearchKind[] = ['partition', 'kill', 'restart', 'pause'
 
 /** The variants of these kinds, each as often as its weight says. */
 const deckOf = (kinds: readonly SearchKind[]): Variant[] =>
-  variants.flatMap(variant => (kinds.includes(variant.kind) ? Array(variant.weight ?? 1).fill(variant) : []))
+  [...variants, ...pairs]
+    .filter(({ kind, second }) => kinds.includes(kind) && kinds.includes(second?.kind ?? kind))
+    .flatMap(variant => Array(variant.weight ?? 1).fill(variant))
+
+const faultsIn = (chosen: readonly Variant[]): number => chosen.length + chosen.filter(({ second }) => second).length
 
 /**
  * Returns the faults of the experiment with this number. The last faults of successive experiments are dealt from a shuffled deck, so
@@ -33,8 +38,10 @@ export function drawFaults(
   const chance = new Chance(`${seed}/${number}/${attempt}`)
   const last = attempt < DEALT_ATTEMPTS ? dealt[number % deck.length]! : chance.pick(deck)
   const swarm = deckOf(kinds.filter(kind => kind === last.kind || chance.is(0.5)))
-  const earlier = Array.from({ length: chance.pick(FAULT_COUNTS) - 1 }, () => chance.pick(swarm))
-  return schedule([...earlier, last], space, chance)
+  const chosen = [last]
+  for (const count = chance.pick(FAULT_COUNTS); faultsIn(chosen) < count; )
+    chosen.unshift(chance.pick(swarm.filter(variant => faultsIn([variant, ...chosen]) <= count)))
+  return schedule(chosen, space, chance)
 }
 
 /** Returns one fault of this kind, to find out whether the testnet can have any. */
@@ -62,18 +69,26 @@ function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance
   const faults: WrittenFault[] = []
   /** Of the faults so far, the one that ends last. */
   let latest: Placed | undefined
-  const add = (kind: SearchKind, draft: FaultDraft, start: Start): void => {
-    const placed = place(`${nameOfKind(kind)}-${faults.length + 1}`, kind, draft, start, space, chance)
+  const add = (kind: SearchKind, draft: FaultDraft, start: Start, mayFlap = true): void => {
+    const flaps = mayFlap && FLAPPING.includes(kind) && chance.is(0.12)
+    const placed = place(`${nameOfKind(kind)}-${faults.length + 1}`, kind, { ...draft, flaps }, start, space, chance)
     faults.push(placed.fault)
     const [own, other] = [placed.span, latest?.span]
     const endsSooner = own && other && own.from.after === other.from.after && endOfSpan(own) < endOfSpan(other)
     if (!endsSooner) latest = placed
   }
-  for (const [index, { kind, draw }] of chosen.entries()) {
+  for (const [index, { kind, draw, second }] of chosen.entries()) {
     const choose = new FaultChoices(chance, space, latest?.nodes)
     const draft = draw(choose)
-    if (draft.durationMs === undefined && index < chosen.length - 1) continue
-    add(kind, draft, drawStart(kind, latest, choose))
+    // Only the last fault may stay until the end of the run.
+    const fits = ({ durationMs }: FaultDraft): boolean => durationMs !== undefined || index === chosen.length - 1
+    if (!fits(draft)) continue
+    const start = drawStart(kind, latest, choose, !second)
+    add(kind, draft, start, !second)
+    if (second) {
+      const next = second.draw(choose, draft)
+      if (fits(next)) add(second.kind, next, { ...start, ms: start.ms + next.offsetMs }, false)
+    }
     const { full, errors } = draft.action.disk ?? {}
     // A node that ignored the error has to read what it wrote, and one that gave up gets its restart.
     if ((full || errors) && (!space.recoversFromFailedWrites || chance.is(0.3)))
@@ -97,13 +112,13 @@ function afterEnd(before: Placed | undefined, gapMs: number): Moment {
   return span ? { after: span.from.after, ms: endOfSpan(span) + gapMs } : { after: fault.name, ms: gapMs }
 }
 
-function drawStart(kind: SearchKind, before: Placed | undefined, choose: FaultChoices): Start {
+function drawStart(kind: SearchKind, before: Placed | undefined, choose: FaultChoices, mayWait: boolean): Start {
   const { chance } = choose
   if (standsAlone(kind) || (before && standsAlone(before.kind) && !endsProcess(before.kind)))
     return afterEnd(before, choose.blocks(chance.between(4, 8)))
   if (before?.span && !standsAlone(before.kind) && chance.is(0.4))
     return { after: before.span.from.after, ms: before.span.from.ms + chance.between(0.1, 1) * before.span.ms }
-  if (chance.is(before ? 0.65 : 0.8)) return afterEnd(before, chance.logarithmic(300, choose.blocks(6)))
+  if (!mayWait || chance.is(before ? 0.65 : 0.8)) return afterEnd(before, chance.logarithmic(300, choose.blocks(6)))
   const recovery = before ? recoveryEvents(before, choose) : []
   const after = before?.fault.name
   const ms = chance.pick([0, 0, 100, 500])
@@ -128,7 +143,7 @@ function recoveryEvents({ kind, nodes, fault }: Placed, { space, present }: Faul
 function place(
   name: string,
   kind: SearchKind,
-  { action, nodes, durationMs }: FaultDraft,
+  { action, nodes, durationMs, flaps }: FaultDraft & { readonly flaps: boolean },
   start: Start,
   { testnet }: SearchSpace,
   chance: Chance,
@@ -138,8 +153,7 @@ function place(
   const isAll = nodes === undefined || nodes.length === testnet.nodes.length
   const stagger = Object.values(action).map(fields => (fields as { stagger?: string }).stagger)[0]
   const turnsMs = milliseconds(stagger ?? '0s') * ((nodes?.length ?? 1) - 1)
-  const times =
-    durationMs && !event && turnsMs === 0 && FLAPPING.includes(kind) && chance.is(0.12) ? chance.whole(2, 5) : 1
+  const times = durationMs && !event && turnsMs === 0 && flaps ? chance.whole(2, 5) : 1
   const onceMs = durationMs && Math.max(SHORTEST_MS, durationMs / Math.sqrt(times))
   const everyMs = (onceMs ?? 0) + chance.between(1_500, 4_000)
   const watched = start.nodes ?? (event === 'signed' && !isAll ? nodes : undefined)

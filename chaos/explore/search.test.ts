@@ -24,7 +24,7 @@ async function explore(
   const state = from ?? fresh
   let count = 0
   const site: SearchSite = {
-    jobs,
+    jobs: () => jobs,
     isSimulated: false,
     check,
     hasTimeFor: () => true,

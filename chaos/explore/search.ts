@@ -18,7 +18,7 @@ const MAX_UNCONFIRMED = 20
 
 export interface SearchPlan {
   /** Returns the experiment with this number; undefined when none was found that can run. */
-  draw(number: number): (CheckedCandidate & Pick<Lead, 'values'>) | undefined
+  draw(number: number): (CheckedCandidate & Pick<Lead, 'values'> & { readonly isReduced?: boolean }) | undefined
   /** The search ends after so many drawn experiments, or with so many finds. */
   readonly runs: number
   readonly finds: number
@@ -61,7 +61,7 @@ export async function search(
       if (!open.isShrunk) return
     } else if (state.finds.length >= plan.finds) return
     else if (state.leads.length > 0) await followLead(state, further, listener)
-    else if (drawn.size < site.jobs && (resumed.length > 0 || state.next < plan.runs)) {
+    else if (drawn.size < site.jobs() && (resumed.length > 0 || state.next < plan.runs)) {
       const number = resumed.shift() ?? state.next++
       state.unfinished = [...new Set([...state.unfinished, number])]
       const trial = tryDrawn(state, number, plan, site, further, listener).then(() => {
@@ -95,6 +95,7 @@ async function tryDrawn(
     run = await further.run(typeof reduced === 'string' ? drawn.candidate : reduced.candidate)
   }
   countRun(state, run.verdict)
+  if (drawn.isReduced) state.reducedRuns++
   // An inconclusive run has tested nothing.
   if (observations && run.verdict.result !== 'inconclusive') {
     const kinds = drawn.faults.flatMap(({ fault }) =>

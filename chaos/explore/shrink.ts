@@ -57,7 +57,7 @@ function nextSteps(site: SearchSite, find: Confirmed): Simplification[] {
     if (typeof checked === 'string') continue
     const text = JSON.stringify(checked.candidate)
     if (text !== JSON.stringify(find.candidate)) steps.getOrInsert(text, { ...simpler, candidate: checked.candidate })
-    if (steps.size === site.jobs) break
+    if (steps.size === site.jobs()) break
   }
   return [...steps.values()]
 }

@@ -136,27 +136,23 @@ function* fewerTargets(fault: WrittenFault, { selected, sides, isTentative }: Co
 
 function* rounderTimes(fault: WrittenFault): Generator<Change> {
   const { at, duration, when } = fault
-  for (const [step, ms] of shorterAndRounder(duration, SHORTEST_MS))
-    yield [`${step} duration`, { ...fault, duration: tenthsText(ms) }]
+  for (const ms of shorterAndRounder(duration, SHORTEST_MS))
+    yield [`for ${ms} ms`, { ...fault, duration: tenthsText(ms) }]
   if (at) yield ['at the start', startingAt(fault, 0)]
-  for (const [step, ms] of shorterAndRounder(at, 1_000)) yield [`${step} start`, startingAt(fault, ms)]
+  for (const ms of shorterAndRounder(at, 1_000)) yield [`at ${ms} ms`, startingAt(fault, ms)]
   if (when?.delay) yield ['no delay', { ...fault, when: without(when, 'delay') }]
-  for (const [step, ms] of shorterAndRounder(when?.delay, 1_000))
-    yield [`${step} delay`, { ...fault, when: { ...when, delay: tenthsText(ms) } }]
+  for (const ms of shorterAndRounder(when?.delay, 1_000))
+    yield [`delay ${ms} ms`, { ...fault, when: { ...when, delay: tenthsText(ms) } }]
 }
 
 /** Returns a round time of at most half, and for a time that is not round the next round one: a failure rarely needs less. */
-function shorterAndRounder(text: string | undefined, leastMs: number): [string, number][] {
+function shorterAndRounder(text: string | undefined, leastMs: number): number[] {
   if (text === undefined) return []
   const ms = milliseconds(text)
   const round = ROUND_SECONDS.map(seconds => seconds * 1_000).filter(each => each >= leastMs)
   const [half, next] = [round.findLast(each => each <= ms / 2), round.find(each => each >= ms)]
-  const steps: [string, number | undefined][] = [
-    ['shorter', half],
-    ['round', next === ms ? undefined : next],
-    ['whole', ms > 1_000 && ms % 1_000 !== 0 ? Math.round(ms / 1_000) * 1_000 : undefined],
-  ]
-  return steps.filter((step): step is [string, number] => step[1] !== undefined)
+  const whole = ms > 1_000 ? Math.round(ms / 1_000) * 1_000 : undefined
+  return [half, next, whole].flatMap(each => (each === undefined || each === ms ? [] : each))
 }
 
 /** Leaves out the load, groups and nodes that no fault names. */

@@ -36,6 +36,7 @@ export interface SearchState {
   next: number
   unfinished: number[]
   readonly runs: Record<Result, number>
+  reducedRuns: number
   furtherRuns: number
   /** Runs by their reason, without its numbers. */
   readonly inconclusive: Record<string, { readonly reason: string; runs: number }>
@@ -55,6 +56,7 @@ export const newSearch = (seed: string): SearchState => ({
   next: 0,
   unfinished: [],
   runs: { passed: 0, failed: 0, inconclusive: 0 },
+  reducedRuns: 0,
   furtherRuns: 0,
   inconclusive: {},
   reached: [],

@@ -47,7 +47,7 @@ interface Circumstances {
 }
 
 export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf }: Circumstances): SearchReport {
-  const { seed, seconds, runs, furtherRuns } = state
+  const { seed, seconds, runs, reducedRuns, furtherRuns } = state
   const doubted = ({ name, finding, verdict }: Lead, why: string) => ({ ...placeOf(name), finding, why, verdict })
   const unconfirmed = [
     ...state.unconfirmed.map(lead => doubted(lead, lead.why)),
@@ -60,6 +60,7 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
     seed,
     seconds,
     runs,
+    reducedRuns,
     furtherRuns,
     finds: state.finds.map(find => findOf(find, placeOf)),
     unconfirmed,

@@ -16,8 +16,8 @@ export interface TrialRun {
 }
 
 export interface SearchSite {
-  /** How many runs go on at a time. Further calls of `run` wait. */
-  readonly jobs: number
+  /** Returns how many runs go on at a time now. Further calls of `run` wait. */
+  jobs(): number
   /** Whether a run follows from its seed alone. */
   readonly isSimulated: boolean
   readonly check: CandidateCheck

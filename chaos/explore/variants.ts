@@ -27,10 +27,15 @@ export interface Variant {
   /** How often it is drawn, compared with the others. Default: 1. */
   readonly weight?: number
   draw(choose: FaultChoices): FaultDraft
+  /** A fault that begins `offsetMs` after this one has begun. */
+  readonly second?: {
+    readonly kind: SearchKind
+    draw(choose: FaultChoices, first: FaultDraft): FaultDraft & { readonly offsetMs: number }
+  }
 }
 
-/** `spare`: as much weight as the chain can do without. `blocking`: just more than that. */
-type Size = 'one' | 'spare' | 'blocking' | 'half' | 'all'
+/** `spare`: as much weight as the chain can do without. `blocking`: just more than that. `most`: all but one validator. */
+type Size = 'one' | 'spare' | 'blocking' | 'half' | 'most' | 'all'
 
 /** Shorter faults are hardly seen in the samples. */
 export const SHORTEST_MS = 2_000
@@ -63,8 +68,21 @@ export class FaultChoices {
     if (size === 'all') return names(present)
     if (size === 'one' && before && chance.is(0.5)) return [chance.pick(before)]
     if (size === 'one') return chance.is(0.75) ? [this.validator()] : [chance.pick(present).name]
+    const chosen = this.#validatorsOfSize(size, this.#validators)
+    return names(present.filter(({ name, weight }) => chosen.includes(name) || (weight === 0 && chance.is(0.3))))
+  }
+
+  /** Returns as many other validators as the chain can do without. */
+  spareBesides(names: readonly string[]): string[] {
+    const others = this.#validators.filter(({ name }) => !names.includes(name))
+    return this.#validatorsOfSize('spare', others).sort()
+  }
+
+  #validatorsOfSize(size: Exclude<Size, 'one' | 'all'>, among: readonly RunNode[]): string[] {
+    const names = shuffled(among, this.chance.rng).map(({ name }) => name)
+    if (size === 'most') return names.slice(0, Math.max(1, names.length - 1))
     const chosen: string[] = []
-    for (const { name } of shuffled(this.#validators, chance.rng)) {
+    for (const name of names) {
       const more = [...chosen, name]
       const fits =
         size === 'half'
@@ -72,7 +90,7 @@ export class FaultChoices {
           : canSpare(size === 'spare' ? more : chosen, this.space.testnet)
       if (fits || chosen.length === 0) chosen.push(name)
     }
-    return names(present.filter(({ name, weight }) => chosen.includes(name) || (weight === 0 && chance.is(0.3))))
+    return chosen
   }
 
   validator(): string {
@@ -99,10 +117,10 @@ export class FaultChoices {
 }
 
 const anySize: Size[] = ['one', 'one', 'spare', 'blocking', 'half', 'all']
-const isolate = { partition: { shape: 'isolate' } } as const
+export const isolate = { partition: { shape: 'isolate' } } as const
 
 /** A fault with this action on nodes of these sizes, for a number of block intervals in this range. */
-const on =
+export const faultOn =
   (sizes: Size[], [fewest, most]: [number, number], action: (choose: FaultChoices) => Partial<WrittenFault>) =>
   (choose: FaultChoices): FaultDraft => ({
     action: action(choose),
@@ -116,11 +134,11 @@ const inTurn = (choose: FaultChoices) =>
 // Sizes and moments follow studies of real failures: most need one node cut off (Alquraan et al., OSDI 2018), or a few crashes
 // whose moment matters (Gao et al., FSE 2018).
 export const variants: readonly Variant[] = [
-  { kind: 'partition', weight: 3, draw: on(['one', 'one', 'spare'], [8, 26], () => isolate) },
-  { kind: 'partition', weight: 2, draw: on(['half', 'half', 'blocking'], [6, 26], () => isolate) },
+  { kind: 'partition', weight: 3, draw: faultOn(['one', 'one', 'spare'], [8, 26], () => isolate) },
+  { kind: 'partition', weight: 2, draw: faultOn(['half', 'half', 'blocking'], [6, 26], () => isolate) },
   {
     kind: 'partition',
-    draw: on(['one', 'blocking', 'half'], [4, 24], ({ chance }) => ({
+    draw: faultOn(['one', 'blocking', 'half'], [4, 24], ({ chance }) => ({
       partition: { shape: 'isolate', direction: chance.pick(['in', 'out'] as const) },
     })),
   },
@@ -135,10 +153,10 @@ export const variants: readonly Variant[] = [
       ]),
     }),
   },
-  { kind: 'kill', weight: 2, draw: on(['one', 'one', 'spare', 'blocking'], [2, 20], () => ({ kill: {} })) },
-  { kind: 'kill', draw: on(['all'], [2, 6], choose => ({ kill: inTurn(choose) })) },
+  { kind: 'kill', weight: 2, draw: faultOn(['one', 'one', 'spare', 'blocking'], [2, 20], () => ({ kill: {} })) },
+  { kind: 'kill', draw: faultOn(['all'], [2, 6], choose => ({ kill: inTurn(choose) })) },
   { kind: 'kill', draw: choose => ({ action: { kill: {} }, nodes: [choose.validator()] }) },
-  { kind: 'wipe', draw: on(['one', 'one', 'spare'], [5, 12], () => ({ kill: { wipe: true } })) },
+  { kind: 'wipe', draw: faultOn(['one', 'one', 'spare'], [5, 12], () => ({ kill: { wipe: true } })) },
   {
     kind: 'restart',
     draw: choose => ({
@@ -147,21 +165,23 @@ export const variants: readonly Variant[] = [
       durationMs: SHORTEST_MS,
     }),
   },
-  { kind: 'pause', draw: on(anySize, [3, 20], () => ({ pause: {} })) },
-  { kind: 'powerLoss', draw: on(['one', 'blocking', 'all', 'all'], [2, 6], () => ({ powerLoss: {} })) },
+  { kind: 'pause', draw: faultOn(anySize, [3, 20], () => ({ pause: {} })) },
+  { kind: 'powerLoss', draw: faultOn(['one', 'blocking', 'most', 'all', 'all'], [2, 6], () => ({ powerLoss: {} })) },
   {
     kind: 'disk',
-    draw: on(['one'], [4, 12], ({ chance }) => ({
+    draw: faultOn(['one'], [4, 12], ({ chance }) => ({
       disk: chance.is(0.6) ? { full: true } : { errors: `${chance.pick([20, 50, 100])}%` },
     })),
   },
   {
     kind: 'disk',
-    draw: on(anySize, [4, 16], ({ chance }) => ({ disk: { delay: `${Math.round(chance.logarithmic(20, 1_000))}ms` } })),
+    draw: faultOn(anySize, [4, 16], ({ chance }) => ({
+      disk: { delay: `${Math.round(chance.logarithmic(20, 1_000))}ms` },
+    })),
   },
   {
     kind: 'damage',
-    draw: on(['one'], [5, 8], ({ chance, space }) => ({
+    draw: faultOn(['one'], [5, 8], ({ chance, space }) => ({
       disk: {
         damage: {
           file: chance.pick(space.repairs) ?? '*',
@@ -174,35 +194,35 @@ export const variants: readonly Variant[] = [
   ...(['ahead', 'behind'] as const).map(
     (direction): Variant => ({
       kind: 'clock',
-      draw: on(['one', 'one', 'spare'], [5, 20], choose => ({
+      draw: faultOn(['one', 'one', 'spare'], [5, 20], choose => ({
         clock: { [direction]: tenthsText(choose.chance.logarithmic(1_500, choose.blocks(16))) },
       })),
     }),
   ),
   {
     kind: 'cpu',
-    draw: on(['one', 'one', 'spare', 'blocking'], [8, 20], ({ chance }) => ({
+    draw: faultOn(['one', 'one', 'spare', 'blocking'], [8, 20], ({ chance }) => ({
       cpu: { limit: `${chance.pick([10, 10, 20, 50])}m` },
     })),
   },
   {
     kind: 'latency',
-    draw: on(anySize, [5, 20], choose => {
+    draw: faultOn(anySize, [5, 20], choose => {
       const delayMs = Math.round(choose.chance.logarithmic(50, Math.min(5_000, choose.blocks(2))))
       const jitter = `${Math.round(delayMs * choose.chance.between(0.1, 0.5))}ms`
       return { latency: { delay: `${delayMs}ms`, ...(choose.chance.is(0.5) && { jitter }) } }
     }),
   },
-  { kind: 'loss', draw: on(anySize, [5, 20], ({ chance }) => ({ loss: { percent: `${chance.whole(5, 40)}%` } })) },
+  { kind: 'loss', draw: faultOn(anySize, [5, 20], ({ chance }) => ({ loss: { percent: `${chance.whole(5, 40)}%` } })) },
   {
     kind: 'bandwidth',
-    draw: on(anySize, [5, 20], ({ chance }) => ({
+    draw: faultOn(anySize, [5, 20], ({ chance }) => ({
       bandwidth: { rate: `${Math.round(chance.logarithmic(4, 64))}kbit/s` },
     })),
   },
   {
     kind: 'corruption',
-    draw: on(anySize, [8, 20], ({ chance }) => ({ corruption: { percent: `${chance.whole(10, 30)}%` } })),
+    draw: faultOn(anySize, [8, 20], ({ chance }) => ({ corruption: { percent: `${chance.whole(10, 30)}%` } })),
   },
   {
     kind: 'reorg',
@@ -226,7 +246,7 @@ export const variants: readonly Variant[] = [
     kind: 'attack',
     weight: 2,
     // The judge needs the deliveries of twenty blocks.
-    draw: on(['one'], [27, 36], ({ chance }) => ({
+    draw: faultOn(['one'], [27, 36], ({ chance }) => ({
       attack: { strategy: chance.pick(['flood', 'sybil', 'lie'] as const) },
     })),
   },

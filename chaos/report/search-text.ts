@@ -28,9 +28,10 @@ export function searchText(report: SearchReport, verb: string, options: LineOpti
     wrap(text, columns - 4).map((line, index) => `${index > 0 ? '    ' : '  '}${line}`)
   const section = (title: string, texts: readonly string[]): string[] =>
     texts.length > 0 ? [title, ...texts.flatMap(indented), ''] : []
-  const { runs, furtherRuns, seconds, seed } = report
+  const { runs, reducedRuns, furtherRuns, seconds, seed } = report
   const kindsByReason = Map.groupBy(report.notDrawn, ({ why }) => why)
   const further = furtherRuns > 0 ? `, and ${plural(furtherRuns, 'further run')} to confirm and shrink` : ''
+  const reduced = reducedRuns > 0 ? ` (${reducedRuns} with fewer nodes or less load)` : ''
   const lines = [
     ...report.finds.flatMap(find => [
       `${paint('bad', '✘')} ${find.folder}: ${rateOf(find)}`,
@@ -54,7 +55,7 @@ export function searchText(report: SearchReport, verb: string, options: LineOpti
     ),
     ...section('No run reached:', runs.passed + runs.failed > 0 ? report.unreached : []),
     ...wrap(
-      `${runs.passed} passed, ${runs.failed} failed, ${runs.inconclusive} inconclusive${further}; ${age(seconds * 1_000)}, seed ${seed}`,
+      `${runs.passed} passed, ${runs.failed} failed, ${runs.inconclusive} inconclusive${reduced}${further}; ${age(seconds * 1_000)}, seed ${seed}`,
       columns,
     ),
     ...resultLines({ ...report, experiment: verb }, report.reason, options),

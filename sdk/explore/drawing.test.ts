@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { searchKinds } from '../../api/search.ts'
 import { kindOf, type WrittenFault } from '../../chaos/explore/candidate.ts'
+import { type CompiledFault, isLasting } from '../../chaos/matrix.ts'
+import { plannedSpan } from '../../chaos/timeline.ts'
 import { cometbft, miners, searchOf } from '../../test/fixtures/search.ts'
 
 const drawn = (...given: Parameters<typeof searchOf>) => {
@@ -61,6 +63,35 @@ test('each run gets one of the listed settings', () => {
   )
   expect(new Set(settings)).toEqual(new Set(['casper 5', 'casper 7', 'websocket 5', 'websocket 7']))
   expect(all.map(({ values }) => Object.values(values).join(' '))).toEqual(settings)
+})
+
+test('a deck has a crash on a slow disk, a return behind a cut, and a quorum that needs a recovered validator', () => {
+  const all = drawn(miners(4))
+  const has = (first: string, second: string, holds: (a: CompiledFault, b: CompiledFault) => boolean) =>
+    all.some(({ faults }) => {
+      const [a, b] = faults.slice(-2)
+      return a && b && kindOf(a.fault.action) === first && kindOf(b.fault.action) === second && holds(a, b)
+    })
+  const meets = (a: CompiledFault, b: CompiledFault) =>
+    b.selected.isSubsetOf(a.selected) && plannedSpan(b).from < plannedSpan(a).to
+  expect(has('disk', 'powerLoss', meets)).toBe(true)
+  expect(has('powerLoss', 'partition', meets)).toBe(true)
+  expect(has('partition', 'kill', (a, b) => isLasting(b) && b.selected.isDisjointFrom(a.selected))).toBe(true)
+})
+
+test.each<[string, Parameters<typeof searchOf>[1], string[]]>([
+  ['four of five simulated runs are small', { simulated: true }, ['11 50', '5 2', '5 2', '5 2', '5 2']],
+  ['a varied field is not reduced', { simulated: true, vary: { 'load.rate': [50] } }, ['11 50', '5 50']],
+  ['limits keep the testnet whole', { simulated: true, limits: { heal: { maxReorgDepth: 9 } } }, ['11 50', '11 50']],
+  ['real runs have the whole testnet', {}, ['11 50', '11 50']],
+])('%s', (_, options, sizes) => {
+  const groups = [...miners(9).groups, { name: 'load', role: 'load', count: 2 }]
+  const { plan } = searchOf({ ...miners(9), groups, load: { rate: 50 } }, options)
+  const all = sizes.map((_, number) => plan.draw(number)!)
+  expect(all.map(({ testnet, candidate }) => `${testnet.nodes.length} ${candidate.testnet.spec.load?.rate}`)).toEqual(
+    sizes,
+  )
+  expect(all.map(({ isReduced }) => isReduced)).toEqual(sizes.map(size => size !== '11 50'))
 })
 
 test("the user's limits win over those that follow from the faults", () => {

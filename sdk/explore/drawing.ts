@@ -16,6 +16,7 @@ import {
 } from '../../chaos/explore/candidate.ts'
 import { drawFaults, drawOne } from '../../chaos/explore/draw.ts'
 import { possibleStates } from '../../chaos/explore/reached.ts'
+import { reducedValues } from '../../chaos/explore/reduce.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import type { SearchSpace } from '../../chaos/explore/variants.ts'
@@ -30,10 +31,14 @@ import type { ExploreSettings, SearchedTestnet } from './settings.ts'
 const USUAL_FINDS = 10
 /** Draws of one experiment, and of one kind of fault, before it is given up. */
 const MAX_ATTEMPTS = 30
+/** Of these, so many in a row have the same settings. */
+const SETTING_ATTEMPTS = 5
 /** Timeouts of dials, the backoff after a prune, the idle time of a sync, and the longest backoff of a dial. */
 const OWN_TIMERS_MS = [5_000, 15_000, 30_000, 60_000]
 /** A real fault around a timer may take this share of the time limit. */
 const LONGEST_FAULT_SHARE = 0.1
+/** One of so many simulated runs has the whole testnet, and the others a reduced one. */
+const WHOLE_EVERY = 5
 
 type Drawing = Pick<SearchRequest, 'origins' | 'subject' | 'check' | 'goals' | 'planOf' | 'onRefusal'>
 
@@ -49,6 +54,8 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   } = settings
   const limits = readLimits(settings.limits, searched, settings)
   const settingsOf = variations(varied, searched)
+  // The user's limits, and the scripts of a real client, may hold only for the testnet as it is written.
+  const mayReduce = settings.simulated === true && settings.limits === undefined
   const timersMs = [
     ...timers.map(milliseconds),
     ...timersOf(testnet).filter(ms => settings.simulated || ms <= LONGEST_FAULT_SHARE * limitMs),
@@ -99,13 +106,16 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       if (left.length === 0) throw new UsageError(Object.values(state.notDrawn).join('; '), 'choose other faults')
       for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
         // Not every combination of the settings is a valid testnet, or can have the fault that is due.
-        const { variant, values } = settingsOf(new Chance(`${seed}/${number}/settings/${Math.floor(attempt / 5)}`))
+        const { variant, values, isReduced } = settingsOf(
+          new Chance(`${seed}/${number}/settings/${Math.floor(attempt / SETTING_ATTEMPTS)}`),
+          mayReduce && number % WHOLE_EVERY !== 0 && attempt < SETTING_ATTEMPTS,
+        )
         const own = settings.simulated ? withSeed(candidateOf(variant, []), `${seed}-${number + 1}`).testnet : variant
         const space = spaceOf(own)
         const checked = space && check(candidateOf(own, drawFaults(space, left, { seed, number, attempt })))
         if (typeof checked !== 'object') continue
         empty = 0
-        return { ...checked, values }
+        return { ...checked, values, isReduced }
       }
       if (++empty < MAX_ATTEMPTS) return undefined
       throw new UsageError(
@@ -144,7 +154,10 @@ function timersOf(testnet: Testnet): number[] {
   return [...new Set(spec.groups.flatMap(group => clientOf(testnet, group)?.client.timersMs ?? []))]
 }
 
-/** Returns a function that draws one value for each field. @throws UsageError when a field or a value is not valid */
+/**
+ * Returns a function that draws one value for each field. With `reduce` it also makes the testnet small, in the fields that are not varied.
+ * @throws UsageError when a field or a value is not valid
+ */
 function variations(varied: Readonly<Record<string, readonly (string | number)[]>>, { written }: SearchedTestnet) {
   const fields = Object.entries(varied).map(([field, values]) =>
     values.map((value): Assignment => ({ field: field.replace(new RegExp(`^${TESTNET}`), ''), value, path: [] })),
@@ -167,9 +180,13 @@ function variations(varied: Readonly<Record<string, readonly (string | number)[]
         'invalid-input',
       )
     }
-  return (chance: Chance) => {
-    const assignments = drawAll(chance)
+  const reduction = Object.entries(reducedValues(written))
+    .filter(([name]) => !fields.flat().some(({ field }) => field === name))
+    .map(([field, value]): Assignment => ({ field, value, path: [] }))
+  return (chance: Chance, reduce = false) => {
+    const isReduced = reduce && reduction.length > 0
+    const assignments = [...drawAll(chance), ...(isReduced ? reduction : [])]
     const result = withValues(testnetKind, written, assignments)
-    return { variant: 'value' in result ? result.value : written, values: valuesOf(assignments) }
+    return { variant: 'value' in result ? result.value : written, values: valuesOf(assignments), isReduced }
   }
 }

@@ -18,7 +18,7 @@ import { type Origins, withPaths } from './paths.ts'
 import type { CommonSettings } from './settings.ts'
 
 const STATE_FILE = 'search.json'
-const STATE_VERSION = 1
+const STATE_VERSION = 2
 /** What a run leaves in a folder beside its two files. */
 const RUN_FILES = ['report.html', 'run.json', 'logs']
 

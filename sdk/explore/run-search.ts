@@ -12,6 +12,7 @@ import { isUnfinished } from '../../chaos/explore/shrink.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
 import { reportOf, type SearchGoals } from '../../chaos/explore/summary.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
+import { overloadOf } from '../../chaos/report/outcome.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { age, plural, span } from '../../foundation/format.ts'
 import { truncated } from '../../foundation/truncated.ts'
@@ -19,13 +20,12 @@ import { placements } from '../../operator/testnet/expand.ts'
 import type { StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { planCandidate } from './check.ts'
+import { Concurrency, readMachine } from './concurrency.ts'
 import { SearchFolder, type SearchSubject } from './folder.ts'
 import type { Origins } from './paths.ts'
 import type { CommonSettings } from './settings.ts'
 import { realTrials, simulatedTrials } from './trials.ts'
 
-/** Nodes of all testnets together for each core. Two testnets of the test chain, of four nodes each, fit on two cores. */
-const NODES_PER_CORE = 4
 const CLUSTER_JOBS = 2
 /** Runs in a row without a steady state after which the search gives up: at its beginning, and once a run has had one. */
 const MAX_UNSTEADY = { first: 3, later: 20 }
@@ -76,7 +76,9 @@ async function searchInFolder(
   const folder = new SearchFolder(settings.out, request.subject, settings, origins)
   const state = folder.open(request.seed)
   const plan = request.planOf(state)
-  const jobs = settings.jobs ?? usualJobs(request)
+  const fixedJobs = settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated && availableParallelism())
+  const concurrency = new Concurrency(placements(request.testnet).filter(node => !isTwin(node)).length)
+  const jobs = (): number => fixedJobs || concurrency.jobs
   const [began, secondsBefore] = [performance.now(), state.seconds]
   const leftMs = (): number => limitMs - (performance.now() - began)
   const save = (): void => {
@@ -85,7 +87,7 @@ async function searchInFolder(
   }
   const ended = new AbortController()
   const signal = AbortSignal.any([stop, ended.signal])
-  const limit = pLimit(jobs)
+  const limit = pLimit(jobs())
   const running = new Set<Promise<unknown>>()
   let [lastFailureMs, unsteady] = [0, 0]
   let cutShort: string | undefined
@@ -93,7 +95,7 @@ async function searchInFolder(
     if (verdict.result === 'failed') lastFailureMs = tookMs
     if (!record) request.onRefusal?.(state, verdict.reason)
     unsteady = record?.steady || verdict.result === 'failed' ? 0 : unsteady + 1
-    if (unsteady < Math.max(jobs, MAX_UNSTEADY[state.runs.passed + state.runs.failed > 0 ? 'later' : 'first'])) return
+    if (unsteady < Math.max(jobs(), MAX_UNSTEADY[state.runs.passed + state.runs.failed > 0 ? 'later' : 'first'])) return
     cutShort = `${unsteady} runs in a row could not begin: ${verdict.reason}`
     ended.abort()
   }
@@ -102,9 +104,13 @@ async function searchInFolder(
       signal.throwIfAborted()
       const planned = planCandidate(candidate, settings)
       if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
-      const startedAt = performance.now()
+      const start = readMachine()
+      const end = concurrency.begin(start)
       const result = await trials.run(planned, signal)
-      noteRun(result, performance.now() - startedAt)
+      end(readMachine(), overloadOf(result.verdict) !== undefined)
+      if (limit.concurrency !== jobs()) progress.line(`now ${plural(jobs(), 'run')} at a time`)
+      limit.concurrency = jobs()
+      noteRun(result, performance.now() - start.atMs)
       return result
     })
     const settled: Promise<unknown> = trial.catch(() => {}).then(() => running.delete(settled))
@@ -114,7 +120,7 @@ async function searchInFolder(
   const tick = (): void => (leftMs() > 0 ? progress.update(progressText(state, leftMs())) : ended.abort())
   const timer = setInterval(tick, PROGRESS_MS)
   const which = state.next > 0 ? `continuing the search in ${settings.out}` : `a new search in ${settings.out}`
-  progress.line(`${which}: ${plural(jobs, 'run')} at a time, for ${span(limitMs)} at most; seed ${state.seed}`)
+  progress.line(`${which}: ${plural(jobs(), 'run')} at a time, for ${span(limitMs)} at most; seed ${state.seed}`)
   try {
     save()
     const hasTimeFor = (runs: number): boolean => leftMs() > runs * lastFailureMs
@@ -154,13 +160,6 @@ async function searchInFolder(
     cutShort,
     placeOf: folder.placeOf,
   })
-}
-
-function usualJobs({ settings, testnet }: SearchRequest): number {
-  if (settings.cluster) return CLUSTER_JOBS
-  const cores = availableParallelism()
-  const nodes = placements(testnet).filter(node => !isTwin(node)).length
-  return settings.simulated ? cores : Math.min(cores, Math.max(1, Math.floor((cores * NODES_PER_CORE) / nodes)))
 }
 
 /** `12 runs, 1 find, 7m left | shrinking 1-end: 2 faults` */

@@ -1,6 +1,7 @@
 // How many planted bugs `trellis explore` finds, how small it makes them, and whether it finds any in healthy builds.
 // `--only` selects among `node-BUG`, `chain-BUG`, `healthy-node`, `healthy-cometbft` and `speed`. Each bug gets one search, five with
 // `--long`, or `--trials`. A search takes up to ten minutes, or SEARCH_FOR. With FOUND=FOLDER the finds stay there.
+// Without `--long`, only the first search for a bug goes on after its find is confirmed, and only for a while, to shrink it.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { $ } from 'zx'
@@ -18,6 +19,8 @@ const root = join(import.meta.dirname, '../..')
 const example = (name: string): string => join(root, 'examples', name)
 const OLD_COMMIT = '0e89cae0'
 const SPEED_RUNS = 40
+/** Shrinking drops faults first, so this is enough to show how many are left. */
+const SHRINK_MS = { simulated: 15_000, real: 150_000 }
 const ownNode = [example('explore.yaml'), '--simulated', '--vary', `network.stack=${stacks}`]
 const oneFind = ['--finds', '1', '--for', process.env.SEARCH_FOR ?? '10m']
 
@@ -25,6 +28,8 @@ interface Searched {
   readonly report: SearchReport
   /** Until the first find was confirmed. */
   readonly foundAfterSeconds: number | undefined
+  /** The numbers of faults of the finds, if it had time to shrink them. */
+  readonly sizes: readonly number[]
 }
 
 export const explore: Bench = async options => {
@@ -51,7 +56,7 @@ async function search(
   name: string,
   args: readonly string[],
   { say }: BenchOptions,
-  launcher?: string,
+  { launcher, shrinkMs }: { readonly launcher?: string | undefined; readonly shrinkMs?: number | undefined } = {},
 ): Promise<Searched> {
   const cli = commandLine(realNodes, launcher)
   const out = process.env.FOUND ? resolve(process.env.FOUND, name) : 'found'
@@ -60,15 +65,18 @@ async function search(
   try {
     const { child, ended } = cli.start(['explore', ...args, '--seed', name, '--out', out, '-o', 'json'])
     child.stderr!.on('data', text => {
-      if (/^confirmed: /m.test(String(text))) foundAfterSeconds ??= (performance.now() - began) / 1_000
+      if (foundAfterSeconds !== undefined || !/^confirmed: /m.test(String(text))) return
+      foundAfterSeconds = (performance.now() - began) / 1_000
+      if (shrinkMs !== undefined) setTimeout(() => child.kill('SIGINT'), shrinkMs).unref()
     })
     const { stdout, stderr } = await ended
     if (stdout === '') throw new Error(`${name}: no report:\n${stderr}`)
     const report = JSON.parse(stdout) as SearchReport
     say(
-      `${name}: ${report.reason}${report.finds.map(({ finding, faults }) => `; ${finding}: ${faults.join(' | ')}`).join('')}`,
+      `${name}, ${Math.round(foundAfterSeconds ?? report.seconds)} s: ${report.reason}${report.finds.map(({ finding, faults }) => `; ${finding}: ${faults.join(' | ')}`).join('')}`,
     )
-    return { report, foundAfterSeconds }
+    const sizes = shrinkMs === 0 ? [] : report.finds.map(({ faults }) => faults.length)
+    return { report, foundAfterSeconds, sizes }
   } finally {
     await cli.remove()
   }
@@ -77,8 +85,11 @@ async function search(
 async function repeated(name: string, args: readonly string[], options: BenchOptions, launcher?: string) {
   const { long, trials = long ? 5 : 1 } = options
   const all: Searched[] = []
-  while (all.length < trials)
-    all.push(await search(`${name}-${all.length + 1}`, [...args, ...oneFind], options, launcher))
+  const firstMs = SHRINK_MS[args.includes('--simulated') ? 'simulated' : 'real']
+  while (all.length < trials) {
+    const shrinkMs = long ? undefined : all.length === 0 ? firstMs : 0
+    all.push(await search(`${name}-${all.length + 1}`, [...args, ...oneFind], options, { launcher, shrinkMs }))
+  }
   return all
 }
 
@@ -105,8 +116,7 @@ function bugRows(family: string, searches: ReadonlyMap<string, readonly Searched
   if (all.length === 0) return []
   const timesOf = (some: readonly Searched[]): number[] =>
     some.flatMap(({ foundAfterSeconds }) => foundAfterSeconds ?? [])
-  const sizesOf = (some: readonly Searched[]): number[] =>
-    some.flatMap(({ report }) => report.finds.map(({ faults }) => faults.length))
+  const sizesOf = (some: readonly Searched[]): number[] => some.flatMap(({ sizes }) => sizes)
   const cells = [...searches].flatMap(([bug, own]): Row[] => {
     const cell = (column: string, value: number, text = `${Math.round(value)}`): Row => ({
       name: `${family}-${bug}`,

@@ -1,0 +1,22 @@
+// A smaller copy of a testnet, on which a simulated run costs a fraction. Nearly all failures show on three nodes (Yuan et al., OSDI 2014).
+import { canonicalRole } from '../../api/roles.ts'
+import type { WrittenTestnet } from './candidate.ts'
+
+/** The fewest of which the chain can spare one. */
+const VALIDATORS = 4
+/** Transactions a second: most blocks still have one. */
+const LOAD_RATE = 2
+
+/** Returns the values that make the copy, by their fields as a matrix names them. It has none for a testnet that is small already. */
+export function reducedValues({ spec: { groups, load } }: WrittenTestnet): Record<string, number> {
+  // An attack depends on the numbers of nodes.
+  if (groups.some(({ role }) => role === 'attacker')) return {}
+  const validators = groups.filter(({ role }) => canonicalRole(role) === 'miner')
+  const share = VALIDATORS / validators.reduce((sum, { count = 1 }) => sum + count, 0)
+  const counts = groups.flatMap(group => {
+    const { name, count = 1 } = group
+    const fewer = validators.includes(group) ? Math.ceil(count * share) : 1
+    return fewer < count ? [[`groups.${name}.count`, fewer] as const] : []
+  })
+  return { ...Object.fromEntries(counts), ...((load?.rate ?? 0) > LOAD_RATE && { 'load.rate': LOAD_RATE }) }
+}
