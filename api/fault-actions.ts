@@ -496,3 +496,7 @@ export function resolveAction(fields: ActionFields): FaultAction {
   if (!kind) throw new Error('a fault has no action: checkFaults refuses it')
   return actionTypes[kind].resolve(fields[kind] as never)
 }
+
+/** Whether a time lapse rules it out: it slows the CPU, or stops the client at every system call. */
+export const needsTrueTime = (action: FaultAction): boolean =>
+  ['cpu', 'disk', 'powerLoss'].includes(abilityFor(action) ?? '')

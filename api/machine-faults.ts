@@ -95,8 +95,8 @@ export const lostDataSchema = z.object({
 })
 export type LostData = z.infer<typeof lostDataSchema>
 
-const abilities = ['clock', 'cpu', 'disk', 'powerLoss', 'damage'] as const
-/** A fault that not every machine can make. */
+const abilities = ['clock', 'cpu', 'disk', 'powerLoss', 'damage', 'timeLapse'] as const
+/** A fault that not every machine can make, or a time lapse, which not every client follows. */
 export type MachineAbility = (typeof abilities)[number]
 /** The faults that a machine cannot make, each with a sentence that gives the reason and the fix. */
 export type UnsupportedFaults = { readonly [Ability in MachineAbility]?: string | undefined }

@@ -249,6 +249,8 @@ export const runRecordSchema = z.object({
   experiment: z.custom<Experiment>(isExperiment, { error: 'is not an experiment' }).transform(withTriggers),
   testnet: testnetFactsSchema,
   injector: z.enum(['kernel', 'userspace', 'simulated']),
+  /** The factor of a time lapse. All times of the record are then those of the chain. */
+  timeLapse: z.int().min(2).optional(),
   /** Of a simulated run. Runs of one seed are the same, and then have the same hash. */
   simulation: z.object({ seed: text, hash: text }).optional(),
   phases: z.array(z.object({ phase: z.enum(phaseNames), at: millis })).max(64),

@@ -112,6 +112,8 @@ export interface Verdict {
   readonly reason: string
   /** What made the faults on links: rules of the kernel, the nodes themselves, below encryption, or the simulator. */
   readonly fidelity: 'kernel' | 'userspace' | 'simulated'
+  /** How many times as fast as true time the nodes ran. All times of the verdict are those of the chain. */
+  readonly timeLapse?: number | undefined
   /** As in the record of the run. */
   readonly simulation?: { readonly seed: string; readonly hash: string } | undefined
   readonly targets: readonly FaultTargets[]

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path'
 import type { Testnet } from '../api/testnet.ts'
 import { plural } from '../foundation/format.ts'
 import { LocalError } from '../operator/local/errors.ts'
-import { provision } from '../operator/local/provision.ts'
+import { type ProvisionOptions, provision } from '../operator/local/provision.ts'
 import { readyTimeoutMs } from '../operator/local/ready-timeout.ts'
 import { cannotRun, type TestnetRecord } from '../operator/local/record.ts'
 import { supervise } from '../operator/local/supervise.ts'
@@ -30,7 +30,7 @@ export interface CommandContext {
   readonly interrupts: Interrupts
 }
 
-export interface OwnTestnet {
+export interface OwnTestnet extends Pick<ProvisionOptions, 'timeLapse'> {
   readonly testnet: Testnet
   /** The file that describes it. */
   readonly file: string
@@ -43,7 +43,7 @@ export interface OwnTestnet {
  * but waits for `use` when that was called. Throws LocalError when the nodes do not get ready.
  */
 export async function withOwnTestnet(
-  { testnet, file, finalizing }: OwnTestnet,
+  { testnet, file, finalizing, timeLapse }: OwnTestnet,
   context: CommandContext,
   use: (local: LocalTestnet) => Promise<void>,
 ): Promise<void> {
@@ -60,6 +60,7 @@ export async function withOwnTestnet(
       testnet,
       file: resolve(file),
       ...programsOf(testnet, file, terminal.env),
+      timeLapse,
       signal: over.signal,
     })
     const running = Promise.withResolvers<TestnetRecord | undefined>()

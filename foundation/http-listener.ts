@@ -1,10 +1,11 @@
 // An HTTP server that listens on one address, with a bound on every time, size and count.
 import { createServer, type RequestListener, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { workLimitMs } from './time-lapse.ts'
 
 /** A request's head must have arrived by then, and its body by the second. */
-const HEADERS_TIMEOUT_MS = 5_000
-const REQUEST_TIMEOUT_MS = 10_000
+const HEADERS_TIMEOUT_MS = workLimitMs(5_000)
+const REQUEST_TIMEOUT_MS = workLimitMs(10_000)
 
 export interface ListenOptions {
   /** All addresses of the machine when absent. */
@@ -45,7 +46,10 @@ export async function listen(
     handler,
   )
   server.maxConnections = maxConnections
-  server.timeout = idleTimeoutMs
+  server.timeout = workLimitMs(idleTimeoutMs)
+  // A client in true time uses a connection for as long as the server announces.
+  server.keepAliveTimeoutBuffer =
+    workLimitMs(server.keepAliveTimeout + server.keepAliveTimeoutBuffer) - server.keepAliveTimeout
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   server.once('error', reject)
   server.listen(port, host, resolve)

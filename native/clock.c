@@ -1,5 +1,5 @@
 // Skews the wall clock of a client's processes (ADR 49). Programs read the time through three functions of the vDSO, a library that the
-// kernel maps into every process, also into static ones. While a fault lasts, each of them begins with a jump to code of ours.
+// kernel maps into every process, also into static ones. While a fault or a time lapse lasts, each of them begins with a jump to code of ours.
 #include "native.h"
 #include <elf.h>
 #include <sys/auxv.h>
@@ -9,32 +9,40 @@
 #define JUMP_BYTES 5
 #define PAGE_BYTES 4096
 
-// The code that is copied into each process. It asks the kernel for the time, and adds the offset in its first word.
+#define TEXT(number) #number
+#define IMMEDIATE(name) "$" TEXT(name)
+
+/** The first words of the stub. A clock shows the true time, times the factor, plus its shift; the product may wrap around. */
+struct rates {
+  uint64_t factor, wall_ns, wall_us, steady_ns;
+};
+
+// The code that is copied into each process. It asks the kernel for the time, and applies the rates.
 __asm__(
     ".pushsection .rodata\n"
     ".balign 8\n"
-    "stub: .quad 0\n"  // Microseconds.
+    "stub: .quad 0, 0, 0, 0\n"
 
     "stub_clock_gettime:\n"
-    "  mov $228, %eax; syscall\n"
+    "  mov " IMMEDIATE(STUB_MARK) ", %edx; mov $228, %eax; syscall\n"
     "  test %eax, %eax; jnz 1f\n"
-    // Only CLOCK_REALTIME (0), its coarse (5) and alarm (8) variants, and CLOCK_TAI (11).
     "  cmp $11, %edi; ja 1f\n"
-    "  mov $0x921, %ecx; bt %edi, %ecx; jnc 1f\n"
-    "  imul $1000, stub(%rip), %rax\n"
+    "  mov " IMMEDIATE(WALL_CLOCKS | STEADY_CLOCKS) ", %ecx; bt %edi, %ecx; jnc 1f\n"
+    "  mov stub+24(%rip), %rax\n"
+    "  mov " IMMEDIATE(WALL_CLOCKS) ", %ecx; bt %edi, %ecx; cmovc stub+8(%rip), %rax\n"
     "  mov $1000000000, %ecx\n"
     "  jmp 2f\n"
 
     "stub_gettimeofday:\n"
-    "  mov $96, %eax; syscall\n"
+    "  mov " IMMEDIATE(STUB_MARK) ", %edx; mov $96, %eax; syscall\n"
     "  test %eax, %eax; jnz 1f\n"
     "  test %rdi, %rdi; jz 1f\n"
-    "  mov stub(%rip), %rax\n"
+    "  mov stub+16(%rip), %rax\n"
     "  mov $1000000, %ecx\n"
     "  mov %rdi, %rsi\n"
 
-    // Adds %rax to the seconds and their fraction at %rsi. A second has %rcx parts.
-    "2:mov (%rsi), %rdx; imul %rcx, %rdx; add %rdx, %rax; add 8(%rsi), %rax\n"
+    // Multiplies the seconds and their fraction at %rsi, and adds %rax. A second has %rcx parts.
+    "2:mov (%rsi), %rdx; imul %rcx, %rdx; add 8(%rsi), %rdx; imul stub(%rip), %rdx; add %rdx, %rax\n"
     "  xor %edx, %edx; div %rcx\n"
     "  mov %rax, (%rsi); mov %rdx, 8(%rsi)\n"
     "  xor %eax, %eax\n"
@@ -98,27 +106,33 @@ static uint64_t word_at(const char *bytes) {
   return word;
 }
 
-/** Returns the address of the vDSO of a stopped thread; 0 when it is not to be changed. */
-static uint64_t find_vdso(pid_t thread) {
+/** Returns the address of the vDSO of a stopped thread; 0 when it is not to be changed. `is_new`: it has just called exec. */
+static uint64_t find_vdso(pid_t thread, bool is_new) {
   uint64_t entries[128] = {0}, of_node[128] = {0}, address = 0;
   read_text((char *)entries, sizeof entries, "/proc/%d/auxv", thread);
   read_text((char *)of_node, sizeof of_node, "/proc/%d/auxv", node);
-  // The node needs the true time, and a child that has not called exec yet may share its memory.
-  if (memcmp(entries, of_node, sizeof entries) == 0) return 0;
+  // The node gets no offset, and a child that has not called exec yet may share its memory.
+  if (!is_new && memcmp(entries, of_node, sizeof entries) == 0) return 0;
   for (size_t index = 0; index < sizeof entries / sizeof *entries; index += 2)
     if (entries[index] == AT_SYSINFO_EHDR) address = entries[index + 1];
   // A 32-bit program has another one.
   return address && (uint64_t)ptrace(PTRACE_PEEKDATA, thread, address, 0) == word_at(original) ? address : 0;
 }
 
-/** Gives the process of a stopped thread the offset. With 0 it gets its own functions back; the stub stays for threads that are in it. */
+static bool is_changed(void) { return offset_us != 0 || lapse.factor != 1; }
+
+int64_t clock_offset_ns(void) { return offset_us * 1000; }
+
+/** Gives the process of a stopped thread the rates. Without any it gets its own functions back; the stub stays for threads that are in it. */
 static void patch(pid_t thread, uint64_t vdso) {
-  for (const char *from = stub; from < stub_end; from += sizeof(uint64_t))
-    if (ptrace(PTRACE_POKEDATA, thread, vdso + stub_at + (from - stub), from == stub ? (uint64_t)offset_us : word_at(from)) < 0) return;
+  uint64_t gain = lapse.factor - 1, wall_us = offset_us - gain * (lapse.wall_origin / 1000);
+  struct rates rates = {lapse.factor, wall_us * 1000, wall_us, -gain * lapse.steady_origin};
+  for (size_t at = 0; stub + at < stub_end; at += sizeof(uint64_t))
+    if (ptrace(PTRACE_POKEDATA, thread, vdso + stub_at + at, word_at((at < sizeof rates ? (const char *)&rates : stub) + at)) < 0) return;
   EACH_FUNCTION {
     uint64_t word = word_at(original + function->at);
     uint32_t distance = stub_at + (function->replacement - stub) - (function->at + JUMP_BYTES);
-    if (offset_us != 0) word = word >> 8 * JUMP_BYTES << 8 * JUMP_BYTES | (uint64_t)distance << 8 | 0xe9;
+    if (is_changed()) word = word >> 8 * JUMP_BYTES << 8 * JUMP_BYTES | (uint64_t)distance << 8 | 0xe9;
     ptrace(PTRACE_POKEDATA, thread, vdso + function->at, word);
   }
 }
@@ -141,7 +155,7 @@ static bool patch_all(void) {
     // Once for each process. A thread that waits after vfork is not stopped, but its child is, and has the same memory.
     const struct tracee *first = tracees;
     while (first < tracee && !(first->process == tracee->process && first->is_stopped)) first++;
-    uint64_t vdso = first == tracee && tracee->is_stopped ? find_vdso(tracee->thread) : 0;
+    uint64_t vdso = first == tracee && tracee->is_stopped ? find_vdso(tracee->thread, false) : 0;
     if (!vdso) continue;
     if (is_in_the_way(tracee->process, vdso)) is_complete = false;
     else patch(tracee->thread, vdso);
@@ -150,8 +164,15 @@ static bool patch_all(void) {
 }
 
 void clock_on_exec(pid_t process) {
-  uint64_t vdso = offset_us != 0 ? find_vdso(process) : 0;
+  if (!is_changed()) return;
+  uint64_t vdso = find_vdso(process, true);
   if (vdso) patch(process, vdso);
+  // A process that was killed meanwhile has none either.
+  else if (lapse.factor != 1 && ptrace(PTRACE_GETEVENTMSG, process, 0, &vdso) == 0) lapse_note_escape(process, "is no 64-bit program");
+}
+
+const char *clock_attach(int user) {
+  return find_functions() ? trace_for(user, true) : "this kernel has no vDSO through which programs read the time; boot it without vdso=0";
 }
 
 /** "clock OFFSET_MS UNTIL". An offset of 0 ends the fault. */
@@ -160,8 +181,7 @@ const char *clock_request(const char *arguments) {
   if (sscanf(arguments, "%lf %lf", &offset_ms, &ends_at) != 2) return "invalid request";
   int64_t wanted = offset_ms * 1e3;
   if (wanted != 0 && offset_us == 0) {
-    if (!find_functions()) return "this kernel has no vDSO through which programs read the time; boot it without vdso=0";
-    const char *reason = trace_for(FOR_CLOCK, true);
+    const char *reason = clock_attach(FOR_CLOCK);
     if (reason) return reason;
   }
   is_pending |= wanted != offset_us;

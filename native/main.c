@@ -131,6 +131,7 @@ static const struct part {
     {"check", check_request, NULL},
     {"open", open_request, NULL},
     {"clock", clock_request, clock_step},
+    {"lapse", lapse_request, NULL},
     {"disk", disk_request, disk_step},
     {"unsynced", unsynced_request, unsynced_step},
     // Last, because it continues the threads that the others have stopped.
@@ -199,6 +200,7 @@ int main(int count, char **words) {
   if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) < 0) fail("socketpair");
   // Orphans of a client stay descendants of the helper.
   if (is_above) prctl(PR_SET_CHILD_SUBREAPER, 1);
+  bool has_lapse = is_above && lapse_configure();
   pid_t parent = getpid(), child = fork();
   if (child < 0) fail("fork");
   if (child == 0) die_with(parent);
@@ -213,6 +215,8 @@ int main(int count, char **words) {
       snprintf(number, sizeof number, "%d", parent);
       setenv("TRELLIS_NATIVE_ABOVE", number, 1);
     }
+    // The helper sends a byte once it traces this process.
+    if (has_lapse && (read(ends[1], number, 1) != 1 || !lapse_filter_calls())) fail("a time lapse needs seccomp");
     sigprocmask(SIG_SETMASK, &before, NULL);
     execvp(words[2], words + 2);
     fail(words[2]);
@@ -221,5 +225,10 @@ int main(int count, char **words) {
   // Nodes are found by their arguments, and the helper is none.
   for (int index = 1; index < count; index++) memset(words[index], 0, strlen(words[index]));
   node = is_above ? child : parent;
+  const char *reason = has_lapse ? clock_attach(FOR_LAPSE) : NULL;
+  if (reason || (has_lapse && write(ends[0], "", 1) != 1)) {
+    fprintf(stderr, "trellis-native: no time lapse: %s\n", reason ? reason : strerror(errno));
+    return EXIT_UNUSABLE;
+  }
   serve(ends[0], &all);
 }

@@ -40,6 +40,15 @@ void on_ended(pid_t pid, int status);
 
 // clock.c
 
+/** As bits: CLOCK_REALTIME with its coarse and alarm variants and CLOCK_TAI, and those of CLOCK_MONOTONIC and CLOCK_BOOTTIME. */
+#define WALL_CLOCKS 0x921
+#define STEADY_CLOCKS 0x2d2
+/** The third argument with which our code in the vDSO asks the kernel for the time. */
+#define STUB_MARK 0x7e111500
+
+/** Traces the node for `user`, so that its clocks can be changed. Returns NULL, or the reason why they cannot. */
+const char *clock_attach(int user);
+int64_t clock_offset_ns(void);
 const char *clock_request(const char *arguments);
 double clock_step(void);
 /** Called when a tracee has begun another program, before its first instruction. */
@@ -48,10 +57,12 @@ void clock_on_exec(pid_t process);
 // trace.c
 
 /** A process can have only one tracer, so all parts share one. It is attached while one of them needs it. */
-enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4 };
+enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_LAPSE = 8 };
 
 /** The number of every call of a 32-bit program. */
 #define FOREIGN_CALL -2
+#define X86_64 0xc000003e
+#define REGISTER(name) __builtin_offsetof(struct user_regs_struct, name)
 
 struct tracee {
   pid_t thread, process;
@@ -70,6 +81,9 @@ struct tracee {
   int error;
   /** The file that counts as synced when the call returns, or 0. */
   ino_t synced;
+  /** The call runs with `copy` in the place of its time limit. */
+  const struct timed_call *shortened;
+  uint64_t copy;
 };
 /** All threads of the node and its descendants, while the tracer is attached. */
 extern struct tracee tracees[];
@@ -85,6 +99,22 @@ const char *trace_for(enum trace_user user, bool is_needed);
 bool trace_stop_all(void);
 /** Takes the events of tracees and children, and continues those that are due. Returns when the next is due, or INFINITY. */
 double trace_step(void);
+
+// lapse.c
+
+/** Each kind of clock runs `factor` times as fast from its origin on, which is in nanoseconds. */
+extern struct lapse {
+  int64_t factor, wall_origin, steady_origin;
+} lapse;
+/** Sets `lapse` from the environment. Returns false when that asks for none. */
+bool lapse_configure(void);
+/** Makes the timed calls of this process and of its descendants stop for their tracer. Returns false and sets errno when it cannot. */
+bool lapse_filter_calls(void);
+/** Notes that a process does not follow the faster clock. */
+void lapse_note_escape(pid_t process, const char *what);
+const char *lapse_request(const char *arguments);
+void lapse_on_entry(struct tracee *tracee, uint64_t stack);
+void lapse_on_exit(struct tracee *tracee, int64_t result);
 
 // disk.c
 

@@ -1,4 +1,5 @@
-// The one tracer of a node. It is attached only while a fault needs it, and stops at system calls only for faults of the disk.
+// The one tracer of a node. It is attached only while a fault needs it, and stops at system calls only for faults of the disk
+// and in a time lapse.
 #include "native.h"
 #include <dirent.h>
 #include <sys/syscall.h>
@@ -11,7 +12,6 @@
 #define OPTIONS                                                                                                         \
   (PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEVFORKDONE | \
    PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL)
-#define REGISTER(name) __builtin_offsetof(struct user_regs_struct, name)
 
 struct tracee tracees[MAX_TRACEES];
 int tracee_count;
@@ -90,7 +90,7 @@ static void forget(struct tracee *tracee) {
 
 static void seize(pid_t thread, pid_t process) {
   if (find(thread)) return;
-  int error = ptrace(PTRACE_SEIZE, thread, 0, OPTIONS) == 0 ? 0 : errno;
+  int error = ptrace(PTRACE_SEIZE, thread, 0, OPTIONS | (users & FOR_LAPSE ? PTRACE_O_TRACESECCOMP : 0)) == 0 ? 0 : errno;
   // The kernel has attached a thread that a tracee has just started.
   if (!error || status_field(thread, "\nTracerPid:") == getpid()) add(thread, process);
   else if (status_field(thread, "\nTgid:") != 0)
@@ -127,18 +127,21 @@ struct call_info {
 };
 #define GET_SYSCALL_INFO 0x420e
 #define AT_ENTRY 1
-#define X86_64 0xc000003e
+#define AT_EXIT 2
 
 static void on_call(struct tracee *tracee) {
   struct call_info info = {0};
   if (ptrace(GET_SYSCALL_INFO, tracee->thread, sizeof info, &info) < 0) return;
-  if (info.place == AT_ENTRY) {
+  if (info.place != AT_EXIT) {
     tracee->call = info.architecture == X86_64 ? (long)info.number : FOREIGN_CALL;
     memcpy(tracee->arguments, info.arguments, sizeof info.arguments);
-    tracee->is_entering = true;
-    disk_on_entry(tracee);
+    tracee->is_entering = info.place == AT_ENTRY;
+    if (tracee->is_entering) disk_on_entry(tracee);
+    else lapse_on_entry(tracee, info.stack);
     return;
   }
+  // At the exit, the result has the place of the number.
+  if (tracee->shortened) lapse_on_exit(tracee, info.number);
   if (tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(rax), (long)-tracee->error);
   unsynced_on_synced(tracee->synced);
   tracee->call = -1;
@@ -152,7 +155,8 @@ static void on_exec(struct tracee *tracee) {
   *tracee = (struct tracee){.thread = process, .process = process, .is_stopped = true, .call = -1};
   // The thread that called exec has taken the number of its process.
   if ((pid_t)former != process) forget(find(former));
-  if (is_spared(process)) {
+  // Without a tracer, the calls that the filter of a time lapse stops would fail.
+  if (!(users & FOR_LAPSE) && is_spared(process)) {
     ptrace(PTRACE_DETACH, process, 0, 0);
     forget(find(process));
   } else clock_on_exec(process);
@@ -176,7 +180,7 @@ static bool take_event(void) {
   tracee->is_in_group_stop = event == PTRACE_EVENT_STOP && number != SIGTRAP;
   if (tracee->is_unseen) unsynced_on_unseen();
   tracee->is_unseen = false;
-  if (number == (SIGTRAP | 0x80)) on_call(tracee);
+  if (number == (SIGTRAP | 0x80) || event == PTRACE_EVENT_SECCOMP) on_call(tracee);
   else if (event == PTRACE_EVENT_EXEC) on_exec(tracee);
   else if (event == 0) tracee->signal = number;
   return true;
@@ -207,7 +211,7 @@ static void resume(struct tracee *tracee) {
   // A container's seccomp filter would reject the usual number -1.
   if (tracee->is_entering && tracee->error) ptrace(PTRACE_POKEUSER, tracee->thread, REGISTER(orig_rax), (long)SYS_getpid);
   else if (tracee->is_entering) unsynced_before_call(tracee);
-  bool sees_next = tracee->error || (sees_calls() && is_target(tracee->process));
+  bool sees_next = tracee->error || tracee->shortened || (sees_calls() && is_target(tracee->process));
   int request = sees_next ? PTRACE_SYSCALL : users ? PTRACE_CONT : PTRACE_DETACH;
   if (tracee->is_in_group_stop && request != PTRACE_DETACH) request = PTRACE_LISTEN;
   ptrace(request, tracee->thread, 0, (long)tracee->signal);

@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util'
 import type { z } from 'zod'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import { isTwin } from '../api/roles.ts'
+import { workLimitMs } from '../foundation/time-lapse.ts'
 import { ConfigError, parseLayers, readLayers } from './config.ts'
 import { RosterWatch } from './faults/roster-watch.ts'
 import { stayDormant } from './lifecycle/dormant.ts'
@@ -14,7 +15,7 @@ import { Log } from './observe/log.ts'
 import { startProblem } from './start-errors.ts'
 
 /** The process exits after this even if it is not done: supervisors kill after their own grace period anyway. */
-const STOP_WITHIN_MS = 4_000
+const STOP_WITHIN_MS = workLimitMs(4_000)
 
 interface Runnable<R extends Roster> {
   start(): Promise<void>

@@ -8,9 +8,9 @@ import { appendFileSync, writeFileSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
 import type { SimulationJob } from '../api/simulation-job.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
-import type { RunProgress } from '../chaos/runner/progress.ts'
+import { onOtherClock, type RunProgress } from '../chaos/runner/progress.ts'
 import { Log } from '../node/observe/log.ts'
-import { type SimulatorMessage, shiftedProgress } from '../operator/local/simulator.ts'
+import type { SimulatorMessage } from '../operator/local/simulator.ts'
 import { setSeed } from './chance.ts'
 import { resetClock, runnerProcess, schedule } from './clock.ts'
 import { runInWorld } from './experiment.ts'
@@ -38,7 +38,7 @@ let toldAt = 0
 function tell(progress: RunProgress): void {
   if (realMs() - toldAt < TELL_EVERY_MS) return
   toldAt = realMs()
-  answer({ kind: 'progress', progress: shiftedProgress(progress, -Date.now()) })
+  answer({ kind: 'progress', progress: onOtherClock(progress, time => time - Date.now()) })
 }
 
 function createWorld({ testnet, seed, logFile }: SimulationJob): World {

@@ -9,7 +9,7 @@ import {
   worst,
 } from '../../api/verdict.ts'
 import { percentText, plural, span } from '../../foundation/format.ts'
-import { fidelityLines, resultWords } from '../verdict/wording.ts'
+import { fidelityLines, resultWords, timeLapseText } from '../verdict/wording.ts'
 
 /** `combinations`: how many there are, also of those that were not run. */
 export function compare(
@@ -85,6 +85,8 @@ export function valuesText(values: ComparedRun['values']): string {
     .join(', ')
 }
 
-/** A line for simulated runs, so that nobody takes their times for measurements; none for other runs. */
+/** A line for simulated runs and for a time lapse, so that nobody takes their times for measurements; none for other runs. */
 export const fidelityNote = ({ runs }: Comparison): string[] =>
-  runs.some(({ verdict }) => verdict.simulation) ? [fidelityLines.simulated] : []
+  runs.some(({ verdict }) => verdict.simulation)
+    ? [fidelityLines.simulated]
+    : runs.slice(0, 1).flatMap(({ verdict: { timeLapse } }) => (timeLapse ? timeLapseText(timeLapse) : []))

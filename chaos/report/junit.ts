@@ -73,8 +73,14 @@ function testSuite({ verdict, seconds, values }: JudgedRun, attributes: string):
       : isUnexplained(verdict)
         ? `<failure type="verdict" message=${quoted(verdict.reason)}/>`
         : ''
-  const { fidelity, result, simulation } = verdict
-  const properties = Object.entries({ ...(fidelity && { fidelity }), result, ...values, ...simulation })
+  const { fidelity, result, simulation, timeLapse } = verdict
+  const properties = Object.entries({
+    ...(fidelity && { fidelity }),
+    result,
+    ...values,
+    ...simulation,
+    ...(timeLapse && { timeLapse }),
+  })
   return [
     `  <testsuite name=${quoted(suite)} ${attributes}>`,
     `    <properties>${properties.map(([name, value]) => `<property name=${quoted(name)} value=${quoted(String(value))}/>`).join('')}</properties>`,

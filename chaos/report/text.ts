@@ -1,7 +1,7 @@
 // The verdict as lines for a terminal: the findings as a table, then the result.
 import type { Finding, Verdict } from '../../api/verdict.ts'
 import { wrap } from '../../foundation/width.ts'
-import { fidelityLines, simulationText } from '../verdict/wording.ts'
+import { fidelityDetails, fidelityLines } from '../verdict/wording.ts'
 import { aligned, type LineOptions, page, type ResultTone, resultLines } from './lines.ts'
 import { phaseTable, targetTexts } from './phase-table.ts'
 
@@ -35,7 +35,7 @@ export function verdictText(verdict: Verdict, { verbose = false, ...options }: T
   lines.push('', ...targetTexts(verdict).flatMap(text => wrap(text, columns)), ...figures(verdict, columns, verbose))
   lines.push(
     '',
-    ...wrap(`${fidelityLines[verdict.fidelity]}${simulationText(verdict)}`, columns),
+    ...wrap(`${fidelityLines[verdict.fidelity]}${fidelityDetails(verdict)}`, columns),
     ...resultLines(verdict, verdict.reason, options),
   )
   return `${lines.map(line => line.trimEnd()).join('\n')}\n`

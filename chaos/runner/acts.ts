@@ -3,11 +3,11 @@ import { failsWrites, type ProcessAction } from '../../api/fault-actions.ts'
 import type { MachineFault, MachineFaultStatus } from '../../api/machine-faults.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import { type FaultWindow, MAX_MACHINE_COUNTERS } from '../../api/run.ts'
-import { pause } from '../../foundation/pause.ts'
 import { type CompiledFault, rowsOf } from '../matrix.ts'
 import { attackStore } from './attack-store.ts'
 import type { Processes } from './processes.ts'
 import type { ChaosTarget, FaultStore, ProcessAct } from './target.ts'
+import { elapse } from './time.ts'
 
 /** Injection fails when a node has not accepted its row within this time. */
 const INJECT_TIMEOUT_MS = 3_000
@@ -163,7 +163,7 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
         await put(node, lapses.get(node) ?? now(), lifting.signal, STOPPED_TIMEOUT_MS)
         return true
       } catch {
-        await pause(RETRY_MS, lifting.signal)
+        await elapse(RETRY_MS, lifting.signal)
       }
     }
     return false
@@ -182,7 +182,7 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
         const left = (lapses.get(node) ?? 0) - now()
         if (left <= 0 || isGone() || isDown(node)) return
         await revive(node)
-        await pause(Math.min(RETRY_MS, left), always)
+        await elapse(Math.min(RETRY_MS, left), always)
       }
     }
   }

@@ -4,6 +4,7 @@ import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
 import { pause } from '../../foundation/pause.ts'
 import { runLength } from '../run-length.ts'
 import type { Session } from './session.ts'
+import { elapse } from './time.ts'
 
 const USAGE_EVERY_MS = 2_000
 /** Nodes that get a transaction in each block interval. The next interval goes on with the next ones. */
@@ -38,6 +39,6 @@ export async function feedChain(session: Session, signal: AbortSignal): Promise<
       await clients[index % clients.length]!.submit(transaction, { signal, timeoutMs: testnet.blockIntervalMs })
     })
     // A node that is down or cut off takes none.
-    await Promise.allSettled([...sending, pause(testnet.blockIntervalMs / 2, signal)])
+    await Promise.allSettled([...sending, elapse(testnet.blockIntervalMs / 2, signal)])
   }
 }

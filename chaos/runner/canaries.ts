@@ -1,13 +1,13 @@
 // Canary transactions: submitted to every side during the faults and after the heal, and looked up at the end.
 import type { BlockRef } from '../../api/observation.ts'
 import type { Canary } from '../../api/run.ts'
-import { pause } from '../../foundation/pause.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import { highestHead, type SampleRound } from '../convergence.ts'
 import { type NodeClient, NodeRefused, reasonOf, type ServedBlock } from './node-client.ts'
 import type { Recorder } from './recorder.ts'
 import type { SeenBlocks } from './seen-blocks.ts'
 import type { CanarySource } from './target.ts'
+import { elapse } from './time.ts'
 
 /** Enough to reach all sides several times, too few to count as load. */
 const CANARIES_IN_FAULTS = 12
@@ -55,7 +55,7 @@ export async function sendCanaries(
   for (let index = begin; index < Math.min(end, count); index++) {
     if (sent.has(index)) continue
     const due = span.from + ((index - begin + 0.5) / (end - begin)) * (span.to - span.from)
-    await pause(due - now(), over)
+    await elapse(due - now(), over)
     if (over.aborted) return
     const sides = sidesAt(due)
       .map(side => side.filter(name => clients.has(name)))

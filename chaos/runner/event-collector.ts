@@ -1,9 +1,9 @@
 // Follows /v1/events of one node across reconnects and restarts, and records times in which events may be missing.
 import { createParser } from 'eventsource-parser'
 import { readNodeEvent } from '../../api/read-node.ts'
-import { pause } from '../../foundation/pause.ts'
 import type { NodeClient } from './node-client.ts'
 import type { Recorder } from './recorder.ts'
+import { elapse } from './time.ts'
 
 const KINDS = 'head,block,reorg,finalized,equivocation,peer,mesh,snapshot'
 /** No finding reads these. */
@@ -48,7 +48,7 @@ export async function collectEvents(
     }
     if (signal.aborted) break
     lostAt ??= now()
-    await pause(options.triggers ? TRIGGER_RECONNECT_MS : RECONNECT_MS, signal)
+    await elapse(options.triggers ? TRIGGER_RECONNECT_MS : RECONNECT_MS, signal)
   }
   // A stream that was down at the end may have missed the last events.
   if (lostAt !== undefined) recorder.gap(client.name, place.lastAt, now())

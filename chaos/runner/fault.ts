@@ -2,11 +2,11 @@
 // can continue from the window alone.
 // No fault is left behind: rows and faults of machines expire with their leases, and the fault is always lifted before the promise resolves.
 import type { FaultWindow } from '../../api/run.ts'
-import { pause } from '../../foundation/pause.ts'
 import { type CompiledFault, isLasting, staggerOf } from '../matrix.ts'
 import { ALLOWANCE_MS } from '../run-length.ts'
 import { type ActuatorContext, actuatorOf, type FaultActuator } from './acts.ts'
 import { reasonOf } from './node-client.ts'
+import { asChainMs, elapse } from './time.ts'
 
 /** Leases expire this long after their last renewal: the longest that a fault outlives a runner that was killed. */
 export const LEASE_MS = 10_000
@@ -19,8 +19,8 @@ export interface LeaseTiming {
   readonly renewMs: number
 }
 const leaseFor = ({ fault }: CompiledFault): LeaseTiming => ({
-  lastsMs: fault.action.kind === 'cpu' ? CPU_LEASE_MS : LEASE_MS,
-  renewMs: RENEW_MS,
+  lastsMs: asChainMs(fault.action.kind === 'cpu' ? CPU_LEASE_MS : LEASE_MS),
+  renewMs: asChainMs(RENEW_MS),
 })
 
 export interface FaultContext extends ActuatorContext {
@@ -48,7 +48,7 @@ export async function runFault(
   const act = actuatorOf(compiled, context)
   const durationMs = compiled.fault.durationMs ?? window.plannedEnd - window.plannedStart
   for (const { node, at, until } of window.hits ?? [])
-    if (until === null) act.adopt?.(node, at + durationMs + ALLOWANCE_MS)
+    if (until === null) act.adopt?.(node, at + durationMs + asChainMs(ALLOWANCE_MS))
   const stagger = staggerOf(compiled)
   const { around = work => work() } = context
   const { lease = leaseFor(compiled) } = context
@@ -75,12 +75,12 @@ async function untilTheEnd(
     await Promise.allSettled(act.targets.map(node => act.lift(node)))
   })
   if (window.injectedAt === null) {
-    const until = now() + durationMs + ALLOWANCE_MS
+    const until = now() + durationMs + asChainMs(ALLOWANCE_MS)
     const turns = staggerMs > 0 ? act.targets.map(node => [node]) : [act.targets]
     const firstTurn = firstTurnAt(window, staggerMs, now())
     let done = 0
     for (const nodes of turns) {
-      if (done > 0) await pause(firstTurn + done * staggerMs - now(), signal)
+      if (done > 0) await elapse(firstTurn + done * staggerMs - now(), signal)
       if ((done > 0 && signal.aborted) || !(await inject(act, nodes, until, window, context))) break
       done++
     }
@@ -99,7 +99,7 @@ async function allAtOnce(
 ): Promise<void> {
   const { now, lease } = context
   const lapse = (end: number): number =>
-    Math.min(act.renew ? now() + lease.lastsMs : Number.POSITIVE_INFINITY, end + ALLOWANCE_MS)
+    Math.min(act.renew ? now() + lease.lastsMs : Number.POSITIVE_INFINITY, end + asChainMs(ALLOWANCE_MS))
   const renewed = window.injectedAt !== null
   if (renewed) await Promise.all(act.targets.map(node => act.renew?.(node, lapse(window.plannedEnd))))
   else await inject(act, act.targets, lapse(now() + durationMs), window, context)
@@ -115,7 +115,7 @@ async function allAtOnce(
       if (act.targets.includes(node)) await act.renew?.(node, lapse(window.plannedEnd))
     })
     while (!signal.aborted && now() < window.plannedEnd) {
-      await pause(Math.min(act.renew ? lease.renewMs : Number.POSITIVE_INFINITY, window.plannedEnd - now()), signal)
+      await elapse(Math.min(act.renew ? lease.renewMs : Number.POSITIVE_INFINITY, window.plannedEnd - now()), signal)
       if (signal.aborted || now() >= window.plannedEnd) break
       for (const node of act.targets) void act.renew?.(node, lapse(window.plannedEnd))
     }
@@ -145,13 +145,14 @@ async function oneAfterTheOther(
       const known = window.hits?.find(hit => hit.node === node)
       if (known && known.until !== null) return
       if (!known) {
-        await pause(firstTurn + turn * staggerMs - now(), either)
+        await elapse(firstTurn + turn * staggerMs - now(), either)
         if (either.aborted) return
-        if (!(await inject(act, [node], now() + durationMs + ALLOWANCE_MS, window, context))) return over.abort()
+        if (!(await inject(act, [node], now() + durationMs + asChainMs(ALLOWANCE_MS), window, context)))
+          return over.abort()
         window.injectedAt ??= now()
         context.onState('active', end)
       }
-      await pause((window.hits?.find(hit => hit.node === node)?.at ?? now()) + durationMs - now(), either)
+      await elapse((window.hits?.find(hit => hit.node === node)?.at ?? now()) + durationMs - now(), either)
       await lift(act, [node], window, now)
       await context.save()
     }),

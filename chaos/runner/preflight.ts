@@ -1,17 +1,21 @@
 // Checks, before any fault, that every node that has joined answers on both ports and is the expected node.
 
 import { commandsOf, isFirst, writtenName } from '../../api/experiment-values.ts'
-import { abilityFor, isMachineAction } from '../../api/fault-actions.ts'
+import { abilityFor, isMachineAction, needsTrueTime } from '../../api/fault-actions.ts'
 import type { JoinTime } from '../../api/join-time.ts'
+import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
 import { actsOnProcesses, type CompiledFault, rowId, whyOnlyKernel } from '../matrix.ts'
 import { isOverdue } from '../newcomers.ts'
 import { reorgOf, whyNoReorg } from '../reorg.ts'
 import { whyNeverBegins } from '../triggers.ts'
+import { blockTimeLagMs } from '../verdict/conditions.ts'
+import { observe } from '../verdict/observations.ts'
 import { reasonOf } from './node-client.ts'
 import type { Session } from './session.ts'
 import type { ChaosTarget } from './target.ts'
+import { asChainMs } from './time.ts'
 import { stopAllTwins } from './twins.ts'
 
 /** The experiment cannot run on this testnet: a problem of usage or environment, not a verdict. */
@@ -27,6 +31,7 @@ export class PreflightFailed extends Error {
 /** Nodes that the experiment before this one stopped or replaced may still be starting. */
 const STARTING_MS = 20_000
 const RETRY_MS = 250
+export const NOT_FOLLOWING = 'the client does not follow the time lapse'
 
 /**
  * Also ends rows and faults of machines that an earlier run of the experiment may have left. Resolves early when the signal aborts. Throws
@@ -37,7 +42,7 @@ export async function preflight(session: Session): Promise<void> {
   await stopAllTwins(session).catch(error => {
     throw new PreflightFailed([`a twin of an earlier run cannot be ended: ${reasonOf(error)}`])
   })
-  const deadline = now() + Math.max(STARTING_MS, session.target.startsWithinMs ?? 0)
+  const deadline = now() + asChainMs(Math.max(STARTING_MS, session.target.startsWithinMs ?? 0))
   for (;;) {
     const { problems, awaited, mayPass } = await inspect(session)
     if (problems.length === 0 || signal.aborted) return
@@ -57,6 +62,19 @@ export async function prepareCommands({ experiment, target, signal }: Session, i
   } catch (error) {
     if (!signal.aborted) throw new PreflightFailed([`steps and checks cannot run: ${reasonOf(error)}`])
   }
+}
+
+/** Call it when the clients have run for a while in their time lapse. Throws PreflightFailed when one has not followed it. */
+export async function checkFasterClock({ clients, record, signal }: Session): Promise<void> {
+  const refuse = (why: string): never => {
+    throw new PreflightFailed([`${NOT_FOLLOWING}: ${why}; run it without one`])
+  }
+  for (const [name, client] of clients) {
+    const why = (await client.machine({ signal }).catch(() => undefined))?.unsupported.timeLapse
+    if (why !== undefined) refuse(`${name}: ${why}`)
+  }
+  const behindMs = blockTimeLagMs(observe(record))
+  if (behindMs !== undefined) refuse(`the times of its blocks are ${span(behindMs)} or more behind`)
 }
 
 /** Asks the targets of these faults whether their machines can make them, and returns one reason for each fault that one cannot. */
@@ -100,6 +118,11 @@ export function faultProblems(target: ChaosTarget, compiled: readonly CompiledFa
     const why = target.commands ? target.commands.whyNoStep?.(targets) : 'steps cannot run here'
     if (why !== undefined) problems.push(`fault ${writtenName(fault)}: ${why}`)
   }
+  for (const { fault } of compiled)
+    if (target.timeLapse && isFirst(fault) && needsTrueTime(fault.action))
+      problems.push(
+        `fault ${writtenName(fault)}: a time lapse makes no CPU or disk faster, so it has no such fault; run it without one`,
+      )
   if (!target.lifecycle && compiled.some(actsOnProcesses))
     problems.push(
       'kill, pause and restart need access to the processes of the nodes; run the experiment where the testnet was started',

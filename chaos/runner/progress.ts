@@ -36,3 +36,10 @@ export interface RunProgress {
   /** Notes so far, the oldest first. */
   readonly notes: readonly string[]
 }
+
+/** Returns the progress with its times converted. The display has another clock than a simulator or a time lapse. */
+export function onOtherClock(progress: RunProgress, convert: (time: number) => number): RunProgress {
+  const converted = (until: number | null): number | null => (until === null ? null : convert(until))
+  const faults = progress.faults.map(fault => ({ ...fault, until: converted(fault.until) }))
+  return { ...progress, until: converted(progress.until), faults }
+}

@@ -38,7 +38,7 @@ export class Recorder {
 
   /** `checkpoint`: the state of an earlier runner from which the record continues. */
   constructor(
-    facts: Pick<RunRecord, 'experiment' | 'testnet' | 'injector' | 'canaryAccounts'>,
+    facts: Pick<RunRecord, 'experiment' | 'testnet' | 'injector' | 'timeLapse' | 'canaryAccounts'>,
     now: () => number,
     checkpoint?: RunCheckpoint,
   ) {

@@ -1,6 +1,5 @@
 // The phases after the faults: waits for one head on all nodes, then observes the network until its findings have settled.
 
-import { pause } from '../../foundation/pause.ts'
 import { firstStable, isOneHead, withoutNodes } from '../convergence.ts'
 import { observeMs, settleMs } from '../run-length.ts'
 import { areCanariesSettled } from '../verdict/canaries.ts'
@@ -12,6 +11,7 @@ import { type CanarySearch, findFates, noteDuringFault, sendLastCanaries } from 
 import { readHistory, targetsFirst } from './history.ts'
 import { firstCanaryHeight } from './seen-blocks.ts'
 import type { Session } from './session.ts'
+import { elapse } from './time.ts'
 
 /** Shorter rounds while the network heals, to measure the time to one head. */
 const HEAL_SAMPLE_MS = 250
@@ -71,7 +71,7 @@ async function watch(session: Session, healedAt: number, deadline: number): Prom
     const sentAt = now()
     await sendCanariesAfterHeal(session, deadline)
     if (now() < enough) {
-      await pause(Math.min(SETTLE_CHECK_MS, enough - now()), signal)
+      await elapse(Math.min(SETTLE_CHECK_MS, enough - now()), signal)
       continue
     }
     await findFates(searchOf(session), signal)
@@ -91,7 +91,7 @@ async function watch(session: Session, healedAt: number, deadline: number): Prom
     // It must still be true in one more round, which becomes the last one of the record.
     if (isLate || (settled && isRead && (await oneMoreRound(session)) && isSettled(observe(session.record)))) return
     session.waitUntil(latest)
-    await pause(Math.min(SETTLE_CHECK_MS, latest - now()), signal)
+    await elapse(Math.min(SETTLE_CHECK_MS, latest - now()), signal)
   }
 }
 
@@ -109,7 +109,7 @@ async function watchApart(session: Session, faultsEndedAt: number): Promise<void
   const deadline = faultsEndedAt + Math.max(heal.withinMs, heal.observeMs ?? 0)
   session.enter('heal', 'the time in which the sides must stay apart', deadline)
   await session.save()
-  await pause(deadline - now(), signal)
+  await elapse(deadline - now(), signal)
   const latest = faultsEndedAt + heal.withinMs + settleMs(experiment, testnet)
   await oneMoreRound(session)
   // In two rounds, or a node that answers now and then would look alive.

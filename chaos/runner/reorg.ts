@@ -5,7 +5,6 @@ import { writtenName } from '../../api/experiment-values.ts'
 import type { ReorgSize } from '../../api/fault-actions.ts'
 import type { BlockRef } from '../../api/observation.ts'
 import type { FaultWindow } from '../../api/run.ts'
-import { pause } from '../../foundation/pause.ts'
 import type { NodeChain } from '../convergence.ts'
 import { type CompiledFault, rowId } from '../matrix.ts'
 import { type ReorgRoles, rolesIn } from '../reorg.ts'
@@ -15,6 +14,7 @@ import { heightAt } from '../verdict/healing.ts'
 import { inFlightMs } from '../verdict/phases.ts'
 import { LEASE_MS, RENEW_MS } from './fault.ts'
 import type { Session } from './session.ts'
+import { elapse } from './time.ts'
 
 /** The heights at which a producer may produce blocks. */
 interface Heights {
@@ -171,7 +171,7 @@ class Producers {
 
   async #renew(): Promise<void> {
     const { signal } = this.#released
-    for (await pause(RENEW_MS, signal); !signal.aborted; await pause(RENEW_MS, signal))
+    for (await elapse(RENEW_MS, signal); !signal.aborted; await elapse(RENEW_MS, signal))
       await Promise.all([...this.#limits.keys()].map(node => this.#put(node, LEASE_MS)))
   }
 

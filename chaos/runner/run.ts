@@ -4,6 +4,7 @@
 import type { Experiment } from '../../api/experiment-values.ts'
 import type { RunRecord } from '../../api/run.ts'
 import type { Verdict } from '../../api/verdict.ts'
+import { toChainTime } from '../../foundation/time-lapse.ts'
 import { judge } from '../verdict/judge.ts'
 import { feedChain, sampleUsage } from './background.ts'
 import type { RunCheckpoint } from './checkpoint.ts'
@@ -11,7 +12,7 @@ import { runChecks } from './commands.ts'
 import { collectEvents } from './event-collector.ts'
 import { injectFaults } from './injection.ts'
 import { reasonOf } from './node-client.ts'
-import { PreflightFailed, preflight, prepareCommands } from './preflight.ts'
+import { checkFasterClock, PreflightFailed, preflight, prepareCommands } from './preflight.ts'
 import type { RunProgress } from './progress.ts'
 import { recover } from './recovery.ts'
 import { injectScript, type ScriptSource } from './script.ts'
@@ -19,6 +20,7 @@ import { Session } from './session.ts'
 import { reachSteadyState } from './steady-state.ts'
 import { SyncWatch } from './sync-watch.ts'
 import type { ChaosTarget } from './target.ts'
+import { withFactor } from './time.ts'
 
 /** The event history of larger testnets would not fit into the record. */
 const MAX_NODES_WITH_HISTORY = 100
@@ -50,8 +52,12 @@ export interface RunResult {
 }
 
 /** Resolves with the record and its verdict, also when aborted. Rejects with PreflightFailed before any fault. */
-export async function runExperiment(options: ExperimentOptions): Promise<RunResult> {
-  const { experiment, target, script, checkpoint, onCheckpoint, now = Date.now } = options
+export const runExperiment = (options: ExperimentOptions): Promise<RunResult> =>
+  withFactor(options.target.timeLapse?.factor, () => runPhases(options))
+
+async function runPhases(options: ExperimentOptions): Promise<RunResult> {
+  const { experiment, target, script, checkpoint, onCheckpoint } = options
+  const { now = () => toChainTime(target.timeLapse, Date.now()) } = options
   if (experiment.injector !== 'auto' && experiment.injector !== target.fidelity)
     throw new PreflightFailed([
       `the ${experiment.injector} injector is not available here: write \`injector: auto\` or \`${target.fidelity}\``,
@@ -89,6 +95,7 @@ export async function runExperiment(options: ExperimentOptions): Promise<RunResu
       try {
         syncs.start()
         record.steady ||= await reachSteadyState(session)
+        if (target.timeLapse) await checkFasterClock(session)
         if (!record.steady || (session.signal.aborted && record.windows.length === 0)) return
         await (script ? injectScript(session, script, syncs, abort) : injectFaults(session))
       } finally {

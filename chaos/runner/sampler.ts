@@ -1,8 +1,9 @@
 // Requests the status of every node in rounds, until it is stopped.
-import { pause } from '../../foundation/pause.ts'
+
 import type { RunRound } from '../verdict/observations.ts'
 import { type NodeClient, NodeRefused } from './node-client.ts'
 import type { Recorder } from './recorder.ts'
+import { asTrueMs, elapse } from './time.ts'
 
 /** A node that does not answer in this time counts as silent in the round: longer than a busy machine needs. */
 const PATIENT_MS = 2_000
@@ -63,7 +64,7 @@ export class Sampler {
       if (seen !== undefined || signal.aborted || this.#now() >= deadline || this.#stop.signal.aborted) return seen
       const waited = new AbortController()
       const next = new Promise<void>(resolve => this.#waiting.push(resolve))
-      await Promise.race([next, pause(deadline - this.#now(), AbortSignal.any([signal, waited.signal]))])
+      await Promise.race([next, elapse(deadline - this.#now(), AbortSignal.any([signal, waited.signal]))])
       waited.abort()
     }
   }
@@ -74,7 +75,7 @@ export class Sampler {
       const begun = this.#now()
       const answers = await Promise.all(
         this.#clients.map(async client => {
-          const timeoutMs = this.stopped.has(client.name) ? this.intervalMs : this.answerWithinMs
+          const timeoutMs = Math.ceil(asTrueMs(this.stopped.has(client.name) ? this.intervalMs : this.answerWithinMs))
           const status = await client.status({ signal, timeoutMs }).catch(error => {
             if (error instanceof NodeRefused) this.#recorder.statusError(client.name, error.message)
             return null
@@ -88,7 +89,7 @@ export class Sampler {
       this.rounds.push(round)
       onRound(round)
       this.#wake()
-      await pause(this.intervalMs - (this.#now() - begun), signal)
+      await elapse(this.intervalMs - (this.#now() - begun), signal)
     }
   }
 

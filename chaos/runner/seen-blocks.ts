@@ -2,9 +2,9 @@
 import type { NodeEvent } from '../../api/observation.ts'
 import type { RunRecord } from '../../api/run.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { pause } from '../../foundation/pause.ts'
 import type { NodeClient, ServedBlock } from './node-client.ts'
 import type { Sampler } from './sampler.ts'
+import { elapse } from './time.ts'
 
 const READ_EVERY_MS = 500
 /** For one block, each in another step. */
@@ -36,9 +36,10 @@ export class SeenBlocks {
   /** Reads the blocks that the samples list from the injection on, until the signal aborts. */
   async follow(session: BlockSources, signal: AbortSignal): Promise<void> {
     const { record, sampler } = session
-    while (!signal.aborted && !record.phases.some(({ phase }) => phase === 'inject')) await pause(READ_EVERY_MS, signal)
+    while (!signal.aborted && !record.phases.some(({ phase }) => phase === 'inject'))
+      await elapse(READ_EVERY_MS, signal)
     const fromHeight = Math.max(1, firstCanaryHeight(record))
-    for (let next = 0; !signal.aborted; await pause(READ_EVERY_MS, signal)) {
+    for (let next = 0; !signal.aborted; await elapse(READ_EVERY_MS, signal)) {
       for (const { event } of record.events.slice(next)) if (event.kind === 'block') this.#reported(event)
       next = record.events.length
       const clients = session.fullClients

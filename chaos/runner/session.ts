@@ -91,7 +91,8 @@ export class Session {
       lifecycle && fidelity === 'userspace' ? withLostRowsCovered(lifecycle, this) : lifecycle,
     )
     const canaryAccounts = target.canaries?.addresses.length ?? 0
-    this.recorder = new Recorder({ experiment, testnet, injector: target.fidelity, canaryAccounts }, now, checkpoint)
+    const lapse = target.timeLapse && { timeLapse: target.timeLapse.factor }
+    this.recorder = new Recorder({ experiment, testnet, injector: fidelity, ...lapse, canaryAccounts }, now, checkpoint)
     this.revise(experiment)
     this.sampler = new Sampler([...this.clients.values()], this.recorder, {
       intervalMs: this.interval(SAMPLE_MS),

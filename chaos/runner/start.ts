@@ -3,7 +3,6 @@
 import type { ExperimentFault, Trigger } from '../../api/experiment-values.ts'
 import type { FaultStart, RecordedEvent } from '../../api/run.ts'
 import { span } from '../../foundation/format.ts'
-import { pause } from '../../foundation/pause.ts'
 import { actsOnProcesses, type CompiledFault } from '../matrix.ts'
 import { longestWaitMs, usualWaitMs } from '../run-length.ts'
 import { heaviestNodes, matchingNodes } from '../select.ts'
@@ -12,6 +11,7 @@ import { commandRunOf } from '../verdict/commands.ts'
 import { hitsAllValidators, isPlannedEnd, isPlannedHalt, unseenBlocks } from '../verdict/exits.ts'
 import { heightAt } from '../verdict/healing.ts'
 import type { Session } from './session.ts'
+import { elapse } from './time.ts'
 
 /** An event that recurs is skipped at this age: it is from the time before a takeover, or its node was paused. */
 const STALE_MS = 2_000
@@ -30,7 +30,7 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
   const { record, signal, now } = session
   const { fault } = compiled
   const { when, select } = fault
-  if (!when) await pause(startedAt + fault.atMs - now(), signal)
+  if (!when) await elapse(startedAt + fault.atMs - now(), signal)
   if (signal.aborted || !(when || select.pick)) return !signal.aborted
   const start = session.recorder.start(fault.name)
   const giveUp = (reason: string): false => {
@@ -50,13 +50,13 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
       const since = before
         ? Math.max(before.liftedAt!, before.plannedStart + (when.after?.periodMs ?? 0))
         : session.enteredAt('inject')!
-      await pause(since - now(), signal)
+      await elapse(since - now(), signal)
       const cause = await waitForCause(session, compiled, when, since)
       if (typeof cause === 'string') return giveUp(cause)
       start.cause = cause
       if (when.delayMs > 0) await session.save()
     }
-    await pause(start.cause.at + when.delayMs - now(), signal)
+    await elapse(start.cause.at + when.delayMs - now(), signal)
   }
   if (select.pick && !start.picked && !signal.aborted) {
     const picked = await pickTargets(session, fault, start.cause)
@@ -123,7 +123,7 @@ async function firstEvent<T>(
   }
   recorder.record.events.forEach(listener)
   recorder.listeners.add(listener)
-  await pause(deadline - now(), AbortSignal.any([signal, found.signal]))
+  await elapse(deadline - now(), AbortSignal.any([signal, found.signal]))
   recorder.listeners.delete(listener)
   return result
 }

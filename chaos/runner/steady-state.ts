@@ -12,6 +12,8 @@ import type { Session } from './session.ts'
 const BASELINE_BLOCKS = 8
 /** Where nothing is promised, the judge expects blocks of the validators that had one before the faults. They get so many intervals. */
 const PRODUCER_BLOCKS = 32
+/** In a time lapse the judge expects the block rate of the steady state, which so many intervals show. */
+const PACE_BLOCKS = 30
 /** A checkpoint that lags the head by more than this many intervals is not "finalizing". */
 const MAX_FINALITY_LAG = 4
 
@@ -23,10 +25,11 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
   session.enter('steady-state', `one growing${finalizing ? ', finalizing' : ''} chain on all nodes`, begun + withinMs)
   const producersMs =
     testnet.blocks === 'unknown' ? Math.min(withinMs / 2, PRODUCER_BLOCKS * testnet.blockIntervalMs) : 0
+  const paceMs = session.record.timeLapse ? Math.min(withinMs / 2, PACE_BLOCKS * testnet.blockIntervalMs) : 0
   const isSteady = (rounds: readonly RunRound[]): true | undefined => {
     const last = rounds.at(-1)
     if (!last || now() - begun < BASELINE_BLOCKS * testnet.blockIntervalMs || !isOneHead(last)) return undefined
-    if (finalizing && !isFinalizing(last, testnet)) return undefined
+    if (now() - begun < paceMs || (finalizing && !isFinalizing(last, testnet))) return undefined
     if (now() - begun < producersMs && withoutBlock(session).length > 0) return undefined
     return firstStable(rounds, samples) && true
   }

@@ -15,6 +15,7 @@ import type { LinkRow } from '../../api/link.ts'
 import type { DataLoss, LostData, MachineFault, MachineFaultStatus } from '../../api/machine-faults.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import type { NodeExit, TestnetChange, TestnetFacts } from '../../api/run.ts'
+import type { TimeLapse } from '../../foundation/time-lapse.ts'
 import type { NodeCallOptions, NodeEndpoint } from './node-client.ts'
 
 export interface ChaosTarget {
@@ -23,6 +24,8 @@ export interface ChaosTarget {
   readonly nodes: readonly NodeEndpoint[]
   /** Whether the kernel or the nodes themselves apply link rows. */
   readonly fidelity: 'kernel' | 'userspace'
+  /** With it, all times of this interface are those of the chain. */
+  readonly timeLapse?: TimeLapse
   readonly links: FaultStore<LinkRow>
   /** Faults of clocks, CPUs and disks. Each node says itself which it cannot make (`NodeClient.machine`). */
   readonly machines: FaultStore<MachineFault, MachineFaultStatus>

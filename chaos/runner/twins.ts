@@ -3,12 +3,12 @@
 import type { TwinsTerms } from '../../api/fault-actions.ts'
 import type { FaultWindow } from '../../api/run.ts'
 import { span } from '../../foundation/format.ts'
-import { pause } from '../../foundation/pause.ts'
 import { highestHead, MAX_LAG_BLOCKS } from '../convergence.ts'
 import type { CompiledFault } from '../matrix.ts'
 import { ALLOWANCE_MS } from '../run-length.ts'
 import { NodeClient, reasonOf } from './node-client.ts'
 import type { Session } from './session.ts'
+import { asChainMs, elapse } from './time.ts'
 
 const LOOK_EVERY_MS = 250
 const ANSWER_WITHIN_MS = 2_000
@@ -44,7 +44,7 @@ export async function withTwins(
   if (window.injectedAt !== null || (window.failures.length === 0 && !signal.aborted)) await partition()
   // A script lifts the partition by its signal, and the copies are then still to meet.
   if (window.failures.length === 0 && window.liftedAt !== null)
-    await pause(window.liftedAt + terms.togetherMs - session.now(), session.signal)
+    await elapse(window.liftedAt + terms.togetherMs - session.now(), session.signal)
   await onEach('could not be ended', node => stopTwin(session, node))
   ended.resolve()
 }
@@ -69,7 +69,7 @@ async function startTwin(
   const client = clientOf(session, node)
   const options = { signal, timeoutMs: ANSWER_WITHIN_MS }
   let [state, caughtUpAt] = ['', Number.POSITIVE_INFINITY]
-  for (const deadline = now() + catchUpWithinMs; !signal.aborted; await pause(LOOK_EVERY_MS, signal)) {
+  for (const deadline = now() + catchUpWithinMs; !signal.aborted; await elapse(LOOK_EVERY_MS, signal)) {
     if (now() >= deadline)
       throw new Error(`${state} after ${span(catchUpWithinMs)}; see its log, or raise \`twins.catchUpWithin\``)
     try {
@@ -99,6 +99,6 @@ async function stopTwin(session: Session, node: string): Promise<void> {
   if (!(await isRunning())) return
   await session.processes.restart(node)
   // In a pod the restart has only begun.
-  for (const deadline = session.now() + STOP_WITHIN_MS; await isRunning(); await pause(LOOK_EVERY_MS))
+  for (const deadline = session.now() + asChainMs(STOP_WITHIN_MS); await isRunning(); await elapse(LOOK_EVERY_MS))
     if (session.now() >= deadline) throw new Error(`${node} still runs`)
 }

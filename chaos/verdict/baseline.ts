@@ -146,6 +146,8 @@ export function expectedBlocks(observations: Observations, { from, to }: TimeSpa
   const made = Math.max(madeBetween(observations, began, injecting), growthOf(before))
   const share = shareIn(observations, { from, to }, expected)
   const nominal = (to - from) / intervalWith(share, blockIntervalMs, record.testnet)
+  // In a time lapse the work for a block adds much to its interval, and the steady state is long enough to show how much.
+  if (record.timeLapse && made < due) return { likely: (nominal * made) / due, atMost: (nominal * made) / due }
   if (made >= poissonFloor(due, RARE)) return { likely: nominal, atMost: nominal }
   let most = made
   while (most < due && poissonFloor(most, UNLUCKY) <= made) most++

@@ -6,6 +6,7 @@ import { listed } from '../../foundation/listed.ts'
 import { median, quantile } from '../../foundation/statistics.ts'
 import { SAMPLE_MS, sampleIntervalMs } from '../run-length.ts'
 import type { Observations } from './observations.ts'
+import { leniencyOf, whyTooSlow } from './time-lapse.ts'
 import { finding } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('conditions', 'Valid test conditions')
@@ -40,6 +41,12 @@ export function checkConditions(observations: Observations): Finding {
       `the times of all blocks are ${span(behindMs)} or more behind the clock; a client must report when a block was produced`,
       { limit, figures, evidence },
     )
+  // The nodes have then seen another network than in true time, so a pass proves nothing either.
+  if (busy.reasons.length > 0 && record.timeLapse)
+    return unmeasured(
+      `the machine cannot keep up with a time lapse of ${record.timeLapse}: ${busy.reasons.join('; ')}; choose a lower factor`,
+      { limit, figures: { ...figures, overloaded: 1 }, evidence },
+    )
   if (busy.reasons.length > 0)
     return unknown(`the machine was overloaded: ${busy.reasons.join('; ')}`, {
       limit,
@@ -51,7 +58,7 @@ export function checkConditions(observations: Observations): Finding {
 }
 
 /** Returns the age of the youngest block that a node reported, if that is too old for a new one. The findings date blocks by their times. */
-function blockTimeLagMs({ events, record }: Observations): number | undefined {
+export function blockTimeLagMs({ events, record }: Observations): number | undefined {
   const ages = events('block').map(({ event }) => event.delayMs)
   const least = ages.reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY)
   return ages.length >= MIN_BLOCKS && least >= Math.max(OLD_TIME_MS, record.testnet.blockIntervalMs) ? least : undefined
@@ -97,7 +104,7 @@ export function overload(observations: Observations): {
     return quantile(since, 1 - BUSY_SHARE) ?? []
   })
   const lagMs = worst.length > 0 ? Math.max(...worst) : undefined
-  if (lagMs !== undefined && lagMs >= LATE_TIMER_MS)
+  if (lagMs !== undefined && lagMs >= leniencyOf(record) * LATE_TIMER_MS)
     reasons.push(`timers fired ${span(lagMs)} late on half of the nodes`)
   const roundMs = (count: number): number =>
     median(before.slice(count).map(({ at }, index) => (at - before[index]!.at) / count)) ?? 0
@@ -112,8 +119,8 @@ export function overload(observations: Observations): {
   const delay = median(delays)
   // Over a few hops.
   const distance = 3 * (record.testnet.latencyMs ?? 0)
-  const slow = distance + Math.max(MIN_SLOW_MS, SLOW_BLOCKS * record.testnet.blockIntervalMs)
+  const slow = distance + Math.max(leniencyOf(record) * MIN_SLOW_MS, SLOW_BLOCKS * record.testnet.blockIntervalMs)
   if (delay !== undefined && delays.length >= MIN_BLOCKS && delay >= slow)
     reasons.push(`before the faults blocks took ${span(delay)} to arrive`)
-  return { reasons, lagMs }
+  return { reasons: reasons.concat(whyTooSlow(observations) ?? []), lagMs }
 }

@@ -29,6 +29,7 @@ import { checkAttackersRecognised } from './recognised.ts'
 import { checkReconnected } from './reconnected.ts'
 import { checkReorgDepth } from './reorg-depth.ts'
 import { checkResponsive } from './responsive.ts'
+import { timeLapseDoubt } from './time-lapse.ts'
 import { checkTwinsNoticed } from './twins.ts'
 import { checkValidators } from './validators.ts'
 import { checkVictimsView } from './victims.ts'
@@ -106,6 +107,7 @@ export function judge(record: RunRecord, own: readonly Finding[] = []): Verdict 
     testnet: record.testnet.name,
     ...conclude(record, findings),
     fidelity: record.injector,
+    ...(record.timeLapse && { timeLapse: record.timeLapse }),
     ...(record.simulation && { simulation: record.simulation }),
     targets: record.windows.map(({ fault, targets, sides }) => {
       const repetitionOf = observations.compiled.get(fault)?.fault.repetition?.of
@@ -141,6 +143,8 @@ function conclude(record: RunRecord, findings: readonly Finding[]): { result: Re
     return of('inconclusive', `no proof that the faults took effect: ${fault.value}`)
   const failed = findings.filter(({ passed }) => passed === false)
   if (failed.length > 0 && fair.figures.overloaded) return of('inconclusive', `${fair.value}; ${named(failed)}`)
+  const doubt = timeLapseDoubt(record, failed)
+  if (doubt) return of('inconclusive', `${doubt}; ${named(failed)}`)
   if (failed.length > 0) {
     // A network that is unhealthy at the end explains the other failures: that finding comes first.
     const first = failed.find(({ id }) => id === 'end')

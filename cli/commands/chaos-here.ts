@@ -3,6 +3,7 @@ import type { ChaosExperiment } from '../../api/experiment.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
 import type { LocalTestnet } from '../../operator/local/testnets.ts'
 import { readExperiment } from '../../sdk/documents.ts'
+import { UsageError } from '../../sdk/errors.ts'
 import { type ExperimentSite, experimentSiteOf, type PlannedRun } from '../../sdk/experiment-plan.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { acquireTestnet, checkWithoutCluster, planLocalRuns } from '../../sdk/local/run.ts'
@@ -17,6 +18,7 @@ import { checkReports, type ReportOptions, report, reportComparison } from './ch
 export interface RunHereOptions extends ReportOptions {
   /** A file, or the name of a testnet; the one that the experiment names when absent. */
   readonly on?: string
+  readonly timeLapse?: number
 }
 
 /** False when it was interrupted before there was a result. */
@@ -30,6 +32,8 @@ export async function runHere(
   const experiment = document.value
   checkWithoutCluster(document)
   const place = experimentSiteOf(options.on, experiment, terminal.env)
+  if (options.timeLapse && 'local' in place)
+    throw new UsageError('--time-lapse needs a testnet that is started for the run', 'name its file with --on')
   const runs = planLocalRuns(document, file, place, terminal.env)
   const { matrix } = experiment.spec
   checkReports(matrix && options.record ? { ...options, record: numbered(options.record, 1) } : options)
@@ -41,7 +45,7 @@ export async function runHere(
     ),
   )
   const context = { progress, terminal, interrupts }
-  const stages = stagesOf(place, experiment, runs, context)
+  const stages = stagesOf(place, experiment, runs, options, context)
   try {
     if (matrix) {
       const comparison = await runMatrix(experiment, stages, options, context)
@@ -73,13 +77,14 @@ function stagesOf(
   place: ExperimentSite,
   experiment: ChaosExperiment,
   runs: readonly PlannedRun[],
+  { timeLapse }: RunHereOptions,
   context: CommandContext,
 ): TestnetRuns[] {
   if ('local' in place) return [{ runs, on: use => inTurn(place.local, experiment, context, use) }]
   return [...new Set(runs.map(({ testnet }) => testnet))].map(testnet => {
     const its = runs.filter(run => run.testnet === testnet)
     const finalizing = its.every(run => run.experiment.spec.steadyState.finalizing !== false)
-    return { runs: its, on: use => withOwnTestnet({ testnet, file: place.file, finalizing }, context, use) }
+    return { runs: its, on: use => withOwnTestnet({ testnet, file: place.file, finalizing, timeLapse }, context, use) }
   })
 }
 

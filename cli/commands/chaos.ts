@@ -9,14 +9,14 @@ import { chooseTestnet, listTestnets } from '../../operator/local/testnets.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import type { SetExit } from '../exit-codes.ts'
 import type { Terminal } from '../terminal.ts'
-import { runHere } from './chaos-here.ts'
+import { type RunHereOptions, runHere } from './chaos-here.ts'
 import type { RunInClusterOptions } from './chaos-in-cluster.ts'
 import { addJudge } from './chaos-judge.ts'
 import { addList, busyTestnets } from './chaos-list.ts'
 import { addReplay } from './chaos-replay.ts'
 import { addReportOptions } from './chaos-reports.ts'
 import type { SimulatedOptions } from './chaos-simulated.ts'
-import { numberFrom } from './numbers.ts'
+import { numberFrom, timeLapseOption } from './numbers.ts'
 import { addPlaceOptions, type PlaceOptions, withDriver } from './place.ts'
 
 /** A fault on a node that does not answer is lifted when its lease expires. */
@@ -30,6 +30,7 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
       '--on <testnet>',
       'use this testnet: a file, which is started for the run, or the name of one on this machine',
     )
+    .addOption(timeLapseOption("run other projects' clients so many times as fast; needs --on with a file"))
     .option('--simulated', 'run the nodes in virtual time; the same seed gives the same run')
     .option('--seed <seed>', 'seed of all random choices of a simulated run')
     .option('--seeds <count>', 'simulate this many runs with different seeds, and compare them', numberFrom(1))
@@ -58,7 +59,8 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
           await runHere(file, options, terminal, setExit)
           return
         }
-        if (options.on !== undefined) throw new UsageError('--on works only on this machine', 'leave it out')
+        for (const [flag, value] of Object.entries({ on: options.on, 'time-lapse': options.timeLapse }))
+          if (value !== undefined) throw new UsageError(`--${flag} works only on this machine`, 'leave it out')
         const { runInCluster } = await import('./chaos-in-cluster.ts')
         await runInCluster(file, options, cluster, terminal, setExit)
       }),
@@ -81,7 +83,10 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
   )
 }
 
-type RunOptions = PlaceOptions & RunInClusterOptions & SimulatedOptions & { readonly simulated?: boolean }
+type RunOptions = PlaceOptions &
+  RunHereOptions &
+  RunInClusterOptions &
+  SimulatedOptions & { readonly simulated?: boolean }
 
 async function abortHere(name: string | undefined, terminal: Terminal): Promise<void> {
   const root = rootOfStateFolders(terminal.env)

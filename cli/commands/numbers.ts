@@ -1,5 +1,6 @@
 // Options that are numbers.
-import { InvalidArgumentError } from 'commander'
+import { InvalidArgumentError, Option } from 'commander'
+import { MAX_TIME_LAPSE } from '../../foundation/time-lapse.ts'
 
 /** Milliseconds. @throws InvalidArgumentError */
 export function parseSeconds(text: string): number {
@@ -19,3 +20,8 @@ export const numberFrom =
       throw new InvalidArgumentError(`Expected a ${what} from ${least} to ${most}.`)
     return number
   }
+
+export const timeLapseOption = (description: string): Option =>
+  new Option('--time-lapse <factor>', description)
+    .argParser(numberFrom(2, 'whole number', MAX_TIME_LAPSE))
+    .conflicts('simulated')

@@ -3,6 +3,7 @@ import { Block, Transaction } from 'bitcoinjs-lib'
 import { z } from 'zod'
 import type { ClientOf } from '../../api/protocols.ts'
 import { pause } from '../../foundation/pause.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { Submission, TransactionView } from '../../node/http/view.ts'
 import { markOf, STARTING_HEIGHT } from '../presets/bitcoin-blocks.ts'
 import { type BitcoinDialect, bitcoinHash as hash } from './bitcoin-dialect.ts'
@@ -15,7 +16,7 @@ import { atRandomTimes } from './random-times.ts'
 
 const START_RETRY_MS = 200
 /** A peer that takes longer to start may never do so. */
-const PEERS_WITHIN_MS = 30_000
+const PEERS_WITHIN_MS = workLimitMs(30_000)
 /** Error codes of the API. */
 const NOT_FOUND = -5
 const UNREADABLE = -22

@@ -4,9 +4,10 @@ import { join } from 'node:path'
 import { WebSocket } from 'ws'
 import { z } from 'zod'
 import type { CompanionConfig } from '../../api/companion-config.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { RpcError, rpcAnswerSchema } from './json-rpc.ts'
 
-const ANSWER_WITHIN_MS = 3_000
+const ANSWER_WITHIN_MS = workLimitMs(3_000)
 /** A block of 4 MB, in hex. */
 const MAX_ANSWER_BYTES = 16 * 1_024 * 1_024
 /** btcd makes it at its first start, and signs it itself. */

@@ -5,12 +5,13 @@ import type { ClientConfig, CompanionConfig } from '../../api/companion-config.t
 import { USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
 import { pause } from '../../foundation/pause.ts'
 import { endText } from '../../foundation/process-end.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { sparedByFaults } from '../../node/machine/native.ts'
 import { ClientFolder } from './client-folder.ts'
 import { isListening, whyPortIsTaken } from './ports.ts'
 
 /** Processes that have not ended so long after the first SIGTERM are killed; before the supervisor kills the companion. */
-const STOP_WITHIN_MS = 3_000
+const STOP_WITHIN_MS = workLimitMs(3_000)
 /** The end of the client's output that is kept to say why it ended: enough for a panic with its stack. */
 const MAX_TAIL_CHARS = 32_768
 /** The output of a failed process is read for so long, although a program that it started keeps it open. */
@@ -86,7 +87,7 @@ export class ClientProcess {
       if (signal.aborted) return false
       const fail = (reason: string): void =>
         this.#parts.onEnd({ wasRunning: false, reason: `cannot be prepared: ${command.join(' ')} ${reason}` })
-      const timer = setTimeout(() => fail(tooSlow('end', commandTimeoutMs)), commandTimeoutMs)
+      const timer = setTimeout(() => fail(tooSlow('end', commandTimeoutMs)), workLimitMs(commandTimeoutMs))
       // They set up the machine, and are not run again after a fault has hit what they wrote.
       const end = await this.#run({ command, env: sparedByFaults }, signal)
       clearTimeout(timer)
@@ -104,7 +105,11 @@ export class ClientProcess {
   async #awaitPort({ name, listens = '' }: Program, signal: AbortSignal): Promise<boolean> {
     const { host, ports, startTimeoutMs } = this.#parts.config.client
     const port = ports[listens]!
-    for (const deadline = Date.now() + startTimeoutMs; Date.now() < deadline; await pause(CONNECT_EVERY_MS, signal)) {
+    for (
+      const deadline = Date.now() + workLimitMs(startTimeoutMs);
+      Date.now() < deadline;
+      await pause(CONNECT_EVERY_MS, signal)
+    ) {
       if (signal.aborted) return false
       if (await isListening(host, port)) return true
     }

@@ -3,6 +3,7 @@
 import { type BlockRef, type NodeStatus, type PeerStatus, UNKNOWN_SENDER, UNSEEN } from '../../api/observation.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { pause } from '../../foundation/pause.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { Observer } from '../../node/observe/observer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 
@@ -10,7 +11,7 @@ const LOOK_EVERY_MS = 1_000
 /** A look comes up to this much earlier, by chance: in step with the blocks, two companions might never see the same head. */
 const LOOK_JITTER_MS = 300
 /** Peers wait for the first answer of a client at most so long, because some clients answer only once they have peers. */
-const FIRST_ANSWER_MS = 5_000
+const FIRST_ANSWER_MS = workLimitMs(5_000)
 const FIRST_LOOK_EVERY_MS = 200
 /** After a reported block the next one usually causes the next look, also when it is a little late. */
 const LOOK_AFTER_BLOCK_MS = 1_500
@@ -32,7 +33,7 @@ const MAX_FAILED_LOOKS = 3
 /** The client counts as silent after this. */
 const SILENT_AFTER_MS = 4_000
 /** ... and as unable to run after this, which is longer than the delays of a busy machine. */
-const FAILED_AFTER_MS = 15_000
+const FAILED_AFTER_MS = workLimitMs(15_000)
 
 export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   readonly api: ChainApi
@@ -160,7 +161,7 @@ export class ClientWatch {
 
   /** The same, when it has lasted for too long. */
   get failure(): string | undefined {
-    const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + this.#parts.startTimeoutMs
+    const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + workLimitMs(this.#parts.startTimeoutMs)
     const failsAt = this.#answeredAt === undefined ? startEndsAt : this.#answeredAt + FAILED_AFTER_MS
     return this.#parts.now() < failsAt ? undefined : this.silence
   }

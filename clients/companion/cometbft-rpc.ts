@@ -1,8 +1,9 @@
 // The methods of CometBFT's JSON-RPC that companions use, and the parts of their answers that they read.
 import { z } from 'zod'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { callRpc } from './json-rpc.ts'
 
-export const limits = { withinMs: 3_000, maxBytes: 64 * 1_024 * 1_024 }
+export const limits = { withinMs: workLimitMs(3_000), maxBytes: 64 * 1_024 * 1_024 }
 
 /** Whole numbers are texts. */
 const count = z

@@ -2,11 +2,12 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import { endText } from '../../foundation/process-end.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { sparedByFaults } from '../../node/machine/native.ts'
 
-const ANSWER_WITHIN_MS = 3_000
+const ANSWER_WITHIN_MS = workLimitMs(3_000)
 /** A command that keeps running loads its libraries first. */
-const FIRST_ANSWER_WITHIN_MS = 10_000
+const FIRST_ANSWER_WITHIN_MS = workLimitMs(10_000)
 const MAX_ANSWER_CHARS = 16 * 1_024 * 1_024
 export const MAX_SHOWN_CHARS = 200
 /** Of its errors: enough for the reason and a stack trace below it. */

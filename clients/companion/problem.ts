@@ -1,4 +1,6 @@
 // Why a client that runs and answers does not work: what its API says, or a line of its output.
+
+import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { ChainApi } from './chain-api.ts'
 import type { ClientWatch } from './client-watch.ts'
 
@@ -7,7 +9,7 @@ const MAX_LINE_CHARS = 4_096
 /** A client that has a block made so long after the line has recovered. Allows for the clocks of other machines. */
 const RECOVERED_AFTER_MS = 5_000
 /** What an API reports may pass by itself, as while a client starts. */
-const LASTING_MS = 10_000
+const LASTING_MS = workLimitMs(10_000)
 
 export class ClientProblem {
   readonly #api: Pick<ChainApi, 'problemIn'>

@@ -79,6 +79,11 @@ export class NativeHelper {
     return send('check')
   }
 
+  /** Resolves with what a process has done that a time lapse cannot make faster, if any has. */
+  whyNoTimeLapse(): Promise<string | undefined> {
+    return send('lapse')
+  }
+
   /** Sends a request of the table in native/main.c. @throws Error with the helper's reason */
   async request(verb: string, ...values: readonly (number | string)[]): Promise<void> {
     if (!this.#isOpen) {

@@ -1,5 +1,6 @@
 // The machine of a real process: Trellis' own node, or a client beside its companion.
 import type { MachineFault } from '../../api/machine-faults.ts'
+import { ownTimeLapse, toTrueTime } from '../../foundation/time-lapse.ts'
 import { inheritLeases, leaveWatches } from './hand-over.ts'
 import { forgetUnsynced, forgetWatch } from './lose-data.ts'
 import { combineFaults, type Machine } from './machine.ts'
@@ -36,7 +37,11 @@ export function processMachine({ config, client }: ProcessMachineOptions): Proce
   async function skewClient(faults: readonly MachineFault[]): Promise<void> {
     if (!client || (faults.length === 0 && !isSkewed)) return
     const { offsetMs } = combineFaults(faults)
-    await helper.request('clock', offsetMs, Math.max(0, ...faults.map(({ endsAt }) => endsAt)))
+    await helper.request(
+      'clock',
+      offsetMs,
+      Math.max(0, ...faults.map(({ endsAt }) => toTrueTime(ownTimeLapse, endsAt))),
+    )
     isSkewed = faults.length > 0
     client.onClock(isSkewed ? offsetMs : undefined)
   }
@@ -44,7 +49,8 @@ export function processMachine({ config, client }: ProcessMachineOptions): Proce
   return {
     unsupported: async () => {
       const problem = await helper.problem()
-      return { cpu: whyNoThrottle(), clock: client && problem, disk: problem, powerLoss: problem }
+      const timeLapse = ownTimeLapse && (await helper.whyNoTimeLapse())
+      return { timeLapse, cpu: whyNoThrottle(), clock: client && problem, disk: problem, powerLoss: problem }
     },
     apply: async faults => {
       await skewClient(faults.filter(({ kind }) => kind === 'clock'))

@@ -16,6 +16,7 @@ import { otherArguments } from './other-arguments.ts'
 import { isAlive } from './process-identity.ts'
 import { hasNamespaces, readRecord, type TestnetRecord } from './record.ts'
 import { nodeConfigFile, readJson } from './state-folder.ts'
+import { inTimeLapse } from './time-lapse.ts'
 
 export interface LocalTarget {
   readonly target: ChaosTarget
@@ -25,9 +26,15 @@ export interface LocalTarget {
 
 /** `record`: the record in the testnet's `folder`. Throws PreflightFailed when no injector can make the faults. */
 export async function chaosTarget(folder: string, record: TestnetRecord, experiment: Experiment): Promise<LocalTarget> {
+  const local = await trueTimeTarget(folder, record, experiment)
+  return record.timeLapse ? { ...local, target: inTimeLapse(local.target, record.timeLapse) } : local
+}
+
+async function trueTimeTarget(folder: string, record: TestnetRecord, experiment: Experiment): Promise<LocalTarget> {
   const target = userspaceTarget(folder, record)
   if (hasNamespaces(record)) {
-    const { links, usesDelayLine } = await runLinks(folder, experiment, target.testnet)
+    // The wait for a common start would delay a fault by many blocks of a time lapse.
+    const { links, usesDelayLine } = await runLinks(folder, experiment, target.testnet, !record.timeLapse)
     const note = 'this kernel has no netem, so a process of Trellis delays the packets'
     return { target: { ...target, fidelity: 'kernel', links }, ...(usesDelayLine && { note }) }
   }

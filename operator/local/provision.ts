@@ -24,6 +24,7 @@ import { setUp } from './setup.ts'
 import { claimFolder, discardUnused, keepFromNowOn, makeRoot, nodeConfigFile, testnetFolder } from './state-folder.ts'
 import { endOrphans, leaveStopped } from './stop-testnet.ts'
 import { findTestnet, type LocalTestnet, listTestnets } from './testnets.ts'
+import { checkTimeLapse } from './time-lapse.ts'
 
 export interface ProvisionOptions {
   readonly root: string
@@ -34,6 +35,8 @@ export interface ProvisionOptions {
   readonly program: readonly string[]
   /** A command of a client of another project with absolute paths. Throws when its program is missing. */
   readonly clientCommand: (node: NodeSpec, command: readonly string[]) => string[]
+  /** The factor by which the clients' clocks run faster. */
+  readonly timeLapse?: number | undefined
   /** Ends the setup of the clients. */
   readonly signal?: AbortSignal
 }
@@ -50,7 +53,7 @@ export interface ProvisionedTestnet {
  * run left, and reports that to `progress`.
  */
 export async function provision(
-  { root, testnet, file, program, clientCommand, signal }: ProvisionOptions,
+  { root, testnet, file, program, clientCommand, timeLapse, signal }: ProvisionOptions,
   progress: (text: string) => void = () => {},
 ): Promise<ProvisionedTestnet> {
   const { name } = testnet.metadata
@@ -62,6 +65,7 @@ export async function provision(
     )
   }
   checkResourceLimits(testnet)
+  if (timeLapse) checkTimeLapse(testnet)
   const expanded = expand(testnet, { derive: identities() })
   for (const node of expanded.nodes) for (const program of programsOf(node)) clientCommand(node, [program])
   const { direct, place } = await chooseNetwork(testnet, expanded, progress)
@@ -80,6 +84,7 @@ export async function provision(
         portsOf: clientPorts(expanded, direct),
       })
       const chosen = place(recordOf(testnet, expanded, addresses, file, program, kept))
+      if (timeLapse) chosen.timeLapse = { factor: timeLapse, origin: chosen.createdAt }
       writeRecord(folder, chosen)
       return chosen
     })

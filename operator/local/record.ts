@@ -91,6 +91,8 @@ const record = z.object({
   createdAt: z.number(),
   /** End of its ttl; absent when it has none. */
   endsAt: z.number().optional(),
+  /** The nodes and `joins` count in the time of the chain. All other times here are true. */
+  timeLapse: z.object({ factor: z.int(), origin: z.number() }).optional(),
   genesisTime: z.number(),
   chain: z.object({
     blockIntervalMs: z.number(),

@@ -4,7 +4,7 @@ import { on } from 'node:events'
 import { parseRunRecord, type RunRecord } from '../../api/run.ts'
 import type { SimulationJob } from '../../api/simulation-job.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
-import type { RunProgress } from '../../chaos/runner/progress.ts'
+import { onOtherClock, type RunProgress } from '../../chaos/runner/progress.ts'
 import { placements } from '../testnet/expand.ts'
 
 /** What the simulator answers to a job: its progress, and then one of the others. */
@@ -75,7 +75,7 @@ export class Simulator {
       for await (const [message] of messages) {
         if (message.kind === 'record') return parseRunRecord(message.json)
         if (message.kind === 'refused') throw new PreflightFailed(message.problems)
-        onProgress?.(shiftedProgress(message.progress, Date.now()))
+        onProgress?.(onOtherClock(message.progress, ms => Date.now() + ms))
       }
       throw new SimulationCrashed(
         `the simulation ended with ${child.signalCode ?? `code ${child.exitCode}`}: ${this.#said.trim()}`,
@@ -107,11 +107,4 @@ export class Simulator {
     this.#said = ''
     return child
   }
-}
-
-/** With all its times later by `ms`: the simulator and the command have different clocks. */
-export function shiftedProgress(progress: RunProgress, ms: number): RunProgress {
-  const shifted = (until: number | null): number | null => (until === null ? null : until + ms)
-  const faults = progress.faults.map(fault => ({ ...fault, until: shifted(fault.until) }))
-  return { ...progress, until: shifted(progress.until), faults }
 }

@@ -11,6 +11,7 @@ import { memoryBytes } from '../../api/quantity.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import type { ProcessAct } from '../../chaos/runner/target.ts'
 import { pause } from '../../foundation/pause.ts'
+import { type TimeLapse, timeLapseEnvironment } from '../../foundation/time-lapse.ts'
 import { applyFileLoss, forgetUnsynced } from '../../node/machine/lose-data.ts'
 import { alarmAt } from './alarm.ts'
 import { daemonMark, killDaemons } from './daemons.ts'
@@ -59,6 +60,7 @@ export interface SupervisedNodeOptions {
   readonly record: NodeRecord
   /** Absent where nodes run in the namespaces of the machine. */
   readonly network?: Namespaces | undefined
+  readonly timeLapse?: TimeLapse | undefined
   readonly onChange: () => void
   readonly random: () => number
 }
@@ -126,6 +128,7 @@ export class SupervisedNode {
         env: {
           ...nodeEnvironment(process.env),
           ...helper.env,
+          ...timeLapseEnvironment(this.#options.timeLapse),
           ...(this.#record.address.client && { ...companionEnvironment, ...daemonMark(nodeFolder(folder, name)) }),
         },
         detached: true,

@@ -59,6 +59,7 @@ export class Supervisor {
           program: options.record.program,
           record,
           network: options.network,
+          timeLapse: options.record.timeLapse,
           random: options.random,
           onChange: () => this.#changed(),
         }),

@@ -5,8 +5,10 @@ import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { checkForMachine, checkWithoutKernel } from '../../chaos/check.ts'
 import { compile } from '../../chaos/matrix.ts'
 import { runLength } from '../../chaos/run-length.ts'
+import { onOtherClock } from '../../chaos/runner/progress.ts'
 import { type RunResult, runExperiment } from '../../chaos/runner/run.ts'
 import { type ScriptSource, withAnyCut } from '../../chaos/runner/script.ts'
+import { toTrueTime } from '../../foundation/time-lapse.ts'
 import { upAdvice } from '../../operator/local/advice.ts'
 import { chaosTarget } from '../../operator/local/chaos-target.ts'
 import { claimTestnet, type ExperimentClaim, queueForTestnet } from '../../operator/local/experiment-claim.ts'
@@ -107,7 +109,8 @@ export async function runOn(
       experiment: values,
       script: source,
       signal,
-      onProgress: now => {
+      onProgress: inChainTime => {
+        const now = onOtherClock(inChainTime, time => toTrueTime(record.timeLapse, time))
         writer.update(now)
         onProgress?.(now)
         for (const { name, state, picked } of now.faults)

@@ -1,6 +1,6 @@
 // The runs of a matrix as one HTML file: the table, then the findings of each run.
 import type { ComparedRun, Comparison } from '../../../api/verdict.ts'
-import { resultWords, simulationText } from '../../verdict/wording.ts'
+import { fidelityDetails, resultWords } from '../../verdict/wording.ts'
 import { comparisonTable, FIGURES, fidelityNote, tallyText, valuesText } from '../comparison.ts'
 import { htmlDocument } from './document.ts'
 import { findingsSection } from './findings.ts'
@@ -52,7 +52,7 @@ function runDetails({ values, verdict }: ComparedRun, index: number): string {
     'details',
     verdict.result === 'passed' ? {} : { open: '' },
     textElement('summary', {}, `Run ${index + 1}: ${valuesText(values)}: ${resultWords[verdict.result]}`),
-    textElement('p', { class: 'reason' }, `${verdict.reason}${simulationText(verdict)}`),
+    textElement('p', { class: 'reason' }, `${verdict.reason}${fidelityDetails(verdict)}`),
     findingsSection(verdict, `run-${index + 1}-`),
     phasesSection(verdict),
   )

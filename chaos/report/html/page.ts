@@ -3,7 +3,7 @@ import type { RunRecord } from '../../../api/run.ts'
 import type { Finding, Verdict } from '../../../api/verdict.ts'
 import { byteText, plural, span } from '../../../foundation/format.ts'
 import { type Observations, observe } from '../../verdict/observations.ts'
-import { resultWords, simulationText } from '../../verdict/wording.ts'
+import { fidelityDetails, resultWords } from '../../verdict/wording.ts'
 import { attackFiguresOf } from '../attack-figures.ts'
 import { headlineOf, overloadOf } from '../outcome.ts'
 import { timeAxis } from './axes.ts'
@@ -84,7 +84,7 @@ function header(record: RunRecord, verdict: Verdict, { ended, faults, windows }:
     textElement(
       'p',
       { class: 'note' },
-      `${new Date(began).toISOString().replace('T', ' ').slice(0, 19)} UTC, ${span(ended - began)} in all. Fidelity ${fidelities[verdict.fidelity]}${simulationText(verdict)}.`,
+      `${new Date(began).toISOString().replace('T', ' ').slice(0, 19)} UTC, ${span(ended - began)} in all. Fidelity ${fidelities[verdict.fidelity]}${fidelityDetails(verdict)}.`,
     ),
     element(
       'dl',

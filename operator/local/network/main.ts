@@ -6,9 +6,10 @@ import { promisify } from 'node:util'
 import { runIp } from '../../../chaos/agent/kernel.ts'
 import { forward } from './forward.ts'
 import type { Links } from './links.ts'
-import { gatewayCommands, HUB_NAMESPACE, hubCommands, namespaceOf, nodeCommands } from './plan.ts'
+import { fasterTcpScript, gatewayCommands, HUB_NAMESPACE, hubCommands, namespaceOf, nodeCommands } from './plan.ts'
 import type { NetworkAnswer, NetworkCalls, NetworkRequest } from './protocol.ts'
 
+const run = promisify(execFile)
 let testnet: Parameters<NetworkCalls['build']>[0]
 let started: Promise<Links> | undefined
 
@@ -20,19 +21,32 @@ function links(): Promise<Links> {
 
 async function createNamespace(file: string): Promise<void> {
   writeFileSync(file, '')
-  await promisify(execFile)('unshare', [`--net=${file}`, 'true'])
+  await run('unshare', [`--net=${file}`, 'true'])
+}
+
+/** Companions list their sockets, for which the kernel would otherwise walk through the large tables of the whole machine. */
+function useOwnSocketTables(): void {
+  try {
+    writeFileSync('/proc/sys/net/ipv4/tcp_child_ehash_entries', '1024')
+    writeFileSync('/proc/sys/net/ipv4/udp_child_hash_entries', '128')
+  } catch {
+    // Linux before 6.2, or a container in which these are read-only.
+  }
 }
 
 const calls: NetworkCalls = {
   async build(request) {
     testnet = request
     const names = testnet.nodes.map(({ name }) => name)
+    useOwnSocketTables()
     await Promise.all([HUB_NAMESPACE, ...names.map(namespaceOf)].map(createNamespace))
     await runIp(undefined, gatewayCommands(names))
     await runIp(HUB_NAMESPACE, hubCommands(names))
     const hasIpv6 = existsSync('/proc/net/if_inet6')
     for (const [index, name] of names.entries())
       await runIp(namespaceOf(name), nodeCommands(index, names.length, hasIpv6))
+    const script = testnet.timeLapse && fasterTcpScript(testnet.timeLapse.factor)
+    if (script) await Promise.all(names.map(name => run('nsenter', [`--net=${namespaceOf(name)}`, 'sh', '-c', script])))
     if (testnet.regionLinks) await links()
   },
   forward: async (to, socket) => forward(socket, to),

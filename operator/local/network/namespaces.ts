@@ -8,6 +8,7 @@ import { toolPath } from '../../../chaos/agent/kernel.ts'
 import { LocalError } from '../errors.ts'
 import { networkProgram } from '../program.ts'
 import type { NodeRecord, TestnetRecord } from '../record.ts'
+import { trueLink } from '../time-lapse.ts'
 import { gateRules, namespaceOf } from './plan.ts'
 import type { NetworkAnswer, NetworkCalls } from './protocol.ts'
 import { asUser, inNewNamespaces, needsUserNamespace, OPT_OUT, withParent } from './support.ts'
@@ -59,9 +60,10 @@ export class Namespaces {
   }
 
   /** Builds the network, and forwards each port of each node from its address on this machine. Throws LocalError. */
-  async build({ name, nodes, regionLinks }: TestnetRecord): Promise<void> {
+  async build({ name, nodes, regionLinks: written, timeLapse }: TestnetRecord): Promise<void> {
+    const regionLinks = written?.map(each => ({ ...each, link: trueLink(each.link, timeLapse?.factor ?? 1) }))
     try {
-      await this.call('build', { nodes, ...(regionLinks && { regionLinks }) })
+      await this.call('build', { nodes, regionLinks, timeLapse })
       await Promise.all(nodes.map(node => this.#forwardPorts(node)))
     } catch (error) {
       const { message, code } = error as NodeJS.ErrnoException

@@ -46,6 +46,12 @@ export const nodeCommands = (index: number, count: number, hasIpv6: boolean): st
     .map(other => `neighbour add ${hostAt(other)} lladdr ${macAt(other)} dev eth0 nud permanent`),
 ]
 
+/** Returns a shell script that divides TCP's shortest and longest wait for a retransmission, where the kernel has these settings. */
+export const fasterTcpScript = (factor: number): string =>
+  Object.entries({ tcp_rto_min_us: 200_000, tcp_rto_max_ms: 120_000 })
+    .map(([name, usual]) => `echo ${Math.ceil(usual / factor)} > /proc/sys/net/ipv4/${name} || true`)
+    .join('\n')
+
 /** The tunnel of the delay line. `gso_max_segs` makes the kernel split large packets into those of the wire before they enter it. */
 export const lineCommands = {
   gateway: [

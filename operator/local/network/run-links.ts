@@ -20,7 +20,12 @@ export interface RunLinks {
 }
 
 /** The caller must hold the claim on the testnet. @throws PreflightFailed when the faults cannot be injected, LocalError */
-export async function runLinks(folder: string, experiment: Experiment, facts: TestnetFacts): Promise<RunLinks> {
+export async function runLinks(
+  folder: string,
+  experiment: Experiment,
+  facts: TestnetFacts,
+  startsTogether: boolean,
+): Promise<RunLinks> {
   if (experiment.injector === 'userspace')
     throw new PreflightFailed([
       `\`injector: userspace\` is not possible, because the clients of ${facts.name} connect directly: remove that line, or ${USE_RELAYS}`,
@@ -31,9 +36,9 @@ export async function runLinks(folder: string, experiment: Experiment, facts: Te
   const agents = nodes.map(node => ({ node, primitives }))
   const { reasons } = chooseInjector('kernel', needed, agents)
   if (reasons.length > 0) throw new PreflightFailed([`${reasons.join('; ')}; ${USE_RELAYS}`])
-  const start = new CommonStart(needed.size)
-  const links = start.awaitedBy({
-    put: async (node, row) => void (await askNetwork(folder, 'put', { node, row, startsAt: start.of(row) })),
+  const start = startsTogether ? new CommonStart(needed.size) : undefined
+  const links: FaultStore<LinkRow> = {
+    put: async (node, row) => void (await askNetwork(folder, 'put', { node, row, startsAt: start?.of(row) })),
     end: (node, id) =>
       askNetwork(folder, 'end', { node, id }).catch(error => ({
         id,
@@ -42,8 +47,8 @@ export async function runLinks(folder: string, experiment: Experiment, facts: Te
         failure: `it is unknown whether the kernel had its rules until the end: ${reasonOf(error)}`,
       })),
     inForce: async () => [],
-  })
+  }
   const classes = [...needed.values()].flat().flatMap(row => row.classes)
   const needsNetem = classes.some(({ link, direction }) => primitivesFor(link, direction).includes('netem'))
-  return { links, usesDelayLine: hasDelayLine && needsNetem }
+  return { links: start?.awaitedBy(links) ?? links, usesDelayLine: hasDelayLine && needsNetem }
 }
