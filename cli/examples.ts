@@ -46,6 +46,7 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     example('trellis restart quickstart miner-0', 'for example after it could not start on a full disk'),
     example('trellis restart miner-0 --wipe', 'without its data, for example when that is damaged'),
   ],
+  save: [example('trellis save quickstart chain.tgz', 'save it, for `trellis up --from chain.tgz`')],
   fetch: [
     example('trellis fetch cometbft', 'CometBFT, for `chain.protocol: cometbft`'),
     example('trellis fetch cosmos', 'the example application for `chain.protocol: cosmos`'),

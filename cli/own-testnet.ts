@@ -30,7 +30,7 @@ export interface CommandContext {
   readonly interrupts: Interrupts
 }
 
-export interface OwnTestnet extends Pick<ProvisionOptions, 'timeLapse'> {
+export interface OwnTestnet extends Pick<ProvisionOptions, 'from' | 'timeLapse'> {
   readonly testnet: Testnet
   /** The file that describes it. */
   readonly file: string
@@ -43,7 +43,7 @@ export interface OwnTestnet extends Pick<ProvisionOptions, 'timeLapse'> {
  * but waits for `use` when that was called. Throws LocalError when the nodes do not get ready.
  */
 export async function withOwnTestnet(
-  { testnet, file, finalizing, timeLapse }: OwnTestnet,
+  { testnet, file, finalizing, from, timeLapse }: OwnTestnet,
   context: CommandContext,
   use: (local: LocalTestnet) => Promise<void>,
 ): Promise<void> {
@@ -60,6 +60,7 @@ export async function withOwnTestnet(
       testnet,
       file: resolve(file),
       ...programsOf(testnet, file, terminal.env),
+      from,
       timeLapse,
       signal: over.signal,
     })

@@ -18,6 +18,7 @@ import { addNodes } from './commands/nodes.ts'
 import { addOpen } from './commands/open.ts'
 import { addPlan } from './commands/plan.ts'
 import { addRestart } from './commands/restart.ts'
+import { addSave } from './commands/save.ts'
 import { addStatus } from './commands/status.ts'
 import { addUp } from './commands/up.ts'
 import { addVersion, version } from './commands/version.ts'
@@ -80,6 +81,7 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
   addEnv(program, terminal)
   addLogs(program, terminal)
   addRestart(program, terminal)
+  addSave(program, terminal)
   addWatch(program, terminal)
   addOpen(program, terminal)
   addPlan(program, terminal, setExit)
@@ -120,7 +122,7 @@ export function build(terminal: Terminal, setExit: SetExit): Command {
 const EXIT_CODES = 'Exit codes: 0 passed or done, 1 failed, 2 inconclusive, 3 usage, 130 interrupted'
 
 /** Commands that work only on this machine. */
-const localCommands: ReadonlySet<string> = new Set(['demo'])
+const localCommands: ReadonlySet<string> = new Set(['save', 'demo'])
 
 function* all(command: Command): Generator<Command> {
   yield command

@@ -24,17 +24,19 @@ export function readTestnetFile(
 ): TestnetFile {
   const { value: testnet, plain } = onlyKind<Testnet>(documents, file, 'Testnet', 'trellis chaos run')
   const { metadata, spec } = plain as TestnetFile['written']
-  if (name === undefined) return { testnet, written: { metadata, spec } }
+  return { testnet: renamed(testnet, name), written: { metadata: { ...metadata, ...(name && { name }) }, spec } }
+}
+
+/** Returns the testnet under this name, if one is given. @throws UsageError when it is not valid */
+export function renamed(testnet: Testnet, name: string | undefined): Testnet {
+  if (name === undefined) return testnet
   if (!testnetSchema.shape.metadata.shape.name.safeParse(name).success) {
     throw new UsageError(
       `--name ${JSON.stringify(name)} is not a valid testnet name`,
       'use at most 30 lowercase letters, digits and dashes',
     )
   }
-  return {
-    testnet: { ...testnet, metadata: { ...testnet.metadata, name } },
-    written: { metadata: { ...metadata, name }, spec },
-  }
+  return { ...testnet, metadata: { ...testnet.metadata, name } }
 }
 
 /** Throws UsageError when a document has a namespace, because testnets on this machine have none. */

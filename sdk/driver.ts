@@ -6,6 +6,7 @@ import type { PeerStatus } from '../api/observation.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { RunProgress } from '../chaos/runner/progress.ts'
 import type { RunResult } from '../chaos/runner/run.ts'
+import type { ProvisionOptions } from '../operator/local/provision.ts'
 import type { ExperimentFile, TestnetFile } from './documents.ts'
 import { UsageError } from './errors.ts'
 import type { TestnetAccess } from './model/access.ts'
@@ -29,6 +30,12 @@ export interface Driver {
   down(request: DownRequest, onProgress: (text: string) => void, signal: AbortSignal): Promise<string>
   /** Returns the sentence that says what was restarted. */
   restart(request: RestartRequest, onProgress: (text: string) => void, signal: AbortSignal): Promise<string>
+  /** Writes the data of all nodes into a new file at this absolute path, and returns the height of their head. */
+  save(
+    request: { readonly name: string; readonly path: string },
+    onProgress: (text: string) => void,
+    signal: AbortSignal,
+  ): Promise<{ readonly height: number }>
 
   /** Returns the document of a running testnet. */
   testnet(name: string): Promise<Testnet>
@@ -78,7 +85,8 @@ export interface StepListener {
   line(text: string): void
 }
 
-interface UpRequest extends TestnetFile {
+/** `from` and `timeLapse` are only for this machine. */
+interface UpRequest extends TestnetFile, Pick<ProvisionOptions, 'from' | 'timeLapse'> {
   /** Paths in the testnet are relative to this file. */
   readonly file: string
   readonly timeoutMs?: number | undefined

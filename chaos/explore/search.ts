@@ -87,13 +87,13 @@ async function tryDrawn(
 ): Promise<void> {
   const drawn = plan.draw(number)
   if (!drawn) return
-  let run = await site.run(drawn.candidate)
+  let run = await site.run(drawn.candidate, true)
   const observations = run.record && observe(run.record)
   const effective = observations ? effectiveFaults(observations) : []
   if (hiddenFailure(run)) {
     const reduced = effective.length > 0 ? site.check(withOnly(drawn, effective)) : ''
     run = await further.run(typeof reduced === 'string' ? drawn.candidate : reduced.candidate)
-  }
+  } else if (run.verdict.timeLapse && run.verdict.result === 'failed') run = await further.run(drawn.candidate)
   countRun(state, run.verdict)
   if (drawn.isReduced) state.reducedRuns++
   // An inconclusive run has tested nothing.

@@ -21,8 +21,8 @@ export interface SearchSite {
   /** Whether a run follows from its seed alone. */
   readonly isSimulated: boolean
   readonly check: CandidateCheck
-  /** Rejects only when the search must end. */
-  run(candidate: Candidate): Promise<TrialRun>
+  /** Rejects only when the search must end. With `mayHurry` it may use a time lapse. */
+  run(candidate: Candidate, mayHurry?: boolean): Promise<TrialRun>
   /** Whether so many runs like the last one, one after the other, still fit into the time limit. */
   hasTimeFor(runs: number): boolean
 }

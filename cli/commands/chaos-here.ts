@@ -7,8 +7,9 @@ import { UsageError } from '../../sdk/errors.ts'
 import { type ExperimentSite, experimentSiteOf, type PlannedRun } from '../../sdk/experiment-plan.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { acquireTestnet, checkWithoutCluster, planLocalRuns } from '../../sdk/local/run.ts'
+import { openSavedIfNamed } from '../../sdk/local/saved.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
-import { type CommandContext, withOwnTestnet } from '../own-testnet.ts'
+import { type CommandContext, type OwnTestnet, withOwnTestnet } from '../own-testnet.ts'
 import { stderrProgress } from '../progress.ts'
 import { runShown, warn } from '../run-experiment.ts'
 import type { Terminal } from '../terminal.ts'
@@ -18,6 +19,7 @@ import { checkReports, type ReportOptions, report, reportComparison } from './ch
 export interface RunHereOptions extends ReportOptions {
   /** A file, or the name of a testnet; the one that the experiment names when absent. */
   readonly on?: string
+  readonly from?: string
   readonly timeLapse?: number
 }
 
@@ -32,8 +34,12 @@ export async function runHere(
   const experiment = document.value
   checkWithoutCluster(document)
   const place = experimentSiteOf(options.on, experiment, terminal.env)
-  if (options.timeLapse && 'local' in place)
-    throw new UsageError('--time-lapse needs a testnet that is started for the run', 'name its file with --on')
+  const start = { timeLapse: options.timeLapse, from: await openSavedIfNamed(options.from) }
+  if ((start.timeLapse || start.from) && 'local' in place)
+    throw new UsageError(
+      `${start.from ? '--from' : '--time-lapse'} needs a testnet that is started for the run`,
+      'name its file with --on',
+    )
   const runs = planLocalRuns(document, file, place, terminal.env)
   const { matrix } = experiment.spec
   checkReports(matrix && options.record ? { ...options, record: numbered(options.record, 1) } : options)
@@ -45,7 +51,7 @@ export async function runHere(
     ),
   )
   const context = { progress, terminal, interrupts }
-  const stages = stagesOf(place, experiment, runs, options, context)
+  const stages = stagesOf(place, experiment, runs, start, context)
   try {
     if (matrix) {
       const comparison = await runMatrix(experiment, stages, options, context)
@@ -77,14 +83,14 @@ function stagesOf(
   place: ExperimentSite,
   experiment: ChaosExperiment,
   runs: readonly PlannedRun[],
-  { timeLapse }: RunHereOptions,
+  start: Pick<OwnTestnet, 'from' | 'timeLapse'>,
   context: CommandContext,
 ): TestnetRuns[] {
   if ('local' in place) return [{ runs, on: use => inTurn(place.local, experiment, context, use) }]
   return [...new Set(runs.map(({ testnet }) => testnet))].map(testnet => {
     const its = runs.filter(run => run.testnet === testnet)
     const finalizing = its.every(run => run.experiment.spec.steadyState.finalizing !== false)
-    return { runs: its, on: use => withOwnTestnet({ testnet, file: place.file, finalizing, timeLapse }, context, use) }
+    return { runs: its, on: use => withOwnTestnet({ testnet, file: place.file, finalizing, ...start }, context, use) }
   })
 }
 

@@ -1,6 +1,6 @@
 // trellis chaos run FILE: breaks a testnet, heals it, judges it. trellis chaos abort: ends an experiment.
 // The other commands of `chaos` have their own files.
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { MAX_SIMULATOR_PROCESSES } from '../../api/simulation-job.ts'
 import { LEASE_MS } from '../../chaos/runner/fault.ts'
 import { abortExperiment, claimed } from '../../operator/local/experiment-claim.ts'
@@ -31,6 +31,11 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
       'use this testnet: a file, which is started for the run, or the name of one on this machine',
     )
     .addOption(timeLapseOption("run other projects' clients so many times as fast; needs --on with a file"))
+    .addOption(
+      new Option('--from <saved>', 'begin with the chain that `trellis save` wrote; needs --on with a file').conflicts(
+        'simulated',
+      ),
+    )
     .option('--simulated', 'run the nodes in virtual time; the same seed gives the same run')
     .option('--seed <seed>', 'seed of all random choices of a simulated run')
     .option('--seeds <count>', 'simulate this many runs with different seeds, and compare them', numberFrom(1))
@@ -59,7 +64,11 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
           await runHere(file, options, terminal, setExit)
           return
         }
-        for (const [flag, value] of Object.entries({ on: options.on, 'time-lapse': options.timeLapse }))
+        for (const [flag, value] of Object.entries({
+          on: options.on,
+          from: options.from,
+          'time-lapse': options.timeLapse,
+        }))
           if (value !== undefined) throw new UsageError(`--${flag} works only on this machine`, 'leave it out')
         const { runInCluster } = await import('./chaos-in-cluster.ts')
         await runInCluster(file, options, cluster, terminal, setExit)

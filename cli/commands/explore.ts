@@ -16,7 +16,7 @@ import { encode, outputOption } from '../output.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
 import { checkReports, linesFor, type ReportOptions, writeReport } from './chaos-reports.ts'
-import { numberFrom } from './numbers.ts'
+import { numberFrom, timeLapseOption } from './numbers.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
 
 /** Between two lines of progress in a log. */
@@ -35,6 +35,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
     .option('--timers <times>', 'timeouts of your client, such as 20s,2m; some faults end around them', text =>
       text.split(',').map(parseTime),
     )
+    .addOption(timeLapseOption('search so many times as fast, and repeat each failure in true time'))
     .option('--runs <count>', 'end after drawing this many experiments', numberFrom(1))
     .option('--finds <count>', 'end with this many finds; 10 by default', numberFrom(1))
     .option('--seed <seed>', 'the same seed and options draw the same experiments; a new one by default')
@@ -96,6 +97,7 @@ const addSearchOptions = (command: Command, time: string, folder: string): Comma
         'runs at a time; by default as many as the cores carry, or 2 in a cluster',
         numberFrom(1),
       )
+      .option('--from <saved>', 'begin each run with the chain that `trellis save` wrote')
       .option('--out <folder>', `where the finds and the state of the search go; ${folder}/ by default`)
       .option('--resume', 'continue the search in that folder')
       .option('--report-json <file>', 'write the result as JSON')

@@ -8,11 +8,13 @@ import { readyTimeoutMs } from '../../operator/local/ready-timeout.ts'
 import { cannotRun, type TestnetRecord } from '../../operator/local/record.ts'
 import { rootOfStateFolders, targetsFile } from '../../operator/local/state-folder.ts'
 import { supervise } from '../../operator/local/supervise.ts'
-import { assertNoNamespace, readTestnet } from '../../sdk/documents.ts'
+import { assertNoNamespace, readTestnet, renamed } from '../../sdk/documents.ts'
+import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { localAccess } from '../../sdk/local/access.ts'
 import { observeNodes } from '../../sdk/local/node-status.ts'
 import { programsOf } from '../../sdk/local/programs.ts'
+import { openSavedIfNamed } from '../../sdk/local/saved.ts'
 import { runDetached } from '../../sdk/local/up.ts'
 import { nodeRows } from '../../sdk/model/node-rows.ts'
 import { nodeTroubles } from '../../sdk/model/node-troubles.ts'
@@ -32,32 +34,40 @@ interface UpOptions extends PlaceOptions {
   readonly detach?: boolean
   readonly open?: boolean
   readonly name?: string
+  readonly from?: string
   readonly timeout?: number
   readonly forceConflicts?: boolean
 }
 
 export function addUp(program: Command, terminal: Terminal, setExit: SetExit): void {
-  addPlaceOptions(program.command('up <file>').description('run a Testnet on this machine or in a cluster'))
+  addPlaceOptions(program.command('up [file]').description('run a Testnet on this machine or in a cluster'))
     .option(
       '-d, --detach',
       'return once all nodes are ready (in a cluster: immediately); the testnet runs until `trellis down`',
     )
     .addOption(new Option('--open', 'show it in the browser once it is ready, until Ctrl-C').conflicts('detach'))
     .option('--name <name>', 'run it under another name')
+    .option('--from <saved>', 'begin with the chain that `trellis save` wrote; without a file, also with its Testnet')
     .option('--timeout <seconds>', 'how long to wait until all nodes are ready', parseSeconds)
     .option('--force-conflicts', 'take over fields that another field manager set (in a cluster)')
-    .action((file: string, options: UpOptions) => up(file, options, terminal, setExit))
+    .action((file: string | undefined, options: UpOptions) => up(file, options, terminal, setExit))
 }
 
-async function up(file: string, options: UpOptions, terminal: Terminal, setExit: SetExit): Promise<void> {
+async function up(named: string | undefined, options: UpOptions, terminal: Terminal, setExit: SetExit): Promise<void> {
+  const from = await openSavedIfNamed(options.from)
+  const file = named ?? from?.manifest.file
+  if (file === undefined)
+    throw new UsageError("missing required argument 'file'", 'name a Testnet, or a saved one with --from')
   const cluster = await clusterOf(options, terminal)
   if (cluster) {
+    if (from) throw new UsageError('--from works only on this machine', 'leave it out')
     const { upInCluster } = await import('./up-in-cluster.ts')
     const { name, namespace } = await upInCluster(file, options, cluster, terminal)
     if (options.open) await openTestnet(name, { ...options, namespace }, terminal)
     return
   }
-  const testnet = readTestnet(file, options.name)
+  const testnet =
+    from && named === undefined ? renamed(from.manifest.testnet, options.name) : readTestnet(file, options.name)
   assertNoNamespace(testnet)
   const { name } = testnet.metadata
   const root = rootOfStateFolders(terminal.env)
@@ -69,10 +79,11 @@ async function up(file: string, options: UpOptions, terminal: Terminal, setExit:
   const ended = new AbortController()
   let provisioned: ProvisionedTestnet | undefined
   try {
-    const request = { root, testnet, file: resolve(file), ...programs, signal: interrupts.stop }
+    const request = { root, testnet, file: resolve(file), ...programs, from, signal: interrupts.stop }
     provisioned = await provision(request, text => progress.line(text))
     const { folder } = provisioned
     if (provisioned.resumed) progress.line(`${name} continues from the data in ${folder}`)
+    if (from) progress.line(`${name} continues from height ${from.manifest.height} of ${options.from}`)
     const timeoutMs = options.timeout ?? readyTimeoutMs(testnet)
     const starting = (record: TestnetRecord): void => progress.update(startLine(record))
     const reported = new Map<string, string>()

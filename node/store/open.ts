@@ -5,7 +5,7 @@ import type { Log } from '../observe/log.ts'
 import { restoreChain, restoreHeaders } from './restore.ts'
 import { Store } from './store.ts'
 import { StoreError } from './store-error.ts'
-import { markDamaged, wipeIfAsked } from './wipe.ts'
+import { forgetPeersIfMoved, markDamaged, wipeIfAsked } from './wipe.ts'
 
 export interface OpenOptions {
   readonly config: Pick<NodeConfig, 'dataDir' | 'genesis' | 'role' | 'keys'>
@@ -37,6 +37,7 @@ async function open({ config, log, onFailure }: OpenOptions): Promise<{ store: S
   if (await wipeIfAsked(config.dataDir, genesisHash)) log.info('starting without its chain, as requested')
   const store = await Store.open(config.dataDir, genesisHash, onFailure)
   try {
+    await forgetPeersIfMoved(config.dataDir, store)
     return { store, chain: await (config.role === 'light' ? restoreHeaders : restoreChain)(config.genesis, store) }
   } catch (error) {
     await store.close()

@@ -2,7 +2,7 @@
 import { access, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
-import { WIPE_FILE } from '../../api/wipe.ts'
+import { MOVED_FILE, WIPE_FILE } from '../../api/wipe.ts'
 import type { Hash } from '../chain/types.ts'
 import { Seal } from './seal.ts'
 import { Store } from './store.ts'
@@ -31,6 +31,14 @@ export async function wipeIfAsked(directory: string, genesis: Hash): Promise<boo
   } catch (error) {
     throw storeErrorOf(directory, error) ?? error
   }
+}
+
+/** Empties the address book of a store that was restored from a saved testnet. Throws StoreError. */
+export async function forgetPeersIfMoved(directory: string, store: Store): Promise<void> {
+  const request = join(directory, MOVED_FILE)
+  if (!(await exists(request))) return
+  await store.setSlot('address-book', new Uint8Array(), { sync: true })
+  await rm(request, { force: true })
 }
 
 const exists = (path: string): Promise<boolean> =>

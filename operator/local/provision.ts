@@ -1,6 +1,7 @@
 // Prepares a testnet's folder for its supervisor: claims the name, chooses addresses and writes the configurations.
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
 import { joinTimeOf } from '../../api/join-time.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import { milliCores } from '../../api/quantity.ts'
@@ -9,6 +10,7 @@ import { milliseconds } from '../../api/units.ts'
 import { identities } from '../identities.ts'
 import { clientPorts } from '../testnet/companion-config.ts'
 import { expand } from '../testnet/expand.ts'
+import { CHAIN_ID_ANNOTATION } from '../testnet/genesis.ts'
 import { processConfigs } from '../testnet/process-configs.ts'
 import type { ExpandedTestnet, NodeSpec } from '../testnet/spec.ts'
 import { withAddressLock } from './address-lock.ts'
@@ -20,6 +22,8 @@ import { chooseNetwork } from './network/choice.ts'
 import { placesOf } from './places.ts'
 import { identityOf } from './process-identity.ts'
 import { type NodeAddress, type TestnetRecord, writeRecord } from './record.ts'
+import type { SavedFile } from './saved/archive.ts'
+import { continuing, whyOtherChain } from './saved/manifest.ts'
 import { setUp } from './setup.ts'
 import { claimFolder, discardUnused, keepFromNowOn, makeRoot, nodeConfigFile, testnetFolder } from './state-folder.ts'
 import { endOrphans, leaveStopped } from './stop-testnet.ts'
@@ -35,6 +39,8 @@ export interface ProvisionOptions {
   readonly program: readonly string[]
   /** A command of a client of another project with absolute paths. Throws when its program is missing. */
   readonly clientCommand: (node: NodeSpec, command: readonly string[]) => string[]
+  /** The saved testnet whose data the nodes begin with. */
+  readonly from?: SavedFile | undefined
   /** The factor by which the clients' clocks run faster. */
   readonly timeLapse?: number | undefined
   /** Ends the setup of the clients. */
@@ -53,9 +59,10 @@ export interface ProvisionedTestnet {
  * run left, and reports that to `progress`.
  */
 export async function provision(
-  { root, testnet, file, program, clientCommand, timeLapse, signal }: ProvisionOptions,
+  { root, testnet: given, file, program, clientCommand, from, timeLapse, signal }: ProvisionOptions,
   progress: (text: string) => void = () => {},
 ): Promise<ProvisionedTestnet> {
+  const testnet = withSavedIdentity(root, given, from)
   const { name } = testnet.metadata
   if (testnet.spec.suspend) {
     throw new LocalError(
@@ -75,6 +82,7 @@ export async function provision(
   const folder = testnetFolder(root, name)
   const { resumed, kept, record } = await withAddressLock(root, async () => {
     const resumed = !claimFolder(root, name)
+    if (resumed && from) throw hasData(name, from)
     // Checked again, because another `up` may have been first.
     const kept = resumed ? usable(root, testnet)?.record : undefined
     if (resumed) keepFromNowOn(folder)
@@ -85,16 +93,57 @@ export async function provision(
       })
       const chosen = place(recordOf(testnet, expanded, addresses, file, program, kept))
       if (timeLapse) chosen.timeLapse = { factor: timeLapse, origin: chosen.createdAt }
+      if (from) {
+        const { nodes, block } = from.manifest
+        chosen.restored = {
+          path: from.path,
+          block,
+          nodes: names.filter(each => nodes.some(node => node.name === each)),
+        }
+        // A node that has joined once stays joined.
+        for (const node of chosen.nodes) if (chosen.restored.nodes.includes(node.name)) delete node.joins
+      }
       writeRecord(folder, chosen)
       return chosen
     })
     return { resumed, kept, record }
   })
   return await orAsBefore(folder, kept, async () => {
-    await setUp(writeConfigs(folder, expanded, record, clientCommand), signal)
+    if (from) await (await import('./saved/restore.ts')).restoreData(from, folder, record)
+    const configs = writeConfigs(folder, expanded, record, clientCommand)
+    if (
+      from &&
+      expanded.protocol !== 'trellis' &&
+      !configs.some(config => 'genesisHash' in config && config.genesisHash === from.manifest.genesis)
+    )
+      throw otherChain(from, 'the saved chain has another genesis file')
+    await setUp(configs, signal)
     return { folder, record, resumed }
   })
 }
+
+/** Returns the testnet as the saved chain needs it, from which it starts now or has started once. Throws LocalError. */
+function withSavedIdentity(root: string, testnet: Testnet, from: SavedFile | undefined): Testnet {
+  const found = findTestnet(root, testnet.metadata.name)
+  if (!from) {
+    const kept = found?.record?.testnet as Testnet | undefined
+    return kept?.metadata.annotations?.[CHAIN_ID_ANNOTATION] ? continuing(testnet, kept) : testnet
+  }
+  const why = whyOtherChain(testnet, from.manifest)
+  if (why) throw otherChain(from, why)
+  if (found) throw hasData(found.name, from)
+  return continuing(testnet, from.manifest.testnet)
+}
+
+const otherChain = ({ path, manifest }: SavedFile, why: string): LocalError =>
+  new LocalError('other-spec', `${path}: ${why}`, `use the Testnet that it was saved from, ${manifest.file}`)
+
+const hasData = (name: string, { path }: SavedFile): LocalError =>
+  new LocalError(
+    'name-in-use',
+    `testnet ${name} exists, and ${path} would overwrite its data`,
+    `${downAdvice(name)}; --name NAME starts this one under another name`,
+  )
 
 /** Runs `work`. If it fails, restores the claimed folder: with the record of kept data, or by removing it. */
 async function orAsBefore<T>(folder: string, kept: TestnetRecord | undefined, work: () => Promise<T>): Promise<T> {
@@ -123,7 +172,7 @@ function usable(root: string, testnet: Testnet): LocalTestnet | undefined {
       `${downAdvice(name)}; --name NAME starts this one under another name`,
     )
   }
-  if (record && JSON.stringify(record.testnet) !== JSON.stringify(testnet)) {
+  if (record && !isDeepStrictEqual(record.testnet, JSON.parse(JSON.stringify(testnet)))) {
     throw new LocalError(
       'other-spec',
       `${found.folder} keeps the data of another chain: a different Testnet with the name ${name}, from ${record.file}`,

@@ -93,6 +93,10 @@ const record = z.object({
   endsAt: z.number().optional(),
   /** The nodes and `joins` count in the time of the chain. All other times here are true. */
   timeLapse: z.object({ factor: z.int(), origin: z.number() }).optional(),
+  /** These nodes have just got their data from the file of a saved testnet, and must have its block. */
+  restored: z
+    .object({ path: z.string(), nodes: z.array(z.string()), block: z.object({ height: z.int(), hash: z.string() }) })
+    .optional(),
   genesisTime: z.number(),
   chain: z.object({
     blockIntervalMs: z.number(),

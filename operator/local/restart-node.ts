@@ -25,11 +25,12 @@ export interface NodeRestart {
  * @throws LocalError when an experiment runs on the testnet, or with the reason why the node does not get ready
  */
 export async function restartNode(
-  { folder, name, standing, record }: LocalTestnet,
+  testnet: LocalTestnet,
   node: string,
   { wipe, force }: NodeRestart,
   signal: AbortSignal,
 ): Promise<void> {
+  const { folder, name, standing, record } = testnet
   if (standing !== 'running')
     throw new LocalError('not-running', `testnet ${name} does not run`, upAdvice({ file: 'FILE', ...record, name }))
   const running = force ? undefined : claimed(folder)
@@ -40,6 +41,15 @@ export async function restartNode(
       `wait for it, end it with \`trellis chaos abort ${name}\`, or add --force`,
     )
   await controlNode(folder, node, 'restart', { wipe, byHand: true })
+  await awaitReady(testnet, node, signal)
+}
+
+/** Resolves when a node that was started again is ready. @throws LocalError with the reason why it does not get ready */
+export async function awaitReady(
+  { folder, name, record }: LocalTestnet,
+  node: string,
+  signal: AbortSignal,
+): Promise<void> {
   const withinMs = Math.max(READY_WITHIN_MS, record ? readyTimeoutMs(record.testnet as Testnet) : 0)
   const deadline = Date.now() + withinMs
   for (;;) {

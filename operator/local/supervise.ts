@@ -59,6 +59,8 @@ export async function supervise(options: SuperviseOptions): Promise<'signal' | '
   const lost = new AbortController()
   const ended = AbortSignal.any([stop, requested.signal, timeUp.signal, lost.signal])
   let failure: unknown
+  // Restored data that were never checked must not be resumed. Their file still has them.
+  let isUnproven = record.restored !== undefined
   try {
     await network?.build(record)
     void network?.ended.then(why => lost.abort(networkLost(record, why)))
@@ -70,6 +72,8 @@ export async function supervise(options: SuperviseOptions): Promise<'signal' | '
     // The addresses do not change while a supervisor runs.
     writeTargets(folder, scrapeTargets(supervisor.record, metrics.port))
     await supervisor.ready(options.readyTimeoutMs, ended)
+    if (record.restored) await (await import('./saved/restore.ts')).checkRestored(folder, supervisor.record, ended)
+    isUnproven = false
     options.onReady?.(supervisor.record)
     void awaitJoins(supervisor, ended)
     if (!ended.aborted) await new Promise(resolve => ended.addEventListener('abort', resolve, { once: true }))
@@ -83,7 +87,7 @@ export async function supervise(options: SuperviseOptions): Promise<'signal' | '
   await metrics?.close()
   await network?.stop()
   const by = requested.signal.aborted ? 'request' : timeUp.signal.aborted && !stop.aborted ? 'ttl' : 'signal'
-  if (by === 'ttl' && failure === undefined) deleteTestnet(folder)
+  if ((by === 'ttl' && failure === undefined) || (isUnproven && by !== 'request')) deleteTestnet(folder)
   else if (by === 'request' || !discardUnused(folder)) leaveStopped(folder, supervisor.record)
   if (failure !== undefined) throw failure
   return by

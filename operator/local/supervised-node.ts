@@ -37,8 +37,9 @@ const MAX_REASON_CHARS = 300
 /**
  * kill: SIGKILL; the node stays down until `start`, or `revive`, which only starts killed nodes. restart: clean end, then
  * start. restore: the same for a node that runs another build, which then runs its own. pause, resume: SIGSTOP, SIGCONT.
+ * halt: a kill with a clean end.
  */
-export const nodeActions = ['kill', 'start', 'revive', 'restart', 'restore', 'pause', 'resume'] as const
+export const nodeActions = ['kill', 'halt', 'start', 'revive', 'restart', 'restore', 'pause', 'resume'] as const
 export type NodeAction = (typeof nodeActions)[number]
 
 export interface ActionOptions {
@@ -178,9 +179,10 @@ export class SupervisedNode {
     const pid = this.#child?.pid ?? null
     switch (action) {
       case 'kill':
+      case 'halt':
         this.#wanted = 'killed'
         clearTimeout(this.#timer)
-        await this.#end(true)
+        await this.#end(action === 'kill')
         this.#update({ state: 'killed', reason: undefined })
         this.#undoAt(until, 'revive')
         if (wipe) this.#wipe()

@@ -98,7 +98,7 @@ export function companionConfigs(
   }
   const senders = nodes.filter(({ load }) => load)
   const chain = {
-    id: testnet,
+    id: genesis.chainId,
     genesisTime: genesis.time,
     blockIntervalMs: genesis.blockIntervalMs,
     maxBlockBytes: genesis.maxBlockBytes,

@@ -4,6 +4,7 @@ import { fill } from '../../api/placeholders.ts'
 import { APPLICATION_ACCOUNTS, CANARY_ACCOUNTS, seedOf, type Testnet } from '../../api/testnet.ts'
 import { apiPassword, portsIn } from '../../clients/presets/endpoints.ts'
 import { clientOf } from './expand.ts'
+import { chainIdOf } from './genesis.ts'
 import { derive } from './identity.ts'
 
 /** Where the ports of a node are reached. */
@@ -43,7 +44,7 @@ export function nodeEndpoints(testnet: Testnet, node: EndpointNode, { host, http
 export async function chainAccess(testnet: Testnet, reported: ChainParameters): Promise<ChainAccess> {
   const { name } = testnet.metadata
   const client = groupClient(testnet, { group: testnet.spec.groups[0]!.name })
-  const { chainId = client?.chainId ?? name, ...parameters } = reported
+  const { chainId = client?.chainId ?? chainIdOf(testnet), ...parameters } = reported
   const accounts = client ? ((await client.accounts?.(reported)) ?? []) : ownAccounts(testnet)
   return { testnet: name, chainId, parameters, accounts }
 }

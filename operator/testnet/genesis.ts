@@ -4,11 +4,16 @@ import { consensusOf, protocolOf, type Testnet } from '../../api/testnet.ts'
 import { byteCount, fractionParts, milliseconds } from '../../api/units.ts'
 import { chainPromises } from './promises.ts'
 
+/** A testnet that was restored under another name has the id of the saved chain there. */
+export const CHAIN_ID_ANNOTATION = 'trellis.dev/chain-id'
+
+export const chainIdOf = ({ metadata }: Testnet): string => metadata.annotations?.[CHAIN_ID_ANNOTATION] ?? metadata.name
+
 export function genesisOf(testnet: Testnet, validators: Genesis['validators'], funded: readonly string[]): Genesis {
   const { blockInterval, finality, genesis, maxBlockBytes } = testnet.spec.chain
   const { consensus = consensusOf(testnet.spec.network.stack) } = testnet.spec.chain
   return {
-    chainId: testnet.metadata.name,
+    chainId: chainIdOf(testnet),
     time: Date.parse(genesis.time),
     ...(consensus === 'dag' && { consensus }),
     ...(testnet.spec.chain.execution && { execution: true }),

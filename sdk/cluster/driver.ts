@@ -87,6 +87,9 @@ export function clusterDriver(
       await takeDownTestnet(cluster, testnet, timeoutMs, onProgress, stop)
       return `${testnet.metadata.name} is down`
     },
+    save: async () => {
+      throw new UsageError('only a testnet on this machine can be saved', 'in a cluster take snapshots of its volumes')
+    },
     restart: async ({ names: [first, second], wipe, force }, _onProgress, stop) => {
       if (wipe)
         throw new UsageError(

@@ -58,7 +58,9 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   const mayReduce = settings.simulated === true && settings.limits === undefined
   const timersMs = [
     ...timers.map(milliseconds),
-    ...timersOf(testnet).filter(ms => settings.simulated || ms <= LONGEST_FAULT_SHARE * limitMs),
+    ...timersOf(testnet).filter(
+      ms => settings.simulated || ms <= LONGEST_FAULT_SHARE * limitMs * (settings.timeLapse ?? 1),
+    ),
   ]
   const spaceOf = (variant: WrittenTestnet): SearchSpace | undefined => {
     const expanded = expandWritten(variant)
@@ -132,6 +134,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       '--faults': wanted,
       '--vary': settings.vary,
       '--timers': settings.timers,
+      '--time-lapse': settings.timeLapse,
       '--limits': settings.limits && limits.spec,
     },
     check,

@@ -50,7 +50,12 @@ export class SearchFolder {
 
   constructor(path: string, subject: SearchSubject, settings: CommonSettings, origins: Origins) {
     this.#path = path
-    this.#subject = { ...subject, '--simulated': settings.simulated === true, '--context': Boolean(settings.cluster) }
+    this.#subject = {
+      ...subject,
+      '--simulated': settings.simulated === true,
+      '--context': Boolean(settings.cluster),
+      '--from': settings.from && resolve(settings.from),
+    }
     this.#settings = settings
     this.#origins = origins
   }
@@ -124,9 +129,9 @@ export class SearchFolder {
 
   #commandIn(folder: string): string {
     const [testnet, experiment] = [join(folder, 'testnet.yaml'), join(folder, 'experiment.yaml')]
-    const { cluster, simulated } = this.#settings
-    if (!cluster)
-      return shellLine(PROGRAM, 'chaos', 'run', experiment, '--on', testnet, ...(simulated ? ['--simulated'] : []))
+    const { cluster, simulated, from } = this.#settings
+    const start = simulated ? ['--simulated'] : from ? ['--from', resolve(from)] : []
+    if (!cluster) return shellLine(PROGRAM, 'chaos', 'run', experiment, '--on', testnet, ...start)
     const chosen = Object.entries(cluster).flatMap(([flag, value]) => (value ? [`--${flag}`, value] : []))
     const flags = chosen.length > 0 ? chosen : ['--context']
     return `${shellLine(PROGRAM, 'up', testnet, ...flags)} && ${shellLine(PROGRAM, 'chaos', 'run', experiment, ...flags)}`

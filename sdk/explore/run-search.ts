@@ -16,10 +16,12 @@ import { overloadOf } from '../../chaos/report/outcome.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { age, plural, span } from '../../foundation/format.ts'
 import { truncated } from '../../foundation/truncated.ts'
+import { whyOtherChain } from '../../operator/local/saved/manifest.ts'
 import { placements } from '../../operator/testnet/expand.ts'
 import type { StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
-import { planCandidate } from './check.ts'
+import { openSavedIfNamed } from '../local/saved.ts'
+import { expandWritten, planCandidate } from './check.ts'
 import { Concurrency, readMachine } from './concurrency.ts'
 import { SearchFolder, type SearchSubject } from './folder.ts'
 import type { Origins } from './paths.ts'
@@ -71,13 +73,16 @@ async function searchInFolder(
   progress: StepListener,
   stop: AbortSignal,
 ): Promise<SearchReport> {
-  const { settings, origins, limitMs, check } = request
+  const { settings, origins, limitMs } = request
+  const check = await withSavedChain(request)
   const trials = settings.simulated ? simulatedTrials() : realTrials(settings, origins)
   const folder = new SearchFolder(settings.out, request.subject, settings, origins)
   const state = folder.open(request.seed)
   const plan = request.planOf(state)
   const fixedJobs = settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated && availableParallelism())
-  const concurrency = new Concurrency(placements(request.testnet).filter(node => !isTwin(node)).length)
+  const concurrency = new Concurrency(
+    placements(request.testnet).filter(node => !isTwin(node)).length * (settings.timeLapse ?? 1),
+  )
   const jobs = (): number => fixedJobs || concurrency.jobs
   const [began, secondsBefore] = [performance.now(), state.seconds]
   const leftMs = (): number => limitMs - (performance.now() - began)
@@ -99,14 +104,14 @@ async function searchInFolder(
     cutShort = `${unsteady} runs in a row could not begin: ${verdict.reason}`
     ended.abort()
   }
-  const run = (candidate: Candidate): Promise<TrialRun> => {
+  const run = (candidate: Candidate, mayHurry = false): Promise<TrialRun> => {
     const trial = limit(async () => {
       signal.throwIfAborted()
       const planned = planCandidate(candidate, settings)
       if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
       const start = readMachine()
       const end = concurrency.begin(start)
-      const result = await trials.run(planned, signal)
+      const result = await trials.run(planned, signal, mayHurry)
       end(readMachine(), overloadOf(result.verdict) !== undefined)
       if (limit.concurrency !== jobs()) progress.line(`now ${plural(jobs(), 'run')} at a time`)
       limit.concurrency = jobs()
@@ -160,6 +165,20 @@ async function searchInFolder(
     cutShort,
     placeOf: folder.placeOf,
   })
+}
+
+/** Returns the check of the request, which also refuses a smaller testnet that the saved chain does not fit. @throws UsageError */
+async function withSavedChain({ settings, testnet, check }: SearchRequest): Promise<CandidateCheck> {
+  const saved = await openSavedIfNamed(settings.from)
+  if (!saved) return check
+  const why = whyOtherChain(testnet, saved.manifest)
+  if (why) throw new UsageError(`${saved.path}: ${why}`, 'save this testnet, or leave out --from')
+  return candidate => {
+    const expanded = expandWritten(candidate.testnet)
+    return typeof expanded === 'string'
+      ? expanded
+      : (whyOtherChain(expanded.testnet, saved.manifest) ?? check(candidate))
+  }
 }
 
 /** `12 runs, 1 find, 7m left | shrinking 1-end: 2 faults` */

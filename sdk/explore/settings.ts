@@ -6,9 +6,10 @@ import { searchKinds } from '../../api/search.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { duration } from '../../api/units.ts'
 import type { WrittenTestnet } from '../../chaos/explore/candidate.ts'
+import { checkTimeLapse } from '../../operator/local/time-lapse.ts'
 import { assertNoNamespace, readTestnetFile } from '../documents.ts'
 import { UsageError } from '../errors.ts'
-import { checkArguments, hostSettingsSchema, readHostInput } from '../host/inputs.ts'
+import { checkArguments, checkLocalSettings, hostSettingsSchema, readHostInput } from '../host/inputs.ts'
 import type { HostInput, SearchSettings } from '../library/protocol.ts'
 import { assertSimulated } from '../simulated/driver.ts'
 
@@ -16,7 +17,7 @@ const MAX_JOBS = 256
 const MAX_FINDS = 100
 const MAX_VARIED = 16
 
-export const shrinkSettingsSchema = hostSettingsSchema.pick({ cluster: true }).extend({
+export const shrinkSettingsSchema = hostSettingsSchema.pick({ cluster: true, from: true }).extend({
   for: duration({ min: '1s', max: '336h' }).optional(),
   simulated: z.boolean().optional(),
   out: z.string().min(1).optional(),
@@ -42,12 +43,13 @@ export const exploreSettingsSchema = shrinkSettingsSchema.extend({
     .array(duration({ min: '1s', max: '1h' }))
     .max(16)
     .optional(),
+  timeLapse: hostSettingsSchema.shape.timeLapse,
   runs: z.int().min(1).optional(),
   finds: z.int().min(1).max(MAX_FINDS).optional(),
 })
 
 export type ExploreSettings = z.infer<typeof exploreSettingsSchema>
-export type CommonSettings = z.infer<typeof shrinkSettingsSchema>
+export type CommonSettings = z.infer<typeof shrinkSettingsSchema> & Pick<ExploreSettings, 'timeLapse'>
 
 export interface SearchedTestnet {
   readonly testnet: Testnet
@@ -69,6 +71,8 @@ export function readSearch<Settings extends CommonSettings>(
   const { testnet, written } = readTestnetFile(file, undefined, documents)
   if (settings.simulated && settings.cluster)
     throw new UsageError('a simulated search works only on this machine', 'leave out the cluster', 'invalid-input')
+  checkLocalSettings(settings)
+  if (settings.timeLapse) checkTimeLapse(testnet)
   if (settings.simulated) assertSimulated(testnet)
   if (!settings.cluster) assertNoNamespace(testnet)
   const { apiVersion, kind } = testnet

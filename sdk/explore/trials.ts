@@ -1,8 +1,11 @@
 // Runs one candidate on a testnet of its own: in a simulator, or through the library on this machine or in a cluster.
+
+import { needsTrueTime } from '../../api/fault-actions.ts'
 import { seedOf } from '../../api/testnet.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
+import { NOT_FOLLOWING } from '../../chaos/runner/preflight.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { SimulationCrashed, Simulator } from '../../operator/local/simulator.ts'
@@ -15,7 +18,7 @@ import { type Origins, withPaths } from './paths.ts'
 import type { CommonSettings } from './settings.ts'
 
 /** A simulation reports its progress five times a second. */
-const SILENT_SIMULATOR_MS = 120_000
+const SILENT_SECONDS = 120
 const HUNG = 'the simulation hung: virtual time stood still, as it does when a node loops forever'
 const LOG_LINES = 2_000
 const MAX_LOGGED_NODES = 32
@@ -25,7 +28,7 @@ const BACKSTOP_TTL = '6h'
 
 export interface Trials {
   /** A run that cannot begin or is lost is inconclusive. Rejects with the signal's reason, or when no run can work. */
-  run(planned: PlannedCandidate, signal: AbortSignal): Promise<TrialRun>
+  run(planned: PlannedCandidate, signal: AbortSignal, mayHurry: boolean): Promise<TrialRun>
   close(): void
 }
 
@@ -50,10 +53,14 @@ export function simulatedTrials(): Trials {
     async run({ candidate, documents }, signal) {
       const simulator = idle.pop() ?? new Simulator(script)
       const silent = new AbortController()
-      const watchdog = setTimeout(() => silent.abort(), SILENT_SIMULATOR_MS)
+      // In ticks, because a search that was suspended has not waited for its simulator.
+      let ticks = 0
+      const watchdog = setInterval(() => ++ticks >= SILENT_SECONDS && silent.abort(), 1_000)
       try {
         const job = { ...documents, seed: seedOf(documents.testnet), processes: 1 }
-        const record = await simulator.run(job, AbortSignal.any([signal, silent.signal]), () => watchdog.refresh())
+        const record = await simulator.run(job, AbortSignal.any([signal, silent.signal]), () => {
+          ticks = 0
+        })
         return { candidate, record, verdict: judge(record) }
       } catch (error) {
         signal.throwIfAborted()
@@ -67,7 +74,7 @@ export function simulatedTrials(): Trials {
         const reason = `the simulation crashed: ${lines.slice(lines.findLastIndex(line => line.endsWith('}')) + 1).join(' ')}`
         return { ...withoutRecord(candidate, { result: 'failed', reason, fidelity }), logs: { nodes: lines } }
       } finally {
-        clearTimeout(watchdog)
+        clearInterval(watchdog)
         idle.push(simulator)
       }
     },
@@ -78,16 +85,17 @@ export function simulatedTrials(): Trials {
 }
 
 /** Each run has its own host process, which removes the testnet even when this process is killed. */
-export function realTrials({ cluster }: CommonSettings, origins: Origins): Trials {
+export function realTrials({ cluster, from, timeLapse: factor }: CommonSettings, origins: Origins): Trials {
   let hasStarted = false
   return {
-    async run({ candidate }, signal) {
+    async run({ candidate, faults }, signal, mayHurry) {
+      const timeLapse = mayHurry && !faults.some(({ fault }) => needsTrueTime(fault.action)) ? factor : undefined
       const { testnet, experiment } = cluster ? candidate : withPaths(candidate, origins, path => path)
       const host = new HostProcess()
       try {
         const request = cluster
           ? { testnet: { ...testnet, spec: { ttl: BACKSTOP_TTL, ...testnet.spec } }, options: { cluster } }
-          : { testnet, options: {} }
+          : { testnet, options: { from, timeLapse } }
         const { nodes } = await host.call('start', request, signal)
         hasStarted = true
         const { record, verdict } = await host.call('run', { experiment }, signal)
@@ -100,7 +108,7 @@ export function realTrials({ cluster }: CommonSettings, origins: Origins): Trial
       } catch (error) {
         signal.throwIfAborted()
         if (!(error instanceof TrellisError)) throw error
-        if (!hasStarted && ['invalid-input', 'refused'].includes(error.code))
+        if (hasStarted ? error.message.startsWith(NOT_FOLLOWING) : ['invalid-input', 'refused'].includes(error.code))
           throw new UsageError(error.message, 'then start the search again', error.code)
         return withoutRecord(candidate, { result: 'inconclusive', reason: error.message, fidelity: 'userspace' })
       } finally {

@@ -10,6 +10,7 @@ import { verdictJunit } from '../../chaos/report/junit.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
+import { continuing } from '../../operator/local/saved/manifest.ts'
 import { type ExperimentFile, readTestnetFile, type TestnetFile } from '../documents.ts'
 import { type Driver, OWNER_ANNOTATION, type RunDriver, type RunRequest, type StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
@@ -17,10 +18,11 @@ import { describeFailure } from '../failure.ts'
 import type { HostCalls, HostSettings, JudgedRun, TestnetLayout } from '../library/protocol.ts'
 import type { NodeHandle } from '../library/types.ts'
 import { localDriver } from '../local/driver.ts'
+import { openSavedIfNamed } from '../local/saved.ts'
 import { PROGRAM } from '../program-names.ts'
 import { parseRun, readRun, secondsOf } from '../recorded-run.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
-import { checkArguments, hostSettingsSchema, readHostInput, readSingleRun } from './inputs.ts'
+import { checkArguments, checkLocalSettings, hostSettingsSchema, readHostInput, readSingleRun } from './inputs.ts'
 import { ScriptedRun } from './scripted-run.ts'
 import { reachGoal } from './until.ts'
 
@@ -50,7 +52,8 @@ export class LibraryHost implements Handlers {
 
   async start({ testnet: input, options }: Request<'start'>, signal: AbortSignal): Promise<TestnetLayout> {
     this.#settings = checkArguments('options', hostSettingsSchema, options)
-    const { simulated, cluster, within, keep } = this.#settings
+    const { simulated, cluster, within, keep, timeLapse } = this.#settings
+    checkLocalSettings(this.#settings)
     const { file, documents } = readHostInput(input, 'Testnet')
     const original = readTestnetFile(file, undefined, documents)
     this.#writtenName = original.testnet.metadata.name
@@ -63,14 +66,16 @@ export class LibraryHost implements Handlers {
       return { name: this.#writtenName, chainId: '', parameters: {}, accounts: [], nodes: [] }
     }
     const name = options.name ?? withRandomSuffix(this.#writtenName)
-    const own = asOwn(readTestnetFile(file, name, documents), seedOf(original.testnet), this.#owner)
+    const from = await openSavedIfNamed(options.from)
+    const seed = seedOf(from ? continuing(original.testnet, from.manifest.testnet) : original.testnet)
+    const own = asOwn(readTestnetFile(file, name, documents), seed, this.#owner)
     this.#testnet = own.testnet
     this.#runner = this.#driver = await openDriver(options, own.written)
     await assertFreeName(this.#driver, name)
     this.#isOwned = keep !== 'always'
     try {
       await this.#driver.up(
-        { ...own, file, timeoutMs: within === undefined ? undefined : milliseconds(within) },
+        { ...own, file, from, timeLapse, timeoutMs: within === undefined ? undefined : milliseconds(within) },
         silent,
         signal,
       )
@@ -156,6 +161,10 @@ export class LibraryHost implements Handlers {
   async shrink({ experiment, testnet, options }: Request<'shrink'>, signal: AbortSignal): Promise<SearchReport> {
     const { shrinkExperiment } = await import('../explore/shrink-experiment.ts')
     return await shrinkExperiment(experiment, testnet, options, silent, signal)
+  }
+
+  async save({ path }: Request<'save'>, signal: AbortSignal): Promise<ReturnType<HostCalls['save']>> {
+    return await this.#driver.save({ name: this.#name, path }, () => {}, signal)
   }
 
   async keep(): Promise<void> {

@@ -6,7 +6,9 @@ import { parseResources, type Resource } from '../../api/kinds.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { checkPlain, type ParsedDocument } from '../../api/parse.ts'
 import { duration } from '../../api/units.ts'
+import { MAX_TIME_LAPSE } from '../../foundation/time-lapse.ts'
 import { type ExperimentFile, readDocuments, readExperimentFile, refuse } from '../documents.ts'
+import { UsageError } from '../errors.ts'
 import type { HostInput } from '../library/protocol.ts'
 
 const text = z.string().optional()
@@ -17,7 +19,20 @@ export const hostSettingsSchema = z.strictObject({
   name: text,
   keep: z.enum(['never', 'on-failure', 'always']).optional(),
   within: withinSchema.optional(),
+  from: text,
+  timeLapse: z.int().min(2).max(MAX_TIME_LAPSE).optional(),
 })
+
+/** @throws UsageError when settings that need processes of this machine meet a cluster or a simulation */
+export function checkLocalSettings({ cluster, simulated, from, timeLapse }: z.infer<typeof hostSettingsSchema>): void {
+  const what = (from !== undefined && 'a saved testnet') || (timeLapse && 'a time lapse')
+  if (what && (cluster || simulated))
+    throw new UsageError(
+      `${what} works only with processes of this machine`,
+      `leave out the ${cluster ? 'cluster' : 'simulation'}`,
+      'invalid-input',
+    )
+}
 
 /** Checks the arguments of a call, because programs in JavaScript have no types. @throws InputError */
 export function checkArguments<T>(call: string, schema: z.ZodType<T>, value: unknown): T {

@@ -16,7 +16,10 @@ import type {
 /** The absolute path of a file, or a document. */
 export type HostInput = string | object
 
-export type HostSettings = Pick<RunOnceOptions, 'cluster' | 'simulated' | 'name' | 'keep' | 'within'>
+export type HostSettings = Pick<
+  RunOnceOptions,
+  'cluster' | 'simulated' | 'name' | 'keep' | 'within' | 'from' | 'timeLapse'
+>
 export type ScriptSettings = Omit<ScriptOptions, 'checks' | 'signal'>
 
 export type SearchSettings = Omit<ExploreOptions, 'signal' | 'limits'> & { readonly limits?: HostInput | undefined }
@@ -52,6 +55,7 @@ export interface HostCalls {
   reports(request: Pick<JudgedRun, 'record' | 'verdict'>): { report: string; junit: string }
   explore(request: { testnet: HostInput; options: SearchSettings }): SearchReport
   shrink(request: { experiment: HostInput; testnet: HostInput; options: SearchSettings }): SearchReport
+  save(request: { path: string }): { height: number }
   keep(request: null): void
   stop(request: null): void
 }

@@ -43,6 +43,7 @@ export function runningTestnet(host: HostProcess, layout: TestnetLayout): Runnin
         throw new TrellisError('invalid-input', `\`${other}\` is an option of scripts; write it into the experiment`)
       return await withChecks(host, await host.call('run', { experiment: toHostInput(experiment) }, signal), options)
     },
+    save: async (path, { signal } = {}) => await host.call('save', { path: resolve(path) }, signal),
     keep: () => host.call('keep', null),
     stop,
     [Symbol.asyncDispose]: stop,

@@ -42,6 +42,8 @@ export interface StartOptions extends AttachOptions {
   readonly keep?: 'never' | 'on-failure' | 'always'
   /** How long the nodes may take to be ready, such as `2m`. Default: 30s and 1s for each node, in a cluster 5m. */
   readonly within?: string
+  /** The path of a saved testnet, with whose chain the nodes begin. Only on this machine. */
+  readonly from?: string | undefined
 }
 
 export interface JudgeOptions extends AbortOptions {
@@ -54,9 +56,11 @@ export interface RunOnceOptions extends StartOptions, JudgeOptions {
   readonly on: TestnetInput
   /** Runs Trellis' own nodes in virtual time. The same seed gives the same run. */
   readonly simulated?: boolean | { readonly seed: string }
+  /** Runs the clients of other projects so many times as fast, from 2 to 50 (docs/time-lapse.md). Only on this machine. */
+  readonly timeLapse?: number | undefined
 }
 
-interface SearchOptions extends AttachOptions {
+interface SearchOptions extends AttachOptions, Pick<StartOptions, 'from'> {
   /** How long it may take, such as `10m`. Default: `10m` for `explore`, `30m` for `shrink`. */
   readonly for?: string
   /** Runs Trellis' own nodes in virtual time. */
@@ -65,7 +69,7 @@ interface SearchOptions extends AttachOptions {
   readonly out?: string
   /** Continues the search in that folder. */
   readonly resume?: boolean
-  /** Runs at a time. Default: one for each core when simulated, 2 in a cluster, otherwise by the number of nodes. */
+  /** Runs at a time. Default: one for each core when simulated, 2 in a cluster, otherwise as many as the machine carries. */
   readonly jobs?: number
   /** For `explore` the seed of the search, a new one by default. For `shrink` the seed of the simulated run that fails. */
   readonly seed?: string
@@ -80,6 +84,8 @@ export interface ExploreOptions extends SearchOptions {
   readonly limits?: string | URL | Pick<WrittenSpec, 'steadyState' | 'during' | 'heal' | 'injector'>
   /** Timeouts of your client, such as `90s`. Some faults end just before or after them. */
   readonly timers?: readonly string[]
+  /** Searches in a time lapse of this factor, and repeats each failure in true time. */
+  readonly timeLapse?: number
   /** Ends after so many drawn experiments. Default: no limit. */
   readonly runs?: number
   /** Ends with so many finds. Default: 10. */
@@ -189,6 +195,11 @@ export interface RunningTestnet extends AsyncDisposable {
   experiment(script: (chaos: Chaos) => unknown, options?: ScriptOptions): Promise<RunVerdict>
   /** Runs an experiment from a file or an object and returns the verdict. */
   experiment(experiment: ExperimentInput, options?: JudgeOptions): Promise<RunVerdict>
+  /**
+   * Writes the data of all nodes into a new file for the option `from`, and returns the height of their head. The nodes are restarted.
+   * @throws TrellisError `refused` when the file exists, or `not-ready` when the nodes have no common head
+   */
+  save(path: string, options?: AbortOptions): Promise<{ readonly height: number }>
   /** Lets the testnet keep running after `stop`, until `trellis down`. */
   keep(): Promise<void>
   /** Ends the nodes and deletes their data, unless the testnet is kept or was attached. Further calls do nothing. */

@@ -43,9 +43,9 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
   return {
     ...localLiveDriver(root, env),
     place: 'this machine',
-    up: async ({ testnet, file, timeoutMs }, progress, signal) => {
+    up: async ({ testnet, file, timeoutMs, from, timeLapse }, progress, signal) => {
       assertNoNamespace(testnet)
-      const options = { root, testnet, file: resolve(file), ...programsOf(testnet, file, env), signal }
+      const options = { root, testnet, file: resolve(file), ...programsOf(testnet, file, env), from, timeLapse, signal }
       const provisioned = await provision(options, text => progress.line(text))
       const { folder } = provisioned
       const limitMs = timeoutMs ?? readyTimeoutMs(testnet)
@@ -118,6 +118,11 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
       onProgress(`restarting ${node}${wipe ? ' without its data' : ''}`)
       await restartNode(testnet, node, { wipe, force }, signal)
       return `${node} is ready again${wipe ? ' and syncs from the others' : ''}`
+    },
+    save: async ({ name, path }, onProgress, signal) => {
+      const { saveTestnet } = await import('../../operator/local/saved/save.ts')
+      const { height } = await saveTestnet(chooseTestnet(root, name), path, onProgress, signal)
+      return { height }
     },
     close: () => {},
   }

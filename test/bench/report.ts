@@ -15,7 +15,13 @@ interface BenchRun {
   readonly rows: readonly Row[]
 }
 
-const pages = ['docs/benchmarks.md', 'docs/attacks.md', 'test/mutants/README.md']
+const pages = [
+  'docs/benchmarks.md',
+  'docs/attacks.md',
+  'docs/time-lapse.md',
+  'docs/saved-testnets.md',
+  'test/mutants/README.md',
+]
 
 /** Replaces the text between `<!-- bench NAME -->` and `<!-- end -->` with the run's table, in each page that has these markers. */
 export async function record(name: string, run: BenchRun): Promise<void> {

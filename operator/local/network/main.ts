@@ -25,7 +25,7 @@ async function createNamespace(file: string): Promise<void> {
 }
 
 /** Companions list their sockets, for which the kernel would otherwise walk through the large tables of the whole machine. */
-function useOwnSocketTables(): void {
+function separateSocketTables(): void {
   try {
     writeFileSync('/proc/sys/net/ipv4/tcp_child_ehash_entries', '1024')
     writeFileSync('/proc/sys/net/ipv4/udp_child_hash_entries', '128')
@@ -38,7 +38,7 @@ const calls: NetworkCalls = {
   async build(request) {
     testnet = request
     const names = testnet.nodes.map(({ name }) => name)
-    useOwnSocketTables()
+    separateSocketTables()
     await Promise.all([HUB_NAMESPACE, ...names.map(namespaceOf)].map(createNamespace))
     await runIp(undefined, gatewayCommands(names))
     await runIp(HUB_NAMESPACE, hubCommands(names))

@@ -1,0 +1,111 @@
+// The file of a saved testnet: a gzipped tar archive of manifest.json and then nodes/NODE/, the data folder of each node.
+import { createHash } from 'node:crypto'
+import { createReadStream, createWriteStream } from 'node:fs'
+import { readdir, writeFile } from 'node:fs/promises'
+import { join, relative } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { constants, createGunzip, createGzip } from 'node:zlib'
+import { create, Parser, type ReadEntry, Unpack } from 'tar'
+import { fromSystemError, LocalError } from '../errors.ts'
+import { manifestSchema, type SaveManifest } from './manifest.ts'
+
+const MANIFEST = 'manifest.json'
+const MAX_MANIFEST_BYTES = 16 * 2 ** 20
+/** A database has some thousand files. */
+const MAX_ENTRIES = 1_000_000
+
+export interface SavedFile {
+  readonly path: string
+  readonly manifest: SaveManifest
+}
+
+/** Returns the place of a node's data in the folder that is packed or unpacked. */
+export const stagedData = (staging: string, node: string): string => join(staging, 'nodes', node)
+
+/** Returns the size of the files in a folder, and a SHA-256 hash of their names and contents. */
+export async function measureFolder(folder: string): Promise<{ bytes: number; checksum: string }> {
+  const entries = await readdir(folder, { recursive: true, withFileTypes: true })
+  const files = entries.flatMap(entry => (entry.isFile() ? relative(folder, join(entry.parentPath, entry.name)) : []))
+  const hash = createHash('sha256')
+  let bytes = 0
+  for (const file of files.sort()) {
+    for await (const chunk of createReadStream(join(folder, file))) {
+      hash.update(chunk)
+      bytes += chunk.length
+    }
+    hash.update(`\0${file}\0${bytes}\0`)
+  }
+  return { bytes, checksum: hash.digest('hex') }
+}
+
+/** Writes a new file that only this user can read, because the data contain keys. */
+export async function packArchive(staging: string, { path, manifest }: SavedFile, signal: AbortSignal): Promise<void> {
+  await writeFile(join(staging, MANIFEST), JSON.stringify(manifest, null, 2))
+  await pipeline(
+    create({ cwd: staging, portable: true }, [MANIFEST, 'nodes']),
+    createGzip({ level: constants.Z_BEST_SPEED }),
+    createWriteStream(path, { flags: 'wx', mode: 0o600, flush: true }),
+    { signal },
+  )
+}
+
+/** Reads only the manifest. @throws LocalError when the file is missing or is no saved testnet */
+export async function openSaved(path: string): Promise<SavedFile> {
+  const { promise, resolve, reject } = Promise.withResolvers<Buffer>()
+  const read = new AbortController()
+  const parser = new Parser({ strict: true }).once('entry', (entry: ReadEntry) => {
+    if (entry.path === MANIFEST && entry.size <= MAX_MANIFEST_BYTES) resolve(entry.concat())
+    else reject(new Error(`it does not begin with ${MANIFEST}`))
+  })
+  try {
+    const ended = feed(path, parser, read.signal).then(() => Promise.reject(new Error('it is empty')))
+    const parsed = manifestSchema.safeParse(JSON.parse(String(await Promise.race([promise, ended]))))
+    if (!parsed.success) throw new Error(`${MANIFEST} has an invalid \`${parsed.error.issues[0]!.path.join('.')}\``)
+    return { path, manifest: parsed.data }
+  } catch (error) {
+    throw unreadable(path, error)
+  } finally {
+    read.abort()
+  }
+}
+
+/** Unpacks into an empty folder, and checks the data of each node. @throws LocalError when the file is damaged */
+export async function unpackArchive({ path, manifest }: SavedFile, staging: string): Promise<void> {
+  const left = {
+    entries: MAX_ENTRIES,
+    bytes: manifest.nodes.reduce((sum, { bytes }) => sum + bytes, MAX_MANIFEST_BYTES),
+  }
+  const unpack = new Unpack({
+    cwd: staging,
+    strict: true,
+    preserveOwner: false,
+    // What is left out here is missed by the checksums.
+    filter: (_, entry) => {
+      left.bytes -= entry.size
+      return --left.entries >= 0 && left.bytes >= 0 && ['File', 'Directory'].includes((entry as ReadEntry).type)
+    },
+  })
+  try {
+    await feed(path, unpack)
+    for (const { name, checksum } of manifest.nodes) {
+      const found = await measureFolder(stagedData(staging, name)).catch(() => undefined)
+      if (found?.checksum !== checksum) throw new Error(`the data of ${name} do not match their checksum`)
+    }
+  } catch (error) {
+    const ofMachine = fromSystemError(error, staging)
+    throw ofMachine instanceof LocalError ? ofMachine : unreadable(path, error)
+  }
+}
+
+const feed = (path: string, parser: Parser, signal?: AbortSignal): Promise<void> =>
+  pipeline(createReadStream(path), createGunzip(), parser as unknown as NodeJS.WritableStream, {
+    ...(signal && { signal }),
+  })
+
+function unreadable(path: string, error: unknown): LocalError {
+  const { code, message } = error as NodeJS.ErrnoException
+  const what = ['ENOENT', 'EACCES', 'EISDIR'].includes(code ?? '')
+    ? `cannot be read (${code})`
+    : `is damaged, or is no testnet that this version of Trellis has saved: ${message}`
+  return new LocalError('refused', `${path} ${what}`, 'name a file that `trellis save` wrote')
+}

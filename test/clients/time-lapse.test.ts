@@ -1,0 +1,117 @@
+// Unchanged programs in a time lapse. The factors of whole testnets are low, so that no test needs a fast machine.
+// @module-tag alone
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import type { SearchReport } from '../../api/search.ts'
+import type { Verdict } from '../../api/verdict.ts'
+import { buildNativeHelper } from '../../foundation/native-build.ts'
+import { timeLapseEnvironment, toTrueTime } from '../../foundation/time-lapse.ts'
+import { commandLine, experimentYaml, realNodes, testnetYaml } from '../local/command-line.ts'
+import { testnetOf } from '../mutants/trial.ts'
+import { clientYaml, hasClient, hasNamespaces, settingsOf, skipped } from './testnet.ts'
+
+const helper = buildNativeHelper()
+const canRun =
+  ('program' in helper || skipped(helper.problem)) && (await hasClient('cometbft')) && (await hasNamespaces())
+const cli = commandLine(realNodes)
+afterAll(() => cli.remove())
+
+const four = (client: 'cometbft' | 'exec', settings = settingsOf(client)): string =>
+  clientYaml(client, 'net', `    - { name: validator, role: miner, count: 4, client: ${settings} }`, {}).replace(
+    '500ms',
+    '1s',
+  )
+const halves = '{ name: cut, duration: 30s, partition: { shape: halves } }'
+const run = (testnet: string, factor: number, ...faults: string[]) => {
+  const file = cli.file('cut.yaml', experimentYaml('net', faults.join('\n    - ')))
+  return cli.run(
+    'chaos',
+    'run',
+    file,
+    '--on',
+    cli.file('net.yaml', testnet),
+    '--time-lapse',
+    `${factor}`,
+    '--report-json',
+    'verdict.json',
+  )
+}
+
+describe('a time lapse', { skip: !canRun }, () => {
+  const waiter = join(cli.folder, 'waiter')
+  beforeAll(() => void execFileSync('cc', ['-static', '-o', waiter, join(import.meta.dirname, '../fixtures/waiter.c')]))
+  const lapse = { factor: 50, origin: Date.now() - 60_000 }
+  const outputOf = (...command: string[]): string =>
+    String(
+      execFileSync((helper as { program: string }).program, ['above', ...command], {
+        env: { ...process.env, ...timeLapseEnvironment(lapse) },
+      }),
+    )
+
+  test('shortens every kind of wait, and ends none early', () => {
+    const waits = outputOf(waiter).trim().split('\n')
+    expect(waits).toHaveLength(12)
+    for (const line of waits) {
+      const ms = Number(line.split(' ')[1])
+      expect(ms, line).toBeGreaterThanOrEqual(4_999)
+      // Unchanged, it would take 250 s by the program's clock.
+      expect(ms, line).toBeLessThan(150_000)
+    }
+  })
+
+  test('gives the programs that a node starts the date that the runner computes', () => {
+    const before = Date.now()
+    const dates = outputOf('sh', '-c', `date +%s%3N; "${process.execPath}" -p 'String(Date.now())'`).trim().split('\n')
+    expect(
+      dates.map(date => toTrueTime(lapse, Number(date))).filter(at => at >= before && at <= Date.now() + 1),
+    ).toHaveLength(2)
+  })
+
+  test("cuts and pauses CometBFT, and reports in the chain's time", async () => {
+    const pause = '{ name: frozen, at: 5s, duration: 10s, select: { names: [validator-0] }, pause: {} }'
+    const { code, stdout, stderr } = await run(four('cometbft'), 3, halves, pause)
+    expect(code, stdout + stderr).toBe(0)
+    expect(stdout).toContain('time lapse of 3')
+    expect(stdout).toMatch(/lasted +\S+ s +3\d\.\d s/)
+    expect(JSON.parse(cli.read('verdict.json')) as Verdict).toMatchObject({ fidelity: 'kernel', timeLapse: 3 })
+  })
+
+  test('refuses a client that reads the true time, before any fault', { tags: 'full' }, async () => {
+    const { exec, ...rest } = JSON.parse(settingsOf('exec'))
+    const command = ['sh', '-c', '"$0" raw; exec "$@"', waiter, ...exec.command]
+    const { code, stderr } = await run(four('exec', JSON.stringify({ ...rest, exec: { ...exec, command } })), 2, halves)
+    expect([code, stderr]).toEqual([3, expect.stringContaining('waiter reads the time with a system call of its own')])
+    expect(stderr).not.toContain('fault cut')
+  })
+
+  test.each([
+    [
+      four('cometbft'),
+      '{ name: dark, duration: 5s, powerLoss: {} }',
+      'fault dark: a time lapse makes no CPU or disk faster',
+    ],
+    [testnetYaml('net', { miner: 4 }), halves, 'use --simulated'],
+  ])('refuses what it cannot make faster (%#)', async (testnet, fault, reason) => {
+    expect(await run(testnet, 2, fault)).toMatchObject({ code: 3, stderr: expect.stringContaining(reason) })
+  })
+
+  test('lets a search find a bug, and confirm it in true time', { tags: 'full', timeout: 600_000 }, async () => {
+    const file = cli.file('bug.yaml', JSON.stringify(testnetOf({ style: 'turns', bug: 'replays-twice' })))
+    const { child, ended } = cli.start([
+      'explore',
+      file,
+      '--faults',
+      'restart',
+      '--seed',
+      'one',
+      '--time-lapse',
+      '2',
+      '-o',
+      'json',
+    ])
+    child.stderr!.on('data', text => /^confirmed/m.test(String(text)) && child.kill('SIGINT'))
+    const { finds } = JSON.parse((await ended).stdout) as SearchReport
+    expect(finds.map(({ finding, verdict }) => [finding, verdict.timeLapse])).toEqual([['state', undefined]])
+  })
+})
