@@ -113,6 +113,8 @@ export class AddressBook {
     if (entry !== undefined) {
       // A full peer that stops answering may be behind a partition.
       const lostAt = hasTurnedAway(entry) ? now : entry.lostAt
+      // One that cannot be dialled right after it was lost has died, and did not close the connection for lack of a slot.
+      if (entry.lostAt !== null && entry.failures === 0) entry.earlyDisconnects = 0
       Object.assign(entry, { lastAttempt: now, failures: entry.failures + 1, jitter: rng(), lostAt })
     }
     this.#resolveCollision(id, false)
@@ -149,7 +151,7 @@ export class AddressBook {
     return this.#entries.size
   }
 
-  /** What is saved for the next start: peers thimmediately worked. */
+  /** What is saved for the next start: peers that once worked. */
   toJSON(): readonly SavedEntry[] {
     return this.entries()
       .filter(entry => entry.lastSuccess !== null)
