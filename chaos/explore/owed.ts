@@ -15,6 +15,8 @@ export interface StoragePromises {
   readonly repairs: readonly string[]
   /** Whether a validator that has lost its data still never signs twice. */
   readonly signsSafelyAfterWipe: boolean
+  /** So many nodes that have lost their data and reach only each other wait for the rest, and do not begin another chain. */
+  readonly waitTogether: number
 }
 
 /** Block intervals without another fault before a wipe, in which the chain moves on, and without a fault of links after it. */
@@ -34,6 +36,7 @@ export function whyNotOwed({ testnet, faults }: CheckedCandidate, storage: Stora
   const faulty = new Set(faults.flatMap(fault => (makesFaulty(fault, testnet) ? [...fault.selected] : [])))
   if (testnet.finality !== 'none' && !isSafeWith(new Set(), testnet))
     return 'with a quorum of a half or less, any delay may let two sides finalize different blocks'
+  if (isLossBehindCut(faults, testnet, storage)) return undefined
   if (!canSpare(faulty, testnet)) return 'the other validators would not have the quorum without its targets'
   const forgets = ({ fault }: CompiledFault): boolean =>
     kindOf(fault.action) === 'wipe' && !storage.signsSafelyAfterWipe && testnet.finality !== 'none'
@@ -56,6 +59,27 @@ export function whyNotOwed({ testnet, faults }: CheckedCandidate, storage: Stora
       return 'a client may give up after a failed write, so a restart must follow'
   }
   return whyNotStoppedForGood(faults.filter(isLasting), testnet)
+}
+
+/** Whether a few nodes lose their data and are cut off together, nothing else happens, and they promise to wait for the others. */
+function isLossBehindCut(
+  faults: readonly CompiledFault[],
+  testnet: TestnetFacts,
+  { waitTogether }: StoragePromises,
+): boolean {
+  const [loss, cut, third] = faults
+  if (!loss || !cut || third || faults.some(isLasting)) return false
+  const { action } = cut.fault
+  return (
+    ['wipe', 'damage'].includes(kindOf(loss.fault.action)) &&
+    action.kind === 'partition' &&
+    kindOf(action) === 'partition' &&
+    action.shape === 'isolate' &&
+    cut.fault.atMs >= loss.fault.atMs &&
+    cut.selected.symmetricDifference(loss.selected).size === 0 &&
+    loss.selected.size <= waitTogether &&
+    votingPower(loss.selected, testnet).weight <= 1 / 2
+  )
 }
 
 /** Whether its targets may break the protocol's assumptions about correct nodes: they forget, sign twice, or have a wrong time. */

@@ -1,5 +1,5 @@
 // Two faults that must meet on the same nodes at the right moment. Independent draws seldom give such a pair.
-import { type FaultChoices, type FaultDraft, faultOn, isolate, type Variant } from './variants.ts'
+import { drawDamage, type FaultChoices, type FaultDraft, faultOn, isolate, type Variant } from './variants.ts'
 
 const crashes = ['kill', 'powerLoss'] as const
 type Crash = (typeof crashes)[number]
@@ -12,13 +12,23 @@ const crashDuring = (crash: Crash, choose: FaultChoices, first: FaultDraft, node
   offsetMs: choose.chance.between(0.3, 0.7) * first.durationMs!,
 })
 
+const cutAtReturn: NonNullable<Variant['second']> = {
+  kind: 'partition',
+  draw: (choose, { nodes, durationMs }) => ({
+    action: isolate,
+    nodes: nodes!,
+    offsetMs: durationMs! / 2,
+    durationMs: durationMs! / 2 + choose.duration(14, 40),
+  }),
+}
+
 export const pairs: readonly Variant[] = [
   // A slow disk widens the time between two writes, and between an answer and the write that it depends on.
   ...crashes.map(
     (crash): Variant => ({
       kind: 'disk',
       draw: faultOn(['one', 'most', 'all'], [8, 16], ({ chance }) => ({
-        disk: { delay: `${Math.round(chance.logarithmic(40, 400))}ms` },
+        disk: { delay: `${Math.round(chance.logarithmic(100, 1_000))}ms` },
       })),
       second: { kind: crash, draw: (choose, first) => crashDuring(crash, choose, first, first.nodes!) },
     }),
@@ -33,16 +43,10 @@ export const pairs: readonly Variant[] = [
   {
     kind: 'powerLoss',
     draw: faultOn(['one', 'blocking', 'most', 'most'], [2, 4], () => ({ powerLoss: {} })),
-    second: {
-      kind: 'partition',
-      draw: (choose, { nodes, durationMs }) => ({
-        action: isolate,
-        nodes: nodes!,
-        offsetMs: durationMs! / 2,
-        durationMs: durationMs! / 2 + choose.duration(8, 30),
-      }),
-    },
+    second: cutAtReturn,
   },
+  { kind: 'wipe', draw: faultOn(['half'], [3, 5], () => ({ kill: { wipe: true } })), second: cutAtReturn },
+  { kind: 'damage', draw: faultOn(['half'], [3, 5], drawDamage), second: cutAtReturn },
   // A node catches up over links on which its requests time out.
   {
     kind: 'kill',

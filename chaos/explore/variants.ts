@@ -128,6 +128,16 @@ export const faultOn =
     durationMs: choose.duration(fewest, most),
   })
 
+export const drawDamage = ({ chance, space }: FaultChoices): Partial<WrittenFault> => ({
+  disk: {
+    damage: {
+      file: chance.pick(space.repairs) ?? '*',
+      how: chance.pick(['flip', 'truncate'] as const),
+      at: `${chance.pick([0, chance.whole(1, 99), 100])}%`,
+    },
+  },
+})
+
 const inTurn = (choose: FaultChoices) =>
   choose.chance.is(0.3) ? { stagger: tenthsText(choose.chance.between(500, choose.blocks(3))) } : {}
 
@@ -181,15 +191,7 @@ export const variants: readonly Variant[] = [
   },
   {
     kind: 'damage',
-    draw: faultOn(['one'], [5, 8], ({ chance, space }) => ({
-      disk: {
-        damage: {
-          file: chance.pick(space.repairs) ?? '*',
-          how: chance.pick(['flip', 'truncate'] as const),
-          at: `${chance.pick([0, chance.whole(1, 99), 100])}%`,
-        },
-      },
-    })),
+    draw: faultOn(['one'], [5, 8], drawDamage),
   },
   ...(['ahead', 'behind'] as const).map(
     (direction): Variant => ({

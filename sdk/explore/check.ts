@@ -20,10 +20,12 @@ import { type StoragePromises, whyNotOwed } from '../../chaos/explore/owed.ts'
 import { planExperiment, type Warning } from '../../chaos/foresight.ts'
 import { compile, endOf, whyOnlyKernel } from '../../chaos/matrix.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
+import { expectedPeers } from '../../node/production/first-signature.ts'
 import { unsupportedHere } from '../../operator/local/program.ts'
 import { expand, placements } from '../../operator/testnet/expand.ts'
 import { testnetFacts } from '../../operator/testnet/facts.ts'
 import { experimentOn } from '../../operator/testnet/heal-time.ts'
+import type { ExpandedTestnet } from '../../operator/testnet/spec.ts'
 import { surroundingsOf } from '../experiment-plan.ts'
 import type { CommonSettings } from './settings.ts'
 
@@ -36,12 +38,14 @@ const HEAL_BLOCKS = 30
 export interface PlannedCandidate extends CheckedCandidate {
   /** With their defaults. */
   readonly documents: { readonly testnet: Testnet; readonly experiment: ChaosExperiment }
+  readonly storage: StoragePromises
   readonly warnings: readonly Warning[]
 }
 
 interface ExpandedCandidate {
   readonly testnet: Testnet
   readonly facts: TestnetFacts
+  readonly storage: StoragePromises
 }
 
 /** Deriving the keys takes most of the time of a check. */
@@ -49,16 +53,18 @@ const known = new RecentMap<string, ExpandedCandidate | string>(MAX_KNOWN_TESTNE
 
 const violationText = ([first]: readonly RuleViolation[]): string => first!.message
 
+function described(testnet: Testnet): ExpandedCandidate {
+  const expanded = expand(testnet)
+  return { testnet, facts: testnetFacts(expanded, () => '', 0), storage: storagePromises(testnet, expanded) }
+}
+
 /** Returns the testnet with its defaults and its nodes, or why it is not valid. */
 export function expandWritten(written: WrittenTestnet): ExpandedCandidate | string {
   const key = JSON.stringify(written)
   const before = known.get(key)
   if (before) return before
   const checked = checkPlain(testnetKind, written)
-  const expanded =
-    'value' in checked
-      ? { testnet: checked.value, facts: testnetFacts(expand(checked.value), () => '', 0) }
-      : violationText(checked.violations)
+  const expanded = 'value' in checked ? described(checked.value) : violationText(checked.violations)
   known.set(key, expanded)
   return expanded
 }
@@ -67,7 +73,7 @@ export function expandWritten(written: WrittenTestnet): ExpandedCandidate | stri
 export function planCandidate(candidate: Candidate, { cluster, simulated }: CommonSettings): PlannedCandidate | string {
   const expanded = expandWritten(candidate.testnet)
   if (typeof expanded === 'string') return expanded
-  const { testnet, facts } = expanded
+  const { testnet, facts, storage } = expanded
   const checked = checkPlain(experimentKind, candidate.experiment)
   if ('violations' in checked) return violationText(checked.violations)
   const { value: experiment } = checked
@@ -92,19 +98,24 @@ export function planCandidate(candidate: Candidate, { cluster, simulated }: Comm
     testnet: facts,
     faults: compile(values, facts.nodes),
     documents: { testnet, experiment },
+    storage,
     warnings,
   }
 }
 
 /** Trellis' own node survives its disk (ADR 53). No client of another project promises that. */
-export const storagePromises = ({ spec }: Testnet): StoragePromises =>
-  runsClients(spec)
-    ? { recoversFromFailedWrites: false, repairs: [], signsSafelyAfterWipe: false }
-    : { recoversFromFailedWrites: true, repairs: ['*.log', '*.*'], signsSafelyAfterWipe: true }
+function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedTestnet): StoragePromises {
+  if (runsClients(spec))
+    return { recoversFromFailedWrites: false, repairs: [], signsSafelyAfterWipe: false, waitTogether: 0 }
+  const waitTogether = Math.min(
+    ...nodes.flatMap(({ network, weight }) => (weight > 0 ? expectedPeers(network, genesis) : [])),
+  )
+  return { recoversFromFailedWrites: true, repairs: ['*.log', '*.*'], signsSafelyAfterWipe: true, waitTogether }
+}
 
 /** Returns why a healthy network might not pass the candidate; undefined when it has to. */
 export const whyNotExpectedToPass = (planned: PlannedCandidate): string | undefined =>
-  whyNotOwed(planned, storagePromises(planned.documents.testnet)) ?? planned.warnings[0]?.text
+  whyNotOwed(planned, planned.storage) ?? planned.warnings[0]?.text
 
 /** Returns the candidate with time limits in which a healthy network recovers from its faults. `given`: the user's, which win. */
 export function withOwedLimits(planned: PlannedCandidate, given: Partial<WrittenExperiment['spec']>): Candidate {

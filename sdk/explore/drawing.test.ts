@@ -125,6 +125,10 @@ describe('what a chain must survive', () => {
     select: { names: numbers.map(number => `miner-${number}`) },
   })
   const wipe = { kill: { wipe: true } }
+  const wipedBehindCut = (...numbers: number[]): Partial<WrittenFault>[] => [
+    { ...on(...numbers), ...wipe },
+    { ...on(...numbers), at: '5s', partition: { shape: 'isolate' } },
+  ]
   const ring = { ...miners(7), network: { topology: { shape: 'ring' } } }
   const forgetful = { ...cometbft(4), chain: { protocol: 'cometbft', promises: { survivesCrash: 'nothing' } } }
   test.each<[string, object, Partial<WrittenFault>[], RegExp | undefined]>([
@@ -176,6 +180,10 @@ describe('what a chain must survive', () => {
       ],
       undefined,
     ],
+    ['two of our nodes wiped behind a cut', miners(4), wipedBehindCut(0, 1), undefined],
+    ['three, which have the quorum', miners(4), wipedBehindCut(0, 1, 2), /quorum/],
+    ['three of a ring, one of which has all its peers', ring, wipedBehindCut(0, 1, 2), /quorum/],
+    ['a client wiped behind a cut', cometbft(4), wipedBehindCut(0), /overlap/],
     ['twins of a third', withTwins(miners(3)), [{ ...on(0), twins: {} }], /a third of the weight or more/],
     ['twins of a quarter', withTwins(miners(4)), [{ ...on(0), twins: {} }], undefined],
     ['a full disk of our node', miners(4), [{ ...on(0), disk: { full: true } }], undefined],

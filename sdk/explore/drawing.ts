@@ -23,7 +23,7 @@ import type { SearchSpace } from '../../chaos/explore/variants.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { clientOf } from '../../operator/testnet/expand.ts'
 import { UsageError } from '../errors.ts'
-import { expandWritten, planCandidate, storagePromises, whyNotExpectedToPass, withOwedLimits } from './check.ts'
+import { expandWritten, planCandidate, whyNotExpectedToPass, withOwedLimits } from './check.ts'
 import { readLimits } from './limits.ts'
 import type { SearchRequest } from './run-search.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'
@@ -64,7 +64,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   ]
   const spaceOf = (variant: WrittenTestnet): SearchSpace | undefined => {
     const expanded = expandWritten(variant)
-    if (typeof expanded !== 'string') return { testnet: expanded.facts, timersMs, ...storagePromises(expanded.testnet) }
+    if (typeof expanded !== 'string') return { testnet: expanded.facts, timersMs, ...expanded.storage }
   }
   const candidateOf = (variant: WrittenTestnet, faults: WrittenFault[]): Candidate => {
     const spec = { testnet: testnet.metadata.name, faults, ...limits.spec }

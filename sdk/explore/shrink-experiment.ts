@@ -12,7 +12,7 @@ import { readSingleRun } from '../host/inputs.ts'
 import type { HostInput, SearchSettings } from '../library/protocol.ts'
 import { planLocalRuns } from '../local/run.ts'
 import { assertSimulatedFaults } from '../simulated/driver.ts'
-import { planCandidate, storagePromises } from './check.ts'
+import { planCandidate } from './check.ts'
 import { runSearch } from './run-search.ts'
 import { readSearch, shrinkSettingsSchema } from './settings.ts'
 
@@ -45,14 +45,13 @@ export async function shrinkExperiment(
   }
   const original = planCandidate(simulated ? withSeed(given, seed) : given, settings)
   if (typeof original === 'string') throw new UsageError(`${plain.metadata.name} cannot run: ${original}`, 'correct it')
-  const storage = storagePromises(testnet)
-  const isOwed = whyNotOwed(original, storage) === undefined
+  const isOwed = whyNotOwed(original, original.storage) === undefined
   // A smaller form must not fail merely because it asks more of the chain than the original did.
   const check: CandidateCheck = candidate => {
     const planned = planCandidate(candidate, settings)
     if (typeof planned === 'string') return planned
     const warning = planned.warnings.length > original.warnings.length ? planned.warnings.at(-1)!.text : undefined
-    return warning ?? (isOwed ? whyNotOwed(planned, storage) : undefined) ?? planned
+    return warning ?? (isOwed ? whyNotOwed(planned, planned.storage) : undefined) ?? planned
   }
   const report = await runSearch(
     {

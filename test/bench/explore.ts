@@ -1,12 +1,13 @@
 // How many planted bugs `trellis explore` finds, how small it makes them, and whether it finds any in healthy builds.
 // `--only` selects among `node-BUG`, `chain-BUG`, `healthy-node`, `healthy-cometbft` and `speed`. Each bug gets one search, five with
 // `--long`, or `--trials`. A search takes up to ten minutes, or SEARCH_FOR. With FOUND=FOLDER the finds stay there.
-// Without `--long`, only the first search for a bug goes on after its find is confirmed, and only for a while, to shrink it.
+// Without `--long`, only the first search for a bug goes on after its find is confirmed, and only for SHRINK_FOR, to shrink it.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { $ } from 'zx'
 import type { SearchReport } from '../../api/search.ts'
 import { stacks } from '../../api/stacks.ts'
+import { milliseconds } from '../../api/units.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { bugs } from '../mutants/bugs.ts'
@@ -20,7 +21,7 @@ const example = (name: string): string => join(root, 'examples', name)
 const OLD_COMMIT = '0e89cae0'
 const SPEED_RUNS = 40
 /** Shrinking drops faults first, so this is enough to show how many are left. */
-const SHRINK_MS = { simulated: 15_000, real: 150_000 }
+const SHRINK_FOR = { simulated: '15s', real: '150s' }
 const ownNode = [example('explore.yaml'), '--simulated', '--vary', `network.stack=${stacks}`]
 const oneFind = ['--finds', '1', '--for', process.env.SEARCH_FOR ?? '10m']
 
@@ -85,7 +86,9 @@ async function search(
 async function repeated(name: string, args: readonly string[], options: BenchOptions, launcher?: string) {
   const { long, trials = long ? 5 : 1 } = options
   const all: Searched[] = []
-  const firstMs = SHRINK_MS[args.includes('--simulated') ? 'simulated' : 'real']
+  const firstMs = milliseconds(
+    process.env.SHRINK_FOR ?? SHRINK_FOR[args.includes('--simulated') ? 'simulated' : 'real'],
+  )
   while (all.length < trials) {
     const shrinkMs = long ? undefined : all.length === 0 ? firstMs : 0
     all.push(await search(`${name}-${all.length + 1}`, [...args, ...oneFind], options, { launcher, shrinkMs }))

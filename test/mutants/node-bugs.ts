@@ -9,11 +9,6 @@ export interface NodeBug {
 }
 
 export const nodeBugs: Readonly<Record<string, NodeBug>> = {
-  'keeps-returned-transactions': {
-    what: 'transactions that a reorg returns are not sent to the other side',
-    reverts: 'db225645',
-    edit: ['ledger.ts', 'if (!payloads) this.mempool.respread(returned)', ''],
-  },
   'never-compares-checkpoints': {
     what: 'nodes do not compare what they have justified while finality stands still',
     reverts: '5cd24d4d',
@@ -38,11 +33,6 @@ export const nodeBugs: Readonly<Record<string, NodeBug>> = {
     reverts: 'f2bbd6bc',
     edit: ['ledger.ts', 'if (!voter.hasJoined) {', 'if (false) {'],
   },
-  'builds-twice': {
-    what: 'a miner builds a second block on one parent',
-    reverts: 'aebec1b3',
-    edit: ['production/producer.ts', ' || this.#builtOn.includes(parent)', ''],
-  },
   'certificates-not-synced': {
     what: 'the proofs of finality are not synced',
     reverts: '504e9a41',
@@ -62,6 +52,38 @@ export const nodeBugs: Readonly<Record<string, NodeBug>> = {
     what: 'a node does not start with a damaged file',
     reverts: '504e9a41',
     edit: ['store/open.ts', ' || isSoleValidator) throw error', ' || true) throw error'],
+  },
+  'never-pulls-a-pool': {
+    what: 'a node does not ask a new peer for its waiting transactions',
+    reverts: '9f941ec9',
+    edit: ['ledger.ts', 'void this.mempool.pull(stack, peer, capabilities)', ''],
+  },
+  'forgets-its-wipe': {
+    what: 'a wiped validator takes itself for a new one',
+    reverts: 'f2bbd6bc',
+    edit: [
+      'syncer/signing-gate.ts',
+      'this.#hasSignedBefore = parts.validator.wasWiped',
+      'this.#hasSignedBefore = false',
+    ],
+  },
+  'overlooks-a-gap': {
+    what: 'a node does not notice that its log has lost writes',
+    reverts: '504e9a41',
+    edit: [
+      'store/seal.ts',
+      "if (another !== undefined) throw damagedStore(this.#directory, 'its log has a gap')\n    this.#lastBatch = Number(key.slice('q:'.length))",
+      "this.#lastBatch = Number(key.slice('q:'.length))\n    if (true) return",
+    ],
+  },
+  'cannot-restore-a-dag': {
+    what: 'a node cannot read the snapshot of a DAG whose merged blocks are below it',
+    reverts: '07f80727',
+    edit: [
+      'chain/tree.ts',
+      'if (entry) entry.mergers += change',
+      'if (entry || change === 1) entry!.mergers += change',
+    ],
   },
   'half-is-a-quorum': {
     what: 'half of the weight justifies a checkpoint',
