@@ -121,11 +121,12 @@ static uint64_t find_vdso(pid_t thread, bool is_new) {
 
 static bool is_changed(void) { return offset_us != 0 || lapse.factor != 1; }
 
-int64_t clock_offset_ns(void) { return offset_us * 1000; }
+// Only a time lapse keeps spared processes among the tracees.
+int64_t clock_offset_us(pid_t process) { return offset_us == 0 || process == node || is_spared(process) ? 0 : offset_us; }
 
 /** Gives the process of a stopped thread the rates. Without any it gets its own functions back; the stub stays for threads that are in it. */
 static void patch(pid_t thread, uint64_t vdso) {
-  uint64_t gain = lapse.factor - 1, wall_us = offset_us - gain * (lapse.wall_origin / 1000);
+  uint64_t gain = lapse.factor - 1, wall_us = clock_offset_us(thread) - gain * (lapse.wall_origin / 1000);
   struct rates rates = {lapse.factor, wall_us * 1000, wall_us, -gain * lapse.steady_origin};
   for (size_t at = 0; stub + at < stub_end; at += sizeof(uint64_t))
     if (ptrace(PTRACE_POKEDATA, thread, vdso + stub_at + at, word_at((at < sizeof rates ? (const char *)&rates : stub) + at)) < 0) return;

@@ -8,6 +8,7 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <sys/time.h>
 #include <sys/uio.h>
 #include <sys/user.h>
 #include <time.h>
@@ -24,8 +25,8 @@ struct lapse lapse = {.factor = 1};
 /** What a process has done that cannot be made faster. */
 static char escape[256];
 
-/** TIMER: an interval and a time. CLOCK and RING cannot be changed. */
-enum form { MILLISECONDS, TIMESPEC, TIMEVAL, TIMER, CLOCK, RING };
+/** TIMER: an interval and a time. CLOCK, RING and ALARM cannot be changed. */
+enum form { MILLISECONDS, TIMESPEC, TIMEVAL, TIMER, CLOCK, RING, ALARM };
 static const struct timed_call {
   int number;
   enum form form;
@@ -51,6 +52,9 @@ static const struct timed_call {
     {SYS_setsockopt, TIMEVAL, 3, 3},
     {EPOLL_PWAIT2, TIMESPEC, 3, 3},
     {FUTEX_WAITV, TIMESPEC, 3, 3},
+    {SYS_semtimedop, TIMESPEC, 3, 3},
+    {SYS_alarm, ALARM, 0, 0},
+    {SYS_setitimer, ALARM, 0, 1},
     {IO_URING_ENTER, RING, 0, 4},
 };
 #define CALL_COUNT (sizeof calls / sizeof *calls)
@@ -137,7 +141,7 @@ static struct time to_true_time(struct time time, enum form form, enum meaning m
     // A timer's call does not name its clock, but no machine has been up for half the time since 1970.
     bool is_wall = count > lapse.wall_origin / 2;
     origin = is_wall ? lapse.wall_origin : lapse.steady_origin;
-    if (is_wall && process != node) count -= clock_offset_ns();
+    if (is_wall) count -= 1000 * clock_offset_us(process);
   }
   return time_of(origin + (count - origin + lapse.factor - 1) / lapse.factor, fractions);
 }
@@ -159,6 +163,10 @@ void lapse_on_entry(struct tracee *tracee, uint64_t stack) {
   if (call->form == CLOCK) {
     bool is_cpu_time = call->number == SYS_clock_gettime && ((uint32_t)value > 31 || !((WALL_CLOCKS | STEADY_CLOCKS) >> (uint32_t)value & 1));
     if (!is_cpu_time) lapse_note_escape(tracee->process, "reads the time with a system call of its own");
+    return;
+  }
+  if (call->form == ALARM) {
+    if (call->number == SYS_alarm || (int)value == ITIMER_REAL) lapse_note_escape(tracee->process, "waits with alarm or setitimer");
     return;
   }
   if (call->form == RING) {

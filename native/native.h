@@ -48,7 +48,8 @@ void on_ended(pid_t pid, int status);
 
 /** Traces the node for `user`, so that its clocks can be changed. Returns NULL, or the reason why they cannot. */
 const char *clock_attach(int user);
-int64_t clock_offset_ns(void);
+/** Returns the offset that a clock fault gives this process. */
+int64_t clock_offset_us(pid_t process);
 const char *clock_request(const char *arguments);
 double clock_step(void);
 /** Called when a tracee has begun another program, before its first instruction. */
@@ -91,6 +92,8 @@ extern int tracee_count;
 
 /** Whether faults act on this process: all but a companion. */
 bool is_target(pid_t process);
+/** Whether it has TRELLIS_NATIVE_SPARED in its environment. */
+bool is_spared(pid_t process);
 /** Calls `visit` for the node and each of its descendants, except those with TRELLIS_NATIVE_SPARED in their environment. */
 void each_process(void (*visit)(pid_t process));
 /** Attaches or detaches as needed. Returns NULL, or the reason why it cannot attach. */

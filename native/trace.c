@@ -30,7 +30,7 @@ static int status_field(pid_t thread, const char *name) {
   return field && !strstr(text, "\nState:\tZ") ? atoi(field + strlen(name)) : 0;
 }
 
-static bool is_spared(pid_t process) {
+bool is_spared(pid_t process) {
   static char environment[1 << 18];
   static const char mark[] = "TRELLIS_NATIVE_SPARED=";
   return memmem(environment, read_text(environment, sizeof environment, "/proc/%d/environ", process), mark, sizeof mark - 1);

@@ -15,8 +15,8 @@ export interface StoragePromises {
   readonly repairs: readonly string[]
   /** Whether a validator that has lost its data still never signs twice. */
   readonly signsSafelyAfterWipe: boolean
-  /** So many nodes that have lost their data and reach only each other wait for the rest, and do not begin another chain. */
-  readonly waitTogether: number
+  /** So many nodes that have lost their data and reach only each other wait so long for the rest, before they begin another chain. */
+  readonly waitTogether?: { readonly nodes: number; readonly ms: number }
 }
 
 /** Block intervals without another fault before a wipe, in which the chain moves on, and without a fault of links after it. */
@@ -68,7 +68,7 @@ function isLossBehindCut(
   { waitTogether }: StoragePromises,
 ): boolean {
   const [loss, cut, third] = faults
-  if (!loss || !cut || third || faults.some(isLasting)) return false
+  if (!waitTogether || !loss || !cut || third || faults.some(isLasting)) return false
   const { action } = cut.fault
   return (
     ['wipe', 'damage'].includes(kindOf(loss.fault.action)) &&
@@ -77,7 +77,8 @@ function isLossBehindCut(
     action.shape === 'isolate' &&
     cut.fault.atMs >= loss.fault.atMs &&
     cut.selected.symmetricDifference(loss.selected).size === 0 &&
-    loss.selected.size <= waitTogether &&
+    loss.selected.size <= waitTogether.nodes &&
+    plannedSpan(cut).to - loss.fault.atMs <= waitTogether.ms / 2 &&
     votingPower(loss.selected, testnet).weight <= 1 / 2
   )
 }

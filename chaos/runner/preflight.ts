@@ -31,6 +31,9 @@ export class PreflightFailed extends Error {
 /** Nodes that the experiment before this one stopped or replaced may still be starting. */
 const STARTING_MS = 20_000
 const RETRY_MS = 250
+const ESCAPES_WITHIN_MS = 1_000
+/** A busy machine explains that all blocks are reported so late, in true time. */
+const LATE_REPORT_MS = 2_000
 export const NOT_FOLLOWING = 'the client does not follow the time lapse'
 
 /**
@@ -64,17 +67,20 @@ export async function prepareCommands({ experiment, target, signal }: Session, i
   }
 }
 
-/** Call it when the clients have run for a while in their time lapse. Throws PreflightFailed when one has not followed it. */
-export async function checkFasterClock({ clients, record, signal }: Session): Promise<void> {
-  const refuse = (why: string): never => {
-    throw new PreflightFailed([`${NOT_FOLLOWING}: ${why}; run it without one`])
-  }
-  for (const [name, client] of clients) {
-    const why = (await client.machine({ signal }).catch(() => undefined))?.unsupported.timeLapse
-    if (why !== undefined) refuse(`${name}: ${why}`)
-  }
-  const behindMs = blockTimeLagMs(observe(record))
-  if (behindMs !== undefined) refuse(`the times of its blocks are ${span(behindMs)} or more behind`)
+/** Returns how a client has not followed the time lapse so far; undefined when all have. */
+export async function whyNotFollowing({ clients, record, signal }: Session): Promise<string | undefined> {
+  if (signal.aborted) return undefined
+  const reasons = await Promise.all(
+    clients.values().map(async client => {
+      const why = (await client.machine({ signal, timeoutMs: ESCAPES_WITHIN_MS }).catch(() => undefined))?.unsupported
+        .timeLapse
+      return why && `${client.name}: ${why}`
+    }),
+  )
+  const behindMs = blockTimeLagMs(observe(record)) ?? 0
+  if (behindMs > asChainMs(LATE_REPORT_MS)) reasons.push(`the times of its blocks are ${span(behindMs)} or more behind`)
+  const why = reasons.find(Boolean)
+  return why && `${NOT_FOLLOWING}: ${why}; run it without one`
 }
 
 /** Asks the targets of these faults whether their machines can make them, and returns one reason for each fault that one cannot. */

@@ -14,7 +14,7 @@ import { heightAt } from '../verdict/healing.ts'
 import { inFlightMs } from '../verdict/phases.ts'
 import { LEASE_MS, RENEW_MS } from './fault.ts'
 import type { Session } from './session.ts'
-import { elapse } from './time.ts'
+import { asChainMs, elapse } from './time.ts'
 
 /** The heights at which a producer may produce blocks. */
 interface Heights {
@@ -152,7 +152,7 @@ class Producers {
   async allow(nodes: readonly string[], heights: Heights): Promise<void> {
     const names = producersAmong(this.#session.testnet.nodes).flatMap(({ name }) => (nodes.includes(name) ? name : []))
     for (const name of names) this.#limits.set(name, heights)
-    await Promise.all(names.map(name => this.#put(name, LEASE_MS)))
+    await Promise.all(names.map(name => this.#put(name, asChainMs(LEASE_MS))))
   }
 
   /** Ends all limits, except that `kept` have one until the heal is over. */
@@ -163,7 +163,7 @@ class Producers {
       [...this.#limits.keys()].map(async node => {
         if (!kept.includes(node)) return await this.#end(node)
         this.#limits.set(node, heights)
-        await this.#put(node, experiment.heal.withinMs + ALLOWANCE_MS)
+        await this.#put(node, experiment.heal.withinMs + asChainMs(ALLOWANCE_MS))
         lasting.push(() => this.#end(node))
       }),
     )
@@ -172,7 +172,7 @@ class Producers {
   async #renew(): Promise<void> {
     const { signal } = this.#released
     for (await elapse(RENEW_MS, signal); !signal.aborted; await elapse(RENEW_MS, signal))
-      await Promise.all([...this.#limits.keys()].map(node => this.#put(node, LEASE_MS)))
+      await Promise.all([...this.#limits.keys()].map(node => this.#put(node, asChainMs(LEASE_MS))))
   }
 
   #put(node: string, lastsMs: number): Promise<void> {

@@ -12,7 +12,7 @@ import { runChecks } from './commands.ts'
 import { collectEvents } from './event-collector.ts'
 import { injectFaults } from './injection.ts'
 import { reasonOf } from './node-client.ts'
-import { checkFasterClock, PreflightFailed, preflight, prepareCommands } from './preflight.ts'
+import { PreflightFailed, preflight, prepareCommands, whyNotFollowing } from './preflight.ts'
 import type { RunProgress } from './progress.ts'
 import { recover } from './recovery.ts'
 import { injectScript, type ScriptSource } from './script.ts'
@@ -95,7 +95,8 @@ async function runPhases(options: ExperimentOptions): Promise<RunResult> {
       try {
         syncs.start()
         record.steady ||= await reachSteadyState(session)
-        if (target.timeLapse) await checkFasterClock(session)
+        const unfit = target.timeLapse && (await whyNotFollowing(session))
+        if (unfit) throw new PreflightFailed([unfit])
         if (!record.steady || (session.signal.aborted && record.windows.length === 0)) return
         await (script ? injectScript(session, script, syncs, abort) : injectFaults(session))
       } finally {
@@ -105,6 +106,8 @@ async function runPhases(options: ExperimentOptions): Promise<RunResult> {
     },
     abort,
   )
+  // Another build, or code that only a fault has reached, may not follow either.
+  if (target.timeLapse) session.recorder.record.aborted ??= (await whyNotFollowing(session)) ?? null
   return { record: session.record, verdict: judge(session.record) }
 }
 

@@ -38,6 +38,11 @@ export class Sampler {
     this.#firstRound = options.firstRound ?? 1
   }
 
+  /** In a time lapse an answer takes much of the chain's time, so a busy node would look silent. */
+  get #patienceMs(): number {
+    return this.#recorder.record.timeLapse ? PATIENT_MS : this.answerWithinMs
+  }
+
   /** The last round in which a node answered. */
   get lastAnswered(): RunRound | undefined {
     return this.rounds.findLast(({ views }) => views.length > 0)
@@ -75,7 +80,7 @@ export class Sampler {
       const begun = this.#now()
       const answers = await Promise.all(
         this.#clients.map(async client => {
-          const timeoutMs = Math.ceil(asTrueMs(this.stopped.has(client.name) ? this.intervalMs : this.answerWithinMs))
+          const timeoutMs = Math.ceil(asTrueMs(this.stopped.has(client.name) ? this.intervalMs : this.#patienceMs))
           const status = await client.status({ signal, timeoutMs }).catch(error => {
             if (error instanceof NodeRefused) this.#recorder.statusError(client.name, error.message)
             return null

@@ -39,7 +39,7 @@ export async function withTwins(
         act(node).catch(error => window.failures.push({ node, message: `${what}: ${reasonOf(error)}` })),
       ),
     )
-  const until = session.now() + terms.catchUpWithinMs + (durationMs ?? 0) + terms.togetherMs + ALLOWANCE_MS
+  const until = session.now() + terms.catchUpWithinMs + (durationMs ?? 0) + terms.togetherMs + asChainMs(ALLOWANCE_MS)
   if (window.injectedAt === null) await onEach('did not start', node => startTwin(session, node, terms, until, signal))
   if (window.injectedAt !== null || (window.failures.length === 0 && !signal.aborted)) await partition()
   // A script lifts the partition by its signal, and the copies are then still to meet.

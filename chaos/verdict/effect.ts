@@ -130,8 +130,8 @@ function doubtsAbout(repetitions: readonly WindowEffect[]): WindowEffect[] {
 }
 
 /** The driver ends even a lasting fault after its planned time, in case the runner is gone. A stopped node then answers again. */
-function hasLapsed({ rounds, ended }: Observations, { compiled, record }: Window): boolean {
-  const lapsedAt = record.plannedEnd + ALLOWANCE_MS
+function hasLapsed({ rounds, ended, record: { timeLapse = 1 } }: Observations, { compiled, record }: Window): boolean {
+  const lapsedAt = record.plannedEnd + timeLapse * ALLOWANCE_MS
   const { action } = compiled.fault
   if (!stopsForGood(compiled))
     return action.kind === 'replace' && !action.keep && isLasting(compiled) && ended > lapsedAt

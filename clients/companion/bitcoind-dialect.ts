@@ -2,13 +2,14 @@
 import type { Block } from 'bitcoinjs-lib'
 import { z } from 'zod'
 import { pause } from '../../foundation/pause.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { markScript, STARTING_HEIGHT, startingBlock } from '../presets/bitcoin-blocks.ts'
 import { type BitcoinDialect, bitcoinHash } from './bitcoin-dialect.ts'
 import type { ChainApiParts } from './chain-api.ts'
 import { callRpc } from './json-rpc.ts'
 
 /** The largest answer is a block of 4 MB, in hex. */
-const limits = { withinMs: 3_000, maxBytes: 16 * 1_024 * 1_024 }
+const limits = { withinMs: workLimitMs(3_000), maxBytes: 16 * 1_024 * 1_024 }
 /** For how long the client keeps a request for the next block. */
 const WAIT_MS = 1_000
 /** Every second nonce is good. */

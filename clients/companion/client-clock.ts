@@ -1,6 +1,7 @@
 // The evidence that a clock fault has reached the client: its own timestamps, in its output and in the answers of its API.
 import type { TimestampCounts } from '../../api/observation.ts'
 import { requestText } from '../../foundation/http-request.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { type ClientTime, clockShown, timeInLine, zoneOfLine } from './client-times.ts'
 
 /** Not a whole second: an answer in seconds shows a small skew only at some moments. */
@@ -65,7 +66,10 @@ export async function askDateHeader({
   readonly api: number
 }): Promise<ClientTime | undefined> {
   const from = Date.now()
-  const { headers } = await requestText({ host, port, path: '/' }, { method: 'HEAD', withinMs: 3_000, maxBytes: 0 })
+  const { headers } = await requestText(
+    { host, port, path: '/' },
+    { method: 'HEAD', withinMs: workLimitMs(3_000), maxBytes: 0 },
+  )
   const time = Date.parse(headers.date ?? '')
   return Number.isNaN(time) ? undefined : { time, stepMs: 1_000, from, to: Date.now() }
 }

@@ -13,7 +13,7 @@ import { workLimitMs } from '../../foundation/time-lapse.ts'
 /** The processes of a killed client keep their ports for a moment. */
 const FREED_WITHIN_MS = workLimitMs(5_000)
 /** A client opens its other ports about when it first answers. A node is ready without one that takes longer. */
-const OPEN_WITHIN_MS = 5_000
+const OPEN_WITHIN_MS = workLimitMs(5_000)
 const SOON_MS = 100
 const LATER_MS = 2_000
 

@@ -1,6 +1,7 @@
 // What the standard APIs share: the companion polls them for blocks, finality and peers, and knows no transactions.
 import { z } from 'zod'
 import type { Genesis } from '../../api/node-config.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { HttpError } from '../../node/http/errors.ts'
 import type { ChainApi, ChainApiParts } from './chain-api.ts'
 import type { JsonRequestOptions } from './json-request.ts'
@@ -14,7 +15,7 @@ export interface StandardApiParts extends Pick<ChainApiParts, 'peerAt' | 'connec
   }
 }
 
-export const standardLimits: JsonRequestOptions = { withinMs: 3_000, maxBytes: 4 * 1_024 * 1_024 }
+export const standardLimits: JsonRequestOptions = { withinMs: workLimitMs(3_000), maxBytes: 4 * 1_024 * 1_024 }
 
 /** 64 hex digits; the client writes `0x` before them. */
 export const prefixedHash = z

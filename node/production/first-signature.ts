@@ -43,7 +43,7 @@ export function maySign(situation: Situation): boolean {
 
 /** Returns the number of peers below which a validator assumes that it is cut off. */
 export function expectedPeers(
-  network: Pick<NodeConfig['network'], 'static' | 'bootstrap' | 'limits'>,
+  network: Pick<NodeConfig['network'], 'limits'> & Readonly<Record<'static' | 'bootstrap', readonly unknown[]>>,
   { validators }: Pick<Genesis, 'validators'>,
 ): number {
   if (network.static.length > 0) return network.static.length

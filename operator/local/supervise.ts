@@ -73,6 +73,7 @@ export async function supervise(options: SuperviseOptions): Promise<'signal' | '
     writeTargets(folder, scrapeTargets(supervisor.record, metrics.port))
     await supervisor.ready(options.readyTimeoutMs, ended)
     if (record.restored) await (await import('./saved/restore.ts')).checkRestored(folder, supervisor.record, ended)
+    ended.throwIfAborted()
     isUnproven = false
     options.onReady?.(supervisor.record)
     void awaitJoins(supervisor, ended)

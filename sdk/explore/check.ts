@@ -20,7 +20,7 @@ import { type StoragePromises, whyNotOwed } from '../../chaos/explore/owed.ts'
 import { planExperiment, type Warning } from '../../chaos/foresight.ts'
 import { compile, endOf, whyOnlyKernel } from '../../chaos/matrix.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
-import { expectedPeers } from '../../node/production/first-signature.ts'
+import { expectedPeers, MISSING_PEERS_MS } from '../../node/production/first-signature.ts'
 import { unsupportedHere } from '../../operator/local/program.ts'
 import { expand, placements } from '../../operator/testnet/expand.ts'
 import { testnetFacts } from '../../operator/testnet/facts.ts'
@@ -105,12 +105,16 @@ export function planCandidate(candidate: Candidate, { cluster, simulated }: Comm
 
 /** Trellis' own node survives its disk (ADR 53). No client of another project promises that. */
 function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedTestnet): StoragePromises {
-  if (runsClients(spec))
-    return { recoversFromFailedWrites: false, repairs: [], signsSafelyAfterWipe: false, waitTogether: 0 }
-  const waitTogether = Math.min(
+  if (runsClients(spec)) return { recoversFromFailedWrites: false, repairs: [], signsSafelyAfterWipe: false }
+  const fewest = Math.min(
     ...nodes.flatMap(({ network, weight }) => (weight > 0 ? expectedPeers(network, genesis) : [])),
   )
-  return { recoversFromFailedWrites: true, repairs: ['*.log', '*.*'], signsSafelyAfterWipe: true, waitTogether }
+  return {
+    recoversFromFailedWrites: true,
+    repairs: ['*.log', '*.*'],
+    signsSafelyAfterWipe: true,
+    waitTogether: { nodes: fewest, ms: MISSING_PEERS_MS },
+  }
 }
 
 /** Returns why a healthy network might not pass the candidate; undefined when it has to. */

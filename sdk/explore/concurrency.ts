@@ -6,6 +6,8 @@ const NODES_PER_CORE = 4
 /** The rest is for the moments at which testnets start. */
 const BUSY_SHARE = 0.75
 const MAX_JOBS_PER_CORE = 3
+/** Runs without an overload after which one more at a time is tried again: another program may have caused the last. */
+const CALM_RUNS = 12
 /** What a further node may need with its companion. */
 const NODE_BYTES = 512 * 2 ** 20
 
@@ -28,7 +30,8 @@ export const readMachine = (): MachineReading => ({
 export class Concurrency {
   #jobs: number
   /** The fewest jobs at which a run was overloaded. */
-  #tooMany: number
+  #tooMany = Number.POSITIVE_INFINITY
+  #calmRuns = 0
   #running = 0
   /** The time of all runs together, up to the last reading. */
   #runMs = 0
@@ -38,11 +41,10 @@ export class Concurrency {
   readonly #usual: number
 
   /** `nodes`: of one testnet. */
-  constructor(nodes: number, cores = availableParallelism()) {
+  constructor(nodes: number, timeLapse = 1, cores = availableParallelism()) {
     this.#nodes = nodes
     this.#cores = cores
-    this.#jobs = this.#usual = Math.min(cores, Math.max(1, Math.floor((cores * NODES_PER_CORE) / nodes)))
-    this.#tooMany = cores * MAX_JOBS_PER_CORE + 1
+    this.#jobs = this.#usual = Math.min(cores, Math.max(1, Math.floor((cores * NODES_PER_CORE) / (nodes * timeLapse))))
   }
 
   get jobs(): number {
@@ -58,7 +60,9 @@ export class Concurrency {
       const fitting = Math.max(this.#usual, Math.floor((BUSY_SHARE * this.#cores) / coresPerRun) || 0)
       // Runs that were overloaded together count once.
       if (wasOverloaded) this.#tooMany = Math.min(this.#tooMany, Math.max(2, jobsBefore, this.#jobs))
-      const step = Math.sign(Math.min(fitting, this.#tooMany - 1) - this.#jobs)
+      this.#calmRuns = wasOverloaded ? 0 : this.#calmRuns + 1
+      if (this.#calmRuns > 0 && this.#calmRuns % CALM_RUNS === 0) this.#tooMany++
+      const step = Math.sign(Math.min(fitting, this.#cores * MAX_JOBS_PER_CORE, this.#tooMany - 1) - this.#jobs)
       // The next run takes the memory of this one.
       if (step < 0 || end.freeBytes >= 2 * this.#nodes * NODE_BYTES) this.#jobs += step
     }

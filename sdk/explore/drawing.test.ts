@@ -181,6 +181,12 @@ describe('what a chain must survive', () => {
       undefined,
     ],
     ['two of our nodes wiped behind a cut', miners(4), wipedBehindCut(0, 1), undefined],
+    [
+      'the same for longer than they wait',
+      miners(4),
+      wipedBehindCut(0, 1).map(fault => (fault.at ? { ...fault, duration: '6m' } : fault)),
+      /quorum/,
+    ],
     ['three, which have the quorum', miners(4), wipedBehindCut(0, 1, 2), /quorum/],
     ['three of a ring, one of which has all its peers', ring, wipedBehindCut(0, 1, 2), /quorum/],
     ['a client wiped behind a cut', cometbft(4), wipedBehindCut(0), /overlap/],

@@ -81,7 +81,8 @@ async function searchInFolder(
   const plan = request.planOf(state)
   const fixedJobs = settings.jobs ?? (settings.cluster ? CLUSTER_JOBS : settings.simulated && availableParallelism())
   const concurrency = new Concurrency(
-    placements(request.testnet).filter(node => !isTwin(node)).length * (settings.timeLapse ?? 1),
+    placements(request.testnet).filter(node => !isTwin(node)).length,
+    settings.timeLapse,
   )
   const jobs = (): number => fixedJobs || concurrency.jobs
   const [began, secondsBefore] = [performance.now(), state.seconds]

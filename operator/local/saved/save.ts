@@ -1,7 +1,7 @@
 // `trellis save`: stops the nodes of a testnet at one head, copies their data, and starts them again. Many clients keep their newest
 // blocks in memory until they are stopped in order.
 import { constants, existsSync } from 'node:fs'
-import { access, cp, link, lstat, rm } from 'node:fs/promises'
+import { access, cp, lstat, rename, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { MACHINE_FOLDER } from '../../../api/machine-faults.ts'
 import type { BlockRef, NodeStatus } from '../../../api/observation.ts'
@@ -16,7 +16,7 @@ import { askNodes } from '../ask-nodes.ts'
 import { askRecord, controlNode } from '../control-client.ts'
 import { fromSystemError, LocalError } from '../errors.ts'
 import { claimTestnet } from '../experiment-claim.ts'
-import type { TestnetRecord } from '../record.ts'
+import { hasNamespaces, type TestnetRecord } from '../record.ts'
 import { awaitReady } from '../restart-node.ts'
 import { nodeDataFolder, removalOptions } from '../state-folder.ts'
 import type { LocalTestnet } from '../testnets.ts'
@@ -71,8 +71,9 @@ export async function saveTestnet(
     await packArchive(staging, { path: draft, manifest }, signal)
     progress('waiting until the nodes are ready again')
     for (const node of names) await awaitReady(testnet, node, signal)
-    // Unlike a rename, it fails if the file has appeared meanwhile.
-    await link(draft, path)
+    await checkKept(record, manifest.block)
+    if (existsSync(path)) throw isTaken(path)
+    await rename(draft, path)
     return manifest
   } catch (error) {
     if (signal.aborted) throw new LocalError('interrupted', 'interrupted, and nothing was saved', 'run it again')
@@ -96,10 +97,33 @@ async function checkSave({ name, record, standing }: LocalTestnet, path: string)
       `the nodes of ${name} do not promise to keep their chain when they stop`,
       'set `chain.promises.survivesCrash` if they do',
     )
-  if (existsSync(path)) throw new LocalError('refused', `${path} exists`, 'name another file, or delete that one')
+  if (existsSync(path)) throw isTaken(path)
+  const prepared = (record.testnet as Testnet).spec.groups.map(({ client }) => client?.exec?.prepare)
+  if (!hasNamespaces(record) && /\{(host|peers)\b/.test(JSON.stringify(prepared)))
+    throw new LocalError(
+      'refused',
+      `\`exec.prepare\` may have written addresses into the data of ${name}, and without namespaces a copy gets other ones`,
+      'give the client its addresses in `exec.command` or `client.files`',
+    )
   await access(dirname(path), constants.W_OK).catch(({ code }) => {
     throw new LocalError('refused', `${path} cannot be written (${code})`, 'name a file in a folder of yours')
   })
+}
+
+const isTaken = (path: string): LocalError =>
+  new LocalError('refused', `${path} exists`, 'name another file, or delete that one')
+
+/** The nodes have started again from the very data that were copied. A client that was too slow to stop has been killed. */
+async function checkKept(record: TestnetRecord, block: BlockRef): Promise<void> {
+  for (const [name, status] of (await askNodes(record, { states: ['ready', 'starting'] })).nodes) {
+    const { height } = status?.startedWith?.head ?? block
+    if (height < block.height)
+      throw new LocalError(
+        'refused',
+        `${name} has started again at height ${height}, so its data lack the block ${block.height}, and nothing was saved`,
+        'a client must write its chain within 3 s after SIGTERM',
+      )
+  }
 }
 
 /** Returns the statuses of a moment at which all nodes have the same head. */
