@@ -108,6 +108,18 @@ test.each<[string, string, () => void]>([
   expect(await opened()).toMatchObject({ code: 'damaged', message: expect.stringContaining(words) })
 })
 
+test('a table that LevelDB writes while the store is open gets its checksum with the next write', async () => {
+  const store = (await opened()) as Store
+  const covered = (): string => readFileSync(file(/^CHECKSUMS$/), 'utf8')
+  const before = covered()
+  await store.setSlot('address-book', randomBytes(2 ** 20))
+  await vi.waitFor(async () => {
+    await store.setSlot('wiped', Uint8Array.of(1))
+    expect(covered()).not.toBe(before)
+  }, 20_000)
+  await store.close()
+})
+
 test('a store that lost only what it had not synced is opened', async () => {
   await useStore()
   cut(file(/\.log$/), 0.7)

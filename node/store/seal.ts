@@ -86,6 +86,8 @@ export class Seal {
     await (sync ? db.batch(numbered, { sync }) : db.batch(numbered))
     this.#lastBatch++
     if (sync) await writeFile(join(this.#directory, SYNCED_FILE), `${this.#lastBatch}\n`)
+    // Damage to a table goes unnoticed until it has a checksum.
+    await this.coverTables(db)
     if (isLogFull && !this.#isChangingLogs) void this.#changeLogs(db)
   }
 

@@ -29,3 +29,12 @@ test('a bootstrap node that dies again and again is not taken for a full one', a
   const experiment = experimentYaml('explore', faults.join('\n    - '))
   await passingRun(cli, experiment, testnet('{ stack: websocket, limits: { outbound: 1 } }'), '--seed', '1')
 })
+
+test('a node notices damage to a table that it has written just before', async () => {
+  const faults = [
+    '{ name: kill-1, duration: 66s, select: { names: [miner-0, miner-2, miner-3] }, kill: {} }',
+    '{ name: damage-3, at: 104.2s, duration: 4.5s, select: { names: [miner-3] }, disk: { damage: { file: "*.*", how: flip, at: 0% } } }',
+  ]
+  const experiment = `${experimentYaml('explore', faults.join('\n    - ')).replace('cut', 'drawn')}  heal: { within: 60s }\n`
+  await passingRun(cli, experiment, `${testnet('{ stack: websocket }')}  seed: r-63\n`)
+})
