@@ -4,12 +4,12 @@ import { drawDamage, type FaultChoices, type FaultDraft, faultOn, isolate, type 
 const crashes = ['kill', 'powerLoss'] as const
 type Crash = (typeof crashes)[number]
 
-/** Returns a short crash of these nodes in the later part of the first fault. */
+/** Returns a short crash of these nodes in the later part of the first fault, when they have reported its effect. */
 const crashDuring = (crash: Crash, choose: FaultChoices, first: FaultDraft, nodes: readonly string[]) => ({
   action: { [crash]: {} },
   nodes,
   durationMs: choose.blocks(choose.chance.between(2, 4)),
-  offsetMs: choose.chance.between(0.3, 0.7) * first.durationMs!,
+  offsetMs: choose.chance.between(0.4, 0.7) * first.durationMs!,
 })
 
 const cutAtReturn: NonNullable<Variant['second']> = {
@@ -27,7 +27,7 @@ export const pairs: readonly Variant[] = [
   ...crashes.map(
     (crash): Variant => ({
       kind: 'disk',
-      draw: faultOn(['one', 'most', 'all'], [8, 16], ({ chance }) => ({
+      draw: faultOn(['one', 'most', 'all'], [12, 20], ({ chance }) => ({
         disk: { delay: `${Math.round(chance.logarithmic(100, 1_000))}ms` },
       })),
       second: { kind: crash, draw: (choose, first) => crashDuring(crash, choose, first, first.nodes!) },

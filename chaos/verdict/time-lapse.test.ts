@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import type { Result } from '../../api/verdict.ts'
 import {
+  action,
   all,
-  anotherFault,
   delayed,
   forked,
   heal,
@@ -16,7 +16,7 @@ import { names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
 
 const lapse: RecordChange = run => void Object.assign(run, { timeLapse: 10 })
 const late = (lagMs: number): RecordChange => samplesOf(0, Infinity, names, status => Object.assign(status, { lagMs }))
-const neverBack = all(anotherFault({ kind: 'kill' }, ['a'], 42_000, 43_000), silent(42_000, Infinity, ['a']))
+const neverBack = all(action('kill', ['a']), silent(times.inject, Infinity, ['a']))
 
 test.each<[string, RecordChange, Result, Result]>([
   ['the network heals', all(), 'passed', 'passed'],
