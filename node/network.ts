@@ -1,4 +1,6 @@
 // Everything that happens with peers: the stack's upcalls, handshakes, sync, dialling and penalties.
+
+import { expectedPeers } from '../api/wipe.ts'
 import type { Checkpoint, Hash, Reorg } from './chain/index.ts'
 import { steadyNow } from './clock.ts'
 import type { ChainListener } from './ledger.ts'
@@ -18,7 +20,6 @@ import {
   type Traversal,
   type ValidationResult,
 } from './port/stack.ts'
-import { expectedPeers } from './production/first-signature.ts'
 import { type ChainReader, stackViewOf } from './stack-view.ts'
 import type { Status } from './sync/messages.ts'
 import { ReputationBudget } from './sync/reputation-budget.ts'

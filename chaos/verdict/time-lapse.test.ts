@@ -16,7 +16,9 @@ import { names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
 
 const lapse: RecordChange = run => void Object.assign(run, { timeLapse: 10 })
 const late = (lagMs: number): RecordChange => samplesOf(0, Infinity, names, status => Object.assign(status, { lagMs }))
-const neverBack = all(action('kill', ['a']), silent(times.inject, Infinity, ['a']))
+const neverBack = all(action('kill', ['a']), silent(times.inject, Infinity, ['a']), ({ windows: [window] }) => {
+  window!.hits = [{ node: 'a', at: times.inject, until: times.gone, pid: 7 }]
+})
 
 test.each<[string, RecordChange, Result, Result]>([
   ['the network heals', all(), 'passed', 'passed'],

@@ -1,13 +1,7 @@
 import { expect, test } from 'vitest'
+import { expectedPeers, MISSING_PEERS_MS } from '../../api/wipe.ts'
 import { testConfig } from '../../test/fixtures/node/stacks.ts'
-import {
-  expectedPeers,
-  MISSING_PEERS_MS,
-  maySign,
-  PEER_PATIENCE_MS,
-  type Situation,
-  STANDSTILL_MS,
-} from './first-signature.ts'
+import { maySign, PEER_PATIENCE_MS, type Situation, STANDSTILL_MS } from './first-signature.ts'
 
 const level = { isCaughtUp: true, waitedMs: 0 }
 const ahead = { isCaughtUp: false, waitedMs: 0 }

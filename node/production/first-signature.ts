@@ -1,14 +1,12 @@
 // Decides when a validator without a record of its signatures may sign. It is new, or it has lost its data and with them its
 // last vote and its blocks (ADR 2).
-import type { Genesis, NodeConfig } from '../../api/node-config.ts'
+import { MISSING_PEERS_MS } from '../../api/wipe.ts'
 import type { Millis } from '../chain/types.ts'
 
 /** Longest wait for one peer: its status may be false, or its chain one that we cannot follow. */
 export const PEER_PATIENCE_MS = 15_000
 /** Longer than the interval of statuses, so that a peer that is still syncing shows it. */
 export const STANDSTILL_MS = 7_000
-/** A missing peer may have the only copy of the chain, but it may also never return. */
-export const MISSING_PEERS_MS = 300_000
 
 export interface PeerProgress {
   /** We have the head and the justified checkpoint of its status, or better ones, and have asked it for our last vote. */
@@ -39,13 +37,4 @@ export function maySign(situation: Situation): boolean {
   // No other validator produces: all have lost their data, or this one is needed to continue the chain.
   const isStandstill = Math.min(headAgeMs, completeMs) >= STANDSTILL_MS && peers.every(({ isCaughtUp }) => isCaughtUp)
   return isStandstill || headAgeMs >= MISSING_PEERS_MS
-}
-
-/** Returns the number of peers below which a validator assumes that it is cut off. */
-export function expectedPeers(
-  network: Pick<NodeConfig['network'], 'limits'> & Readonly<Record<'static' | 'bootstrap', readonly unknown[]>>,
-  { validators }: Pick<Genesis, 'validators'>,
-): number {
-  if (network.static.length > 0) return network.static.length
-  return Math.min(network.limits.outbound, Math.max(validators.length - 1, Math.min(network.bootstrap.length, 1)))
 }
