@@ -114,7 +114,6 @@ async function searchInFolder(
       const end = concurrency.begin(start)
       const result = await trials.run(planned, signal, mayHurry)
       end(readMachine(), overloadOf(result.verdict) !== undefined)
-      if (limit.concurrency !== jobs()) progress.line(`now ${plural(jobs(), 'run')} at a time`)
       limit.concurrency = jobs()
       noteRun(result, performance.now() - start.atMs)
       return result
@@ -126,7 +125,9 @@ async function searchInFolder(
   const tick = (): void => (leftMs() > 0 ? progress.update(progressText(state, leftMs())) : ended.abort())
   const timer = setInterval(tick, PROGRESS_MS)
   const which = state.next > 0 ? `continuing the search in ${settings.out}` : `a new search in ${settings.out}`
-  progress.line(`${which}: ${plural(jobs(), 'run')} at a time, for ${span(limitMs)} at most; seed ${state.seed}`)
+  progress.line(
+    `${which}: ${plural(jobs(), 'run')} at a time${fixedJobs ? '' : ' at first'}, for ${span(limitMs)} at most; seed ${state.seed}`,
+  )
   try {
     save()
     const hasTimeFor = (runs: number): boolean => leftMs() > runs * lastFailureMs
