@@ -64,6 +64,7 @@ export async function withOwnTestnet(
       timeLapse,
       signal: over.signal,
     })
+    if (from) progress.line(`${name} continues from height ${from.manifest.height} of ${from.path}`)
     const running = Promise.withResolvers<TestnetRecord | undefined>()
     let ready = false
     const supervised = supervise({

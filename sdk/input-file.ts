@@ -22,7 +22,10 @@ export function readInput(file: string): string {
     if (code === 'ENOENT')
       throw new UsageError(`${file} does not exist`, 'check the path; examples are in examples/', 'not-found')
     if (code === 'ERR_ENCODING_INVALID_ENCODED_DATA')
-      throw new UsageError(`${file} is not UTF-8 text`, 'save it as UTF-8')
+      throw new UsageError(
+        `${file} is not UTF-8 text`,
+        /\.t?gz$/.test(file) ? 'name a saved testnet with --from' : 'save it as UTF-8',
+      )
     throw new UsageError(`${file} cannot be read: ${message}`, 'check its permissions')
   } finally {
     if (fd !== undefined && fd !== 0) closeSync(fd)

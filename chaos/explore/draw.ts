@@ -1,6 +1,7 @@
 // Draws the faults of one experiment. Each experiment uses only a random part of the kinds, because some faults hide the bugs that
 // others show: a restart clears what a reorg has left behind. Source: Groce et al., "Swarm Testing" (ISSTA 2012).
 import type { TriggerEvent } from '../../api/experiment.ts'
+import { isFinalByVotes } from '../../api/promises.ts'
 import type { SearchKind } from '../../api/search.ts'
 import { milliseconds } from '../../api/units.ts'
 import { Chance } from '../../foundation/chance.ts'
@@ -122,11 +123,19 @@ function drawStart(kind: SearchKind, before: Placed | undefined, choose: FaultCh
   const recovery = before ? recoveryEvents(before, choose) : []
   const after = before?.fault.name
   const ms = chance.pick([0, 0, 100, 500])
-  if (recovery.length === 0 || chance.is(0.3))
-    return { after, ms, event: chance.pick(['signed', 'finalized'] as const) }
+  if (recovery.length === 0 || chance.is(0.3)) {
+    const event = chance.pick(promisedEvents(choose.space))
+    return event ? { after, ms, event } : afterEnd(before, choose.blocks(1))
+  }
   // Such an event may not come, and the run should not wait long for it.
   return { after, ms, event: chance.pick(recovery), nodes: before!.nodes, withinMs: choose.blocks(20) }
 }
+
+/** A client that promises less may never report who signed or what is final, and a run would wait for that in vain. */
+const promisedEvents = ({ testnet: { blocks, finality } }: SearchSpace): TriggerEvent[] => [
+  ...(blocks === 'unknown' ? [] : (['signed'] as const)),
+  ...(isFinalByVotes(finality) ? (['finalized'] as const) : []),
+]
 
 const endsProcess = (kind: SearchKind): boolean => ['kill', 'wipe', 'powerLoss', 'damage'].includes(kind)
 

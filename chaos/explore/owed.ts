@@ -36,12 +36,14 @@ export function whyNotOwed({ testnet, faults }: CheckedCandidate, storage: Stora
   const faulty = new Set(faults.flatMap(fault => (makesFaulty(fault, testnet) ? [...fault.selected] : [])))
   if (testnet.finality !== 'none' && !isSafeWith(new Set(), testnet))
     return 'with a quorum of a half or less, any delay may let two sides finalize different blocks'
+  if (storage.repairs.length === 0 && faults.some(({ fault }) => abilityFor(fault.action) === 'damage'))
+    return 'the clients do not promise to start with damaged files'
   if (isLossBehindCut(faults, testnet, storage)) return undefined
   if (!canSpare(faulty, testnet)) return 'the other validators would not have the quorum without its targets'
   const forgets = ({ fault }: CompiledFault): boolean =>
     kindOf(fault.action) === 'wipe' && !storage.signsSafelyAfterWipe && testnet.finality !== 'none'
   if (faults.some(fault => fault.twins || forgets(fault)) && !isSafeWith(faulty, testnet))
-    return 'a third of the weight or more could sign twice'
+    return `a third of the weight or more could sign twice${testnet.finality === 'reported' ? '; a chain without final blocks can say `promises.finality: none`' : ''}`
   for (const compiled of faults) {
     const { action } = compiled.fault
     const others = faults.filter(other => other !== compiled)
@@ -49,8 +51,6 @@ export function whyNotOwed({ testnet, faults }: CheckedCandidate, storage: Stora
       return `\`${kindOf(action)}\` must not overlap with another fault`
     if (forgets(compiled) && others.some(other => isNearWipe(other, compiled, testnet)))
       return 'a validator without its data may sign twice, unless the chain moves on and it can catch up'
-    if (abilityFor(action) === 'damage' && storage.repairs.length === 0)
-      return 'the clients do not promise to start with damaged files'
     if (
       failsWrites(action) &&
       !storage.recoversFromFailedWrites &&

@@ -33,13 +33,12 @@ export async function runHere(
   const document = readExperiment(file)
   const experiment = document.value
   checkWithoutCluster(document)
-  const place = experimentSiteOf(options.on, experiment, terminal.env)
   const start = { timeLapse: options.timeLapse, from: await openSavedIfNamed(options.from) }
-  if ((start.timeLapse || start.from) && 'local' in place)
-    throw new UsageError(
-      `${start.from ? '--from' : '--time-lapse'} needs a testnet that is started for the run`,
-      'name its file with --on',
-    )
+  const flag = start.from ? '--from' : start.timeLapse && '--time-lapse'
+  const needsFile = new UsageError(`${flag} needs a testnet that is started for the run`, 'name its file with --on')
+  if (flag && options.on === undefined) throw needsFile
+  const place = experimentSiteOf(options.on, experiment, terminal.env)
+  if (flag && 'local' in place) throw needsFile
   const runs = planLocalRuns(document, file, place, terminal.env)
   const { matrix } = experiment.spec
   checkReports(matrix && options.record ? { ...options, record: numbered(options.record, 1) } : options)

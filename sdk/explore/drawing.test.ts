@@ -37,6 +37,15 @@ test('sixty experiments have every kind of fault, and every way to begin', () =>
   for (const way of ways) expect(faults.some(way), `${way}`).toBe(true)
 })
 
+test('no fault waits for an event that the chain does not promise to report', () => {
+  const chain = { protocol: 'cometbft', promises: { blocks: 'unknown', finality: 'reported' } }
+  const events = drawn({ ...cometbft(4), chain }).flatMap(({ faults }) =>
+    faults.flatMap(({ fault }) => fault.when?.event ?? []),
+  )
+  expect(events).toContain('restarted')
+  expect(events.filter(event => event === 'signed' || event === 'finalized')).toEqual([])
+})
+
 test('only the kinds that the user names are drawn', () => {
   expect(kindsIn(drawn(cometbft(4), { faults: ['kill', 'partition'] }))).toEqual(new Set(['kill', 'partition']))
 })

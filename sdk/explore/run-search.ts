@@ -32,7 +32,7 @@ const CLUSTER_JOBS = 2
 /** Runs in a row without a steady state after which the search gives up: at its beginning, and once a run has had one. */
 const MAX_UNSTEADY = { first: 3, later: 20 }
 const PROGRESS_MS = 1_000
-const MAX_LINE_CHARS = 160
+const MAX_LINE_CHARS = 240
 
 export interface SearchRequest {
   readonly settings: CommonSettings & { readonly out: string }
@@ -74,7 +74,7 @@ async function searchInFolder(
   stop: AbortSignal,
 ): Promise<SearchReport> {
   const { settings, origins, limitMs } = request
-  const check = await withSavedChain(request)
+  const check = await withSavedChain(request, progress)
   const trials = settings.simulated ? simulatedTrials() : realTrials(settings, origins)
   const folder = new SearchFolder(settings.out, request.subject, settings, origins)
   const state = folder.open(request.seed)
@@ -170,11 +170,15 @@ async function searchInFolder(
 }
 
 /** Returns the check of the request, which also refuses a smaller testnet that the saved chain does not fit. @throws UsageError */
-async function withSavedChain({ settings, testnet, check }: SearchRequest): Promise<CandidateCheck> {
+async function withSavedChain(
+  { settings, testnet, check }: SearchRequest,
+  progress: StepListener,
+): Promise<CandidateCheck> {
   const saved = await openSavedIfNamed(settings.from)
   if (!saved) return check
   const why = whyOtherChain(testnet, saved.manifest)
   if (why) throw new UsageError(`${saved.path}: ${why}`, 'save this testnet, or leave out --from')
+  progress.line(`each run continues from height ${saved.manifest.height} of ${saved.path}`)
   return candidate => {
     const expanded = expandWritten(candidate.testnet)
     return typeof expanded === 'string'
