@@ -45,6 +45,7 @@ test('the help fits a screen of 80x24 and leaves a line for the prompt', async (
   for (const line of lines) expect(line.length, line).toBeLessThanOrEqual(80)
   for (const { parent, name } of commands.map(each => ({ parent: each.parent, name: each.name() })))
     if (name === 'uninstall') expect(terminal.text()).toMatch(/^ {2}install .*; see also uninstall$/m)
+    else if (name === 'shrink') expect(terminal.text()).toMatch(/^ {2}explore .*; see also shrink$/m)
     else if (parent === program) expect(terminal.text()).toMatch(new RegExp(`^  ${name} +\\S`, 'm'))
 })
 

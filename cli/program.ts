@@ -45,11 +45,17 @@ export async function main(args: readonly string[], terminal: Terminal): Promise
   }
 }
 
-/** The first screen has no room for empty lines and a heading, and one line stands for `install` and `uninstall`. */
+/** On the first screen, the line of each key also stands for the command that is its value. */
+const sharedLines = { explore: 'shrink', install: 'uninstall' }
+
+/** The first screen has no room for empty lines, a heading, or a line for every command. */
 function formatHelp(command: Command, help: Help): string {
   const text = Help.prototype.formatHelp.call(help, command, help)
   if (command.parent) return text
-  return text.replaceAll(/^(Commands:| {2}uninstall .*|)\n/gm, '').replace(/^ {2}install .*/m, '$&; see also uninstall')
+  return Object.entries(sharedLines).reduce(
+    (rest, [shown, other]) => rest.replace(new RegExp(`^(  ${shown} .*)\n  ${other} .*`, 'm'), `$1; see also ${other}`),
+    text.replaceAll(/^(Commands:|)\n/gm, ''),
+  )
 }
 
 /** All commands. A command that has a result calls `setExit`. */

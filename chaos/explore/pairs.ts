@@ -1,5 +1,5 @@
 // Two faults that must meet on the same nodes at the right moment. Independent draws seldom give such a pair.
-import { drawDamage, type FaultChoices, type FaultDraft, faultOn, isolate, type Variant } from './variants.ts'
+import { drawDamage, type FaultChoices, type FaultDraft, faultOn, isolation, type Variant } from './variants.ts'
 
 const crashes = ['kill', 'powerLoss'] as const
 type Crash = (typeof crashes)[number]
@@ -15,7 +15,7 @@ const crashDuring = (crash: Crash, choose: FaultChoices, first: FaultDraft, node
 const cutAtReturn: NonNullable<Variant['second']> = {
   kind: 'partition',
   draw: (choose, { nodes, durationMs }) => ({
-    action: isolate,
+    action: isolation,
     nodes: nodes!,
     offsetMs: durationMs! / 2,
     durationMs: durationMs! / 2 + choose.duration(14, 40),
@@ -36,7 +36,7 @@ export const pairs: readonly Variant[] = [
   // While no side has the quorum, a validator comes back to the very round in which it has signed.
   {
     kind: 'partition',
-    draw: faultOn(['half', 'blocking'], [12, 24], () => isolate),
+    draw: faultOn(['half', 'blocking'], [12, 24], () => isolation),
     second: { kind: 'kill', draw: (choose, first) => crashDuring('kill', choose, first, choose.nodes('one', 'most')) },
   },
   // Nodes come back without the peers that could remind them of what they have signed.
@@ -64,7 +64,7 @@ export const pairs: readonly Variant[] = [
   // A validator that only seems to have recovered shows once the quorum depends on it.
   {
     kind: 'partition',
-    draw: choose => ({ action: isolate, nodes: [choose.validator()], durationMs: choose.duration(10, 26) }),
+    draw: choose => ({ action: isolation, nodes: [choose.validator()], durationMs: choose.duration(10, 26) }),
     second: {
       kind: 'kill',
       draw: (choose, { nodes, durationMs }) => ({

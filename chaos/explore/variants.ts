@@ -117,7 +117,7 @@ export class FaultChoices {
 }
 
 const anySize: Size[] = ['one', 'one', 'spare', 'blocking', 'half', 'all']
-export const isolate = { partition: { shape: 'isolate' } } as const
+export const isolation = { partition: { shape: 'isolate' } } as const
 
 /** A fault with this action on nodes of these sizes, for a number of block intervals in this range. */
 export const faultOn =
@@ -144,8 +144,8 @@ const inTurn = (choose: FaultChoices) =>
 // Sizes and moments follow studies of real failures: most need one node cut off (Alquraan et al., OSDI 2018), or a few crashes
 // whose moment matters (Gao et al., FSE 2018).
 export const variants: readonly Variant[] = [
-  { kind: 'partition', weight: 3, draw: faultOn(['one', 'one', 'spare'], [8, 26], () => isolate) },
-  { kind: 'partition', weight: 2, draw: faultOn(['half', 'half', 'blocking'], [6, 26], () => isolate) },
+  { kind: 'partition', weight: 3, draw: faultOn(['one', 'one', 'spare'], [8, 26], () => isolation) },
+  { kind: 'partition', weight: 2, draw: faultOn(['half', 'half', 'blocking'], [6, 26], () => isolation) },
   {
     kind: 'partition',
     draw: faultOn(['one', 'blocking', 'half'], [4, 24], ({ chance }) => ({

@@ -28,6 +28,7 @@ type Search = (settings: SearchSettings, progress: StepListener, signal: AbortSi
 export function addExplore(program: Command, terminal: Terminal, setExit: SetExit): void {
   const explore = program
     .command('explore <file>')
+    .summary('search for experiments that break a Testnet')
     .description('search for the smallest experiments that break a Testnet')
     .option('--faults <kinds>', `draw only these, separated by commas: ${searchKinds.join(', ')}`, parseKinds)
     .option('--vary <field=values>', 'vary a field of the Testnet, such as network.stack=gossipsub,casper', addVaried)
