@@ -20,6 +20,10 @@ export interface ListenOptions {
    */
   readonly idleTimeoutMs?: number
   readonly maxHeaderBytes?: number
+  /** Closes the server and its connections. */
+  readonly signal?: AbortSignal
+  /** Holds back each request until it calls `handle`. Returns the function that withdraws it. */
+  readonly whenRunning?: (handle: () => void) => () => void
 }
 
 export interface RunningServer {
@@ -34,8 +38,17 @@ export interface RunningServer {
 /** @throws the system's error: EADDRINUSE, EADDRNOTAVAIL, EACCES */
 export async function listen(
   handler: RequestListener,
-  { host, port, maxConnections = 512, idleTimeoutMs = 30_000, maxHeaderBytes = 8 * 1_024 }: ListenOptions,
+  {
+    host,
+    port,
+    maxConnections = 512,
+    idleTimeoutMs = 30_000,
+    maxHeaderBytes = 8 * 1_024,
+    signal,
+    whenRunning,
+  }: ListenOptions,
 ): Promise<RunningServer> {
+  signal?.throwIfAborted()
   const server = createServer(
     {
       requestTimeout: REQUEST_TIMEOUT_MS,
@@ -43,7 +56,13 @@ export async function listen(
       connectionsCheckingInterval: 1_000,
       maxHeaderSize: maxHeaderBytes,
     },
-    handler,
+    whenRunning
+      ? (request, response) =>
+          response.once(
+            'close',
+            whenRunning(() => handler(request, response)),
+          )
+      : handler,
   )
   server.maxConnections = maxConnections
   server.timeout = workLimitMs(idleTimeoutMs)
@@ -52,7 +71,8 @@ export async function listen(
     workLimitMs(server.keepAliveTimeout + server.keepAliveTimeoutBuffer) - server.keepAliveTimeout
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   server.once('error', reject)
-  server.listen(port, host, resolve)
+  server.listen({ port, host, signal }, resolve)
+  signal?.addEventListener('abort', () => server.closeAllConnections(), { once: true })
   await promise
   server.off('error', reject)
   const { address, port: bound } = server.address() as AddressInfo

@@ -62,7 +62,7 @@ size_t read_text(char *text, size_t size, const char *path_format, ...) {
   return length;
 }
 
-static _Noreturn void fail(const char *what) {
+_Noreturn void fail(const char *what) {
   fprintf(stderr, "trellis-native: %s: %s\n", what, strerror(errno));
   _exit(EXIT_UNUSABLE);
 }
@@ -188,6 +188,7 @@ static _Noreturn void serve(int channel, const sigset_t *blocked) {
 }
 
 int main(int count, char **words) {
+  if (count > 2 && strcmp(words[1], "stand-in") == 0) stand_in(words[2]);
   is_above = count > 2 && strcmp(words[1], "above") == 0;
   if (!is_above && (count <= 2 || strcmp(words[1], "beside") != 0)) {
     fputs("usage: trellis-native above|beside PROGRAM [ARGUMENT...]\n", stderr);

@@ -35,8 +35,15 @@ double now_ms(void);
 const char *problem(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /** Reads the start of a file, as a string that is empty after an error. Returns its length. */
 size_t read_text(char *text, size_t size, const char *path_format, ...) __attribute__((format(printf, 3, 4)));
+/** Prints what has failed with the text of errno, and ends as a node that cannot run. */
+_Noreturn void fail(const char *what);
 /** Called with the wait status of each process that has ended. */
 void on_ended(pid_t pid, int status);
+
+// stand-in.c
+
+/** Serves the companion that listens at this Unix socket. */
+_Noreturn void stand_in(const char *path);
 
 // clock.c
 

@@ -11,6 +11,7 @@ import { ConfigError, parseLayers, readLayers } from './config.ts'
 import { RosterWatch } from './faults/roster-watch.ts'
 import { stayDormant } from './lifecycle/dormant.ts'
 import { standBy } from './lifecycle/standby.ts'
+import { type NodeProcess, thisProcess } from './node-process.ts'
 import { Log } from './observe/log.ts'
 import { startProblem } from './start-errors.ts'
 
@@ -36,45 +37,42 @@ type Common = Pick<NodeConfig, 'name' | 'logLevel' | 'dataDir' | 'listen'> & {
   readonly adminToken?: string | undefined
 }
 
-/** Runs until the process exits. */
-export function runProcess<Config extends Common & Roster, R extends Roster>(parts: ProcessParts<Config, R>): void {
-  const log = new Log({ write: line => process.stdout.write(line) })
-  const fail = (error: unknown): never => {
+/** Runs until the node exits. */
+export function runProcess<Config extends Common & Roster, R extends Roster>(
+  parts: ProcessParts<Config, R>,
+  node = thisProcess,
+): void {
+  const log = new Log({ write: node.write })
+  const fail = (error: unknown): void => {
     const problem = startProblem(error)
-    if (problem !== undefined) {
-      log.error('cannot run', { error: problem })
-      process.exit(3)
-    }
-    log.error('defect', { error: error instanceof Error ? (error.stack ?? error.message) : String(error) })
-    process.exit(1)
+    if (problem !== undefined) log.error('cannot run', { error: problem })
+    else log.error('defect', { error: error instanceof Error ? (error.stack ?? error.message) : String(error) })
+    node.exit(problem === undefined ? 1 : 3)
   }
-  process.on('uncaughtException', fail)
-  process.on('unhandledRejection', fail)
-  run(parts, log, fail).catch(fail)
+  node.onDefect(fail)
+  run(parts, node, log, fail).catch(fail)
 }
 
 async function run<Config extends Common & Roster, R extends Roster>(
   { schema, roster, create }: ProcessParts<Config, R>,
+  node: NodeProcess,
   log: Log,
-  fail: (error: unknown) => never,
+  fail: (error: unknown) => void,
 ): Promise<void> {
-  const files = configFiles()
+  // Until the node is created, it has nothing to close.
+  let stop = (_signal: string): void => node.exit(0)
+  node.onSignal(signal => stop(signal))
+  const files = configFiles(node.args)
   const config = parseLayers(schema, await readLayers(files))
   const own = log.child({ node: config.name }, config.logLevel)
-  // A node on standby has nothing to close.
-  const leave = (): never => process.exit(0)
-  process.once('SIGTERM', leave)
-  process.once('SIGINT', leave)
   await standBy(config, (message, fields) => own.info(message, fields))
   if (isTwin(config)) {
     own.info('dormant until a fault starts this twin')
-    const until = await stayDormant(config)
+    const until = await stayDormant(config, node.remote)
     own.info('starting as a twin', { until: new Date(until).toISOString() })
-    setTimeout(() => process.kill(process.pid, 'SIGTERM'), until - Date.now())
+    setTimeout(() => stop('SIGTERM'), until - Date.now())
   }
   const running = await create(config, own)
-  process.off('SIGTERM', leave)
-  process.off('SIGINT', leave)
   const watch = new RosterWatch({
     files,
     schema: roster,
@@ -82,35 +80,33 @@ async function run<Config extends Common & Roster, R extends Roster>(
     onChange: changed => running.updateRoster(changed),
     onProblem: error => log.warn('the changed roster cannot be read', { error: (error as Error).message }),
   })
-
-  let stopping = false
-  const stop = (signal: string): void => {
-    if (stopping) return
-    stopping = true
+  stop = signal => {
+    stop = () => {}
     log.info('stopping', { signal })
     watch.stop()
     setTimeout(() => {
       log.warn('stopped before everything was closed', { afterMs: STOP_WITHIN_MS })
-      process.exit(0)
+      node.exit(0)
     }, STOP_WITHIN_MS).unref()
     running.stop().then(() => {
       log.info('stopped')
-      process.exit(0)
+      node.exit(0)
     }, fail)
   }
-  process.on('SIGTERM', () => stop('SIGTERM'))
-  process.on('SIGINT', () => stop('SIGINT'))
-
+  // In another process, the timers and connections of this code would outlive the node.
+  const gone = node.remote?.signal
+  if (gone?.aborted) return stop('SIGKILL')
+  gone?.addEventListener('abort', () => stop('SIGKILL'))
   await running.start()
-  watch.start()
+  if (!gone?.aborted) watch.start()
   // Otherwise Node keeps its copy of the cache until the process ends.
   flushCompileCache()
 }
 
-function configFiles(): string[] {
+function configFiles(args: readonly string[]): string[] {
   const usage = 'usage: node main.ts --config FILE [--config FILE ...]'
   try {
-    const { values } = parseArgs({ options: { config: { type: 'string', multiple: true } } })
+    const { values } = parseArgs({ args: [...args], options: { config: { type: 'string', multiple: true } } })
     if (values.config !== undefined) return values.config
   } catch (error) {
     throw new ConfigError(`${(error as Error).message}; ${usage}`, { cause: error })

@@ -4,6 +4,7 @@ import type { ChainParameters } from '../../api/access.ts'
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import type { BlockRef, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
 import type { Submission, TransactionView } from '../../node/http/view.ts'
+import type { NodeProcess } from '../../node/node-process.ts'
 import type { Log } from '../../node/observe/log.ts'
 import type { ClientTime } from './client-times.ts'
 import type { ClientLoad, LoadSender } from './load.ts'
@@ -79,6 +80,7 @@ export interface ChainApi {
 
 /** What the API of a client depends on. */
 export interface ChainApiParts {
+  readonly node: Pick<NodeProcess, 'spawn'>
   readonly config: CompanionConfig
   readonly log: Log
   /** Ends the client and starts it again. */

@@ -1,12 +1,12 @@
-// Runs the client: prepares its folder, starts its processes in the companion's process group, and ends them.
+// Runs the client: prepares its folder, starts its processes in the node's process group, and ends them.
 
-import { type ChildProcess, spawn } from 'node:child_process'
 import type { ClientConfig, CompanionConfig } from '../../api/companion-config.ts'
 import { USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
 import { pause } from '../../foundation/pause.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { sparedByFaults } from '../../node/machine/native.ts'
+import { type NodeChild, type NodeProcess, thisProcess } from '../../node/node-process.ts'
 import { ClientFolder } from './client-folder.ts'
 import { isListening, whyPortIsTaken } from './ports.ts'
 
@@ -27,6 +27,7 @@ export interface ClientEnd {
 }
 
 export interface ClientProcessParts {
+  readonly node?: NodeProcess
   readonly config: Pick<CompanionConfig, 'dataDir' | 'client'>
   /** Takes what the client writes. */
   readonly write: (output: Buffer) => void
@@ -43,7 +44,7 @@ export class ClientProcess {
   readonly #parts: ClientProcessParts
   readonly #folder: ClientFolder
   /** In the order of their start. */
-  readonly #children = new Set<ChildProcess>()
+  readonly #children = new Set<NodeChild>()
   /** Aborts when the companion ends the processes of this start. */
   #ending = new AbortController()
   #stopping = false
@@ -62,11 +63,12 @@ export class ClientProcess {
     if (this.#stopping) return false
     this.#ending = new AbortController()
     const { signal } = this.#ending
-    const { client } = this.#parts.config
-    const wiped = this.#folder.wipeIfAsked()
+    const { config, node = thisProcess } = this.#parts
+    const { client } = config
+    const wiped = await this.#folder.wipeIfAsked()
     await this.#folder.writeFiles()
     if (!(await this.#prepare(signal))) return wiped
-    const taken = await whyPortIsTaken(client, signal)
+    const taken = await whyPortIsTaken(client, node, signal)
     if (taken !== undefined) {
       this.#parts.onEnd({ wasRunning: false, reason: taken })
       return wiped
@@ -119,22 +121,20 @@ export class ClientProcess {
   }
 
   /** Resolves when the program has ended; undefined when the companion ended it. */
-  #run({ name, command: [program = '', ...args], env }: Program, signal: AbortSignal): Promise<ClientEnd | undefined> {
-    const { config, write } = this.#parts
-    const child = spawn(program, args, {
+  #run({ name, command, env }: Program, signal: AbortSignal): Promise<ClientEnd | undefined> {
+    const { config, write, node = thisProcess } = this.#parts
+    const child = node.spawn(command, {
       cwd: config.dataDir,
       // These settings are for the companion (operator/local/program.ts).
       env: {
-        ...process.env,
         MALLOC_ARENA_MAX: undefined,
         MALLOC_MMAP_THRESHOLD_: undefined,
         ...config.client.env,
         ...env,
       },
-      stdio: ['ignore', 'pipe', 'pipe'],
     })
     this.#children.add(child)
-    this.#parts.onPrograms?.(this.pids)
+    child.once('spawn', () => this.#parts.onPrograms?.(this.pids))
     let tail = ''
     const outputs = [child.stdout, child.stderr].map(stream => {
       const lines = wholeLines(name ? `[${name}] ` : '', write)
@@ -151,7 +151,8 @@ export class ClientProcess {
           resolve({ wasRunning: false, reason: `${subject}cannot be started: ${error.message}`, code: null })
       })
       child.once('exit', code => {
-        if (code !== 0) setTimeout(() => child.stdio.map(stream => stream?.destroy()), LAST_WORDS_MS).unref()
+        if (code !== 0)
+          setTimeout(() => [child.stdout, child.stderr].map(stream => stream.destroy()), LAST_WORDS_MS).unref()
       })
       // `close` instead of `exit`, so that its last words have arrived.
       child.once('close', (code, by) => {
@@ -182,8 +183,8 @@ export class ClientProcess {
       for (const child of children) child.kill('SIGKILL')
     }, STOP_WITHIN_MS)
     for (const child of children) {
-      if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) continue
-      const ended = new Promise(resolve => child.once('exit', resolve))
+      if (child.exitCode !== null || child.signalCode !== null) continue
+      const ended = new Promise(resolve => child.once('exit', resolve).once('error', resolve))
       child.kill('SIGTERM')
       await ended
     }

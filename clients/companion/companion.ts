@@ -14,6 +14,7 @@ import type { NodeControl } from '../../node/http/view.ts'
 import { ownProcess } from '../../node/lifecycle/own-process.ts'
 import { MachineLeases } from '../../node/machine/leases.ts'
 import { processMachine } from '../../node/machine/process-machine.ts'
+import type { NodeProcess } from '../../node/node-process.ts'
 import { Lateness } from '../../node/observe/lateness.ts'
 import type { Log } from '../../node/observe/log.ts'
 import { measureLinks } from '../../node/observe/measure.ts'
@@ -36,7 +37,8 @@ import { ClientView } from './view.ts'
 /** A companion mostly sleeps, and each wake-up costs processor time. */
 const LAG_RESOLUTION_MS = 500
 
-export interface CompanionParts extends ClientProcessParts {
+export interface CompanionParts extends Pick<ClientProcessParts, 'onEnd'> {
+  readonly node: NodeProcess
   readonly config: CompanionConfig
   readonly log: Log
   readonly createApi: ChainApiFactory
@@ -64,10 +66,13 @@ export class Companion {
 
   constructor(parts: CompanionParts) {
     this.#parts = parts
-    const { config, log } = parts
+    const { node, config, log } = parts
     const { listen, announce = listen.host, nodes, testnet, name, group } = config
     this.#nodes = nodes
-    this.#metrics = createMetrics({ testnet, node: name, group }, LAG_RESOLUTION_MS)
+    this.#metrics = createMetrics(
+      { testnet, node: name, group },
+      { lagResolutionMs: LAG_RESOLUTION_MS, sharesProcess: node.remote !== undefined },
+    )
     this.#observer = new Observer({ log, metrics: this.#metrics, now: Date.now })
     this.#links = new LinkRows({
       ownHost: announce,
@@ -75,6 +80,7 @@ export class Companion {
       onRow: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
     })
     const machine = processMachine({
+      node,
       config,
       client: { isAlone: true, onClock: offsetMs => this.#clock.setOffset(offsetMs) },
     })
@@ -90,14 +96,15 @@ export class Companion {
       ...parts,
       onPrograms: machine.setPrograms,
       write: output => {
-        parts.write(output)
+        node.write(output)
         this.#clock.read(output)
         // What fails in a client that is being stopped is no problem.
         if (!this.#stopped.signal.aborted) this.#problem.read(output)
       },
     })
-    this.#connections = config.client.direct ? new DirectConnections(config) : this.#createRelays()
+    this.#connections = config.client.direct ? new DirectConnections(config, node) : this.#createRelays()
     this.#api = parts.createApi({
+      node,
       config,
       log,
       restart: () => this.#client.restart(),
@@ -123,6 +130,7 @@ export class Companion {
       ports: this.#ports,
       clock: this.#clock,
       isSlowed: machine.isSlowed,
+      pid: node.pid,
       startedAt: this.#startedAt,
       lagMs: () => this.#lateness.worstMs,
       dialFailure: () => this.#connections.dialFailure,
@@ -143,6 +151,7 @@ export class Companion {
     const { config, log } = this.#parts
     if (config.client.setup) await (await import('./setup-exchange.ts')).obtainSetup(config, log, this.#stopped.signal)
     const wiped = await this.#client.start()
+    if (this.#stopped.signal.aborted) return
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
     void this.#watch.start().then(() => {
       this.#connections.open()
@@ -179,6 +188,7 @@ export class Companion {
     await Promise.all(this.#servers.map(server => server.close()))
     this.#links.stop()
     this.#machine.stop()
+    this.#clock.setOffset(undefined)
     this.#lateness.stop()
     this.#metrics.stop()
   }
@@ -201,11 +211,11 @@ export class Companion {
   async #serve(): Promise<void> {
     const { startAdminServer } = await import('../../node/http/admin.ts')
     const { startPublicServer } = await import('../../node/http/public.ts')
-    const { config, log } = this.#parts
+    const { node, config, log } = this.#parts
     const { host, http, admin } = config.listen
     const onDefect = (error: unknown, path: string): void => log.error('http', { path, error: String(error) })
     const { adminToken: token } = config
-    const access = { host, port: admin, ...(token !== undefined && { token }) }
+    const access = { host, port: admin, ...node.remote, ...(token !== undefined && { token }) }
     const routes = config.client.setup && (await import('./setup-exchange.ts')).setupRoutes(config.dataDir)
     this.#servers.push(await startAdminServer({ ...access, control: this.#control(), routes, onDefect }))
     const view = this.#view
@@ -213,12 +223,22 @@ export class Companion {
     const events = { events: this.#observer.events, startedAt: this.#startedAt, onClients }
     const usage = () => measureUsage(this.#client.pids, config.dataDir)
     this.#servers.push(
-      await startPublicServer({ host, port: http, view, usage, metrics: this.#metrics, events, onDefect }),
+      await startPublicServer({
+        host,
+        port: http,
+        ...node.remote,
+        view,
+        usage,
+        metrics: this.#metrics,
+        events,
+        onDefect,
+      }),
     )
   }
 
   #control(): NodeControl {
-    const { dataDir, adminToken } = this.#parts.config
+    const { node, config } = this.#parts
+    const { dataDir, adminToken } = config
     const bySupervisor = async (): Promise<never> => {
       throw new HttpError('refused', 'only the supervisor of the testnet kills, pauses and restarts this node')
     }
@@ -226,10 +246,10 @@ export class Companion {
       faults: this.#links,
       machine: this.#machine,
       lifecycle:
-        adminToken === undefined
+        adminToken === undefined || node.remote
           ? {
               state: () => ({ state: 'running' }),
-              pid: process.pid,
+              pid: node.pid,
               kill: bySupervisor,
               revive: bySupervisor,
               pause: bySupervisor,

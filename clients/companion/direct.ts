@@ -1,28 +1,28 @@
 // The connections of a client that has a network namespace of its own. The companion does not carry them: it reads them from the
 // kernel's tables of sockets.
 import { createSocket } from 'node:dgram'
-import { existsSync, readFileSync } from 'node:fs'
 import type { CompanionConfig } from '../../api/companion-config.ts'
+import { type NodeProcess, thisProcess } from '../../node/node-process.ts'
 import type { ClientPeer } from './chain-api.ts'
 import type { ClientConnections } from './connections.ts'
-import { parseSockets, type SocketEntry } from './socket-table.ts'
+import { readSockets, type SocketEntry } from './socket-table.ts'
 
 /** The kernel walks through the sockets of all namespaces to write a table. */
 const READ_EVERY_MS = 500
 
 type Sockets = Readonly<Record<'tcp' | 'udp', readonly SocketEntry[]>>
 
-const socketsOf = (protocol: keyof Sockets): SocketEntry[] =>
-  [`/proc/net/${protocol}`, `/proc/net/${protocol}6`]
-    .filter(existsSync)
-    .flatMap(file => parseSockets(readFileSync(file, 'utf8')))
-
 export class DirectConnections implements ClientConnections {
   readonly #config
+  readonly #node: NodeProcess
   readonly #peerIds: ReadonlyMap<string, string>
   #read: { readonly at: number; readonly sockets: Sockets } | undefined
 
-  constructor(config: Pick<CompanionConfig, 'name' | 'client' | 'nodes'> & { listen: { p2p: number } }) {
+  constructor(
+    config: Pick<CompanionConfig, 'name' | 'client' | 'nodes'> & { listen: { p2p: number } },
+    node = thisProcess,
+  ) {
+    this.#node = node
     this.#config = config
     const others = config.nodes.filter(({ name }) => name !== config.name)
     this.#peerIds = new Map(others.map(({ host, peerId }) => [host, peerId]))
@@ -33,7 +33,7 @@ export class DirectConnections implements ClientConnections {
   /** The rules of the namespace wait for this datagram (`gateRules` in operator/local/network/plan.ts). */
   open(): void {
     const socket = createSocket('udp4')
-    socket.send('', this.#config.listen.p2p, '127.0.0.1', () => socket.close())
+    socket.send('', this.#config.listen.p2p, this.#config.client.host, () => socket.close())
   }
 
   peerAt(address: string): string | undefined {
@@ -65,7 +65,7 @@ export class DirectConnections implements ClientConnections {
   #sockets(): Sockets {
     const at = performance.now()
     if (!this.#read || at - this.#read.at >= READ_EVERY_MS)
-      this.#read = { at, sockets: { tcp: socketsOf('tcp'), udp: socketsOf('udp') } }
+      this.#read = { at, sockets: { tcp: readSockets(this.#node, 'tcp'), udp: readSockets(this.#node, 'udp') } }
     return this.#read.sockets
   }
 }

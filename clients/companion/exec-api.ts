@@ -61,12 +61,13 @@ const answerSchema = z.object({
 })
 type Answer = z.infer<typeof answerSchema>
 
-export function execApi({ config, connections, peerAt }: ChainApiParts): ChainApi {
+export function execApi(parts: ChainApiParts): ChainApi {
+  const { config, connections, peerAt } = parts
   const { client, nodes } = config
   const field = client.watch ? 'watch' : 'status'
   const statusCommand = client[field]!
-  const run = commandRunner(config)
-  const query = client.watch ? lineRunner(config, client.watch) : (from: string) => run(fill(statusCommand, { from }))
+  const run = commandRunner(parts)
+  const query = client.watch ? lineRunner(parts, client.watch) : (from: string) => run(fill(statusCommand, { from }))
   const producers = new Map(
     nodes.flatMap(({ name, validator }) => (validator ? [name, validator].map(key => [key, validator] as const) : [])),
   )
@@ -190,8 +191,8 @@ export function execApi({ config, connections, peerAt }: ChainApiParts): ChainAp
 }
 
 /** Returns the function that sends a transaction through `exec.submit`. */
-export function commandSubmit(config: ChainApiParts['config'], command: readonly string[]): ChainApi['submit'] {
-  const run = commandRunner(config)
+export function commandSubmit(parts: ChainApiParts, command: readonly string[]): ChainApi['submit'] {
+  const run = commandRunner(parts)
   return async (bytes): Promise<Submission> => {
     const text = Buffer.from(bytes).toString('utf8')
     if (!/^[\x20-\x7e]+$/.test(text)) return { kind: 'malformed', reason: 'it is not printable text' }
@@ -206,13 +207,13 @@ export function commandSubmit(config: ChainApiParts['config'], command: readonly
 
 /** Returns the sender of the load through `exec.submit`. Its commands run apart from those of canaries, which a slow one would block. */
 export function commandLoad(
-  config: ChainApiParts['config'],
+  parts: ChainApiParts,
   command: readonly string[],
   api: Pick<ChainApi, 'transactions'>,
 ): NonNullable<ChainApi['load']> {
   return ({ payloadBytes }) => {
-    const submit = commandSubmit(config, command)
-    const prefix = `load-${config.name}-${Date.now()}`
+    const submit = commandSubmit(parts, command)
+    const prefix = `load-${parts.config.name}-${Date.now()}`
     let count = 0
     return {
       send: async () => [await submit(Buffer.from(`${prefix}-${count++}`.padEnd(payloadBytes, '.')))],

@@ -1,9 +1,9 @@
 // Runs the commands of the testnet's file that query a client and send it transactions.
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
-import type { CompanionConfig } from '../../api/companion-config.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { sparedByFaults } from '../../node/machine/native.ts'
+import type { NodeChild } from '../../node/node-process.ts'
+import type { ChainApiParts } from './chain-api.ts'
 
 const ANSWER_WITHIN_MS = workLimitMs(3_000)
 /** A command that keeps running loads its libraries first. */
@@ -13,10 +13,10 @@ export const MAX_SHOWN_CHARS = 200
 /** Of its errors: enough for the reason and a stack trace below it. */
 const MAX_ERROR_CHARS = 4_096
 
-type Place = Pick<CompanionConfig, 'client' | 'dataDir'>
+type Place = Pick<ChainApiParts, 'node' | 'config'>
 
 interface Started {
-  readonly child: ChildProcessWithoutNullStreams
+  readonly child: NodeChild
   readonly name: string
   /** Resolves with the exit code and how it ended, once the programs that it started have ended too. */
   readonly ended: Promise<{ readonly code: number | null; readonly error: Error }>
@@ -25,16 +25,16 @@ interface Started {
 }
 
 function start(
-  { client, dataDir }: Place,
-  [program = '', ...args]: readonly string[],
+  { node, config: { client, dataDir } }: Place,
+  command: readonly string[],
   onPrint = (): void => {},
 ): Started {
-  const name = [program, ...args].join(' ').slice(0, MAX_SHOWN_CHARS)
-  const child = spawn(program, args, { cwd: dataDir, env: { ...process.env, ...client.env, ...sparedByFaults } })
+  const name = command.join(' ').slice(0, MAX_SHOWN_CHARS)
+  const child = node.spawn(command, { cwd: dataDir, env: { ...client.env, ...sparedByFaults }, hasInput: true })
   const { promise: ended, resolve } = Promise.withResolvers<Awaited<Started['ended']>>()
   const started = { child, name, ended, printed: '' }
   let errors = ''
-  child.stdin.on('error', () => {})
+  child.stdin!.on('error', () => {})
   child.stdout.setEncoding('utf8').on('data', text => {
     started.printed += text
     if (started.printed.length <= MAX_ANSWER_CHARS) return onPrint()
@@ -66,7 +66,7 @@ export function commandRunner(place: Place): (command: readonly string[]) => Pro
   return async command => {
     if (late) throw new Error(`${late}, and still runs`)
     const started = start(place, command)
-    started.child.stdin.end()
+    started.child.stdin!.end()
     const { code, error } = await within(ANSWER_WITHIN_MS, started, started.ended, () => {
       late = `${started.name} did not end within ${ANSWER_WITHIN_MS / 1_000} s`
       void started.ended.then(() => {
@@ -111,13 +111,13 @@ export function lineRunner(place: Place, command: readonly string[]): (line: str
       if (started.printed.slice(started.printed.indexOf('\n') + 1).trim() !== '')
         throw new Error(`${started.name} printed more than one line for a height; write other output to standard error`)
       started.printed = ''
-      started.child.stdin.write(`${line}\n`)
+      started.child.stdin!.write(`${line}\n`)
       const late = `${started.name} printed no line within ${ms / 1_000} s; it must flush its output after each`
       return await within(ms, started, answer.promise, () => late)
     } catch (error) {
       running = undefined
       started.child.kill('SIGKILL')
-      started.child.stdin.destroy()
+      started.child.stdin!.destroy()
       throw error
     }
   }

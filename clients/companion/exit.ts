@@ -2,10 +2,15 @@ import type { ExitCause } from '../../api/node-exit.ts'
 import type { Log } from '../../node/observe/log.ts'
 import type { ClientEnd } from './client-process.ts'
 
-/** Ends this process because its client has ended: with 3 when it could not be started, otherwise with 1. */
-export function exitWithClient(client: string, { wasRunning, reason, code = null }: ClientEnd, log: Log): never {
+/** Ends the node because its client has ended: with 3 when it could not be started, otherwise with 1. */
+export function exitWithClient<T>(
+  node: { exit(code: number): T },
+  client: string,
+  { wasRunning, reason, code = null }: ClientEnd,
+  log: Log,
+): T {
   const error = `${client} ${reason}${code === 0 ? ' (it must stay in the foreground)' : ''}`
   const exit: ExitCause = { code, reason }
   log.error(wasRunning ? 'client ended' : 'cannot run', { error, exit })
-  process.exit(wasRunning ? 1 : 3)
+  return node.exit(wasRunning ? 1 : 3)
 }

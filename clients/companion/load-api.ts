@@ -38,8 +38,8 @@ export async function loadApi({
       ...api,
       ...(maker && { start: maker(parts).start }),
       ...(commands && {
-        submit: commands.commandSubmit(parts.config, submit),
-        load: commands.commandLoad(parts.config, submit, api),
+        submit: commands.commandSubmit(parts, submit),
+        load: commands.commandLoad(parts, submit, api),
       }),
     }
   }

@@ -1,27 +1,16 @@
 // A companion process: `node main.ts --config FILE...`. Its client runs in the same process group.
 // Exit codes: those of a node, and 3 when the client cannot be started, 1 when it ended.
-import { companionConfigSchema, companionRosterSchema } from '../../api/companion-config.ts'
+// With `--shared SOCKET` it runs the companions of all nodes that connect there (shared/README.md).
 import { restartWithHelper } from '../../node/machine/native.ts'
-import { runProcess } from '../../node/run-process.ts'
-import { Companion } from './companion.ts'
-import { exitWithClient } from './exit.ts'
+import { thisProcess } from '../../node/node-process.ts'
 import { installCompanion } from './install.ts'
-import { loadApi } from './load-api.ts'
+import { runCompanion } from './run-companion.ts'
 
-const [first, folder] = process.argv.slice(2)
-if (first === '--install' && folder !== undefined) installCompanion(folder)
+const [first, path] = process.argv.slice(2)
+if (first === '--install' && path !== undefined) installCompanion(path)
+else if (first === '--shared' && path !== undefined)
+  void import('./shared/serve.ts').then(({ serveStandIns }) => serveStandIns(path, runCompanion))
 else {
   restartWithHelper('above')
-  runProcess({
-    schema: companionConfigSchema,
-    roster: companionRosterSchema,
-    create: async (config, log) =>
-      new Companion({
-        config,
-        log,
-        createApi: await loadApi(config.client),
-        write: output => process.stdout.write(output),
-        onEnd: end => exitWithClient(config.client.name, end, log),
-      }),
-  })
+  runCompanion(thisProcess)
 }

@@ -9,6 +9,8 @@ import type { ClientConfig, CompanionConfig } from '../../api/companion-config.t
 import { forwardConnections } from '../../foundation/forward-connections.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
+import type { NodeProcess } from '../../node/node-process.ts'
+import { readSockets } from './socket-table.ts'
 
 /** The processes of a killed client keep their ports for a moment. */
 const FREED_WITHIN_MS = workLimitMs(5_000)
@@ -25,7 +27,12 @@ export async function isListening(host: string, port: number): Promise<boolean> 
     .finally(() => socket.destroy())
 }
 
-async function isTaken(host: string, port: number, isUdp: boolean): Promise<boolean> {
+async function isTaken(node: NodeProcess, host: string, port: number, isUdp: boolean): Promise<boolean> {
+  // From outside of the node's namespace, the port cannot be tried.
+  if (node.remote)
+    return readSockets(node, isUdp ? 'udp' : 'tcp').some(
+      ({ localPort, state }) => localPort === port && (isUdp || state === 'listening'),
+    )
   const socket = isUdp ? createSocket('udp4').bind(port, host) : createServer().listen({ host, port })
   const error = await once(socket, 'listening').then(
     () => undefined,
@@ -38,11 +45,12 @@ async function isTaken(host: string, port: number, isUdp: boolean): Promise<bool
 /** Returns what is wrong, with the fix, when another program holds a port of the client. */
 export async function whyPortIsTaken(
   { host, ports, udp }: Pick<ClientConfig, 'host' | 'ports' | 'udp'>,
+  node: NodeProcess,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const deadline = Date.now() + FREED_WITHIN_MS
   for (const [name, port] of Object.entries(ports))
-    while (!signal.aborted && (await isTaken(host, port, udp.includes(name)))) {
+    while (!signal.aborted && (await isTaken(node, host, port, udp.includes(name)))) {
       if (Date.now() >= deadline)
         return `cannot have its port \`${name}\`: another program listens on ${host}:${port}; end that program, or choose another port in \`client.exec.ports\``
       await pause(SOON_MS, signal)

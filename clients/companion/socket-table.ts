@@ -1,4 +1,6 @@
-// Reads the kernel's tables of sockets, /proc/net/tcp and the like (proc_net(5)). Pure.
+// Reads the kernel's tables of sockets, /proc/net/tcp and the like (proc_net(5)).
+import { readFileSync } from 'node:fs'
+import type { NodeProcess } from '../../node/node-process.ts'
 
 export interface SocketEntry {
   readonly localPort: number
@@ -17,3 +19,13 @@ export const parseSockets = (table: string): SocketEntry[] =>
     remoteHost: [a, b, c, d].map(byte => Number.parseInt(byte, 16)).join('.'),
     state: states[state] ?? 'other',
   }))
+
+/** Returns the sockets in the network of a node. A table is missing without IPv6, and when the node has ended. */
+export const readSockets = ({ procFolder }: NodeProcess, protocol: 'tcp' | 'udp'): SocketEntry[] =>
+  [protocol, `${protocol}6`].flatMap(table => {
+    try {
+      return parseSockets(readFileSync(`${procFolder}/net/${table}`, 'utf8'))
+    } catch {
+      return []
+    }
+  })

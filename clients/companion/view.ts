@@ -6,7 +6,6 @@ import type { BlockDetail, BlockView, NodeReader, Submission, TransactionView } 
 import type { ChainApi, ClientBlock } from './chain-api.ts'
 import type { ClientClock } from './client-clock.ts'
 import type { ClientWatch } from './client-watch.ts'
-import { nodePid } from './node-pid.ts'
 import type { EndpointPorts } from './ports.ts'
 import type { ClientProblem } from './problem.ts'
 
@@ -17,6 +16,7 @@ export interface ClientViewParts {
   readonly problem: ClientProblem
   readonly ports: EndpointPorts
   readonly clock: Pick<ClientClock, 'counts'>
+  readonly pid: number
   readonly startedAt: number
   readonly isSlowed: () => boolean
   readonly lagMs: () => number
@@ -71,7 +71,7 @@ export class ClientView implements NodeReader {
       version: watch.version,
       stack: client.name,
       peerId,
-      pid: nodePid,
+      pid: this.#parts.pid,
       startedAt,
       now: Date.now(),
       genesis,

@@ -6,7 +6,7 @@ import type { z } from 'zod'
 import type { LinkRow } from '../../api/link.ts'
 import { machineFaultSchema } from '../../api/machine-faults.ts'
 import { linkRowSchema } from '../../api/node-config.ts'
-import { listen, type RunningServer } from '../../foundation/http-listener.ts'
+import { type ListenOptions, listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { RowRefused } from '../faults/table.ts'
 import { answerLifecycle, isLifecycle } from '../lifecycle/requests.ts'
 import { authorizer } from './authorization.ts'
@@ -19,7 +19,7 @@ const MAX_ROW_BODY_BYTES = 8 * 1024 * 1024
 
 const MAX_FAULT_BODY_BYTES = 4 * 1024
 
-export interface AdminOptions {
+export interface AdminOptions extends Pick<ListenOptions, 'signal' | 'whenRunning'> {
   readonly host: string
   readonly port: number
   /** When present, every request must carry it, also on loopback. */

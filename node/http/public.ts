@@ -2,7 +2,7 @@
 import express, { type Express, type Request, type RequestHandler } from 'express'
 import type { Registry } from 'prom-client'
 import type { NodeUsage } from '../../api/observation.ts'
-import { listen, type RunningServer } from '../../foundation/http-listener.ts'
+import { type ListenOptions, listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'
 import { type EventStreamOptions, eventStream } from './event-stream.ts'
 import { hashOrHeight, hexParameter, integerQuery, onlyQuery } from './input.ts'
@@ -14,7 +14,7 @@ const DEFAULT_BLOCKS = 20
 /** One transaction as bytes, with room for any the chain may allow; as JSON in hex it takes twice that and a frame. */
 export const MAX_TRANSACTION_BODY_BYTES = 128 * 1024
 
-export interface PublicOptions {
+export interface PublicOptions extends Pick<ListenOptions, 'signal' | 'whenRunning'> {
   readonly host: string
   readonly port: number
   readonly view: NodeReader

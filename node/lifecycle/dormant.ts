@@ -9,6 +9,7 @@ import { TWIN_NOTE } from '../../api/roles.ts'
 import { listen } from '../../foundation/http-listener.ts'
 import { authorizer } from '../http/authorization.ts'
 import { HttpError } from '../http/errors.ts'
+import type { NodeProcess } from '../node-process.ts'
 import { answerError, termsOf } from './requests.ts'
 
 /** A dormant twin does what it should, so no probe and no scrape may fail. */
@@ -17,10 +18,10 @@ const HEALTHY_PATHS = ['/healthz', '/readyz', '/metrics']
 const dormant = (): HttpError => new HttpError('busy', `this twin ${TWIN_NOTE}`)
 
 /** Resolves with the time until which the node may run, once its ports are free. @throws the system's error for a port */
-export async function stayDormant({
-  listen: { host, http, admin },
-  adminToken,
-}: Pick<NodeConfig, 'listen' | 'adminToken'>): Promise<number> {
+export async function stayDormant(
+  { listen: { host, http, admin }, adminToken }: Pick<NodeConfig, 'listen' | 'adminToken'>,
+  remote?: NodeProcess['remote'],
+): Promise<number> {
   const woken = Promise.withResolvers<number>()
   const authorize = authorizer(adminToken)
   const onAdmin: RequestListener = async (request, response) => {
@@ -37,7 +38,10 @@ export async function stayDormant({
     HEALTHY_PATHS.includes(url)
       ? response.writeHead(200, { 'content-type': 'text/plain' }).end()
       : answerError(response, dormant())
-  const servers = [await listen(onAdmin, { host, port: admin }), await listen(onPublic, { host, port: http })]
+  const servers = [
+    await listen(onAdmin, { host, port: admin, ...remote }),
+    await listen(onPublic, { host, port: http, ...remote }),
+  ]
   const until = await woken.promise
   await Promise.all(servers.map(server => server.close()))
   return until

@@ -10,6 +10,7 @@ import {
   machineFaultSchema,
 } from '../../api/machine-faults.ts'
 import { tryParseJson } from '../../foundation/json.ts'
+import type { NodeProcess } from '../node-process.ts'
 import { type MachineLease, noCounters } from './machine.ts'
 
 const leasesSchema = z.array(z.object({ fault: machineFaultSchema, since: z.number(), before: machineCountersSchema }))
@@ -38,9 +39,13 @@ export function leaveWatches(dataDir: string, faults: readonly MachineFault[]): 
 }
 
 /** Returns the leases that the last process left, and leaves those of `atExit`. */
-export function inheritLeases(dataDir: string, atExit: () => readonly MachineLease[]): MachineLease[] {
+export function inheritLeases(
+  node: Pick<NodeProcess, 'onExit'>,
+  dataDir: string,
+  atExit: () => readonly MachineLease[],
+): MachineLease[] {
   const file = fileIn(dataDir)
-  process.once('exit', () =>
+  node.onExit(() =>
     leave(
       dataDir,
       atExit().filter(({ fault }) => ['disk', 'powerLoss', 'clock'].includes(fault.kind)),

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import type { Duplex } from 'node:stream'
 import { MACHINE_FOLDER, type MachineCounters } from '../../api/machine-faults.ts'
 import { NATIVE_PROBLEM_VARIABLE, NATIVE_PROGRAM, runsAsHelper } from '../../foundation/native-build.ts'
 import { ownNode } from '../../foundation/own-node.ts'
@@ -39,60 +40,68 @@ export function restartWithHelper(place: 'above' | 'beside'): void {
 }
 
 const ENDED = 'the helper for this fault has ended; restart the node'
-let socket: Socket | undefined
-/** The helper answers in order. */
-const waiting: ((answer: string) => void)[] = []
 
-function connect(): Socket {
-  const opened = new Socket({ fd: Number(descriptor) })
-  createInterface(opened)
+/** Sends a request to a helper. Resolves with the reason why it failed, or with undefined. */
+export type AskHelper = (line: string) => Promise<string | undefined>
+
+/** Returns the function that asks the helper at the other end of the socket. */
+export function helperAt(socket: Duplex): AskHelper {
+  /** The helper answers in order. */
+  const waiting: ((answer: string) => void)[] = []
+  createInterface(socket)
     .on('error', () => {})
     .on('line', line => waiting.shift()?.(line))
-  return opened.on('close', () => {
+  socket.on('close', () => {
     for (const answer of waiting.splice(0)) answer(ENDED)
   })
+  return async line => {
+    if (socket.destroyed) return ENDED
+    socket.write(`${line}\n`)
+    const answer = await new Promise<string>(resolve => waiting.push(resolve))
+    return answer === 'ok' ? undefined : answer
+  }
 }
 
-/** Resolves with the reason why the request failed, or with undefined. */
-async function send(line: string): Promise<string | undefined> {
+let own: AskHelper | undefined
+
+export const askOwnHelper: AskHelper = async line => {
   if (descriptor === undefined) return missing
-  socket ??= connect()
-  if (socket.destroyed) return ENDED
-  socket.write(`${line}\n`)
-  const answer = await new Promise<string>(resolve => waiting.push(resolve))
-  return answer === 'ok' ? undefined : answer
+  own ??= helperAt(new Socket({ fd: Number(descriptor) }))
+  return await own(line)
 }
 
 export class NativeHelper {
   readonly #folder: string
   readonly #isNodeTarget: boolean
+  readonly #ask: AskHelper
   #isOpen = false
 
   /** `isNodeTarget`: faults act on this process too, and not only on those that it starts. */
-  constructor(dataDir: string, isNodeTarget: boolean) {
+  constructor(dataDir: string, isNodeTarget: boolean, ask = askOwnHelper) {
+    this.#ask = ask
     this.#folder = join(dataDir, MACHINE_FOLDER)
     this.#isNodeTarget = isNodeTarget
   }
 
   /** Resolves with the reason and the fix if this process has no helper, or the kernel does not let the helper trace. */
   problem(): Promise<string | undefined> {
-    return send('check')
+    return this.#ask('check')
   }
 
   /** Resolves with what a process has done that a time lapse cannot make faster, if any has. */
   whyNoTimeLapse(): Promise<string | undefined> {
-    return send('lapse')
+    return this.#ask('lapse')
   }
 
   /** Sends a request of the table in native/main.c. @throws Error with the helper's reason */
   async request(verb: string, ...values: readonly (number | string)[]): Promise<void> {
     if (!this.#isOpen) {
       mkdirSync(this.#folder, { recursive: true })
-      const reason = await send(`open ${Number(this.#isNodeTarget)} ${this.#folder}`)
+      const reason = await this.#ask(`open ${Number(this.#isNodeTarget)} ${this.#folder}`)
       if (reason !== undefined) throw new Error(reason)
       this.#isOpen = true
     }
-    const reason = await send([verb, ...values].join(' '))
+    const reason = await this.#ask([verb, ...values].join(' '))
     if (reason !== undefined) throw new Error(reason)
   }
 

@@ -1,6 +1,7 @@
 // The machine of a real process: Trellis' own node, or a client beside its companion.
 import type { MachineFault } from '../../api/machine-faults.ts'
 import { ownTimeLapse, toTrueTime } from '../../foundation/time-lapse.ts'
+import { type NodeProcess, thisProcess } from '../node-process.ts'
 import { inheritLeases, leaveWatches } from './hand-over.ts'
 import { forgetUnsynced, forgetWatch } from './lose-data.ts'
 import { combineFaults, type Machine } from './machine.ts'
@@ -10,6 +11,7 @@ import { Throttle, whyNoThrottle } from './throttle.ts'
 
 export interface ProcessMachineOptions {
   readonly config: { readonly dataDir: string; readonly cpuLimit?: number | undefined }
+  readonly node?: NodeProcess
   /** Absent when the node has no client. */
   readonly client?: {
     /** This process only watches the client, so faults spare it. */
@@ -27,9 +29,9 @@ export interface ProcessMachine extends Machine {
 }
 
 /** Our own node skews its clock itself (node/clock.ts), so only the machine of a client has to apply clock faults. */
-export function processMachine({ config, client }: ProcessMachineOptions): ProcessMachine {
-  const helper = new NativeHelper(config.dataDir, !client?.isAlone)
-  const throttle = new Throttle({ own: client?.isAlone ? null : process.pid, standing: config.cpuLimit ?? null })
+export function processMachine({ config, client, node = thisProcess }: ProcessMachineOptions): ProcessMachine {
+  const helper = new NativeHelper(config.dataDir, !client?.isAlone, node.askHelper)
+  const throttle = new Throttle(node, { own: client?.isAlone ? null : process.pid, standing: config.cpuLimit ?? null })
   const applyToDisk = realDisk(helper)
   let isSkewed = false
   forgetUnsynced(config.dataDir)
@@ -60,7 +62,7 @@ export function processMachine({ config, client }: ProcessMachineOptions): Proce
     },
     counters: async () => ({ ...helper.counters(), ...(await throttle.counters()) }),
     handOver: atExit => {
-      const left = inheritLeases(config.dataDir, atExit)
+      const left = inheritLeases(node, config.dataDir, atExit)
       if (!left.some(({ fault }) => fault.kind === 'powerLoss' && fault.endsAt > Date.now()))
         forgetWatch(config.dataDir)
       return left

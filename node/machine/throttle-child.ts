@@ -1,6 +1,7 @@
 // A child process of a node that limits its CPU time with SIGSTOP and SIGCONT: a stopped process cannot continue itself. It is in the
 // node's process group, so a pause stops it too and it cannot undo the pause. It ends with the node.
 import { availableParallelism } from 'node:os'
+import { createInterface } from 'node:readline'
 import { processTree, readCpuTime, THROTTLE_NAME } from '../../foundation/process-usage.ts'
 import { sendSignal } from '../../foundation/signals.ts'
 import { nextBudgetMs, nextLookMs } from './cpu-budget.ts'
@@ -73,7 +74,9 @@ function look(): void {
 }
 
 process.title = THROTTLE_NAME
-process.on('message', (next: ThrottleOrder) => {
+const orders = createInterface(process.stdin)
+orders.on('line', line => {
+  const next: ThrottleOrder = JSON.parse(line)
   if (last.waitMs === 0 || String(next.programs) !== String(order.programs)) {
     release()
     cpuMs = undefined
@@ -81,7 +84,8 @@ process.on('message', (next: ThrottleOrder) => {
   if (next.own !== null && next.faults.length > order.faults.length) stopsFrom = performance.now() + CONFIRM_MS
   order = next
   look()
-  process.send!(counters satisfies ThrottleCounters, () => {})
+  console.log(JSON.stringify(counters satisfies ThrottleCounters))
 })
+orders.on('close', () => process.exit(0))
 process.on('exit', release)
-for (const end of ['disconnect', 'SIGTERM', 'SIGINT']) process.on(end, () => process.exit(0))
+for (const end of ['SIGTERM', 'SIGINT']) process.on(end, () => process.exit(0))

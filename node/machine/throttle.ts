@@ -1,13 +1,14 @@
 // Limits the CPU time of a node and of its client, through a child process (throttle-child.ts) that runs while there is a limit.
-import { type ChildProcess, spawn } from 'node:child_process'
 import { extname, join } from 'node:path'
+import { createInterface } from 'node:readline'
 import type { MachineCounters } from '../../api/machine-faults.ts'
 import { ownNode } from '../../foundation/own-node.ts'
 import { processTree, readCpuTime } from '../../foundation/process-usage.ts'
 import { sendSignal } from '../../foundation/signals.ts'
+import type { NodeChild, NodeProcess } from '../node-process.ts'
 import { sparedByFaults } from './native.ts'
 
-/** The child answers each order with its counters. */
+/** The child reads each order as a line of JSON, and answers with its counters. */
 export interface ThrottleOrder {
   readonly faults: readonly { readonly milliCores: number; readonly endsAt: number }[]
   /** Thousandths of a core, without an end. The lowest limit holds. */
@@ -30,17 +31,19 @@ export const whyNoThrottle = (): string | undefined =>
     : "limiting the CPU time of a node needs Linux's /proc; run the experiment on Linux, or with --simulated"
 
 interface Running {
-  readonly child: ChildProcess
+  readonly child: NodeChild
   /** The orders that it has not answered. */
   readonly waiting: PromiseWithResolvers<void>[]
 }
 
 export class Throttle {
+  readonly #node: NodeProcess
   #order: ThrottleOrder
   #running: Running | undefined
   #counters: ThrottleCounters = { stoppedMs: 0, cpuMs: 0 }
 
-  constructor(order: Pick<ThrottleOrder, 'own' | 'standing'>) {
+  constructor(node: NodeProcess, order: Pick<ThrottleOrder, 'own' | 'standing'>) {
+    this.#node = node
     this.#order = { ...order, faults: [], programs: [] }
     this.setPrograms([])
   }
@@ -66,7 +69,7 @@ export class Throttle {
     const { child, waiting } = this.#running
     const answer = Promise.withResolvers<void>()
     waiting.push(answer)
-    child.send(this.#order, () => {})
+    child.stdin!.write(`${JSON.stringify(this.#order)}\n`)
     await answer.promise
     if (this.#hasLimit || waiting.length > 0) return
     this.#running = undefined
@@ -84,19 +87,18 @@ export class Throttle {
   }
 
   #start(): Running {
-    const [program, ...args] = ownNode()
-    const child = spawn(program, [...args, childScript()], {
-      env: { ...process.env, ...sparedByFaults },
-      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-    })
+    const child = this.#node.spawn([...ownNode(), childScript()], { env: sparedByFaults, hasInput: true })
+    child.stdin!.on('error', () => {})
+    child.stderr.on('data', output => this.#node.write(output))
     const running: Running = { child, waiting: [] }
     const before = this.#counters
-    child.on('message', ({ stoppedMs, cpuMs }: ThrottleCounters) => {
+    createInterface(child.stdout).on('line', line => {
+      const { stoppedMs, cpuMs }: ThrottleCounters = JSON.parse(line)
       this.#counters = { stoppedMs: before.stoppedMs + stoppedMs, cpuMs: before.cpuMs + cpuMs }
       running.waiting.shift()?.resolve()
     })
     const fail = (how: string): void => {
-      if (this.#running !== running) return
+      if (this.#running !== running || this.#node.remote?.signal.aborted) return
       this.#running = undefined
       for (const pid of processTree(this.#order.programs)) sendSignal(pid, 'SIGCONT')
       const error = new Error(`the process that limits the CPU time ${how}`)

@@ -1,5 +1,6 @@
 // The node's metrics: its catalogue (api/metrics/node.ts), registered, and the lag of its event loop.
 import { monitorEventLoopDelay } from 'node:perf_hooks'
+import { Gauge } from 'prom-client'
 import { type NodeMetrics, nodeMetrics } from '../../api/metrics/node.ts'
 import { type MetricsRegistry, registerMetrics } from '../../foundation/metrics-registry.ts'
 
@@ -8,12 +9,16 @@ export type Metrics = MetricsRegistry<NodeMetrics>
 /** Interval of the histogram's timer, which fires in an idle node too. */
 const LAG_RESOLUTION_MS = 100
 
-/** Metrics of one node; `labels` are on every one. */
+/** Metrics of one node; `labels` are on every one. In a process that it shares, it has none of the process but its start. */
 export function createMetrics(
   labels: Readonly<Record<string, string>> = {},
-  lagResolutionMs = LAG_RESOLUTION_MS,
+  { lagResolutionMs = LAG_RESOLUTION_MS, sharesProcess = false } = {},
 ): Metrics {
-  const metrics = registerMetrics(nodeMetrics, { labels, ofProcess: true })
+  const metrics = registerMetrics(nodeMetrics, { labels, ofProcess: !sharesProcess })
+  if (sharesProcess) {
+    const help = 'Unix time at which the node started.'
+    new Gauge({ name: 'process_start_time_seconds', help, registers: [metrics.registry] }).setToCurrentTime()
+  }
   const delay = monitorEventLoopDelay({ resolution: lagResolutionMs })
   delay.enable()
   const lag = metrics.get('trellis_node_event_loop_lag_seconds')

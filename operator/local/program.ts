@@ -7,6 +7,7 @@ import { protocolOf, type Testnet } from '../../api/testnet.ts'
 import { buildNativeHelper, NATIVE_PROBLEM_VARIABLE, type NativeBuild } from '../../foundation/native-build.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { LocalError } from './errors.ts'
+import type { TestnetRecord } from './record.ts'
 
 /** Node.js flags for a node process. Its young generation has 2 x 2 MiB until node/heap-policy.ts lets it grow. */
 export const nodeFlags: readonly string[] = ['--min-semi-space-size=2', '--max-semi-space-size=16']
@@ -48,24 +49,40 @@ export function nodeProgram(env: NodeJS.ProcessEnv, spec?: ProgramSpec, here: st
   return [process.execPath, ...flagsOf(spec), scriptOf(name, sources[name], here)]
 }
 
-let helper: NativeBuild | undefined
+let built: NativeBuild | undefined
+
+/** Returns the native helper (native/README.md), or why this machine has none. */
+export function nativeHelper(): NativeBuild {
+  // The cache may have been deleted while the testnet runs.
+  if (!built || ('program' in built && !existsSync(built.program))) built = buildNativeHelper()
+  return built
+}
 
 /** The faults that need the native helper, if this machine has none. Before a run, each node adds what its kernel forbids. */
 export function unsupportedHere(runsClients: boolean): UnsupportedFaults {
-  helper ??= buildNativeHelper()
+  const helper = nativeHelper()
   const problem = 'problem' in helper ? helper.problem : undefined
   return { disk: problem, powerLoss: problem, ...(runsClients && { clock: problem }) }
 }
 
-/** Puts the native helper (native/README.md) before the command of a node. Where there is none, the node gets the reason instead. */
+/** Puts the native helper before the command of a node. Where there is none, the node gets the reason instead. */
 export function withHelper(
   command: readonly string[],
   runsClient: boolean,
 ): { command: readonly string[]; env?: NodeJS.ProcessEnv } {
-  // The cache may have been deleted while the testnet runs.
-  if (!helper || ('program' in helper && !existsSync(helper.program))) helper = buildNativeHelper()
+  const helper = nativeHelper()
   if ('problem' in helper) return { command, env: { [NATIVE_PROBLEM_VARIABLE]: helper.problem } }
   return { command: [helper.program, runsClient ? 'above' : 'beside', ...command] }
+}
+
+/**
+ * Returns the command of one process for all companions of a testnet with namespaces. Undefined when each node needs its own: without
+ * the helper, and for execution clients, whose companions are nodes of ours.
+ */
+export function sharedCompanions({ testnet, program, timeLapse }: TestnetRecord, socket: string): string[] | undefined {
+  const helper = nativeHelper()
+  if ('problem' in helper || bundleOf((testnet as Testnet).spec) !== 'companion') return undefined
+  return [...(timeLapse ? [helper.program, 'above'] : []), ...program, '--shared', socket]
 }
 
 /** Program and arguments of the network process of a testnet with namespaces. */

@@ -21,7 +21,7 @@ import { boundLog, tailLog } from './log-file.ts'
 import type { Namespaces } from './network/namespaces.ts'
 import { type OtherBuild, otherBuild } from './other-build.ts'
 import { identityOf, killGroupOf, signalGroup } from './process-identity.ts'
-import { companionEnvironment, nodeEnvironment, withHelper } from './program.ts'
+import { companionEnvironment, nativeHelper, nodeEnvironment, withHelper } from './program.ts'
 import { type Readiness, readinessOf, readyPollMs } from './readiness.ts'
 import { MAX_RECORDED_EXITS, type NodeRecord } from './record.ts'
 import { CRASH_WINDOW_MS, decideRestart, EXIT_UNUSABLE } from './restart-policy.ts'
@@ -241,7 +241,10 @@ export class SupervisedNode {
 
   /** Program and arguments of the node's process. */
   #launch(): readonly string[] {
-    const { folder, program } = this.#options
+    const { folder, network } = this.#options
+    const [helper, standIn] = [nativeHelper(), network?.standIn(this.#record)]
+    if (standIn && 'problem' in helper) throw new Error(helper.problem)
+    const program = standIn && 'program' in helper ? [helper.program, ...standIn] : this.#options.program
     const config = nodeConfigFile(folder, this.#record.name)
     const build = this.#otherBuild ?? this.#keptBuild
     return build ? otherBuild(program, config, build) : [...program, '--config', config]
@@ -312,7 +315,7 @@ export class SupervisedNode {
     if (ended) killGroupOf(ended.pid)
     if (this.#record.address.client) killDaemons(nodeFolder(this.#options.folder, this.#record.name))
     this.#record = { ...this.#record, process: null }
-    if (this.#wanted === 'up') this.#afterCrash(code, signal, failure)
+    if (this.#wanted === 'up' && !this.#options.network?.isEnding) this.#afterCrash(code, signal, failure)
     done()
   }
 

@@ -1,5 +1,5 @@
 // `npm run bench -- [--long] NAME...`: runs benchmarks and prints their tables. A table that a page shows is replaced there.
-// `clients`, its part `cosmos`, `time-lapse`, `mutants` and `explore` also take `--only REGEX` and `--trials N`, and `versus` and `attacks` take `--only REGEX`. A selection
+// `clients`, its part `cosmos`, `time-lapse`, `mutants` and `explore` also take `--only REGEX` and `--trials N`, and `versus`, `validators` and `attacks` take `--only REGEX`. A selection
 // of rows is only printed, and so is everything with `--dry-run`.
 
 import { loadavg } from 'node:os'
@@ -7,7 +7,9 @@ import { parseArgs } from 'node:util'
 import { attacks } from './attacks.ts'
 import { chaosCluster } from './chaos-cluster.ts'
 import { cosmosRows } from './clients/cosmos.ts'
+import { crowdBench } from './clients/crowd.ts'
 import { clientsBench } from './clients/index.ts'
+import { overheadBench } from './clients/overhead.ts'
 import { savedBench } from './clients/saved.ts'
 import { timeLapseBench } from './clients/time-lapse.ts'
 import { cluster } from './cluster.ts'
@@ -33,6 +35,8 @@ const benches: Readonly<Record<string, Bench>> = {
   cosmos: cosmosRows,
   'time-lapse': timeLapseBench,
   saved: savedBench,
+  overhead: overheadBench,
+  validators: crowdBench,
   simulation,
   worlds,
   snapshot: snapshotBench,

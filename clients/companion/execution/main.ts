@@ -5,6 +5,7 @@ import { companionRosterSchema } from '../../../api/companion-config.ts'
 import { executionConfigSchema } from '../../../api/execution-config.ts'
 import { adaptHeapToWorkload } from '../../../node/heap-policy.ts'
 import { restartWithHelper } from '../../../node/machine/native.ts'
+import { thisProcess } from '../../../node/node-process.ts'
 import { runProcess } from '../../../node/run-process.ts'
 import { exitWithClient } from '../exit.ts'
 import { ExecutionNode } from './execution-node.ts'
@@ -22,8 +23,8 @@ else {
       new ExecutionNode({
         config,
         log,
-        write: output => process.stdout.write(output),
-        onEnd: end => exitWithClient(config.client.name, end, log),
+        write: thisProcess.write,
+        onEnd: end => exitWithClient(process, config.client.name, end, log),
       }),
   })
 }

@@ -3,9 +3,9 @@
 import { z } from 'zod'
 import { HttpError } from '../../../node/http/errors.ts'
 import type { NodeReader, Submission, TransactionView } from '../../../node/http/view.ts'
+import { thisProcess } from '../../../node/node-process.ts'
 import { canarySender, signToSelf } from '../../presets/ethereum.ts'
 import type { ClientClock } from '../client-clock.ts'
-import { nodePid } from '../node-pid.ts'
 import type { EndpointPorts } from '../ports.ts'
 import type { EngineWatch } from './engine-watch.ts'
 import { type EthereumRpc, ethereumNumber } from './ethereum-rpc.ts'
@@ -36,7 +36,7 @@ export const executionView = (
     const { state: _, ...status } = node.status()
     return {
       ...status,
-      pid: nodePid,
+      pid: thisProcess.pid,
       pool: { count: watch.pooled, bytes: 0 },
       ...(watch.state && { state: watch.state }),
       ...(ports.closed.length > 0 && { closedPorts: ports.closed }),

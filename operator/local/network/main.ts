@@ -1,9 +1,13 @@
 // The network process of a testnet, which the supervisor starts in new namespaces and in the testnet's folder. It builds the
 // network, forwards the ports of the nodes and applies link rows. When it ends, the kernel kills all nodes.
-import { execFile } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { existsSync, writeFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { runIp } from '../../../chaos/agent/kernel.ts'
+import { endText } from '../../../foundation/process-end.ts'
+import { timeLapseEnvironment } from '../../../foundation/time-lapse.ts'
+import { companionEnvironment, nodeEnvironment } from '../program.ts'
 import { forward } from './forward.ts'
 import type { Links } from './links.ts'
 import { fasterTcpScript, gatewayCommands, HUB_NAMESPACE, hubCommands, namespaceOf, nodeCommands } from './plan.ts'
@@ -34,10 +38,23 @@ function separateSocketTables(): void {
   }
 }
 
+/** Resolves when the shared process of the companions listens. The testnet ends with it, because no node could be observed. */
+async function startCompanions([program = '', ...args]: readonly string[]): Promise<void> {
+  const env = { ...nodeEnvironment(process.env), ...companionEnvironment, ...timeLapseEnvironment(testnet.timeLapse) }
+  // Linux shares CPU time between sessions, and the delay line must not wait for the companions.
+  const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'pipe', 'inherit'] })
+  child.once('exit', (code, signal) => {
+    console.error(`the process of the companions ${endText(code, signal, '')}`)
+    process.exit(1)
+  })
+  await once(child.stdout, 'data')
+}
+
 const calls: NetworkCalls = {
   async build(request) {
     testnet = request
     const names = testnet.nodes.map(({ name }) => name)
+    const companions = testnet.companions && startCompanions(testnet.companions)
     separateSocketTables()
     await Promise.all([HUB_NAMESPACE, ...names.map(namespaceOf)].map(createNamespace))
     await runIp(undefined, gatewayCommands(names))
@@ -48,6 +65,7 @@ const calls: NetworkCalls = {
     const script = testnet.timeLapse && fasterTcpScript(testnet.timeLapse.factor)
     if (script) await Promise.all(names.map(name => run('nsenter', [`--net=${namespaceOf(name)}`, 'sh', '-c', script])))
     if (testnet.regionLinks) await links()
+    await companions
   },
   forward: async (to, socket) => forward(socket, to),
   begin: async request => (await links()).begin(request),

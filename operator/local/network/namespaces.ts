@@ -2,14 +2,16 @@
 import { type ChildProcess, type SendHandle, spawn } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
+import { existsSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { NODE_PID_VARIABLE } from '../../../api/companion-config.ts'
 import { toolPath } from '../../../chaos/agent/kernel.ts'
+import { processTree } from '../../../foundation/process-usage.ts'
 import { LocalError } from '../errors.ts'
-import { networkProgram } from '../program.ts'
+import { networkProgram, sharedCompanions } from '../program.ts'
 import type { NodeRecord, TestnetRecord } from '../record.ts'
 import { trueLink } from '../time-lapse.ts'
-import { gateRules, namespaceOf } from './plan.ts'
+import { COMPANIONS_SOCKET, gateRules, namespaceOf, sharedHostOf } from './plan.ts'
 import type { NetworkAnswer, NetworkCalls } from './protocol.ts'
 import { asUser, inNewNamespaces, needsUserNamespace, OPT_OUT, withParent } from './support.ts'
 
@@ -35,6 +37,7 @@ export class Namespaces {
   readonly #child: ChildProcess
   readonly #waiting = new Map<number, (answer: Omit<NetworkAnswer, 'id'>) => void>()
   #calls = 0
+  #sharesCompanions = false
   /** Resolves with the reason when the network process has ended, and all nodes with it. */
   readonly ended: Promise<string>
 
@@ -60,10 +63,13 @@ export class Namespaces {
   }
 
   /** Builds the network, and forwards each port of each node from its address on this machine. Throws LocalError. */
-  async build({ name, nodes, regionLinks: written, timeLapse }: TestnetRecord): Promise<void> {
+  async build(record: TestnetRecord): Promise<void> {
+    const { name, nodes, regionLinks: written, timeLapse } = record
+    const companions = sharedCompanions(record, COMPANIONS_SOCKET)
+    this.#sharesCompanions = companions !== undefined
     const regionLinks = written?.map(each => ({ ...each, link: trueLink(each.link, timeLapse?.factor ?? 1) }))
     try {
-      await this.call('build', { nodes, regionLinks, timeLapse })
+      await this.call('build', { nodes, regionLinks, timeLapse, companions })
       await Promise.all(nodes.map(node => this.#forwardPorts(node)))
     } catch (error) {
       const { message, code } = error as NodeJS.ErrnoException
@@ -76,10 +82,15 @@ export class Namespaces {
   }
 
   async #forwardPorts({ address: { host, client = {}, ...own }, inside }: NodeRecord): Promise<void> {
+    const sharedPorts = this.#sharesCompanions ? [own.http, own.admin] : []
     const pass = async (socket: SendHandle & { close(): unknown }, port: number): Promise<void> => {
       try {
         await once(socket as NodeJS.EventEmitter, 'listening')
-        await this.call('forward', { host: inside!.host, port }, socket)
+        await this.call(
+          'forward',
+          { host: sharedPorts.includes(port) ? sharedHostOf(inside!.host) : inside!.host, port },
+          socket,
+        )
       } finally {
         socket.close()
       }
@@ -99,6 +110,19 @@ export class Namespaces {
     this.#waiting.delete(id)
     if (error !== undefined) throw new Error(error)
     return result
+  }
+
+  /** Whether the kernel has begun to kill all that runs in the namespaces. `ended` resolves only after the last node has ended. */
+  get isEnding(): boolean {
+    const [, init] = processTree([this.#child.pid!])
+    // A process that exits loses its link to its program first.
+    return !existsSync(`/proc/${init}/exe`)
+  }
+
+  /** Returns the arguments with which the helper stands in for the node's companion; undefined where the node runs its own. */
+  standIn({ inside }: NodeRecord): string[] | undefined {
+    // From the node's folder, because the path of a socket must be short.
+    return this.#sharesCompanions ? ['stand-in', `../../${COMPANIONS_SOCKET}`, sharedHostOf(inside!.host)] : undefined
   }
 
   /** Returns the command that runs `command` as this node, in the folder `cwd`. */

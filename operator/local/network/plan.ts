@@ -4,6 +4,10 @@
 export const hostAt = (index: number): string => `10.99.0.${index + 1}`
 /** The network process, from which forwarded connections come. */
 const GATEWAY = '10.99.0.254'
+/** Where the shared process of the companions listens for the stand-ins of the nodes. */
+export const COMPANIONS_SOCKET = 'companions.sock'
+/** Returns the address at which the shared process serves the ports of the node with this host. It is in the gateway's namespace. */
+export const sharedHostOf = (host: string): string => host.replace(/^10\./, '127.')
 /** The two ends of the tunnel between the hub and the delay line. */
 export const LINE = { host: '10.99.1.1', hub: '10.99.1.2', port: 4_789, device: 'line' } as const
 
@@ -20,6 +24,7 @@ export const gatewayCommands = (nodes: readonly string[]): string[] => [
   `link add gateway type veth peer name uplink netns ${HUB_NAMESPACE}`,
   `address add ${GATEWAY}/24 dev gateway`,
   'link set gateway up',
+  'link set lo up',
   ...nodes.map(
     (node, index) =>
       `link add ${portAt(index)} netns ${HUB_NAMESPACE} type veth peer name eth0 address ${macAt(index)} netns ${namespaceOf(node)}`,
@@ -70,7 +75,7 @@ export const lineCommands = {
 } as const
 
 /**
- * Rules for `nft` that keep the packets of peers from a starting client, until its companion sends a datagram to its own `p2p`
+ * Rules for `nft` that keep the packets of peers from a starting client, until its companion sends a datagram to the node's `p2p`
  * port (clients/companion/direct.ts). Peers can connect meanwhile, and TCP sends their first bytes again. Traffic of that port
  * passes, because it belongs to a node of Trellis.
  */
@@ -81,6 +86,7 @@ table ip trellis_gate {
   chain in {
     type filter hook input priority filter; policy drop;
     iif lo udp dport ${p2p} add @open { ip daddr & 0.0.0.0 } drop
+    ip saddr ${GATEWAY} udp dport ${p2p} add @open { ip daddr & 0.0.0.0 } drop
     ip daddr & 0.0.0.0 @open accept
     iif lo accept
     ip saddr ${GATEWAY} accept

@@ -21,7 +21,12 @@ export interface LinkCalls {
 export const linkCalls = ['begin', 'put', 'end'] as const satisfies readonly (keyof LinkCalls)[]
 
 export interface NetworkCalls extends LinkCalls {
-  build(request: Pick<TestnetRecord, 'nodes' | 'regionLinks' | 'timeLapse'>): Promise<void>
+  /** `companions`: the command of their shared process, where they have one. */
+  build(
+    request: Pick<TestnetRecord, 'nodes' | 'regionLinks' | 'timeLapse'> & {
+      readonly companions?: readonly string[] | undefined
+    },
+  ): Promise<void>
   /** Forwards what arrives at the socket that comes with the request. */
   forward(request: { readonly host: string; readonly port: number }, socket: unknown): Promise<void>
 }

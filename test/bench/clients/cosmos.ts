@@ -67,19 +67,18 @@ async function untilThirdBlock(addresses: readonly string[]): Promise<void> {
   }
 }
 
-/** One node sends all. Its companion also follows the chain, as the validator's does. */
+/** One node sends all. The process of its companion also follows the chain, for both nodes where they share it. */
 const loadRows: Bench = ({ long }) => {
   const groups = [
     { name: 'validator', role: 'validator' },
     { name: 'load', role: 'load' },
   ]
   return withTestnet(testnetYaml(BENCH_TESTNET, { groups, load: { rate: RATE } }), async ({ record }) => {
-    const [validator, sender] = record.nodes
+    const [, sender] = record.nodes
     const read = async () => ({
       at: performance.now() / 1_000,
       succeeded: (await loadCounts(`http://${sender!.address.host}:${sender!.address.http}`)).succeeded,
-      sender: await cpuSeconds(companionPid(sender!)),
-      validator: await cpuSeconds(companionPid(validator!)),
+      sender: await cpuSeconds(companionPid(record, sender!)),
     })
     await delay(WARM_UP_MS)
     const before = await read()
@@ -89,8 +88,7 @@ const loadRows: Bench = ({ long }) => {
     const unit = '% of a core'
     return [
       against(RATE, { name: 'cosmos load: transfers that succeeded', value: perSecond('succeeded'), unit: '/s' }),
-      { name: 'cosmos load: the companion that sends them', value: 100 * perSecond('sender'), unit, aim: '<= 10 %' },
-      { name: 'cosmos load: a companion that only follows the chain', value: 100 * perSecond('validator'), unit },
+      { name: 'cosmos load: the process that sends them', value: 100 * perSecond('sender'), unit, aim: '<= 10 %' },
     ]
   })
 }

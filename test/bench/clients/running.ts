@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { parseDocument } from 'yaml'
 import type { ClientName } from '../../../api/protocols.ts'
 import type { Testnet } from '../../../api/testnet.ts'
+import { processTree } from '../../../foundation/process-usage.ts'
 import { type NodeRecord, readRecord, type TestnetRecord } from '../../../operator/local/record.ts'
 import { clientYaml, settingsOf } from '../../clients/testnet.ts'
 import { type CommandLine, commandLine, realNodes } from '../../local/command-line.ts'
@@ -28,11 +29,28 @@ export async function withTestnet<T>(yaml: string, use: (testnet: BenchTestnet) 
   }
 }
 
-/** In namespaces, the process of the record is a shell whose only child is the companion. */
-export function companionPid({ process, inside }: NodeRecord): number {
-  const { pid } = process!
-  return inside ? Number(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8')) : pid
+/** Returns the process that runs the companion of this node. */
+export function companionPid({ supervisor }: TestnetRecord, { process }: NodeRecord): number {
+  const commandOf = (pid: number): string => readFileSync(`/proc/${pid}/cmdline`, 'utf8')
+  const find = (root: number, words: RegExp) => processTree([root]).findLast(pid => words.test(commandOf(pid)))
+  return find(supervisor!.pid, /\0--shared\0/) ?? find(process!.pid, /companion\.js\0/)!
 }
+
+/** CometBFT nodes with a block a second, in namespaces where the machine has them. */
+export const cometbftNodes = (validators: number, fullNodes = 0): string =>
+  JSON.stringify({
+    apiVersion: 'trellis.dev/v1alpha1',
+    kind: 'Testnet',
+    metadata: { name: BENCH_TESTNET },
+    spec: {
+      chain: { protocol: 'cometbft', blockInterval: '1s' },
+      network: { topology: { shape: 'full' } },
+      groups: [
+        { name: 'validator', role: 'miner', count: validators },
+        ...(fullNodes > 0 ? [{ name: 'full', role: 'full', count: fullNodes }] : []),
+      ],
+    },
+  })
 
 /** Four validators of a client, with a block a second. */
 export function fourValidators(client: ClientName | 'exec', chaos: Testnet['spec']['chaos'] = {}): string {

@@ -1,42 +1,14 @@
-// What a companion costs: processor time, memory, and the delay of its relays.
+// The delay that the relays of two companions add.
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { setTimeout as delay } from 'node:timers/promises'
-import { clientYaml, hasClient } from '../../clients/testnet.ts'
+import { clientYaml } from '../../clients/testnet.ts'
 import { until } from '../../support/network.ts'
-import { cpuSeconds, memory, proportionalMiB } from '../process-usage.ts'
 import { against, type Bench, median } from '../row.ts'
-import { BENCH_TESTNET, companionPid, fourValidators, withTestnet } from './running.ts'
+import { BENCH_TESTNET, withTestnet } from './running.ts'
 
-const MB_PER_MIB = 1.048576
-const WARM_UP_MS = 30_000
 const ROUND_TRIPS = 5_000
 /** About the size of a vote. */
 const MESSAGE_BYTES = 200
-
-export const companionRows: Bench = async ({ long }) => {
-  if (!(await hasClient('cometbft'))) return []
-  return await withTestnet(fourValidators('cometbft'), async ({ record: { nodes } }) => {
-    const mean = async (of: (pid: number) => Promise<number>): Promise<number> =>
-      (await Promise.all(nodes.map(node => of(companionPid(node))))).reduce((sum, each) => sum + each) / nodes.length
-    const megabytes = async (name: string, mebibytes: (pid: number) => Promise<number>) => ({
-      name: `companion: memory, ${name}`,
-      value: MB_PER_MIB * (await mean(mebibytes)),
-      unit: 'MB',
-    })
-    const seconds = long ? 300 : 30
-    await delay(WARM_UP_MS)
-    const before = await mean(cpuSeconds)
-    await delay(seconds * 1_000)
-    const percent = (100 * ((await mean(cpuSeconds)) - before)) / seconds
-    return [
-      { name: 'companion: processor', value: percent, unit: '% of a core', aim: '<= 1 %' },
-      { ...(await megabytes('proportional (PSS)', proportionalMiB)), aim: '<= 40 MB' },
-      await megabytes('anonymous', async pid => (await memory(pid)).anonymous),
-      await megabytes('resident', async pid => (await memory(pid)).resident),
-    ]
-  })
-}
 
 /** A client that returns every byte, and has no blocks. */
 const echo = {
