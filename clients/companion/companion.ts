@@ -18,7 +18,7 @@ import type { NodeProcess } from '../../node/node-process.ts'
 import { Lateness } from '../../node/observe/lateness.ts'
 import type { Log } from '../../node/observe/log.ts'
 import { measureLinks } from '../../node/observe/measure.ts'
-import { createMetrics } from '../../node/observe/metrics.ts'
+import { createMetrics, createSharedMetrics } from '../../node/observe/metrics.ts'
 import { Observer } from '../../node/observe/observer.ts'
 import { measureUsage } from '../../node/observe/usage.ts'
 import type { ChainApi } from './chain-api.ts'
@@ -69,10 +69,8 @@ export class Companion {
     const { node, config, log } = parts
     const { listen, announce = listen.host, nodes, testnet, name, group } = config
     this.#nodes = nodes
-    this.#metrics = createMetrics(
-      { testnet, node: name, group },
-      { lagResolutionMs: LAG_RESOLUTION_MS, sharesProcess: node.remote !== undefined },
-    )
+    const labels = { testnet, node: name, group }
+    this.#metrics = node.remote ? createSharedMetrics(labels) : createMetrics(labels, LAG_RESOLUTION_MS)
     this.#observer = new Observer({ log, metrics: this.#metrics, now: Date.now })
     this.#links = new LinkRows({
       ownHost: announce,

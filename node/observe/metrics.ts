@@ -9,16 +9,12 @@ export type Metrics = MetricsRegistry<NodeMetrics>
 /** Interval of the histogram's timer, which fires in an idle node too. */
 const LAG_RESOLUTION_MS = 100
 
-/** Metrics of one node; `labels` are on every one. In a process that it shares, it has none of the process but its start. */
+/** Metrics of one node; `labels` are on every one. */
 export function createMetrics(
   labels: Readonly<Record<string, string>> = {},
-  { lagResolutionMs = LAG_RESOLUTION_MS, sharesProcess = false } = {},
+  lagResolutionMs = LAG_RESOLUTION_MS,
 ): Metrics {
-  const metrics = registerMetrics(nodeMetrics, { labels, ofProcess: !sharesProcess })
-  if (sharesProcess) {
-    const help = 'Unix time at which the node started.'
-    new Gauge({ name: 'process_start_time_seconds', help, registers: [metrics.registry] }).setToCurrentTime()
-  }
+  const metrics = registerMetrics(nodeMetrics, { labels, ofProcess: true })
   const delay = monitorEventLoopDelay({ resolution: lagResolutionMs })
   delay.enable()
   const lag = metrics.get('trellis_node_event_loop_lag_seconds')
@@ -39,4 +35,12 @@ export function createMetrics(
       metrics.stop()
     },
   }
+}
+
+/** The same for a node whose code shares a process with others. Of the metrics of a process it has only the time of its start. */
+export function createSharedMetrics(labels: Readonly<Record<string, string>>): Metrics {
+  const metrics = registerMetrics(nodeMetrics, { labels })
+  const help = 'Unix time at which the node started.'
+  new Gauge({ name: 'process_start_time_seconds', help, registers: [metrics.registry] }).setToCurrentTime()
+  return metrics
 }

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import { LocalError, type LocalErrorCode } from './errors.ts'
 import { tailLog } from './log-file.ts'
+import { nodeEnvironment } from './program.ts'
 import type { TestnetRecord } from './record.ts'
 import { supervisorLog } from './state-folder.ts'
 
@@ -31,7 +32,12 @@ export function superviseDetached(
 ): Promise<TestnetRecord> {
   const log = openSync(supervisorLog(folder), 'a', 0o600)
   const [program = '', ...args] = command
-  const child = spawn(program, args, { detached: true, cwd: folder, stdio: ['ignore', log, log, 'ipc'] })
+  const child = spawn(program, args, {
+    detached: true,
+    cwd: folder,
+    env: nodeEnvironment(process.env),
+    stdio: ['ignore', log, log, 'ipc'],
+  })
   closeSync(log)
   return new Promise((resolve, reject) => {
     const abort = (): void => void child.kill('SIGTERM')

@@ -13,11 +13,13 @@ import type { TestnetRecord } from './record.ts'
 export const nodeFlags: readonly string[] = ['--min-semi-space-size=2', '--max-semi-space-size=16']
 /** The same for a companion, which makes few objects: the young generation would only grow with time. */
 const companionFlags: readonly string[] = ['--max-semi-space-size=1']
+/** The network process rests unless its delay line has work. */
+const networkFlags: readonly string[] = ['--min-semi-space-size=1', '--max-semi-space-size=4']
 
 /** The environment of a node process. Two malloc arenas instead of one for each thread save 5 MiB. */
 export const nodeEnvironment = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => ({ MALLOC_ARENA_MAX: '2', ...env })
 
-/** For a companion. With a fixed threshold, malloc returns the large buffers of the start, which saves 3 MiB. */
+/** For a companion and the network process. With a fixed threshold, malloc returns the large buffers of the start, which saves 3 MiB. */
 export const companionEnvironment: NodeJS.ProcessEnv = { MALLOC_MMAP_THRESHOLD_: '131072' }
 
 /** The source of each bundle. */
@@ -88,6 +90,7 @@ export function sharedCompanions({ testnet, program, timeLapse }: TestnetRecord,
 /** Program and arguments of the network process of a testnet with namespaces. */
 export const networkProgram = (): string[] => [
   process.execPath,
+  ...networkFlags,
   scriptOf('network', 'operator/local/network/main.ts', import.meta.dirname),
 ]
 

@@ -4,10 +4,13 @@ import { once } from 'node:events'
 import { rmSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { createInterface } from 'node:readline'
+import { setFlagsFromString } from 'node:v8'
 import type { NodeProcess } from '../../../node/node-process.ts'
 import { StandIn } from './stand-in.ts'
 
 const HEADER_BYTES = 12
+/** The companions have loaded their modules by then. V8 refuses compiled code once a flag has changed (ADR 34). */
+const LOADED_AFTER_MS = 5_000
 
 /** Prints a line once it listens at `path`, and runs until it is killed. */
 export async function serveStandIns(path: string, run: (node: NodeProcess) => void): Promise<void> {
@@ -56,6 +59,8 @@ export async function serveStandIns(path: string, run: (node: NodeProcess) => vo
     }
   }
 
+  // V8 would let the heap grow to four times what is alive in it.
+  setTimeout(() => setFlagsFromString('--heap-growing-percent=25'), LOADED_AFTER_MS)
   rmSync(path, { force: true })
   const server = createServer(socket => accept(socket.on('error', () => {})))
   await once(server.listen(path), 'listening')

@@ -7,7 +7,6 @@ import { promisify } from 'node:util'
 import { runIp } from '../../../chaos/agent/kernel.ts'
 import { endText } from '../../../foundation/process-end.ts'
 import { timeLapseEnvironment } from '../../../foundation/time-lapse.ts'
-import { companionEnvironment, nodeEnvironment } from '../program.ts'
 import { forward } from './forward.ts'
 import type { Links } from './links.ts'
 import { fasterTcpScript, gatewayCommands, HUB_NAMESPACE, hubCommands, namespaceOf, nodeCommands } from './plan.ts'
@@ -40,7 +39,7 @@ function separateSocketTables(): void {
 
 /** Resolves when the shared process of the companions listens. The testnet ends with it, because no node could be observed. */
 async function startCompanions([program = '', ...args]: readonly string[]): Promise<void> {
-  const env = { ...nodeEnvironment(process.env), ...companionEnvironment, ...timeLapseEnvironment(testnet.timeLapse) }
+  const env = { ...process.env, ...timeLapseEnvironment(testnet.timeLapse) }
   // Linux shares CPU time between sessions, and the delay line must not wait for the companions.
   const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'pipe', 'inherit'] })
   child.once('exit', (code, signal) => {

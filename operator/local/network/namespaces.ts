@@ -8,7 +8,7 @@ import { NODE_PID_VARIABLE } from '../../../api/companion-config.ts'
 import { toolPath } from '../../../chaos/agent/kernel.ts'
 import { processTree } from '../../../foundation/process-usage.ts'
 import { LocalError } from '../errors.ts'
-import { networkProgram, sharedCompanions } from '../program.ts'
+import { companionEnvironment, networkProgram, nodeEnvironment, sharedCompanions } from '../program.ts'
 import type { NodeRecord, TestnetRecord } from '../record.ts'
 import { trueLink } from '../time-lapse.ts'
 import { COMPANIONS_SOCKET, gateRules, namespaceOf, sharedHostOf } from './plan.ts'
@@ -43,7 +43,7 @@ export class Namespaces {
 
   constructor(folder: string, warn: (message: string) => void) {
     const [program = '', ...args] = [...inNewNamespaces(), 'sh', '-c', INIT, 'trellis-network', ...networkProgram()]
-    const env = { ...process.env, PATH: toolPath() }
+    const env = { ...nodeEnvironment(process.env), ...companionEnvironment, PATH: toolPath() }
     // In a new session, so that Ctrl-C reaches only the supervisor.
     const child = spawn(program, args, { cwd: folder, env, detached: true, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] })
     this.#child = child
