@@ -10,13 +10,11 @@ import { readSockets, type SocketEntry } from './socket-table.ts'
 /** The kernel walks through the sockets of all namespaces to write a table. */
 const READ_EVERY_MS = 500
 
-type Sockets = Readonly<Record<'tcp' | 'udp', readonly SocketEntry[]>>
-
 export class DirectConnections implements ClientConnections {
   readonly #config
   readonly #node: NodeProcess
   readonly #peerIds: ReadonlyMap<string, string>
-  #read: { readonly at: number; readonly sockets: Sockets } | undefined
+  readonly #read = new Map<string, { readonly at: number; readonly sockets: readonly SocketEntry[] }>()
 
   constructor(
     config: Pick<CompanionConfig, 'name' | 'client' | 'nodes'> & { listen: { p2p: number } },
@@ -42,7 +40,7 @@ export class DirectConnections implements ClientConnections {
 
   /** Those over TCP. Without any, a client that has a UDP socket may still have peers. */
   get connections(): readonly ClientPeer[] | undefined {
-    const { tcp, udp } = this.#sockets()
+    const tcp = this.#sockets('tcp')
     const listening = new Set(tcp.flatMap(({ state, localPort }) => (state === 'listening' ? [localPort] : [])))
     const peers = new Map<string, ClientPeer>()
     for (const { state, localPort, remoteHost: address } of tcp) {
@@ -50,22 +48,22 @@ export class DirectConnections implements ClientConnections {
       if (id !== undefined && state === 'established')
         peers.set(id, { id, address, direction: listening.has(localPort) ? 'inbound' : 'outbound' })
     }
-    return peers.size === 0 && udp.length > 0 ? undefined : [...peers.values()]
+    return peers.size === 0 && this.#sockets('udp').length > 0 ? undefined : [...peers.values()]
   }
 
   get dialFailure(): string | undefined {
     const { host, p2p } = this.#config.client
-    const { tcp, udp } = this.#sockets()
-    const listens = [...tcp, ...udp].some(({ localPort }) => localPort === p2p)
+    const listens = [...this.#sockets('tcp'), ...this.#sockets('udp')].some(({ localPort }) => localPort === p2p)
     return listens ? undefined : `its client does not listen for peers on ${host}:${p2p}`
   }
 
   async stop(): Promise<void> {}
 
-  #sockets(): Sockets {
-    const at = performance.now()
-    if (!this.#read || at - this.#read.at >= READ_EVERY_MS)
-      this.#read = { at, sockets: { tcp: readSockets(this.#node, 'tcp'), udp: readSockets(this.#node, 'udp') } }
-    return this.#read.sockets
+  #sockets(protocol: 'tcp' | 'udp'): readonly SocketEntry[] {
+    const [at, last] = [performance.now(), this.#read.get(protocol)]
+    if (last && at - last.at < READ_EVERY_MS) return last.sockets
+    const sockets = readSockets(this.#node, protocol)
+    this.#read.set(protocol, { at, sockets })
+    return sockets
   }
 }
