@@ -18,6 +18,8 @@ interface BenchRun {
 const pages = [
   'docs/benchmarks.md',
   'docs/attacks.md',
+  'docs/clients.md',
+  'docs/explore.md',
   'docs/time-lapse.md',
   'docs/saved-testnets.md',
   'test/mutants/README.md',
