@@ -40,7 +40,7 @@ static void become(const int streams[3], char **words) {
 
 static void start_child(int id, bool has_input, char **words) {
   int streams[] = {has_input ? open_stream(id, 0) : open("/dev/null", O_RDONLY | O_CLOEXEC), open_stream(id, 1), open_stream(id, 2)};
-  // The pipe closes without a word when exec succeeds.
+  // The pipe closes with no data when exec succeeds.
   int ends[2] = {-1, -1};
   pid_t child = pipe2(ends, O_CLOEXEC) == 0 ? fork() : -1;
   int error = child < 0 ? errno : 0;

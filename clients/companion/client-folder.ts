@@ -1,6 +1,5 @@
 // The folder of a client: its configuration, the files of the testnet's setup, and what a wipe deletes.
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
-import { rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import { MACHINE_FOLDER } from '../../api/machine-faults.ts'
@@ -27,14 +26,13 @@ export class ClientFolder {
   }
 
   /** Deletes the chain if that was requested, and returns whether it was. */
-  async wipeIfAsked(): Promise<boolean> {
+  wipeIfAsked(): boolean {
     const { dataDir, client } = this.#config
     if (!this.#has(WIPE_FILE)) return false
     const everything = (): string[] =>
       readdirSync(dataDir).filter(name => ![WIPE_FILE, ARCHIVE_FILE, MACHINE_FOLDER].includes(name))
     const paths = client.chainData.includes('.') ? everything() : [...client.chainData, PREPARED]
-    // A long chain takes seconds, in which a shared process must serve the other nodes.
-    for (const path of paths) await rm(join(dataDir, path), { recursive: true, force: true })
+    for (const path of paths) rmSync(join(dataDir, path), { recursive: true, force: true })
     // Last: after a crash in between the wipe is repeated.
     rmSync(join(dataDir, WIPE_FILE))
     return true

@@ -65,7 +65,7 @@ export class ClientProcess {
     const { signal } = this.#ending
     const { config, node = thisProcess } = this.#parts
     const { client } = config
-    const wiped = await this.#folder.wipeIfAsked()
+    const wiped = this.#folder.wipeIfAsked()
     await this.#folder.writeFiles()
     if (!(await this.#prepare(signal))) return wiped
     const taken = await whyPortIsTaken(client, node, signal)

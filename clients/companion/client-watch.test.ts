@@ -190,3 +190,21 @@ test.each([
   Object.assign(client, { chain: ['a1', 'b2', 'b3', 'b4', 'b5'], stale: stale.split(' ') })
   expect(await lookUntil(() => watch.silence)).toBe(reason)
 })
+
+test('the time of a pause does not count towards the wait of its peers for its first answer', async () => {
+  const resumed = Promise.withResolvers<void>()
+  let looks = 0
+  const watch = new ClientWatch({
+    api: { start: async () => {}, head: () => Promise.reject(new Error(`no answer ${++looks}`)) },
+    untilRunning: () => resumed.promise,
+    now: () => 0,
+  } as unknown as ClientWatchParts)
+  const opened = vi.fn()
+  void watch.start().then(opened)
+  // Looks come 0.7 to 1 s apart, so these take longer than the peers would wait.
+  await expect.poll(() => looks).toBeGreaterThan(9)
+  expect(opened).not.toHaveBeenCalled()
+  resumed.resolve()
+  watch.stop()
+  await expect.poll(() => opened).toHaveBeenCalled()
+})

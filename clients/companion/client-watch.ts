@@ -41,6 +41,8 @@ export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
   readonly now: () => number
   /** The time until its first answer. */
   readonly startTimeoutMs: number
+  /** Resolves once the node is not paused. Absent where a pause stops the companion too. */
+  readonly untilRunning?: (() => Promise<void>) | undefined
   /** Name of the node with this identity; empty when it is not one of the testnet. */
   readonly nameOf: (peerId: string) => string
 }
@@ -105,6 +107,7 @@ export class ClientWatch {
     void this.#run()
     await this.#parts.api.start(() => this.hurry(), signal)
     for (let ms = 0; ms < FIRST_ANSWER_MS && !this.startedWith && !signal.aborted; ms += FIRST_LOOK_EVERY_MS) {
+      await this.#parts.untilRunning?.()
       this.hurry()
       await Promise.race([this.#firstAnswer.promise, pause(FIRST_LOOK_EVERY_MS, signal)])
     }

@@ -67,10 +67,11 @@ export class Companion {
   constructor(parts: CompanionParts) {
     this.#parts = parts
     const { node, config, log } = parts
+    const { remote } = node
     const { listen, announce = listen.host, nodes, testnet, name, group } = config
     this.#nodes = nodes
     const labels = { testnet, node: name, group }
-    this.#metrics = node.remote ? createSharedMetrics(labels) : createMetrics(labels, LAG_RESOLUTION_MS)
+    this.#metrics = remote ? createSharedMetrics(labels) : createMetrics(labels, LAG_RESOLUTION_MS)
     this.#observer = new Observer({ log, metrics: this.#metrics, now: Date.now })
     this.#links = new LinkRows({
       ownHost: announce,
@@ -116,6 +117,7 @@ export class Companion {
       connections: () => this.#connections.connections,
       now: Date.now,
       startTimeoutMs: config.client.startTimeoutMs,
+      untilRunning: remote && (() => new Promise(resolve => remote.whenRunning(resolve))),
       nameOf: peer => this.#nameOf(peer),
     })
     this.#problem = new ClientProblem(this.#api, this.#watch)
@@ -152,6 +154,7 @@ export class Companion {
     if (this.#stopped.signal.aborted) return
     log.info('client started', { client: config.client.name, command: config.client.command, wiped })
     void this.#watch.start().then(() => {
+      if (this.#stopped.signal.aborted) return
       this.#connections.open()
       // Not earlier, because the node is ready then: btcd first gets its starting blocks, and another start.
       this.#ports

@@ -13,7 +13,7 @@ import type { TestnetRecord } from './record.ts'
 export const nodeFlags: readonly string[] = ['--min-semi-space-size=2', '--max-semi-space-size=16']
 /** The same for a companion, which makes few objects: the young generation would only grow with time. */
 const companionFlags: readonly string[] = ['--max-semi-space-size=1']
-/** The network process rests unless its delay line has work. */
+/** The network process is idle unless its delay line has work. */
 const networkFlags: readonly string[] = ['--min-semi-space-size=1', '--max-semi-space-size=4']
 
 /** The environment of a node process. Two malloc arenas instead of one for each thread save 5 MiB. */

@@ -10,6 +10,16 @@ import type { NodeChild } from '../../../node/node-process.ts'
 export const signalName = (number: number): NodeJS.Signals =>
   (Object.entries(constants.signals).find(([, each]) => each === number)?.[0] ?? `SIG${number}`) as NodeJS.Signals
 
+/** The codes of errors with which a stream ends early. */
+const CLOSED = /^(EPIPE|ECONNRESET|ECANCELED|ERR_STREAM_\w+)$/
+
+interface RemoteChildParts {
+  readonly program: string
+  readonly hasInput: boolean
+  readonly sendSignal: (pid: number, signal: number) => void
+  readonly onDefect: (error: Error) => void
+}
+
 export class RemoteChild extends EventEmitter implements NodeChild {
   pid: number | undefined
   exitCode: number | null = null
@@ -17,30 +27,31 @@ export class RemoteChild extends EventEmitter implements NodeChild {
   readonly stdin: PassThrough | null
   readonly stdout = new PassThrough()
   readonly stderr = new PassThrough()
-  readonly #program: string
-  readonly #sendSignal: (pid: number, signal: number) => void
-  /** Its end, and that of both outputs. */
+  readonly #parts: RemoteChildParts
+  /** Events left before `close`: its end, and the end of each output. */
   #awaited = 3
 
-  constructor(program: string, hasInput: boolean, sendSignal: (pid: number, signal: number) => void) {
+  constructor(parts: RemoteChildParts) {
     super()
-    this.#program = program
-    this.#sendSignal = sendSignal
-    this.stdin = hasInput ? new PassThrough() : null
+    this.#parts = parts
+    this.stdin = parts.hasInput ? new PassThrough() : null
     for (const output of [this.stdout, this.stderr]) output.once('close', () => this.#settle())
   }
 
   /** Takes the connection for one of its three descriptors. */
   attach(descriptor: number, socket: Socket): void {
-    const close = (): void => void socket.destroy()
-    if (descriptor > 0) pipeline(socket, descriptor === 1 ? this.stdout : this.stderr, close)
-    else pipeline(this.stdin!, socket, close)
+    const stream = [this.stdin!, this.stdout, this.stderr][descriptor]!
+    pipeline(descriptor === 0 ? [stream, socket] : [socket, stream], error => {
+      socket.destroy()
+      // What a reader of the output throws arrives here too.
+      if (error && !CLOSED.test(error.code ?? '')) this.#parts.onDefect(error)
+    })
   }
 
   kill(signal: NodeJS.Signals | number = 'SIGTERM'): boolean {
     if (this.#hasEnded) return false
     if (this.pid === undefined) this.once('spawn', () => this.kill(signal))
-    else this.#sendSignal(this.pid, typeof signal === 'number' ? signal : constants.signals[signal])
+    else this.#parts.sendSignal(this.pid, typeof signal === 'number' ? signal : constants.signals[signal])
     return true
   }
 
@@ -52,7 +63,7 @@ export class RemoteChild extends EventEmitter implements NodeChild {
   failed(errno: number): void {
     const code = getSystemErrorName(-errno)
     this.exitCode = -errno
-    this.emit('error', Object.assign(new Error(`spawn ${this.#program} ${code}`), { code }))
+    this.emit('error', Object.assign(new Error(`spawn ${this.#parts.program} ${code}`), { code }))
     this.#settle()
     this.closeStreams()
   }

@@ -5,12 +5,13 @@ import { rmSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { setFlagsFromString } from 'node:v8'
+import { workLimitMs } from '../../../foundation/time-lapse.ts'
 import type { NodeProcess } from '../../../node/node-process.ts'
 import { StandIn } from './stand-in.ts'
 
 const HEADER_BYTES = 12
 /** The companions have loaded their modules by then. V8 refuses compiled code once a flag has changed (ADR 34). */
-const LOADED_AFTER_MS = 5_000
+const LOADED_AFTER_MS = workLimitMs(5_000)
 
 /** Prints a line once it listens at `path`, and runs until it is killed. */
 export async function serveStandIns(path: string, run: (node: NodeProcess) => void): Promise<void> {

@@ -80,7 +80,12 @@ export class StandIn implements NodeProcess {
 
   spawn(command: readonly string[], { cwd = '', env, hasInput = false }: ChildOptions): NodeChild {
     const id = ++this.#lastId
-    const child = new RemoteChild(command[0] ?? '', hasInput, (pid, signal) => this.#send('kill', pid, signal))
+    const child = new RemoteChild({
+      program: command[0] ?? '',
+      hasInput,
+      sendSignal: (pid, signal) => this.#send('kill', pid, signal),
+      onDefect: error => this.fail(error),
+    })
     this.#children.set(
       id,
       child.once('close', () => this.#children.delete(id)),

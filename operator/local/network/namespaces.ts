@@ -115,8 +115,8 @@ export class Namespaces {
   /** Whether the kernel has begun to kill all that runs in the namespaces. `ended` resolves only after the last node has ended. */
   get isEnding(): boolean {
     const [, init] = processTree([this.#child.pid!])
-    // A process that exits loses its link to its program first.
-    return !existsSync(`/proc/${init}/exe`)
+    // A process that exits loses its link to its program first. Some kernels list no children.
+    return existsSync('/proc/thread-self/children') && !existsSync(`/proc/${init}/exe`)
   }
 
   /** Returns the arguments with which the helper stands in for the node's companion; undefined where the node runs its own. */

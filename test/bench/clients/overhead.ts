@@ -1,4 +1,4 @@
-// What Trellis adds to 20 CometBFT nodes: the memory and CPU time of all processes of the testnet that are no client.
+// What Trellis adds to 20 CometBFT nodes: the memory and CPU time of all processes of the testnet other than the clients.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'

@@ -38,6 +38,12 @@ def wait_for_all(count, height, seconds):
     return max(wait_for_height(node, height, deadline - time.monotonic()) for node in range(count))
 
 
+def apply_rules(nodes, rules):
+    children = [subprocess.Popen(inside(node) + ["nft", rules]) for node in nodes]
+    if any(child.wait() for child in children):
+        raise RuntimeError("nft refused the rules")
+
+
 def cut_in_halves(count, seconds):
     half = count // 2
     others = ", ".join(address(node) for node in range(half, count))
@@ -45,12 +51,10 @@ def cut_in_halves(count, seconds):
         chain in {{ type filter hook input priority 0; ip saddr {{ {others} }} drop; }}
         chain out {{ type filter hook output priority 0; ip daddr {{ {others} }} drop; }}
     }}"""
-    on_half = lambda script: [child.wait() for child in [subprocess.Popen(inside(node) + ["nft", script]) for node in range(half)]]
-    if any(on_half(rules)):
-        raise RuntimeError("nft refused the cut")
+    apply_rules(range(half), rules)
     time.sleep(seconds)
     height = wait_for_all(count, 1, 60)
-    on_half("delete table ip cut")
+    apply_rules(range(half), "delete table ip cut")
     return height
 
 
@@ -62,6 +66,8 @@ def main():
         for node in range(count):
             nodes.enter_context(running_node(node, homes))
         try:
+            # As under Trellis, the time to converge begins when all nodes answer.
+            wait_for_all(count, 0, converge)
             wait_for_all(count, FIRST_BLOCKS, converge)
             height = cut_in_halves(count, cut)
             began = time.monotonic()

@@ -45,10 +45,18 @@ def _create(hub, names):
     _ip(f"-n {hub} addr add 10.77.0.{BRIDGE_HOST}/24 dev br0")
     _ip(f"-n {hub} link set br0 up")
     for node, name in enumerate(names):
-        _ip(f"-n {hub} link add v{node} type veth peer name eth0 netns {name}")
+        _ip(f"-n {hub} link add v{node} type veth peer name eth0 address {_mac(node)} netns {name}")
         _ip(f"-n {hub} link set v{node} master br0 up")
         _ip(f"-n {name} addr add {address(node)}/24 dev eth0")
         _ip(f"-n {name} link set eth0 up")
+        # By default the kernel learns 1,024 neighbours for all namespaces together, which 33 nodes exceed.
+        others = (other for other in range(len(names)) if other != node)
+        lines = "".join(f"neighbour add {address(other)} lladdr {_mac(other)} dev eth0 nud permanent\n" for other in others)
+        subprocess.run(["ip", "-n", name, "-batch", "-"], input=lines, text=True, check=True)
+
+
+def _mac(node):
+    return f"02:00:00:00:00:{node + 1:02x}"
 
 
 def _ip(arguments):
