@@ -283,6 +283,7 @@ export class Ledger {
       payloadBytes: load.payloadBytes,
       seeds: load.accounts,
       nextNonce: address => pool.nextNonce(address, who => chain.account(who)),
+      pooled: address => pool.countOf(address),
       signingRoot: transaction => transactionRoot(transaction, chain.domain),
       submit: transaction => mempool.submit(transaction, 'load'),
       now: steadyNow,

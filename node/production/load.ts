@@ -1,5 +1,6 @@
 // The load role: signed transfers at a steady rate from the accounts the testnet's seed funded for this node.
 
+import { setImmediate } from 'node:timers/promises'
 import type { SigningKey } from '../../foundation/ed25519.ts'
 import type { SignedTransaction, Transaction } from '../chain/types.ts'
 import { loadKey } from './load-key.ts'
@@ -8,6 +9,13 @@ import { loadKey } from './load-key.ts'
 const TICK_MS = 50
 /** After a stall the generator sends at most the transactions of this time, so that it does not burst. */
 const MAX_CATCH_UP_MS = 1_000
+/** Transactions signed in one turn of the event loop: about 10 ms. */
+export const MAX_SIGNED_PER_TURN = 256
+/**
+ * The generator pauses while so many of its transactions wait for a block. That is half a pool, and less than a node queues for
+ * one peer: a transaction that a node drops would hold back all later ones of its sender.
+ */
+export const MAX_BACKLOG = 25_000
 
 export interface LoadParts {
   readonly rate: number
@@ -15,6 +23,8 @@ export interface LoadParts {
   readonly seeds: readonly string[]
   /** The next nonce of an account, pooled transactions counted. */
   readonly nextNonce: (address: Uint8Array) => number
+  /** How many transactions of an account are in the pool. */
+  readonly pooled: (address: Uint8Array) => number
   readonly signingRoot: (transaction: Transaction) => Uint8Array
   readonly submit: (transaction: SignedTransaction) => Promise<unknown>
   readonly now: () => number
@@ -27,6 +37,7 @@ export class LoadGenerator {
   #last = 0
   #due = 0
   #count = 0
+  #isSending = false
 
   constructor(parts: LoadParts) {
     this.#parts = parts
@@ -50,9 +61,26 @@ export class LoadGenerator {
 
   async #tick(): Promise<void> {
     const now = this.#parts.now()
-    this.#due += (Math.min(now - this.#last, MAX_CATCH_UP_MS) * this.#parts.rate) / 1_000
+    const { rate } = this.#parts
+    this.#due = Math.min(this.#due + ((now - this.#last) * rate) / 1_000, 1 + (MAX_CATCH_UP_MS * rate) / 1_000)
     this.#last = now
-    const count = Math.floor(this.#due)
+    if (this.#isSending) return
+    this.#isSending = true
+    try {
+      while (this.#timer !== undefined && this.#due >= 1 && this.#backlog() < MAX_BACKLOG) {
+        await this.#send(Math.min(Math.floor(this.#due), MAX_SIGNED_PER_TURN))
+        if (this.#due >= 1) await setImmediate()
+      }
+    } finally {
+      this.#isSending = false
+    }
+  }
+
+  #backlog(): number {
+    return this.#accounts.reduce((sum, { publicKey }) => sum + this.#parts.pooled(publicKey), 0)
+  }
+
+  async #send(count: number): Promise<void> {
     this.#due -= count
     const batch: Promise<unknown>[] = []
     for (let i = 0; i < count; i++) {

@@ -5,9 +5,13 @@
 import { type Block, blockHash, decodeBlock, type Hash, toHex } from '../chain/index.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { PeerId, Topic, ValidationResult } from '../port/stack.ts'
+import { Admission } from './admission.ts'
 import type { Importer, ImportOutcome } from './importer.ts'
 import type { Mempool } from './mempool.ts'
 import type { VoteProcessor } from './vote-processor.ts'
+
+/** Transactions of synced blocks that are hashed in one turn of the event loop: about 20 ms. Sync hands over many blocks at a time. */
+const MAX_HASHED_PER_TURN = 2_048
 
 export interface ValidatorParts {
   readonly importer: Importer
@@ -29,6 +33,7 @@ export interface ValidatorParts {
 
 export class GossipValidator {
   readonly #parts: ValidatorParts
+  readonly #bodyChecks = new Admission(MAX_HASHED_PER_TURN)
 
   constructor(parts: ValidatorParts) {
     this.#parts = parts
@@ -44,7 +49,11 @@ export class GossipValidator {
   /** Imports a block that sync fetched; its header was verified before its body was requested. */
   async importSyncedBlock(block: Block, hash: Hash, from: PeerId): Promise<ImportOutcome> {
     const { importer, observer, now } = this.#parts
-    const outcome = await importer.checkBodyAndImport(block, hash, `sync:${from}`, now())
+    // Only the check of the body counts as work here, because the rest of an import takes turns by itself.
+    const { importing } = await this.#bodyChecks.run(block.transactions.length, async () => ({
+      importing: importer.checkBodyAndImport(block, hash, `sync:${from}`, now()),
+    }))
+    const outcome = await importing
     if (outcome.kind === 'invalid') observer.rejected(outcome, from)
     return outcome
   }

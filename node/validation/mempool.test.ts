@@ -1,9 +1,10 @@
+import { setImmediate } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { ed25519Key, ed25519Network, signTransaction } from '../../test/fixtures/node/chain.ts'
 import { Chain, decodeBody, encodeBody, encodeTransaction, type SignedTransaction } from '../chain/index.ts'
 import { Pool } from '../chain/pool.ts'
 import { MAX_TRANSACTION_MESSAGE_BYTES } from '../port/stack.ts'
-import { Mempool, splitIntoMessages } from './mempool.ts'
+import { MAX_BYTES_IN_PROGRESS, Mempool, splitIntoMessages } from './mempool.ts'
 import { Verifier } from './verifier.ts'
 
 const network = await ed25519Network(1, 2)
@@ -98,6 +99,25 @@ describe('gossip', () => {
     expect(await mempool.onGossip(encodeBody(forged))).toBe('reject')
     expect(verified()).toBeLessThan(32)
     expect(pool.count).toBe(0)
+  })
+
+  test('a burst is read over many turns of the event loop, and none of it is lost', async () => {
+    const { mempool, pay, pool, verified } = setUp()
+    const messages = Array.from({ length: 100 }, (_, nonce) => encodeBody([pay(nonce, 32_768)]))
+    const verdicts = Promise.all(messages.map(message => mempool.onGossip(message)))
+    for (; pool.count < messages.length; await setImmediate())
+      expect(verified() - pool.count).toBeLessThanOrEqual(MAX_BYTES_IN_PROGRESS / 32_768)
+    expect(new Set(await verdicts)).toEqual(new Set(['accept']))
+  })
+
+  test('a burst that needs no verification is spread over turns too', async () => {
+    const { mempool, pay, outcomes } = setUp()
+    const message = encodeBody([pay(10_000, 32_768)])
+    const verdicts = Promise.all(Array.from({ length: 100 }, () => mempool.onGossip(message)))
+    await setImmediate()
+    expect(outcomes.length).toBeLessThanOrEqual((2 * MAX_BYTES_IN_PROGRESS) / 32_768)
+    await verdicts
+    expect(outcomes).toHaveLength(100)
   })
 
   test('malformed bytes are the sender’s fault', async () => {

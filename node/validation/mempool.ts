@@ -14,11 +14,14 @@ import type { AccountReader, AddResult, Pool, Refusal } from '../chain/pool.ts'
 import { MAX_FILTERED, POOL_FILTER, poolFilterOf } from '../gossip/pool-filter.ts'
 import { MAX_TRANSACTION_MESSAGE_BYTES, type PeerId, type Stack, type ValidationResult } from '../port/stack.ts'
 import { encodePoolRequest } from '../sync/messages.ts'
+import { Admission } from './admission.ts'
 import { FreeRelayLimit } from './free-relay.ts'
 import type { Verifier } from './verifier.ts'
 
 /** Transactions of one gossip message. */
 const MAX_BATCH = 256
+/** Under load so many leave together, because a peer verifies them in one batch at half the cost for each. */
+const MAX_BURST = 4 * MAX_BATCH
 /** How long the first transaction of a batch waits for others. */
 const BATCH_DELAY_MS = 100
 /** In a steady flow, batches that are not full leave half a block interval apart, or this: peers pay per message, not per byte. */
@@ -26,6 +29,11 @@ const MAX_BATCH_GAP_MS = 500
 const PULL_TIMEOUT_MS = 5_000
 /** Signatures of a message that are verified before the others, so that a message of garbage costs little. */
 const VERIFY_FIRST = 16
+/**
+ * Bytes of gossip that are decoded and verified at a time: two bursts of small transactions. Other messages wait as bytes, within
+ * the stack's bound on pending verdicts. So a turn of the event loop stays short, and a block's signatures wait behind few others.
+ */
+export const MAX_BYTES_IN_PROGRESS = 524_288
 /** A transaction that was among the best for so many blocks, and is in none of them, has probably not reached the producers. */
 const STALLED_AFTER_BLOCKS = 3
 /** Published again at one time: half of what the smallest send queue of a stack holds. */
@@ -48,6 +56,7 @@ export class Mempool {
   readonly #offered: (source: TransactionSource, outcome: TransactionOutcome) => void
   readonly #batch: SignedTransaction[] = []
   readonly #batchGapMs: number
+  readonly #admission = new Admission(MAX_BYTES_IN_PROGRESS)
   readonly #freeLimit: FreeRelayLimit | undefined
   #timer: NodeJS.Timeout | undefined
   #flushedAt = Number.NEGATIVE_INFINITY
@@ -99,7 +108,11 @@ export class Mempool {
   }
 
   /** A gossip message of transactions: accepted when the pool took at least one, rejected when one it wanted is forged. */
-  async onGossip(bytes: Uint8Array): Promise<ValidationResult> {
+  onGossip(bytes: Uint8Array): Promise<ValidationResult> {
+    return this.#admission.run(bytes.length, () => this.#takeMessage(bytes))
+  }
+
+  async #takeMessage(bytes: Uint8Array): Promise<ValidationResult> {
     let transactions: readonly SignedTransaction[]
     try {
       transactions = decodeBody(bytes)
@@ -193,7 +206,7 @@ export class Mempool {
   #spread(transaction: SignedTransaction): void {
     this.#batch.push(transaction)
     const delayMs = Math.max(BATCH_DELAY_MS, Math.ceil(this.#flushedAt + this.#batchGapMs - performance.now()))
-    if (this.#batch.length >= MAX_BATCH) this.#flush()
+    if (this.#batch.length >= MAX_BURST) this.#flush()
     else this.#timer ??= setTimeout(() => this.#flush(), delayMs)
   }
 
