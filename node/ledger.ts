@@ -9,7 +9,6 @@ import {
   type Chain,
   type Checkpoint,
   type Equivocation,
-  encodeBlock,
   encodeVote,
   type Hash,
   type Reorg,
@@ -19,6 +18,7 @@ import {
 } from './chain/index.ts'
 import { Pool } from './chain/pool.ts'
 import { encodeSnapshot } from './chain/snapshot.ts'
+import { encodeBlockForImport } from './chain/ssz.ts'
 import { steadyNow } from './clock.ts'
 import { Payloads } from './execution/payloads.ts'
 import { POOL_FILTER } from './gossip/pool-filter.ts'
@@ -97,6 +97,9 @@ export class Ledger {
       alreadyVerified: this.pool.holds,
       events: {
         onImported: (record, block, from, receivedAt) => {
+          // Before the index is written: until the block arrives, other miners may build a rival.
+          if (from === 'self')
+            this.#publish('block', encodeBlockForImport(block)).catch(error => context.failed('own block', error))
           const transactions = payloads?.transactionIds(block.transactions) ?? block.transactions
           observer.block(record, transactions.length, from, receivedAt)
           this.#listener?.blockImported(record.hash)
@@ -295,7 +298,6 @@ export class Ledger {
     const outcome = await this.importer.checkBodyAndImport(block, hash, 'self', this.#context.now())
     if (outcome.kind === 'invalid')
       this.#context.log.error('own block rejected', { hash, code: outcome.code, reason: outcome.message })
-    if (outcome.kind === 'imported') await this.#publish('block', encodeBlock(block))
   }
 
   async #castVote(vote: SignedVote): Promise<void> {

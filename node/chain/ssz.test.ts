@@ -213,3 +213,21 @@ test('a block is its header and its body joined', () => {
     }),
   )
 })
+
+test('a block that was encoded for import is decoded to the same transactions, and other bytes are not', () => {
+  const block = fc.record({
+    header: fc.record({ message: headerMessage, signature: bytes(64) }),
+    transactions: fc.array(transaction, { maxLength: 4 }),
+  })
+  fc.assert(
+    fc.property(block, own => {
+      const body = ssz.encodeBody(own.transactions)
+      const encoded = ssz.encodeBlockForImport(own)
+      expect(ssz.decodeBlock(encoded)).toBe(own)
+      expect(ssz.encodeBody(own.transactions)).toEqual(body)
+      const copy = ssz.decodeBlock(encoded.slice())
+      expect(copy).not.toBe(own)
+      expect(copy).toEqual(own)
+    }),
+  )
+})

@@ -174,8 +174,24 @@ export function decodeBody(bytes: Uint8Array): readonly SignedTransaction[] {
 }
 
 export const encodeBlock = (block: Block): Uint8Array => blockType.serialize(writable(block))
+
+/** The last result of `encodeBlockForImport`. Only one, because decoded transactions take four times their bytes. */
+let lastEncoded: { readonly bytes: Uint8Array; readonly block: Block } | undefined
+
+/**
+ * For a block of pooled transactions that this node will decode next. `decodeBlock` then returns those transactions, which are
+ * hashed already. The bytes must not change afterwards.
+ */
+export function encodeBlockForImport(block: Block): Uint8Array {
+  const bytes = encodeBlock(block)
+  bodyBytes.set(block.transactions, bytes.subarray(bodyOffset(bytes)))
+  lastEncoded = { bytes, block }
+  return bytes
+}
+
 /** The bytes must not change afterwards. Throws DecodeError. */
 export function decodeBlock(bytes: Uint8Array): Block {
+  if (lastEncoded?.bytes === bytes) return lastEncoded.block
   const block = decode('block', blockType, MAX_BLOCK_BYTES, bytes)
   exactHeader(block.header)
   for (const signed of block.transactions) exactTransaction(signed)

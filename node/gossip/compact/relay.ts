@@ -1,7 +1,8 @@
 // Compact relay: sends a large block to a peer as its header and short ids, and restores it there. It works below the routing of
 // a stack, which sees whole blocks only. Source: BIP 152, in its high-bandwidth mode; ADR 30 has the differences.
 import { MIN_COMPACT_BLOCK_BYTES } from '../../../api/stacks.ts'
-import { DecodeError, decodeBody, encodeBlock, type SignedTransaction } from '../../chain/index.ts'
+import { DecodeError, decodeBody, type SignedTransaction } from '../../chain/index.ts'
+import { encodeBlockForImport } from '../../chain/ssz.ts'
 import { RateLimiter } from '../../peers/rate.ts'
 import type { PeerId } from '../../port/stack.ts'
 import type { MessageId } from '../flood.ts'
@@ -162,7 +163,7 @@ export class CompactRelay {
     const { id, header } = compact
     if (!body.every(found => found !== undefined)) return false
     // Checked before encoding: a few short ids can stand for gigabytes.
-    const block = bodyLengthOf(body) <= this.#init.maxBlockBytes && encodeBlock({ header, transactions: body })
+    const block = bodyLengthOf(body) <= this.#init.maxBlockBytes && encodeBlockForImport({ header, transactions: body })
     if (block) this.#charge(from, block.length / BYTES_PER_SEARCH)
     if (!block || this.#init.idOf(block) !== id) {
       offer.body = body.map(() => undefined)
