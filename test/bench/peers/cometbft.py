@@ -19,8 +19,6 @@ RPC_PORT = 26657
 POLL_SECONDS = 0.02
 # The validator makes a few more blocks before it stops, and these must be full too.
 SPARE_BLOCKS = 50
-# One failed step may be bad luck.
-MAX_FAILURES_IN_A_ROW = 2
 
 
 def measure_sync(root, blocks):
@@ -52,35 +50,15 @@ def measure_sync(root, blocks):
             return (last - first) / (time.monotonic() - began)
 
 
-def measure_load(root, rates, seconds):
-    """Returns the highest of these rates of transactions a second that four validators sustain; 0 if none."""
+def measure_load(root, rate, seconds):
+    """Offers four validators so many transactions a second, and returns their blocks as JSON."""
     homes = create_testnet(root, NODES, {})
     urls = ",".join(f"http://{address(node)}:{RPC_PORT}" for node in range(NODES))
-    sustained = failures = 0
     with contextlib.ExitStack() as nodes:
         for node in range(NODES):
             nodes.enter_context(running_node(node, homes))
-        wait_for_height(0, 3, 120)
-        for rate in rates:
-            # Lets the nodes finish what the start or the last step left.
-            time.sleep(4)
-            step = json.loads(output_of("comet-driver", "load", "-rate", rate, "-duration", f"{seconds}s", "-rpc", urls))
-            print(rate, step, file=sys.stderr)
-            if is_sustained(step, rate * seconds):
-                sustained, failures = rate, 0
-            else:
-                failures += 1
-            if failures == MAX_FAILURES_IN_A_ROW:
-                break
-    return sustained
-
-
-def is_sustained(step, offered):
-    return (
-        step["committed"] >= 0.99 * offered
-        and step["p99Blocks"] <= 2
-        and step["p99Seconds"] <= 2 * max(1, step["blockIntervalSeconds"])
-    )
+        wait_for_height(0, 4, 120)
+        return output_of("comet-driver", "load", "-rate", rate, "-duration", f"{seconds}s", "-rpc", urls)
 
 
 def create_testnet(root, validators, settings):
@@ -155,15 +133,15 @@ def main():
     commands = parser.add_subparsers(dest="command", required=True)
     commands.add_parser("sync", help=measure_sync.__doc__).add_argument("blocks", type=int)
     load = commands.add_parser("load", help=measure_load.__doc__)
-    load.add_argument("rates", type=int, nargs="+")
-    load.add_argument("--seconds", type=int, default=15, help="duration of each rate")
+    load.add_argument("rate", type=int)
+    load.add_argument("seconds", type=int)
     arguments = parser.parse_args()
     enter_hub(NODES)
     with tempfile.TemporaryDirectory(prefix="cometbft-") as folder:
         if arguments.command == "sync":
             print(measure_sync(Path(folder), arguments.blocks))
         else:
-            print(measure_load(Path(folder), arguments.rates, arguments.seconds))
+            print(measure_load(Path(folder), arguments.rate, arguments.seconds))
 
 
 if __name__ == "__main__":

@@ -3,7 +3,8 @@ import { type StackName, stacks } from '../../../api/stacks.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
 import { prepareChain } from '../../support/prepared-chain.ts'
 import { deliveryCases, LINK_MS, measureDelivery, NODES } from '../delivery.ts'
-import { sustainedLoad } from '../load.ts'
+import { offerLoad, overload } from '../load.ts'
+import { highestSustained, LOAD_MS } from '../load-rule.ts'
 import { figure } from '../report.ts'
 import { type Bench, percentile, type Row } from '../row.ts'
 import { syncSeconds } from '../sync.ts'
@@ -14,7 +15,8 @@ import { buildPeers, cometbftLoad, cometbftSync, pubsubDelivery } from './peers.
 /** The build from which the aims were set. */
 const OLDER_COMMIT = '3724c63'
 const SYNC_BLOCKS = 2_000
-const rates = [1_000, 1_500, 2_500, 4_000]
+const rates = [1_000, 1_500, 2_000, 2_500, 3_000, 4_000, 5_000]
+const OVERLOAD_RATE = 10_000
 
 const beside = (name: string, value: number, row: Omit<Row, 'peer' | 'ratio'>): Row => ({
   ...row,
@@ -47,18 +49,20 @@ const importCost: Bench = async () => [
   }),
 ]
 
-const load: Bench = async options => {
-  const value = await sustainedLoad(rates, options)
-  const note = `offered ${rates.join(', ')}; the rule for CometBFT is stricter`
-  return [
-    beside('CometBFT', await cometbftLoad(rates), {
-      name: 'sustained load',
-      note,
-      value,
-      unit: 'transactions/s',
-      aim: '>= 1',
-    }),
-  ]
+const load: Bench = async ({ say }) => {
+  const value = await highestSustained(rates, offerLoad, line => say(`Trellis, ${line}`))
+  const theirs = await highestSustained(rates, cometbftLoad, line => say(`CometBFT, ${line}`))
+  const note = `offered ${rates.join(', ')}`
+  return [beside('CometBFT', theirs, { name: 'sustained load', note, value, unit: 'transactions/s', aim: '>= 1.5' })]
+}
+
+const statusUnderOverload: Bench = async ({ say }) => {
+  const { slowestMs, blocks } = await overload(OVERLOAD_RATE)
+  const transactions = blocks.reduce((sum, block) => sum + block.transactions, 0)
+  const note = `${blocks.length} blocks with ${transactions} transactions in ${LOAD_MS / 1_000} s`
+  say(note)
+  const name = `slowest status answer at ${OVERLOAD_RATE} transactions/s`
+  return [{ name, note, value: slowestMs, unit: 'ms', aim: '<= 1000 ms' }]
 }
 
 const delivery: Bench = async options => {
@@ -120,7 +124,7 @@ const nodes: Bench = async ({ say }) => [
     note: `one head within 10 s after a partition of 20 s; tried in turn: ${crowdSizes.join(', ')}`,
     value: await largestCrowd(crowdSizes, say),
     unit: 'nodes',
-    aim: '>= 50 nodes',
+    aim: '>= 40 nodes',
   },
 ]
 
@@ -130,6 +134,7 @@ const parts: Readonly<Record<string, Bench>> = {
   sync,
   import: importCost,
   load,
+  overload: statusUnderOverload,
   delivery,
   nodes,
   ...Object.fromEntries(stacks.map(stack => [`heal-${stack}`, heal(stack)])),

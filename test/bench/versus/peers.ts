@@ -6,6 +6,7 @@ import { $ } from 'zx'
 import { cometbft } from '../../../clients/presets/cometbft.ts'
 import { cacheFolder } from '../../../foundation/cache-folder.ts'
 import { goProgram } from '../../../foundation/go-tool.ts'
+import { LOAD_MS, type LoadedBlock } from '../load-rule.ts'
 
 const sources = join(import.meta.dirname, '../peers')
 const programs = join(cacheFolder(), 'peers')
@@ -22,17 +23,21 @@ export async function buildPeers(say: (line: string) => void): Promise<void> {
   }
 }
 
-async function measureCometbft(...args: (string | number)[]): Promise<number> {
+async function measureCometbft(...args: (string | number)[]): Promise<unknown> {
   const env = { ...process.env, PATH: programs + delimiter + process.env.PATH }
   const { stdout } = await $({ env, quiet: true })`python3 -B ${join(sources, 'cometbft.py')} ${args}`
-  return z.number().parse(JSON.parse(stdout))
+  return JSON.parse(stdout)
 }
 
 /** Returns how many blocks of 100 transactions a second a node syncs from one peer. */
-export const cometbftSync = (blocks: number): Promise<number> => measureCometbft('sync', blocks)
+export const cometbftSync = async (blocks: number): Promise<number> =>
+  z.number().parse(await measureCometbft('sync', blocks))
 
-/** Returns the highest of these rates of transactions a second that four validators sustain; 0 if none. */
-export const cometbftLoad = (rates: readonly number[]): Promise<number> => measureCometbft('load', ...rates)
+const loadedChain = z.array(z.object({ atMs: z.number(), committed: z.number() }))
+
+/** Returns the blocks that four validators commit during LOAD_MS of this load. */
+export const cometbftLoad = async (rate: number): Promise<LoadedBlock[]> =>
+  loadedChain.parse(await measureCometbft('load', rate, LOAD_MS / 1_000))
 
 const delays = z.object({ p50Ms: z.number(), p99Ms: z.number() })
 

@@ -1,7 +1,7 @@
 // comet-driver gives CometBFT work to do.
 //
 //	comet-driver fill -addr SOCKET -top HEIGHT                 serves an application that fills every block
-//	comet-driver load -rate N -duration TIME -rpc URL,URL...   sends transactions, and reports when they were committed
+//	comet-driver load -rate N -duration TIME -rpc URL,URL...   sends transactions, and reports the blocks of that time
 package main
 
 import (

@@ -1,0 +1,48 @@
+// The one rule by which a chain sustains a load, whatever its consensus. docs/benchmarks.md explains it.
+import { median } from './row.ts'
+
+export const LOAD_MS = 30_000
+/** Only the blocks at the end count, when a chain that is too slow has fallen behind. */
+const JUDGED_MS = 15_000
+/** A lottery with a block a second makes fewer in one of 1,000 runs. */
+const MIN_BLOCKS = 5
+const MAX_BACKLOG_MS = 2_000
+/** One failed step may be bad luck. */
+const MAX_FAILURES_IN_A_ROW = 2
+
+/** A block of the main chain, as one node saw it. */
+export interface LoadedBlock {
+  /** Since the load began. */
+  readonly atMs: number
+  /** Transactions of the load in the chain up to and including this block. */
+  readonly committed: number
+}
+
+/** The backlog is what was due when a block arrived and is not in the chain, as the time in which so much is offered. */
+export function judgeLoad(rate: number, chain: readonly LoadedBlock[]) {
+  const judged = chain.filter(({ atMs }) => atMs > LOAD_MS - JUDGED_MS && atMs <= LOAD_MS)
+  const backlogMs = median(judged.map(({ atMs, committed }) => atMs - (1_000 * committed) / rate))
+  return {
+    isSustained: judged.length >= MIN_BLOCKS && backlogMs <= MAX_BACKLOG_MS,
+    text: `${judged.length} blocks in the last ${JUDGED_MS / 1_000} s, median backlog ${backlogMs.toFixed(0)} ms`,
+  }
+}
+
+/** Returns the highest of these rising rates that the chain sustains; 0 if none. A step that throws has failed. */
+export async function highestSustained(
+  rates: readonly number[],
+  offer: (rate: number) => Promise<readonly LoadedBlock[]>,
+  say: (line: string) => void,
+): Promise<number> {
+  let [sustained, failures] = [0, 0]
+  for (const rate of rates) {
+    const { isSustained, text } = await offer(rate).then(
+      chain => judgeLoad(rate, chain),
+      (error: Error) => ({ isSustained: false, text: error.message }),
+    )
+    say(`${rate} tx/s ${isSustained ? 'sustained' : 'failed'}: ${text}`)
+    if (isSustained) [sustained, failures] = [rate, 0]
+    else if (++failures === MAX_FAILURES_IN_A_ROW) break
+  }
+  return sustained
+}
