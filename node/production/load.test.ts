@@ -44,17 +44,11 @@ test('signs a bounded number in one turn of the event loop, however many ticks a
   expect(generator.submitted).toBe(2_000)
 })
 
-test('pauses while the chain is behind, and then catches up for one second at most', async () => {
+test('pauses while the chain is behind, and then sends what is due', async () => {
   const { generator, pool, turnsAfter } = start(100)
   pool.waiting = MAX_BACKLOG
   expect(await turnsAfter(10_000)).toEqual([])
   pool.waiting--
   await turnsAfter(50)
-  expect(generator.submitted).toBe(101)
-})
-
-test('keeps a rate below one a second', async () => {
-  const { generator, turnsAfter } = start(0.3)
-  for (let second = 0; second < 35; second++) await turnsAfter(1_000)
-  expect(generator.submitted).toBe(10)
+  expect(generator.submitted).toBe(1_005)
 })

@@ -9,8 +9,8 @@ import { loadKey } from './load-key.ts'
 const TICK_MS = 50
 /** After a stall the generator sends at most the transactions of this time, so that it does not burst. */
 const MAX_CATCH_UP_MS = 1_000
-/** Transactions signed in one turn of the event loop: about 10 ms. */
-export const MAX_SIGNED_PER_TURN = 256
+/** Transactions signed in one turn of the event loop: about 20 ms. */
+export const MAX_SIGNED_PER_TURN = 512
 /**
  * The generator pauses while so many of its transactions wait for a block. That is half a pool, and less than a node queues for
  * one peer: a transaction that a node drops would hold back all later ones of its sender.
@@ -61,8 +61,8 @@ export class LoadGenerator {
 
   async #tick(): Promise<void> {
     const now = this.#parts.now()
-    const { rate } = this.#parts
-    this.#due = Math.min(this.#due + ((now - this.#last) * rate) / 1_000, 1 + (MAX_CATCH_UP_MS * rate) / 1_000)
+    const added = (Math.min(now - this.#last, MAX_CATCH_UP_MS) * this.#parts.rate) / 1_000
+    this.#due = Math.min(this.#due + added, MAX_BACKLOG)
     this.#last = now
     if (this.#isSending) return
     this.#isSending = true
