@@ -19,7 +19,7 @@ export interface LoadedBlock {
 }
 
 /** The backlog is what was due when a block arrived and is not in the chain, as the time in which so much is offered. */
-export function judgeLoad(rate: number, chain: readonly LoadedBlock[]) {
+function judgeLoad(rate: number, chain: readonly LoadedBlock[]) {
   const judged = chain.filter(({ atMs }) => atMs > LOAD_MS - JUDGED_MS && atMs <= LOAD_MS)
   const backlogMs = median(judged.map(({ atMs, committed }) => atMs - (1_000 * committed) / rate))
   return {
