@@ -42,7 +42,8 @@ export const explore: Bench = async options => {
     searches.node.set(name, await withPlanted(bug, launcher => repeated(`node-${name}`, ownNode, options, launcher)))
   for (const [name, { style }] of chain) {
     const { root: folder, remove } = temporaryRoot()
-    writeFileSync(join(folder, 'net.json'), JSON.stringify(testnetOf({ style, bug: name, experiment: 'twins' })))
+    const testnet = testnetOf({ style, bug: name, experiment: 'twins', isDirect: true })
+    writeFileSync(join(folder, 'net.json'), JSON.stringify(testnet))
     searches.chain.set(name, await repeated(`chain-${name}`, [join(folder, 'net.json')], options).finally(remove))
   }
   const rows = [...bugRows('node', searches.node, '>= 90 %'), ...bugRows('chain', searches.chain, '>= 80 %')]

@@ -19,7 +19,6 @@ const pages = [
   'docs/benchmarks.md',
   'docs/attacks.md',
   'docs/clients.md',
-  'docs/explore.md',
   'docs/time-lapse.md',
   'docs/saved-testnets.md',
   'test/mutants/README.md',

@@ -28,6 +28,8 @@ export interface Trial {
   readonly bug?: string
   /** Whether the nodes serve only their last blocks. */
   readonly prunes?: boolean
+  /** Whether they connect without relays where the machine allows it, as the nodes of a user do. */
+  readonly isDirect?: boolean
 }
 
 export interface TrialOutcome {
@@ -69,7 +71,7 @@ export async function runTrial(trial: Trial): Promise<TrialOutcome> {
 
 /** Returns the Testnet `mutant`, which produces no block before `startFile` exists. */
 export function testnetOf(
-  { style, experiment, bug = '', prunes }: Omit<Trial, 'experiment'> & Partial<Trial>,
+  { style, experiment, bug = '', prunes, isDirect }: Omit<Trial, 'experiment'> & Partial<Trial>,
   startFile = '.',
 ): unknown {
   const curl = ['curl', '-sSf', '--noproxy', '*', 'http://{host}:{port.api}/', '-G', '--data-urlencode']
@@ -87,7 +89,7 @@ export function testnetOf(
     metadata: { name: 'mutant' },
     spec: {
       chain: { protocol: 'exec', blockInterval: '300ms', promises: promises[style] },
-      chaos: { kernel: false },
+      ...(!isDirect && { chaos: { kernel: false } }),
       groups: [
         { name: 'miner', role: 'miner', count: NODES, client },
         ...(experiment === 'twins' ? [{ name: 'twin', role: 'twin', twinOf: 'miner', client }] : []),
