@@ -44,11 +44,11 @@ test('signs a bounded number in one turn of the event loop, however many ticks a
   expect(generator.submitted).toBe(2_000)
 })
 
-test('pauses while the chain is behind, and then sends what is due', async () => {
+test('pauses while the chain is behind, and then sends only the load of one second', async () => {
   const { generator, pool, turnsAfter } = start(100)
   pool.waiting = MAX_BACKLOG
   expect(await turnsAfter(10_000)).toEqual([])
   pool.waiting--
   await turnsAfter(50)
-  expect(generator.submitted).toBe(1_005)
+  expect(generator.submitted).toBe(105)
 })

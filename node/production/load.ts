@@ -7,15 +7,15 @@ import { loadKey } from './load-key.ts'
 
 /** Interval of the generator's timer; each time it sends the transactions due since the last. */
 const TICK_MS = 50
-/** After a stall the generator sends at most the transactions of this time, so that it does not burst. */
+/** After a stall or a pause the generator sends at most the transactions of this time, so that it does not burst. */
 const MAX_CATCH_UP_MS = 1_000
 /** Transactions signed in one turn of the event loop: about 20 ms. */
 export const MAX_SIGNED_PER_TURN = 512
 /**
- * The generator pauses while so many of its transactions wait for a block. That is half a pool, and less than a node queues for
- * one peer: a transaction that a node drops would hold back all later ones of its sender.
+ * The generator pauses while so many of its transactions wait for a block. With the usual payload that is less than a mempool
+ * lets wait: a transaction that a node drops would hold back all later ones of its sender.
  */
-export const MAX_BACKLOG = 25_000
+export const MAX_BACKLOG = 20_000
 
 export interface LoadParts {
   readonly rate: number
@@ -62,12 +62,13 @@ export class LoadGenerator {
   async #tick(): Promise<void> {
     const now = this.#parts.now()
     const added = (Math.min(now - this.#last, MAX_CATCH_UP_MS) * this.#parts.rate) / 1_000
-    this.#due = Math.min(this.#due + added, MAX_BACKLOG)
+    const mostDue = this.#isPaused() ? (MAX_CATCH_UP_MS * this.#parts.rate) / 1_000 : MAX_BACKLOG
+    this.#due = Math.min(this.#due + added, mostDue)
     this.#last = now
     if (this.#isSending) return
     this.#isSending = true
     try {
-      while (this.#timer !== undefined && this.#due >= 1 && this.#backlog() < MAX_BACKLOG) {
+      while (this.#timer !== undefined && this.#due >= 1 && !this.#isPaused()) {
         await this.#send(Math.min(Math.floor(this.#due), MAX_SIGNED_PER_TURN))
         if (this.#due >= 1) await setImmediate()
       }
@@ -76,8 +77,8 @@ export class LoadGenerator {
     }
   }
 
-  #backlog(): number {
-    return this.#accounts.reduce((sum, { publicKey }) => sum + this.#parts.pooled(publicKey), 0)
+  #isPaused(): boolean {
+    return this.#accounts.reduce((sum, { publicKey }) => sum + this.#parts.pooled(publicKey), 0) >= MAX_BACKLOG
   }
 
   async #send(count: number): Promise<void> {

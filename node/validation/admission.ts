@@ -5,15 +5,23 @@ export class Admission {
   /** The caller bounds it. */
   readonly #waiting: (() => void)[] = []
   #cost = 0
+  #waitingCost = 0
 
   constructor(maxCost: number) {
     this.#maxCost = maxCost
   }
 
+  /** Of the work that has not started. */
+  get waitingCost(): number {
+    return this.#waitingCost
+  }
+
   /** Runs `work` as soon as the work in progress costs less than the bound. */
   run<T>(cost: number, work: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
+      this.#waitingCost += cost
       this.#waiting.push(() => {
+        this.#waitingCost -= cost
         this.#cost += cost
         work()
           .then(resolve, reject)

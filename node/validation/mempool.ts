@@ -30,10 +30,12 @@ const PULL_TIMEOUT_MS = 5_000
 /** Signatures of a message that are verified before the others, so that a message of garbage costs little. */
 const VERIFY_FIRST = 16
 /**
- * Bytes of gossip that are decoded and verified at a time: two bursts of small transactions. Other messages wait as bytes, within
- * the stack's bound on pending verdicts. So a turn of the event loop stays short, and a block's signatures wait behind few others.
+ * Bytes of gossip that are decoded and verified at a time: two bursts of small transactions. So a turn of the event loop stays
+ * short, and a block's signatures wait behind few others.
  */
 export const MAX_BYTES_IN_PROGRESS = 524_288
+/** Further messages are ignored. That leaves room for blocks and votes in a peer's 8 MiB of pending verdicts (stacks/pending.ts). */
+export const MAX_WAITING_BYTES = 6 * 2 ** 20
 /** A transaction that was among the best for so many blocks, and is in none of them, has probably not reached the producers. */
 const STALLED_AFTER_BLOCKS = 3
 /** Published again at one time: half of what the smallest send queue of a stack holds. */
@@ -108,8 +110,9 @@ export class Mempool {
   }
 
   /** A gossip message of transactions: accepted when the pool took at least one, rejected when one it wanted is forged. */
-  onGossip(bytes: Uint8Array): Promise<ValidationResult> {
-    return this.#admission.run(bytes.length, () => this.#takeMessage(bytes))
+  async onGossip(bytes: Uint8Array): Promise<ValidationResult> {
+    if (this.#admission.waitingCost + bytes.length > MAX_WAITING_BYTES) return 'ignore'
+    return await this.#admission.run(bytes.length, () => this.#takeMessage(bytes))
   }
 
   async #takeMessage(bytes: Uint8Array): Promise<ValidationResult> {

@@ -17,6 +17,10 @@ test.each([
   expect(await highestSustained([100, 200, 300, 400], chainOf(gapsMs, 250), () => {})).toBe(sustained)
 })
 
+test('a chain that falls behind slowly counts with what it commits', async () => {
+  expect(await highestSustained([200, 260], chainOf([1_000], 250), () => {})).toBe(250)
+})
+
 test('reports a step that throws and goes on, until two fail in a row', async () => {
   const lines: string[] = []
   const offer = (rate: number) => (rate === 200 ? chainOf([1_000], 250)(rate) : Promise.reject(new Error('no answer')))

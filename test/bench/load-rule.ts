@@ -22,13 +22,16 @@ export interface LoadedBlock {
 function judgeLoad(rate: number, chain: readonly LoadedBlock[]) {
   const judged = chain.filter(({ atMs }) => atMs > LOAD_MS - JUDGED_MS && atMs <= LOAD_MS)
   const backlogMs = median(judged.map(({ atMs, committed }) => atMs - (1_000 * committed) / rate))
+  const { atMs = 1, committed = 0 } = judged.at(-1) ?? {}
   return {
+    // A chain that commits a tenth less than is offered stays within the backlog for so short a time.
+    carried: Math.min(rate, (1_000 * committed) / atMs),
     isSustained: judged.length >= MIN_BLOCKS && backlogMs <= MAX_BACKLOG_MS,
     text: `${judged.length} blocks in the last ${JUDGED_MS / 1_000} s, median backlog ${backlogMs.toFixed(0)} ms`,
   }
 }
 
-/** Returns the highest of these rising rates that the chain sustains; 0 if none. A step that throws has failed. */
+/** Returns what the chain commits a second at the highest of these rising rates that it sustains; 0 if none. A step that throws has failed. */
 export async function highestSustained(
   rates: readonly number[],
   offer: (rate: number) => Promise<readonly LoadedBlock[]>,
@@ -36,12 +39,12 @@ export async function highestSustained(
 ): Promise<number> {
   let [sustained, failures] = [0, 0]
   for (const rate of rates) {
-    const { isSustained, text } = await offer(rate).then(
+    const { carried, isSustained, text } = await offer(rate).then(
       chain => judgeLoad(rate, chain),
-      (error: Error) => ({ isSustained: false, text: error.message }),
+      (error: Error) => ({ carried: 0, isSustained: false, text: error.message }),
     )
     say(`${rate} tx/s ${isSustained ? 'sustained' : 'failed'}: ${text}`)
-    if (isSustained) [sustained, failures] = [rate, 0]
+    if (isSustained) [sustained, failures] = [carried, 0]
     else if (++failures === MAX_FAILURES_IN_A_ROW) break
   }
   return sustained
