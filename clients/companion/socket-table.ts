@@ -13,7 +13,7 @@ const states: Readonly<Record<string, SocketEntry['state']>> = { '01': 'establis
 /** Addresses are in the byte order of the processor, which is little-endian wherever Trellis runs. */
 const ENTRY = /^\s*\d+: \w+:(\w{4}) \w*(\w\w)(\w\w)(\w\w)(\w\w):\w{4} (\w\w) /gm
 
-export const parseSockets = (table: string): SocketEntry[] =>
+const parseSockets = (table: string): SocketEntry[] =>
   [...table.matchAll(ENTRY)].map(([, port = '', d = '', c = '', b = '', a = '', state = '']) => ({
     localPort: Number.parseInt(port, 16),
     remoteHost: [a, b, c, d].map(byte => Number.parseInt(byte, 16)).join('.'),
