@@ -4,7 +4,7 @@ import { ed25519Key, ed25519Network, signTransaction } from '../../test/fixtures
 import { Chain, decodeBody, encodeBody, encodeTransaction, type SignedTransaction } from '../chain/index.ts'
 import { Pool } from '../chain/pool.ts'
 import { MAX_TRANSACTION_MESSAGE_BYTES } from '../port/stack.ts'
-import { MAX_BYTES_IN_PROGRESS, MAX_WAITING_BYTES, Mempool, splitIntoMessages } from './mempool.ts'
+import { MAX_BYTES_IN_PROGRESS, MAX_WAITING_GOSSIP_BYTES, Mempool, splitIntoMessages } from './mempool.ts'
 import { Verifier } from './verifier.ts'
 
 const network = await ed25519Network(1, 2)
@@ -125,7 +125,7 @@ describe('gossip', () => {
     const message = encodeBody([pay(10_000, 32_768)])
     await Promise.all(Array.from({ length: 400 }, () => mempool.onGossip(message)))
     expect(outcomes).toHaveLength(
-      Math.ceil(MAX_BYTES_IN_PROGRESS / message.length) + Math.floor(MAX_WAITING_BYTES / message.length),
+      Math.ceil(MAX_BYTES_IN_PROGRESS / message.length) + Math.floor(MAX_WAITING_GOSSIP_BYTES / message.length),
     )
   })
 

@@ -35,7 +35,7 @@ const VERIFY_FIRST = 16
  */
 export const MAX_BYTES_IN_PROGRESS = 524_288
 /** Further messages are ignored. That leaves room for blocks and votes in a peer's 8 MiB of pending verdicts (stacks/pending.ts). */
-export const MAX_WAITING_BYTES = 6 * 2 ** 20
+export const MAX_WAITING_GOSSIP_BYTES = 6 * 2 ** 20
 /** A transaction that was among the best for so many blocks, and is in none of them, has probably not reached the producers. */
 const STALLED_AFTER_BLOCKS = 3
 /** Published again at one time: half of what the smallest send queue of a stack holds. */
@@ -111,7 +111,7 @@ export class Mempool {
 
   /** A gossip message of transactions: accepted when the pool took at least one, rejected when one it wanted is forged. */
   async onGossip(bytes: Uint8Array): Promise<ValidationResult> {
-    if (this.#admission.waitingCost + bytes.length > MAX_WAITING_BYTES) return 'ignore'
+    if (this.#admission.waitingCost + bytes.length > MAX_WAITING_GOSSIP_BYTES) return 'ignore'
     return await this.#admission.run(bytes.length, () => this.#takeMessage(bytes))
   }
 
