@@ -6,13 +6,17 @@ restartWithHelper('beside')
 adaptHeapToWorkload()
 const { nodeConfigSchema, rosterSchema } = await import('../api/node-config.ts')
 const { Node } = await import('./node.ts')
+const { thisProcess } = await import('./node-process.ts')
 const { runProcess } = await import('./run-process.ts')
 
-runProcess({
-  schema: nodeConfigSchema,
-  roster: rosterSchema,
-  create: async (config, log) =>
-    config.role === 'attacker'
-      ? new (await import('./attacker/attacker.ts')).Attacker(config, log)
-      : new Node(config, log),
-})
+runProcess(
+  {
+    schema: nodeConfigSchema,
+    roster: rosterSchema,
+    create: async (config, log) =>
+      config.role === 'attacker'
+        ? new (await import('./attacker/attacker.ts')).Attacker(config, log)
+        : new Node(config, log),
+  },
+  thisProcess,
+)

@@ -27,6 +27,7 @@ import type { Machine } from './machine/machine.ts'
 import { processMachine } from './machine/process-machine.ts'
 import { Network } from './network.ts'
 import type { NodeContext } from './node-context.ts'
+import { thisProcess } from './node-process.ts'
 import { FullView } from './observe/full-view.ts'
 import { Lateness } from './observe/lateness.ts'
 import type { Log } from './observe/log.ts'
@@ -108,7 +109,7 @@ export class Node {
     // Events carry the true time: those of several nodes could not be ordered if one had a skewed clock.
     const observer = new Observer({ log, metrics, now: Date.now })
     let faults: readonly MachineFault[] = []
-    const machine = execution?.machine ?? processMachine({ config })
+    const machine = execution?.machine ?? processMachine({ node: thisProcess, config })
     this.#machine = new MachineLeases(machine, {
       onChange: (id, change, inForce) => {
         faults = inForce

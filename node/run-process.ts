@@ -11,7 +11,7 @@ import { ConfigError, parseLayers, readLayers } from './config.ts'
 import { RosterWatch } from './faults/roster-watch.ts'
 import { stayDormant } from './lifecycle/dormant.ts'
 import { standBy } from './lifecycle/standby.ts'
-import { type NodeProcess, thisProcess } from './node-process.ts'
+import type { NodeProcess } from './node-process.ts'
 import { Log } from './observe/log.ts'
 import { startProblem } from './start-errors.ts'
 
@@ -40,7 +40,7 @@ type Common = Pick<NodeConfig, 'name' | 'logLevel' | 'dataDir' | 'listen'> & {
 /** Runs until the node exits. */
 export function runProcess<Config extends Common & Roster, R extends Roster>(
   parts: ProcessParts<Config, R>,
-  node = thisProcess,
+  node: NodeProcess,
 ): void {
   const log = new Log({ write: node.write })
   const fail = (error: unknown): void => {

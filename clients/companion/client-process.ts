@@ -6,7 +6,7 @@ import { pause } from '../../foundation/pause.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { sparedByFaults } from '../../node/machine/native.ts'
-import { type NodeChild, type NodeProcess, thisProcess } from '../../node/node-process.ts'
+import type { NodeChild, NodeProcess } from '../../node/node-process.ts'
 import { ClientFolder } from './client-folder.ts'
 import { isListening, whyPortIsTaken } from './ports.ts'
 
@@ -27,7 +27,7 @@ export interface ClientEnd {
 }
 
 export interface ClientProcessParts {
-  readonly node?: NodeProcess
+  readonly node: NodeProcess
   readonly config: Pick<CompanionConfig, 'dataDir' | 'client'>
   /** Takes what the client writes. */
   readonly write: (output: Buffer) => void
@@ -63,7 +63,7 @@ export class ClientProcess {
     if (this.#stopping) return false
     this.#ending = new AbortController()
     const { signal } = this.#ending
-    const { config, node = thisProcess } = this.#parts
+    const { config, node } = this.#parts
     const { client } = config
     const wiped = this.#folder.wipeIfAsked()
     await this.#folder.writeFiles()
@@ -122,7 +122,7 @@ export class ClientProcess {
 
   /** Resolves when the program has ended; undefined when the companion ended it. */
   #run({ name, command, env }: Program, signal: AbortSignal): Promise<ClientEnd | undefined> {
-    const { config, write, node = thisProcess } = this.#parts
+    const { config, write, node } = this.#parts
     const child = node.spawn(command, {
       cwd: config.dataDir,
       // These settings are for the companion (operator/local/program.ts).

@@ -47,7 +47,7 @@ export interface CompanionParts extends Pick<ClientProcessParts, 'onEnd'> {
 export class Companion {
   readonly #parts: CompanionParts
   readonly #startedAt = Date.now()
-  readonly #lateness = new Lateness(steadyNow)
+  readonly #lateness: Lateness
   readonly #clock = new ClientClock(() => this.#api.time?.())
   readonly #metrics
   readonly #observer: Observer
@@ -68,6 +68,7 @@ export class Companion {
     this.#parts = parts
     const { node, config, log } = parts
     const { remote } = node
+    this.#lateness = new Lateness(steadyNow, remote?.whenRunning)
     const { listen, announce = listen.host, nodes, testnet, name, group } = config
     this.#nodes = nodes
     const labels = { testnet, node: name, group }

@@ -2,7 +2,7 @@
 // kernel's tables of sockets.
 import { createSocket } from 'node:dgram'
 import type { CompanionConfig } from '../../api/companion-config.ts'
-import { type NodeProcess, thisProcess } from '../../node/node-process.ts'
+import type { NodeProcess } from '../../node/node-process.ts'
 import type { ClientPeer } from './chain-api.ts'
 import type { ClientConnections } from './connections.ts'
 import { readSockets, type SocketEntry } from './socket-table.ts'
@@ -18,7 +18,7 @@ export class DirectConnections implements ClientConnections {
 
   constructor(
     config: Pick<CompanionConfig, 'name' | 'client' | 'nodes'> & { listen: { p2p: number } },
-    node = thisProcess,
+    node: NodeProcess,
   ) {
     this.#node = node
     this.#config = config

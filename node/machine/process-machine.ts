@@ -1,7 +1,7 @@
 // The machine of a real process: Trellis' own node, or a client beside its companion.
 import type { MachineFault } from '../../api/machine-faults.ts'
 import { ownTimeLapse, toTrueTime } from '../../foundation/time-lapse.ts'
-import { type NodeProcess, thisProcess } from '../node-process.ts'
+import type { NodeProcess } from '../node-process.ts'
 import { inheritLeases, leaveWatches } from './hand-over.ts'
 import { forgetUnsynced, forgetWatch } from './lose-data.ts'
 import { combineFaults, type Machine } from './machine.ts'
@@ -11,7 +11,7 @@ import { Throttle, whyNoThrottle } from './throttle.ts'
 
 export interface ProcessMachineOptions {
   readonly config: { readonly dataDir: string; readonly cpuLimit?: number | undefined }
-  readonly node?: NodeProcess
+  readonly node: NodeProcess
   /** Absent when the node has no client. */
   readonly client?: {
     /** This process only watches the client, so faults spare it. */
@@ -29,7 +29,7 @@ export interface ProcessMachine extends Machine {
 }
 
 /** Our own node skews its clock itself (node/clock.ts), so only the machine of a client has to apply clock faults. */
-export function processMachine({ config, client, node = thisProcess }: ProcessMachineOptions): ProcessMachine {
+export function processMachine({ config, client, node }: ProcessMachineOptions): ProcessMachine {
   const helper = new NativeHelper(config.dataDir, !client?.isAlone, node.askHelper)
   const throttle = new Throttle(node, { own: client?.isAlone ? null : process.pid, standing: config.cpuLimit ?? null })
   const applyToDisk = realDisk(helper)

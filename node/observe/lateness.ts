@@ -7,14 +7,16 @@ const TICKS = 10
 export class Lateness {
   readonly #late: number[] = []
   readonly #now: () => number
-  readonly #timer: NodeJS.Timeout
-  #due: number
+  readonly #whenRunning: (handle: () => void) => unknown
+  /** Undefined once it has stopped. */
+  #timer: NodeJS.Timeout | undefined
+  #due = 0
 
-  /** `now` runs forward, in milliseconds. */
-  constructor(now: () => number) {
+  /** `now` runs forward, in milliseconds. Where the node is another process, `whenRunning` waits until that has had CPU time too. */
+  constructor(now: () => number, whenRunning: (handle: () => void) => unknown = handle => handle()) {
     this.#now = now
-    this.#due = now() + TICK_MS
-    this.#timer = setInterval(() => this.#tick(), TICK_MS).unref()
+    this.#whenRunning = whenRunning
+    this.#wait()
   }
 
   /** Milliseconds by which a timer fired late at worst in the last seconds; one that is overdue now counts too. */
@@ -23,13 +25,18 @@ export class Lateness {
   }
 
   stop(): void {
-    clearInterval(this.#timer)
+    clearTimeout(this.#timer)
+    this.#timer = undefined
+  }
+
+  #wait(): void {
+    this.#due = this.#now() + TICK_MS
+    this.#timer = setTimeout(() => this.#whenRunning(() => this.#tick()), TICK_MS).unref()
   }
 
   #tick(): void {
-    const now = this.#now()
-    this.#late.push(Math.max(0, now - this.#due))
+    this.#late.push(Math.max(0, this.#now() - this.#due))
     if (this.#late.length > TICKS) this.#late.shift()
-    this.#due = now + TICK_MS
+    if (this.#timer) this.#wait()
   }
 }

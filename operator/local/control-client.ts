@@ -68,7 +68,7 @@ async function ask(folder: string, method: string, path: string, content?: objec
       signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     })
   } catch (error) {
-    throw gone(folder, (error as Error).message)
+    throw gone(folder, `${(error as Error).message} (${method} ${path})`)
   }
   const body = (await answer.json().catch(() => ({}))) as { error?: string; fix?: string }
   if (answer.ok) return body

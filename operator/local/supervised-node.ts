@@ -20,6 +20,7 @@ import { limitedMemoryBytes } from './limits.ts'
 import { boundLog, tailLog } from './log-file.ts'
 import type { Namespaces } from './network/namespaces.ts'
 import { type OtherBuild, otherBuild } from './other-build.ts'
+import { niceSession, withNice } from './priority.ts'
 import { identityOf, killGroupOf, signalGroup } from './process-identity.ts'
 import { companionEnvironment, nativeHelper, nodeEnvironment, withHelper } from './program.ts'
 import { type Readiness, readinessOf, readyPollMs } from './readiness.ts'
@@ -62,6 +63,8 @@ export interface SupervisedNodeOptions {
   /** Absent where nodes run in the namespaces of the machine. */
   readonly network?: Namespaces | undefined
   readonly timeLapse?: TimeLapse | undefined
+  /** The nice value of the node's processes. */
+  readonly nice: number
   readonly onChange: () => void
   readonly random: () => number
 }
@@ -109,7 +112,7 @@ export class SupervisedNode {
     clearTimeout(this.#timer)
     if (this.#child !== undefined) return
     this.#outOfMemory = undefined
-    const { folder, network } = this.#options
+    const { folder, network, nice } = this.#options
     const name = this.#record.name
     const log = nodeLogFile(folder, name)
     let fd: number | undefined
@@ -122,7 +125,7 @@ export class SupervisedNode {
       this.#logStart = fstatSync(fd).size
       const helper = withHelper(this.#launch(), this.#record.address.client !== undefined)
       const [cwd, launch] = [nodeFolder(folder, name), helper.command]
-      const [command = '', ...args] = network?.enter(this.#record, cwd, launch) ?? launch
+      const [command = '', ...args] = withNice(nice, network?.enter(this.#record, cwd, launch) ?? launch)
       // In a new session, so that Ctrl-C in the terminal reaches only the supervisor, which then ends the nodes in order.
       const child = spawn(command, args, {
         cwd,
@@ -143,6 +146,7 @@ export class SupervisedNode {
         child.once('exit', (code, signal) => this.#onExit(code, signal, undefined, resolve))
       })
       if (child.pid === undefined) return
+      void niceSession(child.pid, nice, () => this.#child === child)
       const identity = identityOf(child.pid)
       this.#update({ state: 'starting', process: identity ? { pid: child.pid, identity } : null, reason: undefined })
       void this.#watchReady(child)

@@ -1,5 +1,6 @@
 // Supervises all node processes of a testnet and writes its record. Requests of other processes arrive through control.ts.
 
+import { availableParallelism } from 'node:os'
 import { isTwin } from '../../api/roles.ts'
 import type { ProcessAct } from '../../chaos/runner/target.ts'
 import { pluralIs } from '../../foundation/format.ts'
@@ -8,6 +9,7 @@ import { downAdvice, needsWipe } from './advice.ts'
 import { LocalError } from './errors.ts'
 import { tailLog } from './log-file.ts'
 import type { Namespaces } from './network/namespaces.ts'
+import { niceValue } from './priority.ts'
 import { identityOf } from './process-identity.ts'
 import { cannotRun, type NodeRecord, type TestnetRecord, writeRecord } from './record.ts'
 import { keepFromNowOn, nodeLogFile } from './state-folder.ts'
@@ -60,6 +62,7 @@ export class Supervisor {
           record,
           network: options.network,
           timeLapse: options.record.timeLapse,
+          nice: options.network ? niceValue(options.record.nodes.length, availableParallelism()) : 0,
           random: options.random,
           onChange: () => this.#changed(),
         }),

@@ -1,5 +1,6 @@
 // The execution port on one real geth, launched as in a testnet but without a node.
 // @module-tag full
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
 import { testnetKind } from '../../api/check/testnet.ts'
@@ -13,6 +14,7 @@ import { EthereumRpc, ethereumNumber } from '../../clients/companion/execution/e
 import { PatientRpc } from '../../clients/companion/execution/patient-rpc.ts'
 import { decodePayload, encodePayload } from '../../clients/companion/execution/payload.ts'
 import type { Payload, PayloadOrGenesis } from '../../node/execution/port.ts'
+import { thisProcess } from '../../node/node-process.ts'
 import { planAddresses } from '../../operator/local/addresses.ts'
 import { clientPorts } from '../../operator/testnet/companion-config.ts'
 import { executionConfigs } from '../../operator/testnet/execution-config.ts'
@@ -46,7 +48,12 @@ describe.skipIf(!(await hasClient('geth')))('the engine of geth', () => {
       commandOf: programsOf(testnet, 'engine.yaml', process.env).clientCommand,
     })[0]!
     const config = { client: node.client, dataDir: node.clientDir }
-    geth = new ClientProcess({ config, write: () => {}, onEnd: ({ reason }) => stopped.abort(new Error(reason)) })
+    geth = new ClientProcess({
+      node: thisProcess,
+      config,
+      write: () => {},
+      onEnd: ({ reason }) => stopped.abort(new Error(reason)),
+    })
     await geth.start()
     rpc = new PatientRpc(new EthereumRpc(config), stopped.signal, reason => expect.fail(reason))
     engine = new Engine(rpc, reason => refusals.push(reason))

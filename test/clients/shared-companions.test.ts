@@ -1,6 +1,8 @@
 // The companions of a testnet in one process: each node still ends, pauses and crashes alone.
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { getPriority } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { readNodeStatus } from '../../api/read-node.ts'
 import { buildNativeHelper } from '../../foundation/native-build.ts'
@@ -66,6 +68,14 @@ describe.skipIf(!canRun)('three nodes of an ordinary user', () => {
     await isReady(0)
   })
 
+  test('a node that gets no CPU time reports late timers, although its companion is on time', async () => {
+    const [standIn] = below(node(2).process!.pid, /^\S+ stand-in /)
+    process.kill(standIn!, 'SIGSTOP')
+    await delay(2_500)
+    process.kill(standIn!, 'SIGCONT')
+    expect((await statusOf(node(2))).lagMs).toBeGreaterThan(1_900)
+  })
+
   test('a killed node does not answer, and twenty kills leave no descriptor behind', async () => {
     const [shared] = companionsOf(record())
     const descriptors = (): number => readdirSync(`/proc/${shared}/fd`).length
@@ -110,6 +120,23 @@ describe.skipIf(!canRun)('a new testnet for each test', () => {
     const client = `{ env: { WORDS: 'a=b c' }, exec: { prepare: [[sh, -c, '${script}']], command: [sleep, '600'], ${silent} } }`
     const { stderr } = await cli.run('up', cli.file('net.yaml', testnetOf(client, 1)), '--detach').finally(cli.remove)
     expect(stderr).toContain('ended with exit code 7: error: data a=b c [] []')
+  })
+
+  test('six nodes on one core have a lower priority than their companions', async () => {
+    const cli = ordinaryUser()
+    try {
+      const file = cli.file('net.yaml', testnetOf(`{ exec: { command: [sleep, '600'], ${silent} } }`, 6))
+      expect(await cli.shell(`taskset -c 0 trellis up ${file} --detach`).ended).toMatchObject({ code: 0 })
+      const record = readRecord(join(cli.home, 'net'))!
+      const usual = getPriority(companionsOf(record)[0])
+      const clients = below(record.supervisor!.pid, /^\S*sleep 600/)
+      expect(clients.map(pid => getPriority(pid))).toEqual(Array(6).fill(Math.min(19, usual + 4)))
+      // Not every kernel shares CPU time between sessions.
+      for (const session of clients.map(pid => `/proc/${pid}/autogroup`).filter(existsSync))
+        await expect.poll(() => readFileSync(session, 'utf8'), soon).toMatch(/ nice 4$/m)
+    } finally {
+      await cli.remove()
+    }
   })
 
   test('without a compiler each node has a companion process', { tags: 'full' }, async () => {

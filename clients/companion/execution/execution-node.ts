@@ -1,5 +1,6 @@
 // A node of Trellis' own chain that is also the companion of an execution client: it runs the client, is its consensus layer, and
 // without namespaces carries its connections under the node's link rows.
+
 import { cpSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CompanionRoster } from '../../../api/companion-config.ts'
@@ -8,6 +9,7 @@ import { WIPE_FILE } from '../../../api/wipe.ts'
 import type { NodeReader } from '../../../node/http/view.ts'
 import { processMachine } from '../../../node/machine/process-machine.ts'
 import { Node } from '../../../node/node.ts'
+import { thisProcess } from '../../../node/node-process.ts'
 import type { Log } from '../../../node/observe/log.ts'
 import { askDateHeader, ClientClock } from '../client-clock.ts'
 import { type ClientEnd, ClientProcess, type ClientProcessParts } from '../client-process.ts'
@@ -54,6 +56,7 @@ export class ExecutionNode {
     const rpc = new EthereumRpc({ client, dataDir: clientDir }, () => Date.now() + clock.offsetMs)
     this.#rpc = rpc
     const machine = processMachine({
+      node: thisProcess,
       config,
       client: { isAlone: false, onClock: offsetMs => clock.setOffset(offsetMs) },
     })
@@ -66,6 +69,7 @@ export class ExecutionNode {
     const engine = new Engine(patient, reason => this.#refusal.keep(reason))
     this.#client = new ClientProcess({
       ...parts,
+      node: thisProcess,
       write: output => {
         parts.write(output)
         clock.read(output)
@@ -100,7 +104,7 @@ export class ExecutionNode {
       .watch(() => this.#watch.answers, this.#stopped.signal)
       .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
     await this.#node.start()
-    const connections = config.client.direct ? new DirectConnections(config) : this.#createRelays()
+    const connections = config.client.direct ? new DirectConnections(config, thisProcess) : this.#createRelays()
     this.#connections = connections
     await connections.start()
     // Before its first fork choice, a client ignores the transactions of its peers.

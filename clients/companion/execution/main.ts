@@ -16,15 +16,18 @@ if (first === '--install' && folder !== undefined) installNode(folder)
 else {
   restartWithHelper('above')
   adaptHeapToWorkload()
-  runProcess({
-    schema: executionConfigSchema,
-    roster: companionRosterSchema,
-    create: (config, log) =>
-      new ExecutionNode({
-        config,
-        log,
-        write: thisProcess.write,
-        onEnd: end => exitWithClient(process, config.client.name, end, log),
-      }),
-  })
+  runProcess(
+    {
+      schema: executionConfigSchema,
+      roster: companionRosterSchema,
+      create: (config, log) =>
+        new ExecutionNode({
+          config,
+          log,
+          write: thisProcess.write,
+          onEnd: end => exitWithClient(process, config.client.name, end, log),
+        }),
+    },
+    thisProcess,
+  )
 }

@@ -8,10 +8,11 @@ import { figureOf } from '../../../chaos/report/comparison.ts'
 import { cometbft } from '../../../clients/presets/cometbft.ts'
 import { goProgram } from '../../../foundation/go-tool.ts'
 import { commandLine } from '../../local/command-line.ts'
+import { largestSize, type SizeTrial } from '../ladder.ts'
 import type { Bench, Row } from '../row.ts'
 import { BENCH_TESTNET, cometbftNodes } from './running.ts'
 
-const SIZES = [20, 24, 28, 32, 36, 40, 45, 50, 56, 63, 70]
+const SIZES = [16, 24, 32, 36, 40, 45, 50, 56, 63, 70]
 const SECONDS = { converge: 120, cut: 20, heal: 60 }
 
 const halves = `apiVersion: trellis.dev/v1alpha1
@@ -24,33 +25,25 @@ spec:
   heal: { within: ${SECONDS.heal}s }
 `
 
-/** Resolves with the seconds from the end of the cut until all nodes have a new block, or with what went wrong. */
-type Trial = (validators: number) => Promise<number | string>
-
 export const crowdBench: Bench = async ({ only, say }): Promise<Row[]> => {
   const found = await goProgram(cometbft.program, cometbft.module, say)
   if ('missing' in found) throw new Error(found.missing)
   const sizes = SIZES.filter(size => only.test(`${size}`))
-  const largest = async (name: string, trial: Trial): Promise<number> => {
-    let reached = 0
-    for (const size of sizes) {
-      const outcome = await trial(size)
-      say(`${name}, ${size} validators: ${typeof outcome === 'string' ? outcome : `healed in ${outcome.toFixed(1)} s`}`)
-      if (typeof outcome === 'string') break
-      reached = size
-    }
-    return reached
-  }
-  const value = await largest('Trellis', underTrellis)
-  const plain = await largest('plain script', validators => underScript(validators, dirname(found.program)))
+  const results = new Map<number, Verdict['result']>()
+  const value = await largestSize('validators under Trellis', sizes, size => underTrellis(size, results), say)
+  const programs = dirname(found.program)
+  const plain = await largestSize('validators under the script', sizes, size => underScript(size, programs), say)
   const note = `tried in turn: ${sizes.filter(size => size <= (sizes.find(each => each > Math.max(value, plain)) ?? size)).join(', ')}`
   const peer = { name: 'a plain script', value: plain }
+  const passed = Math.max(0, ...sizes.filter(size => results.get(size) === 'passed'))
   return [
     { name: 'validators that converge and heal', note, value, unit: '', peer, ratio: value / plain, aim: '>= 0.9' },
+    { name: 'the most of these with which the whole run passes', value: passed, unit: '' },
   ]
 }
 
-const underTrellis: Trial = async validators => {
+/** Like the script, it also counts a heal on a machine that is too busy for a verdict. Adds the result of the run to `results`. */
+async function underTrellis(validators: number, results: Map<number, Verdict['result']>): ReturnType<SizeTrial> {
   const cli = commandLine()
   try {
     const files = [cli.file('halves.yaml', halves), cli.file('net.yaml', cometbftNodes(validators))]
@@ -58,14 +51,16 @@ const underTrellis: Trial = async validators => {
     const { stdout, stderr } = await cli.shell(`taskset -c 0,1 trellis chaos run ${files.join(' --on ')} -o json`).ended
     if (stdout === '') return stderr.trim()
     const verdict = JSON.parse(stdout) as Verdict
-    if (verdict.result !== 'passed') return `${verdict.result}: ${verdict.reason}`
+    results.set(validators, verdict.result)
+    const hasHealed = verdict.findings.some(({ id, passed }) => id === 'one-head' && passed)
+    if (!hasHealed || verdict.result === 'failed') return `${verdict.result}: ${verdict.reason}`
     return figureOf(verdict, 'one-head', 'tookMs')! / 1_000
   } finally {
     await cli.remove()
   }
 }
 
-async function underScript(validators: number, programs: string): ReturnType<Trial> {
+async function underScript(validators: number, programs: string): ReturnType<SizeTrial> {
   const script = join(import.meta.dirname, '../peers/cometbft_crowd.py')
   const run = $({ env: { ...process.env, PATH: `${programs}:${process.env.PATH}` }, quiet: true })
   return JSON.parse((await run`taskset -c 0,1 python3 -B ${script} ${validators} ${Object.values(SECONDS)}`).stdout)

@@ -1,8 +1,10 @@
 // Four CometBFT validators from nothing to a first block on all: with `trellis up`, and as bare processes with the same files.
+
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CompanionConfig } from '../../../api/companion-config.ts'
 import { ClientProcess } from '../../../clients/companion/client-process.ts'
+import { thisProcess } from '../../../node/node-process.ts'
 import type { TestnetRecord } from '../../../operator/local/record.ts'
 import { nodeConfigFile, readJson } from '../../../operator/local/state-folder.ts'
 import { localConditions } from '../../../operator/testnet/convergence.ts'
@@ -64,6 +66,7 @@ async function bareSeconds(configs: readonly CompanionConfig[], folder: string):
   const processes = configs.map(
     config =>
       new ClientProcess({
+        node: thisProcess,
         config: withoutRelays(config, configs, join(folder, config.name)),
         write: () => {},
         onEnd: ({ reason }) => console.error(`${config.name} ${reason}`),

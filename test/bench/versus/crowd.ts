@@ -2,7 +2,7 @@
 import type { Verdict } from '../../../api/verdict.ts'
 import { figureOf } from '../../../chaos/report/comparison.ts'
 import { commandLine, realNodes } from '../../local/command-line.ts'
-import type { BenchOptions } from '../row.ts'
+import type { SizeTrial } from '../ladder.ts'
 
 export const crowdSizes = [12, 20, 30, 40, 50]
 const AGREE_WITHIN_MS = 10_000
@@ -31,19 +31,7 @@ spec:
   heal: { within: 30s }
 `
 
-/** The last of the sizes before the first that fails; 0 if none. */
-export async function largestCrowd(sizes: readonly number[], say: BenchOptions['say']): Promise<number> {
-  let largest = 0
-  for (const nodes of sizes) {
-    const failure = await failureOf(nodes)
-    say(`${nodes} nodes: ${failure ?? 'healed in time'}`)
-    if (failure !== undefined) break
-    largest = nodes
-  }
-  return largest
-}
-
-async function failureOf(nodes: number): Promise<string | undefined> {
+export const crowdTrial: SizeTrial = async nodes => {
   const cli = commandLine(realNodes)
   try {
     // The supervisor and its nodes inherit the cores.
@@ -55,7 +43,7 @@ async function failureOf(nodes: number): Promise<string | undefined> {
     const verdict = JSON.parse(stdout) as Verdict
     if (verdict.result !== 'passed') return `${verdict.result}: ${verdict.reason}`
     const tookMs = figureOf(verdict, 'one-head', 'tookMs')!
-    return tookMs <= AGREE_WITHIN_MS ? undefined : `one head after ${tookMs} ms`
+    return tookMs <= AGREE_WITHIN_MS ? tookMs / 1_000 : `one head after ${tookMs} ms`
   } finally {
     await cli.remove()
   }

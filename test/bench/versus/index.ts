@@ -3,13 +3,14 @@ import { type StackName, stacks } from '../../../api/stacks.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
 import { prepareChain } from '../../support/prepared-chain.ts'
 import { deliveryCases, LINK_MS, measureDelivery, NODES } from '../delivery.ts'
+import { largestSize } from '../ladder.ts'
 import { offerLoad, overload } from '../load.ts'
 import { highestSustained, LOAD_MS } from '../load-rule.ts'
 import { figure } from '../report.ts'
 import { type Bench, percentile, type Row } from '../row.ts'
 import { syncSeconds } from '../sync.ts'
 import { checkoutOf, healSeconds, importMicroseconds, quickstartCost } from './builds.ts'
-import { crowdSizes, largestCrowd } from './crowd.ts'
+import { crowdSizes, crowdTrial } from './crowd.ts'
 import { buildPeers, cometbftLoad, cometbftSync, pubsubDelivery } from './peers.ts'
 
 /** The build from which the aims were set. */
@@ -122,7 +123,7 @@ const nodes: Bench = async ({ say }) => [
   {
     name: 'nodes on two cores that converge and heal',
     note: `one head within 10 s after a partition of 20 s; tried in turn: ${crowdSizes.join(', ')}`,
-    value: await largestCrowd(crowdSizes, say),
+    value: await largestSize('nodes', crowdSizes, crowdTrial, say),
     unit: 'nodes',
     aim: '>= 40 nodes',
   },
