@@ -39,8 +39,11 @@ async function doubtFromControl(
   finding: string,
 ): Promise<Confirmation | undefined> {
   let [why, failures] = ['', 0]
+  let avoidsLinks = Boolean(checked.testnet.attackers)
   for (let count = 1; count <= MAX_CONTROL_RUNS && failures < CONTROL_FAILURES; count++) {
-    const { verdict } = await site.run(controlOf(checked))
+    const { verdict, record } = await site.run(controlOf(checked, avoidsLinks))
+    // Not every kernel can limit bandwidth.
+    avoidsLinks ||= !record
     const same = failedFindings(verdict).find(({ id }) => id === finding)
     const isHealthy = verdict.findings.some(({ id, passed }) => id === 'end' && passed)
     if (same && !wasDisturbed(verdict)) {
@@ -54,10 +57,10 @@ async function doubtFromControl(
 
 /**
  * Returns a run of the same length without faults. An experiment needs one, so it has a limit that nothing reaches: on bandwidth, or
- * on CPU time where attackers rule out faults of links.
+ * on CPU time where attackers or the kernel rule that out.
  */
-function controlOf({ candidate, faults, testnet }: CheckedCandidate): Candidate {
-  const limit = testnet.attackers ? { cpu: { limit: '8' } } : { bandwidth: { rate: '10Gbit/s' } }
+function controlOf({ candidate, faults, testnet }: CheckedCandidate, avoidsLinks: boolean): Candidate {
+  const limit = avoidsLinks ? { cpu: { limit: '8' } } : { bandwidth: { rate: '10Gbit/s' } }
   const duration = tenthsText(Math.max(SHORTEST_MS, endOf(faults)))
   const select = { names: [testnet.nodes.find(({ joins }) => !joins)!.name] }
   const { testnet: same, experiment } = withFaults(candidate, [{ name: 'control', duration, select, ...limit }])

@@ -10,11 +10,21 @@ import { reportOf } from './summary.ts'
 import type { SearchSite } from './trial.ts'
 
 /** Returns the finding that fails, and the result if that is not `failed`. */
-type Bug = (checked: CheckedCandidate, runs: number) => Finding['id'] | [Finding['id'], Result] | false
+type Bug = (
+  checked: CheckedCandidate,
+  runs: number,
+  isHurried: boolean,
+) => Finding['id'] | [Finding['id'], Result] | false
 
 async function explore(
   bug: Bug,
-  { runs = 24, jobs = 2, from = undefined as SearchState | undefined, stopAt = Number.POSITIVE_INFINITY } = {},
+  {
+    runs = 24,
+    jobs = 2,
+    from = undefined as SearchState | undefined,
+    stopAt = Number.POSITIVE_INFINITY,
+    timeLapse = 0,
+  } = {},
 ) {
   const {
     check,
@@ -28,17 +38,17 @@ async function explore(
     isSimulated: false,
     check,
     hasTimeFor: () => true,
-    run: async candidate => {
+    run: async (candidate, mayHurry = false) => {
       if (++count >= stopAt) throw new Error('interrupted')
       const [id, result = id ? 'failed' : 'passed'] = [
-        bug(planCandidate(candidate, { cluster: true }) as CheckedCandidate, count),
+        bug(planCandidate(candidate, { cluster: true }) as CheckedCandidate, count, mayHurry),
       ].flat() as [string, Result?]
       const findings = [...new Set(['conditions', 'end', id || 'end'])].map(each => ({
         id: each,
         passed: each !== id,
         figures: {},
       }))
-      return { candidate, verdict: { result, reason: `${id}`, findings } as never }
+      return { candidate, verdict: { result, reason: `${id}`, findings, timeLapse: mayHurry ? timeLapse : 0 } as never }
     },
   }
   const ignore = (): void => {}
@@ -109,7 +119,7 @@ test('a smaller form that fails once by chance does not replace a find', async (
 
 test('runs that are lost do not count against a find', async () => {
   const { finds } = await explore(
-    (checked, runs) => (runs % 3 === 0 ? ['conditions', 'inconclusive'] : longCut(checked, runs)),
+    (checked, runs) => (runs % 3 === 0 ? ['conditions', 'inconclusive'] : longCut(checked, runs, false)),
     { jobs: 1 },
   )
   expect(finds).toMatchObject([{ faults: { length: 1 }, fails: 10, of: 10 }])
@@ -136,6 +146,22 @@ test.each<[string, Bug, Result, RegExp]>([
   const { finds, result, reason, unconfirmed } = await explore(bug)
   expect({ finds, result }).toEqual({ finds: [], result: expected })
   expect(unconfirmed[0]?.why ?? reason).toMatch(text)
+})
+
+test('a failure that only the time lapse shows is listed, and is no find', async () => {
+  const { finds, result, unconfirmed } = await explore((_, __, isHurried) => isHurried && 'state', {
+    runs: 1,
+    timeLapse: 5,
+  })
+  expect({ finds, result }).toEqual({ finds: [], result: 'inconclusive' })
+  expect(unconfirmed).toMatchObject([{ why: 'it failed only in the time lapse', verdict: { timeLapse: 5 } }])
+})
+
+test('a find is confirmed where the kernel cannot limit bandwidth', async () => {
+  const { finds } = await explore((...run) =>
+    kindsOf(run[0]).includes('bandwidth') ? ['end', 'inconclusive'] : longCut(...run),
+  )
+  expect(finds).toMatchObject([{ finding: 'state' }])
 })
 
 test.each([2, 5, 9, 14, 25])('a search that is interrupted at run %i continues to the same end', async stopAt => {

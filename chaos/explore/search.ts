@@ -87,7 +87,8 @@ async function tryDrawn(
 ): Promise<void> {
   const drawn = plan.draw(number)
   if (!drawn) return
-  let run = await site.run(drawn.candidate, true)
+  const first = await site.run(drawn.candidate, true)
+  let run = first
   const observations = run.record && observe(run.record)
   const effective = observations ? effectiveFaults(observations) : []
   if (hiddenFailure(run)) {
@@ -103,15 +104,23 @@ async function tryDrawn(
     )
     state.reached = [...new Set([...state.reached, ...statesIn(observations), ...kinds])]
   }
-  const hidden = hiddenFailure(run)
-  const [finding = hidden] = failuresOf(run.verdict)
-  if (finding === undefined) return
-  const { candidate, verdict } = run
+  const failure = failureIn(run, first)
+  if (!failure) return
+  const { finding, doubt, run: failed } = failure
+  const { candidate, verdict } = failed
   const lead = { name: `unconfirmed/${finding}-${number + 1}`, candidate, values: drawn.values, finding, verdict }
-  if (isKnown(state, lead, site) || (hidden && state.unconfirmed.length >= MAX_UNCONFIRMED)) return
-  if (hidden) state.unconfirmed.push({ ...lead, why: 'it was inconclusive twice', failsAnyway: false })
+  if (isKnown(state, lead, site) || (doubt && state.unconfirmed.length >= MAX_UNCONFIRMED)) return
+  if (doubt) state.unconfirmed.push({ ...lead, why: doubt, failsAnyway: false })
   else state.leads.push(lead)
-  listener.onLead(lead, run)
+  listener.onLead(lead, failed)
+}
+
+/** Returns what failed in the last or the first run of a drawn experiment. A failure with a `doubt` is listed, and not followed. */
+function failureIn(last: TrialRun, first: TrialRun): { run: TrialRun; finding: string; doubt?: string } | undefined {
+  const [[plain], hidden, [hurried]] = [failuresOf(last.verdict), hiddenFailure(last), failuresOf(first.verdict)]
+  if (plain) return { run: last, finding: plain }
+  if (hurried) return { run: first, finding: hurried, doubt: 'it failed only in the time lapse' }
+  if (hidden) return { run: last, finding: hidden, doubt: 'it was inconclusive twice' }
 }
 
 /** Returns a finding that failed in an inconclusive run. An idle fault or a busy machine may hide a real failure. */

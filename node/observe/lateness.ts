@@ -1,11 +1,11 @@
 // Measures how late timers fire, which shows that the event loop or the machine was busy.
 
 const TICK_MS = 500
-/** Ticks that count, so that a status shows the last five seconds. */
-const TICKS = 10
+/** A status shows the ticks of this time. The judge relies on it after a fault that has held a node up. */
+const SHOWN_MS = 5_000
 
 export class Lateness {
-  readonly #late: number[] = []
+  #ticks: readonly { readonly at: number; readonly lateMs: number }[] = []
   readonly #now: () => number
   readonly #whenRunning: (handle: () => void) => unknown
   /** Undefined once it has stopped. */
@@ -21,7 +21,7 @@ export class Lateness {
 
   /** Milliseconds by which a timer fired late at worst in the last seconds; one that is overdue now counts too. */
   get worstMs(): number {
-    return Math.max(0, this.#now() - this.#due, ...this.#late)
+    return Math.max(0, this.#now() - this.#due, ...this.#recentTicks().map(({ lateMs }) => lateMs))
   }
 
   stop(): void {
@@ -34,9 +34,14 @@ export class Lateness {
     this.#timer = setTimeout(() => this.#whenRunning(() => this.#tick()), TICK_MS).unref()
   }
 
+  #recentTicks() {
+    const since = this.#now() - SHOWN_MS
+    return this.#ticks.filter(({ at }) => at > since)
+  }
+
   #tick(): void {
-    this.#late.push(Math.max(0, this.#now() - this.#due))
-    if (this.#late.length > TICKS) this.#late.shift()
+    const at = this.#now()
+    this.#ticks = [...this.#recentTicks(), { at, lateMs: at - this.#due }]
     if (this.#timer) this.#wait()
   }
 }

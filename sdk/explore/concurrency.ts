@@ -18,10 +18,12 @@ export interface MachineReading {
   readonly freeBytes: number
 }
 
-export const readMachine = (): MachineReading => ({
+/** `areNodesNice`: whether the nodes of the search run at a lower priority than this process. */
+export const readMachine = (areNodesNice: boolean): MachineReading => ({
   atMs: performance.now(),
   busyMs: cpus().reduce(
-    (sum, { times: { user, nice, sys, irq } }) => sum + user + sys + irq + (getPriority() > 0 ? nice : 0),
+    (sum, { times: { user, nice, sys, irq } }) =>
+      sum + user + sys + irq + (areNodesNice || getPriority() > 0 ? nice : 0),
     0,
   ),
   freeBytes: process.availableMemory(),

@@ -16,6 +16,7 @@ import { overloadOf } from '../../chaos/report/outcome.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { age, plural, span } from '../../foundation/format.ts'
 import { truncated } from '../../foundation/truncated.ts'
+import { niceValue } from '../../operator/local/priority.ts'
 import { whyOtherChain } from '../../operator/local/saved/manifest.ts'
 import { placements } from '../../operator/testnet/expand.ts'
 import type { StepListener } from '../driver.ts'
@@ -84,6 +85,7 @@ async function searchInFolder(
     placements(request.testnet).filter(node => !isTwin(node)).length,
     settings.timeLapse,
   )
+  const areNodesNice = niceValue(placements(request.testnet).length, availableParallelism()) > 0
   const jobs = (): number => fixedJobs || concurrency.jobs
   const [began, secondsBefore] = [performance.now(), state.seconds]
   const leftMs = (): number => limitMs - (performance.now() - began)
@@ -110,10 +112,10 @@ async function searchInFolder(
       signal.throwIfAborted()
       const planned = planCandidate(candidate, settings)
       if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
-      const start = readMachine()
+      const start = readMachine(areNodesNice)
       const end = concurrency.begin(start)
       const result = await trials.run(planned, signal, mayHurry)
-      end(readMachine(), overloadOf(result.verdict) !== undefined)
+      end(readMachine(areNodesNice), overloadOf(result.verdict) !== undefined)
       limit.concurrency = jobs()
       noteRun(result, performance.now() - start.atMs)
       return result

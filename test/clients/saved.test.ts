@@ -48,6 +48,18 @@ describe('a saved testnet of CometBFT', { skip: !(await hasClient('cometbft')) }
     await cli.run('down', 'copy')
   })
 
+  test('is where the runs of a search begin', { tags: 'full' }, async () => {
+    const header = 'apiVersion: trellis.dev/v1alpha1\nkind: ChaosExperiment\nmetadata: { name: limits }'
+    const [hash] = await secondBlocks(original)
+    const command = ['sh', '-c', `curl -s "$TRELLIS_RPC_URL/block?height=2" | grep -qi ${hash}`]
+    const limits = cli.file(
+      'limits.yaml',
+      `${header}\nspec: ${JSON.stringify({ heal: { checks: [{ name: 'same', command }] } })}`,
+    )
+    const options = ['--from', 'net.tgz', '--limits', limits, '--faults', 'latency', '--runs', '1', '--seed', 'one']
+    expect(await cli.run('explore', 'testnet.yaml', ...options)).toMatchObject({ code: 0 })
+  })
+
   /** Returns a well-formed archive in which one file is changed. */
   function repacked(file: string, change: (text: string) => string): string {
     const cwd = at('unpacked')

@@ -1,10 +1,11 @@
 // `trellis explore` and `shrink` on our node in virtual time. A limit that the node cannot keep stands for a bug.
 // @module-tag untimed
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test, vi } from 'vitest'
 import { parse } from 'yaml'
 import type { SearchReport } from '../../api/search.ts'
+import { processTree } from '../../foundation/process-usage.ts'
 import { commandLine, experimentYaml, testnetYaml } from '../local/command-line.ts'
 
 const cli = commandLine()
@@ -20,10 +21,31 @@ const strict = (...faults: string[]): string =>
 const explore = (...more: string[]) => ['explore', testnet, '--simulated', '--seed', 'one', '--jobs', '1', ...more]
 
 test('a search that finds nothing passes, and says what it has not tested', async () => {
-  const { code, stdout } = await cli.run(...explore('--faults', 'pause', '--runs', '2', '--junit', 'none.xml'))
+  const { code, stdout, stderr } = await cli.run(...explore('--faults', 'pause', '--runs', '2', '--junit', 'none.xml'))
   expect(code, stdout).toBe(0)
   expect(stdout).toMatch(/No run reached:.*a sync from scratch.*✔ Passed: explore on net: nothing found in 2 runs/s)
+  expect(stderr).toMatch(/\d runs? done, 0 finds, \w+ left/)
   expect(cli.read('none.xml')).toContain('<testsuites tests="1" failures="0" errors="0"')
+})
+
+test('a state that a run has reached is not listed', async () => {
+  const { stdout } = await cli.run(...explore('--faults', 'wipe', '--runs', '1', '--out', 'wiped', '-o', 'json'))
+  const { unreached } = JSON.parse(stdout) as SearchReport
+  expect(unreached).toContain('a write that failed')
+  expect(unreached).not.toContain('a sync from scratch')
+})
+
+test('a simulation that crashes once is a failure, which its repetition does not confirm', {
+  tags: 'full',
+}, async () => {
+  const { child, ended } = cli.start(explore('--faults', 'pause', '--runs', '1', '--out', 'crashed', '-o', 'json'))
+  const isSimulator = (pid: number): boolean => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('sim.js')
+  // As Node ends when its heap is full.
+  process.kill(await vi.waitUntil(() => processTree([child.pid!]).find(isSimulator), 600_000), 'SIGABRT')
+  expect(JSON.parse((await ended).stdout)).toMatchObject({
+    result: 'inconclusive',
+    unconfirmed: [{ finding: expect.stringMatching(/^crash-/), why: 'it failed only 1 of 4 runs' }],
+  })
 })
 
 test('a search that is killed continues, and the command of its find repeats the same run', async () => {

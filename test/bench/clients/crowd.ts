@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { $ } from 'zx'
 import type { Verdict } from '../../../api/verdict.ts'
 import { figureOf } from '../../../chaos/report/comparison.ts'
+import { overloadOf } from '../../../chaos/report/outcome.ts'
 import { cometbft } from '../../../clients/presets/cometbft.ts'
 import { goProgram } from '../../../foundation/go-tool.ts'
 import { commandLine } from '../../local/command-line.ts'
@@ -12,7 +13,7 @@ import { largestSize, type SizeTrial } from '../ladder.ts'
 import type { Bench, Row } from '../row.ts'
 import { BENCH_TESTNET, cometbftNodes } from './running.ts'
 
-const SIZES = [16, 24, 32, 36, 40, 45, 50, 56, 63, 70]
+const SIZES = [12, 16, 24, 32, 36, 40, 45, 50, 56, 63, 70]
 const SECONDS = { converge: 120, cut: 20, heal: 60 }
 
 const halves = `apiVersion: trellis.dev/v1alpha1
@@ -29,21 +30,25 @@ export const crowdBench: Bench = async ({ only, say }): Promise<Row[]> => {
   const found = await goProgram(cometbft.program, cometbft.module, say)
   if ('missing' in found) throw new Error(found.missing)
   const sizes = SIZES.filter(size => only.test(`${size}`))
-  const results = new Map<number, Verdict['result']>()
-  const value = await largestSize('validators under Trellis', sizes, size => underTrellis(size, results), say)
+  const verdicts = new Map<number, Verdict>()
+  const value = await largestSize('validators under Trellis', sizes, size => underTrellis(size, verdicts), say)
   const programs = dirname(found.program)
   const plain = await largestSize('validators under the script', sizes, size => underScript(size, programs), say)
   const note = `tried in turn: ${sizes.filter(size => size <= (sizes.find(each => each > Math.max(value, plain)) ?? size)).join(', ')}`
   const peer = { name: 'a plain script', value: plain }
-  const passed = Math.max(0, ...sizes.filter(size => results.get(size) === 'passed'))
+  const calm = [...verdicts].filter(([, verdict]) => verdict.result === 'passed' && !overloadOf(verdict))
   return [
     { name: 'validators that converge and heal', note, value, unit: '', peer, ratio: value / plain, aim: '>= 0.9' },
-    { name: 'the most of these with which the whole run passes', value: passed, unit: '' },
+    {
+      name: 'the most that pass without overloading the machine',
+      value: Math.max(0, ...calm.map(([size]) => size)),
+      unit: '',
+    },
   ]
 }
 
-/** Like the script, it also counts a heal on a machine that is too busy for a verdict. Adds the result of the run to `results`. */
-async function underTrellis(validators: number, results: Map<number, Verdict['result']>): ReturnType<SizeTrial> {
+/** Like the script, it also counts a heal on a machine that is too busy for a verdict. Adds its verdict to `verdicts`. */
+async function underTrellis(validators: number, verdicts: Map<number, Verdict>): ReturnType<SizeTrial> {
   const cli = commandLine()
   try {
     const files = [cli.file('halves.yaml', halves), cli.file('net.yaml', cometbftNodes(validators))]
@@ -51,9 +56,12 @@ async function underTrellis(validators: number, results: Map<number, Verdict['re
     const { stdout, stderr } = await cli.shell(`taskset -c 0,1 trellis chaos run ${files.join(' --on ')} -o json`).ended
     if (stdout === '') return stderr.trim()
     const verdict = JSON.parse(stdout) as Verdict
-    results.set(validators, verdict.result)
-    const hasHealed = verdict.findings.some(({ id, passed }) => id === 'one-head' && passed)
-    if (!hasHealed || verdict.result === 'failed') return `${verdict.result}: ${verdict.reason}`
+    verdicts.set(validators, verdict)
+    const hasHealed = ['effect', 'one-head'].every(wanted =>
+      verdict.findings.some(({ id, passed }) => id === wanted && passed),
+    )
+    const isOnlyBusy = verdict.result === 'inconclusive' && overloadOf(verdict) !== undefined && hasHealed
+    if (verdict.result !== 'passed' && !isOnlyBusy) return `${verdict.result}: ${verdict.reason}`
     return figureOf(verdict, 'one-head', 'tookMs')! / 1_000
   } finally {
     await cli.remove()
