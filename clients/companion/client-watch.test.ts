@@ -20,6 +20,8 @@ async function watched(first = {}) {
     jumpsTo: undefined as string[] | undefined,
     /** Whether it makes a block during each request, and lists nothing from a pruned height. */
     isRacing: false,
+    /** A height that it reports without a block. */
+    counts: undefined as number | undefined,
     ...first,
   }
   const seen = { blocks: [] as string[], reorgs: [] as object[], skipped: [] as number[], silence: false, sender: '' }
@@ -38,6 +40,7 @@ async function watched(first = {}) {
   const api = {
     start: async () => {},
     head: async () => {
+      if (client.counts !== undefined) return { height: client.counts, problem: 'no space left' }
       const head = blocks().at(-1)
       client.chain = client.jumpsTo ?? client.chain
       client.jumpsTo = undefined
@@ -178,6 +181,19 @@ test.each([
   await lookUntil(() => watch.finalized?.height === 4)
   Object.assign(client, { chain: named('a', length), finalHeight })
   await lookUntil(() => watch.finalized?.height !== 4)
+  expect(watch.finalized?.height).toBe(shown)
+})
+
+test.each([
+  ['keeps its final block when it counts one more', 6, 5],
+  ['has none when it is back at its genesis', 0, undefined],
+])('a client that names no head %s', async (_, counts, shown) => {
+  const { client, watch, moveTo, lookUntil } = await watched()
+  await moveTo(named('a', 5))
+  client.finalHeight = 5
+  await lookUntil(() => watch.finalized?.height === 5)
+  client.counts = counts
+  await lookUntil(() => watch.problem)
   expect(watch.finalized?.height).toBe(shown)
 })
 

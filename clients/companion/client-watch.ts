@@ -217,7 +217,9 @@ export class ClientWatch {
     this.#firstAnswer.resolve()
     // A step back shows at once, also if the rest of the look fails.
     const kept = finalized && height < Math.min(finalized.height, this.head?.height ?? 0) ? head : finalized
-    if ((kept?.height ?? 0) < (this.finalized?.height ?? 0)) this.finalized = kept
+    // A client may count a block that it has failed to store, as CometBFT does. It then names no head, but has lost nothing.
+    const hasOnlyCounted = !head && height >= (this.head?.height ?? 1)
+    if (!hasOnlyCounted && (kept?.height ?? 0) < (this.finalized?.height ?? 0)) this.finalized = kept
     const isNew = hash !== undefined && hash !== this.head?.hash
     if (isNew) await this.#follow(height)
     // A client that catches up may prune these blocks before they are read. It must not be shown at its genesis.
