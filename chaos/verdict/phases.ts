@@ -93,11 +93,12 @@ export function phaseOf(
 
 /** Returns the growth of the highest chain over all rounds in the spans. In a round without any answer it has its last known height. */
 function blockRateIn({ rounds, record }: Observations, spans: readonly TimeSpan[]): number | null {
+  const firstAnswerAt = rounds.find(({ views }) => views.length > 0)?.at ?? Number.POSITIVE_INFINITY
   let [blocks, ms] = [0, 0]
   for (const { from, to } of spans) {
-    const inside = rounds.filter(({ at }) => at >= from && at < to)
+    const inside = rounds.filter(({ at }) => at >= Math.max(from, firstAnswerAt) && at < to)
     const [first, last] = [inside[0], inside.at(-1)]
-    if (!first || !last || !rounds.some(({ at, views }) => at <= first.at && views.length > 0)) continue
+    if (!first || !last) continue
     // Nodes that were all down may come back with a shorter chain, which then grows from there.
     const back = first.views.length === 0 ? inside.find(({ silent }) => silent.length === 0) : undefined
     blocks += heightAt(rounds, last.at) - Math.min(heightAt(rounds, first.at), back ? highestHead(back) : Infinity)

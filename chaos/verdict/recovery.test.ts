@@ -701,6 +701,13 @@ describe('limits on the figures of a phase', () => {
     expect(rateOf(() => {})).toBeCloseTo(0.46, 2)
     expect(rateOf(down)).toBeCloseTo(0.1, 2)
   })
+
+  test('the block rate before the faults counts from the first answer', () => {
+    const { phases } = judgeWith(run => {
+      for (const sample of run.samples) if (sample.round === run.samples[0]!.round) sample.status = null
+    })
+    expect(phases.find(({ name }) => name === 'before')!.blockRate).toBeCloseTo(1, 0)
+  })
 })
 
 test('a node that takes a snapshot need not report the blocks below it', () => {
