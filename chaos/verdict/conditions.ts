@@ -36,6 +36,10 @@ export function checkConditions(observations: Observations): Finding {
   const evidence = [...changes.map(changeText), ...busy.reasons]
   if (changes.length > 0) return unmeasured(`testnet changed: ${changesText(changes)}`, { limit, figures, evidence })
   const behindMs = blockTimeLagMs(observations)
+  const overloaded = { limit, figures: { ...figures, overloaded: 1 }, evidence }
+  const overloadText = `the machine was overloaded: ${busy.reasons.join('; ')}`
+  // The times may be right, or wrong too, so nothing is proven.
+  if (behindMs !== undefined && busy.areTimersLate) return unmeasured(overloadText, overloaded)
   if (behindMs !== undefined)
     return unmeasured(
       `the times of all blocks are ${span(behindMs)} or more behind the clock; a client must report when a block was produced`,
@@ -45,14 +49,9 @@ export function checkConditions(observations: Observations): Finding {
   if (busy.reasons.length > 0 && record.timeLapse)
     return unmeasured(
       `the machine cannot keep up with a time lapse of ${record.timeLapse}: ${busy.reasons.join('; ')}; choose a lower factor`,
-      { limit, figures: { ...figures, overloaded: 1 }, evidence },
+      overloaded,
     )
-  if (busy.reasons.length > 0)
-    return unknown(`the machine was overloaded: ${busy.reasons.join('; ')}`, {
-      limit,
-      figures: { ...figures, overloaded: 1 },
-      evidence,
-    })
+  if (busy.reasons.length > 0) return unknown(overloadText, overloaded)
   const lag = busy.lagMs === undefined ? '' : `; timers fired at most ${span(busy.lagMs)} late`
   return measured(true, { value: `testnet unchanged${lag}`, limit, figures, evidence })
 }
@@ -88,6 +87,7 @@ export function changesText(changes: readonly TestnetChange[]): string {
 export function overload(observations: Observations): {
   readonly reasons: readonly string[]
   readonly lagMs: number | undefined
+  readonly areTimersLate: boolean
 } {
   const { rounds, before, after, faults, deliveries, began, injecting, record } = observations
   const reasons: string[] = []
@@ -104,8 +104,8 @@ export function overload(observations: Observations): {
     return quantile(since, 1 - BUSY_SHARE) ?? []
   })
   const lagMs = worst.length > 0 ? Math.max(...worst) : undefined
-  if (lagMs !== undefined && lagMs >= leniencyOf(record) * LATE_TIMER_MS)
-    reasons.push(`timers fired ${span(lagMs)} late on half of the nodes`)
+  const areTimersLate = lagMs !== undefined && lagMs >= leniencyOf(record) * LATE_TIMER_MS
+  if (areTimersLate) reasons.push(`timers fired ${span(lagMs)} late on half of the nodes`)
   const roundMs = (count: number): number =>
     median(before.slice(count).map(({ at }, index) => (at - before[index]!.at) / count)) ?? 0
   // Also of two at a time: clients that are asked less often give the same answer in two rounds.
@@ -122,5 +122,5 @@ export function overload(observations: Observations): {
   const slow = distance + Math.max(leniencyOf(record) * MIN_SLOW_MS, SLOW_BLOCKS * record.testnet.blockIntervalMs)
   if (delay !== undefined && delays.length >= MIN_BLOCKS && delay >= slow)
     reasons.push(`before the faults blocks took ${span(delay)} to arrive`)
-  return { reasons: reasons.concat(whyTooSlow(observations) ?? []), lagMs }
+  return { reasons: reasons.concat(whyTooSlow(observations) ?? []), lagMs, areTimersLate }
 }

@@ -172,17 +172,22 @@ describe('healthy at the end', () => {
 })
 
 describe('valid test conditions', () => {
+  const oldBlocks: RecordChange = ({ events }) => {
+    for (const { event } of events)
+      if (event.kind === 'block') Object.assign(event, { delayMs: event.delayMs + 30_000, from: 'unseen' })
+  }
   test('block times that are all far behind the clock make the run inconclusive', () => {
-    const { result, reason } = judgeWith(({ events }) => {
-      for (const { event } of events)
-        if (event.kind === 'block') Object.assign(event, { delayMs: event.delayMs + 30_000, from: 'unseen' })
-    })
+    const { result, reason } = judgeWith(oldBlocks)
     expect([result, reason]).toEqual(['inconclusive', expect.stringContaining('30.0 s or more behind the clock')])
   })
 
   const late = samplesOf(0, 1e9, names, status => {
     // As on two cores that ran two test suites beside eight nodes.
     status.lagMs = 340
+  })
+  test('the client is not blamed for old blocks when timers are late', () => {
+    const { result, reason } = judgeWith(all(oldBlocks, late))
+    expect([result, reason]).toEqual(['inconclusive', expect.stringMatching(/^the machine was overloaded: timers/)])
   })
   test.each<[string, string, string, RecordChange]>([
     [

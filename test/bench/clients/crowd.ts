@@ -13,7 +13,7 @@ import { largestSize, type SizeTrial } from '../ladder.ts'
 import type { Bench, Row } from '../row.ts'
 import { BENCH_TESTNET, cometbftNodes } from './running.ts'
 
-const SIZES = [12, 16, 24, 32, 36, 40, 45, 50, 56, 63, 70]
+const SIZES = [12, 16, 24, 32, 40, 45, 50, 56, 63, 70]
 const SECONDS = { converge: 120, cut: 20, heal: 60 }
 
 const halves = `apiVersion: trellis.dev/v1alpha1

@@ -11,7 +11,8 @@ from pathlib import Path
 from cometbft import P2P_PORT, RPC_PORT, configure, output_of, running_node, wait_for_height
 from namespaces import address, enter_hub, inside
 
-FIRST_BLOCKS = 5
+# Trellis' steady state needs no more than a chain that grows.
+FIRST_BLOCKS = 2
 
 
 def create_validators(root, count):
