@@ -154,7 +154,9 @@ test('a failure that only the time lapse shows is listed, and is no find', async
     timeLapse: 5,
   })
   expect({ finds, result }).toEqual({ finds: [], result: 'inconclusive' })
-  expect(unconfirmed).toMatchObject([{ why: 'it failed only in the time lapse', verdict: { timeLapse: 5 } }])
+  expect(unconfirmed).toMatchObject([
+    { why: 'it failed in the time lapse, and its run in true time passed', verdict: { timeLapse: 5 } },
+  ])
 })
 
 test('a find is confirmed where the kernel cannot limit bandwidth', async () => {

@@ -119,7 +119,12 @@ async function tryDrawn(
 function failureIn(last: TrialRun, first: TrialRun): { run: TrialRun; finding: string; doubt?: string } | undefined {
   const [[plain], hidden, [hurried]] = [failuresOf(last.verdict), hiddenFailure(last), failuresOf(first.verdict)]
   if (plain) return { run: last, finding: plain }
-  if (hurried) return { run: first, finding: hurried, doubt: 'it failed only in the time lapse' }
+  if (hurried)
+    return {
+      run: first,
+      finding: hurried,
+      doubt: `it failed in the time lapse, and its run in true time ${last.verdict.result === 'passed' ? 'passed' : 'was inconclusive'}`,
+    }
   if (hidden) return { run: last, finding: hidden, doubt: 'it was inconclusive twice' }
 }
 

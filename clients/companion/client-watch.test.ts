@@ -197,6 +197,12 @@ test.each([
   expect(watch.finalized?.height).toBe(shown)
 })
 
+test('a client that begins with a height and no head is not shown at its genesis', async () => {
+  const { client, watch, lookUntil } = await watched({ chain: [] })
+  client.counts = 6
+  expect(await lookUntil(() => (client.now += 1_000) && watch.silence)).toBe('it names no block for its height 6')
+})
+
 test.each([
   ['all of them', 'a1 a2 a3', 'its block 4 is not the child of its block 3'],
   ['the older ones', 'a1 a2', 'its block 3 is not the child of its block 2'],

@@ -213,6 +213,7 @@ export class ClientWatch {
     const since = isCatchingUp ? headAt : (this.problem?.since ?? headAt)
     this.problem = problem === undefined ? undefined : { text: problem, since }
     const head = hash === undefined ? undefined : { hash, height }
+    if (!head && height > 0 && !this.head) throw new Error(`it names no block for its height ${height}`)
     this.startedWith ??= { head, finalized }
     this.#firstAnswer.resolve()
     // A step back shows at once, also if the rest of the look fails.

@@ -51,6 +51,7 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
       const { finalized: _, hash: storedHash, ...stored } = await comet.head()
       const { prefix, denoms, gasPrice = `0${denoms[0]}` } = readFacts()
       const about = { ...stored, parameters: { ...stored.parameters, prefix, denom: denoms[0], gasPrice, ...home } }
+      if (!storedHash) return about
       // CometBFT stores a block before the application executes it. At a halt height it never does.
       const height = Math.min(stored.height, stored.state?.height ?? 0)
       const hash = height === stored.height ? storedHash : (await comet.blocks(height, height))[0]?.hash
