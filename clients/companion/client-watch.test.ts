@@ -200,7 +200,11 @@ test.each([
 test('a client that begins with a height and no head is not shown at its genesis', async () => {
   const { client, watch, lookUntil } = await watched({ chain: [] })
   client.counts = 6
-  expect(await lookUntil(() => (client.now += 1_000) && watch.silence)).toBe('it names no block for its height 6')
+  const silence = await lookUntil(() => {
+    client.now += 1_000
+    return watch.silence
+  })
+  expect(silence).toBe('it names no block for its height 6')
 })
 
 test.each([
