@@ -30,8 +30,11 @@ function commandOf(pid: number): string {
   }
 }
 const below = (root: number, words: RegExp): number[] => processTree([root]).filter(pid => words.test(commandOf(pid)))
-const companionsOf = ({ supervisor }: TestnetRecord): number[] =>
-  below(supervisor!.pid, /^\S*node .*companion(\.js|\/main\.ts)/)
+function companionsOf({ supervisor }: TestnetRecord): number[] {
+  const found = below(supervisor!.pid, /^\S*node .*companion(\.js|\/main\.ts)/)
+  // Between fork and exec, a status command looks like the companion that starts it.
+  return found.filter(pid => !found.some(other => other !== pid && processTree([other]).includes(pid)))
+}
 
 const statusOf = async ({ address: { host, http } }: NodeRecord, signal = AbortSignal.timeout(soon.timeout)) =>
   readNodeStatus(await (await fetch(`http://${host}:${http}/status`, { signal })).text())
