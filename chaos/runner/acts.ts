@@ -14,6 +14,8 @@ const INJECT_TIMEOUT_MS = 3_000
 /** Shorter, for nodes that another fault has stopped and that do not answer: they are retried. */
 const STOPPED_TIMEOUT_MS = 1_000
 const RETRY_MS = 200
+/** A node that cannot write may crash at each start until its lease ends. It then has so long to start and report its counters. */
+const REVIVED_WITHIN_MS = 3_000
 const MAX_LISTED_LINKS = 20_000
 
 export interface FaultActuator {
@@ -141,7 +143,7 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
   item: (node: string, endsAt: number) => Item,
   { id, now, target, isStopped, isDown, isGone }: ActuatorContext,
   counted: (node: string, status: Status) => void = () => {},
-  revive: (node: string) => Promise<void> = async () => {},
+  revive?: (node: string) => Promise<void>,
 ): FaultActuator {
   const lifting = new AbortController()
   // Faults must be lifted even when the run was aborted.
@@ -179,9 +181,9 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
         if (status) counted(node, status)
         return
       } catch {
-        const left = (lapses.get(node) ?? 0) - now()
+        const left = (lapses.get(node) ?? 0) + (revive ? REVIVED_WITHIN_MS : 0) - now()
         if (left <= 0 || isGone() || isDown(node)) return
-        await revive(node)
+        await revive?.(node)
         await elapse(Math.min(RETRY_MS, left), always)
       }
     }
@@ -214,7 +216,7 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
       lifting.abort()
       await renewals.get(node)
       await end(node)
-      await revive(node)
+      await revive?.(node)
     },
   }
 }

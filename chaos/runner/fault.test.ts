@@ -67,6 +67,26 @@ test('a node that comes back gets a fault again only where the fault is aimed at
 const cpu = { kind: 'cpu', milliCores: 10 } as const
 const neverStopped = { id: 'run/test', since: 1, delayedCalls: 0, failedCalls: 0, stoppedMs: 0, cpuMs: 10 }
 
+test('a node that crashes on a full disk until its lease ends is asked for its counters after that', async () => {
+  let leaseEndsAt = 0
+  let isUp = false
+  const reviveCrashed = async (): Promise<void> => {
+    isUp = Date.now() > leaseEndsAt
+  }
+  const window = await runOnB(
+    { kind: 'disk', delayMs: 0, errors: 0, full: true },
+    {
+      put: async (_node, { endsAt }) => {
+        leaseEndsAt = endsAt
+        return undefined
+      },
+      end: async () => (isUp ? { ...neverStopped, failedCalls: 3 } : Promise.reject(new Error('connection refused'))),
+    },
+    { processes: { reviveCrashed } as never, lease: { lastsMs: 600, renewMs: 600 } },
+  )
+  expect(window.machines).toMatchObject([{ node: 'b', failedCalls: 3 }])
+})
+
 test('the lease of a CPU limit ends with the fault', async () => {
   const ends: number[] = []
   const window = await runOnB(
