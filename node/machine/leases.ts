@@ -11,6 +11,9 @@ export const MAX_LEASE_MS = 24 * 3_600_000
 /** A node under a CPU limit may handle a renewal only after the lease has expired and set it free. Its counters then continue. */
 const LATE_RENEWAL_MS = 2_000
 
+/** The runner asks for the counters of a fault within this time after its lease. */
+const COUNTERS_ASKED_MS = 5_000
+
 export interface MachineListener {
   /** Called after a fault has begun, changed or ended. */
   onChange(id: string, change: 'applied' | 'replaced' | 'ended', inForce: readonly MachineFault[]): void
@@ -34,7 +37,7 @@ export class MachineLeases {
   /** Continues the faults that the node's last process had when it exited. Never rejects. */
   start(): Promise<void> {
     return this.#inTurn(async () => {
-      const left = this.#machine.handOver?.(() => [...this.#leases.values()]) ?? []
+      const left = this.#machine.handOver?.(() => [...this.#leases.values(), ...this.#justExpired()]) ?? []
       if (left.length === 0) return
       const totals = await this.#machine.counters()
       const lasting = left.filter(({ fault }) => fault.endsAt > Date.now())
@@ -90,6 +93,12 @@ export class MachineLeases {
   /** Stops the timer. */
   stop(): void {
     clearTimeout(this.#timer)
+  }
+
+  /** A client may exit for a failed write just after the fault has expired, and before the runner has asked for its counters. */
+  #justExpired(): MachineLease[] {
+    const leases = [...this.#expired.values()].map(({ lease }) => lease)
+    return leases.filter(({ fault }) => fault.kind === 'disk' && Date.now() - fault.endsAt < COUNTERS_ASKED_MS)
   }
 
   #faultsWithout(id?: string): MachineFault[] {
