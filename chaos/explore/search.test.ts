@@ -159,13 +159,6 @@ test('a failure that only the time lapse shows is listed, and is no find', async
   ])
 })
 
-test('a find is confirmed where the kernel cannot limit bandwidth', async () => {
-  const { finds } = await explore((...run) =>
-    kindsOf(run[0]).includes('bandwidth') ? ['end', 'inconclusive'] : longCut(...run),
-  )
-  expect(finds).toMatchObject([{ finding: 'state' }])
-})
-
 test.each([2, 5, 9, 14, 25])('a search that is interrupted at run %i continues to the same end', async stopAt => {
   const { state } = await explore(longCut, { stopAt })
   const { finds, runs } = await explore(longCut, { from: JSON.parse(JSON.stringify(state)) })

@@ -14,8 +14,6 @@ const INJECT_TIMEOUT_MS = 3_000
 /** Shorter, for nodes that another fault has stopped and that do not answer: they are retried. */
 const STOPPED_TIMEOUT_MS = 1_000
 const RETRY_MS = 200
-/** A node that cannot write may crash at each start until its lease ends. It then has so long to start and report its counters. */
-const REVIVED_WITHIN_MS = 3_000
 const MAX_LISTED_LINKS = 20_000
 
 export interface FaultActuator {
@@ -89,18 +87,19 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
       })
       return leasedActuator(target.testnet.attackers ?? [], attackStore(target.nodes, window), order, context)
     }
-    case 'cpu': {
-      // A node under the limit may be too slow to handle the request that lifts it, so its lease ends with the fault.
-      const end = (): number =>
-        window.injectedAt === null ? context.now() + window.plannedEnd - window.plannedStart : window.plannedEnd
-      const item = (_node: string, endsAt: number) => ({ ...action, id, endsAt: Math.min(endsAt, Math.ceil(end())) })
-      return leasedActuator(targets, withFinalZeros(target.machines), item, context, (node, status) =>
-        setMachineCounters(window, node, status),
-      )
-    }
+    case 'cpu':
     case 'clock':
     case 'disk': {
-      const item = (_node: string, endsAt: number): MachineFault => ({ ...action, id, endsAt })
+      // A node may be too slow under a CPU limit to handle the request that lifts it, or crash at each start while it cannot write.
+      // These leases therefore end with the fault.
+      const mayMissLifting = action.kind === 'cpu' || failsWrites(action)
+      const end = (): number =>
+        window.injectedAt === null ? context.now() + window.plannedEnd - window.plannedStart : window.plannedEnd
+      const item = (_node: string, until: number): MachineFault => ({
+        ...action,
+        id,
+        endsAt: mayMissLifting ? Math.min(until, Math.ceil(end())) : until,
+      })
       if (action.kind === 'clock') return leasedActuator(targets, target.machines, item, context)
       const counted = (node: string, status: MachineFaultStatus): void => setMachineCounters(window, node, status)
       // The driver may have given up on a node that could not write. The user asks whether it works once it can.
@@ -143,7 +142,7 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
   item: (node: string, endsAt: number) => Item,
   { id, now, target, isStopped, isDown, isGone }: ActuatorContext,
   counted: (node: string, status: Status) => void = () => {},
-  revive?: (node: string) => Promise<void>,
+  revive: (node: string) => Promise<void> = async () => {},
 ): FaultActuator {
   const lifting = new AbortController()
   // Faults must be lifted even when the run was aborted.
@@ -181,9 +180,9 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
         if (status) counted(node, status)
         return
       } catch {
-        const left = (lapses.get(node) ?? 0) + (revive ? REVIVED_WITHIN_MS : 0) - now()
+        const left = (lapses.get(node) ?? 0) - now()
         if (left <= 0 || isGone() || isDown(node)) return
-        await revive?.(node)
+        await revive(node)
         await elapse(Math.min(RETRY_MS, left), always)
       }
     }
@@ -216,7 +215,7 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
       lifting.abort()
       await renewals.get(node)
       await end(node)
-      await revive?.(node)
+      await revive(node)
     },
   }
 }

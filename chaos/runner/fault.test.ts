@@ -67,7 +67,7 @@ test('a node that comes back gets a fault again only where the fault is aimed at
 const cpu = { kind: 'cpu', milliCores: 10 } as const
 const neverStopped = { id: 'run/test', since: 1, delayedCalls: 0, failedCalls: 0, stoppedMs: 0, cpuMs: 10 }
 
-test('a node that crashes on a full disk until its lease ends is asked for its counters after that', async () => {
+test('a node that crashes on a full disk has it no longer than planned, and is then asked for its counters', async () => {
   let leaseEndsAt = 0
   let isUp = false
   const reviveCrashed = async (): Promise<void> => {
@@ -82,8 +82,9 @@ test('a node that crashes on a full disk until its lease ends is asked for its c
       },
       end: async () => (isUp ? { ...neverStopped, failedCalls: 3 } : Promise.reject(new Error('connection refused'))),
     },
-    { processes: { reviveCrashed } as never, lease: { lastsMs: 600, renewMs: 600 } },
+    { processes: { reviveCrashed } as never },
   )
+  expect(leaseEndsAt).toBeLessThanOrEqual(window.plannedEnd)
   expect(window.machines).toMatchObject([{ node: 'b', failedCalls: 3 }])
 })
 

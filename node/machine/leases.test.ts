@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { MachineFault } from '../../api/machine-faults.ts'
 import { chainTime } from '../clock.ts'
 import { MAX_LEASE_MS, MAX_MACHINE_FAULTS, MachineLeases } from './leases.ts'
-import { combineFaults, noCounters } from './machine.ts'
+import { combineFaults, type MachineLease, noCounters } from './machine.ts'
 
 const start = 1_000_000
 beforeEach(() => void vi.useFakeTimers({ now: start }))
@@ -11,8 +11,14 @@ afterEach(() => void vi.useRealTimers())
 const slow = (id: string, forMs: number) =>
   ({ id, endsAt: start + forMs, kind: 'disk', full: false, delayMs: 10, errors: 0.5 }) as const
 
-function create() {
-  const machine = { faults: [] as readonly MachineFault[], failedCalls: 0 }
+const newMachine = () => ({
+  faults: [] as readonly MachineFault[],
+  failedCalls: 0,
+  atExit: (): readonly MachineLease[] => [],
+})
+
+/** Returns the leases of one process on the machine. */
+function create(machine = newMachine()) {
   const changes: string[] = []
   const leases = new MachineLeases(
     {
@@ -22,6 +28,11 @@ function create() {
         machine.faults = faults
       },
       counters: async () => ({ ...noCounters, failedCalls: machine.failedCalls }),
+      handOver: atExit => {
+        const left = machine.atExit()
+        machine.atExit = atExit
+        return left
+      },
     },
     { onChange: (id, change) => changes.push(`${id} ${change}`), onError: error => expect.unreachable(String(error)) },
   )
@@ -54,6 +65,18 @@ test.each([
   await leases.put(slow('a', 9_000))
   machine.failedCalls += 1
   expect(await leases.end('a')).toMatchObject({ failedCalls })
+})
+
+test('the next process reports the counters of a disk fault that expired before the exit', async () => {
+  const { leases, machine } = create()
+  await leases.start()
+  await leases.put(slow('a', 1_000))
+  machine.failedCalls = 3
+  await vi.advanceTimersByTimeAsync(9_000)
+  const next = create(machine).leases
+  await next.start()
+  expect(machine.faults).toEqual([])
+  expect(await next.end('a')).toMatchObject({ failedCalls: 3 })
 })
 
 test('ending one fault leaves the others in force', async () => {

@@ -1,5 +1,6 @@
 // Holds the faults of a node's machine until they end, and tells what each has done.
 import type { MachineCounters, MachineFault, MachineFaultStatus, MachineReport } from '../../api/machine-faults.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
 import { HttpError } from '../http/errors.ts'
 import type { Machine, MachineLease } from './machine.ts'
 
@@ -10,9 +11,6 @@ export const MAX_LEASE_MS = 24 * 3_600_000
 
 /** A node under a CPU limit may handle a renewal only after the lease has expired and set it free. Its counters then continue. */
 const LATE_RENEWAL_MS = 2_000
-
-/** The runner asks for the counters of a fault within this time after its lease. */
-const COUNTERS_ASKED_MS = 5_000
 
 export interface MachineListener {
   /** Called after a fault has begun, changed or ended. */
@@ -37,12 +35,11 @@ export class MachineLeases {
   /** Continues the faults that the node's last process had when it exited. Never rejects. */
   start(): Promise<void> {
     return this.#inTurn(async () => {
-      const left = this.#machine.handOver?.(() => [...this.#leases.values(), ...this.#justExpired()]) ?? []
+      const left = this.#machine.handOver?.(() => [...this.#expiredOfDisk(), ...this.#leases.values()]) ?? []
       if (left.length === 0) return
       const totals = await this.#machine.counters()
       const lasting = left.filter(({ fault }) => fault.endsAt > Date.now())
-      for (const lease of left)
-        if (!lasting.includes(lease)) this.#expired.set(lease.fault.id, { lease, status: statusOf(lease, totals) })
+      for (const lease of left) if (!lasting.includes(lease)) this.#keepCounters(lease, statusOf(lease, totals))
       await this.#machine.apply(lasting.map(({ fault }) => fault))
       for (const lease of lasting) this.#leases.set(lease.fault.id, lease)
       for (const { fault } of lasting) this.#changed(fault.id, 'applied')
@@ -95,10 +92,14 @@ export class MachineLeases {
     clearTimeout(this.#timer)
   }
 
-  /** A client may exit for a failed write just after the fault has expired, and before the runner has asked for its counters. */
-  #justExpired(): MachineLease[] {
-    const leases = [...this.#expired.values()].map(({ lease }) => lease)
-    return leases.filter(({ fault }) => fault.kind === 'disk' && Date.now() - fault.endsAt < COUNTERS_ASKED_MS)
+  /** A client may exit for a failed write after the fault has expired, and before the runner has asked for its counters. */
+  #expiredOfDisk(): MachineLease[] {
+    return [...this.#expired.values()].map(({ lease }) => lease).filter(({ fault }) => fault.kind === 'disk')
+  }
+
+  #keepCounters(lease: MachineLease, status: MachineFaultStatus): void {
+    this.#expired.set(lease.fault.id, { lease, status })
+    dropOldest(this.#expired, MAX_MACHINE_FAULTS)
   }
 
   #faultsWithout(id?: string): MachineFault[] {
@@ -126,10 +127,8 @@ export class MachineLeases {
   }
 
   async #expire(): Promise<void> {
-    for (const lease of [...this.#leases.values()].filter(({ fault }) => fault.endsAt <= Date.now())) {
-      this.#expired.set(lease.fault.id, { lease, status: await this.#remove(lease) })
-      if (this.#expired.size > MAX_MACHINE_FAULTS) this.#expired.delete(this.#expired.keys().next().value!)
-    }
+    for (const lease of [...this.#leases.values()].filter(({ fault }) => fault.endsAt <= Date.now()))
+      this.#keepCounters(lease, await this.#remove(lease))
     this.#schedule()
   }
 

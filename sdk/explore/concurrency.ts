@@ -1,5 +1,5 @@
 // How many real runs go on at a time on this machine. A run mostly waits for blocks, so a light client leaves room for more of them.
-import { availableParallelism, cpus, getPriority } from 'node:os'
+import { availableParallelism, cpus } from 'node:os'
 
 /** Nodes of all testnets together for each core, until a run has shown what they need. */
 const NODES_PER_CORE = 4
@@ -13,19 +13,14 @@ const NODE_BYTES = 512 * 2 ** 20
 
 export interface MachineReading {
   readonly atMs: number
-  /** The CPU time of all processes of the machine so far, without those that give way to this one. */
+  /** The CPU time of all processes of the machine so far. */
   readonly busyMs: number
   readonly freeBytes: number
 }
 
-/** `areNodesNice`: whether the nodes of the search run at a lower priority than this process. */
-export const readMachine = (areNodesNice: boolean): MachineReading => ({
+export const readMachine = (): MachineReading => ({
   atMs: performance.now(),
-  busyMs: cpus().reduce(
-    (sum, { times: { user, nice, sys, irq } }) =>
-      sum + user + sys + irq + (areNodesNice || getPriority() > 0 ? nice : 0),
-    0,
-  ),
+  busyMs: cpus().reduce((sum, { times: { user, nice, sys, irq } }) => sum + user + nice + sys + irq, 0),
   freeBytes: process.availableMemory(),
 })
 

@@ -16,7 +16,6 @@ import { overloadOf } from '../../chaos/report/outcome.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { age, plural, span } from '../../foundation/format.ts'
 import { truncated } from '../../foundation/truncated.ts'
-import { niceValue } from '../../operator/local/priority.ts'
 import { whyOtherChain } from '../../operator/local/saved/manifest.ts'
 import { placements } from '../../operator/testnet/expand.ts'
 import type { StepListener } from '../driver.ts'
@@ -34,6 +33,8 @@ const CLUSTER_JOBS = 2
 const MAX_UNSTEADY = { first: 3, later: 20 }
 const PROGRESS_MS = 1_000
 const MAX_LINE_CHARS = 240
+const TRUE_TIME_RUNS =
+  'runs with a CPU limit, a disk fault or a power loss use true time, as do those that confirm and shrink a failure'
 
 export interface SearchRequest {
   readonly settings: CommonSettings & { readonly out: string }
@@ -85,7 +86,6 @@ async function searchInFolder(
     placements(request.testnet).filter(node => !isTwin(node)).length,
     settings.timeLapse,
   )
-  const areNodesNice = niceValue(placements(request.testnet).length, availableParallelism()) > 0
   const jobs = (): number => fixedJobs || concurrency.jobs
   const [began, secondsBefore] = [performance.now(), state.seconds]
   const leftMs = (): number => limitMs - (performance.now() - began)
@@ -112,10 +112,10 @@ async function searchInFolder(
       signal.throwIfAborted()
       const planned = planCandidate(candidate, settings)
       if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
-      const start = readMachine(areNodesNice)
+      const start = readMachine()
       const end = concurrency.begin(start)
       const result = await trials.run(planned, signal, mayHurry)
-      end(readMachine(areNodesNice), overloadOf(result.verdict) !== undefined)
+      end(readMachine(), overloadOf(result.verdict) !== undefined)
       limit.concurrency = jobs()
       noteRun(result, performance.now() - start.atMs)
       return result
@@ -130,6 +130,7 @@ async function searchInFolder(
   progress.line(
     `${which}: ${plural(jobs(), 'run')} at a time${fixedJobs ? '' : ' at first'}, for ${span(limitMs)} at most; seed ${state.seed}`,
   )
+  if (settings.timeLapse) progress.line(TRUE_TIME_RUNS)
   try {
     save()
     const hasTimeFor = (runs: number): boolean => leftMs() > runs * lastFailureMs
