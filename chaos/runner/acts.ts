@@ -4,6 +4,7 @@ import type { MachineFault, MachineFaultStatus } from '../../api/machine-faults.
 import type { FaultStatus } from '../../api/observation.ts'
 import { type FaultWindow, MAX_MACHINE_COUNTERS } from '../../api/run.ts'
 import { type CompiledFault, rowsOf } from '../matrix.ts'
+import { ALLOWANCE_MS } from '../run-length.ts'
 import { attackStore } from './attack-store.ts'
 import type { Processes } from './processes.ts'
 import type { ChaosTarget, FaultStore, ProcessAct } from './target.ts'
@@ -30,6 +31,8 @@ export interface FaultActuator {
    * leases: repeating those would be another fault, so the record must name them before they are injected.
    */
   readonly renew?: (node: string, until: number) => Promise<void>
+  /** True when the lease does not outlast the fault, so that it must be renewed as soon as the end is known. */
+  readonly endsWithLease?: boolean
   /** Takes over a fault that an earlier runner injected and did not lift. */
   readonly adopt?: (node: string, until: number) => void
 }
@@ -87,24 +90,23 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
       })
       return leasedActuator(target.testnet.attackers ?? [], attackStore(target.nodes, window), order, context)
     }
-    case 'cpu':
     case 'clock':
+      return leasedActuator(targets, target.machines, (_node, endsAt) => ({ ...action, id, endsAt }), context)
+    case 'cpu':
     case 'disk': {
       // A node may be too slow under a CPU limit to handle the request that lifts it, or crash at each start while it cannot write.
-      // These leases therefore end with the fault.
-      const mayMissLifting = action.kind === 'cpu' || failsWrites(action)
+      const endsWithLease = action.kind === 'cpu' || failsWrites(action)
       const end = (): number =>
         window.injectedAt === null ? context.now() + window.plannedEnd - window.plannedStart : window.plannedEnd
       const item = (_node: string, until: number): MachineFault => ({
         ...action,
         id,
-        endsAt: mayMissLifting ? Math.min(until, Math.ceil(end())) : until,
+        endsAt: endsWithLease ? Math.min(until, Math.ceil(end())) : until,
       })
-      if (action.kind === 'clock') return leasedActuator(targets, target.machines, item, context)
       const counted = (node: string, status: MachineFaultStatus): void => setMachineCounters(window, node, status)
       // The driver may have given up on a node that could not write. The user asks whether it works once it can.
       const revive = failsWrites(action) ? (node: string) => context.processes.reviveCrashed(node) : undefined
-      return leasedActuator(targets, withFinalZeros(target.machines), item, context, counted, revive)
+      return leasedActuator(targets, withFinalZeros(target.machines), item, context, counted, { endsWithLease, revive })
     }
   }
 }
@@ -142,7 +144,7 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
   item: (node: string, endsAt: number) => Item,
   { id, now, target, isStopped, isDown, isGone }: ActuatorContext,
   counted: (node: string, status: Status) => void = () => {},
-  revive: (node: string) => Promise<void> = async () => {},
+  { endsWithLease = false, revive = async (_node: string): Promise<void> => {} } = {},
 ): FaultActuator {
   const lifting = new AbortController()
   // Faults must be lifted even when the run was aborted.
@@ -154,8 +156,9 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
   /** For nodes that were stopped when the fault began: whether they accepted it later. */
   const late = new Map<string, Promise<boolean>>()
   const put = async (node: string, until: number, signal: AbortSignal, timeoutMs: number): Promise<void> => {
-    lapses.set(node, Math.max(lapses.get(node) ?? 0, until))
-    const status = await store.put(node, item(node, Math.ceil(until)), { signal, timeoutMs })
+    const leased = item(node, Math.ceil(until))
+    lapses.set(node, Math.max(lapses.get(node) ?? 0, Math.min(until, leased.endsAt)))
+    const status = await store.put(node, leased, { signal, timeoutMs })
     if (status) counted(node, status)
   }
   const putWhenBack = async (node: string): Promise<boolean> => {
@@ -180,7 +183,8 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
         if (status) counted(node, status)
         return
       } catch {
-        const left = (lapses.get(node) ?? 0) - now()
+        // A node that only the end of its lease sets free needs time to report its counters.
+        const left = (lapses.get(node) ?? 0) + (endsWithLease ? ALLOWANCE_MS : 0) - now()
         if (left <= 0 || isGone() || isDown(node)) return
         await revive(node)
         await elapse(Math.min(RETRY_MS, left), always)
@@ -189,6 +193,7 @@ function leasedActuator<Item extends { readonly id: string; readonly endsAt: num
   }
   return {
     targets,
+    endsWithLease,
     inject: async (node, until) => {
       if (!isStopped(node)) {
         try {

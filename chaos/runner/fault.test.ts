@@ -67,7 +67,10 @@ test('a node that comes back gets a fault again only where the fault is aimed at
 const cpu = { kind: 'cpu', milliCores: 10 } as const
 const neverStopped = { id: 'run/test', since: 1, delayedCalls: 0, failedCalls: 0, stoppedMs: 0, cpuMs: 10 }
 
-test('a node that crashes on a full disk has it no longer than planned, and is then asked for its counters', async () => {
+test.each([
+  ['the fault', { lastsMs: 10_000, renewMs: 3_000 }],
+  ['a lease that is not renewed', { lastsMs: 100, renewMs: 3_000 }],
+])('a node that crashes on a full disk is asked for its counters after the end of %s', async (_, lease) => {
   let leaseEndsAt = 0
   let isUp = false
   const reviveCrashed = async (): Promise<void> => {
@@ -82,7 +85,7 @@ test('a node that crashes on a full disk has it no longer than planned, and is t
       },
       end: async () => (isUp ? { ...neverStopped, failedCalls: 3 } : Promise.reject(new Error('connection refused'))),
     },
-    { processes: { reviveCrashed } as never },
+    { processes: { reviveCrashed } as never, lease },
   )
   expect(leaseEndsAt).toBeLessThanOrEqual(window.plannedEnd)
   expect(window.machines).toMatchObject([{ node: 'b', failedCalls: 3 }])
@@ -90,11 +93,10 @@ test('a node that crashes on a full disk has it no longer than planned, and is t
 
 test('the lease of a CPU limit ends with the fault', async () => {
   const ends: number[] = []
-  const window = await runOnB(
-    cpu,
-    { put: async (_node, { endsAt }) => void ends.push(endsAt), end: async () => undefined },
-    { onRenewal: renew => void renew?.('b') },
-  )
+  const window = await runOnB(cpu, {
+    put: async (_node, { endsAt }) => void ends.push(endsAt),
+    end: async () => undefined,
+  })
   expect(ends[0]).toBeGreaterThanOrEqual(window.plannedStart + 300)
   expect(ends[0]).toBeLessThanOrEqual(window.plannedEnd)
   expect(ends[1]).toBe(window.plannedEnd)

@@ -100,6 +100,9 @@ async function allAtOnce(
   const { now, lease } = context
   const lapse = (end: number): number =>
     Math.min(act.renew ? now() + lease.lastsMs : Number.POSITIVE_INFINITY, end + asChainMs(ALLOWANCE_MS))
+  const renewAll = (): void => {
+    for (const node of act.targets) void act.renew?.(node, lapse(window.plannedEnd))
+  }
   const renewed = window.injectedAt !== null
   if (renewed) await Promise.all(act.targets.map(node => act.renew?.(node, lapse(window.plannedEnd))))
   else await inject(act, act.targets, lapse(now() + durationMs), window, context)
@@ -107,6 +110,7 @@ async function allAtOnce(
     window.injectedAt = now()
     // The duration of a fault starts once all targets have it.
     window.plannedEnd = window.injectedAt + durationMs
+    if (act.endsWithLease) renewAll()
     await context.save()
   }
   if (window.failures.length === 0) {
@@ -117,7 +121,7 @@ async function allAtOnce(
     while (!signal.aborted && now() < window.plannedEnd) {
       await elapse(Math.min(act.renew ? lease.renewMs : Number.POSITIVE_INFINITY, window.plannedEnd - now()), signal)
       if (signal.aborted || now() >= window.plannedEnd) break
-      for (const node of act.targets) void act.renew?.(node, lapse(window.plannedEnd))
+      renewAll()
     }
     context.onRenewal(null)
     window.liftedAt = now()

@@ -51,6 +51,7 @@ test('a fault ends by itself at the end of its last renewal, and keeps what it c
   expect(machine.faults).toEqual([])
   machine.failedCalls += 100
   expect(await leases.end('a')).toMatchObject({ since: start, failedCalls: 2 })
+  expect(await leases.end('a')).toBeUndefined()
   expect(changes).toEqual(['a applied', 'a replaced', 'a ended'])
 })
 

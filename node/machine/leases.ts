@@ -83,7 +83,10 @@ export class MachineLeases {
   end(id: string): Promise<MachineFaultStatus | undefined> {
     return this.#inTurn(async () => {
       const lease = this.#leases.get(id)
-      return lease ? await this.#remove(lease) : this.#expired.get(id)?.status
+      const status = lease ? await this.#remove(lease) : this.#expired.get(id)?.status
+      // The next run of the experiment uses the same id.
+      this.#expired.delete(id)
+      return status
     })
   }
 

@@ -34,7 +34,7 @@ const MAX_UNSTEADY = { first: 3, later: 20 }
 const PROGRESS_MS = 1_000
 const MAX_LINE_CHARS = 240
 const TRUE_TIME_RUNS =
-  'runs with a CPU limit, a disk fault or a power loss use true time, as do those that confirm and shrink a failure'
+  'runs with a CPU limit, a power loss, or a slow, failing or full disk use true time, as do those that confirm and shrink a failure'
 
 export interface SearchRequest {
   readonly settings: CommonSettings & { readonly out: string }
