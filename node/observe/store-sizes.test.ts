@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { nodeMetrics } from '../../api/metrics/node.ts'
+import { MAX_LOG_BYTES } from '../store/seal.ts'
 import { Store } from '../store/store.ts'
 import { createMetrics } from './metrics.ts'
 import { measureStore } from './store-sizes.ts'
@@ -13,7 +14,7 @@ test('the parts of a store are those of the catalogue and make up its directory'
   onTestFinished(() => rm(directory, { recursive: true, force: true }))
   const store = await Store.open(directory, 'a1'.repeat(32))
   // More than LevelDB keeps in its log before it writes a table; random, because tables are compressed.
-  for (let height = 1; height <= 40; height++) {
+  for (let height = 1; height <= (2.5 * MAX_LOG_BYTES) / 60_000; height++) {
     const body = crypto.getRandomValues(new Uint8Array(60_000))
     const hash = height.toString(16).padStart(64, '0')
     await store.putBlock({ hash, height, header: new Uint8Array(200), body })

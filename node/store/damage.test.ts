@@ -17,6 +17,7 @@ import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { WIPE_FILE } from '../../api/wipe.ts'
+import { MAX_LOG_BYTES } from './seal.ts'
 import { Store } from './store.ts'
 import { type StoreError, storeErrorOf } from './store-error.ts'
 import { wipeIfAsked } from './wipe.ts'
@@ -112,7 +113,7 @@ test('a table that LevelDB writes while the store is open gets its checksum with
   const store = (await opened()) as Store
   const covered = (): string => readFileSync(file(/^CHECKSUMS$/), 'utf8')
   const before = covered()
-  await store.setSlot('address-book', randomBytes(2 ** 20))
+  await store.setSlot('address-book', randomBytes(MAX_LOG_BYTES))
   await vi.waitFor(async () => {
     await store.setSlot('wiped', Uint8Array.of(1))
     expect(covered()).not.toBe(before)

@@ -16,8 +16,8 @@ const CHECKSUMS_FILE = 'CHECKSUMS'
 /** The last vote and its checksum. */
 const VOTE_FILE = 'VOTE'
 
-/** A log of this size becomes a table. */
-const MAX_LOG_BYTES = 1024 * 1024
+/** A log of this size becomes a table, and is in memory until then. With a quarter of it, a sync of the chain is a fifth slower. */
+export const MAX_LOG_BYTES = 4 * 1024 * 1024
 /** About what LevelDB needs in memory for an operation, besides its key and value. */
 const OPERATION_BYTES = 32
 

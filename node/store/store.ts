@@ -86,7 +86,7 @@ export class Store {
       // Small testnets, many processes on one machine: little cache, the operating system has its own.
       cacheSize: 2 * 1024 * 1024,
       // Never reached: the seal begins the next log earlier.
-      writeBufferSize: 4 * 1024 * 1024,
+      writeBufferSize: 16 * 1024 * 1024,
     })
     try {
       await db.open()
