@@ -1,20 +1,24 @@
 // The directions of dependency. Pure folders import no I/O, no clock, no randomness: those are arguments.
-const pure = '^(api|chaos/explore|clients/presets|node/(chain|gossip|sync|peers)|operator/testnet)/'
+const pure = '^(api|chaos/explore|clients/presets|node/(chain|gossip|sync|peers)|testnet)/'
 /** The folders that each one may import, beside itself. */
 const layers = {
   foundation: [],
   api: ['foundation'],
-  node: ['foundation', 'api'],
   chaos: ['foundation', 'api'],
   'clients/presets': ['foundation', 'api'],
   'clients/setup': ['foundation', 'api', 'clients/presets'],
-  'clients/companion': ['foundation', 'api', 'node', 'clients/presets', 'clients/setup'],
-  operator: ['foundation', 'api', 'node', 'chaos', 'clients/presets', 'clients/setup'],
-  sim: ['foundation', 'api', 'node', 'chaos', 'operator'],
-  sdk: ['foundation', 'api', 'chaos', 'clients/presets', 'operator'],
+  runtime: ['foundation', 'api'],
+  node: ['foundation', 'api', 'runtime'],
+  testnet: ['foundation', 'api', 'chaos', 'clients/presets', 'node/chain'],
+  'clients/companion': ['foundation', 'api', 'runtime', 'clients/presets', 'clients/setup'],
+  'clients/execution': ['foundation', 'api', 'runtime', 'node', 'clients/presets', 'clients/companion'],
+  local: ['foundation', 'api', 'testnet', 'runtime', 'chaos', 'clients/presets', 'clients/setup'],
+  operator: ['foundation', 'api', 'testnet', 'runtime', 'chaos', 'clients/presets', 'clients/setup'],
+  sim: ['foundation', 'api', 'testnet', 'runtime', 'node', 'chaos', 'local'],
+  sdk: ['foundation', 'api', 'testnet', 'runtime', 'chaos', 'clients/presets', 'local', 'operator'],
   tui: ['foundation', 'api', 'sdk'],
-  web: ['foundation', 'api', 'node', 'chaos', 'sdk'],
-  cli: ['foundation', 'api', 'chaos', 'clients/presets', 'operator', 'sdk', 'tui'],
+  web: ['foundation', 'api', 'runtime', 'node', 'chaos', 'sdk'],
+  cli: ['foundation', 'api', 'testnet', 'chaos', 'clients/presets', 'local', 'operator', 'sdk', 'tui'],
 }
 const tests = '\\.test\\.ts$'
 
@@ -30,26 +34,18 @@ module.exports = {
       to: { dependencyTypes: ['local'], pathNot: `^(${[folder, ...below].join('|')})/` },
     })),
     {
-      name: 'only-the-node-knows-its-parts',
-      comment:
-        'others talk to a node over HTTP; the operator signs transactions, shares its log, and damages its files',
-      severity: 'error',
-      from: { path: '^operator/', pathNot: tests },
-      to: { path: '^node/', pathNot: '^node/(chain/|observe/log\\.ts$|machine/lose-data\\.ts$)' },
-    },
-    {
       name: 'only-down-deletes-data',
       comment:
         'whatever else ends a testnet, or fails to start it, keeps its data; the end of a ttl is asked for in its file',
       severity: 'error',
-      from: { pathNot: '^operator/local/(take-down|supervise)\\.ts$' },
-      to: { path: '^operator/local/delete-testnet\\.ts$' },
+      from: { pathNot: '^local/(take-down|supervise)\\.ts$' },
+      to: { path: '^local/delete-testnet\\.ts$' },
     },
     {
       name: 'take-down-is-the-command-down',
       severity: 'error',
       from: { pathNot: '^sdk/local/driver\\.ts$' },
-      to: { path: '^operator/local/take-down\\.ts$' },
+      to: { path: '^local/take-down\\.ts$' },
     },
     {
       name: 'zx-is-not-shipped',
@@ -70,7 +66,7 @@ module.exports = {
       severity: 'error',
       from: { path: '^node/(chain|gossip|sync|peers)/', pathNot: tests },
       to: {
-        path: '^node/(stacks/|store/|http/|faults/|validation/|production/|syncer/|peering/|observe/|[a-z-]+\\.ts$)',
+        path: '^runtime/|^node/(stacks/|store/|validation/|production/|syncer/|peering/|observe/|[a-z-]+\\.ts$)',
       },
     },
     {

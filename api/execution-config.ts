@@ -1,4 +1,4 @@
-// The configuration of a node with an execution client: written by a driver, read by clients/companion/execution/main.ts.
+// The configuration of a node with an execution client: written by a driver, read by clients/execution/main.ts.
 import { z } from 'zod'
 import { companionConfigSchema } from './companion-config.ts'
 import { nodeConfigSchema } from './node-config.ts'

@@ -1,5 +1,5 @@
 // A line of a log: one JSON object with a time, a level and a message. Nodes, operators and runners write it
-// (node/observe/log.ts); every part that shows or searches logs reads it here.
+// (runtime/observe/log.ts); every part that shows or searches logs reads it here.
 import { z } from 'zod'
 
 /** The most important first. */

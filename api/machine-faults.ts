@@ -14,7 +14,7 @@ const lease = {
   endsAt: z.int().positive(),
 }
 
-/** Body of PUT /v1/machine/:id on the administration port. Faults of different ids combine (node/machine/machine.ts). */
+/** Body of PUT /v1/machine/:id on the administration port. Faults of different ids combine (runtime/host/machine.ts). */
 export const machineFaultSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     ...lease,

@@ -1,4 +1,4 @@
-// What a node reports: the types of GET /status, GET /v1/peers and the events of GET /v1/events. node/http produces them; the
+// What a node reports: the types of GET /status, GET /v1/peers and the events of GET /v1/events. runtime/http produces them; the
 // local driver, the operator, the chaos runner and the dashboard read them.
 import type { ChainParameters } from './access.ts'
 

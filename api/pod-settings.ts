@@ -1,5 +1,5 @@
 // Settings of the pods of a group: image, CPU, memory and storage. Of these, only the limits apply to nodes on
-// one machine (operator/local/limits.ts).
+// one machine (local/limits.ts).
 import { z } from 'zod'
 import { canonicalCpu, canonicalMemory, cpu, memory, memoryBytes, milliCores } from './quantity.ts'
 

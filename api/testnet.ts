@@ -1,5 +1,5 @@
 // The Testnet kind: describes the network to run.
-// The schema keeps units as text and layers separate; operator/testnet turns a checked document into nodes.
+// The schema keeps units as text and layers separate; testnet turns a checked document into nodes.
 import { z } from 'zod'
 import { defencesSchema, MAX_IDENTITIES } from './attack.ts'
 import { cosmosSettings } from './cosmos.ts'

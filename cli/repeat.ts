@@ -1,7 +1,7 @@
 // Shows a listing once, or with --watch until Ctrl-C: redrawn in place on a terminal, elsewhere only what changed.
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Command, Option } from 'commander'
-import { ApiError, ConnectionError } from '../operator/kubernetes/runtime/api-error.ts'
+import { ApiError, ConnectionError } from '../operator/runtime/api-error.ts'
 import { listenForInterrupts } from '../sdk/interrupts.ts'
 import { type Format, type Listing, linesOf, type OutputLine } from './output.ts'
 import { ProgressDisplay } from './progress.ts'

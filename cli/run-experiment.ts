@@ -1,7 +1,7 @@
 // Shows the warnings and the progress of an experiment, for all commands that run one.
 import type { ChaosExperiment } from '../api/experiment.ts'
 import type { RunResult } from '../chaos/runner/run.ts'
-import type { LocalTestnet } from '../operator/local/testnets.ts'
+import type { LocalTestnet } from '../local/testnets.ts'
 import { UsageError } from '../sdk/errors.ts'
 import type { PlannedRun } from '../sdk/experiment-plan.ts'
 import { runOn } from '../sdk/local/run.ts'

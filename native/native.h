@@ -23,7 +23,7 @@ extern pid_t node;
 extern bool is_node_target;
 /** The node's data folder, and the helper's own folder in it. Both have no symbolic links and end with a slash. */
 extern char data_folder[PATH_MAX], own_folder[PATH_MAX];
-/** Totals in a shared mapping of a file, so that they outlast the processes. node/machine/native.ts reads them in this order. */
+/** Totals in a shared mapping of a file, so that they outlast the processes. runtime/host/native.ts reads them in this order. */
 extern struct counters {
   double delayed_calls, failed_calls;
 } *counters;

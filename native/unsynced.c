@@ -1,4 +1,4 @@
-// Keeps an undo log for each file in the data folder that has changes without a sync. node/machine/lose-data.ts applies the logs
+// Keeps an undo log for each file in the data folder that has changes without a sync. runtime/host/lose-data.ts applies the logs
 // after a power loss.
 //
 // A change is logged before its call runs, and a log is deleted before the call that synced the file returns. So the logs are right

@@ -2,6 +2,7 @@
 // network through `ChainListener`.
 
 import { type SigningKey, signingKey } from '../foundation/ed25519.ts'
+import { steadyNow } from '../runtime/clock.ts'
 import { toHex } from './chain/hex.ts'
 import {
   type Block,
@@ -19,7 +20,6 @@ import {
 import { Pool } from './chain/pool.ts'
 import { encodeSnapshot } from './chain/snapshot.ts'
 import { encodeBlockForImport } from './chain/ssz.ts'
-import { steadyNow } from './clock.ts'
 import { Payloads } from './execution/payloads.ts'
 import { POOL_FILTER } from './gossip/pool-filter.ts'
 import type { NodeContext } from './node-context.ts'

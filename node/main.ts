@@ -1,13 +1,14 @@
 // A node process: `node main.ts --config FILE...`.
+
+import { restartWithHelper } from '../runtime/host/native.ts'
 import { adaptHeapToWorkload } from './heap-policy.ts'
-import { restartWithHelper } from './machine/native.ts'
 
 restartWithHelper('beside')
 adaptHeapToWorkload()
 const { nodeConfigSchema, rosterSchema } = await import('../api/node-config.ts')
 const { Node } = await import('./node.ts')
-const { thisProcess } = await import('./node-process.ts')
-const { runProcess } = await import('./run-process.ts')
+const { thisProcess } = await import('../runtime/node-process.ts')
+const { runProcess } = await import('../runtime/run-process.ts')
 
 runProcess(
   {

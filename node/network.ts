@@ -1,8 +1,8 @@
 // Everything that happens with peers: the stack's upcalls, handshakes, sync, dialling and penalties.
 
 import { expectedPeers } from '../api/wipe.ts'
+import { steadyNow } from '../runtime/clock.ts'
 import type { Checkpoint, Hash, Reorg } from './chain/index.ts'
-import { steadyNow } from './clock.ts'
 import type { ChainListener } from './ledger.ts'
 import type { NodeContext } from './node-context.ts'
 import { PeerNames } from './peering/peer-names.ts'

@@ -1,9 +1,9 @@
 // What every part of one node shares.
 import type { NodeConfig } from '../api/node-config.ts'
+import type { Log } from '../runtime/observe/log.ts'
+import type { Metrics } from '../runtime/observe/metrics.ts'
+import type { Observer } from '../runtime/observe/observer.ts'
 import type { ExecutionPort } from './execution/port.ts'
-import type { Log } from './observe/log.ts'
-import type { Metrics } from './observe/metrics.ts'
-import type { Observer } from './observe/observer.ts'
 
 export interface NodeContext {
   readonly config: NodeConfig

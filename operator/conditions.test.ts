@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest'
 import { testnetConditions as names } from '../api/conditions.ts'
 import type { NodeStatus } from '../api/observation.ts'
-import { answersOf } from './kubernetes/testnet/answers.ts'
-import { assessConditions } from './kubernetes/testnet/testnet-conditions.ts'
-import { localConditions } from './testnet/convergence.ts'
+import { localConditions } from '../testnet/convergence.ts'
+import { answersOf } from './testnet/answers.ts'
+import { assessConditions } from './testnet/testnet-conditions.ts'
 
 const NOW = Date.parse('2026-06-01T12:00:00Z')
 const chainTerms = { blockIntervalMs: 1_000, checkpointInterval: 2 }

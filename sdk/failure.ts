@@ -1,7 +1,7 @@
 // Turns any error into sentences with a fix, and a code that a program can act on.
 import { formatProblem, InputError } from '../api/errors.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
-import { LocalError, type LocalErrorCode } from '../operator/local/errors.ts'
+import { LocalError, type LocalErrorCode } from '../local/errors.ts'
 import { explainApiError } from './cluster/api-errors.ts'
 import { UsageError } from './errors.ts'
 import type { ErrorCode } from './library/error.ts'

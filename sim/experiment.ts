@@ -11,9 +11,9 @@ import type { RunProgress } from '../chaos/runner/progress.ts'
 import { runExperiment } from '../chaos/runner/run.ts'
 import type { ChaosTarget, Lifecycle } from '../chaos/runner/target.ts'
 import { pause } from '../foundation/pause.ts'
-import { canarySigner } from '../operator/testnet/canary.ts'
-import { testnetFacts } from '../operator/testnet/facts.ts'
-import { experimentOn } from '../operator/testnet/heal-time.ts'
+import { canarySigner } from '../testnet/canary.ts'
+import { testnetFacts } from '../testnet/facts.ts'
+import { experimentOn } from '../testnet/heal-time.ts'
 import type { World } from './world.ts'
 
 const HASH_DIGITS = 16

@@ -1,6 +1,6 @@
 // The faults of the CPU and the disk that each simulated process has, and what they have done.
 import type { MachineCounters, MachineFault } from '../api/machine-faults.ts'
-import { combineFaults, type MachineState, noCounters } from '../node/machine/machine.ts'
+import { combineFaults, type MachineState, noCounters } from '../runtime/host/machine.ts'
 import { currentProcess, occupy } from './clock.ts'
 import { runMap } from './run-map.ts'
 

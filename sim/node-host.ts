@@ -4,9 +4,9 @@ import type { NodeConfig } from '../api/node-config.ts'
 import { isTwin } from '../api/roles.ts'
 import { WIPE_FILE } from '../api/wipe.ts'
 import { Attacker } from '../node/attacker/attacker.ts'
-import { stayDormant } from '../node/lifecycle/dormant.ts'
 import { Node } from '../node/node.ts'
-import type { Log } from '../node/observe/log.ts'
+import { stayDormant } from '../runtime/lifecycle/dormant.ts'
+import type { Log } from '../runtime/observe/log.ts'
 import {
   createProcess,
   endProcess,

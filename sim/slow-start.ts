@@ -1,5 +1,5 @@
 // TCP's slow start for one direction of a connection, in whole round trips. Pure.
-import { PACKET_BYTES, RETRANSMISSION_TIMEOUT_MS } from '../node/faults/shaper.ts'
+import { PACKET_BYTES, RETRANSMISSION_TIMEOUT_MS } from '../runtime/links/shaper.ts'
 
 /** RFC 6928. */
 export const INITIAL_WINDOW_BYTES = 10 * PACKET_BYTES

@@ -1,7 +1,7 @@
 // What the simulator knows without the runner: it reads the chain of a node directly, and writes it to the log. Tests check
 // verdicts against these lines.
 import type { NodeStatus } from '../api/observation.ts'
-import type { Log } from '../node/observe/log.ts'
+import type { Log } from '../runtime/observe/log.ts'
 import { currentProcess } from './clock.ts'
 import { runMap } from './run-map.ts'
 

@@ -23,7 +23,7 @@ import { describeDebianFiles, describeNode } from './notices/system.ts'
 import { formatNotices, listComponents, NOTICES_FILE, readInventory } from './notices/text.ts'
 
 const NATIVE_PACKAGES = ['classic-level', 'sodium-native']
-/** The unprivileged user of distroless images, as which operator/kubernetes runs nodes. */
+/** The unprivileged user of distroless images, as which operator runs nodes. */
 const USER = 65_532
 
 const [source, target] = process.argv.slice(2).map(path => resolve(path))

@@ -68,7 +68,7 @@ test('a new kind of fault or property of a link does not compile until every pla
     `  duplication: ${property('null')}\n  marking: ${property("'streams have no packets'")}`,
   )
   await insertAfter('chaos/agent/steering.ts', 'const mechanisms = {', "  marking: 'class',")
-  expect(await filesWithErrors(['api', 'chaos', 'node/faults/shaper.ts', 'test/adversary'])).toEqual([
+  expect(await filesWithErrors(['api', 'chaos', 'runtime/links/shaper.ts', 'test/adversary'])).toEqual([
     'api/fault-actions.ts',
     'api/regions.ts',
     'chaos/agent/preflight.ts',
@@ -79,7 +79,7 @@ test('a new kind of fault or property of a link does not compile until every pla
     'chaos/matrix.ts',
     'chaos/runner/acts.ts',
     'chaos/verdict/effect.ts',
-    'node/faults/shaper.ts',
+    'runtime/links/shaper.ts',
     'test/adversary/effect.ts',
     'test/adversary/experiment.ts',
   ])

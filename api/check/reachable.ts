@@ -36,7 +36,7 @@ function problemOf(group: TestnetGroup, spec: Testnet['spec']): Problem | undefi
   if (runsClients(spec)) return problems.clients
   if (group.role === 'bootstrap' || group.role === 'light') return problems[group.role]
   const intervalMs = milliseconds(spec.chain.blockInterval)
-  // In the order of operator/testnet/topology.ts.
+  // In the order of testnet/topology.ts.
   const peered = spec.groups
     .filter(({ role }) => role !== 'light' && role !== 'twin')
     .sort((a, b) => expectedJoinMs(a, intervalMs) - expectedJoinMs(b, intervalMs))

@@ -1,5 +1,5 @@
 // The interface between the runner and the testnet. The runner decides what happens and when; a target does it, at once and to
-// one node. There are two: processes of one machine (operator/local/chaos-target.ts) and pods of a cluster.
+// one node. There are two: processes of one machine (local/chaos-target.ts) and pods of a cluster.
 //
 // Rules for every target:
 // - A call resolves when the change is done and rejects with the reason when it is not. The target never retries it: a kill

@@ -1,5 +1,5 @@
 // Runs the twins of a fault around its partition: starts them, waits until they follow the chain, and ends them afterwards.
-// Each twin knows when it has to end, so none outlives its fault when the runner is gone (node/lifecycle/dormant.ts).
+// Each twin knows when it has to end, so none outlives its fault when the runner is gone (runtime/lifecycle/dormant.ts).
 import type { TwinsTerms } from '../../api/fault-actions.ts'
 import type { FaultWindow } from '../../api/run.ts'
 import { span } from '../../foundation/format.ts'

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import type { FaultAction } from '../../api/fault-actions.ts'
 import type { MachineCounters } from '../../api/machine-faults.ts'
-import { noCounters } from '../../node/machine/machine.ts'
+import { noCounters } from '../../runtime/host/machine.ts'
 import {
   all,
   anotherFault,

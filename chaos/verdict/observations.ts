@@ -216,7 +216,7 @@ function faultTime(windows: readonly Window[]): TimeSpan | null {
 const OLD_BLOCK_MS = 5_000
 /** Longest time between an action and the driver's answer. */
 const EDGE_MS = 250
-/** Nodes report how late their timers were in the last five seconds (node/observe/lateness.ts), and answer within a second. */
+/** Nodes report how late their timers were in the last five seconds (runtime/observe/lateness.ts), and answer within a second. */
 const LATE_AFTER_FAULT_MS = 6_000
 /** Longest time after the start of a process until it reports events again. */
 const REPORTING_AGAIN_MS = 15_000

@@ -2,7 +2,7 @@
 // new namespaces, so that the machine's network is not touched.
 import { resolve } from 'node:path'
 import { type Primitive, tryPrimitives, withDelayLine } from '../../chaos/agent/preflight.ts'
-import { findObstacle, OPT_OUT, tryInNamespaces } from '../../operator/local/network/support.ts'
+import { findObstacle, OPT_OUT, tryInNamespaces } from '../../local/network/support.ts'
 import { type CheckRow, ok, without } from './row.ts'
 
 /** The hidden command that prints what `preflight` found. */
@@ -37,7 +37,7 @@ export async function kernelRows(): Promise<CheckRow[]> {
 /** Runs in the new namespaces. */
 export async function tryKernel(): Promise<Primitive[]> {
   const primitives = await tryPrimitives()
-  const { DelayLine } = await import('../../operator/local/network/delay-line.ts')
+  const { DelayLine } = await import('../../local/network/delay-line.ts')
   return (await DelayLine.isPossible()) ? withDelayLine(primitives) : primitives
 }
 

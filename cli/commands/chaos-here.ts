@@ -1,7 +1,7 @@
 // trellis chaos run on this machine, on a running testnet or on one that is started for the run.
 import type { ChaosExperiment } from '../../api/experiment.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
-import type { LocalTestnet } from '../../operator/local/testnets.ts'
+import type { LocalTestnet } from '../../local/testnets.ts'
 import { readExperiment } from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { type ExperimentSite, experimentSiteOf, type PlannedRun } from '../../sdk/experiment-plan.ts'

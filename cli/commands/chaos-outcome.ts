@@ -8,11 +8,7 @@ import { type ComparedRun, type Comparison, exitCodes, type Result, type Verdict
 import { compare } from '../../chaos/report/comparison.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
-import {
-  checkStoredExperiment,
-  documentOf,
-  type StoredExperiment,
-} from '../../operator/kubernetes/chaos/stored-experiment.ts'
+import { checkStoredExperiment, documentOf, type StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { listRuns } from '../../sdk/cluster/chaos-experiments.ts'
 import { fetchRecord } from '../../sdk/cluster/chaos-record.ts'
 import { requireRecord } from '../../sdk/cluster/chaos-results.ts'

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { stringify } from 'yaml'
 import { Redactor } from '../../foundation/redaction.ts'
-import { fromSystemError } from '../../operator/local/errors.ts'
+import { fromSystemError } from '../../local/errors.ts'
 import { MAX_DUMPED_LOG_BYTES, MAX_DUMPED_NODES, MAX_FILE_BYTES, MAX_NOTES, MAX_TOTAL_BYTES } from './limits.ts'
 
 /** Something that the archive lacks, or holds only in part. */

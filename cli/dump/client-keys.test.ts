@@ -2,9 +2,9 @@ import { expect, test } from 'vitest'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { parseDocuments } from '../../api/parse.ts'
 import { REDACTED, Redactor, secretsIn } from '../../foundation/redaction.ts'
-import { clientPorts, companionConfigs } from '../../operator/testnet/companion-config.ts'
-import { expand } from '../../operator/testnet/expand.ts'
 import { testnetText } from '../../test/fixtures/api/testnet-cases.ts'
+import { clientPorts, companionConfigs } from '../../testnet/companion-config.ts'
+import { expand } from '../../testnet/expand.ts'
 import { clientKeys } from './client-keys.ts'
 
 test('no key of a client is left in its commands, its files or its log, and its identity stays', () => {

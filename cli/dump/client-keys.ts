@@ -1,7 +1,7 @@
 // The keys of clients stand anywhere in their commands and files, where no field name marks them. So they are derived again.
 import type { Testnet } from '../../api/testnet.ts'
-import { expand } from '../../operator/testnet/expand.ts'
-import { clientKeysOf } from '../../operator/testnet/placeholders.ts'
+import { expand } from '../../testnet/expand.ts'
+import { clientKeysOf } from '../../testnet/placeholders.ts'
 
 /** Returns the private keys of all clients of the testnet. */
 export const clientKeys = (testnet: Testnet): string[] => expand(testnet).nodes.flatMap(clientKeysOf)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { Event } from '../../operator/kubernetes/runtime/resource.ts'
-import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
+import type { Event } from '../../operator/runtime/resource.ts'
+import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { eventsAbout } from './events.ts'
 
 const testnet = { metadata: { name: 'net' }, spec: { groups: [{ name: 'miner' }] } } as StoredTestnet

@@ -1,8 +1,8 @@
 // Finds the events of a testnet among those of its namespace. Pure.
-import { experiments } from '../../operator/kubernetes/chaos/stored-experiment.ts'
-import type { Event } from '../../operator/kubernetes/runtime/resource.ts'
-import { testnets } from '../../operator/kubernetes/testnet/stored-testnet.ts'
-import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
+import { experiments } from '../../operator/chaos/stored-experiment.ts'
+import type { Event } from '../../operator/runtime/resource.ts'
+import { testnets } from '../../operator/testnet/stored-testnet.ts'
+import type { StoredTestnet } from '../../operator/testnet/world.ts'
 
 /** `runs`, `objects`: names of its experiments, and of all other objects that it has. */
 export function eventsAbout(

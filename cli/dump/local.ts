@@ -4,7 +4,7 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import pLimit from 'p-limit'
 import type { Testnet } from '../../api/testnet.ts'
 import { secretsIn } from '../../foundation/redaction.ts'
-import { type NodeRecord, readRecord, type TestnetRecord } from '../../operator/local/record.ts'
+import { type NodeRecord, readRecord, type TestnetRecord } from '../../local/record.ts'
 import {
   controlFile,
   experimentFile,
@@ -13,8 +13,8 @@ import {
   progressFile,
   readJson,
   supervisorLog,
-} from '../../operator/local/state-folder.ts'
-import type { LocalTestnet } from '../../operator/local/testnets.ts'
+} from '../../local/state-folder.ts'
+import type { LocalTestnet } from '../../local/testnets.ts'
 import { observeNodes } from '../../sdk/local/node-status.ts'
 import { nodeRows } from '../../sdk/model/node-rows.ts'
 import { summarize } from '../../sdk/model/testnet-summary.ts'

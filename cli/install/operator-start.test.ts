@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Pod } from '../../operator/kubernetes/runtime/resource.ts'
+import type { Pod } from '../../operator/runtime/resource.ts'
 import { type Deployment, type OperatorObjects, operatorState } from './operator-start.ts'
 
 const created = '2026-01-01T00:00:00Z'

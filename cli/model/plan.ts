@@ -1,9 +1,9 @@
 // What `up` would create, without keys. Pure.
 import { openLink } from '../../api/link.ts'
 import type { ChainPromises, FinalityKind } from '../../api/promises.ts'
-import type { NodeAddress } from '../../operator/local/record.ts'
-import type { ExpandedTestnet, RegionLink } from '../../operator/testnet/spec.ts'
+import type { NodeAddress } from '../../local/record.ts'
 import type { ObjectChange } from '../../sdk/model/object-changes.ts'
+import type { ExpandedTestnet, RegionLink } from '../../testnet/spec.ts'
 
 export interface PlannedNode {
   readonly name: string

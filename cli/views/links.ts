@@ -1,6 +1,6 @@
 // The configured links of a testnet: delays as a table of regions, everything else in words.
 import { type Link, linkValue, type StreamProperty } from '../../api/link.ts'
-import type { RegionLink } from '../../operator/testnet/spec.ts'
+import type { RegionLink } from '../../testnet/spec.ts'
 import { formatTable } from './table.ts'
 
 /** Pairs of regions named in one line; the others are counted. */

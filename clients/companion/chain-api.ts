@@ -3,9 +3,9 @@
 import type { ChainParameters } from '../../api/access.ts'
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import type { BlockRef, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
-import type { Submission, TransactionView } from '../../node/http/view.ts'
-import type { NodeProcess } from '../../node/node-process.ts'
-import type { Log } from '../../node/observe/log.ts'
+import type { Submission, TransactionView } from '../../runtime/http/view.ts'
+import type { NodeProcess } from '../../runtime/node-process.ts'
+import type { Log } from '../../runtime/observe/log.ts'
 import type { ClientTime } from './client-times.ts'
 import type { ClientLoad, LoadSender } from './load.ts'
 

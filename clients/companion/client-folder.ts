@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import { MACHINE_FOLDER } from '../../api/machine-faults.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
-import { ConfigError } from '../../node/config.ts'
+import { ConfigError } from '../../runtime/config.ts'
 import { ARCHIVE_FILE, readSetupArchive, type SetupArchive } from '../setup/archive.ts'
 
 /** Exists once the commands that prepare the client have run. */

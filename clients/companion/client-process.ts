@@ -5,8 +5,8 @@ import { USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
 import { pause } from '../../foundation/pause.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import { sparedByFaults } from '../../node/machine/native.ts'
-import type { NodeChild, NodeProcess } from '../../node/node-process.ts'
+import { sparedByFaults } from '../../runtime/host/native.ts'
+import type { NodeChild, NodeProcess } from '../../runtime/node-process.ts'
 import { ClientFolder } from './client-folder.ts'
 import { isListening, whyPortIsTaken } from './ports.ts'
 
@@ -125,7 +125,7 @@ export class ClientProcess {
     const { config, write, node } = this.#parts
     const child = node.spawn(command, {
       cwd: config.dataDir,
-      // These settings are for the companion (operator/local/program.ts).
+      // These settings are for the companion (local/program.ts).
       env: {
         MALLOC_ARENA_MAX: undefined,
         MALLOC_MMAP_THRESHOLD_: undefined,

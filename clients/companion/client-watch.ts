@@ -4,7 +4,7 @@ import { type BlockRef, type NodeStatus, type PeerStatus, UNKNOWN_SENDER, UNSEEN
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import type { Observer } from '../../node/observe/observer.ts'
+import type { Observer } from '../../runtime/observe/observer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 
 const LOOK_EVERY_MS = 1_000

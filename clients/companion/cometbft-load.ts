@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import type { Submission } from '../../node/http/view.ts'
+import type { Submission } from '../../runtime/http/view.ts'
 import { postJson } from './json-request.ts'
 import { RpcError, rpcAnswerSchema } from './json-rpc.ts'
 import type { ClientLoad } from './load.ts'

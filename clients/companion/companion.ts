@@ -6,21 +6,21 @@ import { type MachineFault, mayProduce } from '../../api/machine-faults.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
 import { protocolOfClient } from '../../api/protocols.ts'
 import type { RunningServer } from '../../foundation/http-listener.ts'
-import { steadyNow } from '../../node/clock.ts'
-import { LinkRows } from '../../node/faults/link-rows.ts'
-import { standingLinks } from '../../node/faults/standing.ts'
-import { HttpError } from '../../node/http/errors.ts'
-import type { NodeControl } from '../../node/http/view.ts'
-import { ownProcess } from '../../node/lifecycle/own-process.ts'
-import { MachineLeases } from '../../node/machine/leases.ts'
-import { processMachine } from '../../node/machine/process-machine.ts'
-import type { NodeProcess } from '../../node/node-process.ts'
-import { Lateness } from '../../node/observe/lateness.ts'
-import type { Log } from '../../node/observe/log.ts'
-import { measureLinks } from '../../node/observe/measure.ts'
-import { createMetrics, createSharedMetrics } from '../../node/observe/metrics.ts'
-import { Observer } from '../../node/observe/observer.ts'
-import { measureUsage } from '../../node/observe/usage.ts'
+import { steadyNow } from '../../runtime/clock.ts'
+import { MachineLeases } from '../../runtime/host/leases.ts'
+import { processMachine } from '../../runtime/host/process-machine.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
+import type { NodeControl } from '../../runtime/http/view.ts'
+import { ownProcess } from '../../runtime/lifecycle/own-process.ts'
+import { LinkRows } from '../../runtime/links/link-rows.ts'
+import { standingLinks } from '../../runtime/links/standing.ts'
+import type { NodeProcess } from '../../runtime/node-process.ts'
+import { Lateness } from '../../runtime/observe/lateness.ts'
+import type { Log } from '../../runtime/observe/log.ts'
+import { measureLinks } from '../../runtime/observe/measure-links.ts'
+import { createMetrics, createSharedMetrics } from '../../runtime/observe/metrics.ts'
+import { Observer } from '../../runtime/observe/observer.ts'
+import { measureUsage } from '../../runtime/observe/usage.ts'
 import type { ChainApi } from './chain-api.ts'
 import { ClientClock } from './client-clock.ts'
 import { ClientProcess, type ClientProcessParts } from './client-process.ts'
@@ -211,8 +211,8 @@ export class Companion {
   }
 
   async #serve(): Promise<void> {
-    const { startAdminServer } = await import('../../node/http/admin.ts')
-    const { startPublicServer } = await import('../../node/http/public.ts')
+    const { startAdminServer } = await import('../../runtime/http/admin.ts')
+    const { startPublicServer } = await import('../../runtime/http/public.ts')
     const { node, config, log } = this.#parts
     const { host, http, admin } = config.listen
     const onDefect = (error: unknown, path: string): void => log.error('http', { path, error: String(error) })

@@ -1,7 +1,7 @@
 // Sends bank transfers through one node of a Cosmos SDK chain. Sequences and the fee follow the node's refusals, so they recover
 // from restarts, partitions and lost answers.
 import { COIN } from '../../api/cosmos.ts'
-import type { Submission } from '../../node/http/view.ts'
+import type { Submission } from '../../runtime/http/view.ts'
 import { bech32Address, type ChainFacts, cosmosPublicKey, RECIPIENT_KEY } from '../presets/cosmos-accounts.ts'
 import { broadcast } from './cometbft-load.ts'
 import { askCometbft } from './cometbft-rpc.ts'

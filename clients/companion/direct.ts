@@ -2,7 +2,7 @@
 // kernel's tables of sockets.
 import { createSocket } from 'node:dgram'
 import type { CompanionConfig } from '../../api/companion-config.ts'
-import type { NodeProcess } from '../../node/node-process.ts'
+import type { NodeProcess } from '../../runtime/node-process.ts'
 import type { ClientPeer } from './chain-api.ts'
 import type { ClientConnections } from './connections.ts'
 import { readSockets, type SocketEntry } from './socket-table.ts'
@@ -28,7 +28,7 @@ export class DirectConnections implements ClientConnections {
 
   async start(): Promise<void> {}
 
-  /** The rules of the namespace wait for this datagram (`gateRules` in operator/local/network/plan.ts). */
+  /** The rules of the namespace wait for this datagram (`gateRules` in local/network/plan.ts). */
   open(): void {
     const socket = createSocket('udp4')
     socket.send('', this.#config.listen.p2p, this.#config.client.host, () => socket.close())

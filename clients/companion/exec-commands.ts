@@ -1,8 +1,8 @@
 // Runs the commands of the testnet's file that query a client and send it transactions.
 import { endText } from '../../foundation/process-end.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import { sparedByFaults } from '../../node/machine/native.ts'
-import type { NodeChild } from '../../node/node-process.ts'
+import { sparedByFaults } from '../../runtime/host/native.ts'
+import type { NodeChild } from '../../runtime/node-process.ts'
 import type { ChainApiParts } from './chain-api.ts'
 
 const ANSWER_WITHIN_MS = workLimitMs(3_000)

@@ -1,5 +1,5 @@
 import type { ExitCause } from '../../api/node-exit.ts'
-import type { Log } from '../../node/observe/log.ts'
+import type { Log } from '../../runtime/observe/log.ts'
 import type { ClientEnd } from './client-process.ts'
 
 /** Ends the node because its client has ended: with 3 when it could not be started, otherwise with 1. */

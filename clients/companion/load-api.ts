@@ -2,7 +2,7 @@
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import type { StandardApi } from '../../api/exec.ts'
 import { type ForeignProtocol, protocolOfClient } from '../../api/protocols.ts'
-import { ConfigError } from '../../node/config.ts'
+import { ConfigError } from '../../runtime/config.ts'
 import type { ChainApi, ChainApiParts } from './chain-api.ts'
 
 export type ChainApiFactory = (parts: ChainApiParts) => ChainApi

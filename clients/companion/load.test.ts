@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest'
 import { pause } from '../../foundation/pause.ts'
-import type { Log } from '../../node/observe/log.ts'
-import { createMetrics } from '../../node/observe/metrics.ts'
+import type { Log } from '../../runtime/observe/log.ts'
+import { createMetrics } from '../../runtime/observe/metrics.ts'
 import { type LoadSender, runLoad } from './load.ts'
 
 let stop = (): void => {}

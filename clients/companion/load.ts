@@ -4,9 +4,9 @@ import type { CompanionConfig } from '../../api/companion-config.ts'
 import type { BlockRef } from '../../api/observation.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { pause } from '../../foundation/pause.ts'
-import type { Submission } from '../../node/http/view.ts'
-import type { Log } from '../../node/observe/log.ts'
-import type { Metrics } from '../../node/observe/metrics.ts'
+import type { Submission } from '../../runtime/http/view.ts'
+import type { Log } from '../../runtime/observe/log.ts'
+import type { Metrics } from '../../runtime/observe/metrics.ts'
 
 const TICK_MS = 50
 /** Transactions that could not be sent for this long are skipped, so that no burst follows a stall. */

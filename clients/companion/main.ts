@@ -1,8 +1,8 @@
 // A companion process: `node main.ts --config FILE...`. Its client runs in the same process group.
 // Exit codes: those of a node, and 3 when the client cannot be started, 1 when it ended.
 // With `--shared SOCKET` it runs the companions of all nodes that connect there (shared/README.md).
-import { restartWithHelper } from '../../node/machine/native.ts'
-import { thisProcess } from '../../node/node-process.ts'
+import { restartWithHelper } from '../../runtime/host/native.ts'
+import { thisProcess } from '../../runtime/node-process.ts'
 import { installCompanion } from './install.ts'
 import { runCompanion } from './run-companion.ts'
 

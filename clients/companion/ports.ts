@@ -9,7 +9,7 @@ import type { ClientConfig, CompanionConfig } from '../../api/companion-config.t
 import { forwardConnections } from '../../foundation/forward-connections.ts'
 import { pause } from '../../foundation/pause.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import type { NodeProcess } from '../../node/node-process.ts'
+import type { NodeProcess } from '../../runtime/node-process.ts'
 import { readSockets } from './socket-table.ts'
 
 /** The processes of a killed client keep their ports for a moment. */

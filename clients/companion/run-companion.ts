@@ -1,6 +1,6 @@
 import { companionConfigSchema, companionRosterSchema } from '../../api/companion-config.ts'
-import type { NodeProcess } from '../../node/node-process.ts'
-import { runProcess } from '../../node/run-process.ts'
+import type { NodeProcess } from '../../runtime/node-process.ts'
+import { runProcess } from '../../runtime/run-process.ts'
 import { Companion } from './companion.ts'
 import { exitWithClient } from './exit.ts'
 import { loadApi } from './load-api.ts'

@@ -5,8 +5,8 @@ import { Router } from 'express'
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import { requestText } from '../../foundation/http-request.ts'
 import { pause } from '../../foundation/pause.ts'
-import { ConfigError } from '../../node/config.ts'
-import type { Log } from '../../node/observe/log.ts'
+import { ConfigError } from '../../runtime/config.ts'
+import type { Log } from '../../runtime/observe/log.ts'
 import {
   ARCHIVE_FILE,
   MAX_ARCHIVE_BYTES,

@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import type { Genesis } from '../../api/node-config.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import { HttpError } from '../../node/http/errors.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
 import type { ChainApi, ChainApiParts } from './chain-api.ts'
 import type { JsonRequestOptions } from './json-request.ts'
 

@@ -1,8 +1,8 @@
 // What a companion shows of its client over HTTP, as a node shows itself.
 import type { CompanionConfig } from '../../api/companion-config.ts'
 import type { BlockRef, HeadRef, NodeStatus, PeerStatus } from '../../api/observation.ts'
-import { HttpError } from '../../node/http/errors.ts'
-import type { BlockDetail, BlockView, NodeReader, Submission, TransactionView } from '../../node/http/view.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
+import type { BlockDetail, BlockView, NodeReader, Submission, TransactionView } from '../../runtime/http/view.ts'
 import type { ChainApi, ClientBlock } from './chain-api.ts'
 import type { ClientClock } from './client-clock.ts'
 import type { ClientWatch } from './client-watch.ts'

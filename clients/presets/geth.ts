@@ -1,5 +1,5 @@
 // geth (github.com/ethereum/go-ethereum): an execution client of Ethereum. It does not choose a chain: a node of Trellis is its
-// consensus layer (clients/companion/execution/).
+// consensus layer (clients/execution/).
 import { bytesToHex } from '@noble/hashes/utils.js'
 import { MAX_ROSTER } from '../../api/node-config.ts'
 import { usualPorts } from '../../api/protocols.ts'

@@ -1,9 +1,9 @@
 // The process of `role: attacker`: a normal node for each identity, behind an interceptor. Only the first serves HTTP.
 import { join } from 'node:path'
 import type { NodeConfig, Roster } from '../../api/node-config.ts'
-import { HttpError } from '../http/errors.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
+import type { Log } from '../../runtime/observe/log.ts'
 import { Node, type NodeWiring } from '../node.ts'
-import type { Log } from '../observe/log.ts'
 import type { PeerRecord } from '../peers/exchange.ts'
 import type { Stack } from '../port/stack.ts'
 import { sealRecord } from '../stacks/address-record.ts'

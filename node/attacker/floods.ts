@@ -1,10 +1,10 @@
 // The floods, each at the rate of its order.
 import type { Duplex } from 'node:stream'
 import { signingKey } from '../../foundation/ed25519.ts'
+import { Wire } from '../../runtime/wire/wire.ts'
 import { encodeBody, fromHex, toHex, transactionRoot } from '../chain/index.ts'
 import { MAX_BODIES_PER_REQUEST } from '../sync/bounds.ts'
 import { encodeBodiesRequest } from '../sync/messages.ts'
-import { Wire } from '../tls/wire.ts'
 import {
   type HostileRequest,
   type RosterPeer,

@@ -1,9 +1,9 @@
 // The attack that a process is ordered to run: one at a time, until its absolute end.
 import express, { type Router } from 'express'
 import { type AttackOrder, type AttackReport, type AttackTally, attackOrderSchema } from '../../api/attack.ts'
-import { bodyOf } from '../http/admin.ts'
-import { HttpError } from '../http/errors.ts'
-import { parameter } from '../http/input.ts'
+import { bodyOf } from '../../runtime/http/admin.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
+import { parameter } from '../../runtime/http/input.ts'
 import type { RosterPeer } from './strategy.ts'
 
 /** Runners renew an order every few seconds. */

@@ -2,13 +2,13 @@
 // read the chain and does not know the stack, so a browser can neither bridge a partition nor count as a peer in a verdict (ADR 28).
 import { type BrowserTransport, browserTransports } from '../../api/browser-transports.ts'
 import type { NodeConfig } from '../../api/node-config.ts'
-import { steadyNow } from '../clock.ts'
-import { HttpError } from '../http/errors.ts'
-import { lightMethods } from '../http/sync-requests.ts'
+import { steadyNow } from '../../runtime/clock.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
 import { type Method, type PeerId, RequestRefused } from '../port/stack.ts'
 import { RequestLimits } from '../sync/limits.ts'
 import { type ServeContext, type ServeReaders, serve } from '../sync/serve.ts'
 import { Contacts } from '../syncer/contacts.ts'
+import { lightMethods } from '../syncer/http-requests.ts'
 import { exchangeStatus } from '../syncer/requests.ts'
 import type { BrowserConnection, BrowserListener, ListeningEnd } from './connection.ts'
 

@@ -1,4 +1,10 @@
-/** A genesis contradicts itself. Apart from genesis.ts, so that a companion does not load the chain to recognise it. */
-export class GenesisError extends Error {
+import { CannotRunError } from '../../foundation/cannot-run-error.ts'
+
+/** A genesis contradicts itself. */
+export class GenesisError extends CannotRunError {
   override readonly name = 'GenesisError'
+
+  constructor(problem: string) {
+    super(`genesis: ${problem}; fix the testnet's chain section`)
+  }
 }

@@ -1,4 +1,14 @@
 // What a light node shows over HTTP: its own headers, and everything else as full peers prove it for each request.
+
+import { HttpError } from '../../runtime/http/errors.ts'
+import type {
+  AccountView,
+  BlockDetail,
+  BlockView,
+  NodeReader,
+  Submission,
+  TransactionView,
+} from '../../runtime/http/view.ts'
 import {
   DecodeError,
   decodeTransaction,
@@ -9,8 +19,6 @@ import {
   transactionJob,
 } from '../chain/index.ts'
 import { Pool } from '../chain/pool.ts'
-import { HttpError } from '../http/errors.ts'
-import type { AccountView, BlockDetail, BlockView, NodeReader, Submission, TransactionView } from '../http/view.ts'
 import { BaseView, type BaseViewParts } from '../observe/base-view.ts'
 import { readHeader, summaryOf } from '../observe/block-view.ts'
 import { FullPeers, UnprovenError } from './full-peers.ts'

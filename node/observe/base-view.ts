@@ -1,7 +1,7 @@
 // What full and light nodes alike show of themselves over HTTP.
 import type { NodeConfig } from '../../api/node-config.ts'
 import type { NatCounters, NodeStatus, PeerStatus } from '../../api/observation.ts'
-import type { EquivocationView } from '../http/view.ts'
+import type { EquivocationView } from '../../runtime/http/view.ts'
 import type { Ledger } from '../ledger.ts'
 import type { Network } from '../network.ts'
 import { topics } from '../port/stack.ts'

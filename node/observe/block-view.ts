@@ -1,6 +1,7 @@
 // A stored header as HTTP clients see it.
+
+import type { BlockDetail } from '../../runtime/http/view.ts'
 import { decodeHeader, type Hash, type SignedHeader, toHex } from '../chain/index.ts'
-import type { BlockDetail } from '../http/view.ts'
 import type { Ledger } from '../ledger.ts'
 
 /** The fields that come from the header. */

@@ -1,7 +1,7 @@
 // Stores proof of equivocation: two signed objects of which an honest validator signs only one.
 
+import type { EquivocationView } from '../../runtime/http/view.ts'
 import { type Equivocation, encodeVote, type Hash, toHex } from '../chain/index.ts'
-import type { EquivocationView } from '../http/view.ts'
 import type { Store } from '../store/store.ts'
 
 /** Stores both objects as hex of their SSZ bytes, so that anyone can verify the signatures. */

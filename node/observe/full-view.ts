@@ -1,8 +1,15 @@
 // What a full node shows over HTTP, read from its parts at each request.
 import type { NodeStatus } from '../../api/observation.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
+import type {
+  AccountView,
+  BlockDetail,
+  BlockView,
+  NodeReader,
+  Submission,
+  TransactionView,
+} from '../../runtime/http/view.ts'
 import { DecodeError, decodeBody, decodeTransaction, fromHex, type Hash, toHex, transactionId } from '../chain/index.ts'
-import { HttpError } from '../http/errors.ts'
-import type { AccountView, BlockDetail, BlockView, NodeReader, Submission, TransactionView } from '../http/view.ts'
 import type { Ledger } from '../ledger.ts'
 import { BaseView, type BaseViewParts } from './base-view.ts'
 import { readHeader, summaryOf } from './block-view.ts'

@@ -1,14 +1,15 @@
 // Sets the gauges that are measured at each scrape.
 import { nodeMetrics } from '../../api/metrics/node.ts'
 import { nearestRank } from '../../foundation/statistics.ts'
-import { steadyNow } from '../clock.ts'
-import type { LinkRows } from '../faults/link-rows.ts'
+import { steadyNow } from '../../runtime/clock.ts'
+import type { LinkRows } from '../../runtime/links/link-rows.ts'
+import type { ClockOffset } from '../../runtime/observe/clock-offset.ts'
+import { measureLinks } from '../../runtime/observe/measure-links.ts'
+import type { Metrics } from '../../runtime/observe/metrics.ts'
 import type { Ledger } from '../ledger.ts'
 import type { LightLedger } from '../light/light-ledger.ts'
 import type { Network } from '../network.ts'
 import type { PeerInfo } from '../port/stack.ts'
-import type { ClockOffset } from './clock-offset.ts'
-import type { Metrics } from './metrics.ts'
 import type { PartitionWatch } from './partition-watch.ts'
 
 export interface MeasureParts {
@@ -79,15 +80,5 @@ function measurePeers(metrics: Metrics, { network }: MeasureParts): void {
   for (const { protocol, ...bytes } of stack.traffic?.() ?? []) {
     metrics.raise('trellis_node_protocol_bytes_total', { protocol, direction: 'in' }, bytes.in)
     metrics.raise('trellis_node_protocol_bytes_total', { protocol, direction: 'out' }, bytes.out)
-  }
-}
-
-export function measureLinks(metrics: Metrics, links: LinkRows): void {
-  metrics.get('trellis_node_link_rows').set(links.status().length)
-  for (const direction of ['in', 'out'] as const) {
-    const { heldBytes, delayedBytes, leakedBytes } = links.totals[direction]
-    metrics.raise('trellis_node_link_held_bytes_total', { direction }, heldBytes)
-    metrics.raise('trellis_node_link_delayed_bytes_total', { direction }, delayedBytes)
-    metrics.raise('trellis_node_link_leaked_bytes_total', { direction }, leakedBytes)
   }
 }

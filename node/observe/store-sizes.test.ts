@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { nodeMetrics } from '../../api/metrics/node.ts'
+import { createMetrics } from '../../runtime/observe/metrics.ts'
 import { MAX_LOG_BYTES } from '../store/seal.ts'
 import { Store } from '../store/store.ts'
-import { createMetrics } from './metrics.ts'
 import { measureStore } from './store-sizes.ts'
 
 test('the parts of a store are those of the catalogue and make up its directory', async () => {

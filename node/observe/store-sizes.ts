@@ -1,8 +1,8 @@
 // Measures the data directory by kind of content.
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { Metrics } from '../../runtime/observe/metrics.ts'
 import type { Store } from '../store/store.ts'
-import type { Metrics } from './metrics.ts'
 
 export async function measureStore(metrics: Metrics, store: Store, directory: string): Promise<void> {
   const sizes = { ...(await store.sizes()), log: await bytesBesideTables(directory) }

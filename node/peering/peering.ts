@@ -1,6 +1,6 @@
 // Carries out the decisions of node/peers over a stack: dials, disconnections, offences and bans.
 import { isBehindNat } from '../../api/nat-address.ts'
-import type { Metrics } from '../observe/metrics.ts'
+import type { Metrics } from '../../runtime/observe/metrics.ts'
 import { type KeeperInit, PeerKeeper } from '../peers/keeper.ts'
 import {
   type PeerAddress,

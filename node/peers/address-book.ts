@@ -2,11 +2,11 @@
 // apart from those that peers only reported (`new`), and no host, reporting peer or network group can fill the book.
 
 import type { Defences } from '../../api/attack.ts'
+import { hostOf, isShared } from '../../foundation/address-host.ts'
 import type { Rng } from '../../foundation/random.ts'
 import type { PeerAddress, PeerId } from '../port/stack.ts'
 import { Buckets, fullestBucket } from './buckets.ts'
 import { MAX_ADDRESS_LENGTH, MAX_ADDRESSES } from './exchange.ts'
-import { hostOf, isShared } from './host.ts'
 import { MAX_ANCHORS } from './usefulness.ts'
 
 export const MAX_NEW = 1_024

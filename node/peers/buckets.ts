@@ -1,8 +1,9 @@
 // The buckets of the address book, after Bitcoin's address manager. One network group reaches only a few of them, and
 // cannot tell which. They have no size of their own: a full table takes room from its fullest bucket (ADR 31).
+
+import { groupOfPeer } from '../../foundation/address-host.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import type { PeerAddress } from '../port/stack.ts'
-import { groupOfPeer } from './host.ts'
 import { secretHash } from './secret-hash.ts'
 
 const BUCKETS = 64

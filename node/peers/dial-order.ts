@@ -1,8 +1,9 @@
 // In which order known peers are considered for free outbound slots.
+
+import { groupOfPeer, hostOf, isHostName } from '../../foundation/address-host.ts'
 import { type Rng, shuffled } from '../../foundation/random.ts'
 import type { PeerId } from '../port/stack.ts'
 import type { BookEntry } from './address-book.ts'
-import { groupOfPeer, hostOf, isHostName } from './host.ts'
 
 /**
  * Network groups in random order, so that a group gains nothing by having many identities. Leaves out DNS names, whose

@@ -1,10 +1,10 @@
 // Each defence against an eclipse, on and off, in seeded trials of the real policy. docs/attacks.md quotes the figures.
 import { expect, test } from 'vitest'
 import type { Defences } from '../../api/attack.ts'
+import { hostOf } from '../../foundation/address-host.ts'
 import { type Rng, seededRng, shuffled } from '../../foundation/random.ts'
 import type { PeerAddress, PeerInfo } from '../port/stack.ts'
 import { ExchangeServer } from './exchange.ts'
-import { hostOf } from './host.ts'
 import { type KeeperInit, PeerKeeper } from './keeper.ts'
 import { MAX_SCOUTS } from './partition-search.ts'
 import { type Dial, FEELER_INTERVAL_MS, TRIM_AFTER_MS } from './policy.ts'

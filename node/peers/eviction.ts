@@ -1,6 +1,7 @@
 // Chooses the peer to disconnect when there are too many.
+
+import { networkGroup } from '../../foundation/address-host.ts'
 import type { PeerInfo } from '../port/stack.ts'
-import { networkGroup } from './host.ts'
 import { type BlockDeliveries, byUsefulness } from './usefulness.ts'
 
 const PROTECTED_BY_BLOCKS = 4

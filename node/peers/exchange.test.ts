@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { hostOf, networkGroup } from '../../foundation/address-host.ts'
 import { RequestRefused } from '../port/stack.ts'
 import {
   acceptable,
@@ -8,7 +9,6 @@ import {
   MAX_ADDRESSES,
   MAX_EXCHANGED,
 } from './exchange.ts'
-import { hostOf, networkGroup } from './host.ts'
 
 const rng = () => 0.5
 const records = Array.from({ length: 100 }, (_, i) => ({ id: `p${i}`, bytes: Uint8Array.of(i) }))

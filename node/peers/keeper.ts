@@ -2,11 +2,11 @@
 
 import type { Defences } from '../../api/attack.ts'
 import { isBehindNat } from '../../api/nat-address.ts'
+import { networkGroup } from '../../foundation/address-host.ts'
 import type { Rng } from '../../foundation/random.ts'
 import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
 import { AddressBook, type AddressSource, type BookOptions } from './address-book.ts'
 import { type PeerRecord, stableSample } from './exchange.ts'
-import { networkGroup } from './host.ts'
 import { PartitionSearch } from './partition-search.ts'
 import { type Limits, type PeerPlan, type PolicyState, planPeers } from './policy.ts'
 import { RelayTable } from './relay-table.ts'

@@ -2,13 +2,13 @@
 import type { Defences } from '../../api/attack.ts'
 import { isBehindNat } from '../../api/nat-address.ts'
 import type { NodeConfig } from '../../api/node-config.ts'
+import { groupOfPeer, hostOf, isShared, networkGroup } from '../../foundation/address-host.ts'
 import { type Rng, sample } from '../../foundation/random.ts'
 import type { PeerAddress, PeerId, PeerInfo } from '../port/stack.ts'
 import { BOOTSTRAP_GRACE_MS, type BookEntry, hasTurnedAway } from './address-book.ts'
 import { dialTimeoutMs, isDue, mayVisit } from './backoff.ts'
 import { byRandomGroup, missingRegionsFirst, mostRecentFirst } from './dial-order.ts'
 import { chooseEviction, leastUseful, youngest } from './eviction.ts'
-import { groupOfPeer, hostOf, isShared, networkGroup } from './host.ts'
 import { type BlockDeliveries, chooseAnchors } from './usefulness.ts'
 
 export type Limits = NodeConfig['network']['limits']

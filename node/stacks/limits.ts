@@ -80,9 +80,3 @@ export const REQUEST_READ_TIMEOUT_MS = 5_000
 export const SERVE_TIMEOUT_MS = 30_000
 /** Connections accepted beyond limits.inbound, so that the node can choose which peer to evict. */
 export const INBOUND_SLACK = 8
-/** Inbound connections whose peer has not proved its identity yet. */
-export const MAX_PENDING_INBOUND = 64
-/** The same from one host, so that one host cannot block all others. */
-export const MAX_PENDING_INBOUND_PER_HOST = 16
-/** New connections per second from one host; nodes on one machine may share a host. */
-export const MAX_INBOUND_PER_HOST_PER_SECOND = 64

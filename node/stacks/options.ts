@@ -1,12 +1,9 @@
 // Options that every stack has.
 import type { MultiaddrConnection } from '@libp2p/interface'
-import type { Libp2pInit } from 'libp2p'
 import type { NetworkOf, NodeConfig } from '../../api/node-config.ts'
 import type { StackName } from '../../api/stacks.ts'
+import type { TransportFactory } from '../../runtime/wire/wire.ts'
 import type { PeerId } from '../port/stack.ts'
-
-/** A libp2p transport factory, as `tcp()` returns it. */
-export type TransportFactory = NonNullable<Libp2pInit['transports']>[number]
 
 export interface StackOptions<Name extends StackName> {
   /** Identity, addresses, peers, limits and the stack's own parameters. */

@@ -3,11 +3,11 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterEach, describe, expect, test } from 'vitest'
 import { stacks } from '../../api/stacks.ts'
+import { withoutPeer } from '../../runtime/wire/addresses.ts'
 import { TestChain, transaction } from '../../test/fixtures/node/stack-chain.ts'
 import { collect, type NodeOptions, startNode, type TestNode, until } from '../../test/fixtures/node/stacks.ts'
 import { encodeBody } from '../chain/index.ts'
 import { type Method, RequestFailed, RequestRefused, type Topic } from '../port/stack.ts'
-import { withoutPeer } from './addresses.ts'
 import { methodLimits, topicLimits } from './limits.ts'
 
 const bytes = (text: string) => new TextEncoder().encode(text)

@@ -1,6 +1,6 @@
 // Limits the rate of each peer's messages. Messages beyond the rate are dropped and lower the peer's score.
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { type Rate, RateLimiter } from '../peers/rate.ts'
+import { type Rate, RateLimiter } from '../../foundation/rate-limiter.ts'
 import type { PeerId } from '../port/stack.ts'
 import { MAX_RATED_PEERS } from './limits.ts'
 

@@ -1,7 +1,7 @@
 // Opens the store of a node and restores its chain. A damaged store is replaced by an empty one, which sync fills again.
 import type { NodeConfig } from '../../api/node-config.ts'
+import type { Log } from '../../runtime/observe/log.ts'
 import { type Chain, genesisBlock } from '../chain/index.ts'
-import type { Log } from '../observe/log.ts'
 import { restoreChain, restoreHeaders } from './restore.ts'
 import { Store } from './store.ts'
 import { StoreError } from './store-error.ts'

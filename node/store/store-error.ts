@@ -1,9 +1,10 @@
 // Recognises what is wrong with a node's data directory from the errors of LevelDB and of the system. Pure.
+import { CannotRunError } from '../../foundation/cannot-run-error.ts'
 
 export type StoreErrorCode = 'in-use' | 'wrong-chain' | 'damaged' | 'unreadable' | 'full' | 'unwritable'
 
 /** The data directory cannot be used; the message says why and what to do. */
-export class StoreError extends Error {
+export class StoreError extends CannotRunError {
   readonly code: StoreErrorCode
   constructor(code: StoreErrorCode, message: string, options?: ErrorOptions) {
     super(message, options)

@@ -2,8 +2,8 @@
 // Source: Lodestar's per-peer, per-method limiter is the precedent in this field.
 
 import { dropOldest } from '../../foundation/bounded-map.ts'
+import { type Rate, RateLimiter } from '../../foundation/rate-limiter.ts'
 import type { Millis } from '../chain/types.ts'
-import { type Rate, RateLimiter } from '../peers/rate.ts'
 import type { Method, PeerId } from '../port/stack.ts'
 
 /** Peer exchange has its own, in node/peers/exchange.ts. */

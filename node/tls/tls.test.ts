@@ -3,14 +3,14 @@ import { type ConnectionOptions, connect } from 'node:tls'
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { afterEach, describe, expect, test } from 'vitest'
-import { LinkRows } from '../faults/link-rows.ts'
-import { linkTransport } from '../faults/transport.ts'
-import { MAX_PENDING_INBOUND_PER_HOST } from '../stacks/limits.ts'
+import { LinkRows } from '../../runtime/links/link-rows.ts'
+import { linkTransport } from '../../runtime/links/transport.ts'
+import { MAX_PENDING_INBOUND_PER_HOST } from '../../runtime/wire/handshakes.ts'
+import { type RawConnection, Wire } from '../../runtime/wire/wire.ts'
 import { type Credentials, credentialsOfSeed, type KeyAlgorithm, newCredentials } from './certificate.ts'
 import { endorse, isEndorsed } from './endorsement.ts'
 import { Handshakes, type SecureConnection } from './handshake.ts'
 import { CIPHER_SUITE, tlsOptions } from './rules.ts'
-import { type RawConnection, Wire } from './wire.ts'
 
 const closers: (() => unknown)[] = []
 afterEach(async () => {

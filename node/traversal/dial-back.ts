@@ -1,9 +1,9 @@
 // Hole punching for stacks without their own. A node sends `relay` to a common peer, which sends `dial` to the node behind
 // NAT, which dials back. Both are JSON bodies of method `peers`, with empty answers.
 import { z } from 'zod'
-import { RateLimiter } from '../peers/rate.ts'
+import { RateLimiter } from '../../foundation/rate-limiter.ts'
+import { hostComponent } from '../../runtime/wire/addresses.ts'
 import { type PeerId, PUNCH_TIMEOUT_MS, RequestRefused, type Stack, type Traversal } from '../port/stack.ts'
-import { hostComponent } from '../stacks/addresses.ts'
 import { MAX_RATED_PEERS } from '../stacks/limits.ts'
 import type { HoleOpener } from './hole-opener.ts'
 

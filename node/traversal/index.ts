@@ -1,10 +1,10 @@
 // The network stack of a node in a testnet with NAT (docs/nat.md). Other nodes do not load this module.
-import { steadyNow } from '../clock.ts'
-import { Nat } from '../faults/nat.ts'
+import { steadyNow } from '../../runtime/clock.ts'
 import type { Stack, Traversal } from '../port/stack.ts'
 import type { AnyStackOptions, createStack } from '../stacks/create.ts'
 import { DialBack } from './dial-back.ts'
 import { HoleOpener } from './hole-opener.ts'
+import { Nat } from './nat.ts'
 
 export interface TraversingStack {
   readonly stack: Stack

@@ -1,8 +1,9 @@
 // Limits the transactions that a node takes from empty accounts. They are valid if they pay no fee, and anyone can make any
 // number of them. Source: Bitcoin Core's former `-limitfreerelay`, which also had one budget for all peers.
+
+import { RateLimiter } from '../../foundation/rate-limiter.ts'
 import { bytesInBody } from '../chain/body.ts'
 import type { SignedTransaction } from '../chain/index.ts'
-import { RateLimiter } from '../peers/rate.ts'
 
 /** Bytes. */
 const freeRate = { perSecond: 1_024, burst: 16_384 }

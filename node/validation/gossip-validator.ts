@@ -2,8 +2,8 @@
 // sync fetched (`importSyncedBlock`). A gossiped block is decoded and checked up to its header's signatures; the verdict
 // then lets the stack forward it.
 
+import type { Observer } from '../../runtime/observe/observer.ts'
 import { type Block, blockHash, decodeBlock, type Hash, toHex } from '../chain/index.ts'
-import type { Observer } from '../observe/observer.ts'
 import type { PeerId, Topic, ValidationResult } from '../port/stack.ts'
 import { Admission } from './admission.ts'
 import type { Importer, ImportOutcome } from './importer.ts'

@@ -1,6 +1,7 @@
 // The only way for a block into the chain, from gossip, sync or our own producer. Cheap checks come first, signatures are
 // verified in parallel, and blocks are executed in order. A block is on disk before the chain shows it to other parts.
 import { setImmediate } from 'node:timers/promises'
+import { steadyNow } from '../../runtime/clock.ts'
 import {
   type Block,
   type BlockRecord,
@@ -18,7 +19,6 @@ import {
   transactionId,
 } from '../chain/index.ts'
 import { type Orphan, Orphans } from '../chain/orphans.ts'
-import { steadyNow } from '../clock.ts'
 import type { Payloads } from '../execution/payloads.ts'
 import { executedBy, replayTo, revertedWith, withBodies } from '../store/replay.ts'
 import type { MainBlock, Store } from '../store/store.ts'

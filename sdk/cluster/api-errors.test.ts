@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ApiError, ConnectionError } from '../../operator/kubernetes/runtime/api-error.ts'
+import { ApiError, ConnectionError } from '../../operator/runtime/api-error.ts'
 import { explainApiError } from './api-errors.ts'
 
 const cause = (reason: string, field: string, message: string) => ({ reason, field, message })

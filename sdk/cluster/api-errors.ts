@@ -1,5 +1,5 @@
 // Explains errors of an API server in sentences with a fix.
-import { ApiError, ConnectionError, type StatusCause } from '../../operator/kubernetes/runtime/api-error.ts'
+import { ApiError, ConnectionError, type StatusCause } from '../../operator/runtime/api-error.ts'
 
 /** One line per problem; undefined for other errors. */
 export function explainApiError(error: unknown): string[] | undefined {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { StoredExperiment } from '../../operator/kubernetes/chaos/stored-experiment.ts'
-import { ApiError } from '../../operator/kubernetes/runtime/api-error.ts'
+import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
+import { ApiError } from '../../operator/runtime/api-error.ts'
 import { runningExperimentOn } from './chaos-experiments.ts'
 import type { Cluster } from './connect.ts'
 

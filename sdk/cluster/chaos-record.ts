@@ -2,10 +2,10 @@
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
 import { MAX_RUN_BYTES, parseRunRecord, type RunRecord } from '../../api/run.ts'
-import type { StoredExperiment } from '../../operator/kubernetes/chaos/stored-experiment.ts'
-import { RECORD_KEY } from '../../operator/kubernetes/runner/run-storage.ts'
-import { ApiError } from '../../operator/kubernetes/runtime/api-error.ts'
-import { resources } from '../../operator/kubernetes/runtime/resource.ts'
+import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
+import { RECORD_KEY } from '../../operator/runner/run-storage.ts'
+import { ApiError } from '../../operator/runtime/api-error.ts'
+import { resources } from '../../operator/runtime/resource.ts'
 import type { Cluster } from './connect.ts'
 
 const unpack = promisify<Buffer, { maxOutputLength: number }, Buffer>(gunzip)

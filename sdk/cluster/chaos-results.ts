@@ -1,9 +1,9 @@
 // Finds the result of an experiment in a cluster by its name. It needs only what the role `view` allows in the namespace.
 import { type ChaosExperiment, isSeries } from '../../api/experiment.ts'
 import type { RunRecord } from '../../api/run.ts'
-import { SERIES_LABEL } from '../../operator/kubernetes/chaos/names.ts'
-import { isOver } from '../../operator/kubernetes/chaos/run.ts'
-import type { StoredExperiment } from '../../operator/kubernetes/chaos/stored-experiment.ts'
+import { SERIES_LABEL } from '../../operator/chaos/names.ts'
+import { isOver } from '../../operator/chaos/run.ts'
+import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { UsageError } from '../errors.ts'
 import { chooseExperiment, listRuns } from './chaos-experiments.ts'
 import { fetchRecord } from './chaos-record.ts'

@@ -1,8 +1,8 @@
 // Testnets in a cluster: their objects from the API server, their nodes from the operator.
 import type { Branch } from '../../api/branch.ts'
 import { nearestOf } from '../../api/explain.ts'
-import { objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
-import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
+import { objectPath, resources } from '../../operator/runtime/resource.ts'
+import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { assertOwner, type Driver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { clusterReport } from '../model/cluster-report.ts'

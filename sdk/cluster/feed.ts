@@ -1,6 +1,6 @@
 // Feeds the dashboard from a cluster: objects and experiments from watches of the API server, nodes from the operator's stream.
-import { experiments, type StoredExperiment, testnetOf } from '../../operator/kubernetes/chaos/stored-experiment.ts'
-import { testnets } from '../../operator/kubernetes/testnet/stored-testnet.ts'
+import { experiments, type StoredExperiment, testnetOf } from '../../operator/chaos/stored-experiment.ts'
+import { testnets } from '../../operator/testnet/stored-testnet.ts'
 import { clusterReport } from '../model/cluster-report.ts'
 import { clusterRow, inOrder } from '../model/experiment-rows.ts'
 import { type Feed, type OnFeed, repeat } from '../watch/feed.ts'

@@ -1,11 +1,11 @@
 // A testnet in a cluster as the operator sees it, from the objects that the caller may read. `plan` uses it, and the list of
 // nodes when the operator does not answer.
-import { TESTNET_LABEL } from '../../operator/kubernetes/build/names.ts'
-import { ApiError, isNotFound } from '../../operator/kubernetes/runtime/api-error.ts'
-import { type ApiResource, type KubeObject, resources } from '../../operator/kubernetes/runtime/resource.ts'
-import { applied, storedToken, worldKey } from '../../operator/kubernetes/testnet/observe.ts'
-import { routes } from '../../operator/kubernetes/testnet/stores.ts'
-import type { TestnetWorld, ValidTestnet } from '../../operator/kubernetes/testnet/world.ts'
+import { TESTNET_LABEL } from '../../operator/build/names.ts'
+import { ApiError, isNotFound } from '../../operator/runtime/api-error.ts'
+import { type ApiResource, type KubeObject, resources } from '../../operator/runtime/resource.ts'
+import { applied, storedToken, worldKey } from '../../operator/testnet/observe.ts'
+import { routes } from '../../operator/testnet/stores.ts'
+import type { TestnetWorld, ValidTestnet } from '../../operator/testnet/world.ts'
 import type { Cluster } from './connect.ts'
 import { listAll } from './testnet-objects.ts'
 

@@ -1,5 +1,5 @@
 // Finds the operator's Service: from TRELLIS_OPERATOR, by its label, or where the chart installs it.
-import { resources, type Service } from '../../operator/kubernetes/runtime/resource.ts'
+import { resources, type Service } from '../../operator/runtime/resource.ts'
 import { UsageError } from '../errors.ts'
 import type { Cluster } from './connect.ts'
 import { listAll } from './testnet-objects.ts'

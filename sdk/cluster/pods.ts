@@ -1,7 +1,7 @@
 // The pods of a testnet, in the order of its groups.
-import { TESTNET_LABEL } from '../../operator/kubernetes/build/names.ts'
-import { type Pod, resources } from '../../operator/kubernetes/runtime/resource.ts'
-import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
+import { TESTNET_LABEL } from '../../operator/build/names.ts'
+import { type Pod, resources } from '../../operator/runtime/resource.ts'
+import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { Cluster } from './connect.ts'
 import { listAll } from './testnet-objects.ts'
 

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 // client-node's `PortForward` would load its generated clients, several megabytes of code.
 import { WebSocketHandler } from '@kubernetes/client-node/dist/web-socket-handler.js'
-import { objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
+import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import type { Cluster } from './connect.ts'
 
 /** The channel with the bytes of the connection; the next one carries errors. Each begins with the port's number. */

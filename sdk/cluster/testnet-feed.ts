@@ -2,8 +2,8 @@
 import type { Branch } from '../../api/branch.ts'
 import { BranchNames } from '../../chaos/branches.ts'
 import { pause } from '../../foundation/pause.ts'
-import type { StoredExperiment } from '../../operator/kubernetes/chaos/stored-experiment.ts'
-import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
+import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
+import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { clusterReport } from '../model/cluster-report.ts'
 import { type NodeRow, podRows } from '../model/node-rows.ts'
 import type { OnFeed } from '../watch/feed.ts'
@@ -162,7 +162,7 @@ export class ClusterTestnet {
   async #askPods(): Promise<void> {
     const { cluster, name, namespace, signal } = this.#options
     try {
-      const { testnets } = await import('../../operator/kubernetes/testnet/stored-testnet.ts')
+      const { testnets } = await import('../../operator/testnet/stored-testnet.ts')
       const stored = await cluster.api.get(testnets, { namespace, name }, signal)
       this.#fromPods = await nodesFromPods(cluster, stored, signal, this.#names)
       this.#heads = this.#fromPods.heads

@@ -1,8 +1,8 @@
 // Reads text from the API server: a whole answer, or line by line.
 import { StringDecoder } from 'node:string_decoder'
 import { tryParseJson } from '../../foundation/json.ts'
-import { answerText } from '../../operator/kubernetes/runtime/api.ts'
-import { apiError } from '../../operator/kubernetes/runtime/api-error.ts'
+import { answerText } from '../../operator/runtime/api.ts'
+import { apiError } from '../../operator/runtime/api-error.ts'
 import type { Cluster } from './connect.ts'
 
 const WHOLE_DEADLINE_MS = 30_000

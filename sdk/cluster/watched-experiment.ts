@@ -4,11 +4,7 @@ import { healWithinMs } from '../../api/experiment-values.ts'
 import { type ExperimentStatus, endPhases } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
 import type { SelectableNode } from '../../chaos/select.ts'
-import {
-  checkStoredExperiment,
-  type StoredExperiment,
-  testnetOf,
-} from '../../operator/kubernetes/chaos/stored-experiment.ts'
+import { checkStoredExperiment, type StoredExperiment, testnetOf } from '../../operator/chaos/stored-experiment.ts'
 import type { TimelineEntry, WatchedExperiment } from '../watch/picture.ts'
 import { progressOf, type TargetsByFault, targetsOf } from './chaos-progress.ts'
 

@@ -1,6 +1,6 @@
 // Keeps the objects of a namespace up to date with a list and a watch, which reconnects by itself.
-import { Informer } from '../../operator/kubernetes/runtime/informer.ts'
-import { type ApiResource, type KubeObject, keyOf } from '../../operator/kubernetes/runtime/resource.ts'
+import { Informer } from '../../operator/runtime/informer.ts'
+import { type ApiResource, type KubeObject, keyOf } from '../../operator/runtime/resource.ts'
 import type { Cluster } from './connect.ts'
 
 export class WatchedObjects<T extends KubeObject> {

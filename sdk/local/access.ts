@@ -1,5 +1,5 @@
 import type { Testnet } from '../../api/testnet.ts'
-import type { TestnetRecord } from '../../operator/local/record.ts'
+import type { TestnetRecord } from '../../local/record.ts'
 import { type TestnetAccess, testnetAccess } from '../model/access.ts'
 import type { NodeRow } from '../model/node-rows.ts'
 import type { WithNotes } from '../model/with-notes.ts'

@@ -4,18 +4,18 @@ import { resolve } from 'node:path'
 import { nearestOf } from '../../api/explain.ts'
 import { joinsText } from '../../api/join-time.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import { downAdvice, upAdvice } from '../../operator/local/advice.ts'
-import { LocalError } from '../../operator/local/errors.ts'
-import { tailLog } from '../../operator/local/log-file.ts'
-import { followLogs } from '../../operator/local/log-follow.ts'
-import { provision } from '../../operator/local/provision.ts'
-import { readyTimeoutMs } from '../../operator/local/ready-timeout.ts'
-import { cannotRun, pendingJoins } from '../../operator/local/record.ts'
-import { restartNode } from '../../operator/local/restart-node.ts'
-import { nodeLogFile, rootOfStateFolders, supervisorLog } from '../../operator/local/state-folder.ts'
-import { takeDown } from '../../operator/local/take-down.ts'
-import { chooseTestnet, type LocalTestnet, listTestnets } from '../../operator/local/testnets.ts'
-import { localConditions } from '../../operator/testnet/convergence.ts'
+import { downAdvice, upAdvice } from '../../local/advice.ts'
+import { LocalError } from '../../local/errors.ts'
+import { tailLog } from '../../local/log-file.ts'
+import { followLogs } from '../../local/log-follow.ts'
+import { provision } from '../../local/provision.ts'
+import { readyTimeoutMs } from '../../local/ready-timeout.ts'
+import { cannotRun, pendingJoins } from '../../local/record.ts'
+import { restartNode } from '../../local/restart-node.ts'
+import { nodeLogFile, rootOfStateFolders, supervisorLog } from '../../local/state-folder.ts'
+import { takeDown } from '../../local/take-down.ts'
+import { chooseTestnet, type LocalTestnet, listTestnets } from '../../local/testnets.ts'
+import { localConditions } from '../../testnet/convergence.ts'
 import { assertNoNamespace } from '../documents.ts'
 import { assertOwner, type Driver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
@@ -120,7 +120,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
       return `${node} is ready again${wipe ? ' and syncs from the others' : ''}`
     },
     save: async ({ name, path }, onProgress, signal) => {
-      const { saveTestnet } = await import('../../operator/local/saved/save.ts')
+      const { saveTestnet } = await import('../../local/saved/save.ts')
       const { height } = await saveTestnet(chooseTestnet(root, name), path, onProgress, signal)
       return { height }
     },

@@ -1,8 +1,8 @@
 // `trellis supervise NAME READY-TIMEOUT-MS`: the process that `up --detach` and the library start. People do not call it.
-import { reportToStarter } from '../../operator/local/detach.ts'
-import { LocalError } from '../../operator/local/errors.ts'
-import { rootOfStateFolders } from '../../operator/local/state-folder.ts'
-import { supervise } from '../../operator/local/supervise.ts'
+import { reportToStarter } from '../../local/detach.ts'
+import { LocalError } from '../../local/errors.ts'
+import { rootOfStateFolders } from '../../local/state-folder.ts'
+import { supervise } from '../../local/supervise.ts'
 import { listenForInterrupts } from '../interrupts.ts'
 
 /** Resolves with the exit code when the testnet has stopped. Never throws. */

@@ -1,11 +1,11 @@
 // Starts a testnet on this machine under a supervisor that outlives the caller.
 import { resolve } from 'node:path'
-import { superviseDetached } from '../../operator/local/detach.ts'
-import type { ProvisionedTestnet } from '../../operator/local/provision.ts'
-import type { TestnetRecord } from '../../operator/local/record.ts'
-import { discardUnused } from '../../operator/local/state-folder.ts'
-import { stopTestnet } from '../../operator/local/stop-testnet.ts'
-import { findTestnet } from '../../operator/local/testnets.ts'
+import { superviseDetached } from '../../local/detach.ts'
+import type { ProvisionedTestnet } from '../../local/provision.ts'
+import type { TestnetRecord } from '../../local/record.ts'
+import { discardUnused } from '../../local/state-folder.ts'
+import { stopTestnet } from '../../local/stop-testnet.ts'
+import { findTestnet } from '../../local/testnets.ts'
 
 /**
  * Runs the program of this process again as the supervisor (supervisor-process.ts), and returns the record once the nodes are

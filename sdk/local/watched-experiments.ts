@@ -1,6 +1,6 @@
 // The running or last experiment on a testnet of this machine.
-import { claimed } from '../../operator/local/experiment-claim.ts'
-import { readProgress } from '../../operator/local/experiment-progress.ts'
+import { claimed } from '../../local/experiment-claim.ts'
+import { readProgress } from '../../local/experiment-progress.ts'
 import { phases } from '../model/phase-labels.ts'
 import type { WatchedExperiment } from '../watch/picture.ts'
 

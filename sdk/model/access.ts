@@ -2,7 +2,7 @@
 import { accessVariables, type ChainAccess, type Endpoints, nodeVariables, toVariables } from '../../api/access.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { listed } from '../../foundation/listed.ts'
-import { chainAccess, type NodePorts, nodeEndpoints } from '../../operator/testnet/endpoints.ts'
+import { chainAccess, type NodePorts, nodeEndpoints } from '../../testnet/endpoints.ts'
 import type { NodeRow } from './node-rows.ts'
 import type { WithNotes } from './with-notes.ts'
 

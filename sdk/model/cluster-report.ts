@@ -3,7 +3,7 @@ import type { Branch } from '../../api/branch.ts'
 import { isProgressCondition, testnetConditions } from '../../api/conditions.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import { BRANCH_COLOURS, chainsOf } from '../../chaos/branches.ts'
-import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
+import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { ConditionRow, TestnetReport } from './testnet-summary.ts'
 
 /** Reasons of `Provisioned` that do not pass by themselves. */

@@ -1,9 +1,9 @@
 // Experiments as `trellis chaos list` shows them: the same fields on this machine and in a cluster. Pure.
 import { type ExperimentStatus, endPhases, experimentPhases } from '../../api/status.ts'
-import type { StoredExperiment } from '../../operator/kubernetes/chaos/stored-experiment.ts'
-import { testnetOf } from '../../operator/kubernetes/chaos/stored-experiment.ts'
-import type { ExperimentClaim } from '../../operator/local/experiment-claim.ts'
-import type { StoredProgress } from '../../operator/local/experiment-progress.ts'
+import type { ExperimentClaim } from '../../local/experiment-claim.ts'
+import type { StoredProgress } from '../../local/experiment-progress.ts'
+import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
+import { testnetOf } from '../../operator/chaos/stored-experiment.ts'
 
 export interface ExperimentRow {
   readonly name: string

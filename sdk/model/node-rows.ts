@@ -2,8 +2,8 @@
 import type { NodeStatus } from '../../api/observation.ts'
 import type { NodeView, NodeViewState } from '../../api/read-api.ts'
 import { isTwin, TWIN_NOTE } from '../../api/roles.ts'
-import type { NodeRecord, NodeState } from '../../operator/local/record.ts'
-import { reportedView } from '../../operator/testnet/reported-view.ts'
+import type { NodeRecord, NodeState } from '../../local/record.ts'
+import { reportedView } from '../../testnet/reported-view.ts'
 
 /** The fields of the operator's read API, so that programs read both alike. */
 export interface NodeRow extends Omit<NodeView, 'state'> {

@@ -1,8 +1,8 @@
 // Messages about nodes on this machine that cannot run, and how to restart them. Pure.
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import { restartAdvice } from '../../operator/local/advice.ts'
-import { cannotRun } from '../../operator/local/record.ts'
+import { restartAdvice } from '../../local/advice.ts'
+import { cannotRun } from '../../local/record.ts'
 
 const MAX_SHOWN = 5
 

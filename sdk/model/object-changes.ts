@@ -1,5 +1,5 @@
 // The changes that a plan would make to the objects of a cluster. Pure.
-import type { KubeObject } from '../../operator/kubernetes/runtime/resource.ts'
+import type { KubeObject } from '../../operator/runtime/resource.ts'
 
 type ObjectAction = 'create' | 'change' | 'keep' | 'remove'
 

@@ -1,7 +1,7 @@
 // The runs of a schedule, of repeats or of a matrix, as `trellis chaos list NAME` shows them. Pure.
 import { isDeepStrictEqual } from 'node:util'
-import { VALUES_ANNOTATION } from '../../operator/kubernetes/chaos/names.ts'
-import type { StoredExperiment } from '../../operator/kubernetes/chaos/stored-experiment.ts'
+import { VALUES_ANNOTATION } from '../../operator/chaos/names.ts'
+import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { clusterRow, type ExperimentRow } from './experiment-rows.ts'
 
 export interface HistoryRow extends ExperimentRow {

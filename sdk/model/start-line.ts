@@ -1,7 +1,7 @@
 // The progress line while a testnet starts. Pure.
 
 import { listed } from '../../foundation/listed.ts'
-import { cannotRun, type NodeState, type TestnetRecord } from '../../operator/local/record.ts'
+import { cannotRun, type NodeState, type TestnetRecord } from '../../local/record.ts'
 
 const stateTexts: Partial<Record<NodeState, string>> = {
   stopped: 'not started yet',

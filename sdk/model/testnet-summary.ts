@@ -2,10 +2,10 @@
 import type { Branch } from '../../api/branch.ts'
 import { isTwin } from '../../api/roles.ts'
 import { BranchNames, chainsOf } from '../../chaos/branches.ts'
-import type { TestnetRecord } from '../../operator/local/record.ts'
-import type { LocalState } from '../../operator/local/testnets.ts'
-import type { Observation } from '../../operator/testnet/convergence.ts'
-import { followers, statusBranches } from '../../operator/testnet/head-groups.ts'
+import type { TestnetRecord } from '../../local/record.ts'
+import type { LocalState } from '../../local/testnets.ts'
+import type { Observation } from '../../testnet/convergence.ts'
+import { followers, statusBranches } from '../../testnet/head-groups.ts'
 
 /** Without the operator, a cluster gives only the number of its nodes: `members` is then empty, and the name is `?`. */
 export interface HeadSummary extends Branch {

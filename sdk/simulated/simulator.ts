@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
-import { Simulator } from '../../operator/local/simulator.ts'
+import { Simulator } from '../../local/simulator.ts'
 import { UsageError } from '../errors.ts'
 
 /** Only a bundle can simulate. A command that runs from source is newer than the one in dist/. */

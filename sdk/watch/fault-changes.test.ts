@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { progressFile, writeFileWhole } from '../../operator/local/state-folder.ts'
+import { progressFile, writeFileWhole } from '../../local/state-folder.ts'
 import { watchFaults } from './fault-changes.ts'
 
 test('reports the start and the end of a fault', async () => {

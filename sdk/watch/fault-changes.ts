@@ -2,8 +2,8 @@
 // silent nodes, and pauses longer in large testnets.
 import { watch } from 'node:fs'
 import { basename } from 'node:path'
-import { readProgress } from '../../operator/local/experiment-progress.ts'
-import { progressFile } from '../../operator/local/state-folder.ts'
+import { readProgress } from '../../local/experiment-progress.ts'
+import { progressFile } from '../../local/state-folder.ts'
 
 /** Until the signal. Does nothing if the folder of the testnet cannot be watched. */
 export function watchFaults(folder: string, signal: AbortSignal, onChange: () => void): void {

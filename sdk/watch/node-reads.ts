@@ -1,8 +1,8 @@
 // Data that only some views need from a node: its peers and latest blocks.
 import { z } from 'zod'
 import type { PeerStatus } from '../../api/observation.ts'
-import { fetchPeers, NODE_DEADLINE_MS } from '../../operator/kubernetes/read-api/node-http.ts'
-import type { NodeAddress } from '../../operator/local/record.ts'
+import type { NodeAddress } from '../../local/record.ts'
+import { fetchPeers, NODE_DEADLINE_MS } from '../../operator/read-api/node-http.ts'
 import type { WatchedBlock } from './picture.ts'
 
 type HttpAddress = Pick<NodeAddress, 'host' | 'http'>

@@ -1,7 +1,7 @@
-// In the place of node/observe/metrics.ts: without the metrics of the process, which take real timers and large histograms.
+// In the place of runtime/observe/metrics.ts: without the metrics of the process, which take real timers and large histograms.
 import { nodeMetrics } from '../../api/metrics/node.ts'
 import { registerMetrics } from '../../foundation/metrics-registry.ts'
-import type { Metrics } from '../../node/observe/metrics.ts'
+import type { Metrics } from '../../runtime/observe/metrics.ts'
 
 export const createMetrics = (labels: Readonly<Record<string, string>> = {}): Metrics =>
   registerMetrics(nodeMetrics, { labels })

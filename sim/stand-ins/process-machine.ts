@@ -1,5 +1,5 @@
-// In the place of node/machine/process-machine.ts: a machine that can make every fault.
-import type { Machine } from '../../node/machine/machine.ts'
+// In the place of runtime/host/process-machine.ts: a machine that can make every fault.
+import type { Machine } from '../../runtime/host/machine.ts'
 import { machineCounters, setMachineFaults } from '../machine.ts'
 
 export const processMachine = (): Machine => ({

@@ -1,7 +1,7 @@
-// In the place of node/http/public.ts: the same server, but the status has a port of its own, without HTTP. The runner asks each
+// In the place of runtime/http/public.ts: the same server, but the status has a port of its own, without HTTP. The runner asks each
 // node for it up to four times a second.
 import type { RunningServer } from '../../foundation/http-listener.ts'
-import { type PublicOptions, startPublicServer as start } from '../../node/http/public.ts'
+import { type PublicOptions, startPublicServer as start } from '../../runtime/http/public.ts'
 import { openPort } from '../sockets.ts'
 import { showToWitness } from '../witness.ts'
 import { statusPortOf } from './http-listener.ts'

@@ -2,9 +2,9 @@
 // judgement for the node's own streams, which need no rights, and for the rules of the kernel.
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { LinkRows } from '../../node/faults/link-rows.ts'
-import { linkTransport } from '../../node/faults/transport.ts'
-import { Wire } from '../../node/tls/wire.ts'
+import { LinkRows } from '../../runtime/links/link-rows.ts'
+import { linkTransport } from '../../runtime/links/transport.ts'
+import { Wire } from '../../runtime/wire/wire.ts'
 import { setStage, skipped } from './stage.ts'
 import { rowTo } from './traffic.ts'
 

@@ -6,13 +6,13 @@ import type { ExperimentFault } from '../../api/experiment-values.ts'
 import type { LinkRow } from '../../api/link.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
 import type { FaultWindow } from '../../api/run.ts'
+import { AgentClient } from '../../chaos/injector/agent-client.ts'
+import { agentLinks } from '../../chaos/injector/agent-links.ts'
 import { compile, lengthOf } from '../../chaos/matrix.ts'
 import { type LeaseTiming, runFault } from '../../chaos/runner/fault.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import { Processes } from '../../chaos/runner/processes.ts'
 import type { FaultStore } from '../../chaos/runner/target.ts'
-import { AgentClient } from '../../operator/agents/agent-client.ts'
-import { agentLinks } from '../../operator/agents/agent-links.ts'
 
 export interface RunnerOrders {
   readonly run: string

@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { LEASE_MS } from '../../chaos/runner/fault.ts'
 import { cacheFolder } from '../../foundation/cache-folder.ts'
-import { type Pod, resource, resources } from '../../operator/kubernetes/runtime/resource.ts'
+import { type Pod, resource, resources } from '../../operator/runtime/resource.ts'
 import { down, up } from '../cluster/cluster.ts'
 import type { ClusterPlan } from '../cluster/cluster-plan.ts'
 import type { Experiments } from '../cluster/experiments.ts'

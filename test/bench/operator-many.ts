@@ -1,5 +1,5 @@
 // Many testnets of three nodes under one operator: how soon the status of one of them follows a change.
-import { testnets } from '../../operator/kubernetes/testnet/stored-testnet.ts'
+import { testnets } from '../../operator/testnet/stored-testnet.ts'
 import { until } from '../cluster/until.ts'
 import { smallSpec, TestnetHandle } from '../support/testnet-handle.ts'
 import { BLOCK_INTERVAL_MS, type MeasuredOperator, steadyState, withOperator } from './measured-operator.ts'

@@ -1,7 +1,7 @@
 // Rules of the kernel in the pods of one testnet, seen by their effects: when each pod is cut off a peer, and how many packets
 // of its peers are delivered there in spite of them.
 import { $ } from 'zx'
-import type { Pod } from '../../operator/kubernetes/runtime/resource.ts'
+import type { Pod } from '../../operator/runtime/resource.ts'
 import type { ClusterPlan } from '../cluster/cluster-plan.ts'
 import { insidePod } from '../cluster/pod-network.ts'
 import { type CutWatch, takeInSilence, watchCut } from './cut-watch.ts'

@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type StackName, stacks as stackNames } from '../../api/stacks.ts'
 import { firstStable, type SampleRound } from '../../chaos/convergence.ts'
-import { chainView } from '../../operator/testnet/head-groups.ts'
+import { chainView } from '../../testnet/head-groups.ts'
 import { scrape } from '../support/metrics.ts'
 import { describeStatuses, Network, until, untilAgreed } from '../support/network.ts'
 import { type HeardEvent, NodeEvents } from '../support/node-events.ts'

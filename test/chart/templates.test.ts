@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { $ } from 'zx'
-import { operatorConfigSchema } from '../../operator/kubernetes/config.ts'
+import { operatorConfigSchema } from '../../operator/config.ts'
 import { helmLines, testTool } from '../support/test-tools.ts'
 import { chart, objectsOf, readText, render, templateOptions, valueSets, valuesFile } from './chart.ts'
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { parseResources } from '../../api/kinds.ts'
-import { operatorConfigSchema } from '../../operator/kubernetes/config.ts'
+import { operatorConfigSchema } from '../../operator/config.ts'
 import { chartValuesSchema } from '../../tools/generate/chart-values.ts'
 import { readText } from './chart.ts'
 

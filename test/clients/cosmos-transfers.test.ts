@@ -2,7 +2,7 @@
 // @module-tag full
 // @module-tag judging
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import type { BlockView } from '../../node/http/view.ts'
+import type { BlockView } from '../../runtime/http/view.ts'
 import { commandLine } from '../local/command-line.ts'
 import { until } from '../support/network.ts'
 import {

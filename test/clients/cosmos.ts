@@ -9,7 +9,7 @@ import type { NodeStatus } from '../../api/observation.ts'
 import type { FindingId, Verdict } from '../../api/verdict.ts'
 import { cosmos } from '../../clients/presets/cosmos.ts'
 import { goProgram } from '../../foundation/go-tool.ts'
-import { readRecord } from '../../operator/local/record.ts'
+import { readRecord } from '../../local/record.ts'
 import type { CommandLine } from '../local/command-line.ts'
 import { skipped } from './testnet.ts'
 

@@ -5,15 +5,10 @@ import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'v
 import { z } from 'zod'
 import { type ExecutionConfig, executionConfigSchema } from '../../api/execution-config.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import {
-  EthereumRpc,
-  ethereumBlock,
-  ethereumHash,
-  ethereumNumber,
-} from '../../clients/companion/execution/ethereum-rpc.ts'
-import { PatientRpc } from '../../clients/companion/execution/patient-rpc.ts'
-import { findByArgument, signalProcess } from '../../operator/local/process-identity.ts'
-import { nodeConfigFile, nodeLogFile, readJson, testnetFolder } from '../../operator/local/state-folder.ts'
+import { EthereumRpc, ethereumBlock, ethereumHash, ethereumNumber } from '../../clients/execution/ethereum-rpc.ts'
+import { PatientRpc } from '../../clients/execution/patient-rpc.ts'
+import { findByArgument, signalProcess } from '../../local/process-identity.ts'
+import { nodeConfigFile, nodeLogFile, readJson, testnetFolder } from '../../local/state-folder.ts'
 import { until } from '../cluster/until.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { sendEthereumTransaction } from './geth.ts'

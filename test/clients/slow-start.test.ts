@@ -3,7 +3,7 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { ClientSettings } from '../../api/protocols.ts'
-import { readRecord } from '../../operator/local/record.ts'
+import { readRecord } from '../../local/record.ts'
 import { commandLine, experimentYaml } from '../local/command-line.ts'
 import { clientYaml, settingsOf } from './testnet.ts'
 

@@ -3,7 +3,7 @@
 import { chmodSync } from 'node:fs'
 import { join } from 'node:path'
 import { test as base, describe, expect } from 'vitest'
-import { readRecord } from '../../operator/local/record.ts'
+import { readRecord } from '../../local/record.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { clientYaml, hasClient, processesOf } from './testnet.ts'
 

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import type { NodeStatus } from '../../api/observation.ts'
 import { builtProgram } from '../../foundation/cache-folder.ts'
-import { readRecord } from '../../operator/local/record.ts'
+import { readRecord } from '../../local/record.ts'
 import { commandLine } from '../local/command-line.ts'
 import { clientYaml, hasClient, NEWEST_COMETBFT, skipped } from './testnet.ts'
 

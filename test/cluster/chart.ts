@@ -3,7 +3,7 @@
 import { delimiter, dirname, join } from 'node:path'
 import { $ } from 'zx'
 import { exclusively } from '../../foundation/exclusively.ts'
-import { type Pod, resource, resources, type StatefulSet } from '../../operator/kubernetes/runtime/resource.ts'
+import { type Pod, resource, resources, type StatefulSet } from '../../operator/runtime/resource.ts'
 import { get, list, remove } from './cluster-api.ts'
 import { crash } from './pod-processes.ts'
 import { given } from './under-test.ts'

@@ -1,15 +1,15 @@
 // The cluster's API as the cases read and change it: plain objects, one connection kept.
 import { setTimeout as delay } from 'node:timers/promises'
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
-import { Api } from '../../operator/kubernetes/runtime/api.ts'
-import { ApiError, isNotFound } from '../../operator/kubernetes/runtime/api-error.ts'
+import { Api } from '../../operator/runtime/api.ts'
+import { ApiError, isNotFound } from '../../operator/runtime/api-error.ts'
 import {
   type ApiResource,
   collectionPath,
   type KubeObject,
   type ObjectName,
   objectPath,
-} from '../../operator/kubernetes/runtime/resource.ts'
+} from '../../operator/runtime/resource.ts'
 import { given } from './under-test.ts'
 
 /** Of a list that the server is not ready to give. */

@@ -1,7 +1,7 @@
 // What a failed wait shows: the Testnets of a namespace, their pods, what was said about them, and the operator's log.
 import { $ } from 'zx'
-import { resource, resources } from '../../operator/kubernetes/runtime/resource.ts'
-import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
+import { resource, resources } from '../../operator/runtime/resource.ts'
+import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { release } from './chart.ts'
 import { list } from './cluster-api.ts'
 import { given } from './under-test.ts'

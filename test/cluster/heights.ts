@@ -1,6 +1,6 @@
 // Watches the heights of a testnet's nodes while a case does something to it.
 import { setTimeout as delay } from 'node:timers/promises'
-import { isReady } from '../../operator/kubernetes/testnet/pods.ts'
+import { isReady } from '../../operator/testnet/pods.ts'
 import type { RunningTestnet } from './testnets.ts'
 import { until } from './until.ts'
 

@@ -1,7 +1,7 @@
 // The rules of the kernel in pods that have a net agent.
 import { $ } from 'zx'
-import { AGENT_CONTAINER } from '../../operator/kubernetes/build/net-agent.ts'
-import { resources } from '../../operator/kubernetes/runtime/resource.ts'
+import { AGENT_CONTAINER } from '../../operator/build/net-agent.ts'
+import { resources } from '../../operator/runtime/resource.ts'
 import { remove } from './cluster-api.ts'
 import type { RunningTestnet } from './testnets.ts'
 import { given } from './under-test.ts'

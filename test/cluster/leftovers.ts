@@ -1,7 +1,7 @@
 // What a testnet left behind: every object, of every kind that the server knows, that carries its label.
-import { TESTNET_LABEL } from '../../operator/kubernetes/build/names.ts'
-import { isNotFound } from '../../operator/kubernetes/runtime/api-error.ts'
-import { type ApiResource, type KubeObject, resource } from '../../operator/kubernetes/runtime/resource.ts'
+import { TESTNET_LABEL } from '../../operator/build/names.ts'
+import { isNotFound } from '../../operator/runtime/api-error.ts'
+import { type ApiResource, type KubeObject, resource } from '../../operator/runtime/resource.ts'
 import { ask, list } from './cluster-api.ts'
 import { until } from './until.ts'
 

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { $, fs, tmpdir } from 'zx'
-import type { Pod } from '../../operator/kubernetes/runtime/resource.ts'
+import type { Pod } from '../../operator/runtime/resource.ts'
 import type { SimulatedCluster } from '../support/simulated-cluster.ts'
 
 /** Resolves when the command has ended. It must be one of Node. */

@@ -3,8 +3,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { isAlive } from '../../operator/local/process-identity.ts'
-import { readRecord, type TestnetRecord } from '../../operator/local/record.ts'
+import { isAlive } from '../../local/process-identity.ts'
+import { readRecord, type TestnetRecord } from '../../local/record.ts'
 import { type CommandLine, commandLine, experimentYaml, testnetYaml } from './command-line.ts'
 import { eventually } from './testnet-folder.ts'
 

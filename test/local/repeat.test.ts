@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { testnetSchema } from '../../api/testnet.ts'
-import { type TestnetRecord, writeRecord } from '../../operator/local/record.ts'
+import { type TestnetRecord, writeRecord } from '../../local/record.ts'
 import { type CommandLine, commandLine } from './command-line.ts'
 import { eventually, makeTestnet } from './testnet-folder.ts'
 

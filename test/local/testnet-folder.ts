@@ -2,16 +2,10 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { planAddresses } from '../../operator/local/addresses.ts'
-import type { TestnetRecord } from '../../operator/local/record.ts'
-import { writeRecord } from '../../operator/local/record.ts'
-import {
-  claimFolder,
-  nodeConfigFile,
-  nodeDataFolder,
-  nodeFolder,
-  testnetFolder,
-} from '../../operator/local/state-folder.ts'
+import { planAddresses } from '../../local/addresses.ts'
+import type { TestnetRecord } from '../../local/record.ts'
+import { writeRecord } from '../../local/record.ts'
+import { claimFolder, nodeConfigFile, nodeDataFolder, nodeFolder, testnetFolder } from '../../local/state-folder.ts'
 import { until } from '../cluster/until.ts'
 
 export const standIn = resolve(import.meta.dirname, '../fixtures/stand-in-node.ts')

@@ -2,9 +2,9 @@
 // controller-manager, simulated kubelets.
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
-import { ADMIN_TOKEN, TESTNET_FILE } from '../../operator/kubernetes/build/configuration.ts'
-import { type ApiResource, type KubeObject, objectPath, resources } from '../../operator/kubernetes/runtime/resource.ts'
-import { testnets } from '../../operator/kubernetes/testnet/stored-testnet.ts'
+import { ADMIN_TOKEN, TESTNET_FILE } from '../../operator/build/configuration.ts'
+import { type ApiResource, type KubeObject, objectPath, resources } from '../../operator/runtime/resource.ts'
+import { testnets } from '../../operator/testnet/stored-testnet.ts'
 import { never } from '../support/api-server.ts'
 import type { Fault } from '../support/fault-proxy.ts'
 import { serveNamespace, startOperatorForTest, startProxyForTest } from '../support/served-namespace.ts'

@@ -1,6 +1,6 @@
 // The conditions of a testnet say within 30 s why it cannot start, and it recovers when the cause is fixed.
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
-import { type KubeObject, resource, resources } from '../../operator/kubernetes/runtime/resource.ts'
+import { type KubeObject, resource, resources } from '../../operator/runtime/resource.ts'
 import { until } from '../cluster/until.ts'
 import { never } from '../support/api-server.ts'
 import { serveNamespace } from '../support/served-namespace.ts'

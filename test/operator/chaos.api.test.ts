@@ -1,8 +1,8 @@
 // The life of an experiment under the operator: a real API server and controller-manager, simulated kubelets, and runners
 // that the test plays.
 import { afterAll, beforeAll, describe, expect, inject, test, vi } from 'vitest'
-import { OWN_IMAGE_ANNOTATION } from '../../operator/kubernetes/build/names.ts'
-import { type KubeObject, resource, resources } from '../../operator/kubernetes/runtime/resource.ts'
+import { OWN_IMAGE_ANNOTATION } from '../../operator/build/names.ts'
+import { type KubeObject, resource, resources } from '../../operator/runtime/resource.ts'
 import { never } from '../support/api-server.ts'
 import { scrape } from '../support/metrics.ts'
 import { type ServedNamespace, serveNamespace, startOperatorForTest } from '../support/served-namespace.ts'

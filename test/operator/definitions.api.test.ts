@@ -1,6 +1,6 @@
 // Objects that this operator does not understand, definitions that come and go, and deletion in every order.
 import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from 'vitest'
-import { type KubeObject, resource, resources } from '../../operator/kubernetes/runtime/resource.ts'
+import { type KubeObject, resource, resources } from '../../operator/runtime/resource.ts'
 import { installDefinitions } from '../cluster/definitions.ts'
 import { until } from '../cluster/until.ts'
 import { never } from '../support/api-server.ts'

@@ -1,6 +1,6 @@
 // The informer against a real API server, through a proxy that does to it what networks do.
 import { afterEach, beforeEach, describe, expect, inject, test } from 'vitest'
-import { informerBackoff } from '../../operator/kubernetes/runtime/backoff.ts'
+import { informerBackoff } from '../../operator/runtime/backoff.ts'
 import {
   DEAF_AFTER_MS,
   Informer,
@@ -9,8 +9,8 @@ import {
   type StoreChange,
   WATCH_GRACE_MS,
   WATCH_SECONDS,
-} from '../../operator/kubernetes/runtime/informer.ts'
-import { type ConfigMap, resources } from '../../operator/kubernetes/runtime/resource.ts'
+} from '../../operator/runtime/informer.ts'
+import { type ConfigMap, resources } from '../../operator/runtime/resource.ts'
 import { apiTier } from '../cluster/api-tier.ts'
 import { until } from '../cluster/until.ts'
 import { openTestNamespace, type TestNamespace } from '../support/api-server.ts'

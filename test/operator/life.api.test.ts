@@ -1,6 +1,6 @@
 // The life of a testnet under the operator: a real API server and controller-manager, simulated kubelets and nodes.
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
-import { resources } from '../../operator/kubernetes/runtime/resource.ts'
+import { resources } from '../../operator/runtime/resource.ts'
 import { never } from '../support/api-server.ts'
 import { serveNamespace, startOperatorForTest } from '../support/served-namespace.ts'
 import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'

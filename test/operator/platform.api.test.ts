@@ -1,7 +1,7 @@
 // What a real API server makes of `expose` and `pod`, and how its refusals reach the status.
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
-import { resources } from '../../operator/kubernetes/runtime/resource.ts'
+import { resources } from '../../operator/runtime/resource.ts'
 import { never } from '../support/api-server.ts'
 import { definitions, httpRouteDefinition } from '../support/gateway-api.ts'
 import { serveNamespace } from '../support/served-namespace.ts'

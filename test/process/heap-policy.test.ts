@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { nextWorkload } from '../../node/heap-policy.ts'
-import { nodeFlags } from '../../operator/local/program.ts'
+import { nodeFlags } from '../../testnet/program.ts'
 
 const times = (count: number, workMs: number): number[] => Array(count).fill(workMs)
 

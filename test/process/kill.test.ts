@@ -6,7 +6,7 @@ import { afterEach, expect, it } from 'vitest'
 import type { NodeEvent } from '../../api/observation.ts'
 import { collectEvents } from '../../chaos/runner/event-collector.ts'
 import { seededRng } from '../../foundation/random.ts'
-import { canarySigner } from '../../operator/testnet/canary.ts'
+import { canarySigner } from '../../testnet/canary.ts'
 import { agree, describeStatuses, Network, until, untilAgreed } from '../support/network.ts'
 
 const testnet = `

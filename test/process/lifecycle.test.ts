@@ -12,9 +12,9 @@ import { MACHINE_FOLDER } from '../../api/machine-faults.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { NodeClient } from '../../chaos/runner/node-client.ts'
 import { buildNativeHelper, NATIVE_PROGRAM } from '../../foundation/native-build.ts'
-import { nodeLifecycle } from '../../operator/kubernetes/runner/node-lifecycle.ts'
-import { expand } from '../../operator/testnet/expand.ts'
-import { nodeConfigs } from '../../operator/testnet/node-config.ts'
+import { nodeLifecycle } from '../../operator/runner/node-lifecycle.ts'
+import { expand } from '../../testnet/expand.ts'
+import { nodeConfigs } from '../../testnet/node-config.ts'
 import { until } from '../cluster/until.ts'
 
 const host = `127.91.${(process.pid >> 8) & 255}.${process.pid & 255 || 1}`

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { NodeClient } from '../../chaos/runner/node-client.ts'
-import type { TestnetRecord } from '../../operator/local/record.ts'
+import type { TestnetRecord } from '../../local/record.ts'
 
 export class LocalNodes {
   readonly #file: string

@@ -4,7 +4,7 @@ import { connect } from 'node:net'
 import { afterEach, expect, test } from 'vitest'
 import type { PeerStatus } from '../../api/observation.ts'
 import { readPeers } from '../../api/read-node.ts'
-import { isShared } from '../../node/peers/host.ts'
+import { isShared } from '../../foundation/address-host.ts'
 import { Network, untilAgreed } from '../support/network.ts'
 
 const testnet = (stack: string) => `

@@ -6,8 +6,8 @@ import { text } from 'node:stream/consumers'
 import fc from 'fast-check'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { buildNativeHelper } from '../../foundation/native-build.ts'
-import { applyFileLoss } from '../../node/machine/lose-data.ts'
-import { NativeHelper } from '../../node/machine/native.ts'
+import { applyFileLoss } from '../../runtime/host/lose-data.ts'
+import { NativeHelper } from '../../runtime/host/native.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 
 const helper = buildNativeHelper()
@@ -186,7 +186,7 @@ test('damage passes over what the user of the node may not change', () => {
   const script = `const { applyFileLoss } = await import(process.argv[1])
     if (process.getuid() === 0) process.setuid(65534)
     console.log(applyFileLoss(process.argv[2], { kind: 'damage', file: '*.log', how: 'flip', at: 0 }, 0).files.join())`
-  const source = join(import.meta.dirname, '../../node/machine/lose-data.ts')
+  const source = join(import.meta.dirname, '../../runtime/host/lose-data.ts')
   const output = execFileSync(process.execPath, ['--input-type=module', '-e', script, source, folder])
   chmodSync(join(folder, 'lost+found'), 0o700)
   expect(String(output)).toBe('b.log\n')

@@ -2,7 +2,7 @@
 import { afterEach, expect, test } from 'vitest'
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStore } from '../../chaos/runner/target.ts'
-import { CoveringLinks, type NodeHosts } from '../../operator/kubernetes/runner/covering-links.ts'
+import { CoveringLinks, type NodeHosts } from '../../operator/runner/covering-links.ts'
 import { until } from '../cluster/until.ts'
 
 const closed: AbortController[] = []

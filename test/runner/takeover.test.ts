@@ -8,7 +8,7 @@ import { checkpointSchema, type RunCheckpoint } from '../../chaos/runner/checkpo
 import { LEASE_MS, RENEW_MS } from '../../chaos/runner/fault.ts'
 import { runExperiment } from '../../chaos/runner/run.ts'
 import type { ChaosTarget } from '../../chaos/runner/target.ts'
-import { runCommand } from '../../operator/local/run-command.ts'
+import { runCommand } from '../../local/run-command.ts'
 import { ToyNetwork } from './toy-network.ts'
 
 const stops: (() => unknown)[] = []

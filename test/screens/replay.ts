@@ -5,10 +5,10 @@ import type { NodeStatus } from '../../api/observation.ts'
 import { parseRunRecord } from '../../api/run.ts'
 import { BranchNames } from '../../chaos/branches.ts'
 import { type Observations, observe, type RunRound } from '../../chaos/verdict/observations.ts'
-import type { TestnetRecord } from '../../operator/local/record.ts'
-import { localConditions, type Observation } from '../../operator/testnet/convergence.ts'
+import type { TestnetRecord } from '../../local/record.ts'
 import { summarize } from '../../sdk/model/testnet-summary.ts'
 import type { TestnetPicture } from '../../sdk/watch/picture.ts'
+import { localConditions, type Observation } from '../../testnet/convergence.ts'
 import { node } from '../fixtures/watched-testnet.ts'
 
 /** `file`: relative to this folder. */

@@ -3,9 +3,9 @@
 import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
-import { Api } from '../../operator/kubernetes/runtime/api.ts'
-import { type ConfigMap, resources } from '../../operator/kubernetes/runtime/resource.ts'
-import { Writer } from '../../operator/kubernetes/runtime/writer.ts'
+import { Api } from '../../operator/runtime/api.ts'
+import { type ConfigMap, resources } from '../../operator/runtime/resource.ts'
+import { Writer } from '../../operator/runtime/writer.ts'
 import type { ApiAddress } from '../cluster/api-tier.ts'
 import { FaultProxy } from './fault-proxy.ts'
 

@@ -1,8 +1,8 @@
 // The objects of a testnet without what differs between runs: equal end states give equal text.
 
-import { ADMIN_TOKEN, AGENT_KEY } from '../../operator/kubernetes/build/configuration.ts'
-import { INTENT_ANNOTATION } from '../../operator/kubernetes/runtime/drift.ts'
-import { type KubeObject, resources, type Secret } from '../../operator/kubernetes/runtime/resource.ts'
+import { ADMIN_TOKEN, AGENT_KEY } from '../../operator/build/configuration.ts'
+import { INTENT_ANNOTATION } from '../../operator/runtime/drift.ts'
+import { type KubeObject, resources, type Secret } from '../../operator/runtime/resource.ts'
 import type { TestnetHandle } from './testnet-handle.ts'
 
 type Plain = Record<string, unknown>

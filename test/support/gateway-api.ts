@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parse } from 'yaml'
 import { $ } from 'zx'
-import { type KubeObject, resource } from '../../operator/kubernetes/runtime/resource.ts'
+import { type KubeObject, resource } from '../../operator/runtime/resource.ts'
 
 const MODULE = 'sigs.k8s.io/gateway-api@v1.4.0'
 

@@ -19,8 +19,8 @@ import {
 } from '../../node/chain/index.ts'
 import { Snapshots, saveCertificates } from '../../node/store/restore.ts'
 import { Store } from '../../node/store/store.ts'
-import { expand } from '../../operator/testnet/expand.ts'
-import type { ExpandedTestnet } from '../../operator/testnet/spec.ts'
+import { expand } from '../../testnet/expand.ts'
+import type { ExpandedTestnet } from '../../testnet/spec.ts'
 import { castVotes, makeBlock, signTransaction, type TestKey } from '../fixtures/node/chain.ts'
 
 export interface PreparedOptions {

@@ -1,6 +1,6 @@
 // A namespace of a simulated cluster with an operator that serves it, for one test. Everything stops when the test ends.
 import { onTestFinished } from 'vitest'
-import type { OperatorConfig } from '../../operator/kubernetes/config.ts'
+import type { OperatorConfig } from '../../operator/config.ts'
 import { FaultProxy } from './fault-proxy.ts'
 import type { SimulatedCluster } from './simulated-cluster.ts'
 import { startTestOperator, type TestOperator, testConfig } from './test-operator.ts'

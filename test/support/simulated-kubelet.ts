@@ -3,10 +3,10 @@
 import { randomInt } from 'node:crypto'
 import { createServer, type Server } from 'node:http'
 import type { NodeStatus } from '../../api/observation.ts'
-import type { Api } from '../../operator/kubernetes/runtime/api.ts'
-import { isConflict, isNotFound } from '../../operator/kubernetes/runtime/api-error.ts'
-import { Informer } from '../../operator/kubernetes/runtime/informer.ts'
-import { keyOf, objectPath, type Pod, resources } from '../../operator/kubernetes/runtime/resource.ts'
+import type { Api } from '../../operator/runtime/api.ts'
+import { isConflict, isNotFound } from '../../operator/runtime/api-error.ts'
+import { Informer } from '../../operator/runtime/informer.ts'
+import { keyOf, objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
 import { type ForkOf, SimulatedChain } from './simulated-chain.ts'
 
 const HTTP_PORT = 8080

@@ -1,10 +1,10 @@
 // Runner pods of experiments on a simulated cluster. They do nothing until a test reports a status or ends them.
 
 import type { ExperimentStatus } from '../../api/status.ts'
-import { EXPERIMENT_LABEL } from '../../operator/kubernetes/chaos/names.ts'
-import { experiments, type StoredExperiment } from '../../operator/kubernetes/chaos/stored-experiment.ts'
-import { type Job, objectPath, type Pod, resources } from '../../operator/kubernetes/runtime/resource.ts'
-import { Writer } from '../../operator/kubernetes/runtime/writer.ts'
+import { EXPERIMENT_LABEL } from '../../operator/chaos/names.ts'
+import { experiments, type StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
+import { type Job, objectPath, type Pod, resources } from '../../operator/runtime/resource.ts'
+import { Writer } from '../../operator/runtime/writer.ts'
 import { until } from '../cluster/until.ts'
 import { alwaysLeader, never } from './api-server.ts'
 import type { SimulatedCluster } from './simulated-cluster.ts'

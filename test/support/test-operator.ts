@@ -4,9 +4,9 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
-import { Log } from '../../node/observe/log.ts'
-import { type OperatorConfig, operatorConfigSchema } from '../../operator/kubernetes/config.ts'
-import { type OperatorOptions, type RunningOperator, startOperator } from '../../operator/kubernetes/operator.ts'
+import { type OperatorConfig, operatorConfigSchema } from '../../operator/config.ts'
+import { type OperatorOptions, type RunningOperator, startOperator } from '../../operator/operator.ts'
+import { Log } from '../../runtime/observe/log.ts'
 
 /** For operators that tests kill: the next one waits for the end of the lease. */
 export const quickElection = { leaseMs: 5_000, renewMs: 3_500, retryMs: 200 }

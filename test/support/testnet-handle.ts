@@ -8,10 +8,10 @@ import {
   type Pod,
   resources,
   type StatefulSet,
-} from '../../operator/kubernetes/runtime/resource.ts'
-import { testnets } from '../../operator/kubernetes/testnet/stored-testnet.ts'
-import { labelled } from '../../operator/kubernetes/testnet/stores.ts'
-import type { StoredTestnet } from '../../operator/kubernetes/testnet/world.ts'
+} from '../../operator/runtime/resource.ts'
+import { testnets } from '../../operator/testnet/stored-testnet.ts'
+import { labelled } from '../../operator/testnet/stores.ts'
+import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { until } from '../cluster/until.ts'
 import { never } from './api-server.ts'
 import type { SimulatedCluster } from './simulated-cluster.ts'

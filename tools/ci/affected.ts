@@ -38,10 +38,7 @@ const onRequest: readonly (readonly [part: RegExp, words: RegExp])[] = [
   [/^(tui\/|sdk\/watch\/)/, /(\[|run\()'open'|--open|servePage|['` ]watch['`; ]/],
   [/^sim\//, /--simulated|'replay'|Simulator/],
   [/^clients\/companion\//, /\b(protocol|execution): [a-z$'"]|chainFieldOf|exampled|examples\/clients|'clients\//],
-  [
-    /^(operator\/kubernetes\/|sdk\/cluster\/|cli\/(install\/|.*cluster\.ts)|charts\/)/,
-    /kube|--context|'(un)?install'/i,
-  ],
+  [/^(operator\/|sdk\/cluster\/|cli\/(install\/|.*cluster\.ts)|charts\/)/, /kube|--context|'(un)?install'/i],
 ]
 
 interface Dependency {

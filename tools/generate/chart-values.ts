@@ -2,7 +2,7 @@
 // configuration use its schema.
 import { z } from 'zod'
 import { API_VERSION } from '../../api/metadata.ts'
-import { operatorConfigSchema } from '../../operator/kubernetes/config.ts'
+import { operatorConfigSchema } from '../../operator/config.ts'
 
 const config = operatorConfigSchema.shape
 const nodes = config.nodes.shape

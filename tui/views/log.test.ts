@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { plain } from '../../foundation/theme.ts'
-import { Log } from '../../node/observe/log.ts'
+import { Log } from '../../runtime/observe/log.ts'
 import { update } from '../../sdk/watch/state.ts'
 import { NOW, names, picture, watching } from '../../test/fixtures/watched-testnet.ts'
 import { press } from '../model/press.ts'

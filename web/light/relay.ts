@@ -26,7 +26,7 @@ function inTime<T>(answer: Promise<T>, timeoutMs: number): Promise<T> {
   })
 }
 
-/** Reads the answer of node/http/sync-requests.ts. @throws RequestFailed */
+/** Reads the answer of node/syncer/http-requests.ts. @throws RequestFailed */
 function framesOf(text: string, { maxFrames, maxFrameBytes }: MethodLimits): Uint8Array[] {
   try {
     const { frames } = JSON.parse(text) as { frames: string[] }

@@ -4,7 +4,7 @@ import type { NodeResponse } from '../../sdk/driver.ts'
 
 const hex = z.string().check(z.maxLength(256))
 const count = z.number()
-/** What is shown of the answers in node/http/view.ts. */
+/** What is shown of the answers in runtime/http/view.ts. */
 const itemSchema = z.union([
   z.object({
     kind: z.literal('block'),

@@ -6,7 +6,7 @@ import { createServer, type Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { setFlagsFromString } from 'node:v8'
 import { workLimitMs } from '../../../foundation/time-lapse.ts'
-import type { NodeProcess } from '../../../node/node-process.ts'
+import type { NodeProcess } from '../../../runtime/node-process.ts'
 import { StandIn } from './stand-in.ts'
 
 const HEADER_BYTES = 12

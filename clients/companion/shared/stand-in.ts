@@ -3,8 +3,8 @@ import { closeSync, openSync, readFileSync, writeSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { constants } from 'node:os'
 import { NODE_PID_VARIABLE } from '../../../api/companion-config.ts'
-import { type AskHelper, helperAt } from '../../../node/machine/native.ts'
-import type { ChildOptions, NodeChild, NodeProcess } from '../../../node/node-process.ts'
+import { type AskHelper, helperAt } from '../../../runtime/host/native.ts'
+import type { ChildOptions, NodeChild, NodeProcess } from '../../../runtime/node-process.ts'
 import { RemoteChild, signalName } from './child.ts'
 
 /** As MAX_REQUEST in native/stand-in.c. */

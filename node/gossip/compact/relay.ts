@@ -1,9 +1,9 @@
 // Compact relay: sends a large block to a peer as its header and short ids, and restores it there. It works below the routing of
 // a stack, which sees whole blocks only. Source: BIP 152, in its high-bandwidth mode; ADR 30 has the differences.
 import { MIN_COMPACT_BLOCK_BYTES } from '../../../api/stacks.ts'
+import { RateLimiter } from '../../../foundation/rate-limiter.ts'
 import { DecodeError, decodeBody, type SignedTransaction } from '../../chain/index.ts'
 import { encodeBlockForImport } from '../../chain/ssz.ts'
-import { RateLimiter } from '../../peers/rate.ts'
 import type { PeerId } from '../../port/stack.ts'
 import type { MessageId } from '../flood.ts'
 import { type CompactBlock, decodeRelayMessage, encodeRelayMessage, type RelayMessage } from './messages.ts'

@@ -1,9 +1,10 @@
 // Listens and dials: opens raw connections, secures them with TLS and identifies the peer by the handshake.
+
+import { announcedAddress } from '../../../runtime/wire/addresses.ts'
+import { type RawConnection, Wire } from '../../../runtime/wire/wire.ts'
 import type { PeerAddress, PeerId } from '../../port/stack.ts'
 import { type Credentials, newCredentials } from '../../tls/certificate.ts'
 import { HANDSHAKE_TIMEOUT_MS, HandshakeError, Handshakes } from '../../tls/handshake.ts'
-import { type RawConnection, Wire } from '../../tls/wire.ts'
-import { announcedAddress } from '../addresses.ts'
 import type { StackOptions } from '../options.ts'
 import { Channel, type ChannelOptions } from './channel.ts'
 import { greet, type Introduction, introduce } from './handshake.ts'

@@ -1,6 +1,7 @@
 // Gossips blocks, transactions, addresses, and votes that are not broadcast: runs node/gossip/infection.ts over the network.
 // The node offers an item to others once it has found the item and everything it depends on valid.
 import type { Rng } from '../../../foundation/random.ts'
+import { RateLimiter } from '../../../foundation/rate-limiter.ts'
 import { blockHash, decodeBlock, type Hash } from '../../chain/index.ts'
 import {
   type InfectionEffect,
@@ -10,7 +11,6 @@ import {
   type ItemId,
 } from '../../gossip/infection.ts'
 import type { Lane } from '../../gossip/outbox.ts'
-import { RateLimiter } from '../../peers/rate.ts'
 import type { PeerId, StackEvents, StackView, Topic, ValidationResult } from '../../port/stack.ts'
 import { MAX_RATED_PEERS } from '../limits.ts'
 import { PendingVerdicts } from '../pending.ts'

@@ -1,10 +1,11 @@
 // The connected peers. A node that dials us is dialled back, and is a peer once each side has its own connection.
+
+import { isShared } from '../../../foundation/address-host.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
+import { hostComponent } from '../../../runtime/wire/addresses.ts'
 import { backoffMs } from '../../peers/backoff.ts'
-import { isShared } from '../../peers/host.ts'
 import { gone, isSymmetryOverdue, opened, type Symmetry } from '../../peers/symmetry.ts'
 import { type PeerAddress, type PeerId, type PeerInfo, RequestFailed, type RequestOptions } from '../../port/stack.ts'
-import { hostComponent } from '../addresses.ts'
 import { INBOUND_SLACK, MAX_ADDRESSES_PER_PEER } from '../limits.ts'
 import type { Channel } from './channel.ts'
 import type { IdentifiedConnection } from './endpoint.ts'

@@ -1,6 +1,7 @@
 // Fetches the transactions of gossiped blocks that the pool lacks, and serves them to peers.
+
+import { RateLimiter } from '../../../foundation/rate-limiter.ts'
 import { blockHash, decodeBlock, encodeTransaction, type Hash, toHex } from '../../chain/index.ts'
-import { RateLimiter } from '../../peers/rate.ts'
 import { type PeerId, RequestFailed, RequestRefused, type StackEvents, type StackView } from '../../port/stack.ts'
 import { MAX_RATED_PEERS } from '../limits.ts'
 import { BlockAssembly, decodeBlockItem } from './block-item.ts'

@@ -3,10 +3,10 @@
 import { circuitRelayServer, circuitRelayTransport, RELAY_V2_HOP_CODEC } from '@libp2p/circuit-relay-v2'
 import type { Connection, Libp2p, PeerId as Libp2pPeerId, Transport } from '@libp2p/interface'
 import { MAX_ROSTER } from '../../../api/node-config.ts'
+import type { TransportFactory } from '../../../runtime/wire/wire.ts'
 import type { PeerId } from '../../port/stack.ts'
 import { PUNCH_TIMEOUT_MS, type Traversal } from '../../port/stack.ts'
 import { HoleOpener } from '../../traversal/hole-opener.ts'
-import type { TransportFactory } from '../options.ts'
 import { dcutrService } from './dcutr.ts'
 import type { GossipsubStackOptions } from './options.ts'
 

@@ -3,7 +3,7 @@
 import { type DCUtRServiceComponents, dcutr } from '@libp2p/dcutr'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import { pause } from '../../../foundation/pause.ts'
-import { remoteOf } from '../../faults/transport.ts'
+import { remoteOf } from '../../../runtime/links/transport.ts'
 import type { PeerId } from '../../port/stack.ts'
 import { PUNCH_TIMEOUT_MS } from '../../port/stack.ts'
 

@@ -2,9 +2,9 @@
 // request (kad-dht and gossipsub would otherwise dial every peer they find).
 import type { ConnectionGater, PeerId as Libp2pPeerId, MultiaddrConnection } from '@libp2p/interface'
 import type { Defences } from '../../../api/attack.ts'
-import { hostOf, isShared } from '../../peers/host.ts'
+import { hostOf, isShared } from '../../../foundation/address-host.ts'
+import { PendingHandshakes } from '../../../runtime/wire/handshakes.ts'
 import type { PeerId } from '../../port/stack.ts'
-import { PendingHandshakes } from '../handshakes.ts'
 import { INBOUND_SLACK } from '../limits.ts'
 import type { ConnectionTable } from './connections.ts'
 

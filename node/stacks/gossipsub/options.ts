@@ -1,7 +1,7 @@
 // Protocol and topic names of the gossipsub stack, and the addresses it listens on.
 import type { NodeConfig } from '../../../api/node-config.ts'
+import { hostComponent } from '../../../runtime/wire/addresses.ts'
 import type { Method, Topic } from '../../port/stack.ts'
-import { hostComponent } from '../addresses.ts'
 import type { StackOptions } from '../options.ts'
 
 export type GossipsubStackOptions = StackOptions<'gossipsub'>

@@ -2,9 +2,9 @@
 import { setImmediate } from 'node:timers/promises'
 import type { Libp2p } from '@libp2p/interface'
 import { expect, onTestFinished, test } from 'vitest'
+import type { TransportFactory } from '../../../runtime/wire/wire.ts'
 import { ForeignClient, MESHSUB } from '../../../test/fixtures/node/gossipsub-peers.ts'
 import { GENESIS_HASH, startNode, type TestNode, until } from '../../../test/fixtures/node/stacks.ts'
-import type { TransportFactory } from '../options.ts'
 import { protocolNames } from './options.ts'
 
 /** A node whose first gossip stream waits after its negotiation. `held` then has the function that hands it over. */

@@ -1,10 +1,10 @@
 // Inbound connections. Before a caller has identified itself with a Ping, all its other calls are refused.
 import type { TLSSocket } from 'node:tls'
 import { status } from '@grpc/grpc-js'
+import { MAX_PENDING_INBOUND } from '../../../runtime/wire/handshakes.ts'
+import type { RawConnection } from '../../../runtime/wire/wire.ts'
 import type { NodeId } from '../../peers/kademlia-table.ts'
 import type { PeerId } from '../../port/stack.ts'
-import type { RawConnection } from '../../tls/wire.ts'
-import { MAX_PENDING_INBOUND } from '../limits.ts'
 import type { Contact } from './identity.ts'
 import type { WithSender } from './protocol/services.ts'
 import { CallRefused } from './rpc/call-refused.ts'

@@ -3,11 +3,11 @@
 
 import { keccak_256 } from '@noble/hashes/sha3.js'
 import { withNatMark } from '../../../api/nat-address.ts'
+import { hostComponent } from '../../../runtime/wire/addresses.ts'
 import type { NodeId } from '../../peers/kademlia-table.ts'
 import type { PeerAddress, PeerId } from '../../port/stack.ts'
 import type { Credentials } from '../../tls/certificate.ts'
 import { endorse, isEndorsed } from '../../tls/endorsement.ts'
-import { hostComponent } from '../addresses.ts'
 import type { NodeMessage, Sender, WithEndorsement, WithSender } from './protocol/services.ts'
 
 /** How to reach and recognize another node. */

@@ -2,6 +2,8 @@
 // deploys by hash, and fetch missing blocks along the DAG.
 
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
+import { announcedAddress } from '../../../runtime/wire/addresses.ts'
+import { Wire } from '../../../runtime/wire/wire.ts'
 import { blockHash, headerOfBlock } from '../../chain/index.ts'
 import { sweepDelayOf } from '../../gossip/announce-delay.ts'
 import {
@@ -18,8 +20,6 @@ import {
 } from '../../port/stack.ts'
 import { newCredentials } from '../../tls/certificate.ts'
 import { Handshakes } from '../../tls/handshake.ts'
-import { Wire } from '../../tls/wire.ts'
-import { announcedAddress } from '../addresses.ts'
 import { checkSize } from '../limits.ts'
 import { networkKeyOf } from '../network-key.ts'
 import type { StackOptions } from '../options.ts'

@@ -1,8 +1,8 @@
 // A cut network closes no socket, so the nodes must detect it.
 import { afterEach, expect, test } from 'vitest'
+import { LinkRows } from '../../../runtime/links/link-rows.ts'
+import { linkTransport } from '../../../runtime/links/transport.ts'
 import { startNode, type TestNode, until } from '../../../test/fixtures/node/stacks.ts'
-import { LinkRows } from '../../faults/link-rows.ts'
-import { linkTransport } from '../../faults/transport.ts'
 import { DEAD_AFTER_TICKS, PING_INTERVAL_MS } from '../keep-alive.ts'
 
 let nodes: TestNode[] = []

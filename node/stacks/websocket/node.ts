@@ -2,6 +2,7 @@
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { sample } from '../../../foundation/random.ts'
+import { announcedAddress, withoutPeer } from '../../../runtime/wire/addresses.ts'
 import { SearchPace } from '../../peers/search-pace.ts'
 import {
   type BlockForm,
@@ -20,7 +21,6 @@ import {
 } from '../../port/stack.ts'
 import type { Credentials } from '../../tls/certificate.ts'
 import { openRecord, receiveRecords, sealRecord } from '../address-record.ts'
-import { announcedAddress, withoutPeer } from '../addresses.ts'
 import { PING_INTERVAL_MS } from '../keep-alive.ts'
 import { checkSize, MAX_ADDRESSES_PER_PEER, MAX_RECORD_BYTES, strayCost } from '../limits.ts'
 import type { StackOptions } from '../options.ts'

@@ -1,7 +1,7 @@
 // One connected peer: its socket, its capabilities and the open requests in both directions.
 import type { WebSocket } from 'ws'
+import type { RawConnection } from '../../../runtime/wire/wire.ts'
 import type { Method, PeerId, PeerInfo, StackEvents } from '../../port/stack.ts'
-import type { RawConnection } from '../../tls/wire.ts'
 import { smoothedLatency } from '../keep-alive.ts'
 import type { MethodLimits } from '../limits.ts'
 import type { Traffic } from '../traffic.ts'

@@ -5,7 +5,7 @@ import { parseDocument } from 'yaml'
 import type { ClientName } from '../../../api/protocols.ts'
 import type { Testnet } from '../../../api/testnet.ts'
 import { processTree } from '../../../foundation/process-usage.ts'
-import { type NodeRecord, readRecord, type TestnetRecord } from '../../../operator/local/record.ts'
+import { type NodeRecord, readRecord, type TestnetRecord } from '../../../local/record.ts'
 import { clientYaml, settingsOf } from '../../clients/testnet.ts'
 import { type CommandLine, commandLine, realNodes } from '../../local/command-line.ts'
 

@@ -2,7 +2,7 @@
 // and once it is fixed, nobody has to help. All at once, because most of the time is waiting.
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { type KubeObject, resource, resources } from '../../../operator/kubernetes/runtime/resource.ts'
+import { type KubeObject, resource, resources } from '../../../operator/runtime/resource.ts'
 import { installed } from '../chart.ts'
 import { change, create, refusalOf, remove } from '../cluster-api.ts'
 import { miners, type RunningTestnet, TestNamespace } from '../testnets.ts'

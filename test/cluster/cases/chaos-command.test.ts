@@ -2,7 +2,7 @@
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Verdict } from '../../../api/verdict.ts'
-import { experiments } from '../../../operator/kubernetes/chaos/stored-experiment.ts'
+import { experiments } from '../../../operator/chaos/stored-experiment.ts'
 import { installed } from '../chart.ts'
 import { get } from '../cluster-api.ts'
 import { Experiments } from '../experiments.ts'

@@ -2,9 +2,9 @@
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { type ExperimentStatus, endPhases } from '../../../api/status.ts'
-import { EXPERIMENT_LABEL, runnerObject } from '../../../operator/kubernetes/chaos/names.ts'
-import { experiments } from '../../../operator/kubernetes/chaos/stored-experiment.ts'
-import { resources } from '../../../operator/kubernetes/runtime/resource.ts'
+import { EXPERIMENT_LABEL, runnerObject } from '../../../operator/chaos/names.ts'
+import { experiments } from '../../../operator/chaos/stored-experiment.ts'
+import { resources } from '../../../operator/runtime/resource.ts'
 import { installed } from '../chart.ts'
 import { change, create, get, list } from '../cluster-api.ts'
 import { Experiments } from '../experiments.ts'

@@ -1,9 +1,9 @@
 // The experiment of the README on a testnet in pods: two halves that the kernel keeps apart, healed and judged.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { judge } from '../../../chaos/verdict/judge.ts'
-import { podName } from '../../../operator/kubernetes/build/names.ts'
-import { recordObject } from '../../../operator/kubernetes/chaos/names.ts'
-import { resources } from '../../../operator/kubernetes/runtime/resource.ts'
+import { podName } from '../../../operator/build/names.ts'
+import { recordObject } from '../../../operator/chaos/names.ts'
+import { resources } from '../../../operator/runtime/resource.ts'
 import { installed } from '../chart.ts'
 import { type Changes, create, evict, remove } from '../cluster-api.ts'
 import { Experiments, example } from '../experiments.ts'

@@ -1,7 +1,7 @@
 // Steps and checks as pods (docs/commands.md).
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { resources } from '../../../operator/kubernetes/runtime/resource.ts'
+import { resources } from '../../../operator/runtime/resource.ts'
 import { installed } from '../chart.ts'
 import { list, remove } from '../cluster-api.ts'
 import { Experiments } from '../experiments.ts'

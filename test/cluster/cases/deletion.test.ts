@@ -2,8 +2,8 @@
 // @module-tag full
 import { afterAll, beforeEach, describe, expect, test } from 'vitest'
 import { $ } from 'zx'
-import { isNotFound } from '../../../operator/kubernetes/runtime/api-error.ts'
-import { resource, resources } from '../../../operator/kubernetes/runtime/resource.ts'
+import { isNotFound } from '../../../operator/runtime/api-error.ts'
+import { resource, resources } from '../../../operator/runtime/resource.ts'
 import { installed, operatorPod, operatorReady, release, uninstalled } from '../chart.ts'
 import { change, get, list } from '../cluster-api.ts'
 import { untilNothingIsLeft } from '../leftovers.ts'

@@ -1,8 +1,8 @@
 // A search whose runs are testnets and Jobs of a cluster.
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
-import { experiments } from '../../../operator/kubernetes/chaos/stored-experiment.ts'
-import { resources } from '../../../operator/kubernetes/runtime/resource.ts'
+import { experiments } from '../../../operator/chaos/stored-experiment.ts'
+import { resources } from '../../../operator/runtime/resource.ts'
 import { explore } from '../../../sdk/library/index.ts'
 import { temporaryRoot } from '../../local/testnet-folder.ts'
 import { installed } from '../chart.ts'

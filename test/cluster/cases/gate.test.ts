@@ -2,7 +2,7 @@
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { $ } from 'zx'
-import { experiments } from '../../../operator/kubernetes/chaos/stored-experiment.ts'
+import { experiments } from '../../../operator/chaos/stored-experiment.ts'
 import { testnetChart } from '../../chart/chart.ts'
 import { testTool } from '../../support/test-tools.ts'
 import { installed } from '../chart.ts'

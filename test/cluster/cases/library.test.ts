@@ -2,7 +2,7 @@
 // @module-tag full
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { experiments } from '../../../operator/kubernetes/chaos/stored-experiment.ts'
+import { experiments } from '../../../operator/chaos/stored-experiment.ts'
 import { start } from '../../../sdk/library/index.ts'
 import '../../../sdk/library/vitest.ts'
 import { installed } from '../chart.ts'

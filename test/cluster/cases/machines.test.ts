@@ -2,7 +2,7 @@
 // @module-tag full
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { $ } from 'zx'
-import { type KubeNode, resources } from '../../../operator/kubernetes/runtime/resource.ts'
+import { type KubeNode, resources } from '../../../operator/runtime/resource.ts'
 import { installed, operatorPod } from '../chart.ts'
 import { change, get } from '../cluster-api.ts'
 import { bootNode, killNode } from '../cluster-components.ts'

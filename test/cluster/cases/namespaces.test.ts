@@ -1,7 +1,7 @@
 // After the other cases, which do not wait for it: no namespace of theirs hangs in its deletion.
 // @module-tag full
 import { test } from 'vitest'
-import { resources } from '../../../operator/kubernetes/runtime/resource.ts'
+import { resources } from '../../../operator/runtime/resource.ts'
 import { list } from '../cluster-api.ts'
 import { stateOf } from '../explanation.ts'
 import { CASE_LABEL } from '../testnets.ts'

@@ -2,7 +2,7 @@
 // else. Runs last (vitest.config.ts).
 // @module-tag full
 import { beforeAll, describe, expect, test } from 'vitest'
-import { type KubeObject, resource } from '../../../operator/kubernetes/runtime/resource.ts'
+import { type KubeObject, resource } from '../../../operator/runtime/resource.ts'
 import { auditOf, isDenied, type PolicyRule, verbsGranted, verbsOf } from '../audit.ts'
 import { installed, release } from '../chart.ts'
 import { list } from '../cluster-api.ts'

@@ -2,7 +2,7 @@
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Testnet } from '../../../api/testnet.ts'
-import { resources } from '../../../operator/kubernetes/runtime/resource.ts'
+import { resources } from '../../../operator/runtime/resource.ts'
 import { installed } from '../chart.ts'
 import { get, remove } from '../cluster-api.ts'
 import { objectsOf, untilNothingIsLeft } from '../leftovers.ts'

@@ -1,7 +1,7 @@
 // A change of the image on a live chain: one node at a time, and only while the chain goes on.
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { resources } from '../../../operator/kubernetes/runtime/resource.ts'
+import { resources } from '../../../operator/runtime/resource.ts'
 import { crashOperator, installed } from '../chart.ts'
 import { remove } from '../cluster-api.ts'
 import { Heights } from '../heights.ts'

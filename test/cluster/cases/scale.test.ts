@@ -1,7 +1,7 @@
 // Two testnets in two namespaces grow and shrink at once, while the operator and nodes of theirs are killed.
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { type PersistentVolumeClaim, resource, resources } from '../../../operator/kubernetes/runtime/resource.ts'
+import { type PersistentVolumeClaim, resource, resources } from '../../../operator/runtime/resource.ts'
 import { crashOperator, installed } from '../chart.ts'
 import { create, list, remove } from '../cluster-api.ts'
 import { crash } from '../pod-processes.ts'

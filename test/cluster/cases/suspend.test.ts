@@ -1,7 +1,7 @@
 // A testnet that sleeps keeps its chain.
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { resource, resources } from '../../../operator/kubernetes/runtime/resource.ts'
+import { resource, resources } from '../../../operator/runtime/resource.ts'
 import { crashOperator, installed } from '../chart.ts'
 import { create, list, remove } from '../cluster-api.ts'
 import { untilNothingIsLeft } from '../leftovers.ts'

@@ -1,0 +1,59 @@
+// Makes a fault cut its links at the same moment at all nodes, although the agents apply their rows at different times:
+// every row has the same start, a second in the near future, and the kernels wait for it (chaos/agent/protocol.ts,
+// `startsAt`).
+import type { LinkRow } from '../../api/link.ts'
+import { pause } from '../../foundation/pause.ts'
+import { hasRules } from '../agent/steering.ts'
+import type { FaultStore } from '../runner/target.ts'
+
+/** Time for all agents to apply their rows; on two busy cores ten took 0.3 s. A row of a slower agent starts late. */
+const LEAD_MS = 500
+const LEAD_A_NODE_MS = 20
+/** Applying a row takes an agent about as long as so many answers, because it runs two commands. */
+const ROW_IN_ANSWERS = 3
+/**
+ * Rounding up adds up to a second, and rows last four seconds longer than their fault (chaos/run-length.ts,
+ * ALLOWANCE_MS).
+ */
+const MAX_LEAD_MS = 2_500
+
+export class CommonStart {
+  readonly #leadMs: number
+  readonly #now: () => number
+  /** Start times by row id; there is one id for each fault. */
+  readonly #moments = new Map<string, number>()
+
+  /**
+   * @param nodes number of nodes that get a row at the same time
+   * @param answeredMs time in which all agents answered the last request to all
+   */
+  constructor(nodes: number, answeredMs = 0, now: () => number = Date.now) {
+    this.#leadMs = Math.min(Math.max(LEAD_MS + nodes * LEAD_A_NODE_MS, ROW_IN_ANSWERS * answeredMs), MAX_LEAD_MS)
+    this.#now = now
+  }
+
+  /**
+   * The row's start, milliseconds since the epoch; undefined for one that only delays or limits, which kernels cannot
+   * postpone.
+   */
+  of({ id, classes }: LinkRow): number | undefined {
+    if (!classes.some(({ link }) => hasRules(link))) return undefined
+    const known = this.#moments.get(id)
+    if (known !== undefined) return known
+    const moment = Math.ceil((this.#now() + this.#leadMs) / 1_000) * 1_000
+    this.#moments.set(id, moment)
+    return moment
+  }
+
+  /** The same store, whose `put` resolves when the row is in force. */
+  awaitedBy(holder: FaultStore<LinkRow>): FaultStore<LinkRow> {
+    return {
+      put: async (node, row, options) => {
+        await holder.put(node, row, options)
+        await pause((this.of(row) ?? 0) - this.#now(), options.signal)
+      },
+      end: (node, id, options) => holder.end(node, id, options),
+      inForce: (node, options) => holder.inForce(node, options),
+    }
+  }
+}

@@ -1,0 +1,153 @@
+// A node of Trellis' own chain that is also the companion of an execution client: it runs the client, is its consensus layer, and
+// without namespaces carries its connections under the node's link rows.
+
+import { cpSync, existsSync } from 'node:fs'
+import { join } from 'node:path'
+import type { CompanionRoster } from '../../api/companion-config.ts'
+import type { ExecutionConfig } from '../../api/execution-config.ts'
+import { WIPE_FILE } from '../../api/wipe.ts'
+import { Node } from '../../node/node.ts'
+import { processMachine } from '../../runtime/host/process-machine.ts'
+import type { NodeReader } from '../../runtime/http/view.ts'
+import { thisProcess } from '../../runtime/node-process.ts'
+import type { Log } from '../../runtime/observe/log.ts'
+import { askDateHeader, ClientClock } from '../companion/client-clock.ts'
+import { type ClientEnd, ClientProcess, type ClientProcessParts } from '../companion/client-process.ts'
+import type { ClientConnections } from '../companion/connections.ts'
+import { DirectConnections } from '../companion/direct.ts'
+import { runLoad } from '../companion/load.ts'
+import { EndpointPorts } from '../companion/ports.ts'
+import { ClientRelays } from '../companion/relays.ts'
+import { Engine } from './engine.ts'
+import { EngineWatch } from './engine-watch.ts'
+import { EthereumRpc } from './ethereum-rpc.ts'
+import { ethereumLoad } from './load.ts'
+import { PatientRpc } from './patient-rpc.ts'
+import { KeptRefusal } from './refusal.ts'
+import { executionView } from './view.ts'
+
+export interface ExecutionNodeParts extends Pick<ClientProcessParts, 'write'> {
+  readonly config: ExecutionConfig
+  readonly log: Log
+  /** Ends the process, when the client has ended or hangs. */
+  readonly onEnd: (end: ClientEnd) => never
+}
+
+export class ExecutionNode {
+  readonly #parts: ExecutionNodeParts
+  readonly #stopped = new AbortController()
+  readonly #client: ClientProcess
+  readonly #rpc: EthereumRpc
+  readonly #refusal: KeptRefusal
+  readonly #watch: EngineWatch
+  readonly #ports: EndpointPorts
+  readonly #node: Node
+  #nodes: ExecutionConfig['nodes']
+  #connections: ClientConnections | undefined
+  /** The view of the node without its client, once it has started. */
+  #own: NodeReader | undefined
+
+  constructor(parts: ExecutionNodeParts) {
+    this.#parts = parts
+    const { config, log, onEnd } = parts
+    const { client, clientDir } = config
+    this.#nodes = config.nodes
+    const clock = new ClientClock(() => askDateHeader(client))
+    const rpc = new EthereumRpc({ client, dataDir: clientDir }, () => Date.now() + clock.offsetMs)
+    this.#rpc = rpc
+    const machine = processMachine({
+      node: thisProcess,
+      config,
+      client: { isAlone: false, onClock: offsetMs => clock.setOffset(offsetMs) },
+    })
+    const patient = new PatientRpc(
+      rpc,
+      this.#stopped.signal,
+      reason => onEnd({ wasRunning: true, reason }),
+      machine.isSlowed,
+    )
+    const engine = new Engine(patient, reason => this.#refusal.keep(reason))
+    this.#client = new ClientProcess({
+      ...parts,
+      node: thisProcess,
+      write: output => {
+        parts.write(output)
+        clock.read(output)
+      },
+      config: { client, dataDir: clientDir },
+      onPrograms: machine.setPrograms,
+    })
+    this.#refusal = new KeptRefusal(clientDir)
+    this.#watch = new EngineWatch(patient, engine, client.startTimeoutMs)
+    this.#ports = new EndpointPorts(config)
+    const failure = (): string | undefined => {
+      const reason = this.#refusal.reason ?? this.#watch.failure
+      return reason && `${client.name} ${reason}`
+    }
+    this.#node = new Node(config, log, {
+      port: engine,
+      machine,
+      view: own => {
+        this.#own = own
+        return executionView(own, { rpc, watch: this.#watch, ports: this.#ports, clock, failure })
+      },
+    })
+  }
+
+  /** Throws as `Node.start` does. */
+  async start(): Promise<void> {
+    const { config, log } = this.#parts
+    this.#passOnWipe()
+    const wiped = await this.#client.start()
+    log.info('client started', { client: config.client.name, command: config.client.command, wiped })
+    this.#ports
+      .watch(() => this.#watch.answers, this.#stopped.signal)
+      .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
+    await this.#node.start()
+    const connections = config.client.direct ? new DirectConnections(config, thisProcess) : this.#createRelays()
+    this.#connections = connections
+    await connections.start()
+    // Before its first fork choice, a client ignores the transactions of its peers.
+    void this.#watch.run(() => connections.open(), this.#stopped.signal)
+    this.#startLoad(this.#own!)
+  }
+
+  #startLoad(own: NodeReader): void {
+    const { config, log } = this.#parts
+    const { load } = config.client
+    if (!load) return
+    const sender = ethereumLoad(this.#rpc, load)
+    const isReady = (): boolean => this.#watch.answers && own.ready()
+    const recent = () => own.status().recent
+    void runLoad({ load, sender, isReady, recent, metrics: this.#node.metrics, log }, this.#stopped.signal)
+  }
+
+  updateRoster(roster: CompanionRoster): void {
+    this.#nodes = roster.nodes
+    this.#node.updateRoster(roster)
+  }
+
+  /** The node first: its last imports need the client. */
+  async stop(): Promise<void> {
+    await this.#connections?.stop()
+    await this.#node.stop()
+    this.#stopped.abort()
+    await this.#client.stop()
+  }
+
+  /** Node and client each remove the request from their own folder when they have deleted their chain. */
+  #passOnWipe(): void {
+    const { dataDir, clientDir } = this.#parts.config
+    const request = join(dataDir, WIPE_FILE)
+    if (!existsSync(request)) return
+    cpSync(request, join(clientDir, WIPE_FILE))
+    this.#refusal.clear()
+  }
+
+  #createRelays(): ClientRelays {
+    const { config } = this.#parts
+    const { p2p } = this.#nodes.find(({ name }) => name === config.name)!
+    const listen = { host: config.listen.host, p2p }
+    return new ClientRelays({ config, nodes: () => this.#nodes, listen, links: this.#node.links, onChange: () => {} })
+  }
+}

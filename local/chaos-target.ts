@@ -1,0 +1,108 @@
+// The chaos runner's ChaosTarget for a testnet of this machine.
+import type { CompanionConfig } from '../api/companion-config.ts'
+import type { Experiment } from '../api/experiment-values.ts'
+import type { Testnet } from '../api/testnet.ts'
+import { rowsNeeded, whyUnsupported } from '../chaos/injector/injector.ts'
+import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
+import { PreflightFailed } from '../chaos/runner/preflight.ts'
+import type { ChaosTarget } from '../chaos/runner/target.ts'
+import { canarySource } from '../testnet/canary.ts'
+import { expand } from '../testnet/expand.ts'
+import { testnetFacts } from '../testnet/facts.ts'
+import { longestStartMs } from '../testnet/start-timeout.ts'
+import { controlNode } from './control-client.ts'
+import { runLinks } from './network/run-links.ts'
+import { otherArguments } from './other-arguments.ts'
+import { isAlive } from './process-identity.ts'
+import { hasNamespaces, readRecord, type TestnetRecord } from './record.ts'
+import { nodeConfigFile, readJson } from './state-folder.ts'
+import { inTimeLapse } from './time-lapse.ts'
+
+export interface LocalTarget {
+  readonly target: ChaosTarget
+  /** For the user: where faults are less real than they could be. */
+  readonly note?: string
+}
+
+/** `record`: the record in the testnet's `folder`. Throws PreflightFailed when no injector can make the faults. */
+export async function chaosTarget(folder: string, record: TestnetRecord, experiment: Experiment): Promise<LocalTarget> {
+  const local = await trueTimeTarget(folder, record, experiment)
+  return record.timeLapse ? { ...local, target: inTimeLapse(local.target, record.timeLapse) } : local
+}
+
+async function trueTimeTarget(folder: string, record: TestnetRecord, experiment: Experiment): Promise<LocalTarget> {
+  const target = userspaceTarget(folder, record)
+  if (hasNamespaces(record)) {
+    // The wait for a common start would delay a fault by many blocks of a time lapse.
+    const { links, usesDelayLine } = await runLinks(folder, experiment, target.testnet, !record.timeLapse)
+    const note = 'this kernel has no netem, so a process of Trellis delays the packets'
+    return { target: { ...target, fidelity: 'kernel', links }, ...(usesDelayLine && { note }) }
+  }
+  const { whyNoNamespaces: why } = record
+  if (why === undefined) return { target }
+  const unsupported = whyUnsupported(experiment, { fidelity: 'userspace', reasons: [why] })
+  if (unsupported !== undefined) throw new PreflightFailed([unsupported])
+  const mayUseKernel = experiment.injector === 'auto' && rowsNeeded(experiment, target.testnet).size > 0
+  return { target, ...(mayUseKernel && { note: `faults are not injected by the kernel: ${why}` }) }
+}
+
+function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
+  // Safe, because `up` of the same version wrote it from a checked document.
+  const expanded = expand(record.testnet as Testnet)
+  const hosts = new Map(record.nodes.map(node => [node.name, (node.inside ?? node.address).host]))
+  const nodes = record.nodes.map(({ name, address, inside }) => ({
+    name,
+    statusUrl: `http://${address.host}:${address.http}`,
+    adminUrl: `http://${address.host}:${address.admin}`,
+    ...(inside && { adminToken: adminTokenOf(folder, name) }),
+  }))
+  // The given record may be from before a wait for another experiment.
+  const begun = readRecord(folder) ?? record
+  // By the list of a fault, which is the same for all its targets.
+  const known = new WeakMap<readonly string[], ReturnType<typeof otherArguments>>()
+  const argumentsOf = (node: string, args: readonly string[]): readonly string[] | undefined => {
+    if (!known.has(args)) known.set(args, otherArguments(folder, record, args))
+    return known.get(args)!.get(node)
+  }
+  return {
+    nodes,
+    fidelity: 'userspace',
+    reportsUsage: true,
+    ...nodeFaultStores(nodes),
+    testnet: testnetFacts(expanded, node => hosts.get(node) ?? '', record.createdAt),
+    lifecycle: {
+      kill: (node, { until, loss }) =>
+        controlNode(folder, node, 'kill', loss?.kind === 'wipe' ? { until, wipe: true } : { until, loss }),
+      revive: async node => void (await controlNode(folder, node, 'revive')),
+      pause: (node, until) => controlNode(folder, node, 'pause', { until }),
+      resume: async node => void (await controlNode(folder, node, 'resume')),
+      restart: async (node, _signal, build) => {
+        if (!build) return await controlNode(folder, node, build === null ? 'restore' : 'restart')
+        const { command, args, keep, until } = build
+        const other = { command, args: args && argumentsOf(node, args), keep }
+        return await controlNode(folder, node, 'restart', { build: other, until })
+      },
+    },
+    canaries: canarySource(expanded),
+    startsWithinMs: longestStartMs(expanded),
+    changes: async () => restartedSince(begun, readRecord(folder)),
+    exits: () =>
+      (readRecord(folder)?.nodes ?? []).flatMap(({ name, exits = [] }) => exits.map(exit => ({ node: name, ...exit }))),
+    gone: async () =>
+      isAlive(readRecord(folder)?.supervisor ?? null) ? undefined : `testnet ${expanded.name} was taken down`,
+  }
+}
+
+const adminTokenOf = (folder: string, node: string): string =>
+  (readJson(nodeConfigFile(folder, node)) as CompanionConfig | undefined)?.adminToken ?? ''
+
+/** Nodes that `trellis restart` restarted. */
+function restartedSince(
+  before: TestnetRecord,
+  now: TestnetRecord | undefined,
+): { node: string; change: 'restarted' }[] {
+  const known = new Map(before.nodes.map(({ name, restartsByHand = 0 }) => [name, restartsByHand]))
+  return (now?.nodes ?? []).flatMap(({ name, restartsByHand = 0 }) =>
+    restartsByHand > (known.get(name) ?? 0) ? [{ node: name, change: 'restarted' }] : [],
+  )
+}

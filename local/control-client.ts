@@ -1,0 +1,84 @@
+// The client of a supervisor's control endpoint (control.ts).
+import { z } from 'zod'
+import type { ProcessAct } from '../chaos/runner/target.ts'
+import { LocalError } from './errors.ts'
+import type { LinkCalls } from './network/protocol.ts'
+import type { TestnetRecord } from './record.ts'
+import { controlFile, readJson } from './state-folder.ts'
+import type { ActionOptions, NodeAction } from './supervised-node.ts'
+
+const REQUEST_TIMEOUT_MS = 15_000
+const control = z.object({ url: z.url(), token: z.string() })
+
+/**
+ * Resolves when the supervisor has begun to stop; the data stays. Throws LocalError `supervisor-gone` when it does not
+ * answer.
+ */
+export async function askStop(folder: string): Promise<void> {
+  await ask(folder, 'POST', '/stop')
+}
+
+/** The supervisor's present record; the file may be slightly older. Throws LocalError `supervisor-gone`. */
+export async function askRecord(folder: string): Promise<TestnetRecord> {
+  return (await ask(folder, 'GET', '/status')) as TestnetRecord
+}
+
+/**
+ * Resolves when the action is done, with the process that it ended or paused. Throws LocalError, `refused` when the
+ * supervisor could not do it.
+ */
+export async function controlNode(
+  folder: string,
+  node: string,
+  action: NodeAction,
+  { until, build, loss, wipe = false, byHand = false }: ActionOptions = {},
+): Promise<ProcessAct> {
+  const query = new URLSearchParams({
+    ...(until !== undefined && { until: String(Math.ceil(until)) }),
+    ...(wipe && { wipe: 'true' }),
+    ...(byHand && { byHand: 'true' }),
+  })
+  return (await ask(
+    folder,
+    'POST',
+    `/nodes/${encodeURIComponent(node)}/${action}?${query}`,
+    build ?? loss,
+  )) as ProcessAct
+}
+
+/** Passes a call to the network process of the testnet. Throws LocalError, `refused` when that could not do it. */
+export async function askNetwork<Call extends keyof LinkCalls>(
+  folder: string,
+  call: Call,
+  request: Parameters<LinkCalls[Call]>[0],
+): Promise<Awaited<ReturnType<LinkCalls[Call]>>> {
+  const answer = await ask(folder, 'POST', `/links/${call}`, request)
+  return (answer as { result: Awaited<ReturnType<LinkCalls[Call]>> }).result
+}
+
+async function ask(folder: string, method: string, path: string, content?: object): Promise<unknown> {
+  const parsed = control.safeParse(readJson(controlFile(folder)))
+  if (!parsed.success) throw gone(folder, 'it has no control endpoint')
+  let answer: Response
+  try {
+    answer = await fetch(parsed.data.url + path, {
+      method,
+      headers: { authorization: `Bearer ${parsed.data.token}` },
+      ...(content && { body: JSON.stringify(content) }),
+      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
+    })
+  } catch (error) {
+    throw gone(folder, `${(error as Error).message} (${method} ${path})`)
+  }
+  const body = (await answer.json().catch(() => ({}))) as { error?: string; fix?: string }
+  if (answer.ok) return body
+  const { error = `the supervisor answered ${answer.status}`, fix = 'see `trellis logs supervisor`' } = body
+  throw new LocalError('refused', error, fix)
+}
+
+const gone = (folder: string, detail: string): LocalError =>
+  new LocalError(
+    'supervisor-gone',
+    `the supervisor of ${folder} does not answer: ${detail}`,
+    '`trellis up FILE` starts the testnet again with its data',
+  )

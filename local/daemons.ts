@@ -1,0 +1,26 @@
+// Ends the processes of a client that left the process group of its node, as daemons and the children of `timeout` do. They inherit
+// a variable that names the folder of the node. Linux only.
+import { readdirSync, readFileSync } from 'node:fs'
+import { sep } from 'node:path'
+import { sendSignal } from '../foundation/signals.ts'
+
+const VARIABLE = 'TRELLIS_NODE_FOLDER'
+
+/** For the environment of a node's process. */
+export const daemonMark = (folder: string): NodeJS.ProcessEnv => ({ [VARIABLE]: `${folder}${sep}` })
+
+/** Kills all processes of the nodes in or below this folder. */
+export function killDaemons(folder: string): void {
+  if (process.platform !== 'linux') return
+  for (const pid of readdirSync('/proc').filter(name => /^\d+$/.test(name)))
+    if (hasMark(pid, folder)) sendSignal(Number(pid), 'SIGKILL')
+}
+
+function hasMark(pid: string, folder: string): boolean {
+  try {
+    return readFileSync(`/proc/${pid}/environ`).includes(`${VARIABLE}=${folder}${sep}`)
+  } catch {
+    // It has ended, or belongs to another user.
+    return false
+  }
+}

@@ -1,0 +1,32 @@
+// Starts the nodes of groups that join later. The heights of the other nodes are requested only while a group waits for one.
+import { hasCome } from '../api/join-time.ts'
+import { pause } from '../foundation/pause.ts'
+import { toChainTime } from '../foundation/time-lapse.ts'
+import { greatestOf } from '../testnet/convergence.ts'
+import { askNodes } from './ask-nodes.ts'
+import type { Supervisor } from './supervisor.ts'
+
+const LOOK_MS = 500
+/** Limits the requests to 200 a second. */
+const LOOK_MS_A_NODE = 5
+
+/** Resolves when all have joined or the signal aborts. */
+export async function awaitJoins(supervisor: Pick<Supervisor, 'record' | 'join'>, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    const { record } = supervisor
+    const awaited = record.nodes.flatMap(({ name, joins }) => (joins ? [{ name, joins }] : []))
+    if (awaited.length === 0) return
+    const everyMs = LOOK_MS + record.nodes.length * LOOK_MS_A_NODE
+    const byHeight = awaited.some(({ joins }) => joins.height !== undefined)
+    const answers = byHeight
+      ? [...(await askNodes(record, { states: ['ready', 'starting'], withinMs: everyMs })).nodes.values()]
+      : []
+    const height = greatestOf(
+      answers.flatMap(status => status ?? []),
+      ({ head }) => head.height,
+    )
+    for (const { name, joins } of awaited)
+      if (hasCome(joins, height, toChainTime(record.timeLapse, Date.now()))) supervisor.join(name)
+    await pause(everyMs / (record.timeLapse?.factor ?? 1), signal)
+  }
+}

@@ -1,0 +1,80 @@
+// Serves the metrics of a testnet of this machine (api/metrics/testnet.ts) on a loopback port of its supervisor. Unlike the
+// control endpoint this port needs no token, and serves nothing else.
+import type { IncomingMessage } from 'node:http'
+import { testnetMetrics } from '../api/metrics/testnet.ts'
+import { BranchNames } from '../chaos/branches.ts'
+import { registerMetrics } from '../foundation/metrics-registry.ts'
+import { metricsAnswer, servePlain } from '../foundation/plain-server.ts'
+import { OutsideMetrics } from '../testnet/outside-metrics.ts'
+import { askNodes } from './ask-nodes.ts'
+import { claimed } from './experiment-claim.ts'
+import { readProgress } from './experiment-progress.ts'
+import { localOutcomeOf, runKey, seenExperiment, seenTestnet } from './outside-view.ts'
+import type { Supervisor } from './supervisor.ts'
+
+/**
+ * Time for the requests to all nodes. A node without an answer by then counts as silent, so that the scrape is not too
+ * late.
+ */
+const MAX_ASK_MS = 5_000
+const MIN_ASK_MS = 100
+/** Share of the scraper's timeout that these requests may take. */
+const ASK_SHARE = 0.5
+/** Interval at which the progress of experiments is read. No run is shorter. */
+const LOOK_MS = 1_000
+
+export interface LocalMetrics {
+  readonly port: number
+  close(): Promise<void>
+}
+
+/** `folder`: that of the testnet. */
+export async function serveMetrics(folder: string, supervisor: Pick<Supervisor, 'record'>): Promise<LocalMetrics> {
+  const metrics = registerMetrics(testnetMetrics)
+  const outside = new OutsideMetrics(metrics)
+  const { name } = supervisor.record
+  // A run that ended under an earlier supervisor is not counted again.
+  const found = readProgress(folder)
+  let counted = found && localOutcomeOf(name, found, claimed(folder)) ? runKey(found) : ''
+  const look = () => {
+    const running = claimed(folder)
+    const progress = readProgress(folder)
+    const outcome = progress && runKey(progress) !== counted ? localOutcomeOf(name, progress, running) : undefined
+    if (progress && outcome) {
+      counted = runKey(progress)
+      outside.count(outcome)
+    }
+    return seenExperiment(name, running, progress)
+  }
+  const timer = setInterval(look, LOOK_MS)
+  const names = new BranchNames()
+  let askMs = MAX_ASK_MS
+  metrics.onScrape(async () => {
+    const { record } = supervisor
+    const now = await askNodes(record, { states: ['ready', 'starting'], withinMs: askMs })
+    const experiment = look()
+    outside.show({
+      testnets: [seenTestnet(record, now, names)],
+      experiments: experiment ? [experiment] : [],
+    })
+  })
+  const server = await servePlain('127.0.0.1', 0, {
+    '/metrics': async request => {
+      askMs = askWithinMs(request)
+      return metricsAnswer(await metrics.scrape())
+    },
+  })
+  return {
+    port: server.port,
+    close: async () => {
+      clearInterval(timer)
+      await server.close()
+    },
+  }
+}
+
+/** Derived from the timeout that Prometheus sends with each scrape. */
+function askWithinMs({ headers }: IncomingMessage): number {
+  const seconds = Number(headers['x-prometheus-scrape-timeout-seconds'])
+  return seconds > 0 ? Math.min(MAX_ASK_MS, Math.max(MIN_ASK_MS, seconds * 1_000 * ASK_SHARE)) : MAX_ASK_MS
+}

@@ -1,0 +1,56 @@
+// Decides whether the clients of a testnet get namespaces or relays.
+import { runsClients, type Testnet } from '../../api/testnet.ts'
+import { udpPortsOf, whyDirect } from '../../testnet/direct.ts'
+import { seedNodesOf } from '../../testnet/seeds.ts'
+import type { ExpandedTestnet } from '../../testnet/spec.ts'
+import { HOSTS_PER_RANGE } from '../addresses.ts'
+import { LocalError } from '../errors.ts'
+import type { TestnetRecord } from '../record.ts'
+import { hostAt } from './plan.ts'
+import { findObstacle, type Obstacle, OPT_OUT } from './support.ts'
+
+export interface NetworkChoice {
+  /** Whether the nodes get namespaces. */
+  readonly direct: boolean
+  /** Adds that to the record, or why they do not. */
+  readonly place: (record: TestnetRecord) => TestnetRecord
+}
+
+/** Reports to `progress` when this machine allows only relays. Throws LocalError when the clients cannot work through relays. */
+export async function chooseNetwork(
+  { spec }: Testnet,
+  expanded: ExpandedTestnet,
+  progress: (text: string) => void,
+): Promise<NetworkChoice> {
+  if (!runsClients(spec)) return { direct: false, place: record => record }
+  const isWanted = spec.chaos?.kernel !== false
+  const obstacle = isWanted
+    ? await obstacleOf(expanded)
+    : { reason: `the Testnet says ${OPT_OUT}`, fix: 'remove that line' }
+  if (!obstacle) return { direct: true, place: record => withNamespaces(record, expanded) }
+  const { reason, fix } = obstacle
+  const need = whyDirect({ spec }) ?? (seedNodesOf(expanded).length > 0 ? 'seeds need direct connections' : undefined)
+  if (need !== undefined)
+    throw new LocalError(
+      'no-network',
+      `${need}, but ${expanded.name} gets only relays, which carry TCP between fixed peers, because ${reason}`,
+      fix,
+    )
+  if (isWanted) progress(`clients connect through relays, because ${reason}; for real packets, ${fix}`)
+  return { direct: false, place: record => ({ ...record, whyNoNamespaces: reason }) }
+}
+
+async function obstacleOf({ nodes }: ExpandedTestnet): Promise<Obstacle | undefined> {
+  if (nodes.length <= HOSTS_PER_RANGE) return await findObstacle()
+  return { reason: `at most ${HOSTS_PER_RANGE} nodes get namespaces`, fix: 'start fewer nodes' }
+}
+
+function withNamespaces(record: TestnetRecord, expanded: ExpandedTestnet): TestnetRecord {
+  const hasSeeds = seedNodesOf(expanded).length > 0
+  const nodes = record.nodes.map((node, index) => {
+    const names = udpPortsOf(expanded.nodes[index]!.client!, hasSeeds)
+    const udpPorts = [...new Set(names.map(name => node.address.client![name]!))]
+    return { ...node, inside: { host: hostAt(index), udpPorts } }
+  })
+  return { ...record, nodes, ...(expanded.links.length > 0 && { regionLinks: [...expanded.links] }) }
+}

@@ -1,0 +1,177 @@
+// Applies link rows in the network process: those of a run, and the permanent links between regions. A net agent for each node
+// writes the kernel's rules, and the delay line does what netem would.
+import { rmSync } from 'node:fs'
+import { isOpen, type Link, type LinkRow, linkWith } from '../../api/link.ts'
+import type { FaultStatus } from '../../api/observation.ts'
+import { Agent } from '../../chaos/agent/agent.ts'
+import { KernelRefused } from '../../chaos/agent/kernel.ts'
+import { isNetem, type Primitive, tryPrimitives, withDelayLine } from '../../chaos/agent/preflight.ts'
+import { agentExperiment, faultStatus } from '../../chaos/injector/agent-links.ts'
+import { plural, span } from '../../foundation/format.ts'
+import type { TestnetRecord } from '../record.ts'
+import { agentStateFile } from '../state-folder.ts'
+import { DelayLine } from './delay-line.ts'
+import { pair } from './frames.ts'
+import { namespaceOf } from './plan.ts'
+import type { LinkCalls, LinkSupport } from './protocol.ts'
+
+/** Links between regions have a lease like all rules, which is renewed long before it ends. */
+const REGIONS = { id: 'regions', leaseMs: 3_600_000, renewMs: 600_000 }
+
+const REPORT_DROPS_MS = 10_000
+
+type Testnet = Pick<TestnetRecord, 'nodes' | 'regionLinks'>
+
+/** A row of the present run. */
+interface Installed {
+  readonly node: string
+  readonly id: string
+  /** Of the last lease that the kernel got. */
+  endsAt: number
+  /** The longest time without a lease. */
+  gapMs: number
+  /** By the delay line, before the row began. */
+  readonly droppedBefore: number
+}
+
+/** The testnet ends with this process at the latest. */
+const claimOf = (experiment: string) => ({ experiment, notAfter: Number.MAX_SAFE_INTEGER })
+
+export class Links implements LinkCalls {
+  readonly #testnet: Testnet
+  readonly #primitives: readonly Primitive[]
+  readonly #line: DelayLine | undefined
+  readonly #agents = new Map<string, Promise<Agent>>()
+  readonly #installed = new Map<string, Installed>()
+  /** Agents refuse a row that has ended, so each run has names of its own. */
+  #run = 0
+
+  private constructor(testnet: Testnet, primitives: readonly Primitive[], line?: DelayLine) {
+    this.#testnet = testnet
+    this.#primitives = primitives
+    this.#line = line
+  }
+
+  /** Resolves when the links between regions are in force. @throws when the kernel cannot apply them */
+  static async start(testnet: Testnet): Promise<Links> {
+    const primitives = await tryPrimitives()
+    const lacksNetem = primitives.some(primitive => isNetem(primitive) && !primitive.present)
+    const line = lacksNetem
+      ? await DelayLine.start(testnet.nodes.length).catch(error => {
+          if (!(error instanceof KernelRefused)) throw error
+          console.error(`no delay line in the place of netem: ${error.message}`)
+          return undefined
+        })
+      : undefined
+    const links = new Links(testnet, primitives, line)
+    if (!testnet.regionLinks) return links
+    await links.#putRegions()
+    setInterval(() => links.#putRegions().catch(error => console.error(String(error))), REGIONS.renewMs)
+    if (line) reportDrops(line)
+    return links
+  }
+
+  async begin({ nodes }: Parameters<LinkCalls['begin']>[0]): Promise<LinkSupport> {
+    await Promise.all([...this.#installed.values()].map(row => this.end(row)))
+    this.#run++
+    await Promise.all(nodes.map(node => this.#agentOf(node)))
+    const hasDelayLine = this.#line !== undefined
+    return { primitives: hasDelayLine ? withDelayLine(this.#primitives) : this.#primitives, hasDelayLine }
+  }
+
+  async put({ node, row, startsAt }: Parameters<LinkCalls['put']>[0]): Promise<void> {
+    const { id, endsAt } = row
+    const key = `${node} ${id}`
+    const droppedBefore = this.#installed.get(key)?.droppedBefore ?? this.#line?.dropped ?? 0
+    await this.#apply(node, this.#nameOf(id), row, startsAt)
+    const installed = this.#installed.get(key) ?? { node, id, endsAt, gapMs: 0, droppedBefore }
+    this.#installed.set(key, installed)
+    installed.gapMs = Math.max(installed.gapMs, Date.now() - installed.endsAt)
+    installed.endsAt = endsAt
+    if (Date.now() >= endsAt) throw new Error('the kernel got its rules after their end')
+  }
+
+  async end({ node, id }: Parameters<LinkCalls['end']>[0]): Promise<FaultStatus> {
+    const key = `${node} ${id}`
+    const failure = this.#failureOf(this.#installed.get(key))
+    const name = this.#nameOf(id)
+    const report = await (await this.#agentOf(node)).end(claimOf(name))
+    await this.#line?.set(`${node} ${name}`, undefined)
+    this.#installed.delete(key)
+    return { ...(faultStatus(id, report) ?? { id, endsAt: 0, links: [] }), ...(failure && { failure }) }
+  }
+
+  /** Why a row that ends now has not done what it says, all the time. */
+  #failureOf(row: Installed | undefined): string | undefined {
+    if (!row) return 'the kernel never got its rules'
+    const gapMs = Math.max(row.gapMs, Date.now() - row.endsAt)
+    if (gapMs > 0) return `the kernel was without its rules for ${span(gapMs)}, because they were not renewed in time`
+    const dropped = (this.#line?.dropped ?? 0) - row.droppedBefore
+    return dropped > 0 ? overloadText(dropped) : undefined
+  }
+
+  #nameOf(id: string): string {
+    return agentExperiment(`run${this.#run}`, id)
+  }
+
+  async #apply(node: string, name: string, row: LinkRow, startsAt?: number): Promise<void> {
+    const { endsAt } = row
+    const classes = row.classes.map(each => (this.#line ? { ...each, link: split(each.link).kernel } : each))
+    const agent = await this.#agentOf(node)
+    await agent.put(claimOf(name), { until: endsAt, startsAt, rows: [{ ...row, classes }] })
+    const from = this.#testnet.nodes.find(({ name }) => name === node)!.inside!.host
+    const links = row.classes.flatMap(({ direction, link, peers }) => {
+      const { line } = split(link)
+      return direction === 'in' || isOpen(line) ? [] : peers.map(({ host }) => [pair(from, host), line] as const)
+    })
+    // The line goes by the wall clock, which passes the end of any lease while a laptop sleeps.
+    const until = name === REGIONS.id ? Number.POSITIVE_INFINITY : endsAt
+    if (links.length > 0) await this.#line?.set(`${node} ${name}`, { links: new Map(links), endsAt: until })
+  }
+
+  async #putRegions(): Promise<void> {
+    const { nodes, regionLinks = [] } = this.#testnet
+    const peersIn = (region: string, except: string) =>
+      nodes
+        .filter(node => node.region === region && node.name !== except)
+        .map(({ name, peerId, inside }) => ({ name, peerId, host: inside!.host }))
+    await Promise.all(
+      nodes.map(({ name, region }) => {
+        const own = regionLinks.filter(({ from }) => from === region)
+        const classes = own.map(({ to, link }) => ({ direction: 'out' as const, link, peers: peersIn(to, name) }))
+        return this.#apply(name, REGIONS.id, { id: REGIONS.id, endsAt: Date.now() + REGIONS.leaseMs, classes })
+      }),
+    )
+  }
+
+  #agentOf(node: string): Promise<Agent> {
+    const known = this.#agents.get(node)
+    if (known) return known
+    // It belongs to the namespace of an earlier start.
+    const stateFile = agentStateFile('.', node)
+    rmSync(stateFile, { force: true })
+    const options = { namespace: namespaceOf(node), primitives: this.#primitives, maxLeaseMs: REGIONS.leaseMs }
+    const agent = Agent.start({ ...options, stateFile, log: (text, fields) => console.error(node, text, fields) })
+    this.#agents.set(node, agent)
+    agent.catch(() => this.#agents.delete(node))
+    return agent
+  }
+}
+
+/** Links between regions have no verdict that would tell. The supervisor logs it. */
+function reportDrops(line: DelayLine): void {
+  let reported = 0
+  setInterval(() => {
+    const { dropped } = line
+    if (dropped > reported) console.error(overloadText(dropped - reported))
+    reported = dropped
+  }, REPORT_DROPS_MS)
+}
+
+const overloadText = (dropped: number): string =>
+  `the delay line was overloaded and dropped ${plural(dropped, 'packet')}; use less load, or a kernel with netem`
+
+/** The properties that the delay line applies, and the others. The kernel's rules count the packets of both. */
+function split({ delayMs = 0, jitterMs = 0, correlation = 0, reordering = 0, corruption = 0, ...kernel }: Link) {
+  return { kernel, line: linkWith({ delayMs, jitterMs, correlation, reordering, corruption }) }
+}

@@ -1,0 +1,82 @@
+// The network process of a testnet, which the supervisor starts in new namespaces and in the testnet's folder. It builds the
+// network, forwards the ports of the nodes and applies link rows. When it ends, the kernel kills all nodes.
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, writeFileSync } from 'node:fs'
+import { promisify } from 'node:util'
+import { runIp } from '../../chaos/agent/kernel.ts'
+import { endText } from '../../foundation/process-end.ts'
+import { timeLapseEnvironment } from '../../foundation/time-lapse.ts'
+import { forward } from './forward.ts'
+import type { Links } from './links.ts'
+import { fasterTcpScript, gatewayCommands, HUB_NAMESPACE, hubCommands, namespaceOf, nodeCommands } from './plan.ts'
+import type { NetworkAnswer, NetworkCalls, NetworkRequest } from './protocol.ts'
+
+const run = promisify(execFile)
+let testnet: Parameters<NetworkCalls['build']>[0]
+let started: Promise<Links> | undefined
+
+/** Loaded on demand: a testnet without regions starts sooner, and many never get a fault. */
+function links(): Promise<Links> {
+  started ??= import('./links.ts').then(({ Links }) => Links.start(testnet))
+  return started
+}
+
+async function createNamespace(file: string): Promise<void> {
+  writeFileSync(file, '')
+  await run('unshare', [`--net=${file}`, 'true'])
+}
+
+/** Companions list their sockets, for which the kernel would otherwise walk through the large tables of the whole machine. */
+function separateSocketTables(): void {
+  try {
+    writeFileSync('/proc/sys/net/ipv4/tcp_child_ehash_entries', '1024')
+    writeFileSync('/proc/sys/net/ipv4/udp_child_hash_entries', '128')
+  } catch {
+    // Linux before 6.2, or a container in which these are read-only.
+  }
+}
+
+/** Resolves when the shared process of the companions listens. The testnet ends with it, because no node could be observed. */
+async function startCompanions([program = '', ...args]: readonly string[]): Promise<void> {
+  const env = { ...process.env, ...timeLapseEnvironment(testnet.timeLapse) }
+  // Linux shares CPU time between sessions, and the delay line must not wait for the companions.
+  const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'pipe', 'inherit'] })
+  child.once('exit', (code, signal) => {
+    console.error(`the process of the companions ${endText(code, signal, '')}`)
+    process.exit(1)
+  })
+  await once(child.stdout, 'data')
+}
+
+const calls: NetworkCalls = {
+  async build(request) {
+    testnet = request
+    const names = testnet.nodes.map(({ name }) => name)
+    const companions = testnet.companions && startCompanions(testnet.companions)
+    separateSocketTables()
+    await Promise.all([HUB_NAMESPACE, ...names.map(namespaceOf)].map(createNamespace))
+    await runIp(undefined, gatewayCommands(names))
+    await runIp(HUB_NAMESPACE, hubCommands(names))
+    const hasIpv6 = existsSync('/proc/net/if_inet6')
+    for (const [index, name] of names.entries())
+      await runIp(namespaceOf(name), nodeCommands(index, names.length, hasIpv6))
+    const script = testnet.timeLapse && fasterTcpScript(testnet.timeLapse.factor)
+    if (script) await Promise.all(names.map(name => run('nsenter', [`--net=${namespaceOf(name)}`, 'sh', '-c', script])))
+    if (testnet.regionLinks) await links()
+    await companions
+  },
+  forward: async (to, socket) => forward(socket, to),
+  begin: async request => (await links()).begin(request),
+  put: async request => (await links()).put(request),
+  end: async request => (await links()).end(request),
+}
+
+process.on('disconnect', () => process.exit())
+process.on('message', ({ id, call, request }: NetworkRequest, socket) => {
+  const answer = (rest: Omit<NetworkAnswer, 'id'>): void => void process.send?.({ id, ...rest })
+  calls[call](request as never, socket).then(
+    result => answer({ result }),
+    (error: Error) => answer({ error: error.message }),
+  )
+})

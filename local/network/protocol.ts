@@ -1,0 +1,43 @@
+// What the supervisor asks of the network process, over the channel of `child_process`.
+import type { LinkRow } from '../../api/link.ts'
+import type { FaultStatus } from '../../api/observation.ts'
+import type { Primitive } from '../../chaos/agent/preflight.ts'
+import type { TestnetRecord } from '../record.ts'
+
+export interface LinkSupport {
+  /** What the delay line does in the place of netem counts as present. */
+  readonly primitives: readonly Primitive[]
+  readonly hasDelayLine: boolean
+}
+
+/** The calls of a run, which the supervisor passes on. */
+export interface LinkCalls {
+  /** Ends the rows of earlier runs, and prepares these nodes for rows. */
+  begin(request: { readonly nodes: readonly string[] }): Promise<LinkSupport>
+  /** Resolves when the row is installed. `startsAt`: as in chaos/agent/protocol.ts. */
+  put(request: { readonly node: string; readonly row: LinkRow; readonly startsAt?: number | undefined }): Promise<void>
+  end(request: { readonly node: string; readonly id: string }): Promise<FaultStatus>
+}
+export const linkCalls = ['begin', 'put', 'end'] as const satisfies readonly (keyof LinkCalls)[]
+
+export interface NetworkCalls extends LinkCalls {
+  /** `companions`: the command of their shared process, where they have one. */
+  build(
+    request: Pick<TestnetRecord, 'nodes' | 'regionLinks' | 'timeLapse'> & {
+      readonly companions?: readonly string[] | undefined
+    },
+  ): Promise<void>
+  /** Forwards what arrives at the socket that comes with the request. */
+  forward(request: { readonly host: string; readonly port: number }, socket: unknown): Promise<void>
+}
+
+export interface NetworkRequest {
+  readonly id: number
+  readonly call: keyof NetworkCalls
+  readonly request: unknown
+}
+export interface NetworkAnswer {
+  readonly id: number
+  readonly result?: unknown
+  readonly error?: string
+}

@@ -1,0 +1,54 @@
+// The link rows of a run on a testnet with namespaces. The supervisor passes them to the network process.
+import type { Experiment } from '../../api/experiment-values.ts'
+import type { LinkRow } from '../../api/link.ts'
+import type { TestnetFacts } from '../../api/run.ts'
+import { primitivesFor } from '../../chaos/agent/preflight.ts'
+import { CommonStart } from '../../chaos/injector/common-start.ts'
+import { chooseInjector, rowsNeeded } from '../../chaos/injector/injector.ts'
+import { reasonOf } from '../../chaos/runner/node-client.ts'
+import { PreflightFailed } from '../../chaos/runner/preflight.ts'
+import type { FaultStore } from '../../chaos/runner/target.ts'
+import { askNetwork } from '../control-client.ts'
+import { OPT_OUT } from './support.ts'
+
+const USE_RELAYS = `start the testnet with ${OPT_OUT} in its spec, so that relays inject the faults`
+
+export interface RunLinks {
+  readonly links: FaultStore<LinkRow>
+  /** Whether a fault of the experiment needs the delay line. */
+  readonly usesDelayLine: boolean
+}
+
+/** The caller must hold the claim on the testnet. @throws PreflightFailed when the faults cannot be injected, LocalError */
+export async function runLinks(
+  folder: string,
+  experiment: Experiment,
+  facts: TestnetFacts,
+  startsTogether: boolean,
+): Promise<RunLinks> {
+  if (experiment.injector === 'userspace')
+    throw new PreflightFailed([
+      `\`injector: userspace\` is not possible, because the clients of ${facts.name} connect directly: remove that line, or ${USE_RELAYS}`,
+    ])
+  const needed = rowsNeeded(experiment, facts)
+  const nodes = [...needed.keys()]
+  const { primitives, hasDelayLine } = await askNetwork(folder, 'begin', { nodes })
+  const agents = nodes.map(node => ({ node, primitives }))
+  const { reasons } = chooseInjector('kernel', needed, agents)
+  if (reasons.length > 0) throw new PreflightFailed([`${reasons.join('; ')}; ${USE_RELAYS}`])
+  const start = startsTogether ? new CommonStart(needed.size) : undefined
+  const links: FaultStore<LinkRow> = {
+    put: async (node, row) => void (await askNetwork(folder, 'put', { node, row, startsAt: start?.of(row) })),
+    end: (node, id) =>
+      askNetwork(folder, 'end', { node, id }).catch(error => ({
+        id,
+        endsAt: 0,
+        links: [],
+        failure: `it is unknown whether the kernel had its rules until the end: ${reasonOf(error)}`,
+      })),
+    inForce: async () => [],
+  }
+  const classes = [...needed.values()].flat().flatMap(row => row.classes)
+  const needsNetem = classes.some(({ link, direction }) => primitivesFor(link, direction).includes('netem'))
+  return { links: start?.awaitedBy(links) ?? links, usesDelayLine: hasDelayLine && needsNetem }
+}

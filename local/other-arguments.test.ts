@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest'
+import { testnetKind } from '../api/check/testnet.ts'
+import { parseDocuments } from '../api/parse.ts'
+import { clientPorts } from '../testnet/companion-config.ts'
+import { expand } from '../testnet/expand.ts'
+import { otherArguments } from './other-arguments.ts'
+import type { TestnetRecord } from './record.ts'
+
+function argumentsWith(chain: string, client: string, args: readonly string[]): readonly string[] {
+  const text = `apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata: { name: t }
+spec:
+  chain: { ${chain} }
+  groups: [{ name: a, role: miner, client: ${client} }]`
+  const testnet = parseDocuments(text, 't.yaml', [testnetKind])[0]!.value
+  const address = { host: '127.0.0.9', p2p: 1, http: 2, admin: 3, client: clientPorts(expand(testnet))('a-0') }
+  const record = { testnet, nodes: [{ name: 'a-0', address }] } as TestnetRecord
+  return otherArguments('/t', record, args).get('a-0')!
+}
+
+test.each([
+  ['protocol: cometbft', 'start'],
+  ['execution: geth', '--datadir'],
+])('with %s they replace those of the group, and follow those of the preset', (chain, ofPreset) => {
+  const args = argumentsWith(chain, '{ args: [--old] }', ['--new'])
+  expect(args.join(' ')).toContain(ofPreset)
+  expect(args).not.toContain('--old')
+  expect(args.at(-1)).toBe('--new')
+})
+
+test('with exec they replace all arguments, and placeholders are filled in', () => {
+  const client = '{ exec: { command: [chaind, --old], status: [status] } }'
+  expect(argumentsWith('protocol: exec', client, ['{name}', '--at={host}'])).toEqual(['a-0', '--at=127.0.0.9'])
+})

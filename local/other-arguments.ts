@@ -1,0 +1,27 @@
+// The arguments that `replace.args` gives each client: those it would have if the testnet's file named them.
+import { presetAlone } from '../api/protocols.ts'
+import type { Testnet } from '../api/testnet.ts'
+import { expand } from '../testnet/expand.ts'
+import { processConfigs } from '../testnet/process-configs.ts'
+import { placesOf } from './places.ts'
+import type { TestnetRecord } from './record.ts'
+
+/** Returns all arguments of each client by node, with those of its preset and with placeholders filled in. */
+export function otherArguments(
+  folder: string,
+  record: TestnetRecord,
+  args: readonly string[],
+): Map<string, readonly string[]> {
+  const testnet = record.testnet as Testnet
+  const groups = testnet.spec.groups.map(group => {
+    const { client = presetAlone } = group
+    const { exec } = client
+    const change = exec?.command ? { exec: { ...exec, command: [exec.command[0]!, ...args] } } : { args: [...args] }
+    return { ...group, client: { ...client, ...change } }
+  })
+  const configs = processConfigs(expand({ ...testnet, spec: { ...testnet.spec, groups } }), {
+    ...placesOf(folder, record),
+    commandOf: (_, command) => [...command],
+  })
+  return new Map(configs.flatMap(config => ('client' in config ? [[config.name, config.client.command.slice(1)]] : [])))
+}

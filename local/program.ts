@@ -1,0 +1,84 @@
+// The program of node processes, and of companions where the nodes are clients of other projects: the bundle for a bundled
+// command, the source for a command that runs from source. So nodes are always from the same build as the command.
+import { existsSync } from 'node:fs'
+import { basename, join, resolve } from 'node:path'
+import type { UnsupportedFaults } from '../api/machine-faults.ts'
+import type { Testnet } from '../api/testnet.ts'
+import { buildNativeHelper, NATIVE_PROBLEM_VARIABLE, type NativeBuild } from '../foundation/native-build.ts'
+import { packageFolder } from '../foundation/package-folder.ts'
+import { bundleOf, flagsOf, nodeFlags, type ProgramSpec } from '../testnet/program.ts'
+import { LocalError } from './errors.ts'
+import type { TestnetRecord } from './record.ts'
+
+/** The network process is idle unless its delay line has work. */
+const networkFlags: readonly string[] = ['--min-semi-space-size=1', '--max-semi-space-size=4']
+
+/** For a companion and the network process. With a fixed threshold, malloc returns the large buffers of the start, which saves 3 MiB. */
+export const companionEnvironment: NodeJS.ProcessEnv = { MALLOC_MMAP_THRESHOLD_: '131072' }
+
+/** The source of each bundle. */
+const sources = {
+  node: 'node/main.ts',
+  companion: 'clients/companion/main.ts',
+  execution: 'clients/execution/main.ts',
+}
+
+/**
+ * Program and first arguments of a node process, or of a companion. TRELLIS_NODE_PROGRAM names another script, for nodes under
+ * test.
+ */
+export function nodeProgram(env: NodeJS.ProcessEnv, spec?: ProgramSpec, here: string = import.meta.dirname): string[] {
+  const name = spec ? bundleOf(spec) : 'node'
+  if (name === 'node' && env.TRELLIS_NODE_PROGRAM)
+    return [process.execPath, ...nodeFlags, resolve(env.TRELLIS_NODE_PROGRAM)]
+  return [process.execPath, ...flagsOf(spec), scriptOf(name, sources[name], here)]
+}
+
+let built: NativeBuild | undefined
+
+/** Returns the native helper (native/README.md), or why this machine has none. */
+export function nativeHelper(): NativeBuild {
+  // The cache may have been deleted while the testnet runs.
+  if (!built || ('program' in built && !existsSync(built.program))) built = buildNativeHelper()
+  return built
+}
+
+/** The faults that need the native helper, if this machine has none. Before a run, each node adds what its kernel forbids. */
+export function unsupportedHere(runsClients: boolean): UnsupportedFaults {
+  const helper = nativeHelper()
+  const problem = 'problem' in helper ? helper.problem : undefined
+  return { disk: problem, powerLoss: problem, ...(runsClients && { clock: problem }) }
+}
+
+/** Puts the native helper before the command of a node. Where there is none, the node gets the reason instead. */
+export function withHelper(
+  command: readonly string[],
+  runsClient: boolean,
+): { command: readonly string[]; env?: NodeJS.ProcessEnv } {
+  const helper = nativeHelper()
+  if ('problem' in helper) return { command, env: { [NATIVE_PROBLEM_VARIABLE]: helper.problem } }
+  return { command: [helper.program, runsClient ? 'above' : 'beside', ...command] }
+}
+
+/**
+ * Returns the command of one process for all companions of a testnet with namespaces. Undefined when each node needs its own: without
+ * the helper, and for execution clients, whose companions are nodes of ours.
+ */
+export function sharedCompanions({ testnet, program, timeLapse }: TestnetRecord, socket: string): string[] | undefined {
+  const helper = nativeHelper()
+  if ('problem' in helper || bundleOf((testnet as Testnet).spec) !== 'companion') return undefined
+  return [...(timeLapse ? [helper.program, 'above'] : []), ...program, '--shared', socket]
+}
+
+/** Program and arguments of the network process of a testnet with namespaces. */
+export const networkProgram = (): string[] => [
+  process.execPath,
+  ...networkFlags,
+  scriptOf('network', 'local/network/main.ts', import.meta.dirname),
+]
+
+function scriptOf(bundle: string, source: string, here: string): string {
+  const script = basename(here) === 'dist' ? join(here, `${bundle}.js`) : join(packageFolder(here), source)
+  if (!existsSync(script)) throw new LocalError('node-failed', `${script} is missing`, 'run `npm run build`')
+  return script
+}

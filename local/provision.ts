@@ -1,0 +1,259 @@
+// Prepares a testnet's folder for its supervisor: claims the name, chooses addresses and writes the configurations.
+import { randomBytes } from 'node:crypto'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
+import { joinTimeOf } from '../api/join-time.ts'
+import { isFinalByVotes } from '../api/promises.ts'
+import { milliCores } from '../api/quantity.ts'
+import type { Testnet } from '../api/testnet.ts'
+import { milliseconds } from '../api/units.ts'
+import { identities } from '../testnet/cached-identities.ts'
+import { clientPorts } from '../testnet/companion-config.ts'
+import { expand } from '../testnet/expand.ts'
+import { CHAIN_ID_ANNOTATION } from '../testnet/genesis.ts'
+import { processConfigs } from '../testnet/process-configs.ts'
+import type { ExpandedTestnet, NodeSpec } from '../testnet/spec.ts'
+import { withAddressLock } from './address-lock.ts'
+import { planAddresses } from './addresses.ts'
+import { downAdvice } from './advice.ts'
+import { fromSystemError, LocalError } from './errors.ts'
+import { checkResourceLimits, limitsOf } from './limits.ts'
+import { chooseNetwork } from './network/choice.ts'
+import { placesOf } from './places.ts'
+import { identityOf } from './process-identity.ts'
+import { type NodeAddress, type TestnetRecord, writeRecord } from './record.ts'
+import type { SavedFile } from './saved/archive.ts'
+import { continuing, whyOtherChain } from './saved/manifest.ts'
+import { setUp } from './setup.ts'
+import { claimFolder, discardUnused, keepFromNowOn, makeRoot, nodeConfigFile, testnetFolder } from './state-folder.ts'
+import { endOrphans, leaveStopped } from './stop-testnet.ts'
+import { findTestnet, type LocalTestnet, listTestnets } from './testnets.ts'
+import { checkTimeLapse } from './time-lapse.ts'
+
+export interface ProvisionOptions {
+  readonly root: string
+  readonly testnet: Testnet
+  /** The file it was read from, for people. */
+  readonly file: string
+  /** Program and first arguments of a node process. */
+  readonly program: readonly string[]
+  /** A command of a client of another project with absolute paths. Throws when its program is missing. */
+  readonly clientCommand: (node: NodeSpec, command: readonly string[]) => string[]
+  /** The saved testnet whose data the nodes begin with. */
+  readonly from?: SavedFile | undefined
+  /** The factor by which the clients' clocks run faster. */
+  readonly timeLapse?: number | undefined
+  /** Ends the setup of the clients. */
+  readonly signal?: AbortSignal
+}
+
+export interface ProvisionedTestnet {
+  readonly folder: string
+  readonly record: TestnetRecord
+  /** True when the data of an earlier run is used. */
+  readonly resumed: boolean
+}
+
+/**
+ * Throws LocalError, and then leaves nothing behind and data of an earlier run untouched. Ends processes that an earlier
+ * run left, and reports that to `progress`.
+ */
+export async function provision(
+  { root, testnet: given, file, program, clientCommand, from, timeLapse, signal }: ProvisionOptions,
+  progress: (text: string) => void = () => {},
+): Promise<ProvisionedTestnet> {
+  const testnet = withSavedIdentity(root, given, from)
+  const { name } = testnet.metadata
+  if (testnet.spec.suspend) {
+    throw new LocalError(
+      'suspended',
+      `${file} says \`suspend: true\`: no node of ${name} would run`,
+      `remove that line to start it; on this machine \`trellis down ${name} --keep-data\` stops a testnet and \`up\` resumes it`,
+    )
+  }
+  checkResourceLimits(testnet)
+  if (timeLapse) checkTimeLapse(testnet)
+  const expanded = expand(testnet, { derive: identities() })
+  for (const node of expanded.nodes) for (const program of programsOf(node)) clientCommand(node, [program])
+  const { direct, place } = await chooseNetwork(testnet, expanded, progress)
+  makeRoot(root)
+  const before = usable(root, testnet)
+  if (before?.standing === 'dead') await endOrphans(before, progress)
+  const folder = testnetFolder(root, name)
+  const { resumed, kept, record } = await withAddressLock(root, async () => {
+    const resumed = !claimFolder(root, name)
+    if (resumed && from) throw hasData(name, from)
+    // Checked again, because another `up` may have been first.
+    const kept = resumed ? usable(root, testnet)?.record : undefined
+    if (resumed) keepFromNowOn(folder)
+    const record = await orAsBefore(folder, kept, async () => {
+      const names = expanded.nodes.map(node => node.name)
+      const addresses = await planAddresses(names, folder, usedHosts(root, name), {
+        portsOf: clientPorts(expanded, direct),
+      })
+      const chosen = place(recordOf(testnet, expanded, addresses, file, program, kept))
+      if (timeLapse) chosen.timeLapse = { factor: timeLapse, origin: chosen.createdAt }
+      if (from) {
+        const { nodes, block } = from.manifest
+        chosen.restored = {
+          path: from.path,
+          block,
+          nodes: names.filter(each => nodes.some(node => node.name === each)),
+        }
+        // A node that has joined once stays joined.
+        for (const node of chosen.nodes) if (chosen.restored.nodes.includes(node.name)) delete node.joins
+      }
+      writeRecord(folder, chosen)
+      return chosen
+    })
+    return { resumed, kept, record }
+  })
+  return await orAsBefore(folder, kept, async () => {
+    if (from) await (await import('./saved/restore.ts')).restoreData(from, folder, record)
+    const configs = writeConfigs(folder, expanded, record, clientCommand)
+    if (
+      from &&
+      expanded.protocol !== 'trellis' &&
+      !configs.some(config => 'genesisHash' in config && config.genesisHash === from.manifest.genesis)
+    )
+      throw otherChain(from, 'the saved chain has another genesis file')
+    await setUp(configs, signal)
+    return { folder, record, resumed }
+  })
+}
+
+/** Returns the testnet as the saved chain needs it, from which it starts now or has started once. Throws LocalError. */
+function withSavedIdentity(root: string, testnet: Testnet, from: SavedFile | undefined): Testnet {
+  const found = findTestnet(root, testnet.metadata.name)
+  if (!from) {
+    const kept = found?.record?.testnet as Testnet | undefined
+    return kept?.metadata.annotations?.[CHAIN_ID_ANNOTATION] ? continuing(testnet, kept) : testnet
+  }
+  const why = whyOtherChain(testnet, from.manifest)
+  if (why) throw otherChain(from, why)
+  if (found) throw hasData(found.name, from)
+  return continuing(testnet, from.manifest.testnet)
+}
+
+const otherChain = ({ path, manifest }: SavedFile, why: string): LocalError =>
+  new LocalError('other-spec', `${path}: ${why}`, `use the Testnet that it was saved from, ${manifest.file}`)
+
+const hasData = (name: string, { path }: SavedFile): LocalError =>
+  new LocalError(
+    'name-in-use',
+    `testnet ${name} exists, and ${path} would overwrite its data`,
+    `${downAdvice(name)}; --name NAME starts this one under another name`,
+  )
+
+/** Runs `work`. If it fails, restores the claimed folder: with the record of kept data, or by removing it. */
+async function orAsBefore<T>(folder: string, kept: TestnetRecord | undefined, work: () => Promise<T>): Promise<T> {
+  try {
+    return await work()
+  } catch (error) {
+    if (kept) leaveStopped(folder, kept)
+    else discardUnused(folder)
+    throw fromSystemError(error, folder)
+  }
+}
+
+/**
+ * The stopped testnet of this name, whose data `up` uses; undefined when there is none. Throws LocalError when it is
+ * running or the spec does not fit its data.
+ */
+function usable(root: string, testnet: Testnet): LocalTestnet | undefined {
+  const { name } = testnet.metadata
+  const found = findTestnet(root, name)
+  const record = found?.record
+  if (found?.standing === 'running') {
+    const state = record?.phase === 'starting' ? 'is already starting' : 'is already running'
+    throw new LocalError(
+      'name-in-use',
+      `testnet ${name} ${state} (process ${record?.supervisor?.pid}, from ${record?.file})`,
+      `${downAdvice(name)}; --name NAME starts this one under another name`,
+    )
+  }
+  if (record && !isDeepStrictEqual(record.testnet, JSON.parse(JSON.stringify(testnet)))) {
+    throw new LocalError(
+      'other-spec',
+      `${found.folder} keeps the data of another chain: a different Testnet with the name ${name}, from ${record.file}`,
+      `${downAdvice(name)}; --name NAME starts this one under another name`,
+    )
+  }
+  return found
+}
+
+function recordOf(
+  testnet: Testnet,
+  expanded: ExpandedTestnet,
+  addresses: ReadonlyMap<string, NodeAddress>,
+  file: string,
+  program: readonly string[],
+  kept: TestnetRecord | undefined,
+): TestnetRecord {
+  const { genesis } = expanded
+  const { ttl } = testnet.spec
+  const now = Date.now()
+  // A node that has joined once stays joined.
+  const joined = new Set(kept?.nodes.flatMap(({ name, joins }) => (joins ? [] : [name])))
+  return {
+    version: 1,
+    name: testnet.metadata.name,
+    file,
+    testnet,
+    createdAt: now,
+    // Each `up` starts the ttl again.
+    ...(ttl !== undefined && { endsAt: now + milliseconds(ttl) }),
+    genesisTime: genesis.time,
+    chain: {
+      blockIntervalMs: genesis.blockIntervalMs,
+      checkpointInterval: isFinalByVotes(expanded.promises.finality) ? genesis.checkpointInterval : null,
+      ...(!expanded.promises.emptyBlocks && { emptyBlocks: false }),
+    },
+    phase: 'starting',
+    program: [...program],
+    // The preparing process, until the supervisor replaces it.
+    supervisor: { pid: process.pid, identity: identityOf(process.pid) ?? '' },
+    nodes: expanded.nodes.map(({ name, group, role, region, peerId, joins }) => ({
+      name,
+      group,
+      role,
+      region,
+      peerId,
+      address: addresses.get(name)!,
+      limits: limitsOf(testnet, group),
+      state: 'stopped',
+      process: null,
+      restarts: 0,
+      ...(joins && !joined.has(name) && { joins: joinTimeOf(joins, now) }),
+    })),
+  }
+}
+
+function writeConfigs(
+  folder: string,
+  expanded: ExpandedTestnet,
+  record: TestnetRecord,
+  commandOf: ProvisionOptions['clientCommand'],
+): ReturnType<typeof processConfigs> {
+  const places = placesOf(folder, record)
+  // Outside loopback, an administration port needs a token.
+  const access = places.direct ? { adminToken: randomBytes(32).toString('hex') } : {}
+  const configs = processConfigs(expanded, { ...places, commandOf })
+  for (const config of configs) {
+    mkdirSync(config.dataDir, { recursive: true, mode: 0o700 })
+    const cpu = record.nodes.find(({ name }) => name === config.name)?.limits?.cpu
+    const whole = { ...config, ...access, ...(cpu !== undefined && { cpuLimit: milliCores(cpu) }) }
+    writeFileSync(nodeConfigFile(folder, config.name), JSON.stringify(whole), { mode: 0o600 })
+  }
+  return configs
+}
+
+/** What a node needs to be installed. */
+const programsOf = ({ client }: NodeSpec): string[] =>
+  client ? [client.settings.command ?? client.client.program, ...(client.client.otherPrograms ?? [])] : []
+
+/** Hosts of other testnets that may be running. */
+export function usedHosts(root: string, except: string): Set<string> {
+  const others = listTestnets(root).filter(testnet => testnet.name !== except && testnet.standing !== 'stopped')
+  return new Set(others.flatMap(testnet => testnet.record?.nodes.map(node => node.address.host) ?? []))
+}

@@ -1,0 +1,35 @@
+// Reads /readyz of a node process.
+import { requestText } from '../foundation/http-request.ts'
+
+const limits = { withinMs: 1_000, maxBytes: 1_048_576 }
+const MAX_REASON_CHARS = 300
+const MIN_POLL_MS = 50
+const MAX_POLL_MS = 500
+
+/** `unable`: it runs but cannot work until it is restarted. */
+export type Readiness = { readonly state: 'ready' | 'starting' } | { readonly state: 'unable'; readonly reason: string }
+
+/** The pause before a starting node is asked again. A slow start means a busy machine, which frequent requests would slow further. */
+export const readyPollMs = (startingForMs: number): number =>
+  Math.min(Math.max(MIN_POLL_MS, startingForMs / 10), MAX_POLL_MS)
+
+/** Undefined when it does not answer. */
+export async function readinessOf(host: string, port: number): Promise<Readiness | undefined> {
+  try {
+    const { status, text } = await requestText({ host, port, path: '/readyz' }, limits)
+    if (status === 200) return { state: 'ready' }
+    const reason = reasonIn(text)
+    return reason === undefined ? { state: 'starting' } : { state: 'unable', reason }
+  } catch {
+    return undefined
+  }
+}
+
+function reasonIn(text: string): string | undefined {
+  try {
+    const { reason } = JSON.parse(text) as { reason?: unknown }
+    return typeof reason === 'string' ? reason.slice(0, MAX_REASON_CHARS) : undefined
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,138 @@
+// testnet.json: the record of a local testnet, written by its supervisor and read by all other commands.
+import { z } from 'zod'
+import { type JoinTime, joinTimeSchema } from '../api/join-time.ts'
+import { linkSchema } from '../api/link.ts'
+import { exitSchema } from '../api/node-exit.ts'
+import { LocalError } from './errors.ts'
+import { readJson, recordFile, writeFileWhole } from './state-folder.ts'
+
+const MAX_RECORDED_NODES = 10_000
+/** More than the crashes after which a node is given up, so that the first one is still there. */
+export const MAX_RECORDED_EXITS = 8
+
+const process = z.object({
+  pid: z.int().positive(),
+  /** Boot and start time of the process, because a pid may be reused. */
+  identity: z.string(),
+})
+export type ProcessRef = z.infer<typeof process>
+
+/**
+ * not-joined: its group joins later. unable: runs, but cannot work until it is restarted, for example because its disk was
+ * full. waiting: between a crash and its restart. killed: ended on request and left down. failed: not restarted any more.
+ */
+const nodeStates = [
+  'not-joined',
+  'stopped',
+  'starting',
+  'ready',
+  'unable',
+  'waiting',
+  'paused',
+  'killed',
+  'failed',
+] as const
+export type NodeState = (typeof nodeStates)[number]
+/** Whether the node does not work and will not recover by itself. */
+export const cannotRun = ({ state }: { readonly state: string }): boolean => state === 'failed' || state === 'unable'
+
+const address = z.object({
+  host: z.string(),
+  p2p: z.int(),
+  websocket: z.int().optional(),
+  http: z.int(),
+  admin: z.int(),
+  /** Further ports, of a client of another project, by purpose. */
+  client: z.record(z.string(), z.int()).optional(),
+})
+export type NodeAddress = z.infer<typeof address>
+
+const node = z.object({
+  name: z.string(),
+  group: z.string(),
+  role: z.string(),
+  region: z.string(),
+  peerId: z.string(),
+  address,
+  /**
+   * Present when it runs in the namespaces of its testnet (network/). `host`: at which it listens and its peers reach it. The ports
+   * of `address` lead to the same ports there, and these also over UDP.
+   */
+  inside: z.object({ host: z.string(), udpPorts: z.array(z.int()) }).optional(),
+  /** `resources.limits`, as Kubernetes quantities. */
+  limits: z.object({ cpu: z.string().optional(), memory: z.string().optional() }).optional(),
+  state: z.enum(nodeStates),
+  process: process.nullable(),
+  /** Restarts by the supervisor, on request or after a crash. */
+  restarts: z.int(),
+  /** Those of `trellis restart`, which no experiment makes; absent without any. */
+  restartsByHand: z.int().optional(),
+  /** Why it is unable, waiting or failed. */
+  reason: z.string().optional(),
+  /** The last ends of its processes that were not requested; absent without any. */
+  exits: z.array(exitSchema).max(MAX_RECORDED_EXITS).optional(),
+  /** When it joins; absent when it has joined, and for nodes that exist from the beginning. */
+  joins: joinTimeSchema.optional(),
+})
+export type NodeRecord = z.infer<typeof node>
+
+/** Join times of the groups that have not joined yet, by name. */
+export const pendingJoins = (nodes: readonly NodeRecord[]): ReadonlyMap<string, JoinTime> =>
+  new Map(nodes.flatMap(({ group, joins }) => (joins ? [[group, joins] as const] : [])))
+
+const record = z.object({
+  version: z.literal(1),
+  name: z.string(),
+  /** Absolute path of the file it was read from. */
+  file: z.string(),
+  /** The Testnet object as parsed. */
+  testnet: z.unknown(),
+  /** Milliseconds since the epoch. */
+  createdAt: z.number(),
+  /** End of its ttl; absent when it has none. */
+  endsAt: z.number().optional(),
+  /** The nodes and `joins` count in the time of the chain. All other times here are true. */
+  timeLapse: z.object({ factor: z.int(), origin: z.number() }).optional(),
+  /** These nodes have just got their data from the file of a saved testnet, and must have its block. */
+  restored: z
+    .object({ path: z.string(), nodes: z.array(z.string()), block: z.object({ height: z.int(), hash: z.string() }) })
+    .optional(),
+  genesisTime: z.number(),
+  chain: z.object({
+    blockIntervalMs: z.number(),
+    checkpointInterval: z.number().nullable(),
+    emptyBlocks: z.boolean().optional(),
+  }),
+  /** starting: not all nodes were ready yet. stopped: nothing runs, data was kept. */
+  phase: z.enum(['starting', 'running', 'stopping', 'stopped', 'failed']),
+  reason: z.string().optional(),
+  /** Program and first arguments of a node process. */
+  program: z.array(z.string()).min(1),
+  /** Why clients of other projects connect through relays. */
+  whyNoNamespaces: z.string().optional(),
+  /** The permanent links, where the nodes have namespaces and so do not apply them themselves. */
+  regionLinks: z.array(z.object({ from: z.string(), to: z.string(), link: linkSchema })).optional(),
+  supervisor: process.nullable(),
+  nodes: z.array(node).max(MAX_RECORDED_NODES),
+})
+export type TestnetRecord = z.infer<typeof record>
+
+export const hasNamespaces = ({ nodes }: Pick<TestnetRecord, 'nodes'>): boolean => nodes.some(({ inside }) => inside)
+
+/** The record in a folder; undefined when there is none. Throws LocalError when it is invalid. */
+export function readRecord(folder: string): TestnetRecord | undefined {
+  const value = readJson(recordFile(folder))
+  if (value === undefined) return undefined
+  const parsed = record.safeParse(value)
+  if (parsed.success) return parsed.data
+  throw new LocalError(
+    'unreadable-state',
+    `${recordFile(folder)} is not a record of this version of trellis: ${z.prettifyError(parsed.error)}`,
+    'use the version that wrote it, or delete that file: `trellis up FILE` writes it again and keeps the data of the nodes',
+  )
+}
+
+/** Throws LocalError (disk full, no permission). */
+export function writeRecord(folder: string, value: TestnetRecord): void {
+  writeFileWhole(recordFile(folder), `${JSON.stringify(value, null, 2)}\n`)
+}

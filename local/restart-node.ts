@@ -1,0 +1,71 @@
+// `trellis restart`: restarts one node of a running testnet, with or without its data.
+import type { Testnet } from '../api/testnet.ts'
+import { pause } from '../foundation/pause.ts'
+import { restartAdvice, upAdvice } from './advice.ts'
+import { askRecord, controlNode } from './control-client.ts'
+import { LocalError } from './errors.ts'
+import { claimed } from './experiment-claim.ts'
+import { readyTimeoutMs } from './ready-timeout.ts'
+import { cannotRun } from './record.ts'
+import type { LocalTestnet } from './testnets.ts'
+
+/** Enough also for a node that has to synchronise, because that is ready before it has finished. */
+const READY_WITHIN_MS = 60_000
+const LOOK_EVERY_MS = 100
+
+export interface NodeRestart {
+  /** Whether to delete the node's data first. */
+  readonly wipe: boolean
+  /** Whether to restart it even if an experiment runs on the testnet. */
+  readonly force: boolean
+}
+
+/**
+ * Resolves when the node is ready again.
+ * @throws LocalError when an experiment runs on the testnet, or with the reason why the node does not get ready
+ */
+export async function restartNode(
+  testnet: LocalTestnet,
+  node: string,
+  { wipe, force }: NodeRestart,
+  signal: AbortSignal,
+): Promise<void> {
+  const { folder, name, standing, record } = testnet
+  if (standing !== 'running')
+    throw new LocalError('not-running', `testnet ${name} does not run`, upAdvice({ file: 'FILE', ...record, name }))
+  const running = force ? undefined : claimed(folder)
+  if (running)
+    throw new LocalError(
+      'experiment-running',
+      `experiment ${running.experiment} runs on testnet ${name}, and a restart would invalidate its result`,
+      `wait for it, end it with \`trellis chaos abort ${name}\`, or add --force`,
+    )
+  await controlNode(folder, node, 'restart', { wipe, byHand: true })
+  await awaitReady(testnet, node, signal)
+}
+
+/** Resolves when a node that was started again is ready. @throws LocalError with the reason why it does not get ready */
+export async function awaitReady(
+  { folder, name, record }: LocalTestnet,
+  node: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const withinMs = Math.max(READY_WITHIN_MS, record ? readyTimeoutMs(record.testnet as Testnet) : 0)
+  const deadline = Date.now() + withinMs
+  for (;;) {
+    const now = (await askRecord(folder)).nodes.find(each => each.name === node)
+    const reason = now?.reason
+    if (now?.state === 'ready') return
+    if (now && cannotRun(now))
+      throw new LocalError('node-failed', `${node} cannot run: ${reason}`, restartAdvice(name, node, reason))
+    const state = `${node} is ${now?.state ?? 'gone'}${reason ? ` (${reason})` : ''}`
+    if (signal.aborted) throw new LocalError('interrupted', state, 'the restart continues without this command')
+    if (Date.now() >= deadline)
+      throw new LocalError(
+        'not-ready',
+        `${state}, ${withinMs / 1_000} s after its restart`,
+        `see \`trellis logs ${name} ${node}\``,
+      )
+    await pause(LOOK_EVERY_MS)
+  }
+}

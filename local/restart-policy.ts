@@ -1,0 +1,34 @@
+// Decides whether and when a crashed node is restarted. Pure: time and randomness are arguments.
+import { retryDelayMs } from '../foundation/backoff.ts'
+
+/** The first delay, which doubles with every crash in the window. */
+export const RESTART_BASE_MS = 250
+export const RESTART_CAP_MS = 10_000
+/** After more crashes within the window the node is not restarted. */
+export const MAX_CRASHES = 5
+export const CRASH_WINDOW_MS = 60_000
+/** Exit code of a node that cannot run as configured, so that a restart is useless. */
+export const EXIT_UNUSABLE = 3
+
+export type RestartDecision =
+  | { readonly kind: 'restart'; readonly delayMs: number }
+  | { readonly kind: 'give-up'; readonly reason: string }
+
+/**
+ * `crashes`: times of earlier crashes in milliseconds; `now`: time of this one. Half of the delay is random, so that nodes
+ * that crashed together do not restart together.
+ */
+export function decideRestart(
+  crashes: readonly number[],
+  now: number,
+  exitCode: number | null,
+  random: () => number,
+): RestartDecision {
+  if (exitCode === EXIT_UNUSABLE) return { kind: 'give-up', reason: 'cannot run as configured (exit code 3)' }
+  const recent = crashes.filter(at => now - at < CRASH_WINDOW_MS).length + 1
+  if (recent > MAX_CRASHES) {
+    return { kind: 'give-up', reason: `crashed ${recent} times within ${CRASH_WINDOW_MS / 1000} s` }
+  }
+  const backoff = { baseMs: RESTART_BASE_MS, maxMs: RESTART_CAP_MS }
+  return { kind: 'restart', delayMs: retryDelayMs(backoff, recent, random) }
+}

@@ -1,0 +1,62 @@
+// Runs a command of the user on this machine, so that none of its processes outlives it or this process.
+import { spawn } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
+import { once } from 'node:events'
+import type { Duplex } from 'node:stream'
+import type { CommandEnd, CommandRequest } from '../chaos/runner/target.ts'
+import { OutputTail } from '../foundation/output-tail.ts'
+import { pause } from '../foundation/pause.ts'
+
+/**
+ * Starts a watchdog and then becomes the command. The watchdog waits until descriptor 3 is closed, which the kernel also does when
+ * this process is killed. Then it kills the process group, and on Linux first the processes that have left the group, which it finds
+ * by a variable that they inherit. It is no child of the command, which might wait for all its children.
+ */
+const WRAPPER = `mark=TRELLIS_COMMAND_ID=$1; shift
+( (
+  trap '' HUP INT TERM
+  read -r _ <&3
+  for _ in 1 2 3 4 5; do
+    pids=$(grep -lszxF "$mark" /proc/[0-9]*/environ | cut -d/ -f3)
+    [ -n "$pids" ] || break
+    kill -s KILL $pids
+  done
+  kill -s KILL 0
+) >/dev/null 2>&1 & )
+export "$mark"
+exec "$@" 2>&1 3<&-`
+
+/** Longest wait for the watchdog and the rest of the output. */
+const CLOSE_MS = 5_000
+
+/** Resolves when its processes have ended. An abort kills them. @throws when no process can be created */
+export async function runCommand(
+  words: readonly string[],
+  env: NodeJS.ProcessEnv,
+  { signal, onStart }: Pick<CommandRequest, 'signal' | 'onStart'>,
+): Promise<CommandEnd> {
+  const child = spawn('/bin/sh', ['-c', WRAPPER, 'trellis', randomUUID(), ...words], {
+    env,
+    detached: true,
+    stdio: ['ignore', 'pipe', 'ignore', 'pipe'],
+  })
+  await once(child, 'spawn')
+  const output = new OutputTail()
+  child.stdout!.setEncoding('utf8').on('data', text => output.add(text))
+  const lifeline = (child.stdio[3] as Duplex).on('error', () => {}).resume()
+  const closed = new AbortController()
+  child.once('close', () => closed.abort())
+  onStart()
+  const ended = await once(child, 'exit', { signal }).catch(() => undefined)
+  lifeline.end()
+  await pause(CLOSE_MS, closed.signal)
+  if (!closed.signal.aborted) {
+    // The command has stopped or killed its watchdog.
+    try {
+      process.kill(-child.pid!, 'SIGKILL')
+    } catch {}
+    for (const stream of child.stdio) stream?.destroy()
+  }
+  const [exitCode, killedBy] = ended ?? []
+  return { output: output.text, ...(killedBy ? { problem: `was ended by ${killedBy}` } : { exitCode }) }
+}

@@ -1,0 +1,60 @@
+// `trellis up --from`: gives the nodes of a new testnet the data of a saved one, and checks that they have its chain.
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { MOVED_FILE } from '../../api/wipe.ts'
+import { NodeClient } from '../../chaos/runner/node-client.ts'
+import { pause } from '../../foundation/pause.ts'
+import { LocalError } from '../errors.ts'
+import { tailLog } from '../log-file.ts'
+import type { TestnetRecord } from '../record.ts'
+import { nodeDataFolder, nodeFolder, nodeLogFile, removalOptions } from '../state-folder.ts'
+import { type SavedFile, stagedData, unpackArchive } from './archive.ts'
+
+/** A client may answer before it has read its chain. */
+const READ_WITHIN_MS = 10_000
+const LOOK_EVERY_MS = 200
+const LOG_LINES = 10
+
+/** Call it on a new folder. A node that was not saved starts empty. @throws LocalError when the file is damaged */
+export async function restoreData(saved: SavedFile, folder: string, { restored }: TestnetRecord): Promise<void> {
+  const staging = join(folder, 'restoring')
+  await mkdir(staging)
+  await unpackArchive(saved, staging)
+  for (const name of restored!.nodes) {
+    await mkdir(nodeFolder(folder, name), { recursive: true, mode: 0o700 })
+    await rename(stagedData(staging, name), nodeDataFolder(folder, name))
+    await writeFile(join(nodeDataFolder(folder, name), MOVED_FILE), '')
+  }
+  await rm(staging, removalOptions)
+}
+
+/** Resolves when each restored node that is ready has shown the saved chain. @throws LocalError when one has another */
+export async function checkRestored(
+  folder: string,
+  { nodes, restored }: TestnetRecord,
+  signal: AbortSignal,
+): Promise<void> {
+  const { block, path, nodes: names } = restored!
+  const whyNot = async (client: NodeClient): Promise<string | undefined> => {
+    const { head } = await client.status({ signal })
+    if (head.height < block.height) return `it is at height ${head.height}, below the saved ${block.height}`
+    const [served] = await client.blocks(block.height, 1, { signal })
+    // It may have pruned the block.
+    return served && served.hash !== block.hash ? `it has another block at height ${block.height}` : undefined
+  }
+  const deadline = Date.now() + READ_WITHIN_MS
+  for (const { name, address } of nodes.filter(node => node.state === 'ready' && names.includes(node.name))) {
+    const client = new NodeClient({ name, statusUrl: `http://${address.host}:${address.http}`, adminUrl: '' })
+    for (; !signal.aborted; await pause(LOOK_EVERY_MS, signal)) {
+      const why = await whyNot(client).catch((error: Error) => `it does not answer (${error.message})`)
+      if (why === undefined) break
+      if (Date.now() < deadline) continue
+      throw new LocalError(
+        'refused',
+        `${name} has not started with the chain of ${path}: ${why}`,
+        'a client must keep all its data in {home}; its log ends with:',
+        tailLog(nodeLogFile(folder, name), LOG_LINES),
+      )
+    }
+  }
+}

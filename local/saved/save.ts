@@ -1,0 +1,189 @@
+// `trellis save`: stops the nodes of a testnet at one head, copies their data, and starts them again. Many clients keep their newest
+// blocks in memory until they are stopped in order.
+import { constants, existsSync } from 'node:fs'
+import { access, cp, lstat, rename, rm } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
+import { MACHINE_FOLDER } from '../../api/machine-faults.ts'
+import type { BlockRef, NodeStatus } from '../../api/observation.ts'
+import { isTwin } from '../../api/roles.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { span } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+import { pause } from '../../foundation/pause.ts'
+import { chainPromises } from '../../testnet/promises.ts'
+import { upAdvice } from '../advice.ts'
+import { askNodes } from '../ask-nodes.ts'
+import { askRecord, controlNode } from '../control-client.ts'
+import { fromSystemError, LocalError } from '../errors.ts'
+import { claimTestnet } from '../experiment-claim.ts'
+import { hasNamespaces, type TestnetRecord } from '../record.ts'
+import { awaitReady } from '../restart-node.ts'
+import { nodeDataFolder, removalOptions } from '../state-folder.ts'
+import type { LocalTestnet } from '../testnets.ts'
+import { measureFolder, packArchive, stagedData } from './archive.ts'
+import type { SaveManifest } from './manifest.ts'
+
+const ONE_HEAD_WITHIN_MS = 30_000
+const LOOK_EVERY_MS = 50
+/** Without finality, a block counts as settled below so many others. */
+const SETTLED_DEPTH = 6
+/** If this process dies, the supervisor starts the nodes again so long after the last renewal. */
+const HALT = { lastsMs: 15_000, renewMs: 3_000 }
+
+/** Writes a new file, and resolves when the nodes are ready again. @throws LocalError, and then leaves no file */
+export async function saveTestnet(
+  testnet: LocalTestnet,
+  path: string,
+  progress: (text: string) => void,
+  signal: AbortSignal,
+): Promise<SaveManifest> {
+  const { name, folder } = testnet
+  await checkSave(testnet, path)
+  const claim = claimTestnet(folder, 'save')
+  if (!('release' in claim))
+    throw new LocalError('experiment-running', `${claim.heldBy.experiment} runs on testnet ${name}`, 'wait for its end')
+  const [staging, draft] = [join(folder, 'saving'), `${path}.${process.pid}`]
+  try {
+    await rm(staging, removalOptions)
+    const record = await askRecord(folder)
+    const names = record.nodes.flatMap(node => (node.joins || isTwin(node) ? [] : node.name))
+    progress('waiting for one head on all nodes')
+    const statuses = await oneHead(record, signal)
+    const { head, genesis } = statuses[0]!
+    progress(`stopping the nodes at height ${head.height}, to copy their data`)
+    await whileHalted(folder, names, async () => {
+      for (const node of names) await copyData(nodeDataFolder(folder, node), stagedData(staging, node), signal)
+    })
+    progress(`writing ${path}`)
+    const nodes = await Array.fromAsync(names, async node => ({
+      name: node,
+      ...(await measureFolder(stagedData(staging, node))),
+    }))
+    const manifest: SaveManifest = {
+      version: 1,
+      testnet: record.testnet as Testnet,
+      file: record.file,
+      height: head.height,
+      block: settledBlock(statuses),
+      genesis,
+      nodes,
+    }
+    await packArchive(staging, { path: draft, manifest }, signal)
+    progress('waiting until the nodes are ready again')
+    for (const node of names) await awaitReady(testnet, node, signal)
+    await checkKept(record, manifest.block)
+    if (existsSync(path)) throw isTaken(path)
+    await rename(draft, path)
+    return manifest
+  } catch (error) {
+    if (signal.aborted) throw new LocalError('interrupted', 'interrupted, and nothing was saved', 'run it again')
+    const { code, message } = error as NodeJS.ErrnoException
+    if (error instanceof LocalError || !code) throw error
+    if (!existsSync(draft)) throw fromSystemError(error, staging)
+    throw new LocalError('refused', `${path} cannot be written: ${message}`, 'name another file')
+  } finally {
+    await Promise.all([staging, draft].map(each => rm(each, removalOptions))).finally(claim.release)
+  }
+}
+
+async function checkSave({ name, record, standing }: LocalTestnet, path: string): Promise<void> {
+  if (!record || standing !== 'running')
+    throw new LocalError('not-running', `testnet ${name} does not run`, upAdvice({ file: 'FILE', ...record, name }))
+  if (record.timeLapse)
+    throw new LocalError('refused', `the blocks of ${name} are from the future`, 'start it without a time lapse')
+  if (chainPromises(record.testnet as Testnet).survivesCrash === 'nothing')
+    throw new LocalError(
+      'refused',
+      `the nodes of ${name} do not promise to keep their chain when they stop`,
+      'set `chain.promises.survivesCrash` if they do',
+    )
+  if (existsSync(path)) throw isTaken(path)
+  const prepared = (record.testnet as Testnet).spec.groups.map(({ client }) => client?.exec?.prepare)
+  if (!hasNamespaces(record) && /\{(host|peers)\b/.test(JSON.stringify(prepared)))
+    throw new LocalError(
+      'refused',
+      `\`exec.prepare\` may have written addresses into the data of ${name}, and without namespaces a copy gets other ones`,
+      'give the client its addresses in `exec.command` or `client.files`',
+    )
+  await access(dirname(path), constants.W_OK).catch(({ code }) => {
+    throw new LocalError('refused', `${path} cannot be written (${code})`, 'name a file in a folder of yours')
+  })
+}
+
+const isTaken = (path: string): LocalError =>
+  new LocalError('refused', `${path} exists`, 'name another file, or delete that one')
+
+/** The nodes have started again from the very data that were copied. A client that was too slow to stop has been killed. */
+async function checkKept(record: TestnetRecord, block: BlockRef): Promise<void> {
+  for (const [name, status] of (await askNodes(record, { states: ['ready', 'starting'] })).nodes) {
+    const { height } = status?.startedWith?.head ?? block
+    if (height < block.height)
+      throw new LocalError(
+        'refused',
+        `${name} has started again at height ${height}, so its data lack the block ${block.height}, and nothing was saved`,
+        'a client must write its chain within 3 s after SIGTERM',
+      )
+  }
+}
+
+/** Returns the statuses of a moment at which all nodes have the same head. */
+async function oneHead(record: TestnetRecord, signal: AbortSignal): Promise<NodeStatus[]> {
+  for (const deadline = Date.now() + ONE_HEAD_WITHIN_MS; ; await pause(LOOK_EVERY_MS)) {
+    signal.throwIfAborted()
+    const { nodes } = await askNodes(record, { states: ['ready', 'starting'] })
+    const statuses = [...nodes.values()]
+    if (statuses.every((each): each is NodeStatus => !!each?.head.height && each.head.hash === statuses[0]!.head.hash))
+      return statuses
+    if (Date.now() < deadline) continue
+    const heads = listed(
+      [...nodes].map(([name, status]) => `${name} ${status ? `is at ${status.head.height}` : 'does not answer'}`),
+    )
+    throw new LocalError(
+      'not-ready',
+      `the nodes had no common head within ${span(ONE_HEAD_WITHIN_MS)}: ${heads}`,
+      `save it when \`trellis status ${record.name}\` shows that it has converged`,
+    )
+  }
+}
+
+function settledBlock(statuses: readonly NodeStatus[]): BlockRef {
+  const final = statuses.map(({ finalized }) => finalized).reduce((a, b) => (b.height < a.height ? b : a))
+  const { recent, head } = statuses[0]!
+  const deep = recent.filter(({ height }) => height >= Math.max(1, head.height - SETTLED_DEPTH))
+  const { height, hash } = final.height > 0 ? final : deep.reduce((a, b) => (b.height < a.height ? b : a), head)
+  return { height, hash }
+}
+
+async function whileHalted(folder: string, nodes: readonly string[], work: () => Promise<void>): Promise<void> {
+  const halt = () =>
+    Promise.all(nodes.map(node => controlNode(folder, node, 'halt', { until: Date.now() + HALT.lastsMs })))
+  try {
+    await halt()
+    const over = new AbortController()
+    const working = work()
+    working.catch(() => {}).finally(() => over.abort())
+    do {
+      await pause(HALT.renewMs, over.signal)
+      // Its files have then changed during the copy.
+      if ((await halt()).some(({ pid }) => pid !== null))
+        throw new LocalError('refused', 'a node was started while its data were copied', 'run it again')
+    } while (!over.signal.aborted)
+    await working
+  } finally {
+    await Promise.all(nodes.map(node => controlNode(folder, node, 'revive')))
+  }
+}
+
+/** Leaves out sockets, and the files of the native helper. */
+const copyData = (from: string, to: string, signal: AbortSignal): Promise<void> =>
+  cp(from, to, {
+    recursive: true,
+    mode: constants.COPYFILE_FICLONE,
+    filter: async path => {
+      signal.throwIfAborted()
+      const entry = await lstat(path)
+      if (entry.isSymbolicLink())
+        throw new LocalError('refused', `${path} is a symbolic link, which is not saved`, 'put a copy in its place')
+      return (entry.isFile() || entry.isDirectory()) && basename(path) !== MACHINE_FOLDER
+    },
+  })

@@ -1,0 +1,109 @@
+// The lifecycle of a supervisor: starts the nodes, serves the control endpoint, runs until it is stopped, and ends the
+// nodes. Their data is kept, except at the end of a ttl. `up` runs this in its own process, `up --detach` in one that
+// survives the shell.
+import type { RunningServer } from '../foundation/http-listener.ts'
+import { upAdvice } from './advice.ts'
+import { alarmAt } from './alarm.ts'
+import { serveControl } from './control.ts'
+import { deleteTestnet } from './delete-testnet.ts'
+import { LocalError } from './errors.ts'
+import { awaitJoins } from './joining.ts'
+import type { LocalMetrics } from './metrics.ts'
+import { Namespaces } from './network/namespaces.ts'
+import { OPT_OUT } from './network/support.ts'
+import { hasNamespaces, readRecord, type TestnetRecord } from './record.ts'
+import { discardUnused, testnetFolder } from './state-folder.ts'
+import { leaveStopped } from './stop-testnet.ts'
+import { Supervisor } from './supervisor.ts'
+import { scrapeTargets, writeTargets } from './targets-file.ts'
+
+export interface SuperviseOptions {
+  readonly root: string
+  readonly name: string
+  /** Time for all nodes to get ready. */
+  readonly readyTimeoutMs: number
+  /** Aborted to stop the testnet in order. */
+  readonly stop: AbortSignal
+  /** Aborted to kill the nodes instead of waiting for a clean end. */
+  readonly force?: AbortSignal
+  readonly onChange?: (record: TestnetRecord) => void
+  readonly onReady?: (record: TestnetRecord) => void
+  readonly warn: (message: string) => void
+}
+
+/**
+ * Resolves with the cause of the end when no process is left. Throws LocalError when the nodes did not get ready; then no
+ * process is left either. A folder that never had a chain is removed, any other is kept for the next `up`.
+ */
+export async function supervise(options: SuperviseOptions): Promise<'signal' | 'request' | 'ttl'> {
+  const { root, name, stop, warn } = options
+  const folder = testnetFolder(root, name)
+  const record = readRecord(folder)
+  if (record === undefined)
+    throw new LocalError('not-found', `there is no testnet ${name} to run`, 'start it with `trellis up FILE`')
+  const network = hasNamespaces(record) ? new Namespaces(folder, warn) : undefined
+  const supervisor = new Supervisor({
+    folder,
+    record,
+    network,
+    random: Math.random,
+    warn,
+    ...(options.onChange && { onChange: options.onChange }),
+  })
+  const requested = new AbortController()
+  let control: RunningServer | undefined
+  let metrics: LocalMetrics | undefined
+  options.force?.addEventListener('abort', () => void supervisor.stop(true))
+  const timeUp = new AbortController()
+  const noAlarm = record.endsAt === undefined ? () => {} : alarmAt(record.endsAt, () => timeUp.abort())
+  const lost = new AbortController()
+  const ended = AbortSignal.any([stop, requested.signal, timeUp.signal, lost.signal])
+  let failure: unknown
+  // Restored data that were never checked must not be resumed. Their file still has them.
+  let isUnproven = record.restored !== undefined
+  try {
+    await network?.build(record)
+    void network?.ended.then(why => lost.abort(networkLost(record, why)))
+    ended.throwIfAborted()
+    supervisor.start()
+    control = await serveControl(folder, supervisor, () => requested.abort(), network)
+    const { serveMetrics } = await import('./metrics.ts')
+    metrics = await serveMetrics(folder, supervisor)
+    // The addresses do not change while a supervisor runs.
+    writeTargets(folder, scrapeTargets(supervisor.record, metrics.port))
+    await supervisor.ready(options.readyTimeoutMs, ended)
+    if (record.restored) await (await import('./saved/restore.ts')).checkRestored(folder, supervisor.record, ended)
+    ended.throwIfAborted()
+    isUnproven = false
+    options.onReady?.(supervisor.record)
+    void awaitJoins(supervisor, ended)
+    if (!ended.aborted) await new Promise(resolve => ended.addEventListener('abort', resolve, { once: true }))
+  } catch (error) {
+    if (!ended.aborted) failure = network ? withOptOut(error) : error
+  }
+  failure ??= lost.signal.reason
+  noAlarm()
+  await supervisor.stop(options.force?.aborted ?? false)
+  control?.close()
+  await metrics?.close()
+  await network?.stop()
+  const by = requested.signal.aborted ? 'request' : timeUp.signal.aborted && !stop.aborted ? 'ttl' : 'signal'
+  if ((by === 'ttl' && failure === undefined) || (isUnproven && by !== 'request')) deleteTestnet(folder)
+  else if (by === 'request' || !discardUnused(folder)) leaveStopped(folder, supervisor.record)
+  if (failure !== undefined) throw failure
+  return by
+}
+
+const networkLost = (record: TestnetRecord, why: string): LocalError =>
+  new LocalError(
+    'no-network',
+    `the network process of ${record.name} is gone (${why}), and all nodes with it`,
+    upAdvice(record),
+  )
+
+/** A client that does not start may miss what its namespace lacks. */
+function withOptOut(error: unknown): unknown {
+  if (!(error instanceof LocalError) || !['node-failed', 'not-ready'].includes(error.code)) return error
+  const hint = `(Clients run in namespaces, without the internet and the programs of this machine. ${OPT_OUT} in the spec turns that off.)`
+  return new LocalError(error.code, error.message, error.fix, [...error.detail, hint])
+}

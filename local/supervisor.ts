@@ -1,0 +1,207 @@
+// Supervises all node processes of a testnet and writes its record. Requests of other processes arrive through control.ts.
+
+import { availableParallelism } from 'node:os'
+import { isTwin } from '../api/roles.ts'
+import type { ProcessAct } from '../chaos/runner/target.ts'
+import { pluralIs } from '../foundation/format.ts'
+import { listed } from '../foundation/listed.ts'
+import { downAdvice, needsWipe } from './advice.ts'
+import { LocalError } from './errors.ts'
+import { tailLog } from './log-file.ts'
+import type { Namespaces } from './network/namespaces.ts'
+import { niceValue } from './priority.ts'
+import { identityOf } from './process-identity.ts'
+import { cannotRun, type NodeRecord, type TestnetRecord, writeRecord } from './record.ts'
+import { keepFromNowOn, nodeLogFile } from './state-folder.ts'
+import { type ActionOptions, type NodeAction, SupervisedNode } from './supervised-node.ts'
+
+/** Least time between two writes of the record. */
+const WRITE_INTERVAL_MS = 100
+/** Interval at which log sizes and the readiness of nodes are checked. */
+const LOOK_MS = 2_000
+/** Log lines shown for a node that did not start. */
+const DETAIL_LINES = 10
+/** Nodes that start at the same time; the next starts when one is ready or has failed. */
+const MAX_STARTING = 32
+/** Different states that one message lists. */
+const MAX_STATES = 5
+
+export interface SupervisorOptions {
+  readonly folder: string
+  readonly record: TestnetRecord
+  readonly network?: Namespaces | undefined
+  readonly random: () => number
+  /** Called after every change of a node. */
+  readonly onChange?: (record: TestnetRecord) => void
+  /** Called for problems that stop nothing, for example when the record cannot be written. */
+  readonly warn: (message: string) => void
+}
+
+export class Supervisor {
+  readonly #options: SupervisorOptions
+  readonly #nodes: Map<string, SupervisedNode>
+  #base: TestnetRecord
+  #writeTimer: NodeJS.Timeout | undefined
+  #lookTimer: NodeJS.Timeout | undefined
+  #waiters = new Set<() => void>()
+  #queue: SupervisedNode[] = []
+  #stopping: Promise<void> | undefined
+  /** True when a node has been ready, so that there is a chain. */
+  #wasReady = false
+
+  constructor(options: SupervisorOptions) {
+    this.#options = options
+    const identity = identityOf(process.pid) ?? ''
+    this.#base = { ...options.record, phase: 'starting', supervisor: { pid: process.pid, identity } }
+    this.#nodes = new Map(
+      options.record.nodes.map(record => [
+        record.name,
+        new SupervisedNode({
+          folder: options.folder,
+          program: options.record.program,
+          record,
+          network: options.network,
+          timeLapse: options.record.timeLapse,
+          nice: options.network ? niceValue(options.record.nodes.length, availableParallelism()) : 0,
+          random: options.random,
+          onChange: () => this.#changed(),
+        }),
+      ]),
+    )
+  }
+
+  get record(): TestnetRecord {
+    return { ...this.#base, nodes: [...this.#nodes.values()].map(node => node.record) }
+  }
+
+  /** Starts all nodes that do not join later. Throws LocalError, before it starts any, when the record cannot be written. */
+  start(): void {
+    writeRecord(this.#options.folder, this.record)
+    this.#queue = [...this.#nodes.values()].filter(({ record }) => !record.joins)
+    this.#startNext()
+    this.#lookTimer = setInterval(() => {
+      // A log that could not be truncated is truncated the next time.
+      for (const node of this.#nodes.values()) node.look().catch(() => {})
+    }, LOOK_MS)
+  }
+
+  /** Starts a node that joins later. */
+  join(name: string): void {
+    const node = this.#nodes.get(name)
+    if (!node?.record.joins || this.#stopping || this.#queue.includes(node)) return
+    this.#queue.push(node)
+    this.#startNext()
+  }
+
+  /**
+   * Resolves when every node that does not join later is ready or cannot run. Throws LocalError `node-failed` when none can
+   * run, `not-ready` after `timeoutMs`, `interrupted` when the signal aborts or the supervisor is stopped.
+   */
+  async ready(timeoutMs: number, signal: AbortSignal): Promise<void> {
+    const deadline = Date.now() + timeoutMs
+    for (;;) {
+      const nodes = this.record.nodes.filter(({ joins }) => !joins)
+      if (signal.aborted || this.#stopping) throw new LocalError('interrupted', 'interrupted', 'run it again')
+      const unsettled = nodes.filter(node => node.state !== 'ready' && !cannotRun(node))
+      if (unsettled.length === 0) {
+        // A dormant twin is ready although it has not tried to start its client.
+        const working = nodes.filter(node => !isTwin(node))
+        const [first] = working
+        if (working.some(node => node.state === 'ready') || first === undefined) break
+        const { name } = this.#base
+        const reason = first.reason ?? 'no reason given'
+        throw new LocalError(
+          'node-failed',
+          `no node of ${name} can run; ${first.name}: ${reason}`,
+          `${needsWipe(reason) ? downAdvice(name) : 'correct that and run it again'}; its log ends with:`,
+          tailLog(nodeLogFile(this.#options.folder, first.name), DETAIL_LINES),
+        )
+      }
+      if (Date.now() >= deadline) {
+        throw new LocalError(
+          'not-ready',
+          `${unsettled.length} of ${pluralIs(nodes.length, 'node')} not ready after ${timeoutMs / 1000} s: ${stateText(unsettled)}`,
+          'start fewer nodes on this machine, or allow more time with --timeout',
+        )
+      }
+      await this.#nextChange(Math.min(1_000, deadline - Date.now()), signal)
+    }
+    this.#base = { ...this.#base, phase: 'running' }
+    this.#changed()
+    // The next command may read the record as soon as `trellis up --detach` has returned.
+    this.#write()
+  }
+
+  /** Throws when there is no such node or the action is not possible. */
+  async act(name: string, action: NodeAction, options: ActionOptions): Promise<ProcessAct> {
+    const node = this.#nodes.get(name)
+    if (node === undefined)
+      throw new LocalError('not-found', `${this.#base.name} has no node ${name}`, 'see `trellis nodes`')
+    if (this.#stopping) throw new LocalError('interrupted', `${this.#base.name} is being taken down`, 'start it again')
+    return await node.act(action, options)
+  }
+
+  /** Ends all nodes; `force` does not wait for a clean end. Resolves when all processes have ended. */
+  stop(force = false): Promise<void> {
+    this.#queue = []
+    this.#base = { ...this.#base, phase: 'stopping' }
+    const ends = Promise.all([...this.#nodes.values()].map(node => node.stop(force)))
+    this.#stopping ??= ends.then(() => {
+      clearInterval(this.#lookTimer)
+      clearTimeout(this.#writeTimer)
+      this.#writeTimer = undefined
+    })
+    this.#changed()
+    return this.#stopping
+  }
+
+  #changed(): void {
+    if (!this.#wasReady && this.record.nodes.some(node => node.state === 'ready' && !isTwin(node))) {
+      this.#wasReady = true
+      keepFromNowOn(this.#options.folder)
+    }
+    this.#startNext()
+    this.#options.onChange?.(this.record)
+    for (const wake of this.#waiters) wake()
+    this.#writeTimer ??= setTimeout(() => {
+      this.#writeTimer = undefined
+      this.#write()
+    }, WRITE_INTERVAL_MS)
+  }
+
+  #startNext(): void {
+    const starting = [...this.#nodes.values()].filter(node => node.record.state === 'starting').length
+    for (const node of this.#queue.splice(0, Math.max(0, MAX_STARTING - starting))) node.start()
+  }
+
+  #write(): void {
+    try {
+      writeRecord(this.#options.folder, this.record)
+    } catch (error) {
+      this.#options.warn(`the state of ${this.#base.name} could not be written: ${(error as Error).message}`)
+    }
+  }
+
+  #nextChange(timeoutMs: number, signal: AbortSignal): Promise<void> {
+    return new Promise(resolve => {
+      const wake = (): void => {
+        clearTimeout(timer)
+        this.#waiters.delete(wake)
+        signal.removeEventListener('abort', wake)
+        resolve()
+      }
+      const timer = setTimeout(wake, Math.max(1, timeoutMs))
+      this.#waiters.add(wake)
+      signal.addEventListener('abort', wake)
+    })
+  }
+}
+
+/** `miner-0 is starting; miner-1, miner-2 are waiting (port 7 is taken)` */
+export function stateText(nodes: readonly Pick<NodeRecord, 'name' | 'state' | 'reason'>[]): string {
+  const byState = Map.groupBy(nodes, ({ state, reason }) => (reason ? `${state} (${reason})` : state))
+  return [...byState]
+    .slice(0, MAX_STATES)
+    .map(([state, its]) => `${listed(its.map(({ name }) => name))} ${its.length === 1 ? 'is' : 'are'} ${state}`)
+    .join('; ')
+}

@@ -1,0 +1,102 @@
+// The NAT in front of a node with `reachable: false`. It admits a connection only from a host that the node has just dialled:
+// address-dependent filtering (RFC 5382, section 4.3). It translates no addresses.
+import { lookup } from 'node:dns/promises'
+import { isIP } from 'node:net'
+import type { MultiaddrConnection, Transport, Upgrader } from '@libp2p/interface'
+import type { NatCounters } from '../../api/observation.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
+import { resetError } from '../../runtime/links/connection.ts'
+import { normalHost } from '../../runtime/links/table.ts'
+import { remoteOf } from '../../runtime/links/transport.ts'
+
+/** How long a dial keeps a hole open. Stacks with a connection for each direction open the second within this. */
+export const HOLE_MS = 10_000
+/** How long an unsolicited connection waits for a hole, as its SYN would be repeated. The two dials of a punch are never exactly simultaneous. */
+const HOLD_MS = 2_000
+/** Unsolicited connections that wait at once; further ones are reset. */
+const MAX_HELD = 256
+/** More hosts than a node can dial in HOLE_MS. */
+const MAX_HOLES = 4_096
+
+interface WaitingDial {
+  readonly host: string
+  readonly settle: (isAdmitted: boolean) => void
+}
+
+export class Nat {
+  readonly #now: () => number
+  /** When each IP address was last dialled, the oldest first. */
+  readonly #dialledAt = new Map<string, number>()
+  readonly #held = new Set<WaitingDial>()
+  readonly #counters = { admitted: 0, refused: 0 }
+
+  /** `now`: milliseconds of a monotonic clock. */
+  constructor(now: () => number) {
+    this.#now = now
+  }
+
+  get counters(): NatCounters {
+    return { ...this.#counters }
+  }
+
+  /** Puts a transport behind the NAT. Apply link rows first, so that a connection that they hold back does not arrive. */
+  wrap<Components>(factory: (components: Components) => Transport): (components: Components) => Transport {
+    return components => {
+      const transport = factory(components)
+      const dial = transport.dial.bind(transport)
+      const createListener = transport.createListener.bind(transport)
+      transport.dial = (address, options) => {
+        void this.#dialled(remoteOf(address).host)
+        return dial(address, options)
+      }
+      transport.createListener = options => createListener({ ...options, upgrader: this.#filtering(options.upgrader) })
+      return transport
+    }
+  }
+
+  /** Pods are dialled by name, and connect from their IP address. */
+  async #dialled(host: string): Promise<void> {
+    // The dial itself reports a name that does not resolve.
+    const resolved = isIP(host) ? [{ address: host }] : await lookup(host, { all: true }).catch(() => [])
+    for (const { address } of resolved) this.#open(normalHost(address))
+  }
+
+  #open(host: string): void {
+    this.#dialledAt.delete(host)
+    this.#dialledAt.set(host, this.#now())
+    dropOldest(this.#dialledAt, MAX_HOLES)
+    for (const held of this.#held) if (held.host === host) held.settle(true)
+  }
+
+  #filtering(upgrader: Upgrader): Upgrader {
+    return {
+      upgradeInbound: async (connection: MultiaddrConnection, options: Parameters<Upgrader['upgradeInbound']>[1]) => {
+        const isAdmitted = await this.#admits(connection)
+        this.#counters[isAdmitted ? 'admitted' : 'refused']++
+        if (!isAdmitted) throw resetError('the node is behind NAT and has not dialled this host')
+        await upgrader.upgradeInbound(connection, options)
+      },
+      upgradeOutbound: (connection: MultiaddrConnection, options: Parameters<Upgrader['upgradeOutbound']>[1]) =>
+        upgrader.upgradeOutbound(connection, options),
+      createInboundAbortSignal: signal => upgrader.createInboundAbortSignal(signal),
+      getStreamMuxers: () => upgrader.getStreamMuxers(),
+      getConnectionEncrypters: () => upgrader.getConnectionEncrypters(),
+    }
+  }
+
+  async #admits(connection: MultiaddrConnection): Promise<boolean> {
+    const host = normalHost(remoteOf(connection.remoteAddr).host)
+    const dialledAt = this.#dialledAt.get(host)
+    if (dialledAt !== undefined && this.#now() - dialledAt < HOLE_MS) return true
+    if (this.#held.size >= MAX_HELD) return false
+    const { promise, resolve: settle } = Promise.withResolvers<boolean>()
+    const held = { host, settle }
+    const timer = setTimeout(() => settle(false), HOLD_MS)
+    connection.addEventListener('close', () => settle(false), { once: true })
+    this.#held.add(held)
+    const isAdmitted = await promise
+    clearTimeout(timer)
+    this.#held.delete(held)
+    return isAdmitted
+  }
+}

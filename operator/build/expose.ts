@@ -1,0 +1,146 @@
+// The objects by which applications reach a group with `expose`: who may connect, the Service, the routes to it, and the Secret.
+import { accessVariables, type ChainAccess, type Endpoints, nodeVariables } from '../../api/access.ts'
+import type { Expose } from '../../api/expose.ts'
+import { fill } from '../../api/placeholders.ts'
+import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
+import { apiPassword, portsIn } from '../../clients/presets/endpoints.ts'
+import { clientOf } from '../../testnet/expand.ts'
+import type { HttpRoute, Ingress, NetworkPolicy, Secret, Service } from '../runtime/resource.ts'
+import { secret } from './configuration.ts'
+import type { BuildInput, Group } from './input.ts'
+import { environmentSecret, groupLabels, groupObject, groupSelector, nodeHost, ports } from './names.ts'
+
+type Input = Pick<BuildInput, 'spec' | 'expanded' | 'namespace' | 'owner'>
+
+/** The Secret of a group has the URLs of so many of its nodes, because a Secret holds 1 MiB. */
+export const MAX_LISTED_NODES = 256
+
+interface ExposedEndpoint {
+  /** With `{host}` and `{password}`. */
+  readonly template: string
+  readonly portName: string
+  readonly port: number
+}
+
+/** Returns the endpoints of a group by name. Metrics are left out: they mean something only for a single node. */
+export function exposedEndpoints(spec: Testnet['spec'], group: TestnetGroup): Map<string, ExposedEndpoint> {
+  const client = clientOf({ spec }, group)?.client
+  const numbers: Readonly<Record<string, number>> = client?.ports ?? ports
+  const { metrics: _, ...templates }: Endpoints = client?.endpoints ?? { rpc: 'http://{host}:{port.http}' }
+  return new Map(
+    Object.entries(templates).flatMap(([name, template]) =>
+      portsIn(template)
+        .slice(0, 1)
+        .map(portName => {
+          const port = numbers[portName]!
+          return [name, { template: template.replaceAll(`{port.${portName}}`, String(port)), portName, port }] as const
+        }),
+    ),
+  )
+}
+
+/** Returns the URLs of the group's Service. They contain a password only if one is given. */
+export const serviceUrls = (input: Input, group: Group, password?: string): Endpoints =>
+  urlsAt(`${groupObject(input.expanded.name, group.name)}.${input.namespace}.svc`, input, group, password)
+
+function urlsAt(host: string, { spec }: Input, group: Group, password?: string): Endpoints {
+  const url = (template: string): string =>
+    password === undefined
+      ? fill(template.replace(/\/\/[^/@]*@/, '//'), { host, password: '' })
+      : fill(template, { host, password })
+  return Object.fromEntries(
+    [...exposedEndpoints(spec, group.spec)].map(([name, { template }]) => [name, url(template)]),
+  )
+}
+
+const metadataOf = (
+  { expanded, namespace, owner }: Input,
+  group: Group,
+  annotations?: Record<string, string>,
+  name = groupObject(expanded.name, group.name),
+) => ({
+  name,
+  namespace,
+  labels: groupLabels(expanded.name, group.name, group.role),
+  ...(annotations && { annotations }),
+  ownerReferences: [owner],
+})
+
+/** Several endpoints may share a port. */
+const portsOf = ({ spec }: Input, group: Group): ExposedEndpoint[] => [
+  ...new Map([...exposedEndpoints(spec, group.spec).values()].map(each => [each.port, each])).values(),
+]
+
+/** Adds to the testnet's policy. It admits callers to each pod too, so that an application can choose a side of a partition. */
+export const exposePolicy = (input: Input, group: Group, { from = [{ podSelector: {} }] }: Expose): NetworkPolicy => ({
+  metadata: metadataOf(input, group),
+  spec: {
+    podSelector: { matchLabels: groupSelector(input.expanded.name, group.name) },
+    policyTypes: ['Ingress'],
+    ingress: [{ from: from as object[], ports: portsOf(input, group).map(({ port }) => ({ protocol: 'TCP', port })) }],
+  },
+})
+
+export const exposeService = (
+  input: Input,
+  group: Group,
+  { type = 'ClusterIP', annotations, from }: Expose,
+): Service => ({
+  metadata: metadataOf(input, group, annotations),
+  spec: {
+    type,
+    selector: groupSelector(input.expanded.name, group.name),
+    ports: portsOf(input, group).map(({ portName: name, port }) => ({ name, port, targetPort: port, protocol: 'TCP' })),
+    // Nonces, pools and filters differ between nodes, so a caller stays with one.
+    sessionAffinity: 'ClientIP',
+    // Keeps the caller's address, which the network policy compares.
+    ...(type !== 'ClusterIP' && { externalTrafficPolicy: 'Local' }),
+    ...(type === 'LoadBalancer' && {
+      loadBalancerSourceRanges: (from ?? []).flatMap(({ ipBlock }) => ipBlock?.cidr ?? []),
+    }),
+  },
+})
+
+function routed({ spec, expanded }: Input, group: Group, hosts: Readonly<Record<string, string>>) {
+  const endpoints = exposedEndpoints(spec, group.spec)
+  const service = groupObject(expanded.name, group.name)
+  return Object.entries(hosts).map(([name, host]) => ({ name, host, service, port: endpoints.get(name)!.port }))
+}
+
+export function exposeIngress(input: Input, group: Group, ingress: NonNullable<Expose['ingress']>): Ingress {
+  const { hosts, className, tlsSecretName, annotations } = ingress
+  return {
+    metadata: metadataOf(input, group, annotations),
+    spec: {
+      ...(className && { ingressClassName: className }),
+      ...(tlsSecretName && { tls: [{ hosts: Object.values(hosts), secretName: tlsSecretName }] }),
+      rules: routed(input, group, hosts).map(({ host, service: name, port: number }) => ({
+        host,
+        http: { paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name, port: { number } } } }] },
+      })),
+    },
+  }
+}
+
+/** One for each endpoint, because all rules of a route have the same hosts. */
+export const exposeRoutes = (
+  input: Input,
+  group: Group,
+  { hosts, parentRefs, annotations }: NonNullable<Expose['httpRoute']>,
+): HttpRoute[] =>
+  routed(input, group, hosts).map(({ name, host, service, port }) => ({
+    metadata: metadataOf(input, group, annotations, `${service}.${name}`),
+    spec: { parentRefs, hostnames: [host], rules: [{ backendRefs: [{ name: service, port }] }] },
+  }))
+
+/** Has the variables of `trellis env`, with the URLs of the Service, and those of the group's nodes. */
+export function environmentOf(input: Input, group: Group, chain: ChainAccess): Secret {
+  const { name, seed } = input.expanded
+  const password = apiPassword(seed)
+  const nodes = group.nodes.slice(0, MAX_LISTED_NODES).map(node => ({
+    name: node.name,
+    endpoints: urlsAt(nodeHost(name, node.name, input.namespace), input, group, password),
+  }))
+  const variables = { ...accessVariables(chain, serviceUrls(input, group, password)), ...nodeVariables(nodes) }
+  return secret(metadataOf(input, group, undefined, environmentSecret(name, group.name)), variables)
+}

@@ -1,0 +1,59 @@
+// Names, labels and addresses of a testnet's objects. All follow from the names of the testnet and its groups.
+import type { Role } from '../../api/roles.ts'
+
+export const TESTNET_LABEL = 'trellis.dev/testnet'
+export const GROUP_LABEL = 'trellis.dev/group'
+export const ROLE_LABEL = 'trellis.dev/role'
+
+/** Annotation of a pod whose image a fault has replaced: the image with which it was made. */
+export const OWN_IMAGE_ANNOTATION = 'trellis.dev/own-image'
+
+/** TCP ports of every node; each pod has its own address, so they need not differ. */
+export const ports = { p2p: 4001, websocket: 4002, http: 8080, admin: 8081 } as const
+
+/** Port of the net agent beside a node. */
+export const AGENT_PORT = 7075
+
+/** Annotations by which Prometheus finds pods without its operator: a convention of its example configurations and charts. */
+export const scrapeAnnotations = (port: number): Record<string, string> => ({
+  'prometheus.io/scrape': 'true',
+  'prometheus.io/port': String(port),
+  'prometheus.io/path': '/metrics',
+})
+
+/** The StatefulSet of a group, and its other objects. At most 51 characters: a pod's name stays a DNS label. */
+export const groupObject = (testnet: string, group: string): string => `${testnet}-${group}`
+/** The Secret for the applications of an exposed group. No group has a dot in its name. */
+export const environmentSecret = (testnet: string, group: string): string => `${groupObject(testnet, group)}.env`
+/** As a StatefulSet names its pods. */
+export const podName = (testnet: string, node: string): string => `${testnet}-${node}`
+// Two dashes: a group's name begins with a letter or a digit, so no group of this testnet can have this name.
+export const headlessService = (testnet: string): string => `${testnet}--nodes`
+export const bootstrapService = (testnet: string): string => `${testnet}--bootstrap`
+export const testnetObject = (testnet: string): string => `${testnet}--testnet`
+
+/** Host name of a node, valid before its pod has an address. Without the cluster's domain, which is not known. */
+export const nodeHost = (testnet: string, node: string, namespace: string): string =>
+  `${podName(testnet, node)}.${headlessService(testnet)}.${namespace}.svc`
+
+/** Selects all pods of a testnet. Must not change, because a StatefulSet's selector cannot. */
+export const testnetSelector = (testnet: string): Record<string, string> => ({ [TESTNET_LABEL]: testnet })
+export const groupSelector = (testnet: string, group: string): Record<string, string> => ({
+  [TESTNET_LABEL]: testnet,
+  [GROUP_LABEL]: group,
+})
+
+/** Labels of every object of a testnet. */
+export const commonLabels = (testnet: string): Record<string, string> => ({
+  'app.kubernetes.io/name': 'trellis-node',
+  'app.kubernetes.io/instance': testnet,
+  'app.kubernetes.io/managed-by': 'trellis-operator',
+  'app.kubernetes.io/part-of': 'trellis',
+  ...testnetSelector(testnet),
+})
+
+export const groupLabels = (testnet: string, group: string, role: Role): Record<string, string> => ({
+  ...commonLabels(testnet),
+  [GROUP_LABEL]: group,
+  [ROLE_LABEL]: role,
+})

@@ -1,0 +1,39 @@
+// The `pod` settings of the chart and the Testnet as fields of a pod (api/pod-options.ts).
+import { mergePodOptions, type PodOptions } from '../../api/pod-options.ts'
+import type { Testnet, TestnetGroup } from '../../api/testnet.ts'
+import type { OperatorConfig } from '../config.ts'
+import type { Pod } from '../runtime/resource.ts'
+
+type PodSpec = NonNullable<Pod['spec']>
+
+export const nodePodOptions = (spec: Testnet['spec'], group: TestnetGroup, { nodes }: OperatorConfig): PodOptions =>
+  mergePodOptions(nodes.pod, spec.defaults.pod, group.pod)
+
+/**
+ * Returns the options of a testnet's runners. They follow the nodes into their pool, and get their labels. They do not get the nodes'
+ * account, nor the rules that keep nodes apart, which could leave no machine for a runner.
+ */
+export function runnerPodOptions(spec: Testnet['spec'] | undefined, ofChart: PodOptions | undefined): PodOptions {
+  const { serviceAccountName: _, topologySpreadConstraints: __, affinity, ...shared } = spec?.defaults.pod ?? {}
+  const inherited = {
+    ...shared,
+    ...(affinity?.nodeAffinity ? { affinity: { nodeAffinity: affinity.nodeAffinity } } : {}),
+  }
+  return mergePodOptions(inherited, ofChart, spec?.chaos?.runnerPod)
+}
+
+/** Returns the fields that place a pod. `alike`: the labels of the pods that a spread constraint counts by default. */
+export function placement(options: PodOptions, alike: Record<string, string>): Partial<PodSpec> {
+  const { nodeSelector, tolerations, affinity, topologySpreadConstraints: spread, priorityClassName } = options
+  // The API server drops empty texts, and the stored object would then seem to have been changed.
+  const withoutEmpty = (fields: object) => Object.fromEntries(Object.entries(fields).filter(([, text]) => text !== ''))
+  return {
+    ...(nodeSelector && { nodeSelector }),
+    ...(tolerations && { tolerations: tolerations.map(withoutEmpty) }),
+    ...(affinity && { affinity }),
+    ...(spread && {
+      topologySpreadConstraints: spread.map(each => ({ labelSelector: { matchLabels: alike }, ...each })),
+    }),
+    ...(priorityClassName && { priorityClassName }),
+  } as Partial<PodSpec>
+}

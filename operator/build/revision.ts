@@ -1,0 +1,43 @@
+// The settings for which nodes must be restarted. Everything else a running network takes over without a restart, or never:
+// genesis, roster and bootstrap peers change when a group is scaled, and scaling must not restart nodes.
+import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet.ts'
+import { digest } from '../runtime/drift.ts'
+
+/** Annotation of the pod template: another value makes a new revision of the group. */
+export const REVISION_ANNOTATION = 'trellis.dev/revision'
+/**
+ * Annotation of the StatefulSet: the digest of its pod template. A stored partition belongs to the template of that digest.
+ */
+export const TEMPLATE_ANNOTATION = 'trellis.dev/template'
+
+/**
+ * The digest of a group's settings as they are written. It does not cover names, counts, keys and weights: weights are fixed
+ * with the genesis. An override for one node changes the revision of its whole group, also when the node does not exist yet.
+ */
+export function groupRevision(
+  { chain, network, defaults, load, groups }: Testnet['spec'],
+  group: TestnetGroup,
+): string {
+  const hasNat = groups.some(({ reachable }) => reachable === false)
+  // Nodes read links again while they run. The region of a node follows from the names of the regions.
+  const { links: _, regions, ...rest } = network
+  return digest({
+    network: { ...rest, regions: regions.map(({ name }) => name) },
+    defaults: ofProcess(defaults),
+    group: ofProcess(group),
+    overrides: group.overrides.map(({ index, ...settings }) => ({ index, ...ofProcess(settings) })),
+    ...((group.role === 'load' || runsClients({ chain })) && { load }),
+    ...(group.identities && { identities: group.identities }),
+    ...(hasNat && { reachable: group.reachable ?? true }),
+    ...(groups.some(({ peers }) => peers) && { peers: groups.map(({ name, peers }) => [name, peers ?? []]) }),
+    ...(group.client && { client: group.client }),
+  })
+}
+
+type Settings = Pick<TestnetGroup, 'region' | 'logLevel' | 'websocket' | 'network'>
+const ofProcess = ({ region, logLevel, websocket, network }: Partial<Settings>) => ({
+  region,
+  logLevel,
+  websocket,
+  network,
+})

@@ -1,0 +1,47 @@
+// Whether the author of an experiment was allowed to run its steps and checks as pods. Only the API server knows the author, and
+// checks that by the chart's admission policy. So the operator accepts only experiments that are younger than the policy (ADR 52).
+import { hasCommands } from '../../api/experiment.ts'
+import type { Api } from '../runtime/api.ts'
+import { ApiError } from '../runtime/api-error.ts'
+import { type KubeObject, resource } from '../runtime/resource.ts'
+import type { ValidExperiment } from './stored-experiment.ts'
+
+/** An API server applies a new policy after about a second, and creation times have whole seconds. */
+const POLICY_DELAY_MS = 5_000
+
+interface PolicyBinding extends KubeObject {
+  readonly spec?: { readonly validationActions?: readonly string[] }
+}
+const API_VERSION = 'admissionregistration.k8s.io/v1'
+const clusterWide = { namespaced: false }
+const policies = resource(API_VERSION, 'ValidatingAdmissionPolicy', 'validatingadmissionpolicies', clusterWide)
+export const policyBindings = resource<PolicyBinding>(
+  API_VERSION,
+  'ValidatingAdmissionPolicyBinding',
+  'validatingadmissionpolicybindings',
+  clusterWide,
+)
+
+/** Returns since when the policy is enforced, in milliseconds since the epoch; undefined when it is not, or may not be read. */
+export async function enforcedSince(api: Api, name: string, signal: AbortSignal): Promise<number | undefined> {
+  try {
+    const both = await Promise.all([api.get(policies, { name }, signal), api.get(policyBindings, { name }, signal)])
+    if (!both[1].spec?.validationActions?.includes('Deny')) return undefined
+    return Math.max(...both.map(createdAt)) + POLICY_DELAY_MS
+  } catch (error) {
+    if (error instanceof ApiError && [403, 404].includes(error.status)) return undefined
+    throw error
+  }
+}
+
+/** Returns why the commands of the experiment must not run; undefined when they may, or when it has none. */
+export function whyNoCommands(experiment: ValidExperiment, since: number | undefined): string | undefined {
+  if (!hasCommands(experiment)) return undefined
+  if (since === undefined)
+    return "steps and checks need the admission policy that checks their author: install the operator's chart with `rbac.commands: true`, and create the experiment again"
+  return createdAt(experiment) >= since
+    ? undefined
+    : 'it was created before the admission policy for steps and checks was in force: delete it, and create it again'
+}
+
+const createdAt = ({ metadata }: KubeObject): number => Date.parse(metadata.creationTimestamp ?? '')

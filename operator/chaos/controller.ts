@@ -1,0 +1,188 @@
+// The ChaosExperiment controller. A key is a testnet: all experiments on it are reconciled together.
+
+import { hasCommands } from '../../api/experiment.ts'
+import type { RunOutcome } from '../../testnet/outside-metrics.ts'
+import { OWN_IMAGE_ANNOTATION } from '../build/names.ts'
+import { NODE_CONTAINER } from '../build/stateful-set.ts'
+import type { WantedObject } from '../build/testnet-objects.ts'
+import type { OperatorConfig } from '../config.ts'
+import { outcomeOf } from '../outside-view.ts'
+import type { Api } from '../runtime/api.ts'
+import { isConflict, isNotFound } from '../runtime/api-error.ts'
+import type { ReconcileResult } from '../runtime/controller.ts'
+import type { EventRecorder } from '../runtime/events.ts'
+import { type ApiResource, type KubeObject, nameOf, type ObjectName, resources } from '../runtime/resource.ts'
+import type { Writer } from '../runtime/writer.ts'
+import { isRefusal } from '../testnet/apply.ts'
+import { testnets } from '../testnet/stored-testnet.ts'
+import { BY_NAMESPACE, BY_TESTNET, type Stores } from '../testnet/stores.ts'
+import type { ExperimentHold } from '../testnet/world.ts'
+import { WriteMemory } from '../testnet/write-memory.ts'
+import { enforcedSince } from './command-policy.ts'
+import { holdBy } from './hold.ts'
+import { observeChaos } from './observe.ts'
+import { planChaos } from './plan.ts'
+import { isOver } from './run.ts'
+import { checkStoredExperiment, experiments } from './stored-experiment.ts'
+import { BY_TARGET, type ChaosStores } from './stores.ts'
+import type { ChaosWorld, ExperimentChanges } from './world.ts'
+
+/** Retry interval until the informers have listed. */
+const NOT_SYNCED_MS = 1_000
+/** Retry interval for refused objects, because quotas and roles may change. */
+const REFUSED_MS = 5_000
+const MAX_REFUSALS = 1_024
+
+export interface ChaosControllerParts {
+  readonly runner: NonNullable<OperatorConfig['runner']>
+  readonly api: Api
+  readonly writer: Writer
+  readonly recorder: EventRecorder
+  readonly stores: ChaosStores
+  readonly testnetStores: Stores
+  /** Called when this process is the first to report the end of a run. */
+  readonly onOutcome: (outcome: RunOutcome) => void
+}
+
+export class ChaosController {
+  readonly memory = new WriteMemory()
+  readonly #parts: ChaosControllerParts
+  /** The server's reasons by uid of the experiment. */
+  readonly #refusals = new Map<string, string>()
+
+  constructor(parts: ChaosControllerParts) {
+    this.#parts = parts
+  }
+
+  /** Brings the experiments on the testnet nearer to their specs. */
+  async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult> {
+    const { stores, testnetStores, runner } = this.#parts
+    const { namespace = '', name } = nameOf(key)
+    if (!stores.synced(namespace)) return { requeueAfterMs: NOT_SYNCED_MS }
+    const world = observeChaos(
+      { namespace, testnet: name },
+      {
+        stores,
+        memory: this.memory,
+        testnet: testnetStores.of(testnets, namespace)?.get(key),
+        events: testnetStores.of(resources.events, namespace)?.by(BY_NAMESPACE, namespace) ?? [],
+        refusals: this.#refusals,
+      },
+    )
+    const policySince = await this.#policySince(world, signal)
+    const { experiments: plans, requeueAfterMs } = planChaos({ ...world, policySince }, { runner }, Date.now())
+    let refused = false
+    for (const plan of plans) refused = (await this.#carryOut(plan, signal)) || refused
+    if (!this.runningOn(key)) await this.#restoreImages(key, signal)
+    const after = [requeueAfterMs, ...(refused ? [REFUSED_MS] : [])].filter(time => time !== undefined)
+    return after.length > 0 ? { requeueAfterMs: Math.min(...after) } : {}
+  }
+
+  /** The experiment that runs on the testnet; undefined when none does. */
+  runningOn(key: string): ExperimentHold | undefined {
+    const { namespace = '' } = nameOf(key)
+    for (const stored of this.#parts.stores.of(experiments, namespace)?.by(BY_TARGET, key) ?? []) {
+      const hold = holdBy(this.memory.newest(experiments, stored.metadata, stored) ?? stored)
+      if (hold) return hold
+    }
+    return undefined
+  }
+
+  async #policySince(world: ChaosWorld, signal: AbortSignal): Promise<number | undefined> {
+    const { api, runner } = this.#parts
+    if (runner.commands === undefined) return undefined
+    const open = world.experiments.flatMap(each => (isOver(each) ? [] : (checkStoredExperiment(each).valid ?? [])))
+    return open.some(hasCommands) ? await enforcedSince(api, runner.commands, signal) : undefined
+  }
+
+  /** Gives pods their own image again, where a runner that replaced it is gone. */
+  async #restoreImages(key: string, signal: AbortSignal): Promise<void> {
+    const { testnetStores, writer } = this.#parts
+    const { namespace = '' } = nameOf(key)
+    for (const { metadata, spec } of testnetStores.of(resources.pods, namespace)?.by(BY_TESTNET, key) ?? []) {
+      const image = metadata.annotations?.[OWN_IMAGE_ANNOTATION]
+      const present = spec?.containers.find(({ name }) => name === NODE_CONTAINER)?.image
+      if (image === undefined || image === present || metadata.deletionTimestamp) continue
+      const { apiVersion, kind } = resources.pods
+      const { name, uid } = metadata
+      const own = { containers: [{ name: NODE_CONTAINER, image }] }
+      await writer
+        .apply(resources.pods, { apiVersion, kind, metadata: { namespace, name, uid }, spec: own }, signal)
+        .catch(error => {
+          if (!isNotFound(error) && !isConflict(error)) throw error
+        })
+    }
+  }
+
+  /** Makes the writes of the plan. True when the server refused one. */
+  async #carryOut(plan: ExperimentChanges, signal: AbortSignal): Promise<boolean> {
+    const { writer, recorder } = this.#parts
+    const { experiment, status, create, remove, notices } = plan
+    const { namespace, name, uid = '', resourceVersion } = experiment.metadata
+    if (status) {
+      try {
+        // With its version, because the runner may have written the verdict since.
+        const metadata = { namespace, name, uid, resourceVersion }
+        this.memory.wrote(experiments, await writer.applyStatus(experiments, { metadata, status }, signal))
+      } catch (error) {
+        // The experiment was deleted in the meantime.
+        if (isNotFound(error)) return false
+        throw error
+      }
+      const outcome = outcomeOf(experiment, status)
+      if (outcome) this.#parts.onOutcome(outcome)
+    }
+    const { apiVersion, kind } = experiments
+    for (const notice of notices)
+      recorder.record({ ...experiment, apiVersion, kind }, { ...notice, action: 'Reconcile' })
+    const refusal = await this.#create(create, uid, signal)
+    if (refusal === undefined) this.#refusals.delete(uid)
+    else this.#remember(uid, refusal)
+    for (const { resource, name, uid, atOnce } of remove) {
+      try {
+        // Keeps the Job until its pods are gone, so that others can see that the network is still healing.
+        const propagation = resource.plural === resources.jobs.plural && !atOnce ? 'Foreground' : 'Background'
+        await writer.delete(resource, { namespace, name }, { uid, propagation }, signal)
+      } catch (error) {
+        // Another object has the name now.
+        if (!isConflict(error)) throw error
+      }
+    }
+    return refusal !== undefined
+  }
+
+  /** Creates the objects in order. Returns the reason when one was refused; those after it are not created. */
+  async #create(wanted: readonly WantedObject[], owner: string, signal: AbortSignal): Promise<string | undefined> {
+    const { writer } = this.#parts
+    for (const { resource, object } of wanted) {
+      const { name, namespace } = object.metadata
+      try {
+        const found = await this.#find(resource, { namespace, name }, signal)
+        if (found?.metadata.ownerReferences?.some(({ uid }) => uid === owner)) continue
+        if (found)
+          return `${resource.kind} ${name} already exists, and belongs to another owner or to an experiment that is being deleted: delete it, or choose another name`
+        this.memory.wrote(resource, await writer.create(resource as ApiResource<KubeObject>, object, signal))
+      } catch (error) {
+        if (!isRefusal(error)) throw error
+        return `${resource.kind} ${name} was refused: ${error.message}`
+      }
+    }
+    return undefined
+  }
+
+  async #find(resource: ApiResource, name: ObjectName, signal: AbortSignal): Promise<KubeObject | undefined> {
+    try {
+      return await this.#parts.api.get(resource, name, signal)
+    } catch (error) {
+      if (isNotFound(error)) return undefined
+      throw error
+    }
+  }
+
+  #remember(uid: string, refusal: string): void {
+    this.#refusals.delete(uid)
+    this.#refusals.set(uid, refusal)
+    if (this.#refusals.size > MAX_REFUSALS)
+      for (const oldest of this.#refusals.keys()) return void this.#refusals.delete(oldest)
+  }
+}

@@ -1,0 +1,103 @@
+// The operator's part of an experiment's status: its decision and the conditions that follow from it. Pure.
+
+import { type Condition, conditionMessage } from '../../api/conditions.ts'
+import { type ExperimentStatus, experimentConditions } from '../../api/status.ts'
+import { plural } from '../../foundation/format.ts'
+import { type ObjectCondition, setCondition } from '../runtime/conditions.ts'
+import { digest } from '../runtime/drift.ts'
+import { type ObjectProgress, progressCondition, progressConditions } from '../runtime/progress.ts'
+import type { Notice } from '../testnet/world.ts'
+import { experimentProgress } from './progress.ts'
+import { isOver, type OperatorStatus } from './run.ts'
+import type { StoredExperiment } from './stored-experiment.ts'
+
+/** The operator's fields; undefined when the stored ones are equal. `now`: milliseconds since the epoch. */
+export function statusOf(
+  experiment: StoredExperiment,
+  said: OperatorStatus,
+  now: number,
+): ExperimentStatus | undefined {
+  const { metadata, status = {} } = experiment
+  const generation = metadata.generation ?? 0
+  const message = said.message && conditionMessage(said.message)
+  const cut: OperatorStatus = { ...said, ...(message !== undefined && { message }) }
+  const conditions = conditionsOf(status, cut, experimentProgress(experiment, cut), generation, now)
+  const after: ExperimentStatus = { observedGeneration: generation, conditions, ...given(cut) }
+  const {
+    observedGeneration,
+    conditions: before,
+    phase,
+    reason,
+    message: words,
+    endedAt,
+    waitingSince,
+    plan,
+    runs,
+  } = status
+  const stored = given({ phase, reason, message: words, endedAt, waitingSince, plan, runs })
+  return digest(after) === digest({ observedGeneration, conditions: before, ...stored }) ? undefined : after
+}
+
+/** Without undefined fields. */
+const given = (said: OperatorStatus): OperatorStatus =>
+  Object.fromEntries(Object.entries(said).filter(([, value]) => value !== undefined)) as OperatorStatus
+
+function conditionsOf(
+  status: ExperimentStatus,
+  said: OperatorStatus,
+  progress: ObjectProgress,
+  observedGeneration: number,
+  now: number,
+): Condition[] {
+  const over = isOver({ status: said })
+  const reason = said.reason || said.phase || 'Pending'
+  const message = said.message ?? ''
+  const verdicts: Record<
+    (typeof experimentConditions)[number],
+    Omit<ObjectCondition, 'type' | 'observedGeneration' | 'lastTransitionTime'>
+  > = {
+    Accepted:
+      said.plan || (said.runs && said.reason !== 'Invalid')
+        ? { status: 'True', reason: 'Planned', message: '' }
+        : { status: over || said.reason === 'Invalid' ? 'False' : 'Unknown', reason, message },
+    // While it runs the message changes with every step, so the condition has only the phase.
+    Complete: over
+      ? { status: 'True', reason, message }
+      : { status: 'False', reason: said.phase ?? 'Pending', message: '' },
+    Passed: over
+      ? { status: said.phase === 'Passed' ? 'True' : 'False', reason, message }
+      : { status: 'Unknown', reason: said.phase ?? 'Pending', message: '' },
+    Ready: {
+      status: progress.state === 'Done' ? 'True' : 'False',
+      reason: progress.reason,
+      message: conditionMessage(progress.message),
+    },
+  }
+  const conditions = experimentConditions.flatMap(type => {
+    const before = (status.conditions ?? []).filter(condition => condition.type === type) as ObjectCondition[]
+    return setCondition(before, { type, observedGeneration, ...verdicts[type] }, new Date(now))
+  })
+  const earlier = progressCondition(status.conditions, observedGeneration)
+  const since = earlier?.type === progress.state ? Date.parse(earlier.lastTransitionTime) : now
+  return [...conditions, ...progressConditions(progress, observedGeneration, since)]
+}
+
+/** The events for the change of the status. */
+export function noticesOf({ status: before = {} }: StoredExperiment, after: ExperimentStatus | undefined): Notice[] {
+  if (!after) return []
+  const note = after.message ?? ''
+  const of = (status: ExperimentStatus, type: string) => status.conditions?.find(condition => condition.type === type)
+  const complete = of(after, 'Complete')
+  if (complete?.status === 'True' && of(before, 'Complete')?.status !== 'True') {
+    const type = after.phase === 'Passed' || after.phase === 'Aborted' ? 'Normal' : 'Warning'
+    return [{ type, reason: after.reason || after.phase || 'Complete', note }]
+  }
+  if (after.plan && !before.plan) {
+    const { faults, endsBy, seed } = after.plan
+    const targets = faults.map(({ name, targets }) => `fault ${name} on ${plural(targets, 'node')}`).join(', ')
+    return [{ type: 'Normal', reason: 'Planned', note: `${targets}; seed ${seed}; the run ends by ${endsBy}` }]
+  }
+  if (after.phase === 'Pending' && after.reason !== before.reason && after.reason !== 'RunnerStarting')
+    return [{ type: 'Normal', reason: after.reason ?? 'Pending', note }]
+  return []
+}

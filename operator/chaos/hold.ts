@@ -1,0 +1,16 @@
+// Which testnet a running experiment keeps unchanged.
+import { experimentStatusSchema } from '../../api/status.ts'
+import { withReadableStatus } from '../stored-document.ts'
+import type { ExperimentHold } from '../testnet/world.ts'
+import { GONE_WITHIN_MS } from './deadlines.ts'
+import { isRunning } from './run.ts'
+import type { StoredExperiment } from './stored-experiment.ts'
+
+/** Undefined for an experiment that does not run. */
+export function holdBy(stored: StoredExperiment): ExperimentHold | undefined {
+  if (stored.metadata.deletionTimestamp || !isRunning(stored)) return undefined
+  const { plan } = withReadableStatus(stored, experimentStatusSchema).status ?? {}
+  if (!plan?.testnet) return undefined
+  const until = Date.parse(plan.endsBy) + GONE_WITHIN_MS
+  return { experiment: stored.metadata.name, testnet: plan.testnet, until }
+}

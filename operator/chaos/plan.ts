@@ -1,0 +1,123 @@
+// Plans the writes for the experiments of a testnet. Pure: the same world gives the same plan.
+import { isSeries } from '../../api/experiment.ts'
+import type { OperatorConfig } from '../config.ts'
+import type { Pod } from '../runtime/resource.ts'
+import { whyNoCommands } from './command-policy.ts'
+import { GONE_WITHIN_MS } from './deadlines.ts'
+import { noticesOf, statusOf } from './experiment-status.ts'
+import { EXPERIMENT_LABEL } from './names.ts'
+import { afterwards, type Decision, decideRun, isOver, isRunning, storedStatus } from './run.ts'
+import { decideInvalid, decideSeries } from './series.ts'
+import { checkStoredExperiment, type StoredExperiment, type ValidExperiment } from './stored-experiment.ts'
+import { whyNoMatrix } from './validate.ts'
+import type { ChaosPlan, ChaosWorld, ExperimentChanges } from './world.ts'
+
+type Settings = Required<Pick<OperatorConfig, 'runner'>>
+
+/** `now`: milliseconds since the epoch. */
+export function planChaos(world: ChaosWorld, { runner }: Settings, now: number): ChaosPlan {
+  const inOrder = [...world.experiments].sort(byAge)
+  const seriesByUid = new Map<string, { series: StoredExperiment; runs: StoredExperiment[] }>()
+  for (const series of inOrder) seriesByUid.set(series.metadata.uid ?? '', { series, runs: [] })
+  const seriesOf = (run: StoredExperiment) =>
+    seriesByUid.get(run.metadata.ownerReferences?.find(({ controller }) => controller)?.uid ?? '')
+  for (const run of inOrder) seriesOf(run)?.runs.push(run)
+
+  // The experiment that occupies the testnet: one that runs, or the first that waits.
+  let holder = inOrder.find(isRunning)?.metadata.name
+  const leaving = leftover(world, now)
+  const plans: ExperimentChanges[] = []
+  const times: number[] = []
+  for (const experiment of inOrder) {
+    const decision = decide(experiment)
+    if (decision.requeueAfterMs !== undefined) times.push(decision.requeueAfterMs)
+    const status = statusOf(experiment, decision.said, now)
+    plans.push({
+      experiment,
+      status,
+      create: decision.create,
+      remove: decision.remove,
+      notices: [...(decision.notices ?? []), ...noticesOf(experiment, status)],
+    })
+  }
+  return { experiments: plans, requeueAfterMs: times.length > 0 ? Math.min(...times) : undefined }
+
+  function decide(experiment: StoredExperiment): Decision {
+    const { uid = '', name } = experiment.metadata
+    // Most experiments are over, and their specs need no check.
+    if (isOver(experiment)) return afterwards(experiment, world, now)
+    const checked = checkStoredExperiment(experiment)
+    if (!checked.valid) return invalid(experiment, checked.problems, now)
+    const { valid } = checked
+    const forbidden = whyNoCommands(valid, world.policySince)
+    // The runs of a series are created with the operator's rights, so no status may excuse the series.
+    if (forbidden && (isSeries(valid) || !isRunning(valid)) && !valid.metadata.deletionTimestamp)
+      return decideInvalid(valid, 'CommandsForbidden', forbidden, now)
+    if (isSeries(valid)) {
+      const isNew = valid.spec.matrix !== undefined && !valid.status?.runs?.made
+      const never = isNew ? whyNoMatrix(valid, world.storedTestnet) : undefined
+      if (never) return decideInvalid(valid, never.reason, never.message, now)
+      return decideSeries(valid, seriesByUid.get(uid)?.runs ?? [], world.refusals.get(uid), now)
+    }
+    const waits = !valid.metadata.deletionTimestamp
+    const aborted = isAborted(seriesOf(valid)?.series)
+    // A status that says that it runs proves nothing about its author.
+    const allowed = forbidden ? { ...runner, commands: undefined } : runner
+    const decision = decideRun(valid, { world, runner: allowed, now, aborted, busy: waits ? busy(valid) : undefined })
+    if (waits && !isOver({ status: decision.said })) holder ??= name
+    return decision
+  }
+
+  function busy({ metadata, spec }: ValidExperiment): { message: string; refuse: boolean } | undefined {
+    if (holder !== undefined && holder !== metadata.name) {
+      const refuse = spec.whenBusy === 'refuse'
+      const fix = refuse ? ': create it again when that is over, or write `whenBusy: queue`' : ''
+      return {
+        refuse,
+        message: `${holder} uses testnet ${world.testnet}, and only one experiment can run at a time${fix}`,
+      }
+    }
+    // It lifts its faults and ends soon.
+    return leaving === undefined
+      ? undefined
+      : { refuse: false, message: `the runner of ${leaving}, which was deleted, is still lifting its faults` }
+  }
+}
+
+/** The name of a deleted experiment whose runner still lives, because that may still be lifting faults. */
+function leftover({ experiments, jobs, pods }: ChaosWorld, now: number): string | undefined {
+  const uids = new Set(experiments.map(({ metadata }) => metadata.uid))
+  const known = new Set(
+    jobs
+      .filter(({ metadata }) => metadata.ownerReferences?.some(({ uid }) => uids.has(uid)))
+      .map(({ metadata }) => metadata.uid),
+  )
+  const stranger = pods.find(
+    pod => isAlive(pod, now) && !pod.metadata.ownerReferences?.some(({ uid }) => known.has(uid)),
+  )
+  return stranger && (stranger.metadata.labels?.[EXPERIMENT_LABEL] ?? stranger.metadata.name)
+}
+
+/** A pod that has been terminating for too long counts as gone: its machine is lost. */
+function isAlive({ metadata, status }: Pod, now: number): boolean {
+  if (status?.phase === 'Succeeded' || status?.phase === 'Failed') return false
+  return metadata.deletionTimestamp === undefined || now - Date.parse(metadata.deletionTimestamp) < GONE_WITHIN_MS
+}
+
+function invalid(experiment: StoredExperiment, problems: readonly string[], now: number): Decision {
+  const said = storedStatus(experiment)
+  // An experiment that runs already was valid for the operator that started it.
+  if (isOver(experiment) || isRunning(experiment) || experiment.metadata.deletionTimestamp)
+    return { said, create: [], remove: [] }
+  const message = `this operator does not understand the spec: ${problems.join('; ')}`
+  return decideInvalid(experiment, 'Invalid', message, now)
+}
+
+const isAborted = (series: StoredExperiment | undefined): boolean =>
+  (series?.spec as { abort?: unknown } | undefined)?.abort === true
+
+function byAge({ metadata: a }: StoredExperiment, { metadata: b }: StoredExperiment): number {
+  const [born, other] = [a.creationTimestamp ?? '', b.creationTimestamp ?? '']
+  if (born !== other) return born < other ? -1 : 1
+  return a.name < b.name ? -1 : 1
+}

@@ -1,0 +1,206 @@
+// The objects of a run, in the order in which they are created: the rights before the runner. Pure.
+
+import { hasCommands } from '../../api/experiment.ts'
+import type { PodOptions } from '../../api/pod-options.ts'
+import type { ExperimentStatus } from '../../api/status.ts'
+import { scrapeAnnotations, testnetObject } from '../build/names.ts'
+import { placement } from '../build/pod-options.ts'
+import { withoutRights } from '../build/security.ts'
+import type { WantedObject } from '../build/testnet-objects.ts'
+import type { OperatorConfig } from '../config.ts'
+import { controlledBy } from '../runtime/owner.ts'
+import {
+  type ApiResource,
+  type Job,
+  type KubeObject,
+  type NetworkPolicy,
+  type RoleBinding,
+  resources,
+  type ServiceAccount,
+} from '../runtime/resource.ts'
+import { BACKOFF_LIMIT, GRACE_SECONDS } from './deadlines.ts'
+import {
+  commandsObject,
+  RUNNER_METRICS_PORT,
+  runnerEnvironment,
+  runnerLabels,
+  runnerObject,
+  TARGET_LABEL,
+  TESTNET_SECRET_DIR,
+} from './names.ts'
+import { experiments, type ValidExperiment } from './stored-experiment.ts'
+
+/** The numeric user of the operator's image. */
+const RUNNER_USER = 65_532
+/** Kubernetes replaces a runner on a lost machine after this time, which is also the lease of its faults. */
+const LOST_AFTER_SECONDS = 10
+const UNREACHABLE = ['node.kubernetes.io/unreachable', 'node.kubernetes.io/not-ready']
+
+export type RunnerConfig = NonNullable<OperatorConfig['runner']>
+
+export interface RunnerInput {
+  readonly experiment: ValidExperiment
+  readonly plan: NonNullable<ExperimentStatus['plan']>
+  readonly runner: RunnerConfig
+  /** Of the chart and the testnet together. */
+  readonly pod: PodOptions
+  /** Milliseconds since the epoch. Needed because a Job's deadline is relative to its start. */
+  readonly now: number
+}
+
+export function runnerObjects(input: RunnerInput): WantedObject[] {
+  const { experiment, runner } = input
+  const forCommands = hasCommands(experiment) ? runner.commands : undefined
+  return [
+    want(resources.networkPolicies, networkPolicy(input)),
+    ...(runner.pod?.serviceAccountName ? [] : [want(resources.serviceAccounts, serviceAccount(input))]),
+    want(resources.roleBindings, roleBinding(input, runnerObject, runner.role)),
+    ...(forCommands
+      ? [want(resources.roleBindings, roleBinding(input, commandsObject, { kind: 'ClusterRole', name: forCommands }))]
+      : []),
+    want(resources.jobs, job(input)),
+  ]
+}
+
+function metadata({ experiment }: RunnerInput) {
+  const { name, namespace = '' } = experiment.metadata
+  const { apiVersion, kind } = experiments
+  return {
+    name: runnerObject(name),
+    namespace,
+    labels: { ...runnerLabels(name), [TARGET_LABEL]: experiment.spec.testnet },
+    ownerReferences: [controlledBy({ ...experiment, apiVersion, kind })],
+  }
+}
+
+/**
+ * Lets the runner reach the API server, nodes and net agents where the namespace denies all egress. No selector matches the API
+ * server, and its port differs between clusters.
+ */
+const networkPolicy = (input: RunnerInput): NetworkPolicy => ({
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'NetworkPolicy',
+  metadata: metadata(input),
+  spec: {
+    podSelector: { matchLabels: runnerLabels(input.experiment.metadata.name) },
+    policyTypes: ['Ingress', 'Egress'],
+    ingress: [{ ports: [{ protocol: 'TCP', port: RUNNER_METRICS_PORT }] }],
+    egress: [{}],
+  },
+})
+
+const serviceAccount = (input: RunnerInput): ServiceAccount => ({
+  apiVersion: 'v1',
+  kind: 'ServiceAccount',
+  metadata: metadata(input),
+  // Only the runner's pod mounts the token.
+  automountServiceAccountToken: false,
+})
+
+/** Only the chart can name it, never a Testnet: the account gets the rights of a runner. */
+const accountName = ({ experiment, runner }: RunnerInput): string =>
+  runner.pod?.serviceAccountName ?? runnerObject(experiment.metadata.name)
+
+function roleBinding(
+  input: RunnerInput,
+  nameFor: (experiment: string) => string,
+  role: RunnerConfig['role'],
+): RoleBinding {
+  const { namespace } = metadata(input)
+  return {
+    apiVersion: 'rbac.authorization.k8s.io/v1',
+    kind: 'RoleBinding',
+    metadata: { ...metadata(input), name: nameFor(input.experiment.metadata.name) },
+    roleRef: { apiGroup: 'rbac.authorization.k8s.io', ...role },
+    subjects: [{ kind: 'ServiceAccount', name: accountName(input), namespace }],
+  }
+}
+
+function job(input: RunnerInput): Job {
+  const { plan, pod, now } = input
+  const leftSeconds = Math.max(1, Math.ceil((Date.parse(plan.endsBy) - now) / 1_000))
+  const { labels, ...own } = metadata(input)
+  const annotations = {
+    ...pod.annotations,
+    ...(input.runner.scrapeAnnotations && scrapeAnnotations(RUNNER_METRICS_PORT)),
+  }
+  return {
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { ...own, labels },
+    spec: {
+      backoffLimit: BACKOFF_LIMIT,
+      activeDeadlineSeconds: leftSeconds,
+      completions: 1,
+      parallelism: 1,
+      template: {
+        metadata: { labels: { ...pod.labels, ...labels }, ...(Object.keys(annotations).length > 0 && { annotations }) },
+        spec: podSpec(input),
+      },
+    },
+  }
+}
+
+function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['template']['spec']> {
+  const { experiment, runner, pod } = input
+  const { name, namespace = '', uid = '' } = experiment.metadata
+  const { tolerations = [], ...placed } = placement(pod, { [TARGET_LABEL]: experiment.spec.testnet })
+  return {
+    // The Job creates a new pod each time, which also works when the machine is lost.
+    restartPolicy: 'Never',
+    serviceAccountName: accountName(input),
+    automountServiceAccountToken: true,
+    enableServiceLinks: false,
+    terminationGracePeriodSeconds: GRACE_SECONDS,
+    ...(runner.imagePullSecrets.length > 0 && {
+      imagePullSecrets: runner.imagePullSecrets.map(secret => ({ name: secret })),
+    }),
+    securityContext: {
+      runAsNonRoot: true,
+      runAsUser: RUNNER_USER,
+      runAsGroup: RUNNER_USER,
+      fsGroup: RUNNER_USER,
+      seccompProfile: { type: 'RuntimeDefault' },
+    },
+    ...placed,
+    // Ours first, because Kubernetes takes the first that matches a taint.
+    tolerations: [
+      ...UNREACHABLE.map(key => ({
+        key,
+        operator: 'Exists',
+        effect: 'NoExecute',
+        tolerationSeconds: LOST_AFTER_SECONDS,
+      })),
+      ...tolerations,
+    ],
+    containers: [
+      {
+        name: 'runner',
+        image: runner.image,
+        imagePullPolicy: runner.imagePullPolicy,
+        // The image's default command is the operator; the runner is another program in it.
+        command: ['/usr/local/bin/node', '/app/runner.js'],
+        args: ['--namespace', namespace, '--experiment', name, '--metrics-port', String(RUNNER_METRICS_PORT)],
+        ports: [{ name: 'metrics', containerPort: RUNNER_METRICS_PORT, protocol: 'TCP' }],
+        env: [
+          { name: runnerEnvironment.uid, value: uid },
+          {
+            name: runnerEnvironment.pod,
+            valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.name' } },
+          },
+        ],
+        volumeMounts: [{ name: 'testnet', mountPath: TESTNET_SECRET_DIR, readOnly: true }],
+        resources: { requests: { ...runner.resources.requests }, limits: { ...runner.resources.limits } },
+        // Puts the last log lines into the pod's status, from which the experiment's status quotes them.
+        terminationMessagePolicy: 'FallbackToLogsOnError',
+        securityContext: withoutRights,
+      },
+    ],
+    volumes: [{ name: 'testnet', secret: { secretName: testnetObject(experiment.spec.testnet), defaultMode: 0o440 } }],
+  }
+}
+
+const want = <T extends KubeObject>({ type: _, ...resource }: ApiResource<T>, object: T): WantedObject => ({
+  resource,
+  object: { ...object, apiVersion: resource.apiVersion, kind: resource.kind },
+})

@@ -1,0 +1,187 @@
+// A series (a schedule, repeats or a matrix): creates its runs, counts their results and deletes the oldest. Pure.
+import { runsOf } from '../../api/check/experiment.ts'
+import { lastTime, nextTime } from '../../api/cron.ts'
+import { runName, runNumber } from '../../api/experiment.ts'
+import { assignmentsText, countCombinations } from '../../api/experiment-matrix.ts'
+import type { ExperimentPhase, ExperimentStatus } from '../../api/status.ts'
+import { plural } from '../../foundation/format.ts'
+import type { WantedObject } from '../build/testnet-objects.ts'
+import { digest } from '../runtime/drift.ts'
+import { controlledBy } from '../runtime/owner.ts'
+import { SERIES_LABEL, VALUES_ANNOTATION } from './names.ts'
+import { type Decision, ended, isOver, type OperatorStatus, pending, removal, storedStatus } from './run.ts'
+import { documentOf, experiments, type StoredExperiment, type ValidExperiment } from './stored-experiment.ts'
+
+type Runs = NonNullable<ExperimentStatus['runs']>
+
+const none: Runs = { made: 0, passed: 0, failed: 0, inconclusive: 0, aborted: 0, counted: [] }
+const countOf = { Passed: 'passed', Failed: 'failed', Inconclusive: 'inconclusive', Aborted: 'aborted' } as const
+const MAX_SEED_CHARS = 128
+const SUSPENDED = 'no run starts while `spec.suspend` is true'
+
+/** `runs`: experiments that the series owns. `refused`: why the last one could not be created. */
+export function decideSeries(
+  series: ValidExperiment,
+  runs: readonly StoredExperiment[],
+  refused: string | undefined,
+  now: number,
+): Decision {
+  const said = storedStatus(series)
+  const quiet = { create: [], remove: [] }
+  if (isOver(series) || series.metadata.deletionTimestamp) return { said, ...quiet }
+  const { spec } = series
+  const combinations = countCombinations(spec.matrix ?? [])
+  const keep = Math.max(spec.keep, combinations)
+  const newestFirst = [...runs].sort((a, b) => numberOf(series, b) - numberOf(series, a))
+  const active = newestFirst.find(run => !isOver(run))
+  const counts = { ...counted(said.runs ?? none, series, newestFirst), schedule: scheduleOf(series, now) }
+  const settled: OperatorStatus = { ...said, runs: counts }
+  // A run may be deleted only when the stored status has counted it.
+  const old = newestFirst.filter(run => isOver(run) && said.runs?.counted.includes(run.metadata.name)).slice(keep)
+  const remove = old.filter(({ metadata }) => !metadata.deletionTimestamp).map(run => removal(experiments, run))
+  if (spec.abort) {
+    return active
+      ? { said: { ...settled, message: `waiting for ${active.metadata.name} to be aborted` }, create: [], remove }
+      : { said: ended(settled, 'Aborted', 'Aborted', summary(counts), now), create: [], remove }
+  }
+  const rounds = spec.repeat ?? (spec.schedule ? Number.POSITIVE_INFINITY : 1)
+  const isLast = counts.made >= rounds * combinations
+  // The series ends only after its oldest runs are deleted, because afterwards it is no longer reconciled.
+  const tidy = newestFirst.filter(isOver).length <= keep
+  if (isLast && !active && tidy) return { said: sumUp(settled, counts, now), create: [], remove }
+  const due = dueOf(series, counts, newestFirst[0], now)
+  const next = counts.schedule && !isLast ? nextTime(counts.schedule.cron, counts.schedule.timeZone, now) : undefined
+  const requeueAfterMs = next === undefined ? undefined : next - now + 1
+  // A scheduled time during a run is skipped or queued, as `whenBusy` says.
+  const skip = due !== undefined && active !== undefined && spec.whenBusy === 'refuse'
+  const make = due !== undefined && !active && !isLast
+  const progressed: Runs = {
+    ...counts,
+    ...(skip && { lastTime: stamp(due) }),
+    nextTime: next === undefined ? undefined : stamp(next),
+  }
+  const progress = { ...settled, runs: progressed }
+  if (active) {
+    const phase: ExperimentPhase = active.status?.phase ?? 'Pending'
+    const message = `${active.metadata.name} is running; ${spec.suspend ? `${SUSPENDED}; ` : ''}${summary(counts)}`
+    return { said: { ...progress, phase, reason: 'RunUnderWay', message }, create: [], remove, requeueAfterMs }
+  }
+  if (make) {
+    const run = runOf(series, counts.made + 1)
+    const wait = refused === undefined ? `${run.object.metadata.name} is starting` : refused
+    return {
+      // The run is counted only when it exists, so that it is created even if the operator dies now.
+      said: pending(settled, refused === undefined ? 'RunUnderWay' : 'RunRefused', wait),
+      create: [run],
+      remove,
+      requeueAfterMs,
+    }
+  }
+  if (spec.suspend)
+    return { said: pending(progress, 'Suspended', `${SUSPENDED}; ${summary(counts)}`), create: [], remove }
+  const when = next === undefined ? '' : `next run at ${stamp(next)}; `
+  return { said: pending(progress, 'Scheduled', `${when}${summary(counts)}`), create: [], remove, requeueAfterMs }
+}
+
+/**
+ * Decides about an experiment that cannot run as it is written. A schedule waits for a correction, so that a typing error does
+ * not end it. Any other experiment ends.
+ */
+export function decideInvalid(experiment: StoredExperiment, reason: string, message: string, now: number): Decision {
+  const before = storedStatus(experiment)
+  const { schedule, abort } = (experiment.spec ?? {}) as { schedule?: unknown; abort?: unknown }
+  const runs = before.runs && { ...before.runs, schedule: undefined, nextTime: undefined }
+  const said =
+    schedule && !abort
+      ? pending({ ...before, runs }, 'Invalid', `${message}; no run starts until that is corrected`)
+      : ended(before, 'Inconclusive', reason, message, now)
+  return { said, create: [], remove: [] }
+}
+
+/** The schedule in force. One that was changed or resumed counts from now, so that it starts no run for a time in the past. */
+function scheduleOf({ metadata, spec, status }: ValidExperiment, now: number): Runs['schedule'] {
+  if (!spec.schedule || spec.suspend) return undefined
+  const { cron, timeZone } = spec.schedule
+  const before = status?.runs?.schedule
+  if (before?.cron === cron && before.timeZone === timeZone) return before
+  const created = metadata.generation === 1 ? Date.parse(metadata.creationTimestamp ?? '') : Number.NaN
+  return { cron, timeZone, since: stamp(created || now) }
+}
+
+/** The counts with the runs that have ended since. */
+function counted(before: Runs, series: StoredExperiment, newestFirst: readonly StoredExperiment[]): Runs {
+  const over = newestFirst.filter(isOver)
+  const counts = { ...before }
+  for (const { metadata, status } of over)
+    if (!before.counted.includes(metadata.name)) counts[countOf[status!.phase as keyof typeof countOf]]++
+  const newest = newestFirst[0]
+  const lastMade = Date.parse(newest?.metadata.creationTimestamp ?? '')
+  const since = Math.max(Date.parse(before.lastTime ?? '') || 0, lastMade || 0)
+  return {
+    ...counts,
+    made: Math.max(before.made, newest ? numberOf(series, newest) : 0),
+    counted: over.map(({ metadata }) => metadata.name).slice(0, 101),
+    ...(since > 0 && { lastTime: stamp(since) }),
+  }
+}
+
+/** The scheduled time that is due; undefined when none is. If several were missed, the last one. */
+function dueOf(
+  { spec }: ValidExperiment,
+  { schedule, lastTime: last }: Runs,
+  newest: StoredExperiment | undefined,
+  now: number,
+): number | undefined {
+  if (!spec.schedule) return newest === undefined || isOver(newest) ? now : undefined
+  if (!schedule) return undefined
+  const since = Math.max(Date.parse(last ?? '') || 0, Date.parse(schedule.since) || now)
+  return lastTime(schedule.cron, schedule.timeZone, since, now)
+}
+
+/** The run with this number. The combinations of a matrix take turns. */
+function runOf(series: ValidExperiment, number: number): WantedObject {
+  const { apiVersion, kind } = experiments
+  const { name, namespace = '' } = series.metadata
+  const runs = runsOf(documentOf(series))
+  const { assignments, experiment } = runs[(number - 1) % runs.length]!
+  const { schedule: _schedule, suspend: _suspend, repeat: _repeat, keep: _keep, ...spec } = experiment.spec
+  const seed = spec.seed ?? name
+  // Repeated runs get different seeds; the combinations of one round share a seed.
+  const isOnce = series.spec.schedule === undefined && series.spec.repeat === undefined
+  const object = {
+    apiVersion,
+    kind,
+    metadata: {
+      name: runName(name, number),
+      namespace,
+      labels: { [SERIES_LABEL]: name },
+      ...(assignments.length > 0 && { annotations: { [VALUES_ANNOTATION]: assignmentsText(assignments) } }),
+      ownerReferences: [controlledBy({ ...series, apiVersion, kind })],
+    },
+    spec: { ...spec, seed: isOnce ? seed : seedOf(seed, Math.ceil(number / runs.length)) },
+  }
+  return { resource: experiments, object }
+}
+
+function seedOf(seed: string, number: number): string {
+  const text = `${seed}/${number}`
+  return text.length <= MAX_SEED_CHARS ? text : `${digest(seed)}/${number}`
+}
+
+const numberOf = ({ metadata: series }: StoredExperiment, { metadata: run }: StoredExperiment): number =>
+  runNumber(series.name, run.name)
+
+function sumUp(said: OperatorStatus, counts: Runs, now: number): OperatorStatus {
+  if (counts.failed > 0) return ended(said, 'Failed', 'RunsFailed', summary(counts), now)
+  return counts.passed === counts.made
+    ? ended(said, 'Passed', 'AllPassed', summary(counts), now)
+    : ended(said, 'Inconclusive', 'NotAllPassed', summary(counts), now)
+}
+
+function summary({ made, passed, failed, inconclusive, aborted }: Runs): string {
+  if (made === 0) return 'no runs'
+  const others = Object.entries({ failed, inconclusive, aborted }).filter(([, count]) => count > 0)
+  return [`${passed} of ${plural(made, 'run')} passed`, ...others.map(([how, count]) => `${count} ${how}`)].join(', ')
+}
+
+const stamp = (at: number): string => new Date(at).toISOString()

@@ -1,0 +1,30 @@
+// The ChaosExperiment as the API server returns it, and whether this operator understands it.
+import { experimentKind } from '../../api/check/experiment.ts'
+import type { ChaosExperiment } from '../../api/experiment.ts'
+import { API_VERSION } from '../../api/metadata.ts'
+import type { ExperimentStatus } from '../../api/status.ts'
+import { resource } from '../runtime/resource.ts'
+import { type CheckedObject, checkStoredObject, type StoredObject } from '../stored-document.ts'
+
+export type StoredExperiment = StoredObject<ExperimentStatus>
+export interface ValidExperiment extends StoredExperiment {
+  readonly spec: ChaosExperiment['spec']
+}
+export const experiments = resource<StoredExperiment>(API_VERSION, 'ChaosExperiment', 'chaosexperiments')
+
+export const checkStoredExperiment = (stored: StoredExperiment): CheckedObject<ValidExperiment> =>
+  checkStoredObject(experimentKind, stored)
+
+/** The experiment as a file contains it. */
+export const documentOf = ({ metadata, spec }: ValidExperiment): ChaosExperiment => ({
+  apiVersion: API_VERSION,
+  kind: 'ChaosExperiment',
+  metadata: { name: metadata.name },
+  spec,
+})
+
+/** Name of its testnet; undefined when the spec has none. */
+export function testnetOf({ spec }: StoredExperiment): string | undefined {
+  const name = (spec as { testnet?: unknown } | undefined)?.testnet
+  return typeof name === 'string' ? name : undefined
+}

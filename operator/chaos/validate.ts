@@ -1,0 +1,128 @@
+// Whether an experiment can run on its testnet, and the plan of its run when it can. Pure.
+import { checkShared } from '../../api/check/experiment.ts'
+import { hasCommands, VERSION_ANNOTATION } from '../../api/experiment.ts'
+import { healWithinMs, writtenName } from '../../api/experiment-values.ts'
+import { nameOfAction } from '../../api/fault-actions.ts'
+import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../api/status.ts'
+import { testnetDocument } from '../../api/testnet.ts'
+import { milliseconds } from '../../api/units.ts'
+import { checkAgainst, checkNodeCount } from '../../chaos/check.ts'
+import { compile, isLasting, lengthOf } from '../../chaos/matrix.ts'
+import { latestStarts, runLength } from '../../chaos/run-length.ts'
+import { secondsText } from '../../foundation/format.ts'
+import { placements } from '../../testnet/expand.ts'
+import { experimentOn } from '../../testnet/heal-time.ts'
+import { chainPromises } from '../../testnet/promises.ts'
+import { problemLines } from '../stored-document.ts'
+import { checkStored } from '../testnet/stored-testnet.ts'
+import type { StoredTestnet, ValidTestnet } from '../testnet/world.ts'
+import { longestRun } from './deadlines.ts'
+import { documentOf, type ValidExperiment } from './stored-experiment.ts'
+
+export type RunPlan = NonNullable<ExperimentStatus['plan']>
+
+/** Why the experiment can never run on the testnet; undefined when it can. */
+export function whyNot(
+  experiment: ValidExperiment,
+  testnet: ValidTestnet,
+): { reason: string; message: string } | undefined {
+  const nodes = placements(testnetDocument(testnet))
+  const tooLarge = checkNodeCount(nodes)
+  if (tooLarge) return { reason: 'TooLarge', message: `${tooLarge.message}: ${tooLarge.fix}` }
+  if (experiment.spec.injector === 'kernel' && !testnet.spec.chaos?.kernel)
+    return {
+      reason: 'Unsupported',
+      message: `Testnet ${testnet.metadata.name} does not allow faults through the kernel: set its spec.chaos.kernel to true, or write \`injector: auto\``,
+    }
+  if (hasCommands(experiment) && !testnet.spec.groups.some(({ expose, count }) => expose && count > 0))
+    return {
+      reason: 'Unsupported',
+      message: `steps and checks reach only exposed nodes: give a group of Testnet ${testnet.metadata.name} \`expose: {}\``,
+    }
+  const faults = checkAgainst(documentOf(experiment), testnet.metadata.name, nodes)
+  return faults.length === 0 ? undefined : { reason: 'Invalid', message: problemLines(faults).join('; ') }
+}
+
+/**
+ * Why a run of the matrix can never run, found before the first starts; undefined when all can, or the testnet does not
+ * exist yet.
+ */
+export function whyNoMatrix(
+  experiment: ValidExperiment,
+  testnet: StoredTestnet | undefined,
+): { reason: string; message: string } | undefined {
+  const faults = checkShared(documentOf(experiment))
+  if (faults.length > 0) return { reason: 'Unsupported', message: problemLines(faults).join('; ') }
+  const { valid } = testnet ? checkStored(testnet) : {}
+  return valid && whyNot(experiment, valid)
+}
+
+/** The plan of a run that starts now. `now`: milliseconds since the epoch. */
+export function planOf(experiment: ValidExperiment, testnet: ValidTestnet, now: number): RunPlan {
+  const values = experimentOn(documentOf(experiment), testnetDocument(testnet))
+  const compiled = compile(values, placements(testnetDocument(testnet)))
+  const { blockInterval, finality } = testnet.spec.chain
+  const { checkpointInterval } = finality
+  const pace = { ...chainPromises(testnet), blockIntervalMs: milliseconds(blockInterval), checkpointInterval }
+  const length = longestRun(values, compiled, pace)
+  const { restMs } = runLength(values, compiled, pace)
+  const latest = latestStarts(compiled, pace)
+  const spec = JSON.stringify(testnet.spec)
+  return {
+    seed: values.seed,
+    endsBy: new Date(now + length).toISOString(),
+    ...(values.heal.withinMs > healWithinMs(experiment.spec) && { healWithin: secondsText(values.heal.withinMs) }),
+    testnet: { uid: testnet.metadata.uid ?? '', ...(spec.length <= MAX_PLANNED_TESTNET_CHARS && { spec }) },
+    faults: [...Map.groupBy(compiled, ({ fault }) => writtenName(fault))].map(([name, repetitions]) => {
+      const [first, last] = [repetitions[0]!, repetitions.at(-1)!]
+      return {
+        name,
+        action: nameOfAction(first.fault.action),
+        targets: first.targets.length,
+        at: secondsText(first.fault.atMs),
+        // At the latest: a fault may wait for an event, and one without a duration lasts until the end of the run.
+        until: secondsText(isLasting(last) ? restMs : latest.get(last.fault.name)! + lengthOf(last)),
+      }
+    }),
+  }
+}
+
+export type TestnetStanding =
+  | { readonly is: 'ready'; readonly testnet: ValidTestnet }
+  /** Its pods are being created or replaced. */
+  | { readonly is: 'starting'; readonly testnet: ValidTestnet; readonly message: string }
+  /** `since`: when it was provisioned or suspended, in milliseconds since the epoch. */
+  | { readonly is: 'waiting'; readonly testnet: ValidTestnet; readonly message: string; readonly since: number }
+  | { readonly is: 'stalled'; readonly message: string }
+  /** It does not exist, has another version, is being deleted, or is invalid for this operator. */
+  | { readonly is: 'absent'; readonly message: string }
+
+/** Returns whether the experiment can start on the testnet, and otherwise what it waits for. */
+export function standingOf({ spec }: ValidExperiment, stored: StoredTestnet | undefined): TestnetStanding {
+  const { testnet: name, testnetVersion, steadyState } = spec
+  if (!stored) return { is: 'absent', message: `there is no Testnet ${name} in this namespace` }
+  const { deletionTimestamp, annotations, generation = 0 } = stored.metadata
+  if (deletionTimestamp) return { is: 'absent', message: `Testnet ${name} is being deleted` }
+  // Before all else, because nothing that is known of an earlier version applies to the one that is about to come.
+  if (testnetVersion !== undefined && annotations?.[VERSION_ANNOTATION] !== testnetVersion)
+    return {
+      is: 'absent',
+      message: `Testnet ${name} does not have the annotation ${VERSION_ANNOTATION}: ${testnetVersion} (spec.testnetVersion)`,
+    }
+  const conditions = (stored.status?.conditions ?? []).filter(each => (each.observedGeneration ?? 0) >= generation)
+  const conditionOf = (type: string) => conditions.find(each => each.type === type)
+  const stall = conditionOf('Stalled')
+  if (stall?.status === 'True')
+    return { is: 'stalled', message: `Testnet ${name} is stalled: ${stall.reason}: ${stall.message}` }
+  const { valid: testnet, problems } = checkStored(stored)
+  if (!testnet) return { is: 'absent', message: `Testnet ${name} is invalid: ${problems.join('; ')}` }
+  const needed = steadyState.finalizing === false ? ['Provisioned', 'Connected', 'Converged'] : ['Ready']
+  const missing = needed.find(type => conditionOf(type)?.status !== 'True')
+  if (missing === undefined) return { is: 'ready', testnet }
+  const provisioned = conditionOf('Provisioned')
+  // A suspended testnet has no `Ready`.
+  const why = conditionOf(testnet.spec.suspend ? 'Provisioned' : missing)
+  const message = `Testnet ${name} is not ${missing}: ${why ? `${why.reason}: ${why.message}` : 'the operator has not reported that yet'}`
+  if (provisioned?.status !== 'True' && !testnet.spec.suspend) return { is: 'starting', testnet, message }
+  return { is: 'waiting', testnet, message, since: Date.parse(provisioned?.lastTransitionTime ?? '') || 0 }
+}

@@ -1,0 +1,89 @@
+// The operator's configuration, which the chart writes and the operator reads once, when it starts.
+import { z } from 'zod'
+import { checkPod } from '../api/check/platform.ts'
+import { podSchema } from '../api/pod-options.ts'
+import { canonicalCpu, canonicalMemory, cpu, memory } from '../api/quantity.ts'
+
+const name = z.string().min(1).max(253)
+const labels = z.record(z.string().max(317), z.string().max(63))
+const podChoice = z.strictObject({ namespace: labels.default({}), pod: labels })
+// Converts quantities to the API server's own notation; otherwise each stored object would seem to have been changed.
+const processorTime = cpu({ min: '1m', max: '1024' }).transform(canonicalCpu)
+const bytes = memory({ min: '1Mi', max: '16Ti' }).transform(canonicalMemory)
+/** The resources of pods, with defaults. */
+const resources = (usual: { readonly cpu: string; readonly memory: string; readonly memoryLimit: string }) =>
+  z
+    .strictObject({
+      requests: z
+        .strictObject({ cpu: processorTime.default(usual.cpu), memory: bytes.default(usual.memory) })
+        .prefault({}),
+      limits: z.strictObject({ memory: bytes.default(usual.memoryLimit) }).prefault({}),
+    })
+    .prefault({})
+
+const pod = podSchema.superRefine((options, context) => {
+  for (const { path, message, fix } of checkPod(options, []))
+    context.addIssue({ code: 'custom', path: [...path], message: `${message}: ${fix}` })
+})
+
+export const operatorConfigSchema = z.strictObject({
+  /** Namespaces whose Testnets are served; all when empty. */
+  namespaces: z.array(name).max(64).default([]),
+  /** Namespace of the operator and of its lease. */
+  namespace: name,
+  /** Name of the lease: the chart's full name. */
+  lease: name.default('trellis-operator'),
+  listen: z
+    .strictObject({
+      host: z.string().default('0.0.0.0'),
+      /** /healthz, /readyz, /metrics */
+      health: z.int().min(0).max(65_535).default(8081),
+      /** The read API. */
+      api: z.int().min(0).max(65_535).default(8082),
+    })
+    .prefault({}),
+  /** Defaults for nodes whose Testnet does not set these. */
+  nodes: z.strictObject({
+    image: z.string().min(1).max(512),
+    imagePullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']).default('IfNotPresent'),
+    imagePullSecrets: z.array(name).max(16).default([]),
+    resources: resources({ cpu: '50m', memory: '192Mi', memoryLimit: '512Mi' }),
+    pod: pod.optional(),
+    /** The service accounts that a Testnet may name for its nodes. */
+    serviceAccounts: z.array(name).max(64).default([]),
+    /** Adds annotations to the pods with the address of their metrics. */
+    scrapeAnnotations: z.boolean().optional(),
+  }),
+  /** Runners of ChaosExperiments. Without this field experiments are ignored. */
+  runner: z
+    .strictObject({
+      /** The operator's image. */
+      image: z.string().min(1).max(512),
+      imagePullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']).default('IfNotPresent'),
+      imagePullSecrets: z.array(name).max(16).default([]),
+      /** The role with a runner's rights, which the operator binds. A Role must exist in every served namespace. */
+      role: z.strictObject({ kind: z.enum(['ClusterRole', 'Role']), name }),
+      /** Name of the admission policy for steps and checks, of its binding, and of the ClusterRole for them. Without it none run. */
+      commands: name.optional(),
+      resources: resources({ cpu: '100m', memory: '192Mi', memoryLimit: '1Gi' }),
+      /** With `serviceAccountName`, runs share that account instead of each having its own. */
+      pod: pod.optional(),
+      scrapeAnnotations: z.boolean().optional(),
+    })
+    .optional(),
+  /** Net agents of nodes whose testnet allows faults by the kernel. Without this field there are none. */
+  agent: z
+    .strictObject({
+      image: z.string().min(1).max(512),
+      imagePullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']).default('IfNotPresent'),
+      resources: resources({ cpu: '10m', memory: '64Mi', memoryLimit: '256Mi' }),
+    })
+    .optional(),
+  /** Pods that may connect to nodes: those of the operator and of the scraper. */
+  operator: podChoice,
+  scraper: podChoice.optional(),
+  /** Testnets reconciled at the same time. */
+  concurrency: z.int().min(1).max(64).default(4),
+  logLevel: z.enum(['error', 'warn', 'info', 'debug']).default('info'),
+})
+export type OperatorConfig = z.infer<typeof operatorConfigSchema>

@@ -1,0 +1,82 @@
+// Collects the values of the metrics in api/metrics/testnet.ts for a cluster's testnets and experiments. Pure.
+import { isProgressCondition } from '../api/conditions.ts'
+import { isTwin } from '../api/roles.ts'
+import type { ExperimentStatus } from '../api/status.ts'
+import type { OutsideView, RunOutcome } from '../testnet/outside-metrics.ts'
+import type { SeenExperiment, SeenTestnet } from '../testnet/outside-view.ts'
+import { latestEnd } from './chaos/deadlines.ts'
+import { isOver } from './chaos/run.ts'
+import { type StoredExperiment, testnetOf } from './chaos/stored-experiment.ts'
+import type { ReadSource } from './read-api/source.ts'
+
+type Source = Pick<ReadSource, 'testnets' | 'nodes' | 'heads'>
+
+export const outsideView = (source: Source, experiments: readonly StoredExperiment[]): OutsideView => ({
+  testnets: seenTestnets(source),
+  experiments: experiments.flatMap(experiment => seenExperiment(experiment) ?? []),
+})
+
+function seenTestnets(source: Source): SeenTestnet[] {
+  return source.testnets().map(({ namespace, name, status, observedAt }) => {
+    const nodes = (source.nodes({ namespace, name }) ?? []).filter(node => node.state !== 'not-joined' && !isTwin(node))
+    const heads = source.heads({ namespace, name }) ?? []
+    // Only the heights of nodes that answered in the latest round: other views may have older ones.
+    const answered = new Set(heads.flatMap(({ members }) => members))
+    return {
+      namespace,
+      testnet: name,
+      nodes,
+      desired: status.nodes?.desired ?? 0,
+      ready: status.nodes?.ready ?? 0,
+      conditions: (status.conditions ?? [])
+        .filter(condition => !isProgressCondition(condition))
+        .map(({ type, status }) => ({ type, holds: status === 'True' })),
+      // Undefined before a new leader's first poll round, which differs from a network in which no node answers.
+      heads: observedAt === null ? undefined : heads,
+      heights: nodes.flatMap(({ name, height, finalized }) =>
+        answered.has(name) && height !== null && finalized !== null ? [{ head: height, finalized }] : [],
+      ),
+    }
+  })
+}
+
+/** Undefined for an experiment that is over, and for a schedule or repeats, whose runs are reported instead. */
+function seenExperiment(stored: StoredExperiment): SeenExperiment | undefined {
+  const { metadata, status = {} } = stored
+  const testnet = testnetOf(stored)
+  if (testnet === undefined || isOver(stored) || hasRuns(stored)) return undefined
+  return {
+    namespace: metadata.namespace ?? '',
+    testnet,
+    experiment: metadata.name,
+    phase: status.phase ?? 'Pending',
+    faults: (status.faults ?? []).filter(({ injected, recovered }) => injected > recovered).length,
+    endsAt: latestEnd(stored),
+  }
+}
+
+const verdicts = { Passed: 'passed', Failed: 'failed', Inconclusive: 'inconclusive', Aborted: 'aborted' } as const
+
+/**
+ * The outcome of a run if `after` is the first status with one; undefined otherwise. The process that wrote that status
+ * counts the run. Status writes are conditional on the version, so each run is counted exactly once.
+ */
+export function outcomeOf(stored: StoredExperiment, after: ExperimentStatus | undefined): RunOutcome | undefined {
+  const testnet = testnetOf(stored)
+  if (!after || testnet === undefined || hasRuns(stored) || isComplete(stored.status) || !isComplete(after))
+    return undefined
+  const verdict = verdicts[after.phase as keyof typeof verdicts]
+  const [, healSeconds] = /^(\d+(?:\.\d+)?)s$/.exec(stored.status?.healTime ?? '') ?? []
+  const healMs = healSeconds === undefined ? undefined : Number(healSeconds) * 1_000
+  return (
+    verdict && { namespace: stored.metadata.namespace ?? '', testnet, verdict, healMs, attack: stored.status?.attack }
+  )
+}
+
+const isComplete = (status: ExperimentStatus | undefined): boolean =>
+  status?.conditions?.some(({ type, status }) => type === 'Complete' && status === 'True') ?? false
+
+function hasRuns({ spec }: StoredExperiment): boolean {
+  const { schedule, repeat } = (spec ?? {}) as { schedule?: unknown; repeat?: unknown }
+  return schedule !== undefined || repeat !== undefined
+}

@@ -1,0 +1,28 @@
+// The port through which the read API gets its data. The operator implements it with its informer stores and its node poller.
+import type { Branch } from '../../api/branch.ts'
+import type { NodeView, TestnetView } from '../../api/read-api.ts'
+
+export interface TestnetName {
+  readonly namespace: string
+  readonly name: string
+}
+
+export interface ReadSource {
+  /** Why this process cannot answer yet, for example because a list is missing; undefined when it can. */
+  unready(): string | undefined
+  /** All Testnets that this operator serves. */
+  testnets(): readonly TestnetView[]
+  /** Undefined when there is no such Testnet. */
+  testnet(of: TestnetName): TestnetView | undefined
+  /** Resolves when this process has polled the Testnet's nodes once. Takes a few seconds at most. */
+  polled(of: TestnetName): Promise<void>
+  /** All nodes in the Testnet's spec, in the order of its groups; undefined when there is no such Testnet. */
+  nodes(of: TestnetName): readonly NodeView[] | undefined
+  heads(of: TestnetName): readonly Branch[] | undefined
+  /**
+   * Calls `onChange` whenever the answers about the Testnet may have changed: after changes to it or its pods, and after
+   * poll rounds. It may call often, but not before `subscribe` has returned. Returns the function that ends the
+   * subscription.
+   */
+  subscribe(of: TestnetName, onChange: () => void): () => void
+}

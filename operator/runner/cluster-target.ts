@@ -1,0 +1,239 @@
+// The chaos runner's ChaosTarget for a testnet of pods.
+import type { LinkRow } from '../../api/link.ts'
+import type { TestnetFacts } from '../../api/run.ts'
+import { AgentClient } from '../../chaos/injector/agent-client.ts'
+import { agentExperiment, agentLinks } from '../../chaos/injector/agent-links.ts'
+import { CommonStart } from '../../chaos/injector/common-start.ts'
+import {
+  type AgentStatus,
+  chooseInjector,
+  type InjectorChoice,
+  missingForAny,
+  rowsNeeded,
+} from '../../chaos/injector/injector.ts'
+import { rowId } from '../../chaos/matrix.ts'
+import type { NodeEndpoint } from '../../chaos/runner/node-client.ts'
+import { reasonOf } from '../../chaos/runner/node-client.ts'
+import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
+import type { ChaosTarget, FaultStore } from '../../chaos/runner/target.ts'
+import { canarySource } from '../../testnet/canary.ts'
+import { testnetFacts } from '../../testnet/facts.ts'
+import { longestStartMs } from '../../testnet/start-timeout.ts'
+import { AGENT_PORT, OWN_IMAGE_ANNOTATION, ports } from '../build/names.ts'
+import { NODE_CONTAINER } from '../build/stateful-set.ts'
+import type { Api } from '../runtime/api.ts'
+import { isNotFound } from '../runtime/api-error.ts'
+import { objectPath, resources } from '../runtime/resource.ts'
+import { testnets } from '../testnet/stored-testnet.ts'
+import { doneUntil, heldUntil } from './absolute-end.ts'
+import { CoveringLinks } from './covering-links.ts'
+import { nodeLifecycle } from './node-lifecycle.ts'
+import { inUrl, type PodAddress, type PodAddresses } from './pod-addresses.ts'
+import type { RunInput, Secrets } from './stored.ts'
+import { changesSince } from './testnet-changes.ts'
+
+/** Address for nodes without a pod: connections are refused at once and reach no other pod. */
+const NOWHERE = '127.0.0.1'
+const NOWHERE_PORT = 1
+/** Short, because the pod is to be killed. */
+const POD_GRACE_SECONDS = 1
+/** Long, because an agent on a busy machine may be slow. */
+const PREFLIGHT_TIMEOUT_MS = 15_000
+
+export interface ClusterTargetOptions {
+  readonly api: Api
+  readonly namespace: string
+  readonly given: RunInput
+  readonly secrets: Secrets
+  readonly pods: PodAddresses
+  /**
+   * The injector of the previous runner of this run, which must be used again: otherwise rows of both kinds would be in
+   * force.
+   */
+  readonly before?: InjectorChoice['fidelity'] | undefined
+  /** Ends the background work. */
+  readonly signal: AbortSignal
+}
+
+export interface ClusterTarget {
+  readonly target: ChaosTarget
+  readonly choice: InjectorChoice
+}
+
+/** Asks every net agent which rules its kernel supports. */
+export async function clusterTarget(options: ClusterTargetOptions): Promise<ClusterTarget> {
+  const { api, namespace, given, secrets, pods, signal } = options
+  const { experiment, expanded, stored, endsBy } = given
+  const hostOf = (node: string): string => pods.of(node)?.ip ?? ''
+  const url = (node: string, port: number): string => {
+    const pod = pods.of(node)
+    return pod ? `http://${inUrl(pod.ip)}:${port}` : `http://${NOWHERE}:${NOWHERE_PORT}`
+  }
+  const facts = testnetFacts(expanded, hostOf, given.startedAt)
+  const nodes = expanded.nodes.map(
+    ({ name }): NodeEndpoint => ({
+      name,
+      // A replaced pod has another address.
+      get statusUrl() {
+        return url(name, ports.http)
+      },
+      get adminUrl() {
+        return url(name, ports.admin)
+      },
+      adminToken: secrets.adminToken,
+    }),
+  )
+  const run = stored.metadata.uid ?? stored.metadata.name
+  const clientOf = agentClients(url, secrets, endsBy)
+  const needed = rowsNeeded(experiment, facts)
+  const choose = async (): Promise<InjectorChoice> => {
+    // A node that joins later has no agent yet. It will have one if the others do.
+    const late = new Set(facts.nodes.filter(({ name, joins }) => joins && !pods.of(name)).map(({ name }) => name))
+    const there = new Map([...needed].filter(([node]) => !late.has(node)))
+    const wanted = experiment.injector === 'userspace' ? [] : [...there]
+    const found = await Promise.all(
+      wanted.map(([node, rows]) => findAgent(node, rows, run, { pods, clientOf, signal })),
+    )
+    return chooseInjector(experiment.injector, there, found)
+  }
+  const asked = performance.now()
+  const choice = options.before ? { fidelity: options.before, reasons: [] } : await choose()
+  const holders = nodeFaultStores(nodes)
+  const ids = experiment.faults.map(({ name }) => rowId(experiment.name, name))
+  const byKernel = choice.fidelity === 'kernel'
+  const start = new CommonStart(needed.size, performance.now() - asked)
+  const inner: FaultStore<LinkRow> = byKernel
+    ? onlyWhereNeeded(agentLinks({ clientOf, run, ids, startOf: row => start.of(row) }), needed)
+    : holders.links
+  const covering = new CoveringLinks(inner, { hostOf, onChange: listener => pods.onChange(listener) }, signal)
+  const lifecycle = nodeLifecycle({
+    adminUrl: node => url(node, ports.admin),
+    adminToken: secrets.adminToken,
+    deletePod: async (node, signal) => {
+      const pod = pods.of(node)
+      if (!pod) throw new Error('the node has no pod')
+      await deletePod(api, { namespace, ...pod }, signal)
+    },
+    changeImage: async (node, image, signal) => {
+      const pod = pods.of(node)
+      if (!pod) throw new Error('the node has no pod')
+      return await changeImage(api, namespace, pod, image, signal)
+    },
+    onEnding: node => pods.exits.expect(node, Date.now()),
+    now: Date.now,
+  })
+  // The runner before this one may just have ended any of them.
+  if (options.before) for (const { name } of nodes) pods.exits.expect(name, Date.now())
+  const begun = { names: expanded.nodes.map(({ name }) => name), generation: given.testnetGeneration }
+  const target: ChaosTarget = {
+    testnet: facts,
+    nodes,
+    fidelity: choice.fidelity,
+    links: heldUntil(byKernel ? start.awaitedBy(covering) : covering, endsBy),
+    reportsUsage: true,
+    machines: heldUntil(holders.machines, endsBy),
+    lifecycle: doneUntil(lifecycle, endsBy, Date.now),
+    canaries: canarySource(expanded),
+    startsWithinMs: longestStartMs(expanded),
+    changes: async changesSignal =>
+      changesSince(begun, await api.get(testnets, { namespace, name: facts.name }, changesSignal)),
+    exits: () => pods.exits.all,
+    gone: () => whyGone(api, namespace, facts, given.testnetUid, signal),
+  }
+  return { target, choice }
+}
+
+function agentClients(
+  url: (node: string, port: number) => string,
+  { agentKey }: Secrets,
+  notAfter: number,
+): (node: string) => AgentClient {
+  return node => new AgentClient({ url: () => url(node, AGENT_PORT), key: agentKey, notAfter })
+}
+
+async function findAgent(
+  node: string,
+  rows: readonly LinkRow[],
+  run: string,
+  from: Pick<ClusterTargetOptions, 'pods' | 'signal'> & { readonly clientOf: (node: string) => AgentClient },
+): Promise<AgentStatus> {
+  const pod = from.pods.of(node)
+  if (!pod) return { node, primitives: undefined, reason: 'no pod' }
+  if (!pod.agent)
+    return {
+      node,
+      primitives: undefined,
+      reason: 'no net agent: set `spec.chaos.kernel` of the Testnet',
+    }
+  try {
+    const options = { signal: from.signal, timeoutMs: PREFLIGHT_TIMEOUT_MS }
+    const ask = async (afresh: boolean) =>
+      (await from.clientOf(node).preflight(agentExperiment(run, 'preflight'), options, afresh)).primitives
+    const known = await ask(false)
+    // A missing kernel module may have been loaded since, so the test is repeated.
+    return { node, primitives: missingForAny(rows, known).length === 0 ? known : await ask(true) }
+  } catch (error) {
+    return { node, primitives: undefined, reason: `the net agent: ${reasonOf(error)}` }
+  }
+}
+
+/** Ignores nodes that get no rows, because they may have no agent. */
+const onlyWhereNeeded = (links: FaultStore<LinkRow>, needed: ReadonlyMap<string, unknown>): FaultStore<LinkRow> => ({
+  put: (node, row, options) => links.put(node, row, options),
+  end: (node, id, options) => links.end(node, id, options),
+  inForce: async (node, options) => (needed.has(node) ? await links.inForce(node, options) : []),
+})
+
+async function deletePod(
+  api: Api,
+  { namespace, name, uid }: { readonly namespace: string; readonly name: string; readonly uid: string },
+  signal: AbortSignal,
+): Promise<void> {
+  // By uid, so that its replacement is not deleted too.
+  const body = {
+    apiVersion: 'v1',
+    kind: 'DeleteOptions',
+    gracePeriodSeconds: POD_GRACE_SECONDS,
+    preconditions: { uid },
+  }
+  await api.send({ method: 'DELETE', path: objectPath(resources.pods, { namespace, name }), body, signal })
+}
+
+/** The kubelet restarts the container, and the pod keeps its address and data. */
+async function changeImage(
+  api: Api,
+  namespace: string,
+  { name, uid, image: present, ownImage = present }: PodAddress,
+  image: string | null,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const wanted = image ?? ownImage
+  if (wanted === present) return false
+  await api.send({
+    method: 'PATCH',
+    path: objectPath(resources.pods, { namespace, name }),
+    contentType: 'application/strategic-merge-patch+json',
+    body: {
+      metadata: { uid, annotations: { [OWN_IMAGE_ANNOTATION]: image === null ? null : ownImage } },
+      spec: { containers: [{ name: NODE_CONTAINER, image: wanted }] },
+    },
+    signal,
+  })
+  return true
+}
+
+async function whyGone(
+  api: Api,
+  namespace: string,
+  { name }: TestnetFacts,
+  uid: string,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  try {
+    const { metadata } = await api.get(testnets, { namespace, name }, signal)
+    if (metadata.uid === uid && !metadata.deletionTimestamp) return undefined
+  } catch (error) {
+    if (!isNotFound(error)) throw error
+  }
+  return `testnet ${name} was deleted`
+}

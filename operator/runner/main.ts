@@ -1,0 +1,83 @@
+// The process of an experiment's Job: `node runner.js --namespace NS --experiment NAME`. The testnet's Secret is mounted at
+// /etc/trellis-runner/testnet, or at the path of --secret. Logs JSON lines on stdout. On SIGTERM the runner lifts all
+// faults and ends the run if it was aborted or deleted; otherwise it continues until another runner has replaced it. Exit
+// codes: 0 when the outcome is in the status, whatever it is; 1 on a defect; 3 when arguments or environment are invalid,
+// the API server cannot be reached, or another runner takes over.
+import { randomUUID } from 'node:crypto'
+import { hostname } from 'node:os'
+import { parseArgs } from 'node:util'
+import { metricsAnswer, servePlain } from '../../foundation/plain-server.ts'
+import { Log } from '../../runtime/observe/log.ts'
+import { runnerEnvironment, TESTNET_SECRET_DIR } from '../chaos/names.ts'
+import { Api } from '../runtime/api.ts'
+import { ApiError, ConnectionError } from '../runtime/api-error.ts'
+import { credentials } from '../runtime/credentials.ts'
+import { StartError } from '../runtime/start-error.ts'
+import { RunnerMeters } from './metrics.ts'
+import { HandOverError, runStored } from './run-experiment.ts'
+
+const USAGE = 'usage: node runner.js --namespace NAMESPACE --experiment NAME [--secret FOLDER] [--metrics-port PORT]'
+
+const log = new Log({ write: line => process.stdout.write(line) })
+
+function fail(error: unknown): never {
+  const outside =
+    error instanceof StartError ||
+    error instanceof HandOverError ||
+    error instanceof ApiError ||
+    error instanceof ConnectionError ||
+    (error instanceof Error && 'syscall' in error)
+  if (outside) log.error('cannot run', { error: (error as Error).message })
+  else log.error('defect', { error: error instanceof Error ? (error.stack ?? error.message) : String(error) })
+  process.exit(outside ? 3 : 1)
+}
+
+function options() {
+  const text = { type: 'string' } as const
+  try {
+    const known = { namespace: text, experiment: text, secret: text, 'metrics-port': text }
+    const {
+      namespace,
+      experiment,
+      secret = TESTNET_SECRET_DIR,
+      'metrics-port': port,
+    } = parseArgs({ options: known }).values
+    if (port !== undefined && !/^\d{1,5}$/.test(port)) throw new Error(`--metrics-port: ${port} is not a port`)
+    if (namespace !== undefined && experiment !== undefined) return { namespace, experiment, secret, port }
+  } catch (error) {
+    throw new StartError(`${(error as Error).message}; ${USAGE}`)
+  }
+  throw new StartError(USAGE)
+}
+
+async function main(): Promise<void> {
+  const { namespace, experiment, secret, port } = options()
+  const config = credentials()
+  const stop = new AbortController()
+  const onSignal = (signal: string): void => {
+    log.info('stopping', { signal })
+    stop.abort(new Error('the runner was stopped'))
+  }
+  process.on('SIGTERM', () => onSignal('SIGTERM'))
+  process.on('SIGINT', () => onSignal('SIGINT'))
+  const api = new Api(config, { userAgent: 'trellis-runner' })
+  const name = { namespace, name: experiment }
+  const { [runnerEnvironment.uid]: uid, [runnerEnvironment.pod]: pod } = process.env
+  const holder = pod ?? `${hostname()}-${randomUUID()}`
+  const meters = new RunnerMeters({ namespace, experiment })
+  if (port !== undefined) await serveMetrics(Number(port), meters)
+  await runStored({ api, name, uid, holder, secretFolder: secret, log, meters, stop: stop.signal })
+  process.exit(0)
+}
+
+/** A run continues without metrics when the port cannot be opened. */
+async function serveMetrics(port: number, meters: RunnerMeters): Promise<void> {
+  const pages = { '/metrics': async () => metricsAnswer(await meters.scrape()) }
+  await servePlain('0.0.0.0', port, pages).catch(error =>
+    log.warn('metrics are not served', { port, error: String(error) }),
+  )
+}
+
+process.on('uncaughtException', fail)
+process.on('unhandledRejection', fail)
+main().catch(fail)

@@ -1,0 +1,118 @@
+// The steps and checks of an experiment as pods.
+import type { UserCommand } from '../../api/commands.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { COMMAND_START_MS } from '../../chaos/run-length.ts'
+import type { CommandEnd, CommandRequest, Commands } from '../../chaos/runner/target.ts'
+import { span } from '../../foundation/format.ts'
+import { OutputTail } from '../../foundation/output-tail.ts'
+import { pause } from '../../foundation/pause.ts'
+import { chainAccess, commandSecrets } from '../../testnet/endpoints.ts'
+import { placements } from '../../testnet/expand.ts'
+import { MAX_LISTED_NODES } from '../build/expose.ts'
+import type { Api } from '../runtime/api.ts'
+import { isConflict } from '../runtime/api-error.ts'
+import { collectionPath, type ObjectName, objectPath, resources } from '../runtime/resource.ts'
+import type { Writer } from '../runtime/writer.ts'
+import { COMMAND_CONTAINER, commandPod, commandStateOf } from './command-pod.ts'
+import { persistently } from './persistently.ts'
+
+const POLL_MS = 500
+const REQUEST_WITHIN_MS = 15_000
+const LOG_LINES = 200
+/** Anyone who may annotate the experiment can change its script, without the check of the admission policy. */
+const NO_SCRIPTED_STEPS = 'a script cannot add a step to a run in a cluster'
+
+export interface PodCommandsOptions {
+  readonly api: Api
+  readonly writer: Writer
+  readonly testnet: Testnet
+  /** The pod of this runner. */
+  readonly runner: ObjectName
+  /** Begins the names of the pods. It is the same for all runners of one run, and for no other run. */
+  readonly prefix: string
+  readonly isScripted: boolean
+  /** Ends all requests, also those that clean up after an abort. */
+  readonly signal: AbortSignal
+}
+
+export async function podCommands(options: PodCommandsOptions): Promise<Commands> {
+  const { api, writer, testnet, runner, prefix, isScripted, signal } = options
+  const byGroup = Map.groupBy(placements(testnet), ({ group }) => group)
+  const nodes = testnet.spec.groups.flatMap(({ name, expose }) =>
+    expose ? (byGroup.get(name) ?? []).slice(0, MAX_LISTED_NODES) : [],
+  )
+  const reaches = (node: string): boolean => nodes.some(({ name }) => name === node)
+  const retried = <T>(request: () => Promise<T>): Promise<T> => persistently(REQUEST_WITHIN_MS, signal, request)
+  const nameOf = (id: string): ObjectName => ({ namespace: runner.namespace, name: `${prefix}-${id}` })
+  const abandon = async (id: string): Promise<void> =>
+    void (await retried(() => writer.delete(resources.pods, nameOf(id), {}, signal)))
+  const podOf = async (id: string, command: UserCommand, node: string) =>
+    commandPod({
+      name: nameOf(id).name,
+      command,
+      testnet,
+      node: nodes.find(({ name }) => name === node)!,
+      runner: await retried(() => api.get(resources.pods, runner, signal)),
+    })
+
+  async function outputOf(id: string): Promise<string> {
+    const path = objectPath(resources.pods, nameOf(id), 'log')
+    const query = { container: COMMAND_CONTAINER, tailLines: String(LOG_LINES) }
+    const output = new OutputTail()
+    output.add(await api.text({ method: 'GET', path, query, signal }).catch(error => `(no output: ${error.message})`))
+    return output.text
+  }
+
+  async function follow(id: string, uid: string, request: CommandRequest): Promise<Omit<CommandEnd, 'output'>> {
+    const deadline = Date.now() + COMMAND_START_MS
+    for (let hasStarted = false; ; await pause(POLL_MS, request.signal)) {
+      const pod = await retried(() => api.get(resources.pods, nameOf(id), signal))
+      if (pod.metadata.uid !== uid) throw new Error('its pod was replaced')
+      const state = commandStateOf(pod)
+      if (state.is === 'stuck') throw new Error(state.reason)
+      if (state.is === 'waiting' && !hasStarted && Date.now() > deadline)
+        throw new Error(`after ${span(COMMAND_START_MS)}: ${state.reason}`)
+      if (state.is !== 'waiting' && !hasStarted) request.onStart()
+      hasStarted ||= state.is !== 'waiting'
+      if (state.is === 'over') return state
+      if (request.signal.aborted) return {}
+    }
+  }
+
+  return {
+    // The keys do not depend on the prefix of addresses, which only a node knows.
+    secrets: commandSecrets(testnet, await chainAccess(testnet, { prefix: 'any' })),
+    reaches,
+    whyNoStep: targets => {
+      if (isScripted) return NO_SCRIPTED_STEPS
+      return targets.some(reaches) ? undefined : 'a step reaches only exposed nodes: give their group `expose: {}`'
+    },
+    prepare: async commands => {
+      const path = collectionPath(resources.pods, runner.namespace)
+      // Quotas and policies of the namespace refuse a pod now, and not in the middle of the faults.
+      for (const command of new Map(commands.map(each => [each.image, each])).values()) {
+        const body = await podOf('trial', command, nodes[0]!.name)
+        await retried(() => api.send({ method: 'POST', path, query: { dryRun: 'All' }, body, signal }))
+      }
+    },
+    run: async (command, request) => {
+      const { id, node } = request
+      if (isScripted && !id.startsWith('check-')) throw new Error(NO_SCRIPTED_STEPS)
+      const wanted = await podOf(id, command, node)
+      try {
+        const { metadata } = await retried(() => writer.create(resources.pods, wanted, signal)).catch(async error => {
+          // The answer to an earlier attempt may have been lost.
+          const found = isConflict(error) ? await api.get(resources.pods, nameOf(id), signal) : undefined
+          if (found?.metadata.ownerReferences?.[0]?.uid === wanted.metadata.ownerReferences![0]!.uid) return found!
+          throw error
+        })
+        const { exitCode, problem } = await follow(id, metadata.uid!, request)
+        return { exitCode, problem, output: await outputOf(id) }
+      } finally {
+        // Its log may have keys. The pod also ends by its deadline, and is deleted with that of the runner.
+        await abandon(id).catch(() => {})
+      }
+    },
+    abandon,
+  }
+}

@@ -1,0 +1,35 @@
+// Detects changes to the Testnet during an experiment. Pure.
+
+import type { TestnetChange } from '../../api/run.ts'
+import type { TestnetStatus } from '../../api/status.ts'
+import { testnetDocument } from '../../api/testnet.ts'
+import { placements } from '../../testnet/expand.ts'
+import { EXPERIMENT_RUNNING } from '../testnet/experiment-hold.ts'
+import { checkStored } from '../testnet/stored-testnet.ts'
+import type { StoredTestnet } from '../testnet/world.ts'
+
+/** The operator has not acted on the spec of that generation yet, or lets it wait until the experiment is over. */
+function isUnchanged(generation = 0, { conditions = [] }: TestnetStatus = {}): boolean {
+  const provisioned = conditions.find(({ type }) => type === 'Provisioned')
+  if (!provisioned) return false
+  return (provisioned.observedGeneration ?? 0) < generation || provisioned.reason === EXPERIMENT_RUNNING
+}
+
+type Change = Omit<TestnetChange, 'at'>
+
+/** `names` and `generation`: its nodes and the generation of its spec when the run began. */
+export function changesSince(
+  { names, generation }: { readonly names: readonly string[]; readonly generation: number | undefined },
+  { metadata, spec, status }: StoredTestnet,
+): Change[] {
+  if (metadata.generation === generation || isUnchanged(metadata.generation, status)) return []
+  const { valid } = checkStored({ metadata, spec })
+  const whole: Change = { node: metadata.name, change: valid?.spec.suspend ? 'suspended' : 'reconfigured' }
+  if (!valid || valid.spec.suspend) return [whole]
+  const now = placements(testnetDocument(valid)).map(({ name }) => name)
+  const changes: Change[] = [
+    ...now.filter(name => !names.includes(name)).map(node => ({ node, change: 'joined' as const })),
+    ...names.filter(name => !now.includes(name)).map(node => ({ node, change: 'removed' as const })),
+  ]
+  return changes.length > 0 ? changes : [whole]
+}

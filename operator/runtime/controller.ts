@@ -1,0 +1,166 @@
+// Processes a queue of keys with a limited number of workers. A key is only a name: each reconciliation reads the present
+// state.
+import type { Rng } from '../../foundation/random.ts'
+import { isTerminal, NotLeaderError } from './api-error.ts'
+import type { RuntimeMetrics } from './metrics.ts'
+import { QueueState } from './queue-state.ts'
+
+/** Keys processed at the same time. */
+const DEFAULT_CONCURRENCY = 4
+/** A reconciliation that takes longer is aborted; otherwise one lost answer could block its key forever. */
+const RECONCILE_TIMEOUT_MS = 120_000
+
+export interface ReconcileResult {
+  /** When to reconcile again without an event. */
+  readonly requeueAfterMs?: number | undefined
+}
+
+export interface ControllerOptions {
+  readonly name: string
+  /**
+   * Brings the state nearer to the object's spec. Errors are retried with backoff, except for terminal ones. The signal
+   * aborts when it takes too long; a process that ends lets it finish.
+   */
+  readonly reconcile: (key: string, signal: AbortSignal) => Promise<ReconcileResult>
+  readonly metrics: RuntimeMetrics
+  readonly onError?: (key: string, error: unknown, retryInMs: number | undefined) => void
+  readonly concurrency?: number
+  /** Whether the key needs few writes. One worker takes only such keys, so that they do not wait for many large ones. */
+  readonly isSmall?: (key: string) => boolean
+  readonly timeoutMs?: number
+  /** Monotonic milliseconds. */
+  readonly now?: () => number
+  readonly rng?: Rng
+}
+
+export class Controller {
+  readonly name: string
+  readonly #options: ControllerOptions
+  readonly #queue: QueueState
+  readonly #now: () => number
+  readonly #rng: Rng
+  readonly #running = new Set<Promise<void>>()
+  /** Keys being processed that are not small. */
+  #large = 0
+  #signal: AbortSignal | undefined
+  #timer: NodeJS.Timeout | undefined
+  #timerDue = Number.POSITIVE_INFINITY
+
+  constructor(options: ControllerOptions) {
+    this.name = options.name
+    this.#options = options
+    this.#queue = new QueueState(undefined, options.isSmall)
+    this.#now = options.now ?? (() => performance.now())
+    this.#rng = options.rng ?? Math.random
+    options.metrics.maxConcurrent.set({ controller: this.name }, options.concurrency ?? DEFAULT_CONCURRENCY)
+  }
+
+  /** May be called before `run`, and after its end, when it has no effect. */
+  add(key: string): void {
+    if (this.#queue.add(key, this.#now())) this.#options.metrics.queueAdds.inc({ name: this.name })
+    this.#turn()
+  }
+
+  /** Adds the key after the delay, or earlier if an earlier call said so. */
+  addAfter(key: string, delayMs: number): void {
+    this.#queue.addAt(key, this.#now() + delayMs)
+    this.#turn()
+  }
+
+  /** Processes keys until the signal aborts, then finishes those it has begun. */
+  async run(signal: AbortSignal): Promise<void> {
+    if (this.#signal) throw new Error(`controller ${this.name} is already running`)
+    this.#signal = signal
+    this.#turn()
+    if (!signal.aborted) await new Promise(resolve => signal.addEventListener('abort', resolve, { once: true }))
+    clearTimeout(this.#timer)
+    while (this.#running.size > 0) await Promise.all(this.#running)
+  }
+
+  /** Sets the gauges that change with time; to be called before a scrape. */
+  observe(): void {
+    const { metrics } = this.#options
+    const times = [...this.#queue.working.values()].map(since => (this.#now() - since) / 1_000)
+    metrics.queueDepth.set({ name: this.name }, this.#queue.depth)
+    metrics.activeWorkers.set({ controller: this.name }, times.length)
+    metrics.unfinishedSeconds.set(
+      { name: this.name },
+      times.reduce((sum, time) => sum + time, 0),
+    )
+    metrics.longestSeconds.set({ name: this.name }, Math.max(0, ...times))
+  }
+
+  #turn(): void {
+    const { concurrency = DEFAULT_CONCURRENCY, isSmall = () => true, metrics } = this.#options
+    if (!this.#signal || this.#signal.aborted) return
+    const added = this.#queue.wake(this.#now())
+    if (added > 0) metrics.queueAdds.inc({ name: this.name }, added)
+    while (this.#running.size < concurrency) {
+      const isReserved = concurrency > 1 && this.#large >= concurrency - 1
+      const taken = this.#queue.take(this.#now(), isReserved)
+      if (!taken) break
+      metrics.queueSeconds.observe({ name: this.name }, taken.waitedMs / 1_000)
+      const large = isSmall(taken.key) ? 0 : 1
+      this.#large += large
+      const work = this.#work(taken.key, this.#signal).finally(() => {
+        this.#large -= large
+        this.#running.delete(work)
+        this.#turn()
+      })
+      this.#running.add(work)
+    }
+    this.#arm()
+  }
+
+  #arm(): void {
+    const due = this.#queue.nextDue ?? Number.POSITIVE_INFINITY
+    if (due === this.#timerDue && this.#timer) return
+    clearTimeout(this.#timer)
+    this.#timer = undefined
+    this.#timerDue = due
+    if (due === Number.POSITIVE_INFINITY) return
+    // setTimeout may fire a little early by this clock, and fires at once for more than 2^31 ms.
+    const inMs = Math.min(2 ** 31 - 1, Math.max(0, Math.ceil(due - this.#now())))
+    this.#timer = setTimeout(() => {
+      this.#timer = undefined
+      this.#turn()
+    }, inMs)
+  }
+
+  async #work(key: string, signal: AbortSignal): Promise<void> {
+    const { metrics, reconcile, timeoutMs = RECONCILE_TIMEOUT_MS, onError } = this.#options
+    const controller = this.name
+    const started = this.#now()
+    const late = new AbortController()
+    const timer = setTimeout(
+      () => late.abort(new Error(`reconciliation of ${key} took longer than ${timeoutMs} ms`)),
+      timeoutMs,
+    )
+    try {
+      const { requeueAfterMs } = await reconcile(key, late.signal)
+      this.#queue.forget(key)
+      if (requeueAfterMs !== undefined) this.#queue.addAt(key, this.#now() + requeueAfterMs)
+      metrics.reconciles.inc({ controller, result: requeueAfterMs === undefined ? 'success' : 'requeue_after' })
+    } catch (error) {
+      // The new leader does the work, and an abort at the end of the process is not a failure.
+      if (error instanceof NotLeaderError || signal.aborted) return
+      metrics.reconciles.inc({ controller, result: 'error' })
+      metrics.reconcileErrors.inc({ controller })
+      if (isTerminal(error)) {
+        this.#queue.forget(key)
+        metrics.terminalErrors.inc({ controller })
+        onError?.(key, error, undefined)
+      } else {
+        const pause = this.#queue.retry(key, this.#now(), this.#rng)
+        metrics.queueRetries.inc({ name: controller })
+        onError?.(key, error, pause)
+      }
+    } finally {
+      clearTimeout(timer)
+      this.#queue.done(key, this.#now())
+      const seconds = (this.#now() - started) / 1_000
+      metrics.reconcileSeconds.observe({ controller }, seconds)
+      metrics.workSeconds.observe({ name: controller }, seconds)
+    }
+  }
+}

@@ -1,0 +1,37 @@
+// Reports how far an object is in the conditions that Helm, Flux and other users of kstatus read (docs/gitops.md). Pure.
+
+import { type Condition, conditionMessage, isProgressCondition } from '../../api/conditions.ts'
+import { transitionTime } from './conditions.ts'
+
+export interface ObjectProgress {
+  /** `Stalled`: it will not be done unless somebody acts. */
+  readonly state: 'Done' | 'Reconciling' | 'Stalled'
+  readonly reason: string
+  readonly message: string
+}
+
+/**
+ * Returns the condition `Reconciling` or `Stalled`, and none for an object that is done. `since`: when it entered that state,
+ * in milliseconds since the epoch.
+ */
+export function progressConditions(
+  { state, reason, message }: ObjectProgress,
+  observedGeneration: number,
+  since: number,
+): Condition[] {
+  if (state === 'Done') return []
+  return [
+    {
+      type: state,
+      status: 'True',
+      reason,
+      message: conditionMessage(message),
+      observedGeneration,
+      lastTransitionTime: transitionTime(new Date(since)),
+    },
+  ]
+}
+
+/** Returns the condition `Reconciling` or `Stalled` if it describes this generation. */
+export const progressCondition = (conditions: readonly Condition[] = [], generation = 0): Condition | undefined =>
+  conditions.find(each => isProgressCondition(each) && each.status === 'True' && each.observedGeneration === generation)

@@ -1,0 +1,79 @@
+// Assesses what was observed: the state of each group's pods, and of the chain by the nodes' answers.
+import { isHonest } from '../../api/attack.ts'
+import type { JoinTime } from '../../api/join-time.ts'
+import { isTwin } from '../../api/roles.ts'
+import { milliseconds } from '../../api/units.ts'
+import { groupObject, podName } from '../build/names.ts'
+import { TEMPLATE_ANNOTATION } from '../build/revision.ts'
+import { isForeign } from '../runtime/owner.ts'
+import { type Pod, resources, type StatefulSet } from '../runtime/resource.ts'
+import { answersOf, type PollAnswers } from './answers.ts'
+import type { Blueprint } from './blueprint.ts'
+import { chainHealth } from './chain-health.ts'
+import { awaitedGroups } from './joining.ts'
+import { isReady, isUp, podsOf } from './pods.ts'
+import type { ChainHealth, RolloutGroup } from './rollout.ts'
+import type { Rounds, TestnetWorld } from './world.ts'
+
+export interface Assessment {
+  readonly groups: readonly (RolloutGroup & { readonly ready: number })[]
+  readonly answers: PollAnswers
+  readonly health: ChainHealth
+  /** Nodes that should be ready and are not, by name. */
+  readonly waiting: readonly string[]
+  /** Groups that join later. Their nodes are not expected to run yet. */
+  readonly awaited: ReadonlyMap<string, JoinTime>
+  readonly blockIntervalMs: number
+}
+
+/** `now`: milliseconds since the epoch. */
+export function assess(world: TestnetWorld, { groups, owner }: Blueprint, now: number): Assessment {
+  const { testnet, stored, pods, rounds } = world
+  const { name } = testnet.metadata
+  const { spec } = testnet
+  const blockIntervalMs = milliseconds(spec.chain.blockInterval)
+  const readyPods = new Set(pods.filter(isReady).map(({ metadata }) => metadata.name))
+  const awaited = awaitedGroups(world, now)
+  const expected = ({ name, nodes }: Blueprint['groups'][number]) => (spec.suspend || awaited.has(name) ? [] : nodes)
+  const names = groups.flatMap(group => expected(group).map(node => node.name))
+  const ready = names.filter(node => readyPods.has(podName(name, node)))
+  const twins = new Set(groups.flatMap(group => (isTwin(group) ? group.nodes.map(node => node.name) : [])))
+  const answersAmong = (some: readonly string[], heard: Rounds): PollAnswers =>
+    answersOf(
+      some.filter(node => !twins.has(node)),
+      heard,
+      blockIntervalMs,
+      now,
+    )
+  // When no pod is up, no node answers, and earlier answers are outdated.
+  const answers = pods.some(isUp) ? answersAmong(names, rounds) : { ...answersAmong(names, nothingHeard), asked: true }
+  return {
+    groups: groups.map(group => {
+      const found = stored.get(`${resources.statefulSets.plural}/${groupObject(name, group.name)}`) as
+        | StatefulSet
+        | undefined
+      const set = found && !isForeign(found, owner) ? found : undefined
+      const nodes = expected(group)
+      return {
+        name: group.name,
+        replicas: nodes.length,
+        // A template that waits for the end of an experiment does not begin a rollout.
+        template: (world.hold && set?.metadata.annotations?.[TEMPLATE_ANNOTATION]) ?? group.template,
+        stored: set,
+        pods: set ? podsOf(set, pods) : noPods,
+        ready: nodes.filter(node => readyPods.has(podName(name, node.name))).length,
+      }
+    }),
+    answers: {
+      ...answers,
+      attackers: groups.flatMap(group => (isHonest(group) ? [] : group.nodes.map(node => node.name))),
+    },
+    health: chainHealth(answersAmong(ready, rounds), blockIntervalMs),
+    waiting: names.filter(node => !readyPods.has(podName(name, node))),
+    awaited,
+    blockIntervalMs,
+  }
+}
+
+const noPods: readonly Pod[] = []
+const nothingHeard: Rounds = { latest: new Map(), earlier: new Map() }

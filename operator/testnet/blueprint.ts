@@ -1,0 +1,141 @@
+// The wanted nodes and objects of a Testnet. They are cached, because they are expensive to make and seldom change.
+
+import { API_VERSION } from '../../api/metadata.ts'
+import { type Genesis, genesisSchema } from '../../api/node-config.ts'
+import { testnetDocument } from '../../api/testnet.ts'
+import { identities } from '../../testnet/cached-identities.ts'
+import { type ExpandOptions, expand } from '../../testnet/expand.ts'
+import type { ExpandedTestnet } from '../../testnet/spec.ts'
+import { TESTNET_FILE, TooLargeError } from '../build/configuration.ts'
+import { type Group, groupsOf } from '../build/input.ts'
+import { testnetObject } from '../build/names.ts'
+import { TEMPLATE_ANNOTATION } from '../build/revision.ts'
+import { testnetObjects, type WantedObject } from '../build/testnet-objects.ts'
+import { checkFit } from '../build/unfit-spec.ts'
+import { storageOf } from '../build/workload.ts'
+import type { OperatorConfig } from '../config.ts'
+import { controlledBy, isForeign } from '../runtime/owner.ts'
+import { type ConfigMap, resources } from '../runtime/resource.ts'
+import { problemLines } from '../stored-document.ts'
+import type { TestnetWorld } from './world.ts'
+
+/** Cached testnets (as many as stored-testnet.ts caches), and their nodes in all, at about 8 KB each. */
+const MAX_KEPT = 1_024
+const MAX_KEPT_NODES = 20_000
+
+export interface Blueprint {
+  readonly owner: ReturnType<typeof controlledBy>
+  readonly expanded: ExpandedTestnet
+  readonly groups: readonly BlueprintGroup[]
+  /** With all partitions at 0. Undefined when they cannot be made; `blocked` then says why. */
+  readonly objects: readonly WantedObject[] | undefined
+  readonly blocked: { readonly reason: 'Invalid' | 'TooLarge'; readonly message: string } | undefined
+}
+
+interface BlueprintGroup extends Group {
+  /** Digest of its pod template. */
+  readonly template: string
+  /** True when its data survives the deletion of its pods. */
+  readonly keepsData: boolean
+}
+
+interface CacheEntry {
+  readonly spec: unknown
+  readonly pinned: string | undefined
+  /** The genesis that was pinned when this process first saw the testnet. Later edits of the ConfigMap do not change it. */
+  readonly genesis: Genesis | undefined
+  readonly adminToken: string
+  readonly blueprint: Blueprint
+}
+
+export class Blueprints {
+  readonly #settings: OperatorConfig
+  readonly #kept = new Map<string, CacheEntry>()
+  readonly #derive = identities()
+
+  constructor(settings: OperatorConfig) {
+    this.#settings = settings
+  }
+
+  of(world: TestnetWorld): Blueprint {
+    const { uid = '' } = world.testnet.metadata
+    const { spec } = world.testnet
+    const pinned = pinnedText(world)
+    const known = this.#kept.get(uid)
+    const same =
+      known?.spec === spec &&
+      known.adminToken === world.adminToken &&
+      // After the first apply the pinned text is the one that this process generated.
+      (known.pinned === pinned || (pinned !== undefined && pinned === textOf(known.blueprint)))
+    const genesis = known?.genesis ?? (pinned === undefined ? undefined : genesisIn(pinned))
+    const blueprint = same ? known.blueprint : draw(world, { genesis, derive: this.#derive }, this.#settings)
+    this.#kept.delete(uid)
+    this.#kept.set(uid, { spec, pinned, genesis, adminToken: world.adminToken, blueprint })
+    this.#forget()
+    return blueprint
+  }
+
+  #forget(): void {
+    let nodes = 0
+    for (const { blueprint } of this.#kept.values()) nodes += blueprint.expanded.nodes.length
+    for (const [uid, { blueprint }] of this.#kept) {
+      if ((nodes <= MAX_KEPT_NODES && this.#kept.size <= MAX_KEPT) || this.#kept.size === 1) return
+      this.#kept.delete(uid)
+      nodes -= blueprint.expanded.nodes.length
+    }
+  }
+}
+
+function draw(world: TestnetWorld, options: ExpandOptions, settings: OperatorConfig): Blueprint {
+  const { metadata, spec } = world.testnet
+  const { name, namespace = '' } = metadata
+  const owner = controlledBy({ apiVersion: API_VERSION, kind: 'Testnet', metadata })
+  const expanded = expand(testnetDocument(world.testnet), options)
+  const input = { spec, expanded, namespace, owner, settings, adminToken: world.adminToken }
+  let objects: WantedObject[] | undefined
+  let blocked: Blueprint['blocked']
+  try {
+    const unfit = checkFit(spec, settings)
+    if (unfit.length > 0) blocked = { reason: 'Invalid', message: problemLines(unfit).join('; ') }
+    else objects = testnetObjects(input)
+  } catch (error) {
+    if (!(error instanceof TooLargeError)) throw error
+    blocked = { reason: 'TooLarge', message: error.message }
+  }
+  const templates = new Map(
+    objects
+      ?.filter(({ object }) => object.kind === resources.statefulSets.kind)
+      .map(({ object }) => [object.metadata.name, object.metadata.annotations?.[TEMPLATE_ANNOTATION]]),
+  )
+  const groups = groupsOf(input).map(group => ({
+    ...group,
+    template: templates.get(`${name}-${group.name}`) ?? '',
+    keepsData: storageOf(spec, group.spec) !== undefined,
+  }))
+  return { owner, expanded, groups, objects, blocked }
+}
+
+/** The stored text with the genesis of this testnet; undefined when nothing is stored yet. */
+function pinnedText({ testnet: { metadata }, stored }: TestnetWorld): string | undefined {
+  const object = stored.get(`${resources.configMaps.plural}/${testnetObject(metadata.name)}`) as ConfigMap | undefined
+  const foreign = !object || isForeign(object, controlledBy({ apiVersion: API_VERSION, kind: 'Testnet', metadata }))
+  return foreign ? undefined : object.data?.[TESTNET_FILE]
+}
+
+const textOf = ({ expanded, objects }: Blueprint): string | undefined =>
+  (
+    objects?.find(({ resource, object }) => isTestnetMap(expanded.name, resource.plural, object.metadata.name))
+      ?.object as ConfigMap | undefined
+  )?.data?.[TESTNET_FILE]
+
+const isTestnetMap = (testnet: string, plural: string, name: string): boolean =>
+  plural === resources.configMaps.plural && name === testnetObject(testnet)
+
+/** Undefined when the text has no valid genesis. */
+function genesisIn(text: string): Genesis | undefined {
+  try {
+    return genesisSchema.safeParse((JSON.parse(text) as { genesis?: unknown }).genesis).data
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,272 @@
+// The Testnet controller: observe, plan, apply, report. It is level-based: a key is only a name, and each reconciliation
+// plans from the present state.
+import { milliseconds } from '../../api/units.ts'
+import { ports } from '../build/names.ts'
+import type { WantedObject } from '../build/testnet-objects.ts'
+import type { OperatorConfig } from '../config.ts'
+import type { Api } from '../runtime/api.ts'
+import { isNotFound } from '../runtime/api-error.ts'
+import type { ReconcileResult } from '../runtime/controller.ts'
+import type { EventRecorder } from '../runtime/events.ts'
+import { type ApiResource, type KubeObject, nameOf, type Pod } from '../runtime/resource.ts'
+import type { Writer } from '../runtime/writer.ts'
+import { applyPlan, isRefusal } from './apply.ts'
+import { HeldSpecs } from './experiment-hold.ts'
+import { ChainAccesses } from './exposure.ts'
+import { drawToken, observeTestnet, worldKey } from './observe.ts'
+import { earliest, invalidPlan, Planner } from './plan.ts'
+import { isUp } from './pods.ts'
+import { type NodePoller, type PollAssignment, type PollTimes, pollIntervalMs } from './poller.ts'
+import { Refusals } from './refusals.ts'
+import { StoredTestnets, testnets, withReadableTestnetStatus } from './stored-testnet.ts'
+import { routes, type Stores } from './stores.ts'
+import type { ExperimentHold, Notice, StoredTestnet, TestnetPlan, TestnetWorld, ValidTestnet } from './world.ts'
+import { WriteMemory } from './write-memory.ts'
+
+/** Retry interval for a namespace whose objects or experiments have not been listed yet. */
+const REQUEUE_MS = 2_000
+
+export interface ControllerParts {
+  readonly config: OperatorConfig
+  readonly api: Api
+  readonly writer: Writer
+  readonly recorder: EventRecorder
+  readonly stores: Stores
+  readonly poller: NodePoller
+  readonly pollTimes?: PollTimes | undefined
+  /** The experiment that runs on a testnet; `unknown` until the experiments have been listed. */
+  readonly experimentOn: (key: string) => ExperimentHold | 'unknown' | undefined
+  readonly rng: () => number
+  /** Monotonic milliseconds. */
+  readonly now: () => number
+}
+
+/** What this process remembers of a testnet between two reconciliations. All of it may be lost. */
+interface Memory {
+  readonly uid: string
+  /** The last stored token, so that deleting its Secret does not change it; a random one while none is stored. */
+  token: string
+  readonly refusals: Refusals
+  statusWrittenAt: number | undefined
+}
+
+export class TestnetController {
+  readonly memory: WriteMemory
+  readonly #parts: ControllerParts
+  readonly #planner: Planner
+  readonly #checked = new StoredTestnets()
+  readonly #held = new HeldSpecs()
+  readonly #chains = new ChainAccesses()
+  readonly #remembered = new Map<string, Memory>()
+
+  constructor(parts: ControllerParts) {
+    this.#parts = parts
+    this.#planner = new Planner(parts.config)
+    this.memory = new WriteMemory(parts.now)
+  }
+
+  get planner(): Planner {
+    return this.#planner
+  }
+
+  /** Brings the testnet nearer to its spec. */
+  async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult> {
+    if (!this.#parts.stores.hasListed(nameOf(key).namespace ?? '')) return { requeueAfterMs: REQUEUE_MS }
+    const stored = this.#stored(key)
+    // The garbage collector deletes its objects, because it owns them.
+    if (!stored || stored.metadata.deletionTimestamp) {
+      this.#parts.poller.forget(key)
+      this.#remembered.delete(key)
+      return {}
+    }
+    // A testnet without a status is new, so no experiment runs on it.
+    if (stored.status && this.#parts.experimentOn(key) === 'unknown') return { requeueAfterMs: REQUEUE_MS }
+    const of = this.#memoryOf(key, stored)
+    const checked = this.#checked.check(stored)
+    if (!checked.valid) {
+      this.#parts.poller.forget(key)
+      const plan = invalidPlan(stored, checked.problems, { statusWrittenAt: of.statusWrittenAt }, Date.now())
+      await this.#report(stored, plan, of, signal)
+      return { requeueAfterMs: plan.requeueAfterMs }
+    }
+    const { world, plan } = await this.#observeAndPlan(checked.valid, of, signal)
+    if (plan.expire) {
+      const { namespace, name, uid } = stored.metadata
+      await this.#parts.writer.delete(testnets, { namespace, name }, { uid }, signal)
+      return {}
+    }
+    this.#parts.poller.follow(key, this.following(world))
+    const { writer, now, rng } = this.#parts
+    const outcome = await applyPlan(plan, {
+      writer,
+      memory: this.memory,
+      world,
+      standing: wanted => of.refusals.standing(wanted, now()),
+      signal,
+    })
+    const learned = of.refusals.learn(outcome, plan.apply, now(), rng)
+    // The status that says Ready must also have the addresses of what was just exposed.
+    const hasExposed = outcome.taken.length > 0 && world.testnet.spec.groups.some(({ expose }) => expose)
+    const written = hasExposed ? this.#observe(checked.valid, of, []).stored : []
+    const after = { ...world, stored: new Map([...world.stored, ...written]), refusals: of.refusals.list() }
+    const final = learned || hasExposed ? this.#planner.plan(after, Date.now()) : plan
+    await this.#report(
+      stored,
+      { ...final, notices: [...final.notices, ...outcome.altered.map(alteration)] },
+      of,
+      signal,
+    )
+    if (outcome.transient !== undefined) throw outcome.transient
+    const refusedMs = of.refusals.nextDue === undefined ? undefined : Math.max(0, of.refusals.nextDue - now())
+    return { requeueAfterMs: earliest(final.requeueAfterMs, refusedMs) }
+  }
+
+  /** Whether the testnet has no status yet, so that all of its objects are still to be created. */
+  isNew(key: string): boolean {
+    const stored = this.#stored(key)
+    return stored !== undefined && !stored.status?.observedGeneration
+  }
+
+  /** The nodes that the testnet should have, by its status. */
+  nodeCount(key: string): number {
+    return this.#stored(key)?.status?.nodes?.desired ?? 0
+  }
+
+  /** The current state of a testnet; undefined when there is none or its spec is invalid. */
+  world(key: string): TestnetWorld | undefined {
+    const stored = this.#stored(key)
+    const checked = stored && this.#checked.check(stored)
+    return checked?.valid && this.#observe(checked.valid, this.#memoryOf(key, checked.valid), [])
+  }
+
+  /** Which nodes to poll, and how often. */
+  following({ testnet, pods }: TestnetWorld): PollAssignment {
+    const { name } = testnet.metadata
+    const targets = pods.flatMap(pod =>
+      isUp(pod) ? [{ name: nodeOf(pod, name), host: pod.status!.podIP!, port: ports.http }] : [],
+    )
+    const { status } = testnet
+    const converged = status?.conditions?.some(({ type, status }) => type === 'Converged' && status === 'True') ?? false
+    const blockIntervalMs = milliseconds(testnet.spec.chain.blockInterval)
+    const of = { blockIntervalMs, nodes: targets.length }
+    const { pollTimes } = this.#parts
+    return {
+      testnet: name,
+      targets,
+      intervalMs: pollIntervalMs({ ...of, settled: converged }, pollTimes),
+      apartMs: pollIntervalMs({ ...of, settled: true }, pollTimes),
+    }
+  }
+
+  #stored(key: string): StoredTestnet | undefined {
+    const { namespace = '', name } = nameOf(key)
+    const store = this.#parts.stores.of(testnets, namespace)
+    const known = store?.get(key)
+    // Only for a Testnet that is in the store: one that this process wrote recently may have been deleted.
+    return known && this.memory.newest(testnets, { namespace, name }, known)
+  }
+
+  #memoryOf(key: string, { metadata: { uid = '' } }: StoredTestnet): Memory {
+    const known = this.#remembered.get(key)
+    if (known?.uid === uid) return known
+    const fresh = { uid, token: drawToken(), refusals: new Refusals(), statusWrittenAt: undefined }
+    this.#remembered.set(key, fresh)
+    return fresh
+  }
+
+  #observe(
+    testnet: ValidTestnet,
+    of: Memory,
+    found: readonly { resource: ApiResource; object: KubeObject }[],
+  ): TestnetWorld {
+    const { stores, poller, now, experimentOn } = this.#parts
+    const { namespace, name } = testnet.metadata
+    const experiment = experimentOn(`${namespace}/${name}`)
+    const held = this.#held.hold(testnet, experiment === 'unknown' ? undefined : experiment, Date.now())
+    const world = observeTestnet(held, {
+      stores,
+      memory: this.memory,
+      rounds: poller.rounds(`${namespace}/${name}`),
+      refusals: of.refusals.list(),
+      statusWrittenAt: of.statusWrittenAt,
+      token: of.token,
+      found,
+      now: Date.now(),
+      monotonic: now(),
+    })
+    of.token = world.adminToken
+    return world
+  }
+
+  /**
+   * Requests the objects that a first plan would create, and plans again if there are any: the stores hold only objects
+   * with our label, and another object may have the name.
+   */
+  async #observeAndPlan(
+    testnet: ValidTestnet,
+    of: Memory,
+    signal: AbortSignal,
+  ): Promise<{ world: TestnetWorld; plan: TestnetPlan }> {
+    const observed = this.#observe(testnet, of, [])
+    const chain = await this.#chains.of(observed)
+    const world = { ...observed, chain }
+    const plan = this.#planner.plan(world, Date.now())
+    const found = await this.#getUnlisted(
+      plan.apply.filter(({ resource, object }) => !world.stored.has(worldKey(resource, object.metadata.name))),
+      signal,
+    )
+    if (found.length === 0) return { world, plan }
+    const whole = { ...this.#observe(testnet, of, found), chain }
+    return { world: whole, plan: this.#planner.plan(whole, Date.now()) }
+  }
+
+  /** Those of the objects that exist on the API server. */
+  async #getUnlisted(
+    wanted: readonly WantedObject[],
+    signal: AbortSignal,
+  ): Promise<{ resource: ApiResource; object: KubeObject }[]> {
+    const answers = wanted.map(async ({ resource, object }) => {
+      try {
+        return [{ resource, object: await this.#parts.api.get(resource, object.metadata, signal) }]
+      } catch (error) {
+        // Roles from before `expose` lack the routes. The refusal of the apply then reaches the status.
+        if (isNotFound(error) || (isRefusal(error) && routes.some(({ plural }) => plural === resource.plural)))
+          return []
+        throw error
+      }
+    })
+    return (await Promise.all(answers)).flat()
+  }
+
+  async #report(
+    testnet: StoredTestnet,
+    { status, notices }: TestnetPlan,
+    of: Memory,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { writer, recorder } = this.#parts
+    if (status) {
+      const { namespace, name, uid } = testnet.metadata
+      try {
+        const intent = { metadata: { namespace, name, uid }, status }
+        this.memory.wrote(testnets, withReadableTestnetStatus(await writer.applyStatus(testnets, intent, signal)))
+      } catch (error) {
+        // The Testnet was deleted in the meantime.
+        if (isNotFound(error)) return
+        throw error
+      }
+      of.statusWrittenAt = Date.now()
+    }
+    const { apiVersion, kind } = testnets
+    for (const notice of notices) recorder.record({ ...testnet, apiVersion, kind }, { ...notice, action: 'Reconcile' })
+  }
+}
+
+const alteration = ({ object: { kind, metadata } }: WantedObject): Notice => ({
+  type: 'Warning',
+  reason: 'Altered',
+  note: `${kind} ${metadata.name} is not stored as it was applied: a webhook of the cluster changes it. Exempt it from that webhook; otherwise the operator and the webhook keep undoing each other's changes`,
+})
+
+/** The name of the pod's node: the part after the testnet's name. */
+export const nodeOf = ({ metadata }: Pod, testnet: string): string => metadata.name.slice(testnet.length + 1)

@@ -1,0 +1,215 @@
+// Plans the writes for a Testnet. Pure: the same world gives the same plan, and after its writes the next plan is empty.
+
+import { type Condition, testnetConditions } from '../../api/conditions.ts'
+import { joinsText } from '../../api/join-time.ts'
+import type { NodeView } from '../../api/read-api.ts'
+import type { TestnetStatus } from '../../api/status.ts'
+import { milliseconds } from '../../api/units.ts'
+import { chainPromises } from '../../testnet/promises.ts'
+import type { OperatorConfig } from '../config.ts'
+import { type Assessment, assess } from './assess.ts'
+import { type Blueprint, Blueprints } from './blueprint.ts'
+import { causesOf } from './causes.ts'
+import { type ObjectChanges, planChanges } from './changes.ts'
+import { waitsWithTemplates } from './experiment-hold.ts'
+import { addressesOf } from './exposure.ts'
+import { awaitedGroups, nextJoinMs } from './joining.ts'
+import { nodeViews } from './node-views.ts'
+import { afterGenesis, transitions } from './notices.ts'
+import { withProgress } from './progress.ts'
+import { type Rollout, rollOut } from './rollout.ts'
+import { testnetStatus, worthWriting } from './status.ts'
+import { assessConditions, withConditions } from './testnet-conditions.ts'
+import type { StoredTestnet, TestnetPlan, TestnetWorld, ValidTestnet } from './world.ts'
+
+/** Reconciliation interval while the testnet is not provisioned, because causes and timeouts depend on the clock. */
+const REQUEUE_MS = 5_000
+/** Problems of a spec that are listed in the status. */
+const MAX_PROBLEMS = 8
+
+const nothing: TestnetPlan = {
+  apply: [],
+  remove: [],
+  status: undefined,
+  notices: [],
+  requeueAfterMs: undefined,
+  expire: false,
+}
+
+/** Plans for one operator. Its cache (the expanded testnets and their objects) only saves work. */
+export class Planner {
+  readonly #blueprints: Blueprints
+
+  constructor(settings: OperatorConfig) {
+    this.#blueprints = new Blueprints(settings)
+  }
+
+  /** `now`: milliseconds since the epoch. */
+  plan(world: TestnetWorld, now: number): TestnetPlan {
+    const { testnet } = world
+    // The garbage collector deletes its objects; creating any again would interfere.
+    if (testnet.metadata.deletionTimestamp) return nothing
+    const leftMs = timeLeft(world, now)
+    if (leftMs !== undefined && leftMs <= 0) return { ...nothing, expire: true }
+    const blueprint = this.#blueprints.of(world)
+    const seen = assess(world, blueprint, now)
+    const rollout = rollOut(seen.groups, seen.health, now, changedAt(testnet, now))
+    const changes = planChanges(world, blueprint, rollout, seen.awaited, now)
+    const conditions = conditionsOf(world, { blueprint, seen, rollout, changes }, now)
+    const status = testnetStatus({
+      generation: testnet.metadata.generation ?? 0,
+      conditions,
+      groups: seen.groups.map(({ name, replicas, ready }) => ({
+        name,
+        desired: replicas,
+        ready,
+        ...addressesOf(world, blueprint, name),
+      })),
+      answered: seen.answers.asked ? seen.answers.latest : undefined,
+      previous: testnet.status,
+    })
+    const settled = testnet.spec.suspend || conditions[0]?.status === 'True'
+    return withStatus(world, status, now, {
+      apply: changes.apply,
+      remove: changes.remove,
+      notices: transitions(testnet.status, status, blueprint.expanded.joinedAfterGenesis),
+      requeueAfterMs: earliest(leftMs, nextJoinMs(seen.awaited, now), settled ? undefined : REQUEUE_MS),
+    })
+  }
+
+  /** Every node that the Testnet asks for, in the order of its groups. `now`: milliseconds since the epoch. */
+  nodeViews(world: TestnetWorld, now: number): NodeView[] {
+    return nodeViews(world, this.#blueprints.of(world).expanded.nodes, awaitedGroups(world, now), now)
+  }
+}
+
+/** A single plan, without a cache. */
+export const planTestnet = (world: TestnetWorld, settings: OperatorConfig, now: number): TestnetPlan =>
+  new Planner(settings).plan(world, now)
+
+/** For a Testnet whose spec is invalid to this operator: reports that in the status and changes nothing else. */
+export function invalidPlan(
+  testnet: StoredTestnet,
+  problems: readonly string[],
+  written: Pick<TestnetWorld, 'statusWrittenAt'>,
+  now: number,
+): TestnetPlan {
+  if (testnet.metadata.deletionTimestamp) return nothing
+  const { generation = 0 } = testnet.metadata
+  const before = testnet.status
+  const rest = problems.length > MAX_PROBLEMS ? [`and ${problems.length - MAX_PROBLEMS} more`] : []
+  const message = `this operator does not understand the spec: ${[...problems.slice(0, MAX_PROBLEMS), ...rest].join('; ')}`
+  const verdict = { status: 'False', reason: 'Invalid', message } as const
+  const said = withConditions(
+    before?.conditions ?? [],
+    [
+      { type: 'Provisioned', ...verdict },
+      { type: 'Ready', ...verdict },
+    ],
+    generation,
+    now,
+  )
+  // The other conditions stay as they were.
+  const conditions = testnetConditions.flatMap(
+    type =>
+      said.find(condition => condition.type === type) ?? before?.conditions?.find(known => known.type === type) ?? [],
+  )
+  const status = { ...before, observedGeneration: generation, conditions: withProgress({ testnet, conditions }, now) }
+  return withStatus({ testnet, ...written }, status, now, { notices: transitions(before, status, []) })
+}
+
+/** Milliseconds until the ttl is over; undefined without one. */
+function timeLeft({ testnet: { metadata, spec } }: TestnetWorld, now: number): number | undefined {
+  const madeAt = Date.parse(metadata.creationTimestamp ?? '')
+  return spec.ttl === undefined || Number.isNaN(madeAt) ? undefined : madeAt + milliseconds(spec.ttl) - now
+}
+
+/** When the testnet stopped being provisioned as its spec wants, as far as its status says. */
+function changedAt({ metadata, status }: ValidTestnet, now: number): number {
+  const provisioned = status?.conditions?.find(({ type }) => type === 'Provisioned')
+  const isKnown = status?.observedGeneration === metadata.generation && provisioned?.status === 'False'
+  return isKnown ? Date.parse(provisioned.lastTransitionTime) : now
+}
+
+interface Decision {
+  readonly blueprint: Blueprint
+  readonly seen: Assessment
+  readonly rollout: Rollout
+  readonly changes: ObjectChanges
+}
+
+function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }: Decision, now: number): Condition[] {
+  const { metadata, spec, status } = world.testnet
+  const desired = seen.groups.reduce((total, { replicas }) => total + replicas, 0)
+  const { joinedAfterGenesis } = blueprint.expanded
+  const remarks = [joinedAfterGenesis.length === 0 ? '' : afterGenesis(joinedAfterGenesis), joinsText(seen.awaited)]
+  const causes = causesOf(world, now)
+  const ready = desired - seen.waiting.length
+  const conditions = assessConditions({
+    provision: {
+      hold: holdOf(world, blueprint),
+      suspended: spec.suspend,
+      withoutStorage: blueprint.groups.filter(({ keepsData }) => !keepsData).map(({ name }) => name),
+      blocked: changes.blocked,
+      causes,
+      rollout: rollout.progress,
+      desired,
+      ready,
+      waiting: seen.waiting,
+      remark: remarks.filter(remark => remark !== '').join('; '),
+    },
+    answers: seen.answers,
+    terms: {
+      blockIntervalMs: seen.blockIntervalMs,
+      checkpointInterval: spec.chain.finality.checkpointInterval,
+      emptyBlocks: chainPromises({ spec }).emptyBlocks,
+    },
+    previous: status?.conditions ?? [],
+    generation: metadata.generation ?? 0,
+    now,
+  })
+  const { testnet, hold, pods } = world
+  const { blockIntervalMs } = seen
+  return withProgress(
+    {
+      testnet,
+      conditions,
+      causes,
+      experiment: hold?.experiment,
+      pods: pods.length,
+      readyNodes: ready,
+      blockIntervalMs,
+    },
+    now,
+  )
+}
+
+/** With all changes that wait; undefined when none does. */
+function holdOf(world: TestnetWorld, blueprint: Blueprint): TestnetWorld['hold'] {
+  if (!world.hold) return undefined
+  const ofOperator = waitsWithTemplates(world, blueprint) ? ['new image or settings of the operator'] : []
+  const changes = [...world.hold.changes, ...ofOperator]
+  return changes.length > 0 ? { ...world.hold, changes } : undefined
+}
+
+/** The plan with the status if it is worth a write now, otherwise with the time at which it will be. */
+function withStatus(
+  { testnet, statusWrittenAt, served }: { testnet: StoredTestnet } & Pick<TestnetWorld, 'statusWrittenAt' | 'served'>,
+  status: TestnetStatus,
+  now: number,
+  more: Partial<TestnetPlan>,
+): TestnetPlan {
+  const worth = worthWriting(testnet.status, status, now - (statusWrittenAt ?? Number.NEGATIVE_INFINITY), served)
+  return {
+    ...nothing,
+    ...more,
+    status: worth === 'now' ? status : undefined,
+    requeueAfterMs: earliest(more.requeueAfterMs, typeof worth === 'object' ? worth.afterMs : undefined),
+  }
+}
+
+/** The least of the defined times. */
+export function earliest(...times: readonly (number | undefined)[]): number | undefined {
+  const given = times.filter(time => time !== undefined)
+  return given.length === 0 ? undefined : Math.min(...given)
+}

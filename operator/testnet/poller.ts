@@ -1,0 +1,224 @@
+// Polls the nodes of testnets for their status, in rounds. Independent of Kubernetes: `follow` sets which nodes to poll.
+import type { Branch } from '../../api/branch.ts'
+import { BranchNames } from '../../chaos/branches.ts'
+import type { Rng } from '../../foundation/random.ts'
+import { askNode, type NodeAnswer, type PollTarget } from '../../runtime/http/request-status.ts'
+import { statusBranches } from '../../testnet/head-groups.ts'
+import type { Rounds } from './world.ts'
+
+/** Concurrent requests for one testnet, so that nodes that do not answer do not delay other testnets. */
+const MAX_CONCURRENT_POLLS = 64
+/** Concurrent requests in all. */
+const MAX_ASKED_IN_ALL = 512
+export const ANSWER_WITHIN_MS = 2_000
+/** Recent blocks that are kept of each node: `many` in testnets with more than `above` nodes, otherwise `few`. */
+const RECENT_BLOCKS = { few: 64, many: 16, above: 100 } as const
+/** A testnet is polled for so long after the last `follow`. Reconciliations and readers call it more often. */
+const FOLLOW_MS = 180_000
+/** Testnets that are polled at most. */
+const MAX_POLLED_TESTNETS = 4_096
+/** Each node adds so much to the time between two rounds, which limits a testnet to 500 requests a second. */
+const MS_A_NODE = 2
+
+export const pollTimes = { minMs: 2_000, maxMs: 10_000, firstMs: 500 } as const
+export type PollTimes = { readonly [K in keyof typeof pollTimes]: number }
+
+/** Time between the beginnings of two rounds. `settled`: false while the network is starting, which is polled more often. */
+export function pollIntervalMs(
+  { blockIntervalMs, nodes, settled }: { blockIntervalMs: number; nodes: number; settled: boolean },
+  { minMs, maxMs, firstMs }: PollTimes = pollTimes,
+): number {
+  const calm = Math.max(minMs, Math.min(blockIntervalMs, maxMs))
+  return Math.max(settled ? calm : Math.min(firstMs, calm), nodes * MS_A_NODE)
+}
+
+export interface PollAssignment {
+  readonly testnet: string
+  readonly targets: readonly PollTarget[]
+  readonly intervalMs: number
+  /** Least time between the two rounds that growth is judged by. */
+  readonly apartMs: number
+}
+
+/** The factor, at least 1, by which all intervals grow so that all testnets together keep to the request limit of one. */
+export function slowdown(assignments: Iterable<Pick<PollAssignment, 'targets' | 'intervalMs'>>): number {
+  let load = 0
+  for (const { targets, intervalMs } of assignments) load += (targets.length * MS_A_NODE) / intervalMs
+  return Math.max(1, load)
+}
+
+interface Round {
+  /** When it ended, milliseconds since the epoch. */
+  readonly endedAt: number
+  /** When it began; monotonic. */
+  readonly at: number
+  readonly answers: ReadonlyMap<string, NodeAnswer>
+}
+
+interface Course {
+  following: PollAssignment
+  /** Resolved at the end of the first round, or when the testnet is no longer polled. */
+  readonly first: PromiseWithResolvers<void>
+  /** Oldest first. The first is the newest that is old enough to judge growth by, if there is one. */
+  history: Round[]
+  readonly names: BranchNames
+  /** Of the latest round. */
+  branches: readonly Branch[]
+  wantedUntil: number
+  timer: NodeJS.Timeout | undefined
+  asking: boolean
+}
+
+export interface PollerOptions {
+  /** Called at the end of a round, when `rounds(key)` has changed. */
+  readonly onRound: (key: string) => void
+  readonly signal: AbortSignal
+  /** Monotonic milliseconds. */
+  readonly now?: () => number
+  readonly rng?: Rng
+}
+
+/** Rounds kept of a testnet. */
+const MAX_ROUNDS = 8
+/** A round counts as old enough from this share of the time on, because rounds begin with a jitter. */
+const NEARLY = 0.8
+
+const none: ReadonlyMap<string, NodeAnswer> = new Map()
+
+export class NodePoller {
+  readonly #options: PollerOptions
+  readonly #courses = new Map<string, Course>()
+  readonly #now: () => number
+  readonly #rng: Rng
+  #asked = 0
+  readonly #waiting: (() => void)[] = []
+
+  constructor(options: PollerOptions) {
+    this.#options = options
+    this.#now = options.now ?? (() => performance.now())
+    this.#rng = options.rng ?? Math.random
+    options.signal.addEventListener('abort', () => {
+      for (const key of [...this.#courses.keys()]) this.forget(key)
+    })
+  }
+
+  /** Starts to poll the testnet's nodes, or updates their list. */
+  follow(key: string, following: PollAssignment): void {
+    if (this.#options.signal.aborted) return
+    // Rounds without nodes would only cause needless reconciliations.
+    if (following.targets.length === 0) return void this.forget(key)
+    const now = this.#now()
+    const known = this.#courses.get(key)
+    if (known) {
+      const sooner = following.intervalMs < known.following.intervalMs
+      known.following = following
+      known.wantedUntil = now + FOLLOW_MS
+      if (sooner || (!known.timer && !known.asking)) this.#arm(key, known)
+      return
+    }
+    if (this.#courses.size >= MAX_POLLED_TESTNETS) return
+    const course: Course = {
+      following,
+      first: Promise.withResolvers(),
+      history: [],
+      names: new BranchNames(),
+      branches: [],
+      wantedUntil: now + FOLLOW_MS,
+      timer: undefined,
+      asking: false,
+    }
+    this.#courses.set(key, course)
+    this.#arm(key, course)
+  }
+
+  forget(key: string): void {
+    const course = this.#courses.get(key)
+    clearTimeout(course?.timer)
+    this.#courses.delete(key)
+    course?.first.resolve()
+  }
+
+  /** Resolves at the end of the first round; at once for a testnet that is not polled. */
+  async polled(key: string): Promise<void> {
+    await this.#courses.get(key)?.first.promise
+  }
+
+  rounds(key: string): Rounds {
+    const history = this.#courses.get(key)?.history ?? []
+    return {
+      latest: history.at(-1)?.answers ?? none,
+      earlier: (history.length > 1 ? history[0]?.answers : undefined) ?? none,
+    }
+  }
+
+  /** The branches that nodes followed in the last round. */
+  branches(key: string): readonly Branch[] {
+    return this.#courses.get(key)?.branches ?? []
+  }
+
+  /** When the last round ended, milliseconds since the epoch; undefined before the first. */
+  observedAt(key: string): number | undefined {
+    return this.#courses.get(key)?.history.at(-1)?.endedAt
+  }
+
+  #arm(key: string, course: Course): void {
+    if (course.asking) return
+    clearTimeout(course.timer)
+    const intervalMs = course.following.intervalMs * slowdown(this.#courses.values().map(({ following }) => following))
+    // Spreads the rounds of testnets that were created together.
+    const jittered = intervalMs * (0.9 + 0.2 * this.#rng())
+    const latest = course.history.at(-1)
+    const inMs = latest ? latest.at + jittered - this.#now() : 0
+    course.timer = setTimeout(
+      () => {
+        course.timer = undefined
+        if (this.#now() > course.wantedUntil) this.forget(key)
+        else void this.#round(key, course)
+      },
+      Math.max(0, inMs),
+    )
+    course.timer.unref()
+  }
+
+  async #round(key: string, course: Course): Promise<void> {
+    const { following } = course
+    const { targets } = following
+    const answers = new Map<string, NodeAnswer>()
+    const began = this.#now()
+    course.asking = true
+    const maxRecent = targets.length > RECENT_BLOCKS.above ? RECENT_BLOCKS.many : RECENT_BLOCKS.few
+    const queue = targets[Symbol.iterator]()
+    const ask = async () => {
+      for (const target of queue) {
+        if (this.#courses.get(key) !== course) return
+        await this.#slot()
+        try {
+          answers.set(
+            target.name,
+            await askNode(target, { testnet: following.testnet, maxRecent, withinMs: ANSWER_WITHIN_MS }),
+          )
+        } finally {
+          this.#asked--
+          this.#waiting.shift()?.()
+        }
+      }
+    }
+    await Promise.all(Array.from({ length: Math.min(MAX_CONCURRENT_POLLS, targets.length) }, ask))
+    course.asking = false
+    if (this.#courses.get(key) !== course) return
+    course.history.push({ at: began, endedAt: Date.now(), answers })
+    const statuses = [...answers.values()].flatMap(({ status }) => status ?? [])
+    course.branches = statusBranches(course.names, statuses)
+    const far = course.history.findLastIndex(({ at }) => at <= began - following.apartMs * NEARLY)
+    course.history.splice(0, Math.max(far, course.history.length - MAX_ROUNDS, 0))
+    this.#arm(key, course)
+    course.first.resolve()
+    this.#options.onRound(key)
+  }
+
+  /** Resolves when one more request may be sent, and reserves it. */
+  async #slot(): Promise<void> {
+    while (this.#asked >= MAX_ASKED_IN_ALL) await new Promise<void>(resolve => this.#waiting.push(resolve))
+    this.#asked++
+  }
+}

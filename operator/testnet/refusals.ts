@@ -1,0 +1,69 @@
+// Objects of a testnet that the API server refused. They are shown in the status and retried with backoff, because a quota
+// or a policy may change. Objects that a webhook changes are also applied again only with backoff.
+import { type Backoff, retryDelayMs } from '../../foundation/backoff.ts'
+import type { Rng } from '../../foundation/random.ts'
+import type { WantedObject } from '../build/testnet-objects.ts'
+import { INTENT_ANNOTATION } from '../runtime/drift.ts'
+import type { ApplyOutcome, LastResult } from './apply.ts'
+import type { ObjectRefusal } from './world.ts'
+
+/** Between two attempts to apply a refused object. */
+const refusalBackoff: Backoff = { baseMs: 4_000, maxMs: 20_000 }
+
+interface Entry {
+  /** Undefined when the object was stored, but changed by a webhook. */
+  readonly refusal: ObjectRefusal | undefined
+  /** Digest of the applied object: another version of it is applied at once. */
+  readonly mark: string
+  readonly times: number
+  readonly dueAt: number
+}
+
+/** The refusals of one testnet. Times are monotonic milliseconds. */
+export class Refusals {
+  readonly #entries = new Map<string, Entry>()
+
+  list(): ObjectRefusal[] {
+    return [...this.#entries.values()].flatMap(({ refusal }) => refusal ?? [])
+  }
+
+  /** The last result for this version of the object, or `due` when it is to be applied. */
+  standing(wanted: WantedObject, now: number): LastResult {
+    const entry = this.#entries.get(keyOf(wanted))
+    if (entry === undefined || entry.mark !== markOf(wanted) || now >= entry.dueAt) return 'due'
+    return entry.refusal ? 'refused' : 'altered'
+  }
+
+  /** When the next one is due. */
+  get nextDue(): number | undefined {
+    return this.#entries.size === 0 ? undefined : Math.min(...[...this.#entries.values()].map(({ dueAt }) => dueAt))
+  }
+
+  /** Records the outcome of a plan. True when `list()` has changed. */
+  learn(
+    { refused, taken, altered }: Pick<ApplyOutcome, 'refused' | 'taken' | 'altered'>,
+    asked: readonly WantedObject[],
+    now: number,
+    rng: Rng,
+  ): boolean {
+    const before = JSON.stringify(this.list())
+    const wanted = new Set(asked.map(keyOf))
+    // Forgets objects that are no longer wanted.
+    for (const key of this.#entries.keys()) if (!wanted.has(key)) this.#entries.delete(key)
+    for (const each of taken) this.#entries.delete(keyOf(each))
+    const keep = (each: WantedObject, refusal: ObjectRefusal | undefined) => {
+      const times = (this.#entries.get(keyOf(each))?.times ?? 0) + 1
+      const dueAt = now + retryDelayMs(refusalBackoff, times, rng)
+      this.#entries.set(keyOf(each), { refusal, mark: markOf(each), times, dueAt })
+    }
+    for (const { wanted: each, error } of refused) {
+      const { kind, metadata } = each.object
+      keep(each, { kind, name: metadata.name, status: error.status, message: error.message })
+    }
+    for (const each of altered) keep(each, undefined)
+    return JSON.stringify(this.list()) !== before
+  }
+}
+
+const keyOf = ({ resource, object }: WantedObject): string => `${resource.plural}/${object.metadata.name}`
+const markOf = ({ object }: WantedObject): string => object.metadata.annotations?.[INTENT_ANNOTATION] ?? ''

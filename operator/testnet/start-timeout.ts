@@ -1,6 +1,0 @@
-import { milliseconds } from '../../api/units.ts'
-import type { ExpandedTestnet } from './spec.ts'
-
-/** Returns the longest `exec.startTimeout` of the testnet in milliseconds; 0 when its file sets none. */
-export const longestStartMs = ({ nodes }: Pick<ExpandedTestnet, 'nodes'>): number =>
-  Math.max(0, ...nodes.map(({ client }) => milliseconds(client?.settings.exec?.startTimeout ?? '0s')))

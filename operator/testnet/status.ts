@@ -1,0 +1,108 @@
+// The status of a Testnet, which contains aggregates only, and whether a new one is worth a write.
+
+import type { NodeStatus } from '../../api/observation.ts'
+import { MAX_LISTED_HEADS, type TestnetStatus } from '../../api/status.ts'
+import { greatestOf } from '../../testnet/convergence.ts'
+import { followers, statusHeadGroups } from '../../testnet/head-groups.ts'
+import { digest } from '../runtime/drift.ts'
+
+/** Least time between two writes that change only heights: with few testnets, with many, and what each one adds. */
+const HEIGHTS_EVERY_MS = { min: 5_000, max: 30_000, perTestnet: 500 } as const
+/** While a network starts, the number of ready nodes is written when it changed by this share of all, or after this time. */
+const READY_SHARE = 0.1
+const READY_EVERY_MS = 10_000
+
+export interface StatusParts {
+  readonly generation: number
+  readonly conditions: NonNullable<TestnetStatus['conditions']>
+  readonly groups: NonNullable<TestnetStatus['groups']>
+  /** Of the nodes that answered in the latest round; undefined before the first round of this process. */
+  readonly answered: readonly NodeStatus[] | undefined
+  /** The stored status, whose heights are kept until then. */
+  readonly previous?: TestnetStatus | undefined
+}
+
+export function testnetStatus({ generation, conditions, groups, answered, previous }: StatusParts): TestnetStatus {
+  const desired = groups.reduce((total, group) => total + group.desired, 0)
+  const ready = groups.reduce((total, group) => total + group.ready, 0)
+  return {
+    observedGeneration: generation,
+    conditions,
+    nodes: { desired, ready, summary: `${ready}/${desired}` },
+    groups,
+    ...(answered || !previous ? chainStatus(answered ?? []) : chainOf(previous)),
+  }
+}
+
+type ChainStatus = Pick<TestnetStatus, 'height' | 'finalizedHeight' | 'heads' | 'headCount'>
+
+const chainOf = ({ height, finalizedHeight, heads, headCount }: TestnetStatus): ChainStatus => ({
+  height,
+  finalizedHeight,
+  heads,
+  headCount,
+})
+
+/** Without answers it has no heights. */
+function chainStatus(answered: readonly NodeStatus[]): ChainStatus {
+  const heads = statusHeadGroups(answered)
+  const heights = followers(answered).map(({ head }) => head.height)
+  return {
+    ...(heights.length > 0 && {
+      height: { min: -(greatestOf(heights, height => -height) ?? 0), max: greatestOf(heights, height => height) ?? 0 },
+      finalizedHeight: greatestOf(answered, ({ finalized }) => finalized.height) ?? 0,
+    }),
+    // The largest first, because the list is cut.
+    heads: heads
+      .map(({ hash, height, members }) => ({ hash, height, members: members.length }))
+      .sort((a, b) => b.members - a.members || b.height - a.height)
+      .slice(0, MAX_LISTED_HEADS),
+    headCount: heads.length,
+  }
+}
+
+export type WriteTiming = 'now' | 'never' | { readonly afterMs: number }
+
+/**
+ * Whether to write `after`. `sinceMs`: time since this process last wrote the status; infinite when it never did. `testnets`: how
+ * many this operator serves. The more there are, the less often each gets new heights, to spare the API server.
+ */
+export function worthWriting(
+  before: TestnetStatus | undefined,
+  after: TestnetStatus,
+  sinceMs: number,
+  testnets = Number.POSITIVE_INFINITY,
+): WriteTiming {
+  if (before && digest(before) === digest(after)) return 'never'
+  if (!before || digest(matters(before)) !== digest(matters(after))) return 'now'
+  const [was, is] = [before.nodes?.ready ?? 0, after.nodes?.ready ?? 0]
+  if (was !== is) {
+    const desired = after.nodes?.desired ?? 0
+    const edge = is === 0 || was === 0 || is === desired || was === desired
+    if (edge || Math.abs(is - was) >= READY_SHARE * desired) return 'now'
+  }
+  const { min, max, perTestnet } = HEIGHTS_EVERY_MS
+  const everyMs = Math.min(Math.max(min, testnets * perTestnet), was === is ? max : READY_EVERY_MS)
+  // Negative when the clock was set back.
+  return sinceMs >= everyMs || sinceMs < 0 ? 'now' : { afterMs: everyMs - sinceMs }
+}
+
+/** The fields that people and tools act on, whose changes are written at once. */
+function matters({
+  observedGeneration,
+  conditions = [],
+  nodes,
+  groups = [],
+  headCount = 0,
+  heads = [],
+}: TestnetStatus) {
+  return {
+    observedGeneration,
+    conditions: conditions.map(({ type, status, reason, observedGeneration: of }) => [type, status, reason, of]),
+    desired: nodes?.desired,
+    groups: groups.map(({ ready: _, ...group }) => group),
+    headCount,
+    // The number of members matters only when the network is split: that of a single head changes with every lost answer.
+    split: headCount > 1 ? heads.map(({ members }) => members) : [],
+  }
+}

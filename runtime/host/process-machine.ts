@@ -1,0 +1,73 @@
+// The machine of a real process: Trellis' own node, or a client beside its companion.
+import type { MachineFault } from '../../api/machine-faults.ts'
+import { ownTimeLapse, toTrueTime } from '../../foundation/time-lapse.ts'
+import type { NodeProcess } from '../node-process.ts'
+import { inheritLeases, leaveWatches } from './hand-over.ts'
+import { forgetUnsynced, forgetWatch } from './lose-data.ts'
+import { combineFaults, type Machine } from './machine.ts'
+import { NativeHelper } from './native.ts'
+import { realDisk } from './real-disk.ts'
+import { Throttle, whyNoThrottle } from './throttle.ts'
+
+export interface ProcessMachineOptions {
+  readonly config: { readonly dataDir: string; readonly cpuLimit?: number | undefined }
+  readonly node: NodeProcess
+  /** Absent when the node has no client. */
+  readonly client?: {
+    /** This process only watches the client, so faults spare it. */
+    readonly isAlone: boolean
+    /** Called with the offset that its clock has got; undefined without a clock fault. */
+    readonly onClock: (offsetMs: number | undefined) => void
+  }
+}
+
+export interface ProcessMachine extends Machine {
+  /** Names the processes of the client. A CPU limit acts on them and on their descendants. */
+  setPrograms(pids: readonly number[]): void
+  /** A fault limits the CPU time, so a client that does not answer must not be given up. */
+  isSlowed(): boolean
+}
+
+/** Our own node skews its clock itself (runtime/clock.ts), so only the machine of a client has to apply clock faults. */
+export function processMachine({ config, client, node }: ProcessMachineOptions): ProcessMachine {
+  const helper = new NativeHelper(config.dataDir, !client?.isAlone, node.askHelper)
+  const throttle = new Throttle(node, { own: client?.isAlone ? null : process.pid, standing: config.cpuLimit ?? null })
+  const applyToDisk = realDisk(helper)
+  let isSkewed = false
+  forgetUnsynced(config.dataDir)
+
+  async function skewClient(faults: readonly MachineFault[]): Promise<void> {
+    if (!client || (faults.length === 0 && !isSkewed)) return
+    const { offsetMs } = combineFaults(faults)
+    await helper.request(
+      'clock',
+      offsetMs,
+      Math.max(0, ...faults.map(({ endsAt }) => toTrueTime(ownTimeLapse, endsAt))),
+    )
+    isSkewed = faults.length > 0
+    client.onClock(isSkewed ? offsetMs : undefined)
+  }
+
+  return {
+    unsupported: async () => {
+      const problem = await helper.problem()
+      const timeLapse = ownTimeLapse && (await helper.whyNoTimeLapse())
+      return { timeLapse, cpu: whyNoThrottle(), clock: client && problem, disk: problem, powerLoss: problem }
+    },
+    apply: async faults => {
+      await skewClient(faults.filter(({ kind }) => kind === 'clock'))
+      await applyToDisk(faults)
+      leaveWatches(config.dataDir, faults)
+      await throttle.setFaults(faults.filter(fault => fault.kind === 'cpu'))
+    },
+    counters: async () => ({ ...helper.counters(), ...(await throttle.counters()) }),
+    handOver: atExit => {
+      const left = inheritLeases(node, config.dataDir, atExit)
+      if (!left.some(({ fault }) => fault.kind === 'powerLoss' && fault.endsAt > Date.now()))
+        forgetWatch(config.dataDir)
+      return left
+    },
+    isSlowed: () => throttle.hasFault,
+    setPrograms: pids => throttle.setPrograms(pids),
+  }
+}

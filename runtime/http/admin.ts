@@ -1,0 +1,172 @@
+// The administration server: link rows, faults of the machine, peers and the process itself. It listens on loopback or
+// requires a bearer token.
+import { BlockList, isIP } from 'node:net'
+import express, { type Express, type Router } from 'express'
+import type { z } from 'zod'
+import type { LinkRow } from '../../api/link.ts'
+import { machineFaultSchema } from '../../api/machine-faults.ts'
+import { linkRowSchema } from '../../api/node-config.ts'
+import { type ListenOptions, listen, type RunningServer } from '../../foundation/http-listener.ts'
+import { answerLifecycle, isLifecycle } from '../lifecycle/requests.ts'
+import { RowRefused } from '../links/table.ts'
+import { authorizer } from './authorization.ts'
+import { AdminRefused, errorHandler, HttpError, onlyMethods, unknownRoute } from './errors.ts'
+import { onlyQuery, parameter, textQuery } from './input.ts'
+import type { NodeControl } from './view.ts'
+
+/** A row of 10,000 peers takes about 1.5 MiB. */
+const MAX_ROW_BODY_BYTES = 8 * 1024 * 1024
+
+const MAX_FAULT_BODY_BYTES = 4 * 1024
+
+export interface AdminOptions extends Pick<ListenOptions, 'signal' | 'whenRunning'> {
+  readonly host: string
+  readonly port: number
+  /** When present, every request must carry it, also on loopback. */
+  readonly token?: string
+  readonly control: NodeControl
+  /** Further routes, behind the same authorization. */
+  readonly routes?: Router | undefined
+  readonly onDefect: (error: unknown, path: string) => void
+}
+
+/** Starts listening. @throws AdminRefused for a host off loopback without a token; else the system's error */
+export async function startAdminServer(options: AdminOptions): Promise<RunningServer> {
+  if (options.token === undefined && !isLoopbackAddress(options.host)) {
+    throw new AdminRefused(
+      `listen.host: the administration port would be open on ${options.host} to everybody; set adminToken or listen on 127.0.0.1`,
+    )
+  }
+  return await listen(adminApp(options), options)
+}
+
+const loopback = new BlockList()
+loopback.addSubnet('127.0.0.0', 8, 'ipv4')
+loopback.addAddress('::1', 'ipv6')
+
+/** Only addresses count: what a name resolves to may change. */
+export function isLoopbackAddress(host: string): boolean {
+  const version = isIP(host)
+  return version !== 0 && loopback.check(host, version === 6 ? 'ipv6' : 'ipv4')
+}
+
+function adminApp({ token, control, routes, onDefect }: AdminOptions): Express {
+  const app = express()
+  app.disable('x-powered-by')
+  app.disable('etag')
+  const authorize = authorizer(token)
+  app.use((request, _response, next) => {
+    authorize(request)
+    next()
+  })
+  if (routes) app.use(routes)
+
+  app.get('/v1/faults', (request, response) => {
+    onlyQuery(request, 'ended')
+    response.json({ faults: control.faults.status({ ended: textQuery(request, 'ended') === 'true' }) })
+  })
+  app.get('/v1/faults/:id', (request, response) => {
+    onlyQuery(request)
+    const id = parameter(request, 'id')
+    const fault = control.faults.find(id)
+    if (!fault) throw unknownRow(id)
+    response.json(fault)
+  })
+  app.put('/v1/faults/:id', express.json({ limit: MAX_ROW_BODY_BYTES }), (request, response) => {
+    onlyQuery(request)
+    const row: LinkRow = bodyOf(linkRowSchema, 'a row', request.body, parameter(request, 'id'))
+    try {
+      const change = control.faults.apply(row)
+      response.status(change === 'applied' ? 201 : 200).json({ id: row.id, change, endsAt: row.endsAt })
+    } catch (error) {
+      if (error instanceof RowRefused) throw new HttpError('refused', error.message, fieldOf(error))
+      throw error
+    }
+  })
+  app.delete('/v1/faults/:id', (request, response) => {
+    onlyQuery(request)
+    const id = parameter(request, 'id')
+    const fault = control.faults.remove(id)
+    if (!fault) throw unknownRow(id)
+    response.json(fault)
+  })
+  app.delete('/v1/faults', (request, response) => {
+    onlyQuery(request)
+    response.json({ faults: control.faults.clear() })
+  })
+  app.get('/v1/machine', async (request, response) => {
+    onlyQuery(request)
+    response.json(await control.machine.report())
+  })
+  app.put('/v1/machine/:id', express.json({ limit: MAX_FAULT_BODY_BYTES }), async (request, response) => {
+    onlyQuery(request)
+    const fault = bodyOf(machineFaultSchema, 'a fault', request.body, parameter(request, 'id'))
+    const change = await control.machine.put(fault)
+    response.status(change === 'applied' ? 201 : 200).json({ id: fault.id, change, endsAt: fault.endsAt })
+  })
+  app.delete('/v1/machine/:id', async (request, response) => {
+    onlyQuery(request)
+    const id = parameter(request, 'id')
+    const status = await control.machine.end(id)
+    if (!status) throw new HttpError('not-found', `no fault "${id}" is in force`)
+    response.json(status)
+  })
+  app.post('/v1/peers/:id/disconnect', async (request, response) => {
+    onlyQuery(request)
+    const id = parameter(request, 'id')
+    if (!(await control.disconnect(id))) throw new HttpError('not-found', `peer ${id} is not connected`)
+    response.json({ id })
+  })
+  app.put('/v1/browser-listeners/:transport', async (request, response) => {
+    onlyQuery(request)
+    if (!control.listenForBrowsers) throw new HttpError('refused', 'this client accepts no browsers')
+    response.json({ address: await control.listenForBrowsers(parameter(request, 'transport')) })
+  })
+
+  app.use(async (request, response, next) => {
+    if (!isLifecycle(request.path)) return next()
+    onlyQuery(request)
+    await answerLifecycle(request, response, request.path, control.lifecycle)
+  })
+
+  app.all('/v1/faults', onlyMethods('GET', 'DELETE'))
+  app.all('/v1/faults/:id', onlyMethods('GET', 'PUT', 'DELETE'))
+  app.all('/v1/machine', onlyMethods('GET'))
+  app.all('/v1/machine/:id', onlyMethods('PUT', 'DELETE'))
+  app.all('/v1/peers/:id/disconnect', onlyMethods('POST'))
+  app.all('/v1/browser-listeners/:transport', onlyMethods('PUT'))
+  app.use(unknownRoute)
+  app.use(errorHandler(onDefect))
+  return app
+}
+
+const unknownRow = (id: string): HttpError => new HttpError('not-found', `no row "${id}" is in force`)
+
+function fieldOf({ code }: RowRefused): string {
+  if (code === 'reserved') return 'id'
+  return code === 'too-many' || code === 'unsupported' ? 'classes' : 'endsAt'
+}
+
+/** The body, checked by the schema; its id must be that of the path. @throws HttpError */
+export function bodyOf<T extends { readonly id: string }>(
+  schema: z.ZodType<T>,
+  what: string,
+  body: unknown,
+  id: string,
+): T {
+  if (body === undefined) throw new HttpError('bad-request', `body: expected ${what} as application/json`, 'body')
+  const parsed = schema.safeParse(body)
+  if (!parsed.success) {
+    const issue = parsed.error.issues[0]
+    const field = issue?.path.join('.') || 'body'
+    throw new HttpError('bad-request', `${field}: ${issue?.message ?? `not ${what}`}`, field)
+  }
+  if (parsed.data.id !== id) {
+    throw new HttpError(
+      'bad-request',
+      `id: "${parsed.data.id}" in the body, "${id}" in the path; they must agree`,
+      'id',
+    )
+  }
+  return parsed.data
+}

@@ -1,0 +1,48 @@
+// Requests the status of a node. The answer is not trusted: its size is limited and its content checked.
+import type { NodeStatus } from '../../api/observation.ts'
+import { readNodeStatus } from '../../api/read-node.ts'
+import { requestText } from '../../foundation/http-request.ts'
+
+export const MAX_ANSWER_BYTES = 256 * 1024
+
+export interface PollTarget {
+  readonly name: string
+  readonly host: string
+  readonly port: number
+}
+
+/** The result of the last request. `at`: time of the request, milliseconds since the epoch. */
+export interface NodeAnswer {
+  readonly at: number
+  /** Undefined when it did not answer; `error` says why. */
+  readonly status: NodeStatus | undefined
+  readonly error?: string
+}
+
+export interface AskOptions {
+  /** Name of the testnet that the node must belong to. */
+  readonly testnet: string
+  /** Recent blocks that are kept. */
+  readonly maxRecent: number
+  readonly withinMs: number
+}
+
+/** Never rejects. */
+export async function askNode(
+  { name, host, port }: PollTarget,
+  { testnet, maxRecent, withinMs }: AskOptions,
+): Promise<NodeAnswer> {
+  try {
+    // Keeps no connection open, because thousands of idle ones between poll rounds would cost more than they save.
+    const options = { agent: false, headers: { accept: 'application/json' }, withinMs, maxBytes: MAX_ANSWER_BYTES }
+    const answer = await requestText({ host, port, path: '/status' }, options)
+    if (answer.status !== 200) throw new Error(`it answers ${answer.status}`)
+    const status = readNodeStatus(answer.text)
+    // The address of a deleted pod may be given to another one.
+    if (status.testnet !== testnet || status.name !== name)
+      throw new Error(`its address belongs to ${status.name} of testnet ${status.testnet}`)
+    return { at: Date.now(), status: { ...status, recent: status.recent.slice(0, maxRecent) } }
+  } catch (error) {
+    return { at: Date.now(), status: undefined, error: (error as Error).message }
+  }
+}

@@ -1,0 +1,107 @@
+// What the HTTP servers use of the node. They know nothing else of the chain.
+import type { LinkRow } from '../../api/link.ts'
+import type { FaultStatus, NodeStatus, PeerStatus } from '../../api/observation.ts'
+import type { MachineLeases } from '../host/leases.ts'
+import type { LifecycleActions } from '../lifecycle/requests.ts'
+
+/** GET /v1/blocks. Hashes, keys and roots are lowercase hex. */
+export interface BlockView {
+  readonly hash: string
+  readonly height: number
+  readonly parents: readonly string[]
+  /** Producer's clock, milliseconds since the epoch. */
+  readonly timestamp: number
+  readonly producer: string
+  readonly difficulty: number
+  /** Absent in a list of a light node, which has no bodies. */
+  readonly transactionCount?: number
+  readonly finalized: boolean
+}
+
+/** GET /v1/blocks/:hashOrHeight */
+export interface BlockDetail extends BlockView {
+  /** Whether the block is on the main chain. */
+  readonly canonical: boolean
+  readonly stateRoot: string
+  readonly bodyRoot: string
+  readonly transactions: readonly string[]
+}
+
+/** GET /v1/accounts/:address, in the head's state. */
+export interface AccountView {
+  readonly address: string
+  readonly balance: number
+  readonly nonce: number
+  /** Nonce of the next transaction, after those in the pool. */
+  readonly nextNonce: number
+  /** The head the answer is from. */
+  readonly head: { readonly hash: string; readonly height: number }
+}
+
+/** GET /v1/transactions/:id */
+export type TransactionView = { readonly id: string } & (
+  | { readonly state: 'pending' }
+  | { readonly state: 'included'; readonly block: string; readonly height: number; readonly finalized: boolean }
+  /** In a block of a client, but without effect. */
+  | { readonly state: 'failed'; readonly block: string; readonly height: number; readonly reason: string }
+)
+
+/** GET /v1/equivocations: two signed objects of one producer of which at most one may exist. */
+export interface EquivocationView {
+  readonly kind: 'block' | 'double-vote' | 'surround-vote'
+  readonly producer: string
+  readonly height: number
+  /** SSZ bytes in hex: signed headers, or signed votes. */
+  readonly first: string
+  readonly second: string
+}
+
+export type Submission =
+  | { readonly kind: 'accepted' | 'known'; readonly id: string }
+  /** A valid encoding of a transaction that the chain's or the pool's rules refuse. */
+  | { readonly kind: 'refused'; readonly id?: string; readonly reason: string }
+  /** The bytes are no transaction. */
+  | { readonly kind: 'malformed'; readonly reason: string }
+  /** The node cannot take it at the moment; try again later. */
+  | { readonly kind: 'busy'; readonly reason: string }
+
+/** What the public server reads. */
+export interface NodeReader {
+  /** Able to serve: the store is open, the stack listens. */
+  ready(): boolean
+  /** Why the store has failed; undefined while it works. The node opens it again by itself when it can. */
+  storeFailure(): string | undefined
+  /** Why its client has stopped working. Unlike a failed store, this is no reason to restart the node. */
+  problem?(): string | undefined
+  status(): NodeStatus
+  peers(): readonly PeerStatus[]
+  /** Main-chain blocks of heights `from` .. `from + limit - 1`, lowest first; fewer where the chain ends. */
+  blocks(from: number, limit: number): Promise<readonly BlockView[]>
+  /** By hash (any known block) or by height (main chain). */
+  block(id: string | number): Promise<BlockDetail | undefined>
+  equivocations(): Promise<readonly EquivocationView[]>
+  /** undefined when the account never had a balance. */
+  account(address: string): Promise<AccountView | undefined>
+  transaction(id: string): Promise<TransactionView | undefined>
+  /** `bytes` is one SSZ-encoded signed transaction, or one in the format of the client that the node runs. */
+  submit(bytes: Uint8Array): Promise<Submission>
+}
+
+/** What the administration server acts on: runtime/links/link-rows.ts for the rows, the faults of its machine, the stack for peers. */
+export interface NodeControl {
+  /** Returns the address for browsers (node/browsers). Absent for the clients of other projects. @throws HttpError */
+  readonly listenForBrowsers?: (transport: string) => Promise<string>
+  readonly faults: {
+    /** @throws RowRefused */
+    apply(row: LinkRow): 'applied' | 'replaced'
+    remove(id: string): FaultStatus | undefined
+    clear(): FaultStatus[]
+    find(id: string): FaultStatus | undefined
+    status(options?: { readonly ended?: boolean }): FaultStatus[]
+  }
+  readonly machine: Pick<MachineLeases, 'report' | 'put' | 'end'>
+  /** runtime/lifecycle/own-process.ts */
+  readonly lifecycle: LifecycleActions
+  /** False when no such peer is connected. */
+  disconnect(peerId: string): Promise<boolean>
+}

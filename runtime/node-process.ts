@@ -1,0 +1,61 @@
+// What the code of a node needs of the process that is the node. Usually it runs in that process. A companion may instead run in
+// one that it shares with others, and reach its node through a stand-in (clients/companion/shared).
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
+import type { EventEmitter } from 'node:events'
+import { NODE_PID_VARIABLE } from '../api/companion-config.ts'
+import type { ListenOptions } from '../foundation/http-listener.ts'
+import { type AskHelper, askOwnHelper, groupLeader } from './host/native.ts'
+
+/** It has the events `spawn`, `error`, `exit` and `close` of a ChildProcess. Its pid may be unknown before `spawn`. */
+export type NodeChild = EventEmitter &
+  Pick<ChildProcessWithoutNullStreams, 'pid' | 'stdout' | 'stderr' | 'kill' | 'exitCode' | 'signalCode'> &
+  Pick<ReturnType<typeof spawn>, 'stdin'>
+
+export interface ChildOptions {
+  readonly cwd?: string
+  /** Changes of the node's environment. */
+  readonly env: NodeJS.ProcessEnv
+  /** Without it the child reads /dev/null, and `stdin` is null. */
+  readonly hasInput?: boolean
+}
+
+export interface NodeProcess {
+  /** The number by which the machine, and so the faults that kill and pause, know the node. */
+  readonly pid: number
+  readonly args: readonly string[]
+  /** The folder in /proc that shows the node's network. */
+  readonly procFolder: string
+  /** Present where the code runs in another process. With it the node's servers get their address, and end and pause with the node. */
+  readonly remote?: { readonly host: string } & Required<Pick<ListenOptions, 'signal' | 'whenRunning'>>
+  readonly askHelper: AskHelper
+  /** Writes to the node's log. */
+  write(output: string | Buffer): void
+  /** Starts a program in the node's namespaces and process group. */
+  spawn(command: readonly string[], options: ChildOptions): NodeChild
+  /** It returns where the code runs in another process. All that the code then writes or starts is ignored. */
+  exit(code: number): void
+  /** Called before the node exits, unless it is killed. */
+  onExit(listener: () => void): void
+  /** Called for SIGTERM and SIGINT. */
+  onSignal(listener: (signal: string) => void): void
+  /** Called with errors that nothing has caught. */
+  onDefect(listener: (error: unknown) => void): void
+}
+
+export const thisProcess: NodeProcess = {
+  pid: Number(process.env[NODE_PID_VARIABLE] ?? groupLeader),
+  args: process.argv.slice(2),
+  procFolder: '/proc/self',
+  askHelper: askOwnHelper,
+  write: output => void process.stdout.write(output),
+  spawn: ([program = '', ...args], { cwd, env, hasInput }) =>
+    spawn(program, args, {
+      cwd,
+      env: { ...process.env, ...env },
+      stdio: [hasInput ? 'pipe' : 'ignore', 'pipe', 'pipe'],
+    }) as NodeChild,
+  exit: code => process.exit(code),
+  onExit: listener => void process.once('exit', listener),
+  onSignal: listener => void process.on('SIGTERM', listener).on('SIGINT', listener),
+  onDefect: listener => void process.on('uncaughtException', listener).on('unhandledRejection', listener),
+}

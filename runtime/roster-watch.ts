@@ -1,0 +1,66 @@
+// Reads the roster again while the node runs: a testnet that grows gives its new nodes their links without a restart.
+// All other changes of the configuration are ignored.
+import { stat } from 'node:fs/promises'
+import type { z } from 'zod'
+import type { Roster } from '../api/node-config.ts'
+import { parseLayers, readLayers } from './config.ts'
+
+/** A cluster takes a minute to bring a changed file to its pods anyway. */
+const LOOK_EVERY_MS = 10_000
+
+export interface RosterWatchOptions<R extends Roster> {
+  /** The files of the configuration, in their order. */
+  readonly files: readonly string[]
+  /** What to read of the configuration. */
+  readonly schema: z.ZodType<R>
+  /** As it was when the node started. */
+  readonly current: Roster
+  readonly onChange: (roster: R) => void
+  /** Called once for files that cannot be read or used; the last roster stays in force. */
+  readonly onProblem: (error: unknown) => void
+}
+
+export class RosterWatch<R extends Roster> {
+  readonly #options: RosterWatchOptions<R>
+  #current: string
+  /** Signature of the files at the last attempt to read them, successful or not. */
+  #seen = ''
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(options: RosterWatchOptions<R>) {
+    this.#options = options
+    this.#current = JSON.stringify(options.schema.parse(options.current))
+  }
+
+  start(): void {
+    this.#timer = setTimeout(() => void this.#look().finally(() => this.#timer && this.start()), LOOK_EVERY_MS)
+    this.#timer.unref()
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer)
+    this.#timer = undefined
+  }
+
+  async #look(): Promise<void> {
+    const { files, schema, onChange, onProblem } = this.#options
+    try {
+      const signature = (await Promise.all(files.map(signatureOf))).join('\n')
+      if (signature === this.#seen) return
+      this.#seen = signature
+      const roster = parseLayers(schema, await readLayers(files))
+      const text = JSON.stringify(roster)
+      if (text === this.#current) return
+      this.#current = text
+      onChange(roster)
+    } catch (error) {
+      onProblem(error)
+    }
+  }
+}
+
+/** Changes with the text. A missing file has a signature too, so that the error is logged once. */
+async function signatureOf(file: string): Promise<string> {
+  const found = await stat(file).catch(() => undefined)
+  return found ? `${found.ino} ${found.size} ${found.mtimeMs}` : 'none'
+}

@@ -1,0 +1,107 @@
+// What a companion runs and writes for one node: the launch of its preset, with the changes of the testnet's file. Pure.
+import type { ClientConfig, SetupSteps } from '../api/companion-config.ts'
+import { mergeLayers } from '../api/config-layers.ts'
+import { timeoutsOf } from '../api/exec.ts'
+import { fill, placeholdersIn } from '../api/placeholders.ts'
+import type { ClientNode, Fields, Launch } from '../clients/presets/client.ts'
+import { endpointPorts, portsIn } from '../clients/presets/endpoints.ts'
+import { CHAIN_FILE } from '../clients/presets/exec.ts'
+import { fileText, fileTexts } from '../clients/presets/files.ts'
+import type { Placeholders } from './placeholders.ts'
+import type { NodeSpec } from './spec.ts'
+
+export interface PlacedClient {
+  readonly node: NodeSpec
+  readonly place: ClientNode
+  readonly launch: Launch
+}
+
+export interface TestnetParts {
+  readonly placeholders: Placeholders
+  /** Returns the content of `{genesis}`. */
+  readonly chainDocument: () => Fields
+  /** The node that runs the setup; undefined without one. */
+  readonly setupNode: string | undefined
+  /** Returns a command as it is to be run: on one machine, with absolute paths. */
+  readonly commandOf: (node: NodeSpec, command: readonly string[]) => string[]
+}
+
+/** Returns the node that runs the testnet's setup: one that knows the most of it and, if possible, starts with the testnet. */
+export function setupNodeOf(clients: readonly PlacedClient[]): string | undefined {
+  const byFile = clients.filter(({ node }) => node.client!.settings.exec?.setup)
+  const able = byFile.length > 0 ? byFile : clients.filter(({ launch }) => launch.setup)
+  return (able.find(({ node }) => !node.joins && !node.twinOf) ?? able[0])?.node.name
+}
+
+export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<ClientConfig, 'dials'> {
+  const { node, place, launch } = placed
+  const { client, settings } = node.client!
+  const { peer = client.peer ?? '{host}:{port}', setup: _, processes = [], ...written } = settings.exec ?? {}
+  const values = parts.placeholders.of(place, peer)
+  const { exec, args, env, files: changes } = fill({ ...settings, exec: written }, values)
+  const absolute = (command: readonly string[]): string[] => parts.commandOf(node, command)
+  const program = programOf(node)
+  const { host, ...ports } = place.listen
+  const { status, watch, submit } = exec
+  const namesChainFile = launch.genesis === CHAIN_FILE || placeholdersIn([JSON.stringify(settings)]).includes('genesis')
+  const presetChanges = Object.fromEntries((launch.setup?.changes ?? []).map(path => [path, launch.files[path]]))
+  return {
+    name: client.name,
+    command: absolute(exec.command ?? [program, ...launch.args, ...args]),
+    processes: processes.map(({ peer: ownPeer = peer, ...process }) => {
+      const { command, ...rest } = fill(process, parts.placeholders.of(place, ownPeer))
+      return { ...rest, command: absolute(command) }
+    }),
+    env,
+    files: fileTexts({ ...launch.files, ...(namesChainFile && { [CHAIN_FILE]: parts.chainDocument() }) }, changes),
+    initial: fileTexts(launch.initial),
+    chainData: [...(exec.chainData ?? launch.chainData)],
+    prepare: (exec.prepare ?? launch.prepare?.map(args => [program, ...args]) ?? []).map(absolute),
+    ...(parts.setupNode !== undefined && {
+      setup: {
+        node: parts.setupNode,
+        changes: mergeLayers(presetChanges, changes) as typeof changes,
+        ...(node.name === parts.setupNode && { steps: stepsOf(placed, parts) }),
+      },
+    }),
+    ...timeoutsOf(exec),
+    ...(status && { status: absolute(status) }),
+    ...(watch && { watch: absolute(watch) }),
+    ...(exec.api && { speaks: exec.api }),
+    ...(submit && { submit: absolute(submit) }),
+    host,
+    p2p: ports.p2p,
+    api: ports.api,
+    ports: ports as Record<string, number>,
+    udp: [...(client.udp ?? [])],
+    endpointPorts: Object.keys(endpointPorts(client)),
+    ...(client.closedMethods && {
+      filter: {
+        ports: [client.endpoints.rpc, client.endpoints.websocket].flatMap(url => portsIn(url ?? '')),
+        closedMethods: [...client.closedMethods],
+        ...(launch.tls && { tls: launch.tls }),
+      },
+    }),
+    ...(launch.password !== undefined && { password: launch.password }),
+  }
+}
+
+/** Returns the program that runs the commands of a node's preset. */
+const programOf = ({ client }: NodeSpec): string => client!.settings.command ?? client!.client.program
+
+function stepsOf({ node, place, launch }: PlacedClient, parts: TestnetParts): SetupSteps {
+  const absolute = (command: readonly string[]): string[] => parts.commandOf(node, command)
+  const commands = fill(node.client!.settings.exec?.setup ?? [], { chain: place.chain.id })
+  const documents: Readonly<Record<string, () => unknown>> = {
+    genesis: parts.chainDocument,
+    nodes: () => parts.placeholders.all(),
+  }
+  const named = placeholdersIn(commands.flat()).filter(name => name in documents)
+  return {
+    ...(launch.setup && {
+      recipe: { name: launch.setup.name, input: launch.setup.input, program: absolute([programOf(node)])[0]! },
+    }),
+    commands: commands.map(absolute),
+    inputs: Object.fromEntries(named.map(name => [name, fileText('.json', documents[name]!() as Fields)])),
+  }
+}

@@ -1,0 +1,62 @@
+// The URLs at which applications reach a node, wherever it runs, and what they need to know of its chain. Pure.
+import type { ApplicationAccount, ChainAccess, ChainParameters, Endpoints } from '../api/access.ts'
+import { fill } from '../api/placeholders.ts'
+import { APPLICATION_ACCOUNTS, CANARY_ACCOUNTS, seedOf, type Testnet } from '../api/testnet.ts'
+import { apiPassword, portsIn } from '../clients/presets/endpoints.ts'
+import { clientOf } from './expand.ts'
+import { chainIdOf } from './genesis.ts'
+import { derive } from './identity.ts'
+
+/** Where the ports of a node are reached. */
+export interface NodePorts {
+  readonly host: string
+  readonly http: number
+  readonly client?: Readonly<Record<string, number>> | undefined
+}
+
+export interface EndpointNode {
+  readonly group: string
+  readonly closedPorts?: readonly string[] | undefined
+}
+
+/** Returns the client of the node's group; undefined for our own node without one. */
+export function groupClient(testnet: Testnet, { group }: Pick<EndpointNode, 'group'>) {
+  const found = testnet.spec.groups.find(({ name }) => name === group)
+  return found && clientOf(testnet, found)?.client
+}
+
+/** Returns the endpoints without those at closed ports. `trellis` is the API that Trellis serves for every node. */
+export function nodeEndpoints(testnet: Testnet, node: EndpointNode, { host, http, client = {} }: NodePorts): Endpoints {
+  const trellis = `http://${host}:${http}`
+  const templates = groupClient(testnet, node)?.endpoints
+  if (!templates) return { rpc: trellis, metrics: `${trellis}/metrics`, trellis }
+  const values = {
+    host,
+    password: apiPassword(seedOf(testnet)),
+    ...Object.fromEntries(Object.entries(client).map(([name, port]) => [`port.${name}`, String(port)])),
+  }
+  const isOpen = (port: string): boolean => port in client && !node.closedPorts?.includes(port)
+  const open = Object.entries(templates).filter(([, template]) => portsIn(template).every(isOpen))
+  return { ...Object.fromEntries(open.map(([name, template]) => [name, fill(template, values)])), trellis }
+}
+
+/** Returns the id and the funded accounts of the chain. `reported`: the parameters in the status of a node; empty while none answers. */
+export async function chainAccess(testnet: Testnet, reported: ChainParameters): Promise<ChainAccess> {
+  const { name } = testnet.metadata
+  const client = groupClient(testnet, { group: testnet.spec.groups[0]!.name })
+  const { chainId = client?.chainId ?? chainIdOf(testnet), ...parameters } = reported
+  const accounts = client ? ((await client.accounts?.(reported)) ?? []) : ownAccounts(testnet)
+  return { testnet: name, chainId, parameters, accounts }
+}
+
+/** Returns the keys and passwords among the variables of `trellis env`. */
+export const commandSecrets = (testnet: Testnet, { accounts }: ChainAccess): string[] => [
+  apiPassword(seedOf(testnet)),
+  ...accounts.flatMap(({ privateKey, mnemonic }) => [privateKey, ...(mnemonic ? [mnemonic] : [])]),
+]
+
+const ownAccounts = (testnet: Testnet): ApplicationAccount[] =>
+  Array.from({ length: APPLICATION_ACCOUNTS }, (_, index) => {
+    const { publicKey, seed } = derive(seedOf(testnet), `canary/${CANARY_ACCOUNTS - APPLICATION_ACCOUNTS + index}`)
+    return { address: publicKey, privateKey: seed }
+  })

@@ -1,0 +1,268 @@
+// Expands a Testnet to its nodes. Pure: the same document gives the same result, byte for byte, on every machine.
+import { expectedJoinMs } from '../api/join-time.ts'
+import { isOpen } from '../api/link.ts'
+import type { Genesis } from '../api/node-config.ts'
+import { clientNameOf, presetAlone } from '../api/protocols.ts'
+import { regionLink } from '../api/regions.ts'
+import { isTwin, type Role } from '../api/roles.ts'
+import { builtInSettingsOf, mergeSettings, type Settings } from '../api/settings.ts'
+import {
+  builtInLoad,
+  CANARY_ACCOUNTS,
+  MAX_DEFAULT_SENDERS,
+  protocolOf,
+  runsClients,
+  seedOf,
+  sendsByDefault,
+  type Testnet,
+  type TestnetGroup,
+  type TestnetNetwork,
+  topologyOf,
+} from '../api/testnet.ts'
+import { byteCount, milliseconds } from '../api/units.ts'
+import { anyProgram, withExec } from '../clients/presets/exec.ts'
+import { clients } from '../clients/presets/index.ts'
+import { seededRng } from '../foundation/random.ts'
+import { genesisOf } from './genesis.ts'
+import { type Derive, derive as deriveIdentity } from './identity.ts'
+import { chainPromises } from './promises.ts'
+import type { ExpandedTestnet, FundedAccount, NodeSpec, RegionLink } from './spec.ts'
+import { stackParameters } from './stack-parameters.ts'
+import { followings, peerings, twinPeerings, withListedPeers } from './topology.ts'
+
+/** The region of every node in a testnet without regions. */
+export const DEFAULT_REGION = 'default'
+
+export interface ExpandOptions {
+  /** The genesis that the testnet began with; when undefined, it is made from the document. */
+  readonly genesis?: Genesis | undefined
+  readonly derive?: Derive
+}
+
+/** Expands a parsed testnet (api/kinds.ts). Nodes are in the order of its groups. */
+export function expand(
+  testnet: Testnet,
+  { genesis: given, derive = deriveIdentity }: ExpandOptions = {},
+): ExpandedTestnet {
+  const { metadata, spec } = testnet
+  const seed = seedOf(testnet)
+  const regions = regionsOf(testnet)
+  const members = spec.groups.flatMap(group => membersOf(group, testnetSettings(testnet), regions))
+  const bootstrap = members.filter(({ group }) => group.role === 'bootstrap').map(({ name }) => name)
+  const staticPeers = staticPeersOf(members, spec, seed)
+  const load = spec.load ?? builtInLoad
+  const isIn = membership(given)
+  const senders = loadSenders(members, spec).filter(({ name }) =>
+    isIn.account(() => derive(seed, `load/${name}/0`).publicKey),
+  )
+  const sending = new Set(senders.map(({ name }) => name))
+  // Clients take the address in our genesis as their private key, so that their genesis follows from ours whichever nodes are left.
+  const loadKey = (name: string, index: number): string =>
+    derive(seed, `load/${name}/${index}`)[runsClients(spec) ? 'publicKey' : 'seed']
+
+  const nodes = members.map(({ name, group, index, region, settings, twinOf }): NodeSpec => {
+    const network = derive(seed, `network/${name}`)
+    const validator =
+      group.role === 'miner' || group.weight !== undefined || twinOf
+        ? derive(seed, `validator/${twinOf ?? name}`)
+        : undefined
+    const weight = validator ? isIn.weight(() => validator.publicKey, settings.weight) : 0
+    const { dht, exchange, ...first } = settings.discovery
+    const client = clientOf(testnet, group)
+    const identities = Array.from(
+      { length: (group.identities ?? 1) - 1 },
+      (_, at) => derive(seed, `network/${name}/${at + 1}`).seed,
+    )
+    const peers = staticPeers?.get(name) ?? []
+    return {
+      name,
+      group: group.name,
+      index,
+      role: group.role,
+      ...(group.sync === 'snapshot' && { sync: group.sync }),
+      region,
+      weight: twinOf ? 0 : weight,
+      ...(twinOf && { twinOf }),
+      logLevel: settings.logLevel,
+      websocket: settings.websocket,
+      keys: {
+        network: network.seed,
+        ...(validator && weight > 0 && { validator: validator.seed }),
+        ...(identities.length > 0 && { identities }),
+      },
+      peerId: client && !spec.chain.execution ? client.client.peerId(network.publicKey) : network.peerId,
+      ...(validator && weight > 0 && { validator: validator.publicKey }),
+      network: {
+        ...stackParameters(spec.network, settings, spec.network.topology.shape === 'star' ? peers.length : 0),
+        discovery: { dht, exchange },
+        limits: settings.limits,
+        bootstrap: first.bootstrap ? without(bootstrap, name, group.role) : [],
+        static: peers,
+      },
+      ...(sending.has(name) && { load: loadOf(load, senders.length, index => loadKey(name, index)) }),
+      ...(client && { client: { ...client, publicKey: network.publicKey } }),
+      ...(group.reachable === false && { reachable: false }),
+      ...(group.peers && { peerGroups: group.peers }),
+      ...(group.joins && { joins: group.joins }),
+    }
+  })
+
+  const canaries = Array.from({ length: CANARY_ACCOUNTS }, (_, index): FundedAccount => {
+    const { seed: key, publicKey } = derive(seed, `canary/${index}`)
+    return { seed: key, address: publicKey }
+  })
+  const ownGenesis = (): Genesis => {
+    const validators = nodes.flatMap(({ validator, weight }) =>
+      validator && weight > 0 ? [{ publicKey: validator, weight }] : [],
+    )
+    const sent = senders.flatMap(({ name }) =>
+      Array.from({ length: load.accounts }, (_, index) => derive(seed, `load/${name}/${index}`).publicKey),
+    )
+    return genesisOf(testnet, validators, [...sent, ...canaries.map(({ address }) => address)])
+  }
+  return {
+    name: metadata.name,
+    seed,
+    protocol: protocolOf(spec),
+    promises: chainPromises(testnet),
+    genesis: given ?? ownGenesis(),
+    ...(spec.chain.cosmos && { cosmos: spec.chain.cosmos }),
+    ...(spec.network.defences && { defences: spec.network.defences }),
+    regions,
+    links: linksBetween(regions, spec.network),
+    nodes,
+    joinedAfterGenesis: nodes
+      .filter(({ role, weight, load }) => (role === 'miner' && weight === 0) || (role === 'load' && load === undefined))
+      .map(({ name }) => name),
+    canaries,
+  }
+}
+
+/** The program of a group's nodes, or their execution client; undefined for our own chain without one. */
+export function clientOf(
+  { spec }: Pick<Testnet, 'spec'>,
+  { client }: TestnetGroup,
+): Omit<NonNullable<NodeSpec['client']>, 'publicKey'> | undefined {
+  const settings = client ?? presetAlone
+  const name = clientNameOf(spec.chain, client)
+  return name && { client: withExec(name === 'exec' ? anyProgram : clients[name], settings.exec), settings }
+}
+
+/** Undefined with discovery. Light nodes relay no blocks, so the topology connects only the others. */
+function staticPeersOf(
+  all: readonly Member[],
+  spec: Testnet['spec'],
+  seed: string,
+): ReadonlyMap<string, readonly string[]> | undefined {
+  const { shape, degree = 2 } = topologyOf(spec)
+  if (shape === 'discovered') return undefined
+  const members = all.filter(({ group }) => !isTwin(group))
+  const blockIntervalMs = milliseconds(spec.chain.blockInterval)
+  const joinsAt = new Map(members.map(({ name, group }) => [name, expectedJoinMs(group, blockIntervalMs)]))
+  const isLight = ({ group }: Member): boolean => group.role === 'light'
+  const full = members.filter(member => !isLight(member) && !member.group.peers).map(({ name }) => name)
+  const light = members.filter(isLight).map(({ name }) => name)
+  const behindNat = new Set(members.filter(({ group }) => group.reachable === false).map(({ name }) => name))
+  const first = full.filter(name => joinsAt.get(name) === 0 && !behindNat.has(name))
+  const shaped = peerings(shape, full, degree, seededRng(`${seed}/topology`), name => joinsAt.get(name) ?? 0)
+  const relaying = members.filter(member => !isLight(member))
+  const peers = withListedPeers(shaped, relaying)
+  return new Map([...peers, ...followings(light, first), ...twinPeerings(peers, twinsOf(all))])
+}
+
+/** The weights and accounts of a given genesis. Without one, all nodes are in it with the weights of the spec. */
+function membership(genesis: Genesis | undefined) {
+  const weights = genesis && new Map(genesis.validators.map(({ publicKey, weight }) => [publicKey, weight]))
+  const accounts = genesis && new Set(genesis.accounts.map(({ address }) => address))
+  return {
+    weight: (validator: () => string, asked: number): number => (weights ? (weights.get(validator()) ?? 0) : asked),
+    account: (address: () => string): boolean => accounts?.has(address()) ?? true,
+  }
+}
+
+/** The list without the node's own name. Returns the list itself when the name is not in it, so that nodes share it. */
+const without = (bootstrap: readonly string[], name: string, role: Role): readonly string[] =>
+  role === 'bootstrap' ? bootstrap.filter(other => other !== name) : bootstrap
+
+/** The properties by which experiments select nodes, in the order of the groups. */
+export function placements(
+  testnet: Testnet,
+): { name: string; group: string; role: Role; region: string; weight?: number; twin?: { name: string } }[] {
+  const settings = testnetSettings(testnet)
+  const members = testnet.spec.groups.flatMap(group => membersOf(group, settings, regionsOf(testnet)))
+  const twins = twinsOf(members)
+  return members.map(({ name, group, region }) => ({
+    name,
+    group: group.name,
+    role: group.role,
+    region,
+    ...(group.role === 'attacker' && group.weight !== undefined && { weight: group.weight }),
+    ...(twins.has(name) && { twin: { name: twins.get(name)! } }),
+  }))
+}
+
+const regionsOf = ({ spec }: Testnet): string[] =>
+  spec.network.regions.length > 0 ? spec.network.regions.map(({ name }) => name) : [DEFAULT_REGION]
+
+interface Member {
+  readonly name: string
+  readonly group: TestnetGroup
+  readonly index: number
+  readonly region: string
+  readonly settings: Settings
+  /** Of a twin: the name of its validator. */
+  readonly twinOf: string | undefined
+}
+
+/** Returns the name of each twin by that of its validator. */
+const twinsOf = (members: readonly Member[]): ReadonlyMap<string, string> =>
+  new Map(members.flatMap(({ name, twinOf }) => (twinOf ? [[twinOf, name]] : [])))
+
+/** The testnet's own settings, over the built-in defaults. */
+function testnetSettings({ spec }: Testnet): Settings {
+  return mergeSettings(builtInSettingsOf({ ...spec.network, topology: topologyOf(spec) }), {
+    ...spec.defaults,
+    network: spec.network,
+  })
+}
+
+function membersOf(group: TestnetGroup, below: Settings, regions: readonly string[]): Member[] {
+  const groupSettings = mergeSettings(below, group)
+  return Array.from({ length: group.count }, (_, index) => {
+    const override = group.overrides.find(candidate => candidate.index === index)
+    const settings = override ? mergeSettings(groupSettings, override) : groupSettings
+    const region = settings.region ?? regions[index % regions.length] ?? DEFAULT_REGION
+    return {
+      name: `${group.name}-${index}`,
+      group,
+      index,
+      region,
+      settings,
+      twinOf: group.twinOf && `${group.twinOf}-${index}`,
+    }
+  })
+}
+
+/** The nodes of role `load`. Clients of other projects need no such group: then those that run from the start share the load. */
+function loadSenders(members: readonly Member[], spec: Testnet['spec']): Member[] {
+  const chosen = members.filter(({ group }) => group.role === 'load')
+  if (chosen.length > 0 || !spec.load || !runsClients(spec)) return chosen
+  return members.filter(({ group }) => sendsByDefault(group)).slice(0, MAX_DEFAULT_SENDERS)
+}
+
+function loadOf(
+  load: NonNullable<Testnet['spec']['load']>,
+  nodes: number,
+  keyOf: (account: number) => string,
+): NonNullable<NodeSpec['load']> {
+  return {
+    rate: load.rate / nodes,
+    payloadBytes: byteCount(load.payload),
+    accounts: Array.from({ length: load.accounts }, (_, index) => keyOf(index)),
+  }
+}
+
+const linksBetween = (regions: readonly string[], network: TestnetNetwork): RegionLink[] =>
+  regions
+    .flatMap(from => regions.map(to => ({ from, to, link: regionLink(network, from, to) })))
+    .filter(({ link }) => !isOpen(link))

@@ -1,0 +1,65 @@
+// The facts that a chaos run needs about a testnet, for processes of one machine and for pods.
+
+import { isHonest } from '../api/attack.ts'
+import { joinTimeOf } from '../api/join-time.ts'
+import { triggeredProtocols } from '../api/protocols.ts'
+import type { TestnetFacts } from '../api/run.ts'
+import { seedNodesOf } from './seeds.ts'
+import type { ExpandedTestnet, NodeSpec } from './spec.ts'
+
+/** True for a node without discovery. */
+const isFixed = ({ discovery }: NodeSpec['network']): boolean => !discovery.dht && !discovery.exchange
+
+/**
+ * `hostOf` returns a node's IP address; empty when it is not known. `startedAt`: when the testnet was started, milliseconds
+ * since the epoch.
+ */
+export function testnetFacts(
+  { name, seed, protocol, promises, genesis, nodes, links }: ExpandedTestnet,
+  hostOf: (node: string) => string,
+  startedAt: number,
+): TestnetFacts {
+  const { blockIntervalMs, checkpointInterval, quorum } = genesis
+  const attackers = nodes.filter(node => !isHonest(node))
+  const hasSeeds = seedNodesOf({ nodes }).length > 0
+  const twins = new Map(nodes.flatMap(node => (node.twinOf ? [[node.twinOf, node]] : [])))
+  const reach = ({ name, peerId, network }: NodeSpec) => ({
+    name,
+    peerId,
+    host: hostOf(name),
+    ...(isFixed(network) && !hasSeeds && { peers: [...new Set([...network.static, ...network.bootstrap])] }),
+  })
+  return {
+    name,
+    seed,
+    blockIntervalMs,
+    checkpointInterval,
+    quorum,
+    ...promises,
+    triggersBlocks: triggeredProtocols.includes(protocol),
+    latencyMs: Math.max(0, ...links.map(({ link: { delayMs = 0, jitterMs = 0 } }) => delayMs + jitterMs)),
+    ...(attackers.length > 0 && {
+      attackers: attackers.map(node => node.name),
+      attackerWeight: attackers.reduce((sum, { weight }) => sum + weight, 0),
+    }),
+    nodes: nodes
+      .filter(node => isHonest(node) && !node.twinOf)
+      .map(node => {
+        const { name, group, role, region, weight, validator, joins } = node
+        const { peerId, host, peers } = reach(node)
+        return {
+          name,
+          group,
+          role,
+          region,
+          weight,
+          peerId,
+          host,
+          ...(validator !== undefined && { validator }),
+          ...(joins && { joins: joinTimeOf(joins, startedAt) }),
+          ...(peers && { peers }),
+          ...(validator && twins.has(name) && { twin: reach(twins.get(name)!) }),
+        }
+      }),
+  }
+}

@@ -1,0 +1,31 @@
+// Makes the genesis of a testnet from its chain section and the identities of its nodes.
+import type { Genesis } from '../api/node-config.ts'
+import { consensusOf, protocolOf, type Testnet } from '../api/testnet.ts'
+import { byteCount, fractionParts, milliseconds } from '../api/units.ts'
+import { chainPromises } from './promises.ts'
+
+/** A testnet that was restored under another name has the id of the saved chain there. */
+export const CHAIN_ID_ANNOTATION = 'trellis.dev/chain-id'
+
+export const chainIdOf = ({ metadata }: Testnet): string => metadata.annotations?.[CHAIN_ID_ANNOTATION] ?? metadata.name
+
+export function genesisOf(testnet: Testnet, validators: Genesis['validators'], funded: readonly string[]): Genesis {
+  const { blockInterval, finality, genesis, maxBlockBytes } = testnet.spec.chain
+  const { consensus = consensusOf(testnet.spec.network.stack) } = testnet.spec.chain
+  return {
+    chainId: chainIdOf(testnet),
+    time: Date.parse(genesis.time),
+    ...(consensus === 'dag' && { consensus }),
+    ...(testnet.spec.chain.execution && { execution: true }),
+    blockIntervalMs: Math.round(milliseconds(blockInterval)),
+    ...(protocolOf(testnet.spec) === 'trellis'
+      ? { checkpointInterval: finality.checkpointInterval, quorum: fractionParts(finality.quorum) }
+      : {
+          checkpointInterval: chainPromises(testnet).blocks === 'duties' ? finality.checkpointInterval : 1,
+          quorum: { numerator: 2, denominator: 3 },
+        }),
+    maxBlockBytes: byteCount(maxBlockBytes),
+    validators,
+    accounts: [...genesis.accounts, ...funded.map(address => ({ address, balance: genesis.balance }))],
+  }
+}

@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest'
+import { experimentKind } from '../api/check/experiment.ts'
+import { testnetKind } from '../api/check/testnet.ts'
+import { parseDocuments } from '../api/parse.ts'
+import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
+import { experimentOn } from './heal-time.ts'
+
+const own = testnetText()
+const cometbft = testnetText({ chain: { protocol: 'cometbft' }, groups: [{ name: 'v', role: 'miner', count: 4 }] })
+
+const cut = (duration: string, at = '0s') => ({ name: `cut-${at}`, at, duration, partition: { shape: 'halves' } })
+const held = (...faults: object[]) => ({ injector: 'userspace', faults })
+
+test.each([
+  ['our own chain', own, { faults: [cut('10m')] }, 30],
+  ['CometBFT keeps its connections', cometbft, held(cut('30s')), 30],
+  ['CometBFT dials again every few seconds', cometbft, held(cut('2m')), 58],
+  ['CometBFT waits longer and longer', cometbft, held(cut('10m')), 30 + 28 + 729],
+  ['a node that was down is dialled as rarely', cometbft, { faults: [{ name: 'a', duration: '10m', kill: {} }] }, 787],
+  ['partitions without a gap count as one', cometbft, held(cut('30s', '30s'), cut('30s')), 58],
+  ['partitions with a gap do not', cometbft, held(cut('30s'), cut('30s', '60s')), 30],
+  ['dropped packets wait for a retransmission', cometbft, { faults: [cut('30s')] }, 30 + 30],
+  ['also after heavy loss', cometbft, { faults: [{ name: 'a', duration: '40s', loss: { percent: '90%' } }] }, 30 + 40],
+  ['which comes after two minutes at the latest', cometbft, { faults: [cut('10m')] }, 787 + 120],
+  ['the experiment says', cometbft, { faults: [cut('10m')], heal: { within: '40s' } }, 40],
+])('time to heal: %s', (_, testnet, spec, seconds) => {
+  const experiment = JSON.stringify({
+    apiVersion: 'trellis.dev/v1alpha1',
+    kind: 'ChaosExperiment',
+    metadata: { name: 'cut' },
+    spec: { testnet: 'demo', ...spec },
+  })
+  const { value } = parseDocuments(experiment, 'cut.yaml', [experimentKind])[0]!
+  expect(experimentOn(value, parseDocuments(testnet, 'net.yaml', [testnetKind])[0]!.value).heal.withinMs).toBe(
+    seconds * 1_000,
+  )
+})

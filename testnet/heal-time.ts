@@ -1,0 +1,50 @@
+// The time that a healthy network may need to become one chain again.
+import type { ChaosExperiment } from '../api/experiment.ts'
+import { type Experiment, type ExperimentFault, resolveExperiment } from '../api/experiment-values.ts'
+import { isFinalByVotes } from '../api/promises.ts'
+import type { Testnet } from '../api/testnet.ts'
+import { milliseconds } from '../api/units.ts'
+import { clientOf } from './expand.ts'
+import { chainPromises } from './promises.ts'
+
+/** Linux waits at most so long before it retransmits (TCP_RTO_MAX). */
+const MAX_RETRANSMIT_MS = 120_000
+/** Each validator votes once in an epoch, so equal branches can take turns as the head: with Lodestar for up to three. */
+const UNDECIDED_EPOCHS = 4
+
+/**
+ * The values of the experiment on this testnet. Where no votes make blocks final, it waits for that only if it says so. An experiment that
+ * does not set `heal.within` gives clients of other projects the time that they need by their own timers.
+ */
+export function experimentOn(document: ChaosExperiment, testnet: Testnet): Experiment {
+  const { finality, blocks } = chainPromises(testnet)
+  const values = resolveExperiment(document, isFinalByVotes(finality))
+  if (document.spec.heal.within !== undefined) return values
+  const clients = testnet.spec.groups.flatMap(group => clientOf(testnet, group)?.client ?? [])
+  const mayDropPackets = values.injector !== 'userspace' && testnet.spec.chaos?.kernel !== false
+  // TCP doubles its wait after each retransmission, so the next one comes at most as late again as packets were lost.
+  const retransmitMs = mayDropPackets
+    ? Math.min(longestMs(values.faults, ['partition', 'loss', 'corruption']), MAX_RETRANSMIT_MS)
+    : 0
+  const silentMs = longestMs(values.faults, ['partition', 'kill', 'pause'])
+  const hasSeeds = testnet.spec.groups.some(({ role }) => role === 'bootstrap')
+  const {
+    blockInterval,
+    finality: { checkpointInterval },
+  } = testnet.spec.chain
+  const votingMs = blocks === 'duties' ? UNDECIDED_EPOCHS * checkpointInterval * milliseconds(blockInterval) : 0
+  const needs = clients.map(client => client.healMs(silentMs, hasSeeds) + retransmitMs + votingMs)
+  return { ...values, heal: { ...values.heal, withinMs: Math.max(values.heal.withinMs, ...needs) } }
+}
+
+/** The longest time for which faults of these kinds follow each other without a gap. Faults that never end need no heal. */
+function longestMs(faults: readonly ExperimentFault[], kinds: readonly ExperimentFault['action']['kind'][]): number {
+  let [longest, from, to] = [0, 0, 0]
+  for (const { action, atMs, durationMs } of faults.toSorted((a, b) => a.atMs - b.atMs)) {
+    if (durationMs === null || !kinds.includes(action.kind)) continue
+    if (atMs > to) from = atMs
+    to = Math.max(to, atMs + durationMs)
+    longest = Math.max(longest, to - from)
+  }
+  return longest
+}

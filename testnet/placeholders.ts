@@ -1,0 +1,116 @@
+// The values of the placeholders of a client (api/placeholders.ts). Keys are derived only when a text asks for them. Pure.
+import { secp256k1 } from '@noble/curves/secp256k1.js'
+import { bytesToHex } from '@noble/hashes/utils.js'
+import { fill, identityPlaceholders, type nodePlaceholders, type PlaceholderValues } from '../api/placeholders.ts'
+import type { ClientNode } from '../clients/presets/client.ts'
+import { enodeId, nodeKey } from '../clients/presets/ethereum.ts'
+import { CHAIN_FILE } from '../clients/presets/exec.ts'
+import { peerIdOf } from './identity.ts'
+import type { NodeSpec } from './spec.ts'
+
+type Identity = (typeof identityPlaceholders)[number]
+
+/** The private secp256k1 key that belongs to an ed25519 public key, 64 hex digits; empty without one. */
+const secp256k1Key = (publicKey?: string): string => (publicKey ? bytesToHex(nodeKey(publicKey)) : '')
+/** Its compressed public key, 66 hex digits. */
+export const secp256k1Of = (publicKey: string): string => bytesToHex(secp256k1.getPublicKey(nodeKey(publicKey)))
+
+/** Returns the private keys that the commands and files of a node's client may contain, in hex. */
+export const clientKeysOf = ({ keys, validator, client }: NodeSpec): string[] =>
+  client ? [keys.network, keys.validator ?? '', secp256k1Key(client.publicKey), secp256k1Key(validator)] : []
+
+const identities: Readonly<Record<Identity, (node: NodeSpec, publicKey: string) => string>> = {
+  id: ({ peerId }) => peerId,
+  'id.libp2p': (_, publicKey) => peerIdOf(publicKey),
+  'id.secp256k1': (_, publicKey) => secp256k1Of(publicKey),
+  'id.enode': (_, publicKey) => enodeId(publicKey),
+  'id.libp2p.secp256k1': (_, publicKey) => peerIdOf(secp256k1Of(publicKey)),
+}
+
+/** The values of the nodes of one testnet. */
+export class Placeholders {
+  readonly #nodes: ReadonlyMap<string, NodeSpec>
+  readonly #groups: ReadonlySet<string>
+  readonly #validators: readonly string[]
+  /** By node and form: every peer of a node asks for them. */
+  readonly #identities = new Map<string, string>()
+
+  constructor(nodes: readonly NodeSpec[], { validators }: ClientNode['chain']) {
+    this.#nodes = new Map(nodes.map(node => [node.name, node]))
+    this.#groups = new Set(nodes.map(({ group }) => group))
+    this.#validators = validators.map(({ name }) => name)
+  }
+
+  /** Returns the values for the commands and files of a node. `peer`: how each peer is written. */
+  of({ name, home, chain, listen, peers }: ClientNode, peer: string): PlaceholderValues {
+    const written = (group?: string): string =>
+      peers
+        .filter(({ name }) => group === undefined || this.#nodes.get(name)!.group === group)
+        .map(({ name, host, port, ports }) => {
+          const place: Record<string, string> = { host, port: `${port}`, ...portValues({ ...ports, p2p: port }) }
+          return fill(peer, key => (Object.hasOwn(place, key) ? place[key] : this.#value(name, key)))
+        })
+        .join(',')
+    const { host, ...ports } = listen
+    const place: Record<string, string> = {
+      home,
+      host,
+      chain: chain.id,
+      genesis: `${home}/${CHAIN_FILE}`,
+      ...portValues(ports),
+    }
+    return key => {
+      if (key === 'peers') return written()
+      if (key.startsWith('peers.') && this.#groups.has(key.slice('peers.'.length)))
+        return written(key.slice('peers.'.length))
+      return Object.hasOwn(place, key) ? place[key] : this.#value(name, key)
+    }
+  }
+
+  /** Returns the content of `{nodes}`: each node with its group, its weight and the values that do not depend on where it runs. */
+  all(): Record<string, unknown>[] {
+    return [...this.#nodes.values()].map(node => ({
+      ...Object.fromEntries(
+        Object.entries(this.#own(node.twinOf ? withoutKey(node) : node)).map(([key, value]) => [key, value()]),
+      ),
+      ...Object.fromEntries(identityPlaceholders.map(key => [key, this.identity(node.name, key)])),
+      group: node.group,
+      weight: node.weight,
+      ...(node.twinOf && { twinOf: node.twinOf }),
+    }))
+  }
+
+  /** Returns the identity of a node in this form. */
+  identity(name: string, form: Identity): string {
+    const node = this.#nodes.get(name)!
+    return this.#identities.getOrInsertComputed(`${name} ${form}`, () => identities[form](node, node.client!.publicKey))
+  }
+
+  #value(name: string, key: string): string | undefined {
+    if (Object.hasOwn(identities, key)) return this.identity(name, key as Identity)
+    const own: Readonly<Record<string, () => string>> = this.#own(this.#nodes.get(name)!)
+    return Object.hasOwn(own, key) ? own[key]!() : undefined
+  }
+
+  #own({ name, index, keys, validator, client, twinOf }: NodeSpec) {
+    return {
+      name: () => name,
+      index: () => String(index),
+      key: () => keys.network,
+      'key.secp256k1': () => secp256k1Key(client!.publicKey),
+      'validator.key': () => keys.validator ?? '',
+      'validator.key.secp256k1': () => secp256k1Key(validator),
+      'validator.index': () => (validator ? String(this.#validators.indexOf(twinOf ?? name)) : ''),
+      'validator.name': () => (validator ? (twinOf ?? name) : ''),
+    } satisfies Partial<Record<(typeof nodePlaceholders)[number], () => string>>
+  }
+}
+
+/** A setup that makes a genesis from all nodes with a key must not get a validator twice. */
+const withoutKey = ({ validator: _, ...node }: NodeSpec): NodeSpec => ({
+  ...node,
+  keys: { network: node.keys.network },
+})
+
+const portValues = (ports: Readonly<Record<string, unknown>>): Record<string, string> =>
+  Object.fromEntries(Object.entries(ports).map(([name, port]) => [`port.${name}`, String(port)]))

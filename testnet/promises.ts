@@ -1,0 +1,29 @@
+import { hasOwnQuery } from '../api/exec.ts'
+import { type ChainPromises, promisesOfProtocol } from '../api/promises.ts'
+import { type ClientSettings, clientNameOf, presetAlone } from '../api/protocols.ts'
+import { protocolOf, type Testnet } from '../api/testnet.ts'
+import { clients } from '../clients/presets/index.ts'
+
+/** A checkpoint becomes final two epochs after its slot, and stays the newest final one for a third. */
+const FINALITY_EPOCHS = 3
+
+/** Returns what the chain promises: the defaults of its protocol, what the settings of its clients imply, and what its file says. */
+export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
+  const protocol = protocolOf(spec)
+  const settings = spec.groups.filter(({ role }) => role === 'miner').map(({ client }) => client ?? presetAlone)
+  const implied = (own: ClientSettings): Partial<ChainPromises> | undefined => {
+    const name = clientNameOf(spec.chain, own)
+    return protocol === 'trellis' || name === undefined || name === 'exec' ? undefined : clients[name].promises?.(own)
+  }
+  const api = settings.find(({ exec }) => exec?.api)?.exec?.api
+  // What the API of a preset reports, the file's own query may not.
+  const source = api ?? (spec.groups.some(({ client }) => hasOwnQuery(client?.exec)) ? 'exec' : protocol)
+  const promises: ChainPromises = Object.assign(
+    {},
+    promisesOfProtocol[source],
+    ...settings.map(implied),
+    spec.chain.promises,
+  )
+  if (promises.blocks !== 'duties' || promises.finality !== 'checkpoints') return promises
+  return { finalityDistance: FINALITY_EPOCHS * spec.chain.finality.checkpointInterval, ...promises }
+}

@@ -1,0 +1,38 @@
+import type { NodeStatus } from '../api/observation.ts'
+import type { NodeView } from '../api/read-api.ts'
+
+export type ReportedView = Pick<
+  NodeView,
+  | 'height'
+  | 'head'
+  | 'finalized'
+  | 'inbound'
+  | 'outbound'
+  | 'reachable'
+  | 'pool'
+  | 'reorgs'
+  | 'deepestReorg'
+  | 'meshes'
+  | 'sync'
+  | 'startedAt'
+  | 'closedPorts'
+  | 'parameters'
+>
+
+/** What of a view the node says itself, wherever it runs; nothing when it says nothing. */
+export const reportedView = (status: NodeStatus | undefined): ReportedView => ({
+  height: status?.head.height ?? null,
+  head: status?.head.hash ?? null,
+  finalized: status?.finalized.height ?? null,
+  inbound: status?.peers?.inbound ?? null,
+  outbound: status?.peers?.outbound ?? null,
+  ...(status?.nat && { reachable: false }),
+  pool: status?.pool.count ?? null,
+  reorgs: status?.reorgs.count ?? null,
+  deepestReorg: status?.reorgs.deepest ?? null,
+  meshes: status?.mesh ?? null,
+  sync: status?.sync ?? null,
+  startedAt: status?.startedAt ?? null,
+  ...(status?.closedPorts && { closedPorts: status.closedPorts }),
+  ...(status?.parameters && { parameters: status.parameters }),
+})

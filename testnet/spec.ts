@@ -1,0 +1,92 @@
+// The expanded form of a Testnet: all properties of its nodes that do not depend on where they run. Plain JSON.
+
+import type { Defences } from '../api/attack.ts'
+import type { CosmosSettings } from '../api/cosmos.ts'
+import type { Link } from '../api/link.ts'
+import type { Genesis, NodeConfig } from '../api/node-config.ts'
+import type { ChainPromises } from '../api/promises.ts'
+import type { ClientSettings, Protocol } from '../api/protocols.ts'
+import type { Role } from '../api/roles.ts'
+import type { Settings } from '../api/settings.ts'
+import type { TestnetGroup } from '../api/testnet.ts'
+import type { Client } from '../clients/presets/client.ts'
+import type { StackParameters } from './stack-parameters.ts'
+
+export interface NodeSpec {
+  /** `<group>-<index>` */
+  readonly name: string
+  readonly group: string
+  readonly index: number
+  readonly role: Role
+  /** Absent for full sync. */
+  readonly sync?: 'snapshot'
+  /** `default` without regions. */
+  readonly region: string
+  /** 0 except for validators in genesis. */
+  readonly weight: number
+  readonly logLevel: Settings['logLevel']
+  /** Whether it also listens for WebSocket connections. */
+  readonly websocket: boolean
+  readonly keys: NodeConfig['keys']
+  readonly peerId: string
+  /** Public key of the validator; only for those in genesis, and their twins. */
+  readonly validator?: string
+  /** Of a twin: the name of the validator whose key it has. */
+  readonly twinOf?: string
+  readonly network: StackParameters & {
+    readonly discovery: NodeConfig['network']['discovery']
+    readonly limits: NodeConfig['network']['limits']
+    /** Names of the nodes it dials first, without its own. */
+    readonly bootstrap: readonly string[]
+    /** Names of the nodes it stays connected to. */
+    readonly static: readonly string[]
+  }
+  readonly load?: NonNullable<NodeConfig['load']>
+  /** The program of the node, or its execution client; absent for nodes of our own chain without one. */
+  readonly client?: {
+    readonly client: Client
+    readonly settings: ClientSettings
+    /** Of `keys.network`. */
+    readonly publicKey: string
+  }
+  /** Present for nodes behind NAT. */
+  readonly reachable?: false
+  /** The groups that it dials, where its own group lists them. */
+  readonly peerGroups?: readonly string[]
+  /** Absent for nodes that do not join later. */
+  readonly joins?: NonNullable<TestnetGroup['joins']>
+}
+
+/** An account whose key is derived from the testnet's seed; both fields have 64 hex digits. */
+export interface FundedAccount {
+  readonly seed: string
+  readonly address: string
+}
+
+/** The permanent properties of the links from one region to another. */
+export interface RegionLink {
+  readonly from: string
+  readonly to: string
+  readonly link: Link
+}
+
+export interface ExpandedTestnet {
+  readonly name: string
+  readonly seed: string
+  readonly protocol: Protocol
+  readonly promises: ChainPromises
+  readonly genesis: Genesis
+  readonly cosmos?: CosmosSettings
+  readonly defences?: Defences
+  readonly regions: readonly string[]
+  /** Without unrestricted links. */
+  readonly links: readonly RegionLink[]
+  readonly nodes: readonly NodeSpec[]
+  /**
+   * Nodes that were added after the given genesis and are not in it: miners without weight, which follow the chain like
+   * full nodes, and load nodes without funds, which send nothing. Empty without a given genesis.
+   */
+  readonly joinedAfterGenesis: readonly string[]
+  /** Accounts funded in genesis for the chaos runner's canary transactions. */
+  readonly canaries: readonly FundedAccount[]
+}
