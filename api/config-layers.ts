@@ -1,7 +1,8 @@
 // A node's configuration in layers: fields of the whole testnet, of its group, of the node, and its keys. Stored in full for
 // every node, the genesis alone would fill a cluster's database. Pure.
-import type { CompanionConfig } from './companion-config.ts'
+
 import type { NodeConfig } from './node-config.ts'
+import type { SidecarConfig } from './sidecar-config.ts'
 
 /** Some of the fields of a configuration. */
 export type ConfigLayer = Readonly<Record<string, unknown>>
@@ -29,7 +30,7 @@ export function mergeLayers(...layers: readonly ConfigLayer[]): ConfigLayer {
  * The fields of the testnet's layer. They are fixed, not those that happen to be equal in all nodes: pods receive changes of
  * the testnet's layer and of their group's layer at different times, and a field that moved between them could be in neither.
  */
-const testnetFields: readonly (keyof NodeConfig | keyof CompanionConfig)[] = [
+const testnetFields: readonly (keyof NodeConfig | keyof SidecarConfig)[] = [
   'testnet',
   'genesis',
   'roster',
@@ -38,8 +39,8 @@ const testnetFields: readonly (keyof NodeConfig | keyof CompanionConfig)[] = [
 ]
 
 /** The layers of every node by its name; merging them gives the configuration again. */
-export function splitLayers(configs: readonly (NodeConfig | CompanionConfig)[]): Map<string, NodeLayers> {
-  const open = new Map<string, { config: NodeConfig | CompanionConfig; plain: ConfigLayer; keys: ConfigLayer }>()
+export function splitLayers(configs: readonly (NodeConfig | SidecarConfig)[]): Map<string, NodeLayers> {
+  const open = new Map<string, { config: NodeConfig | SidecarConfig; plain: ConfigLayer; keys: ConfigLayer }>()
   for (const config of configs) open.set(config.name, { config, ...withoutSecrets(config) })
   const testnet = shared([...open.values()].map(({ plain }) => only(plain, testnetFields)))
   const groups = new Map<string, ConfigLayer>()
@@ -56,7 +57,7 @@ export function splitLayers(configs: readonly (NodeConfig | CompanionConfig)[]):
   )
 }
 
-function withoutSecrets(config: NodeConfig | CompanionConfig): { plain: ConfigLayer; keys: ConfigLayer } {
+function withoutSecrets(config: NodeConfig | SidecarConfig): { plain: ConfigLayer; keys: ConfigLayer } {
   // The keys of a client are in its files and arguments. A node with an execution client has both kinds.
   const {
     keys,
@@ -64,7 +65,7 @@ function withoutSecrets(config: NodeConfig | CompanionConfig): { plain: ConfigLa
     adminToken,
     load,
     ...open
-  }: Partial<Pick<NodeConfig, 'keys' | 'adminToken' | 'load'> & Pick<CompanionConfig, 'client'>> = config
+  }: Partial<Pick<NodeConfig, 'keys' | 'adminToken' | 'load'> & Pick<SidecarConfig, 'client'>> = config
   const { accounts, ...openLoad } = load ?? {}
   return {
     plain: { ...open, ...(load && { load: openLoad }) },

@@ -1,13 +1,13 @@
 // The configuration of a node with an execution client: written by a driver, read by clients/execution/main.ts.
 import { z } from 'zod'
-import { companionConfigSchema } from './companion-config.ts'
 import { nodeConfigSchema } from './node-config.ts'
+import { sidecarConfigSchema } from './sidecar-config.ts'
 
 export const executionConfigSchema = nodeConfigSchema.extend({
-  client: companionConfigSchema.shape.client,
+  client: sidecarConfigSchema.shape.client,
   /** Absolute; the client's data and configuration. */
   clientDir: z.string(),
   /** Every node of the testnet; `p2p` is the port at which it takes connections for its client. */
-  nodes: companionConfigSchema.shape.nodes,
+  nodes: sidecarConfigSchema.shape.nodes,
 })
 export type ExecutionConfig = z.infer<typeof executionConfigSchema>

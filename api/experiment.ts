@@ -270,7 +270,7 @@ export const experimentSpecSchema = z.strictObject({
     .enum(['auto', 'kernel', 'userspace'])
     .default('auto')
     .describe(
-      'What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their companions, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace.',
+      'What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace.',
     ),
   whenBusy: z
     .enum(['refuse', 'queue'])

@@ -6,7 +6,7 @@ const line = (level: string, msg: string, fields = {}): string =>
 const halted = { code: 0, reason: 'ended with exit code 0: halting' }
 
 test.each([
-  ['the client of a companion', 1, null, ['halting', line('error', 'client ended', { exit: halted })], halted],
+  ['the client of a sidecar', 1, null, ['halting', line('error', 'client ended', { exit: halted })], halted],
   [
     'a defect of a node, without its stack',
     1,

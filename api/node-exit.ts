@@ -9,17 +9,17 @@ const MAX_REASON_CHARS = 400
 export const exitSchema = z.object({
   /** Milliseconds since the epoch. */
   at: z.number().min(0),
-  /** Of the client, where a companion runs one; null when a signal ended it or it could not be started. */
+  /** Of the client, where a sidecar runs one; null when a signal ended it or it could not be started. */
   code: z.int().nullable(),
   /** Continues a sentence that begins with the node: `ended with exit code 2: panic: wrong app hash`. */
   reason: z.string().overwrite(all => truncated(all, MAX_REASON_CHARS)),
 })
 
-/** The field `exit` of the log line with which a companion ends (clients/companion/exit.ts). */
+/** The field `exit` of the log line with which a sidecar ends (clients/sidecar/exit.ts). */
 const clientExitSchema = exitSchema.omit({ at: true })
 export type ExitCause = z.infer<typeof clientExitSchema>
 
-/** Explains an end from the last lines that the process wrote. For a companion it returns how the client ended. */
+/** Explains an end from the last lines that the process wrote. For a sidecar it returns how the client ended. */
 export function explainExit(code: number | null, signal: string | null, lines: readonly string[]): ExitCause {
   const logged = lines.flatMap(line => readLogLine(line) ?? [])
   const ofClient = clientExitSchema.safeParse(logged.findLast(({ fields }) => fields.exit)?.fields.exit)

@@ -54,7 +54,7 @@ export interface NodeStatus {
   readonly reorgs: { readonly count: number; readonly deepest: number }
   /** Largest delay of the event loop in the last seconds, milliseconds; absent when the node does not measure it. */
   readonly lagMs?: number
-  /** How long ago the chain was like this; absent when that is now. A companion asks some clients only every second. */
+  /** How long ago the chain was like this; absent when that is now. A sidecar asks some clients only every second. */
   readonly ageMs?: number
   /** The node suspects a partition, from the blocks it sees and the peers it lost; absent when it does not watch for one. */
   readonly partitionSuspected?: boolean
@@ -69,7 +69,7 @@ export interface NodeStatus {
   readonly parameters?: ChainParameters
   /** The root of the state that the node has computed after a block, usually its head; absent when it reports none. */
   readonly state?: BlockRef & { readonly root: string }
-  /** What a client had when it first answered, before its companion let it connect to peers. */
+  /** What a client had when it first answered, before its sidecar let it connect to peers. */
   readonly startedWith?: { readonly head: BlockRef; readonly finalized: BlockRef }
   /** Only from clients whose validators can change. */
   readonly validators?: ValidatorSet
@@ -92,7 +92,7 @@ export interface ValidatorSet {
   readonly members: readonly { readonly key: string; readonly weight: number }[]
 }
 
-/** The answer to GET /v1/usage: of a node's process with its descendants, or of a client without its companion. */
+/** The answer to GET /v1/usage: of a node's process with its descendants, or of a client without its sidecar. */
 export interface NodeUsage {
   readonly memoryBytes: number
   /** Since the start of the process. */
@@ -198,7 +198,7 @@ export type NodeEvent = { readonly at: number } & (
   | { readonly kind: 'mesh'; readonly topic: string; readonly peers: readonly string[] }
   | { readonly kind: 'sync'; readonly state: 'started' | 'finished'; readonly height: number; readonly target: number }
   /**
-   * The node continues with the blocks above `height`, which is 0 when it abandoned the snapshot for `reason`. A companion has
+   * The node continues with the blocks above `height`, which is 0 when it abandoned the snapshot for `reason`. A sidecar has
    * `skipped` those that its client has pruned, or imported faster than they can be read.
    */
   | {

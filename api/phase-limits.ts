@@ -38,7 +38,7 @@ const usageFields = {
   memory: between(
     bytes().refine(size => typeof size === 'string' || size >= MIN_PLAIN_BYTES, 'has no unit, and no node is so small'),
     byteCount,
-    `Peak resident memory of each node, or of each client without its companion. ${ON_LINUX}`,
+    `Peak resident memory of each node, or of each client without its sidecar. ${ON_LINUX}`,
   ),
   cpu: between(percent({ max: '999%' }), percentage, `Mean CPU use of each node; 100% is one core. ${ON_LINUX}`),
   disk: between(bytes(), byteCount, `Peak size of each node's data. ${ON_LINUX}`),

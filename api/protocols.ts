@@ -4,7 +4,7 @@ import { clientPath, clientText, environment, execSettings } from './exec.ts'
 import { image } from './pod-settings.ts'
 
 /**
- * `trellis` is our own chain. The nodes of all others are clients of other projects, each with a companion (clients/companion/); with
+ * `trellis` is our own chain. The nodes of all others are clients of other projects, each with a sidecar (clients/sidecar/); with
  * `exec` the testnet itself says how they are started and queried.
  */
 export const protocols = ['trellis', 'cometbft', 'cosmos', 'bitcoin', 'exec'] as const

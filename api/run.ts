@@ -104,7 +104,7 @@ export const digestSchema = z.object({
   reorgs: z.object({ count: z.int().min(0), deepest: z.int().min(0) }),
   /** The node's clock when it answered; a clock fault is not measured without it. */
   clock: millis.optional(),
-  /** Of a client under a clock fault. They count instead of `clock`, which is that of its companion. */
+  /** Of a client under a clock fault. They count instead of `clock`, which is that of its sidecar. */
   timestamps: timestampCountsSchema.optional(),
   /** Largest delay of the event loop in the last seconds, milliseconds; absent when the node reports none. */
   lagMs: millis.optional(),
@@ -122,7 +122,7 @@ const sampleSchema = z.object({
   /** Samples of one round were requested at the same time. */
   round: z.int().min(0),
   /**
-   * When the node had this state, by the runner's clock: when its answer arrived, or before that when a companion answered for a
+   * When the node had this state, by the runner's clock: when its answer arrived, or before that when a sidecar answered for a
    * client that it had asked earlier. Without an answer, when the request timed out.
    */
   at: millis,

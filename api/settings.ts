@@ -123,7 +123,7 @@ export const nodeSettings = {
     .enum(logLevels)
     .optional()
     .describe(
-      `Least severe level that the node, or the companion of a client, logs. Default: \`${builtInSettings.logLevel}\`.`,
+      `Least severe level that the node, or the sidecar of a client, logs. Default: \`${builtInSettings.logLevel}\`.`,
     ),
   websocket: z
     .boolean()

@@ -28,7 +28,7 @@ export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
   syncing: {
     did: 'began to sync',
     recurs: false,
-    // A companion sees only the blocks that its client has fetched.
+    // A sidecar sees only the blocks that its client has fetched.
     heightIn: report =>
       (report.kind === 'sync' && report.state === 'started') || (report.kind === 'block' && isSynced(report))
         ? report.height

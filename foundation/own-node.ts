@@ -3,7 +3,7 @@ import { basename, dirname } from 'node:path'
 
 /**
  * Program and first arguments. In the image of another program, Node.js runs by the C library that was brought along
- * (clients/companion/install.ts): the process is then the library's loader.
+ * (clients/sidecar/install.ts): the process is then the library's loader.
  */
 export const ownNode = (): [string, ...string[]] =>
   basename(process.execPath).startsWith('ld-')

@@ -23,7 +23,7 @@ export const timeLapseEnvironment = (lapse: TimeLapse | undefined): NodeJS.Proce
 
 const [factor = 1, origin] = process.env.TRELLIS_TIME_LAPSE?.split(' ').map(Number) ?? []
 
-/** The time lapse in which the clocks and timers of this process run, as those of a companion may. */
+/** The time lapse in which the clocks and timers of this process run, as those of a sidecar may. */
 export const ownTimeLapse: TimeLapse | undefined = origin ? { factor, origin } : undefined
 
 /** Returns a time limit for work, such as the start of a program, by the clock of this process. A time lapse makes no work faster. */

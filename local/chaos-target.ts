@@ -1,6 +1,7 @@
 // The chaos runner's ChaosTarget for a testnet of this machine.
-import type { CompanionConfig } from '../api/companion-config.ts'
+
 import type { Experiment } from '../api/experiment-values.ts'
+import type { SidecarConfig } from '../api/sidecar-config.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { rowsNeeded, whyUnsupported } from '../chaos/injector/injector.ts'
 import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
@@ -94,7 +95,7 @@ function userspaceTarget(folder: string, record: TestnetRecord): ChaosTarget {
 }
 
 const adminTokenOf = (folder: string, node: string): string =>
-  (readJson(nodeConfigFile(folder, node)) as CompanionConfig | undefined)?.adminToken ?? ''
+  (readJson(nodeConfigFile(folder, node)) as SidecarConfig | undefined)?.adminToken ?? ''
 
 /** Nodes that `trellis restart` restarted. */
 function restartedSince(

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { testnetKind } from '../api/check/testnet.ts'
 import { parseDocuments } from '../api/parse.ts'
-import { clientPorts } from '../testnet/companion-config.ts'
 import { expand } from '../testnet/expand.ts'
+import { clientPorts } from '../testnet/sidecar-config.ts'
 import { otherArguments } from './other-arguments.ts'
 import type { TestnetRecord } from './record.ts'
 

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
-import type { CompanionConfig } from '../api/companion-config.ts'
+import type { SidecarConfig } from '../api/sidecar-config.ts'
 
 /** What is absent stays as it is. */
 export const otherBuildSchema = z.object({
@@ -16,11 +16,11 @@ export type OtherBuild = z.infer<typeof otherBuildSchema>
 
 /**
  * Returns program and arguments of the node's process. `own`: its usual program and first arguments, `config`: its configuration. A
- * client of another project stays below its companion, which reads the other command in a second file.
+ * client of another project stays below its sidecar, which reads the other command in a second file.
  * @throws the system's error for the files
  */
 export function otherBuild(own: readonly string[], config: string, { command, args }: OtherBuild): string[] {
-  const { client } = JSON.parse(readFileSync(config, 'utf8')) as Partial<CompanionConfig>
+  const { client } = JSON.parse(readFileSync(config, 'utf8')) as Partial<SidecarConfig>
   if (!client) return [...own.slice(0, -1), command ?? own.at(-1)!, '--config', config]
   const change = join(dirname(config), 'other-build.json')
   const words = [command ?? client.command[0], ...(args ?? client.command.slice(1))]

@@ -20,11 +20,11 @@ export function isAlive(ref: ProcessRef | null): ref is ProcessRef {
 export const signalProcess = (ref: ProcessRef | null, signal: NodeJS.Signals): boolean =>
   isAlive(ref) && sendSignal(ref.pid, signal)
 
-/** The same for all processes of the group that it leads, if it does: a companion and its client are one node. */
+/** The same for all processes of the group that it leads, if it does: a sidecar and its client are one node. */
 export const signalGroup = (ref: ProcessRef | null, signal: NodeJS.Signals): boolean =>
   isAlive(ref) && sendToGroup(ref.pid, signal)
 
-/** Ends what is left of the group of a process that has just ended: a client must not outlive its companion. */
+/** Ends what is left of the group of a process that has just ended: a client must not outlive its sidecar. */
 export const killGroupOf = (leader: number): boolean => sendSignal(-leader, 'SIGKILL')
 
 /** Live processes with an argument for which `isWanted` is true. Finds nodes that are in no record. */

@@ -1,4 +1,4 @@
-// The program of node processes, and of companions where the nodes are clients of other projects: the bundle for a bundled
+// The program of node processes, and of sidecars where the nodes are clients of other projects: the bundle for a bundled
 // command, the source for a command that runs from source. So nodes are always from the same build as the command.
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
@@ -13,18 +13,18 @@ import type { TestnetRecord } from './record.ts'
 /** The network process is idle unless its delay line has work. */
 const networkFlags: readonly string[] = ['--min-semi-space-size=1', '--max-semi-space-size=4']
 
-/** For a companion and the network process. With a fixed threshold, malloc returns the large buffers of the start, which saves 3 MiB. */
-export const companionEnvironment: NodeJS.ProcessEnv = { MALLOC_MMAP_THRESHOLD_: '131072' }
+/** For a sidecar and the network process. With a fixed threshold, malloc returns the large buffers of the start, which saves 3 MiB. */
+export const sidecarEnvironment: NodeJS.ProcessEnv = { MALLOC_MMAP_THRESHOLD_: '131072' }
 
 /** The source of each bundle. */
 const sources = {
   node: 'node/main.ts',
-  companion: 'clients/companion/main.ts',
+  sidecar: 'clients/sidecar/main.ts',
   execution: 'clients/execution/main.ts',
 }
 
 /**
- * Program and first arguments of a node process, or of a companion. TRELLIS_NODE_PROGRAM names another script, for nodes under
+ * Program and first arguments of a node process, or of a sidecar. TRELLIS_NODE_PROGRAM names another script, for nodes under
  * test.
  */
 export function nodeProgram(env: NodeJS.ProcessEnv, spec?: ProgramSpec, here: string = import.meta.dirname): string[] {
@@ -61,12 +61,12 @@ export function withHelper(
 }
 
 /**
- * Returns the command of one process for all companions of a testnet with namespaces. Undefined when each node needs its own: without
- * the helper, and for execution clients, whose companions are nodes of ours.
+ * Returns the command of one process for all sidecars of a testnet with namespaces. Undefined when each node needs its own: without
+ * the helper, and for execution clients, whose sidecars are nodes of ours.
  */
-export function sharedCompanions({ testnet, program, timeLapse }: TestnetRecord, socket: string): string[] | undefined {
+export function sharedSidecars({ testnet, program, timeLapse }: TestnetRecord, socket: string): string[] | undefined {
   const helper = nativeHelper()
-  if ('problem' in helper || bundleOf((testnet as Testnet).spec) !== 'companion') return undefined
+  if ('problem' in helper || bundleOf((testnet as Testnet).spec) !== 'sidecar') return undefined
   return [...(timeLapse ? [helper.program, 'above'] : []), ...program, '--shared', socket]
 }
 

@@ -1,14 +1,15 @@
 // Runs the setup of a testnet's clients before any node starts, so that its errors need no wait.
-import type { CompanionConfig } from '../api/companion-config.ts'
+
 import type { NodeConfig } from '../api/node-config.ts'
+import type { SidecarConfig } from '../api/sidecar-config.ts'
 import { readSetupArchive, writeSetupArchive } from '../clients/setup/archive.ts'
 import { SetupError } from '../clients/setup/error.ts'
 import { runSetup } from '../clients/setup/run.ts'
 import { LocalError } from './errors.ts'
 
 /** Gives every node the files of the setup, which runs only when no earlier `up` has left them. @throws LocalError */
-export async function setUp(configs: readonly (NodeConfig | CompanionConfig)[], signal?: AbortSignal): Promise<void> {
-  const maker = configs.find((config): config is CompanionConfig => 'client' in config && !!config.client.setup?.steps)
+export async function setUp(configs: readonly (NodeConfig | SidecarConfig)[], signal?: AbortSignal): Promise<void> {
+  const maker = configs.find((config): config is SidecarConfig => 'client' in config && !!config.client.setup?.steps)
   if (!maker) return
   const { client, dataDir } = maker
   try {

@@ -23,7 +23,7 @@ import type { Namespaces } from './network/namespaces.ts'
 import { type OtherBuild, otherBuild } from './other-build.ts'
 import { niceSession, withNice } from './priority.ts'
 import { identityOf, killGroupOf, signalGroup } from './process-identity.ts'
-import { companionEnvironment, nativeHelper, withHelper } from './program.ts'
+import { nativeHelper, sidecarEnvironment, withHelper } from './program.ts'
 import { type Readiness, readinessOf, readyPollMs } from './readiness.ts'
 import { MAX_RECORDED_EXITS, type NodeRecord } from './record.ts'
 import { CRASH_WINDOW_MS, decideRestart, EXIT_UNUSABLE } from './restart-policy.ts'
@@ -134,7 +134,7 @@ export class SupervisedNode {
           ...nodeEnvironment(process.env),
           ...helper.env,
           ...timeLapseEnvironment(this.#options.timeLapse),
-          ...(this.#record.address.client && { ...companionEnvironment, ...daemonMark(nodeFolder(folder, name)) }),
+          ...(this.#record.address.client && { ...sidecarEnvironment, ...daemonMark(nodeFolder(folder, name)) }),
         },
         detached: true,
         stdio: ['ignore', fd, fd],

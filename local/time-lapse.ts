@@ -40,7 +40,7 @@ export function inTimeLapse(target: ChaosTarget, timeLapse: TimeLapse): ChaosTar
   return {
     ...target,
     timeLapse,
-    // Relays are a part of the companions, which are in the time lapse themselves.
+    // Relays are a part of the sidecars, which are in the time lapse themselves.
     links: target.fidelity === 'kernel' ? { ...links, put } : links,
     lifecycle: lifecycle && withTrueEnds(lifecycle, timeLapse),
     exits: exits && (() => exits().map(exit => ({ ...exit, at: toChainTime(timeLapse, exit.at) }))),

@@ -17,9 +17,9 @@
 
 // main.c
 
-/** The process of Trellis that sends the requests: a node or a companion. */
+/** The process of Trellis that sends the requests: a node or a sidecar. */
 extern pid_t node;
-/** False for a companion, which is no part of the machine that faults act on. */
+/** False for a sidecar, which is no part of the machine that faults act on. */
 extern bool is_node_target;
 /** The node's data folder, and the helper's own folder in it. Both have no symbolic links and end with a slash. */
 extern char data_folder[PATH_MAX], own_folder[PATH_MAX];
@@ -42,7 +42,7 @@ void on_ended(pid_t pid, int status);
 
 // stand-in.c
 
-/** Serves the companion that listens at this Unix socket. */
+/** Serves the sidecar that listens at this Unix socket. */
 _Noreturn void stand_in(const char *path);
 
 // clock.c
@@ -97,7 +97,7 @@ struct tracee {
 extern struct tracee tracees[];
 extern int tracee_count;
 
-/** Whether faults act on this process: all but a companion. */
+/** Whether faults act on this process: all but a sidecar. */
 bool is_target(pid_t process);
 /** Whether it has TRELLIS_NATIVE_SPARED in its environment. */
 bool is_spared(pid_t process);

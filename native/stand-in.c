@@ -1,6 +1,6 @@
-// Takes the place of a node's companion, which runs in a process that all nodes of the testnet share (ADR 57):
-// `trellis-native stand-in SOCKET [ARGUMENT...]`. It starts the client for the companion, so that the client has the node's namespaces,
-// process group and helper. clients/companion/shared/README.md describes the protocol.
+// Takes the place of a node's sidecar, which runs in a process that all nodes of the testnet share (ADR 57):
+// `trellis-native stand-in SOCKET [ARGUMENT...]`. It starts the client for the sidecar, so that the client has the node's namespaces,
+// process group and helper. clients/sidecar/shared/README.md describes the protocol.
 #include "native.h"
 #include <poll.h>
 #include <sys/signalfd.h>
@@ -55,7 +55,7 @@ static void start_child(int id, bool has_input, char **words) {
   dprintf(control, "%s %d %d\n", error ? "failed" : "started", id, error ? error : child);
 }
 
-/** Returns false when the companion is gone. */
+/** Returns false when the sidecar is gone. */
 static bool take_request(void) {
   uint32_t length;
   if (!read_all(&length, sizeof length) || length > MAX_REQUEST) return false;
@@ -103,7 +103,7 @@ _Noreturn void stand_in(const char *path) {
   if (control < 0 || to_helper < 0) fail(path);
   struct pollfd watched[] = {{signalfd(-1, &taken, SFD_CLOEXEC), POLLIN, 0}, {control, POLLIN, 0}, {to_helper, POLLIN, 0}, {helper, POLLIN, 0}};
   if (watched[0].fd < 0) fail("signalfd");
-  // Without its companion it waits for the end of the testnet. To end first would look like a crash of the client.
+  // Without its sidecar it waits for the end of the testnet. To end first would look like a crash of the client.
   for (;;) {
     if (poll(watched, 4, -1) < 0) continue;
     if (watched[0].revents) take_signal(watched[0].fd);

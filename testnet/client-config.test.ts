@@ -4,8 +4,8 @@ import { parseDocuments } from '../api/parse.ts'
 import { readyTimeoutMs } from '../local/ready-timeout.ts'
 import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
 import { canarySource } from './canary.ts'
-import { clientPorts, companionConfigs } from './companion-config.ts'
 import { expand } from './expand.ts'
+import { clientPorts, sidecarConfigs } from './sidecar-config.ts'
 
 const cometbft = { protocol: 'cometbft' }
 const testnetOf = (chain: object, ...groups: object[]) =>
@@ -23,7 +23,7 @@ function clientsOf(chain: object, ...groups: object[]) {
     dataDirOf: () => '/data',
     commandOf: (_: unknown, words: readonly string[]) => [...words],
   }
-  return companionConfigs(expanded, places).map(({ client }) => client)
+  return sidecarConfigs(expanded, places).map(({ client }) => client)
 }
 
 test("the file's commands run as they are written, and the preset's with the group's program", () => {

@@ -1,8 +1,9 @@
-// What a companion runs and writes for one node: the launch of its preset, with the changes of the testnet's file. Pure.
-import type { ClientConfig, SetupSteps } from '../api/companion-config.ts'
+// What a sidecar runs and writes for one node: the launch of its preset, with the changes of the testnet's file. Pure.
+
 import { mergeLayers } from '../api/config-layers.ts'
 import { timeoutsOf } from '../api/exec.ts'
 import { fill, placeholdersIn } from '../api/placeholders.ts'
+import type { ClientConfig, SetupSteps } from '../api/sidecar-config.ts'
 import type { ClientNode, Fields, Launch } from '../clients/presets/client.ts'
 import { endpointPorts, portsIn } from '../clients/presets/endpoints.ts'
 import { CHAIN_FILE } from '../clients/presets/exec.ts'

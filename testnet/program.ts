@@ -3,19 +3,19 @@ import { protocolOf, type Testnet } from '../api/testnet.ts'
 
 /** Node.js flags for a node process. Its young generation has 2 x 2 MiB until node/heap-policy.ts lets it grow. */
 export const nodeFlags: readonly string[] = ['--min-semi-space-size=2', '--max-semi-space-size=16']
-/** The same for a companion, which makes few objects: the young generation would only grow with time. */
-const companionFlags: readonly string[] = ['--max-semi-space-size=1']
+/** The same for a sidecar, which makes few objects: the young generation would only grow with time. */
+const sidecarFlags: readonly string[] = ['--max-semi-space-size=1']
 
 /** The environment of a node process. Two malloc arenas instead of one for each thread save 5 MiB. */
 export const nodeEnvironment = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => ({ MALLOC_ARENA_MAX: '2', ...env })
 
 export type ProgramSpec = Pick<Testnet['spec'], 'chain' | 'load'>
 
-/** Under load a companion makes many objects, and with a small heap it spent a quarter of its time collecting them. */
+/** Under load a sidecar makes many objects, and with a small heap it spent a quarter of its time collecting them. */
 export const flagsOf = (spec: ProgramSpec | undefined): readonly string[] =>
-  spec && bundleOf(spec) === 'companion' && !spec.load ? companionFlags : nodeFlags
+  spec && bundleOf(spec) === 'sidecar' && !spec.load ? sidecarFlags : nodeFlags
 
-export function bundleOf(spec: Pick<Testnet['spec'], 'chain'>): 'node' | 'companion' | 'execution' {
-  if (protocolOf(spec) !== 'trellis') return 'companion'
+export function bundleOf(spec: Pick<Testnet['spec'], 'chain'>): 'node' | 'sidecar' | 'execution' {
+  if (protocolOf(spec) !== 'trellis') return 'sidecar'
   return spec.chain.execution ? 'execution' : 'node'
 }

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { testnetKind } from '../api/check/testnet.ts'
 import { parseDocuments } from '../api/parse.ts'
-import { companionConfigs } from './companion-config.ts'
 import { expand } from './expand.ts'
+import { sidecarConfigs } from './sidecar-config.ts'
 
 /** Of the last node, when the first group has so many. */
 function clientOfSeed(count: number) {
@@ -15,9 +15,8 @@ spec:
   const expanded = expand(parseDocuments(yaml, 'net.yaml', [testnetKind])[0]!.value)
   const ports = { p2p: 1, http: 2, admin: 3, client: { p2p: 4, api: 5, metrics: 6 } }
   const addresses = new Map(expanded.nodes.map(({ name }) => [name, { host: name, ...ports }]))
-  return companionConfigs(expanded, { addresses, dataDirOf: () => '/data', commandOf: (_, words) => [...words] }).at(
-    -1,
-  )!.client
+  return sidecarConfigs(expanded, { addresses, dataDirOf: () => '/data', commandOf: (_, words) => [...words] }).at(-1)!
+    .client
 }
 
 test('the addresses that clients have passed on stay valid when a testnet with seeds is scaled', () => {

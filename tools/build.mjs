@@ -126,7 +126,7 @@ await bundle({
     ...entryPointsOf('pause-child', 'throttle-child', 'signature-worker', 'execution', 'operator', 'runner', 'agent'),
   },
 })
-await bundleInParts('companion')
+await bundleInParts('sidecar')
 await bundleInParts('network')
 // The simulator runs the same nodes, with other modules below them.
 const simulated = standIns('sim/stand-ins', {

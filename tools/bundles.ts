@@ -10,7 +10,7 @@ export const bundleSources = {
   'throttle-child': ['runtime/host/throttle-child.ts'],
   'signature-worker': ['node/validation/signature-worker.ts'],
   execution: ['clients/execution/main.ts'],
-  companion: ['clients/companion/main.ts'],
+  sidecar: ['clients/sidecar/main.ts'],
   network: ['local/network/main.ts'],
   operator: ['operator/main.ts'],
   runner: ['operator/runner/main.ts'],

@@ -1,7 +1,7 @@
 // Collects the files of the images: `node image-files.ts SOURCE TARGET`. The Dockerfile runs it on the base image, so that the
 // libraries and the native addons match the image's platform. Writes below TARGET
 //   runtime/    Node, the libraries it has loaded, the users
-//   node/       the bundles of the node and of companions, the native packages, which cannot be bundled, and the native helper
+//   node/       the bundles of the node and of sidecars, the native packages, which cannot be bundled, and the native helper
 //   operator/   the bundles of the operator and of the runner
 //   agent/      the net agent's bundle, and the programs of the base that it runs, if BASE has them
 // The last three each get the licence notices of their image.
@@ -117,7 +117,7 @@ function writeNotices(
 for (const name of NATIVE_PACKAGES) require(name)
 const runtimeLibraries = runtime(join(target, 'runtime'))
 
-const nodePrograms = ['node', 'companion', 'execution', 'pause-child', 'throttle-child', 'signature-worker']
+const nodePrograms = ['node', 'sidecar', 'execution', 'pause-child', 'throttle-child', 'signature-worker']
 bundle(nodePrograms, join(target, 'node'))
 nativePackages(join(target, 'node'))
 // tools/images.ts puts it there if it can be compiled.

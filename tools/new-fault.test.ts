@@ -88,6 +88,6 @@ test('a new kind of fault or property of a link does not compile until every pla
 test('a new client does not compile until it has ports, a preset and a dialect', async () => {
   await replace('api/protocols.ts', 'export const clientNames = [', "export const clientNames = ['knots', ")
   await insertAfter('api/protocols.ts', 'export const protocolOfClient = {', "  knots: 'bitcoin',")
-  const expected = ['api/protocols.ts', 'clients/companion/bitcoin-api.ts', 'clients/presets/index.ts']
+  const expected = ['api/protocols.ts', 'clients/sidecar/bitcoin-api.ts', 'clients/presets/index.ts']
   expect(await filesWithErrors(expected)).toEqual(expected)
 })

@@ -21,7 +21,7 @@ export const catalogues: readonly Catalogue[] = [
   {
     title: 'Node',
     served:
-      'Every node serves these at `/metrics` with the labels `testnet`, `node` and `group`, besides prom-client’s own `process_` and `nodejs_` metrics. Companions that share a process leave those and the lag of the event loop out, except for `process_start_time_seconds`.',
+      'Every node serves these at `/metrics` with the labels `testnet`, `node` and `group`, besides prom-client’s own `process_` and `nodejs_` metrics. Sidecars that share a process leave those and the lag of the event loop out, except for `process_start_time_seconds`.',
     metrics: nodeMetrics,
     notes: nodeNotes,
   },

@@ -24,7 +24,7 @@ const hit =
   run => {
     run.windows[0]!.hits = [{ node: 'b', ...fields }]
   }
-/** The companion of b has the true time, and counts the timestamps of its client. */
+/** The sidecar of b has the true time, and counts the timestamps of its client. */
 const clientClock = (skewed: number, unskewed: number): RecordChange =>
   all(
     clock(3_000),

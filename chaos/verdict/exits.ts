@@ -9,7 +9,7 @@ import { isInSpans } from './impairments.ts'
 import type { Observations, RunRound, Window } from './observations.ts'
 import { moment } from './wording.ts'
 
-/** The samples show a block within this time: clients are asked every second, and their companions twice a second. */
+/** The samples show a block within this time: clients are asked every second, and their sidecars twice a second. */
 const SEEN_WITHIN_MS = 1_500
 /** A release that has reached its halt height ends within this time. */
 const ENDS_WITHIN_MS = 1_000
@@ -124,7 +124,7 @@ function momentOf({ windows, faults }: Observations, { node, at }: NodeExit): st
 
 /** Quotes why the node has given no status since that time: how its process ended, or else its last error. */
 export function whySilent(observations: Observations, node: string, since: number): string | undefined {
-  // A companion answers for a moment after its client has ended, and a round ends with its slowest answer.
+  // A sidecar answers for a moment after its client has ended, and a round ends with its slowest answer.
   const isSince = (exit: NodeExit): boolean => exit.node === node && exit.at >= since - SEEN_WITHIN_MS
   const exit = observations.record.exits?.some(isSince) && unplannedExits(observations).find(isSince)
   if (exit) return exitText(observations, exit)

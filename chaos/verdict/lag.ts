@@ -1,4 +1,4 @@
-// How far nodes were behind the highest head. The answers of one round differ in age, because a companion asks some clients only
+// How far nodes were behind the highest head. The answers of one round differ in age, because a sidecar asks some clients only
 // every second, and the chain grows between them.
 import type { TimeSpan } from '../connectivity.ts'
 import { highestHead } from '../convergence.ts'
@@ -35,7 +35,7 @@ export function hiddenLagIn(observations: Observations, spans: readonly TimeSpan
   }, 0)
 }
 
-/** Returns the times in which a companion only repeated an old answer of its client. The lag of that node is then unknown. */
+/** Returns the times in which a sidecar only repeated an old answer of its client. The lag of that node is then unknown. */
 export const staleAnswersIn = (observations: Observations, spans: readonly TimeSpan[]): Silence[] =>
   roundsIn(observations, spans).flatMap(([, { at, views }]) =>
     views.flatMap(({ name, seenAt }) =>

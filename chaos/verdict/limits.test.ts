@@ -99,7 +99,7 @@ test.each<[PhaseLimits, string, boolean | null, RecordChange]>([
   [ofNodes(['d'], 'lag', { atMost: 4 }), 'it lags, and answers of another node are old', false, polledC],
   [ofNodes(['c'], 'lag', { atLeast: 1 }), 'only its answers are old', null, polledC],
   [ofNodes(['c'], 'lag', { atLeast: 4 }), 'old answers cannot hide that much', false, polledC],
-  [ofNodes(['c'], 'lag', { atMost: 0 }), 'its companion repeats one answer', null, frozenC],
+  [ofNodes(['c'], 'lag', { atMost: 0 }), 'its sidecar repeats one answer', null, frozenC],
   [{ lag: { atLeast: 6 } }, 'all answers are of one moment', false, nothing],
   [{ lag: { atLeast: 6 } }, 'an old answer may hide one block', null, polledC],
   [ofNodes(['twin-0'], 'lag', { atMost: 0 }), 'it selects no node', null, nothing],

@@ -345,7 +345,7 @@ describe('nodes stay responsive', () => {
       silent(from, to)(run)
       run.events = run.events.filter(({ node, event }) => node !== 'b' || event.at <= from || event.at >= to)
     }
-  /** A companion repeats the last answer of its client, with its time. */
+  /** A sidecar repeats the last answer of its client, with its time. */
   const stale =
     (from: number, to = Infinity): RecordChange =>
     run => {

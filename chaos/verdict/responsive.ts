@@ -11,7 +11,7 @@ import { finding, moment } from './wording.ts'
 
 const { measured, unmeasured } = finding('responsive', 'Nodes responsive')
 
-/** A node that gives neither a new answer nor an event for so long hangs. A companion polls each second, and waits for 3 s. */
+/** A node that gives neither a new answer nor an event for so long hangs. A sidecar polls each second, and waits for 3 s. */
 const HANG_MS = 5_000
 /** Rounds within a hang. Each waits up to 2 s for its last answer. */
 const WITNESS_ROUNDS = 2
@@ -54,7 +54,7 @@ function hangsOf(observations: Observations, node: string, eventsOf: (node: stri
   let last: { at: number; index: number; startedAt: number } | undefined
   for (const [index, { digests, answeredAt }] of rounds.entries()) {
     const at = answeredAt.get(node)
-    // A companion repeats its last answer for a while, with its age.
+    // A sidecar repeats its last answer for a while, with its age.
     if (at === undefined || (last && at - last.at < 100 && at < rounds[index]!.at - STALE_MS / 2)) continue
     const { startedAt } = digests.get(node)!
     const from = Math.max(last?.at ?? at, faults!.to)

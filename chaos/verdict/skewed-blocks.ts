@@ -1,4 +1,4 @@
-// Dates the blocks of clients by the true clock. A companion knows when a block was made only from its timestamp, and under a clock fault
+// Dates the blocks of clients by the true clock. A sidecar knows when a block was made only from its timestamp, and under a clock fault
 // that may be from a skewed clock: its producer's, or a median of several, or that of its parent where times must not go back.
 import { UNKNOWN_SENDER, UNSEEN } from '../../api/observation.ts'
 import type { FaultWindow, RunNode } from '../../api/run.ts'
@@ -19,7 +19,7 @@ interface Report {
 
 /** A block reaches a node within this time, unless a fault delays it. */
 const ON_ITS_WAY_MS = 250
-const sendersOfCompanions = new Set([UNSEEN, UNKNOWN_SENDER, `sync:${UNKNOWN_SENDER}`])
+const sendersOfSidecars = new Set([UNSEEN, UNKNOWN_SENDER, `sync:${UNKNOWN_SENDER}`])
 const seenAt = ({ event }: Report): number => event.receivedAt ?? event.at
 
 /**
@@ -49,7 +49,7 @@ export function withTrueTimes(
     const begun = skews.filter(({ from }) => from <= latest)
     const mostAheadMs = sum(begun.filter(({ offsetMs }) => offsetMs > 0))
     const suspects = begun.filter(({ to }) => timestamp <= to + mostAheadMs)
-    if (suspects.length === 0 || height <= oldHeight || !sendersOfCompanions.has(sender)) continue
+    if (suspects.length === 0 || height <= oldHeight || !sendersOfSidecars.has(sender)) continue
 
     const below = heights.get(first.node)?.findLast(seen => seen.height < height && seen.from < latest)
     const mostBehindMs = -sum(suspects.filter(({ offsetMs }) => offsetMs < 0))

@@ -77,7 +77,7 @@ export function finding(id: Finding['id'], title: string) {
 
 export const fidelityLines: Readonly<Record<Verdict['fidelity'], string>> = {
   kernel: 'fidelity: kernel (faults on links act on real packets)',
-  userspace: 'fidelity: userspace (the nodes or their companions held and delayed bytes, below encryption)',
+  userspace: 'fidelity: userspace (the nodes or their sidecars held and delayed bytes, below encryption)',
   simulated: 'fidelity: simulated (the code of the nodes in virtual time)',
 }
 

@@ -3,8 +3,8 @@ import { testnetKind } from '../../api/check/testnet.ts'
 import { parseDocuments } from '../../api/parse.ts'
 import { REDACTED, Redactor, secretsIn } from '../../foundation/redaction.ts'
 import { testnetText } from '../../test/fixtures/api/testnet-cases.ts'
-import { clientPorts, companionConfigs } from '../../testnet/companion-config.ts'
 import { expand } from '../../testnet/expand.ts'
+import { clientPorts, sidecarConfigs } from '../../testnet/sidecar-config.ts'
 import { clientKeys } from './client-keys.ts'
 
 test('no key of a client is left in its commands, its files or its log, and its identity stays', () => {
@@ -19,7 +19,7 @@ test('no key of a client is left in its commands, its files or its log, and its 
     dataDirOf: () => '/data',
     commandOf: (_: unknown, words: readonly string[]) => [...words],
   }
-  const [config] = companionConfigs(expanded, places)
+  const [config] = sidecarConfigs(expanded, places)
   const { command: filled, files } = config!.client
   const redactor = new Redactor()
   redactor.learn([...secretsIn(config), ...clientKeys(testnet)])

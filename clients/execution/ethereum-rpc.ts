@@ -3,8 +3,8 @@ import { createHmac } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import type { CompanionConfig } from '../../api/companion-config.ts'
-import { callRpc, RpcError } from '../companion/json-rpc.ts'
+import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import { callRpc, RpcError } from '../sidecar/json-rpc.ts'
 
 export const ETHEREUM_ANSWER_WITHIN_MS = 3_000
 const limits = { withinMs: ETHEREUM_ANSWER_WITHIN_MS, maxBytes: 16 * 1_024 * 1_024 }
@@ -34,11 +34,11 @@ const OWN_FAILURES = new Set([-32000, -32002, -32603])
 export class EthereumError extends Error {}
 
 export class EthereumRpc {
-  readonly #config: Pick<CompanionConfig, 'client' | 'dataDir'>
+  readonly #config: Pick<SidecarConfig, 'client' | 'dataDir'>
   readonly #clientTime: () => number
 
   /** `clientTime`: what the client's clock shows. It refuses tokens of another time. */
-  constructor(config: Pick<CompanionConfig, 'client' | 'dataDir'>, clientTime: () => number = Date.now) {
+  constructor(config: Pick<SidecarConfig, 'client' | 'dataDir'>, clientTime: () => number = Date.now) {
     this.#config = config
     this.#clientTime = clientTime
   }

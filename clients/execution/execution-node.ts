@@ -1,23 +1,23 @@
-// A node of Trellis' own chain that is also the companion of an execution client: it runs the client, is its consensus layer, and
+// A node of Trellis' own chain that is also the sidecar of an execution client: it runs the client, is its consensus layer, and
 // without namespaces carries its connections under the node's link rows.
 
 import { cpSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { CompanionRoster } from '../../api/companion-config.ts'
 import type { ExecutionConfig } from '../../api/execution-config.ts'
+import type { SidecarRoster } from '../../api/sidecar-config.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { Node } from '../../node/node.ts'
 import { processMachine } from '../../runtime/host/process-machine.ts'
 import type { NodeReader } from '../../runtime/http/view.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import type { Log } from '../../runtime/observe/log.ts'
-import { askDateHeader, ClientClock } from '../companion/client-clock.ts'
-import { type ClientEnd, ClientProcess, type ClientProcessParts } from '../companion/client-process.ts'
-import type { ClientConnections } from '../companion/connections.ts'
-import { DirectConnections } from '../companion/direct.ts'
-import { runLoad } from '../companion/load.ts'
-import { EndpointPorts } from '../companion/ports.ts'
-import { ClientRelays } from '../companion/relays.ts'
+import { askDateHeader, ClientClock } from '../sidecar/client-clock.ts'
+import { type ClientEnd, ClientProcess, type ClientProcessParts } from '../sidecar/client-process.ts'
+import type { ClientConnections } from '../sidecar/connections.ts'
+import { DirectConnections } from '../sidecar/direct.ts'
+import { runLoad } from '../sidecar/load.ts'
+import { EndpointPorts } from '../sidecar/ports.ts'
+import { ClientRelays } from '../sidecar/relays.ts'
 import { Engine } from './engine.ts'
 import { EngineWatch } from './engine-watch.ts'
 import { EthereumRpc } from './ethereum-rpc.ts'
@@ -122,7 +122,7 @@ export class ExecutionNode {
     void runLoad({ load, sender, isReady, recent, metrics: this.#node.metrics, log }, this.#stopped.signal)
   }
 
-  updateRoster(roster: CompanionRoster): void {
+  updateRoster(roster: SidecarRoster): void {
     this.#nodes = roster.nodes
     this.#node.updateRoster(roster)
   }

@@ -1,7 +1,7 @@
 // Copies a node with its native packages into a folder, from which it runs in the image of its execution client.
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import { installBundle } from '../companion/install.ts'
+import { installBundle } from '../sidecar/install.ts'
 
 /** As `installBundle`. */
 export function installNode(folder: string): void {

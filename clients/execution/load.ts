@@ -1,8 +1,8 @@
 // The load of an execution client: each account sends transactions to itself.
 import { z } from 'zod'
 import type { Submission } from '../../runtime/http/view.ts'
-import type { ClientLoad, LoadSender } from '../companion/load.ts'
 import { ethereumAddress, quantity, signToSelf } from '../presets/ethereum.ts'
+import type { ClientLoad, LoadSender } from '../sidecar/load.ts'
 import { EthereumError, type EthereumRpc, ethereumHash, ethereumNumber } from './ethereum-rpc.ts'
 
 /** After so many transactions an account asks for its nonce again. A pool that has lost one would keep all later ones waiting. */

@@ -1,13 +1,13 @@
 // The process of a node with an execution client: `node main.ts --config FILE...`. The client runs in the same process group.
-// Exit codes: those of a companion.
+// Exit codes: those of a sidecar.
 
-import { companionRosterSchema } from '../../api/companion-config.ts'
 import { executionConfigSchema } from '../../api/execution-config.ts'
+import { sidecarRosterSchema } from '../../api/sidecar-config.ts'
 import { adaptHeapToWorkload } from '../../node/heap-policy.ts'
 import { restartWithHelper } from '../../runtime/host/native.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import { runProcess } from '../../runtime/run-process.ts'
-import { exitWithClient } from '../companion/exit.ts'
+import { exitWithClient } from '../sidecar/exit.ts'
 import { ExecutionNode } from './execution-node.ts'
 import { installNode } from './install.ts'
 
@@ -19,7 +19,7 @@ else {
   runProcess(
     {
       schema: executionConfigSchema,
-      roster: companionRosterSchema,
+      roster: sidecarRosterSchema,
       create: (config, log) =>
         new ExecutionNode({
           config,

@@ -71,7 +71,7 @@ export const makeBlock = (template: BlockTemplate, mark: Mark): Block =>
 /** For a client that builds the coinbase itself: an output script with the mark, in hex. */
 export const markScript = (mark: Mark): string => script.compile([opcodes.OP_RETURN!, markBytes(mark)]).toHex()
 
-/** Undefined for a block that no companion made. */
+/** Undefined for a block that no sidecar made. */
 export function markOf({ transactions }: Block): Mark | undefined {
   const { ins, outs } = transactions![0]!
   const mark = [ins[0]!, outs[0]!]

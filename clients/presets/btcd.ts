@@ -50,7 +50,7 @@ export const btcd: GoPreset = {
   closedMethods,
   chainId: 'simnet',
   accounts: async () => (await import('./bitcoin-blocks.ts')).fundedAccounts('simnet'),
-  // Bitcoin's nodes have no identities: the companions know which connection leads where.
+  // Bitcoin's nodes have no identities: the sidecars know which connection leads where.
   peerId: publicKey => publicKey,
   canary: async (runAt, index) => {
     // Not needed to start a testnet, and large.

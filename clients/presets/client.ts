@@ -1,4 +1,4 @@
-// What Trellis knows of a client of another project: its files, its command line and how its chain behaves. Pure; clients/companion/
+// What Trellis knows of a client of another project: its files, its command line and how its chain behaves. Pure; clients/sidecar/
 // runs the client.
 import type { ApplicationAccount, ChainParameters, Endpoints } from '../../api/access.ts'
 import type { CosmosSettings } from '../../api/cosmos.ts'
@@ -80,7 +80,7 @@ export interface Launch {
 /** `Port`: the names of its ports besides `p2p` and `api`. */
 export interface Client<Port extends string = never> {
   readonly name: ClientName | 'exec'
-  /** Whether validators make blocks by themselves. Otherwise their companions do. */
+  /** Whether validators make blocks by themselves. Otherwise their sidecars do. */
   readonly makesBlocks: boolean
   /** Whether these settings may run another application than the preset's, with transactions of its own. */
   readonly hasOtherApplication?: (settings: ClientSettings) => boolean

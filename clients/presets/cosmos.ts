@@ -18,7 +18,7 @@ export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'l
   readonly settings: CosmosSettings
 }
 
-/** A request costs the companion as much as twenty signatures. */
+/** A request costs the sidecar as much as twenty signatures. */
 export const TRANSFERS_PER_REQUEST = 64
 /** Outside `data`, so that a wipe can delete that folder, whatever databases the application keeps in it. */
 const LAST_SIGNATURE = 'config/priv_validator_state.json'
@@ -36,7 +36,7 @@ export const cosmos: GoPreset<Port> = {
   ports: usualPorts.cosmos,
   endpoints: { ...cometbft.endpoints, grpc: 'http://{host}:{port.grpc}', rest: 'http://{host}:{port.rest}' },
   accounts: async ({ prefix }) => (prefix ? (await import('./cosmos-accounts.ts')).userAccounts(prefix) : []),
-  // The companion signs a transfer for it, because only a node knows the sequence and the fee.
+  // The sidecar signs a transfer for it, because only a node knows the sequence and the fee.
   canary: textCanary,
   launch(node) {
     const input = setupInput(node.chain)

@@ -90,7 +90,7 @@ export const enodeId = (publicKey: string): string =>
 export const feeRecipient = (publicKey: string): string =>
   `0x${bytesToHex(sha256(hexToBytes(publicKey)).subarray(0, ADDRESS_BYTES))}`
 
-/** What the companion signs once it knows the next nonce of the account: see `signToSelf`. */
+/** What the sidecar signs once it knows the next nonce of the account: see `signToSelf`. */
 export const canaryText = (runAt: number, index: number): string => `canary ${index} of run ${runAt}`
 const CANARY = /^canary (\d{1,3}) of run \d{1,16}$/
 

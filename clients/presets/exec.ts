@@ -69,7 +69,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   }
 }
 
-/** A canary that is plain text, from which a command or a companion makes the transaction. */
+/** A canary that is plain text, from which a command or a sidecar makes the transaction. */
 export const textCanary = async (runAt: number, index: number): Promise<Uint8Array> =>
   utf8ToBytes(`trellis-${runAt}-${index}`)
 

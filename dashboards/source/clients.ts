@@ -107,13 +107,13 @@ export const otherClients: DashboardSource = {
         }),
         byNode(ofProcess)(
           'CPU',
-          'Share of one core that each client uses, without its companion.',
+          'Share of one core that each client uses, without its sidecar.',
           'percentunit',
           perSecond(clientSeries.counter('process_cpu_seconds_total')),
         ),
         byNode(ofProcess)(
           'Memory',
-          'Resident memory of each client, without its companion.',
+          'Resident memory of each client, without its sidecar.',
           'bytes',
           clientSeries.gauge('process_resident_memory_bytes'),
         ),

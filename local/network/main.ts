@@ -27,7 +27,7 @@ async function createNamespace(file: string): Promise<void> {
   await run('unshare', [`--net=${file}`, 'true'])
 }
 
-/** Companions list their sockets, for which the kernel would otherwise walk through the large tables of the whole machine. */
+/** Sidecars list their sockets, for which the kernel would otherwise walk through the large tables of the whole machine. */
 function separateSocketTables(): void {
   try {
     writeFileSync('/proc/sys/net/ipv4/tcp_child_ehash_entries', '1024')
@@ -37,13 +37,13 @@ function separateSocketTables(): void {
   }
 }
 
-/** Resolves when the shared process of the companions listens. The testnet ends with it, because no node could be observed. */
-async function startCompanions([program = '', ...args]: readonly string[]): Promise<void> {
+/** Resolves when the shared process of the sidecars listens. The testnet ends with it, because no node could be observed. */
+async function startSidecars([program = '', ...args]: readonly string[]): Promise<void> {
   const env = { ...process.env, ...timeLapseEnvironment(testnet.timeLapse) }
-  // Linux shares CPU time between sessions, and the delay line must not wait for the companions.
+  // Linux shares CPU time between sessions, and the delay line must not wait for the sidecars.
   const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'pipe', 'inherit'] })
   child.once('exit', (code, signal) => {
-    console.error(`the process of the companions ${endText(code, signal, '')}`)
+    console.error(`the process of the sidecars ${endText(code, signal, '')}`)
     process.exit(1)
   })
   await once(child.stdout, 'data')
@@ -53,7 +53,7 @@ const calls: NetworkCalls = {
   async build(request) {
     testnet = request
     const names = testnet.nodes.map(({ name }) => name)
-    const companions = testnet.companions && startCompanions(testnet.companions)
+    const sidecars = testnet.sidecars && startSidecars(testnet.sidecars)
     separateSocketTables()
     await Promise.all([HUB_NAMESPACE, ...names.map(namespaceOf)].map(createNamespace))
     await runIp(undefined, gatewayCommands(names))
@@ -64,7 +64,7 @@ const calls: NetworkCalls = {
     const script = testnet.timeLapse && fasterTcpScript(testnet.timeLapse.factor)
     if (script) await Promise.all(names.map(name => run('nsenter', [`--net=${namespaceOf(name)}`, 'sh', '-c', script])))
     if (testnet.regionLinks) await links()
-    await companions
+    await sidecars
   },
   forward: async (to, socket) => forward(socket, to),
   begin: async request => (await links()).begin(request),

@@ -4,15 +4,15 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { createServer } from 'node:net'
-import { NODE_PID_VARIABLE } from '../../api/companion-config.ts'
+import { NODE_PID_VARIABLE } from '../../api/sidecar-config.ts'
 import { toolPath } from '../../chaos/agent/kernel.ts'
 import { processTree } from '../../foundation/process-usage.ts'
 import { nodeEnvironment } from '../../testnet/program.ts'
 import { LocalError } from '../errors.ts'
-import { companionEnvironment, networkProgram, sharedCompanions } from '../program.ts'
+import { networkProgram, sharedSidecars, sidecarEnvironment } from '../program.ts'
 import type { NodeRecord, TestnetRecord } from '../record.ts'
 import { trueLink } from '../time-lapse.ts'
-import { COMPANIONS_SOCKET, gateRules, namespaceOf, sharedHostOf } from './plan.ts'
+import { gateRules, namespaceOf, SIDECARS_SOCKET, sharedHostOf } from './plan.ts'
 import type { NetworkAnswer, NetworkCalls } from './protocol.ts'
 import { asUser, inNewNamespaces, needsUserNamespace, OPT_OUT, withParent } from './support.ts'
 
@@ -38,13 +38,13 @@ export class Namespaces {
   readonly #child: ChildProcess
   readonly #waiting = new Map<number, (answer: Omit<NetworkAnswer, 'id'>) => void>()
   #calls = 0
-  #sharesCompanions = false
+  #sharesSidecars = false
   /** Resolves with the reason when the network process has ended, and all nodes with it. */
   readonly ended: Promise<string>
 
   constructor(folder: string, warn: (message: string) => void) {
     const [program = '', ...args] = [...inNewNamespaces(), 'sh', '-c', INIT, 'trellis-network', ...networkProgram()]
-    const env = { ...nodeEnvironment(process.env), ...companionEnvironment, PATH: toolPath() }
+    const env = { ...nodeEnvironment(process.env), ...sidecarEnvironment, PATH: toolPath() }
     // In a new session, so that Ctrl-C reaches only the supervisor.
     const child = spawn(program, args, { cwd: folder, env, detached: true, stdio: ['ignore', 'ignore', 'pipe', 'ipc'] })
     this.#child = child
@@ -66,11 +66,11 @@ export class Namespaces {
   /** Builds the network, and forwards each port of each node from its address on this machine. Throws LocalError. */
   async build(record: TestnetRecord): Promise<void> {
     const { name, nodes, regionLinks: written, timeLapse } = record
-    const companions = sharedCompanions(record, COMPANIONS_SOCKET)
-    this.#sharesCompanions = companions !== undefined
+    const sidecars = sharedSidecars(record, SIDECARS_SOCKET)
+    this.#sharesSidecars = sidecars !== undefined
     const regionLinks = written?.map(each => ({ ...each, link: trueLink(each.link, timeLapse?.factor ?? 1) }))
     try {
-      await this.call('build', { nodes, regionLinks, timeLapse, companions })
+      await this.call('build', { nodes, regionLinks, timeLapse, sidecars })
       await Promise.all(nodes.map(node => this.#forwardPorts(node)))
     } catch (error) {
       const { message, code } = error as NodeJS.ErrnoException
@@ -83,7 +83,7 @@ export class Namespaces {
   }
 
   async #forwardPorts({ address: { host, client = {}, ...own }, inside }: NodeRecord): Promise<void> {
-    const sharedPorts = this.#sharesCompanions ? [own.http, own.admin] : []
+    const sharedPorts = this.#sharesSidecars ? [own.http, own.admin] : []
     const pass = async (socket: SendHandle & { close(): unknown }, port: number): Promise<void> => {
       try {
         await once(socket as NodeJS.EventEmitter, 'listening')
@@ -120,11 +120,11 @@ export class Namespaces {
     return existsSync('/proc/thread-self/children') && !existsSync(`/proc/${init}/exe`)
   }
 
-  /** Returns the arguments with which the helper stands in for the node's companion; undefined where the node runs its own. */
+  /** Returns the arguments with which the helper stands in for the node's sidecar; undefined where the node runs its own. */
   standIn({ inside }: NodeRecord): string[] | undefined {
     // From the node's folder, because the path of a socket must be short.
-    return this.#sharesCompanions
-      ? ['stand-in', `../../operator/${COMPANIONS_SOCKET}`, sharedHostOf(inside!.host)]
+    return this.#sharesSidecars
+      ? ['stand-in', `../../operator/${SIDECARS_SOCKET}`, sharedHostOf(inside!.host)]
       : undefined
   }
 

@@ -4,8 +4,8 @@
 export const hostAt = (index: number): string => `10.99.0.${index + 1}`
 /** The network process, from which forwarded connections come. */
 const GATEWAY = '10.99.0.254'
-/** Where the shared process of the companions listens for the stand-ins of the nodes. */
-export const COMPANIONS_SOCKET = 'companions.sock'
+/** Where the shared process of the sidecars listens for the stand-ins of the nodes. */
+export const SIDECARS_SOCKET = 'sidecars.sock'
 /** Returns the address at which the shared process serves the ports of the node with this host. It is in the gateway's namespace. */
 export const sharedHostOf = (host: string): string => host.replace(/^10\./, '127.')
 /** The two ends of the tunnel between the hub and the delay line. */
@@ -75,8 +75,8 @@ export const lineCommands = {
 } as const
 
 /**
- * Rules for `nft` that keep the packets of peers from a starting client, until its companion sends a datagram to the node's `p2p`
- * port (clients/companion/direct.ts). Peers can connect meanwhile, and TCP sends their first bytes again. Traffic of that port
+ * Rules for `nft` that keep the packets of peers from a starting client, until its sidecar sends a datagram to the node's `p2p`
+ * port (clients/sidecar/direct.ts). Peers can connect meanwhile, and TCP sends their first bytes again. Traffic of that port
  * passes, because it belongs to a node of Trellis.
  */
 export const gateRules = (p2p: number): string => `add table ip trellis_gate

@@ -21,10 +21,10 @@ export interface LinkCalls {
 export const linkCalls = ['begin', 'put', 'end'] as const satisfies readonly (keyof LinkCalls)[]
 
 export interface NetworkCalls extends LinkCalls {
-  /** `companions`: the command of their shared process, where they have one. */
+  /** `sidecars`: the command of their shared process, where they have one. */
   build(
     request: Pick<TestnetRecord, 'nodes' | 'regionLinks' | 'timeLapse'> & {
-      readonly companions?: readonly string[] | undefined
+      readonly sidecars?: readonly string[] | undefined
     },
   ): Promise<void>
   /** Forwards what arrives at the socket that comes with the request. */

@@ -1,5 +1,5 @@
 // Services, disruption budget and network policy.
-import { FROM_RELAYS_PORT } from '../../testnet/companion-config.ts'
+import { FROM_RELAYS_PORT } from '../../testnet/sidecar-config.ts'
 import { RUNNER_APP } from '../chaos/names.ts'
 import type { NetworkPolicy, PodDisruptionBudget, Service } from '../runtime/resource.ts'
 import { clientPortsOf } from './client-ports.ts'

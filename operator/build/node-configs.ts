@@ -1,8 +1,9 @@
 // The configuration of every node of a testnet as it runs in pods.
-import type { CompanionConfig } from '../../api/companion-config.ts'
+
 import type { NodeConfig } from '../../api/node-config.ts'
-import { clientPorts } from '../../testnet/companion-config.ts'
+import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { processConfigs } from '../../testnet/process-configs.ts'
+import { clientPorts } from '../../testnet/sidecar-config.ts'
 import type { BuildInput } from './input.ts'
 import { nodeHost, ports } from './names.ts'
 
@@ -10,10 +11,10 @@ import { nodeHost, ports } from './names.ts'
 export const DATA_DIR = '/var/lib/trellis'
 /** A pod's address is not known before it runs, so the node listens on all. */
 const LISTEN_HOST = '0.0.0.0'
-/** Clients of other projects are reached through their companions only, and by `kubectl port-forward`. */
+/** Clients of other projects are reached through their sidecars only, and by `kubectl port-forward`. */
 const CLIENT_HOST = '127.0.0.1'
 
-export function podConfigs({ expanded, namespace, adminToken }: BuildInput): (NodeConfig | CompanionConfig)[] {
+export function podConfigs({ expanded, namespace, adminToken }: BuildInput): (NodeConfig | SidecarConfig)[] {
   const portsOf = clientPorts(expanded)
   const addresses = new Map(
     expanded.nodes.map(({ name }) => [

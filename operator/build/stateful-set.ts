@@ -4,7 +4,6 @@ import { runsClients } from '../../api/testnet.ts'
 import { digest } from '../runtime/drift.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
 import { clientPortsOf, METRICS_PATH_ANNOTATION, type PodClientPorts } from './client-ports.ts'
-import { companion, type PodCompanion } from './companion.ts'
 import { ADMIN_FILE, GROUP_FILE, TESTNET_FILE } from './configuration.ts'
 import type { BuildInput, Group } from './input.ts'
 import {
@@ -22,6 +21,7 @@ import { DATA_DIR } from './node-configs.ts'
 import { nodePodOptions, placement } from './pod-options.ts'
 import { groupRevision, REVISION_ANNOTATION, TEMPLATE_ANNOTATION } from './revision.ts'
 import { withoutRights } from './security.ts'
+import { type PodSidecar, sidecar } from './sidecar.ts'
 import { type Workload, workloadOf } from './workload.ts'
 
 const CONFIG_DIR = '/etc/trellis'
@@ -105,7 +105,7 @@ function podSpec({ spec, expanded, settings }: BuildInput, group: Group, workloa
   const { serviceAccountName } = pod
   const name = groupObject(expanded.name, group.name)
   const agent = netAgent(spec, settings, ADMIN_VOLUME)
-  const client = runsClients(spec) ? companion(spec, settings) : undefined
+  const client = runsClients(spec) ? sidecar(spec, settings) : undefined
   const initContainers = [...(agent ? [agent.container] : []), ...(client ? [client.installer] : [])]
   return {
     // A process that is the first of its namespace cannot be stopped or killed from inside.
@@ -153,7 +153,7 @@ function container(
   { image, resources }: Workload,
   imagePullPolicy: string,
   ofClient: PodClientPorts,
-  client?: PodCompanion['container'],
+  client?: PodSidecar['container'],
 ): PodSpec['containers'][number] {
   // Kubernetes updates a mounted directory while the pod runs, but not a single mounted file. Nodes read the roster again.
   const shared = `${CONFIG_DIR}/testnet`

@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { stringify } from 'yaml'
-import { companionConfigSchema } from '../../api/companion-config.ts'
 import { mergeLayers, splitLayers } from '../../api/config-layers.ts'
 import { type ExecutionConfig, executionConfigSchema } from '../../api/execution-config.ts'
 import { parseResources } from '../../api/kinds.ts'
 import { type NodeConfig, nodeConfigSchema } from '../../api/node-config.ts'
+import { sidecarConfigSchema } from '../../api/sidecar-config.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { ethereumAddress } from '../../clients/presets/ethereum.ts'
 import { expand } from '../../testnet/expand.ts'
@@ -131,7 +131,7 @@ describe('the objects of a testnet', () => {
     expect(containers.map(({ name }) => name)).toEqual(['node'])
   })
 
-  test('run clients in their own images, with a companion that an init container brings', async () => {
+  test('run clients in their own images, with a sidecar that an init container brings', async () => {
     const yaml = example('clients/cometbft')
     const [set] = statefulSets(yaml)
     const { containers, initContainers, volumes } = set!.spec!.template.spec!
@@ -237,12 +237,12 @@ describe('layers of a configuration', () => {
     },
   )
 
-  test.each(['cometbft', 'cometbft-twins'])('merge to what each companion of %s is to read', name => {
+  test.each(['cometbft', 'cometbft-twins'])('merge to what each sidecar of %s is to read', name => {
     const configs = podConfigs(inputOf(example(`clients/${name}`)))
     const layers = splitLayers(configs)
     for (const config of configs) {
       const { testnet, group, node, keys } = layers.get(config.name)!
-      expect(companionConfigSchema.parse(mergeLayers(testnet, group, node, keys))).toEqual(config)
+      expect(sidecarConfigSchema.parse(mergeLayers(testnet, group, node, keys))).toEqual(config)
     }
   })
 

@@ -1,4 +1,4 @@
-// The machine of a real process: Trellis' own node, or a client beside its companion.
+// The machine of a real process: Trellis' own node, or a client beside its sidecar.
 import type { MachineFault } from '../../api/machine-faults.ts'
 import { ownTimeLapse, toTrueTime } from '../../foundation/time-lapse.ts'
 import type { NodeProcess } from '../node-process.ts'

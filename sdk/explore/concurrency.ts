@@ -8,7 +8,7 @@ const BUSY_SHARE = 0.75
 const MAX_JOBS_PER_CORE = 3
 /** Runs without an overload after which one more at a time is tried again: another program may have caused the last. */
 const CALM_RUNS = 12
-/** What a further node may need with its companion. */
+/** What a further node may need with its sidecar. */
 const NODE_BYTES = 512 * 2 ** 20
 
 export interface MachineReading {

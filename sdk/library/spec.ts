@@ -500,7 +500,7 @@ export interface TestnetDocument {
        */
       weight?: number
       /**
-       * Least severe level that the node, or the companion of a client, logs. Default: `info`.
+       * Least severe level that the node, or the sidecar of a client, logs. Default: `info`.
        */
       logLevel?: 'error' | 'warn' | 'info' | 'debug'
       /**
@@ -870,7 +870,7 @@ export interface TestnetDocument {
        */
       weight?: number
       /**
-       * Least severe level that the node, or the companion of a client, logs. Default: `info`.
+       * Least severe level that the node, or the sidecar of a client, logs. Default: `info`.
        */
       logLevel?: 'error' | 'warn' | 'info' | 'debug'
       /**
@@ -1204,7 +1204,7 @@ export interface TestnetDocument {
          */
         weight?: number
         /**
-         * Least severe level that the node, or the companion of a client, logs. Default: `info`.
+         * Least severe level that the node, or the sidecar of a client, logs. Default: `info`.
          */
         logLevel?: 'error' | 'warn' | 'info' | 'debug'
         /**
@@ -2029,7 +2029,7 @@ export interface ExperimentDocument {
           }
         }
         /**
-         * Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+         * Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
          */
         memory?: {
           /**
@@ -2160,7 +2160,7 @@ export interface ExperimentDocument {
             atMost?: string
           }
           /**
-           * Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+           * Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
            */
           memory?: {
             /**
@@ -2346,7 +2346,7 @@ export interface ExperimentDocument {
         }
       }
       /**
-       * Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+       * Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
        */
       memory?: {
         /**
@@ -2477,7 +2477,7 @@ export interface ExperimentDocument {
           atMost?: string
         }
         /**
-         * Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+         * Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
          */
         memory?: {
           /**
@@ -2737,7 +2737,7 @@ export interface ExperimentDocument {
         }
       }
       /**
-       * Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+       * Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
        */
       memory?: {
         /**
@@ -2868,7 +2868,7 @@ export interface ExperimentDocument {
           atMost?: string
         }
         /**
-         * Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+         * Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
          */
         memory?: {
           /**
@@ -2909,7 +2909,7 @@ export interface ExperimentDocument {
       }[]
     }
     /**
-     * What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their companions, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`.
+     * What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`.
      */
     injector?: 'auto' | 'kernel' | 'userspace'
     /**

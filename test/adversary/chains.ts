@@ -47,7 +47,7 @@ export function onChain(story: Story, kind: ChainKind, chance: Chance): Story {
       ...testnet,
       facts,
       epochBlocks,
-      hasCompanions: finality !== 'checkpoints' && chance.is(0.5),
+      hasSidecars: finality !== 'checkpoints' && chance.is(0.5),
       ...(blocks === 'unknown' && { schedule: chance.pick(['lottery', 'slots', 'turns'] as const) }),
     },
     experiment: {

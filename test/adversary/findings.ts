@@ -211,7 +211,7 @@ function* finality(
   else if (grownBy >= NEARLY_ENOUGH * enough) yield { says: 'broken', certainty: 'maybe', why }
   // Nodes that answer late report blocks finalized in the meantime.
   const isBusy = findings.some(({ says }) => says === 'overload')
-  // A companion answers with what its client said a moment ago.
+  // A sidecar answers with what its client said a moment ago.
   const isUnseen = disturbedAt > last.at - CLOSE_MS
   if (!stays && !isLate)
     yield { says: 'obstacle', certainty: isBusy || isUnseen ? 'maybe' : 'true', why: 'too early for finality' }

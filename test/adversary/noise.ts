@@ -27,7 +27,7 @@ export function noise(simulation: Simulation): void {
           network.importMs = IMPORT_MS
         })
       })
-  if (simulation.story.testnet.hasCompanions) watcher.repeatMs = 1_000
+  if (simulation.story.testnet.hasSidecars) watcher.repeatMs = 1_000
   watcher.stateOf = chance.pick(['head', 'head', 'parent', undefined])
 }
 

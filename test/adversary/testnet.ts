@@ -17,8 +17,8 @@ export interface SimulatedTestnet {
   /** How blocks really come, and the real distance of checkpoints, where the facts do not say it. */
   readonly schedule?: ScheduleKind
   readonly epochBlocks?: number
-  /** Whether companions answer for the clients, which they poll only now and then. */
-  readonly hasCompanions?: boolean
+  /** Whether sidecars answer for the clients, which they poll only now and then. */
+  readonly hasSidecars?: boolean
 }
 
 const blockIntervals = [400, 500, 800, 1_000]

@@ -52,7 +52,7 @@ export class Watcher {
   /** True when events were lost although the process did not end. */
   isIncomplete = false
   answers: AnswerTiming = { ms: [1, PROMPT_MS], missed: 0, lagMs: [0, 30] }
-  /** Longest time for which a node repeats an answer, as the companion of a client that is asked only now and then. */
+  /** Longest time for which a node repeats an answer, as the sidecar of a client that is asked only now and then. */
   repeatMs = 0
   /** The block whose state nodes report, if any. */
   stateOf: 'head' | 'parent' | undefined

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { until } from '../support/network.ts'
-import { type ChainEnvironment, companionUrl, exampled, getJson, jsonOf, operate, runExperiment } from './cosmos.ts'
+import { type ChainEnvironment, exampled, getJson, jsonOf, operate, runExperiment, sidecarUrl } from './cosmos.ts'
 
 const WITHIN_MS = 120_000
 const example = (name: string): string => join(import.meta.dirname, '../../examples', `${name}.yaml`)
@@ -21,7 +21,7 @@ describe.skipIf(!(await exampled()))('the example', () => {
     const { code, stderr } = await cli.run('up', example(name), '--detach')
     expect(code, stderr).toBe(0)
   }
-  const statusOf = (testnet: string, node: string) => getJson(`${companionUrl(cli, testnet, node)}/status`)
+  const statusOf = (testnet: string, node: string) => getJson(`${sidecarUrl(cli, testnet, node)}/status`)
   const weightsOn = async (testnet: string, node: string): Promise<number[]> =>
     (await statusOf(testnet, node)).validators!.members.map(({ weight }) => weight).sort((a, b) => a - b)
 

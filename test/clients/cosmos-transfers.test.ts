@@ -7,13 +7,13 @@ import { commandLine } from '../local/command-line.ts'
 import { until } from '../support/network.ts'
 import {
   type ChainEnvironment,
-  companionUrl,
   exampled,
   experimentFile,
   getJson,
   jsonOf,
   loadCounts,
   runExperiment,
+  sidecarUrl,
   testnetYaml,
 } from './cosmos.ts'
 
@@ -28,7 +28,7 @@ const ofLoadNode = { select: { names: ['load-0'] } }
 
 describe.skipIf(!program)('on a chain whose pools take transfers that then fail', () => {
   const cli = commandLine()
-  const url = () => companionUrl(cli, 'frozen', 'load-0')
+  const url = () => sidecarUrl(cli, 'frozen', 'load-0')
   beforeAll(async () => {
     const cosmos = { genesis: { app_state: { bank: { params: { default_send_enabled: false } } } } }
     await cli.up(testnetYaml('frozen', { chain: { blockInterval: '500ms', cosmos }, groups, load }))
@@ -52,7 +52,7 @@ describe.skipIf(!program)('on a chain whose pools take transfers that then fail'
 
 describe.skipIf(!program)('a load that pays fees in another denomination', () => {
   const cli = commandLine()
-  const url = () => companionUrl(cli, 'loaded', 'load-0')
+  const url = () => sidecarUrl(cli, 'loaded', 'load-0')
   beforeAll(() => {
     const chain = { blockInterval: '500ms', cosmos: { gasPrice: '0.025ufee' } }
     // The pool is full soon after a cut, so the node refuses transfers of every account.

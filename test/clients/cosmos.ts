@@ -67,8 +67,8 @@ export async function operate(
   return (await promisify(execFile)((await exampled())!, [...args, ...more])).stdout.trim()
 }
 
-/** Returns the base URL of a node's companion. */
-export function companionUrl(cli: CommandLine, testnet: string, node: string): string {
+/** Returns the base URL of a node's sidecar. */
+export function sidecarUrl(cli: CommandLine, testnet: string, node: string): string {
   const { nodes } = readRecord(join(cli.home, testnet))!
   const { host, http } = nodes.find(({ name }) => name === node)!.address
   return `http://${host}:${http}`
@@ -81,7 +81,7 @@ export async function getJson<Value = NodeStatus>(url: string): Promise<Value> {
   return (await answer.json()) as Value
 }
 
-/** Returns what has become of a node's load since its companion started. */
+/** Returns what has become of a node's load since its sidecar started. */
 export async function loadCounts(url: string): Promise<Record<'succeeded' | 'failed', number>> {
   const text = await fetch(`${url}/metrics`).then(answer => answer.text(), String)
   const count = (result: string): number =>

@@ -77,7 +77,7 @@ function describeClient({ client, heal, unmeasured }: ClientCase, isInstalled: b
     }
 
     test('no process is left after `down`', async () => {
-      // The supervisor, five companions and five clients.
+      // The supervisor, five sidecars and five clients.
       expect(processesOf(cli.home).length).toBeGreaterThanOrEqual(10)
       expect(await cli.run('down', client)).toMatchObject({ code: 0 })
       expect(processesOf(cli.home)).toEqual([])

@@ -8,13 +8,13 @@ import { gunzipSync } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
 import type { StandardApi } from '../../api/exec.ts'
 import type { Genesis } from '../../api/node-config.ts'
-import { beaconApi } from '../../clients/companion/beacon-api.ts'
-import type { StandardApiParts } from '../../clients/companion/standard-api.ts'
-import { substrateApi } from '../../clients/companion/substrate-api.ts'
+import { beaconApi } from '../../clients/sidecar/beacon-api.ts'
+import type { StandardApiParts } from '../../clients/sidecar/standard-api.ts'
+import { substrateApi } from '../../clients/sidecar/substrate-api.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 
 const genesisHash = 'a'.repeat(64)
-/** What the companion reads of it. */
+/** What the sidecar reads of it. */
 const genesis = {
   blockIntervalMs: 3_000,
   checkpointInterval: 8,
@@ -85,7 +85,7 @@ test('no node is blamed when the weights do not add up to the validators', async
   expect(blocks[94]!.equivocations!.map(({ producer }) => producer)).toEqual(['validator 3', 'validator 20'])
 })
 
-test('a restarted companion does not count the blocks again, also after a crash cut its file off', async () => {
+test('a restarted sidecar does not count the blocks again, also after a crash cut its file off', async () => {
   const parts = await replay('beacon')
   const [before, after] = [beaconApi(parts), beaconApi(parts)]
   const head = await before.head()

@@ -78,7 +78,7 @@ export function settingsOf(client: ClientName | 'exec'): string {
 }
 const examples = join(import.meta.dirname, '../../examples/clients')
 
-/** Unless `chaos` is given, the companions inject the faults also where the tests run as root. */
+/** Unless `chaos` is given, the sidecars inject the faults also where the tests run as root. */
 export const clientYaml = (
   client: ClientName | 'exec',
   name: string,
@@ -94,5 +94,5 @@ spec:
 ${groups}
 `
 
-/** Live processes with an argument that names the folder: supervisor, companions and clients. */
+/** Live processes with an argument that names the folder: supervisor, sidecars and clients. */
 export const processesOf = (folder: string): unknown[] => findByArgument(argument => argument.includes(folder))

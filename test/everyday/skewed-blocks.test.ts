@@ -18,7 +18,7 @@ const skewOf =
   (madeAt, maker) =>
     madeAt > from && madeAt < to && (node ?? maker) === maker ? madeAt + offsetMs : madeAt
 
-/** A companion asks this client every second. */
+/** A sidecar asks this client every second. */
 const BETWEEN_LOOKS_MS = 1_500
 
 test.each<[string, number, Stamp, number]>([

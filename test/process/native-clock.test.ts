@@ -17,8 +17,8 @@ test('changes the wall clocks of running and new programs, and nothing else, unt
   onTestFinished(remove)
   const reader = join(root, 'reader')
   await run('cc', ['-pthread', '-o', reader, join(fixtures, 'clock-reader.c')])
-  const companion = [process.execPath, join(fixtures, 'clock-readings.ts'), root, reader]
-  const { stdout } = await run(built.program, ['above', ...companion], { timeout: 100_000 })
+  const sidecar = [process.execPath, join(fixtures, 'clock-readings.ts'), root, reader]
+  const { stdout } = await run(built.program, ['above', ...sidecar], { timeout: 100_000 })
   expect(JSON.parse(stdout)).toEqual({
     monotonicHours: 0,
     newProgram: -1,

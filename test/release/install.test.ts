@@ -140,7 +140,7 @@ test('the package runs a testnet and writes below HOME only', { timeout: 5 * MAX
 
   const file = join(home, 'testnet.yaml')
   writeFileSync(file, testnetYaml('installed', { miner: 3 }, '{ blockInterval: 1s }'))
-  // Our own nodes, and another program behind companions.
+  // Our own nodes, and another program behind sidecars.
   for (const [name, path] of Object.entries({
     installed: file,
     exec: join(packageFolder, 'examples/clients/exec.yaml'),

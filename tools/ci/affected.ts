@@ -37,7 +37,7 @@ const onRequest: readonly (readonly [part: RegExp, words: RegExp])[] = [
   [/^(web\/|cli\/open\/|node\/browsers\/dial)/, /(\[|run\()'open'|--open|servePage/],
   [/^(tui\/|sdk\/watch\/)/, /(\[|run\()'open'|--open|servePage|['` ]watch['`; ]/],
   [/^sim\//, /--simulated|'replay'|Simulator/],
-  [/^clients\/companion\//, /\b(protocol|execution): [a-z$'"]|chainFieldOf|exampled|examples\/clients|'clients\//],
+  [/^clients\/sidecar\//, /\b(protocol|execution): [a-z$'"]|chainFieldOf|exampled|examples\/clients|'clients\//],
   [/^(operator\/|sdk\/cluster\/|cli\/(install\/|.*cluster\.ts)|charts\/)/, /kube|--context|'(un)?install'/i],
 ]
 

@@ -45,7 +45,7 @@ describe('a change', () => {
     ['web light worker.ts', 'test/web/page test/web/light-node test/cluster/cases/quickstart', 'test/process/kill'],
     ['web page.css', 'test/web/page test/release/install', 'test/clients/faults test/cluster/cases/rollout'],
     [
-      'clients companion cometbft-api.ts',
+      'clients sidecar cometbft-api.ts',
       'test/clients/faults test/cluster/cases/clients',
       'test/web/page test/process/kill',
     ],

@@ -26,7 +26,7 @@ import {
 
 const fidelities: Readonly<Record<Verdict['fidelity'], string>> = {
   kernel: 'kernel: faults on links act on real packets',
-  userspace: 'userspace: the nodes or their companions held and delayed bytes, below encryption',
+  userspace: 'userspace: the nodes or their sidecars held and delayed bytes, below encryption',
   simulated: 'simulated: the code of the nodes in virtual time',
 }
 

@@ -1,14 +1,14 @@
 initContainers:
-  - name: install-companion
+  - name: install-sidecar
     image: trellis/node:0.1.0
     imagePullPolicy: IfNotPresent
     command:
       - /usr/local/bin/node
-      - /app/companion.js
+      - /app/sidecar.js
       - --install
       - /opt/trellis
     volumeMounts:
-      - name: companion
+      - name: sidecar
         mountPath: /opt/trellis
     resources:
       requests:
@@ -33,7 +33,7 @@ containers:
       - /opt/trellis/lib
       - /opt/trellis/node
       - --max-semi-space-size=1
-      - /opt/trellis/companion.js
+      - /opt/trellis/sidecar.js
     args:
       - --config
       - /etc/trellis/testnet/testnet.json
@@ -94,7 +94,7 @@ containers:
         subPathExpr: admin.json
       - name: data
         mountPath: /var/lib/trellis
-      - name: companion
+      - name: sidecar
         mountPath: /opt/trellis
         readOnly: true
       - name: tmp
@@ -147,7 +147,7 @@ volumes:
       secretName: cometbft--testnet
   - name: data
     emptyDir: {}
-  - name: companion
+  - name: sidecar
     emptyDir: {}
   - name: tmp
     emptyDir: {}

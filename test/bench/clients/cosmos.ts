@@ -9,7 +9,7 @@ import { exampled, loadCounts, testnetYaml } from '../../clients/cosmos.ts'
 import { until } from '../../support/network.ts'
 import { cpuSeconds } from '../process-usage.ts'
 import { against, type Bench, median } from '../row.ts'
-import { BENCH_TESTNET, companionPid, fourValidators, withTestnet } from './running.ts'
+import { BENCH_TESTNET, fourValidators, sidecarPid, withTestnet } from './running.ts'
 
 const WITHIN_MS = 120_000
 const POLL_MS = 100
@@ -67,7 +67,7 @@ async function untilThirdBlock(addresses: readonly string[]): Promise<void> {
   }
 }
 
-/** One node sends all. The process of its companion also follows the chain, for both nodes where they share it. */
+/** One node sends all. The process of its sidecar also follows the chain, for both nodes where they share it. */
 const loadRows: Bench = ({ long }) => {
   const groups = [
     { name: 'validator', role: 'validator' },
@@ -78,7 +78,7 @@ const loadRows: Bench = ({ long }) => {
     const read = async () => ({
       at: performance.now() / 1_000,
       succeeded: (await loadCounts(`http://${sender!.address.host}:${sender!.address.http}`)).succeeded,
-      sender: await cpuSeconds(companionPid(record, sender!)),
+      sender: await cpuSeconds(sidecarPid(record, sender!)),
     })
     await delay(WARM_UP_MS)
     const before = await read()

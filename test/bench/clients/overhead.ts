@@ -11,7 +11,7 @@ import { against, type Bench } from '../row.ts'
 import { checkoutOf } from '../versus/builds.ts'
 import { BENCH_TESTNET, cometbftNodes } from './running.ts'
 
-/** Each client had a companion process, and relays. */
+/** Each client had a sidecar process, and relays. */
 const OLD_COMMIT = '0e89cae0'
 const [VALIDATORS, FULL_NODES] = [4, 16]
 const WARM_UP_MS = 45_000

@@ -1,4 +1,4 @@
-// The delay that the relays of two companions add.
+// The delay that the relays of two sidecars add.
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { clientYaml } from '../../clients/testnet.ts'
@@ -24,7 +24,7 @@ export const relayRows: Bench = () => {
     await until('the client listens', 60_000, () => oneWayMs(host, client!.p2p!, 1).then(Boolean, () => false))
     const direct = await oneWayMs(host, client!.p2p!)
     const value = await oneWayMs(second!.host, second!.client!['to echo-0']!)
-    const name = 'relay: one hop through both companions, p50'
+    const name = 'relay: one hop through both sidecars, p50'
     return [against(direct, { name, value, unit: 'ms', aim: '<= 0.3 ms' })]
   })
 }

@@ -29,11 +29,11 @@ export async function withTestnet<T>(yaml: string, use: (testnet: BenchTestnet) 
   }
 }
 
-/** Returns the process that runs the companion of this node. */
-export function companionPid({ supervisor }: TestnetRecord, { process }: NodeRecord): number {
+/** Returns the process that runs the sidecar of this node. */
+export function sidecarPid({ supervisor }: TestnetRecord, { process }: NodeRecord): number {
   const commandOf = (pid: number): string => readFileSync(`/proc/${pid}/cmdline`, 'utf8')
   const find = (root: number, words: RegExp) => processTree([root]).findLast(pid => words.test(commandOf(pid)))
-  return find(supervisor!.pid, /\0--shared\0/) ?? find(process!.pid, /companion\.js\0/)!
+  return find(supervisor!.pid, /\0--shared\0/) ?? find(process!.pid, /sidecar\.js\0/)!
 }
 
 /** CometBFT nodes with a block a second, in namespaces where the machine has them. */

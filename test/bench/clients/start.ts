@@ -2,8 +2,8 @@
 
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
-import type { CompanionConfig } from '../../../api/companion-config.ts'
-import { ClientProcess } from '../../../clients/companion/client-process.ts'
+import type { SidecarConfig } from '../../../api/sidecar-config.ts'
+import { ClientProcess } from '../../../clients/sidecar/client-process.ts'
 import type { TestnetRecord } from '../../../local/record.ts'
 import { nodeConfigFile, readJson } from '../../../local/state-folder.ts'
 import { thisProcess } from '../../../runtime/node-process.ts'
@@ -24,7 +24,7 @@ export const startRows: Bench = async ({ long, trials = long ? 15 : 7, say }) =>
     const from = performance.now()
     // On loopback, where the bare processes can then take the same addresses.
     await withTestnet(fourValidators('cometbft', { kernel: false }), async ({ cli, folder, record }) => {
-      const configs = record.nodes.map(({ name }) => readJson(nodeConfigFile(folder, name)) as CompanionConfig)
+      const configs = record.nodes.map(({ name }) => readJson(nodeConfigFile(folder, name)) as SidecarConfig)
       await until('Converged', WITHIN_MS, async () => (await haveBlock(configs)) && isConverged(record), POLL_MS)
       ours.push((performance.now() - from) / 1_000)
       launched.push((Date.now() - Math.min(...configs.map(launchedAt))) / 1_000)
@@ -46,15 +46,15 @@ export const startRows: Bench = async ({ long, trials = long ? 15 : 7, say }) =>
   ]
 }
 
-/** A companion writes the files of its client just before it launches it. */
-const launchedAt = ({ dataDir }: CompanionConfig): number => statSync(join(dataDir, 'config/genesis.json')).mtimeMs
+/** A sidecar writes the files of its client just before it launches it. */
+const launchedAt = ({ dataDir }: SidecarConfig): number => statSync(join(dataDir, 'config/genesis.json')).mtimeMs
 
 async function isConverged({ name, nodes, chain }: TestnetRecord): Promise<boolean> {
   const now = await observeNodes({ name, nodes: nodes.map(node => ({ ...node, state: 'ready' as const })) })
   return localConditions(now, chain).some(({ name, holds }) => name === 'Converged' && holds)
 }
 
-async function haveBlock(configs: readonly CompanionConfig[]): Promise<boolean> {
+async function haveBlock(configs: readonly SidecarConfig[]): Promise<boolean> {
   for (const { client } of configs) {
     const status = await fetch(`http://${client.host}:${client.api}/status`).then(answer => answer.text(), String)
     if (!/"latest_block_height":\s*"[1-9]/.test(status)) return false
@@ -62,7 +62,7 @@ async function haveBlock(configs: readonly CompanionConfig[]): Promise<boolean> 
   return true
 }
 
-async function bareSeconds(configs: readonly CompanionConfig[], folder: string): Promise<number> {
+async function bareSeconds(configs: readonly SidecarConfig[], folder: string): Promise<number> {
   const processes = configs.map(
     config =>
       new ClientProcess({
@@ -83,11 +83,11 @@ async function bareSeconds(configs: readonly CompanionConfig[], folder: string):
 }
 
 /** The same node in another folder. It dials its peers directly. */
-function withoutRelays(config: CompanionConfig, all: readonly CompanionConfig[], home: string): CompanionConfig {
+function withoutRelays(config: SidecarConfig, all: readonly SidecarConfig[], home: string): SidecarConfig {
   let text = JSON.stringify(config).replaceAll(config.dataDir, home)
   for (const { peer, port } of config.client.dials) {
     const { host, p2p } = all.find(({ name }) => name === peer)!.client
     text = text.replace(`@${config.client.host}:${port}`, `@${host}:${p2p}`)
   }
-  return JSON.parse(text) as CompanionConfig
+  return JSON.parse(text) as SidecarConfig
 }

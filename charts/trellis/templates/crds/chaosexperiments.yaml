@@ -1058,7 +1058,7 @@ spec:
                                           - rule: duration(self) <= duration('168h')
                                             message: must be at most 168h
                           memory:
-                            description: Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+                            description: Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
                             type: object
                             properties:
                               atLeast:
@@ -1228,7 +1228,7 @@ spec:
                                         - rule: double(self.replace('%', '')) <= double('100')
                                           message: must be at most 100%
                                 memory:
-                                  description: Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+                                  description: Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
                                   type: object
                                   properties:
                                     atLeast:
@@ -1498,7 +1498,7 @@ spec:
                                     - rule: duration(self) <= duration('168h')
                                       message: must be at most 168h
                     memory:
-                      description: Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+                      description: Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
                       type: object
                       properties:
                         atLeast:
@@ -1668,7 +1668,7 @@ spec:
                                   - rule: double(self.replace('%', '')) <= double('100')
                                     message: must be at most 100%
                           memory:
-                            description: Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+                            description: Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
                             type: object
                             properties:
                               atLeast:
@@ -2048,7 +2048,7 @@ spec:
                                     - rule: duration(self) <= duration('168h')
                                       message: must be at most 168h
                     memory:
-                      description: Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+                      description: Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
                       type: object
                       properties:
                         atLeast:
@@ -2218,7 +2218,7 @@ spec:
                                   - rule: double(self.replace('%', '')) <= double('100')
                                     message: must be at most 100%
                           memory:
-                            description: Peak resident memory of each node, or of each client without its companion. Measured on Linux, and not in a simulated run.
+                            description: Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
                             type: object
                             properties:
                               atLeast:
@@ -2278,7 +2278,7 @@ spec:
                       x-kubernetes-list-type: atomic
                 injector:
                   default: auto
-                  description: "What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their companions, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`."
+                  description: "What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`."
                   type: string
                   enum:
                     - auto

@@ -729,7 +729,7 @@ spec:
                       minimum: 1
                       maximum: 1000000
                     logLevel:
-                      description: "Least severe level that the node, or the companion of a client, logs. Default: `info`."
+                      description: "Least severe level that the node, or the sidecar of a client, logs. Default: `info`."
                       type: string
                       enum:
                         - error
@@ -1025,7 +1025,7 @@ spec:
                         minimum: 1
                         maximum: 1000000
                       logLevel:
-                        description: "Least severe level that the node, or the companion of a client, logs. Default: `info`."
+                        description: "Least severe level that the node, or the sidecar of a client, logs. Default: `info`."
                         type: string
                         enum:
                           - error
@@ -1453,7 +1453,7 @@ spec:
                               minimum: 1
                               maximum: 1000000
                             logLevel:
-                              description: "Least severe level that the node, or the companion of a client, logs. Default: `info`."
+                              description: "Least severe level that the node, or the sidecar of a client, logs. Default: `info`."
                               type: string
                               enum:
                                 - error

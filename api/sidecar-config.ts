@@ -1,0 +1,139 @@
+// The configuration of the sidecar of one node whose program is a client of another project: written by a driver, read by
+// clients/sidecar/main.ts.
+import { z } from 'zod'
+import { standardApis } from './exec.ts'
+import { logLevels } from './log-line.ts'
+import { genesisSchema, loadSchema, MAX_ROSTER, rosterSchema } from './node-config.ts'
+import { clientNames } from './protocols.ts'
+
+const port = z.int().min(1).max(65_535)
+const name = z.string().min(1).max(63)
+/** By path below `dataDir`. */
+const files = z.record(z.string(), z.string())
+/** Program first, with absolute paths. */
+const command = z.array(z.string()).min(1)
+const env = z.record(z.string(), z.string())
+const publicKey = z.string().length(64)
+
+/** In a PID namespace, this variable of a sidecar has the pid under which the machine and the supervisor know the node. */
+export const NODE_PID_VARIABLE = 'TRELLIS_NODE_PID'
+
+const roster = {
+  ...rosterSchema.shape,
+  /** Every node of the testnet, this one included. */
+  nodes: z
+    .array(
+      z.strictObject({
+        name,
+        peerId: z.string().max(128),
+        host: z.string(),
+        p2p: port,
+        validator: publicKey.optional(),
+        /** Where sidecars make the blocks: the peers that it has from the start of the testnet. */
+        firstPeers: z.int().min(0).optional(),
+      }),
+    )
+    .max(MAX_ROSTER),
+}
+/** The part that a sidecar reads again while it runs. */
+export const sidecarRosterSchema = z.object(roster)
+export type SidecarRoster = z.infer<typeof sidecarRosterSchema>
+
+const setupStepsSchema = z.strictObject({
+  /** One of clients/setup/recipes.ts, which runs first. */
+  recipe: z.strictObject({ name, program: z.string(), input: z.unknown() }).optional(),
+  commands: z.array(command),
+  /** The texts of the files that the commands name, by placeholder. */
+  inputs: z.record(z.string(), z.string()),
+})
+export type SetupSteps = z.infer<typeof setupStepsSchema>
+
+const clientSchema = z.strictObject({
+  name: z.enum([...clientNames, 'exec']),
+  command,
+  /** Further processes, which start before it. `listens` is among `ports`. */
+  processes: z.array(z.strictObject({ name, command, env: env.optional(), listens: name.optional() })),
+  env,
+  /** Written at every start. */
+  files,
+  /** Written when missing. */
+  initial: files,
+  /** What a wipe deletes, below `dataDir`; `.` is everything. */
+  chainData: z.array(z.string()),
+  /** Run before the first start, and again after a wipe. */
+  prepare: z.array(command).default([]),
+  /** Where the testnet has a setup: the node that runs it, on that node its steps, and `client.files` for the files that it makes. */
+  setup: z
+    .strictObject({
+      node: name,
+      steps: setupStepsSchema.optional(),
+      changes: z.record(z.string(), z.union([z.string(), z.record(z.string(), z.unknown())])),
+    })
+    .optional(),
+  /** Until its first answer. */
+  startTimeoutMs: z.number().positive(),
+  /** For each command of the setup and of `prepare`; absent unless the file sets it. */
+  commandTimeoutMs: z.number().positive().optional(),
+  /** Prints the state of the client, where the sidecar does not know its API. */
+  status: command.optional(),
+  /** The same, for each height on its standard input. */
+  watch: command.optional(),
+  /** The API that it serves instead. */
+  speaks: z.enum(standardApis).optional(),
+  /** Sends a transaction. */
+  submit: command.optional(),
+  /** Where it listens. */
+  host: z.string(),
+  p2p: port,
+  api: port,
+  /** All its ports by name, also those two. */
+  ports: z.record(z.string(), port),
+  /** The names of those that are UDP, and of those that applications use. */
+  udp: z.array(z.string()).default([]),
+  endpointPorts: z.array(z.string()).default([]),
+  /** In a pod, callers of these ports cannot use the closed methods. `tls`: files below `dataDir`. */
+  filter: z
+    .strictObject({
+      ports: z.array(z.string()),
+      closedMethods: z.array(z.string()),
+      tls: z.strictObject({ certificate: z.string(), key: z.string() }).optional(),
+    })
+    .optional(),
+  /** `index`: its position among the nodes that send. */
+  load: loadSchema.extend({ index: z.int().min(0) }).optional(),
+  /** Of its API. */
+  password: z.string().optional(),
+  /** Whether it connects to its peers without relays, in a network namespace of its own. */
+  direct: z.boolean().optional(),
+  /** The peers that the client dials, each at a relay of the sidecar. The other peers dial it. */
+  dials: z.array(z.strictObject({ peer: name, host: z.string(), port })).max(MAX_ROSTER),
+})
+export type ClientConfig = z.infer<typeof clientSchema>
+
+export const sidecarConfigSchema = z.strictObject({
+  name,
+  testnet: name,
+  group: z.string(),
+  role: z.string(),
+  region: z.string(),
+  peerId: z.string().max(128),
+  logLevel: z.enum(logLevels).default('info'),
+  /** What the testnet began with. */
+  genesis: genesisSchema,
+  /** Identifies the client's chain, 64 hex digits. */
+  genesisHash: z.string().length(64),
+  /** Absolute; the client's data and configuration. */
+  dataDir: z.string(),
+  listen: z.strictObject({ host: z.string(), p2p: port, http: port, admin: port }),
+  /** The host at which other nodes reach it, when it differs from `listen.host`. */
+  announce: z.string().optional(),
+  /** When given, it kills, pauses and restarts itself and its client on request. Otherwise its supervisor does that. */
+  adminToken: z.string().optional(),
+  client: clientSchema,
+  /** Thousandths of a core to which it limits the client. Absent in a pod, where the cluster does that. */
+  cpuLimit: z.int().positive().optional(),
+  /** The validator whose blocks the sidecar makes, and the mean time between them. */
+  makes: z.strictObject({ producer: publicKey, everyMs: z.number().positive() }).optional(),
+  ...roster,
+})
+export type SidecarConfig = z.infer<typeof sidecarConfigSchema>

@@ -1,0 +1,94 @@
+// The interface between the sidecar and a client: what the sidecar asks, whatever the protocol. Every call rejects when
+// the client does not answer in time or answers with an error.
+import type { ChainParameters } from '../../api/access.ts'
+import type { BlockRef, PeerStatus, ValidatorReports, ValidatorSet } from '../../api/observation.ts'
+import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import type { Submission, TransactionView } from '../../runtime/http/view.ts'
+import type { NodeProcess } from '../../runtime/node-process.ts'
+import type { Log } from '../../runtime/observe/log.ts'
+import type { ClientTime } from './client-times.ts'
+import type { ClientLoad, LoadSender } from './load.ts'
+
+interface ClientHead {
+  /** 64 lowercase hex digits; absent before the first block. */
+  readonly hash?: string
+  /** 0 before the first block. */
+  readonly height: number
+  /** Version of the client. */
+  readonly version: string
+  /** The newest final block, where there is one. */
+  readonly finalized?: BlockRef
+  /** The root of the state after the block of this height. Without `hash`, that block cannot be replaced. */
+  readonly state?: { readonly height: number; readonly root: string; readonly hash?: string }
+  /** Why it does not work although it answers. The node is then not ready; its figures still count for the verdict. */
+  readonly problem?: string
+  /** The problem ends when it has caught up, however long that takes, so a command that waits for the node goes on waiting. */
+  readonly isCatchingUp?: true
+  /** For applications: `trellis env` prints them. At most 16. */
+  readonly parameters?: ChainParameters
+}
+
+export interface ClientBlock extends ValidatorReports {
+  readonly hash: string
+  readonly parent: string
+  readonly height: number
+  /** When it became a block, by the clocks of the validators. Milliseconds since the epoch. */
+  readonly timestamp: number
+  /** The time in its header, where that is another one. Unlike an estimate, it is the same in every reading. */
+  readonly headerTime?: number
+  /** Public key of the validator that proposed it, hex; empty when it is not one of the testnet. */
+  readonly producer: string
+  readonly transactionCount: number
+  /** Proofs in the block that a validator signed twice at a height. */
+  readonly equivocations?: readonly { readonly producer: string; readonly height: number }[]
+}
+
+/** A connection between the client and a peer. */
+export type ClientPeer = Pick<PeerStatus, 'id' | 'address' | 'direction'>
+
+export interface ChainApi {
+  /** Whether `start` calls `onBlock` soon after each new block. Otherwise nobody knows when a block arrived. */
+  readonly reportsBlocks: boolean
+  /** Where this takes many requests, it calls `onAnswer` after each. */
+  head(onAnswer?: () => void): Promise<ClientHead>
+  /** Blocks of the main chain, lowest first, without those that the client has pruned or does not have yet. */
+  blocks(from: number, to: number): Promise<readonly ClientBlock[]>
+  /** Where `blocks` answers from memory: asks the client what it now has in the place of this block. */
+  reread?(block: ClientBlock): Promise<ClientBlock>
+  /** Ids of the transactions of a block, 64 lowercase hex digits. Where reorgs occur, also of a reverted block. */
+  transactions(block: Pick<ClientBlock, 'hash' | 'height'>): Promise<readonly string[]>
+  /** The validators of the newest block that was read; absent where the client does not say. */
+  validators?(): ValidatorSet | undefined
+  /** Undefined when they are unknown. */
+  peers(): Promise<readonly ClientPeer[] | undefined>
+  pool(): Promise<{ readonly count: number; readonly bytes: number }>
+  submit(bytes: Uint8Array): Promise<Submission>
+  /** Returns the sender of this node's share of `spec.load`; absent where the client takes no load. */
+  load?(load: ClientLoad): LoadSender
+  /** What the client's own clock shows, as the evidence of a clock fault; undefined when it does not say. */
+  time?(): Promise<ClientTime | undefined>
+  /** Returns what is wrong when this line of the client's output says that it has stopped working. */
+  problemIn?(line: string): string | undefined
+  /** undefined when the client does not know it. */
+  transaction(id: string): Promise<TransactionView | undefined>
+  /**
+   * Until the signal aborts: calls `onBlock` soon after each new block (best effort), and does what the client does not do by
+   * itself, such as making blocks. Resolves when the client may connect to its peers.
+   */
+  start(onBlock: () => void, signal: AbortSignal): Promise<void>
+}
+
+/** What the API of a client depends on. */
+export interface ChainApiParts {
+  readonly node: Pick<NodeProcess, 'spawn'>
+  readonly config: SidecarConfig
+  readonly log: Log
+  /** Ends the client and starts it again. */
+  readonly restart: () => Promise<void>
+  /** The identity of the peer at an address that the client reports, as `host:port` or a multiaddress; undefined when unknown. */
+  readonly peerAt: (address: string) => string | undefined
+  /** The connections that the sidecar sees, one for each peer; undefined when it cannot see them. */
+  readonly connections: () => readonly ClientPeer[] | undefined
+  /** For an API that triggers blocks: false while a fault forbids one of this height. */
+  readonly mayProduce?: (height: number) => boolean
+}

@@ -1,0 +1,84 @@
+// The folder of a client: its configuration, the files of the testnet's setup, and what a wipe deletes.
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { MACHINE_FOLDER } from '../../api/machine-faults.ts'
+import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import { WIPE_FILE } from '../../api/wipe.ts'
+import { ConfigError } from '../../runtime/config.ts'
+import { ARCHIVE_FILE, readSetupArchive, type SetupArchive } from '../setup/archive.ts'
+
+/** Exists once the commands that prepare the client have run. */
+const PREPARED = '.prepared'
+
+export class ClientFolder {
+  readonly #config: Pick<SidecarConfig, 'dataDir' | 'client'>
+
+  constructor(config: Pick<SidecarConfig, 'dataDir' | 'client'>) {
+    this.#config = config
+  }
+
+  get isPrepared(): boolean {
+    return this.#has(PREPARED)
+  }
+
+  markPrepared(): void {
+    this.#write(PREPARED, '')
+  }
+
+  /** Deletes the chain if that was requested, and returns whether it was. */
+  wipeIfAsked(): boolean {
+    const { dataDir, client } = this.#config
+    if (!this.#has(WIPE_FILE)) return false
+    const everything = (): string[] =>
+      readdirSync(dataDir).filter(name => ![WIPE_FILE, ARCHIVE_FILE, MACHINE_FOLDER].includes(name))
+    const paths = client.chainData.includes('.') ? everything() : [...client.chainData, PREPARED]
+    for (const path of paths) rmSync(join(dataDir, path), { recursive: true, force: true })
+    // Last: after a crash in between the wipe is repeated.
+    rmSync(join(dataDir, WIPE_FILE))
+    return true
+  }
+
+  /**
+   * Writes the configuration. A file of the setup takes the place of the preset's, and `client.files` changes either. Other files
+   * of the setup are written only when they are missing, because they may hold state, such as what a validator has signed.
+   * @throws ConfigError for a path or a change that does not fit
+   */
+  async writeFiles(): Promise<void> {
+    const { dataDir, client } = this.#config
+    const archive = (client.setup && readSetupArchive(dataDir)) ?? []
+    for (const [path, text] of Object.entries(client.files)) this.#write(path, text)
+    for (const entry of archive)
+      if (Object.hasOwn(client.files, entry.path) || !this.#has(entry.path)) await this.#unpack(entry)
+    for (const [path, text] of Object.entries(client.initial)) if (!this.#has(path)) this.#write(path, text)
+  }
+
+  async #unpack({ path, content, isProgram }: SetupArchive[number]): Promise<void> {
+    if (content === undefined) return void mkdirSync(join(this.#config.dataDir, path), { recursive: true, mode: 0o700 })
+    const change = this.#config.client.setup?.changes[path]
+    const made = Buffer.from(content, 'base64')
+    if (typeof change !== 'object') return this.#write(path, change ?? made, isProgram)
+    const { changedText } = await import('../presets/files.ts')
+    try {
+      this.#write(path, changedText(path, made.toString('utf8'), change))
+    } catch (error) {
+      const reason = `the setup made ${path}, whose fields cannot be changed: ${(error as Error).message}`
+      throw new ConfigError(`client.files: ${reason}; give its whole text`, { cause: error })
+    }
+  }
+
+  #has(path: string): boolean {
+    return existsSync(join(this.#config.dataDir, path))
+  }
+
+  #write(path: string, content: string | Buffer, isProgram = false): void {
+    const file = join(this.#config.dataDir, path)
+    try {
+      mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
+      writeFileSync(file, content, { mode: isProgram ? 0o700 : 0o600 })
+    } catch (error) {
+      const { code = '' } = error as NodeJS.ErrnoException
+      if (!['EISDIR', 'ENOTDIR', 'EEXIST'].includes(code)) throw error
+      throw new ConfigError(`client.files: ${path} is a folder, or below a file; name a file`, { cause: error })
+    }
+  }
+}

@@ -1,0 +1,398 @@
+// Keeps what the client reports of its chain, peers and pool, and turns changes into events. Asks at every new block, and every
+// second without one.
+import { type BlockRef, type NodeStatus, type PeerStatus, UNKNOWN_SENDER, UNSEEN } from '../../api/observation.ts'
+import { dropOldest } from '../../foundation/bounded-map.ts'
+import { pause } from '../../foundation/pause.ts'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
+import type { Observer } from '../../runtime/observe/observer.ts'
+import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
+
+const LOOK_EVERY_MS = 1_000
+/** A look comes up to this much earlier, by chance: in step with the blocks, two sidecars might never see the same head. */
+const LOOK_JITTER_MS = 300
+/** Peers wait for the first answer of a client at most so long, because some clients answer only once they have peers. */
+const FIRST_ANSWER_MS = workLimitMs(5_000)
+const FIRST_LOOK_EVERY_MS = 200
+/** After a reported block the next one usually causes the next look, also when it is a little late. */
+const LOOK_AFTER_BLOCK_MS = 1_500
+/** The list of peers is the longest answer. While it agrees with the carried connections, it is requested only so often. */
+const PEERS_EVERY_MS = 5_000
+/** Blocks that the status lists. */
+const LISTED_BLOCKS = 64
+/** Blocks of one question: a client that catches up answers several, and its height in between is right. */
+const BLOCKS_AT_ONCE = 40
+/**
+ * Blocks that are kept, and the most that one look reports: a client that synchronises a long chain commits thousands in a second.
+ * A deeper reorganisation is reported with this depth.
+ */
+const KEPT_BLOCKS = 2_000
+/** A block that the client still lacked at this age was synchronised, not gossiped. */
+const FRESH_MS = 4_000
+/** Failed looks in a row after which only a complete one counts as an answer. A reorg or a pause can make one fail. */
+const MAX_FAILED_LOOKS = 3
+/** The client counts as silent after this. */
+const SILENT_AFTER_MS = 4_000
+/** ... and as unable to run after this, which is longer than the delays of a busy machine. */
+const FAILED_AFTER_MS = workLimitMs(15_000)
+
+export interface ClientWatchParts extends Pick<ChainApiParts, 'connections'> {
+  readonly api: ChainApi
+  readonly observer: Observer
+  readonly now: () => number
+  /** The time until its first answer. */
+  readonly startTimeoutMs: number
+  /** Resolves once the node is not paused. Absent where a pause stops the sidecar too. */
+  readonly untilRunning?: (() => Promise<void>) | undefined
+  /** Name of the node with this identity; empty when it is not one of the testnet. */
+  readonly nameOf: (peerId: string) => string
+}
+
+type Peer = Omit<PeerStatus, 'name' | 'score' | 'latencyMs' | 'head'>
+
+const strayText = ({ height }: ClientBlock): string => `its block ${height} is not the child of its block ${height - 1}`
+
+/** Returns the first number from `from` on for which the test holds, as it does for all after it; `end` when none below `end` does. */
+async function firstWhere(from: number, end: number, holds: (at: number) => Promise<boolean>): Promise<number> {
+  let [low, high] = [from, end]
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2)
+    if (await holds(middle)) high = middle
+    else low = middle + 1
+  }
+  return low
+}
+
+export class ClientWatch {
+  readonly #parts: ClientWatchParts
+  /** When the client was started; undefined before that. */
+  #startedAt: number | undefined
+  readonly #ended = new AbortController()
+  readonly #firstAnswer = Promise.withResolvers<void>()
+  /** Ends the wait for the next look. Not a signal: each abort would build two errors with their stacks. */
+  #wake = (): void => {}
+  #answeredAt: number | undefined
+  /** When the client answered with the head that is shown. */
+  #headAt: number | undefined
+  #error = 'no answer yet'
+  #failedLooks = 0
+  #peersAt = 0
+  #isDue = false
+  /** Undefined while they are unknown. */
+  #peers: Map<string, Peer> | undefined = new Map()
+  /** The newest blocks of the main chain, newest first. */
+  #chain: readonly ClientBlock[] = []
+  /** Hashes of reported blocks. A client that returns to a branch that it had left does not import its blocks again. */
+  readonly #seen = new Set<string>()
+  /** When the head was first seen. */
+  headSince = 0
+  version = ''
+  /** The newest final block; undefined before there is one. */
+  finalized: BlockRef | undefined
+  state: NodeStatus['state']
+  parameters: NodeStatus['parameters']
+  /** What the client says is wrong, and since when it has reported any problem besides catching up. */
+  problem: { readonly text: string; readonly since: number } | undefined
+  /** What the client had at its first answer; a block is absent where that is the genesis. */
+  startedWith: Readonly<Record<'head' | 'finalized', BlockRef | undefined>> | undefined
+  pool: { readonly count: number; readonly bytes: number } = { count: 0, bytes: 0 }
+
+  constructor(parts: ClientWatchParts) {
+    this.#parts = parts
+  }
+
+  /** Resolves when the client may connect to its peers: after its first answer, so that no sync hides what it lost in a crash. */
+  async start(): Promise<void> {
+    const { signal } = this.#ended
+    this.#startedAt = this.#parts.now()
+    void this.#run()
+    await this.#parts.api.start(() => this.hurry(), signal)
+    for (let ms = 0; ms < FIRST_ANSWER_MS && !this.startedWith && !signal.aborted; ms += FIRST_LOOK_EVERY_MS) {
+      await this.#parts.untilRunning?.()
+      this.hurry()
+      await Promise.race([this.#firstAnswer.promise, pause(FIRST_LOOK_EVERY_MS, signal)])
+    }
+  }
+
+  stop(): void {
+    this.#ended.abort()
+    this.hurry()
+  }
+
+  /** Asks again now. */
+  hurry(): void {
+    this.#isDue = true
+    this.#wake()
+  }
+
+  /** Undefined before the first block. */
+  get head(): ClientBlock | undefined {
+    return this.#chain[0]
+  }
+
+  get recent(): readonly BlockRef[] {
+    return this.#chain.slice(0, LISTED_BLOCKS).map(({ hash, height }) => ({ hash, height }))
+  }
+
+  get reorgs(): Observer['reorgs'] {
+    return this.#parts.observer.reorgs
+  }
+
+  /** Undefined when they are unknown. */
+  get peers(): readonly Peer[] | undefined {
+    return this.#peers && [...this.#peers.values()]
+  }
+
+  /** Age of the head in milliseconds. 0 for clients that report their blocks, because each one causes a look, until one is overdue. */
+  get ageMs(): number {
+    const { api, now } = this.#parts
+    if (this.#headAt === undefined) return 0
+    if (!api.reportsBlocks) return now() - this.#headAt
+    const quietMs = now() - (this.#answeredAt ?? this.#headAt)
+    return quietMs > LOOK_AFTER_BLOCK_MS + LOOK_EVERY_MS ? quietMs : 0
+  }
+
+  get hasAnswered(): boolean {
+    return this.#answeredAt !== undefined
+  }
+
+  /** Why the figures are out of date; undefined while the client answers. */
+  get silence(): string | undefined {
+    const since = this.#answeredAt
+    const isSilent = since === undefined || this.#parts.now() - since > SILENT_AFTER_MS
+    return isSilent ? this.#error : undefined
+  }
+
+  /** The same, when it has lasted for too long. */
+  get failure(): string | undefined {
+    const startEndsAt = (this.#startedAt ?? Number.POSITIVE_INFINITY) + workLimitMs(this.#parts.startTimeoutMs)
+    const failsAt = this.#answeredAt === undefined ? startEndsAt : this.#answeredAt + FAILED_AFTER_MS
+    return this.#parts.now() < failsAt ? undefined : this.silence
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#ended
+    while (!signal.aborted) {
+      this.#isDue = false
+      const before = this.head
+      try {
+        await this.#look()
+        this.#answeredAt = this.#parts.now()
+        this.#failedLooks = 0
+      } catch (error) {
+        this.#failedLooks++
+        const { message, cause } = error as Error
+        this.#error = cause instanceof Error ? `${message}: ${cause.message}` : message
+      }
+      if (this.#isDue) continue
+      const wasReported = this.#parts.api.reportsBlocks && this.head !== before
+      const { promise, resolve } = Promise.withResolvers<void>()
+      const timer = setTimeout(
+        resolve,
+        wasReported ? LOOK_AFTER_BLOCK_MS : LOOK_EVERY_MS - Math.random() * LOOK_JITTER_MS,
+      )
+      this.#wake = resolve
+      await promise
+      clearTimeout(timer)
+    }
+  }
+
+  /** A look has advanced. That does not count before the first one is complete, or while all fail at a later question. */
+  #heard(): void {
+    if (this.hasAnswered && this.#failedLooks < MAX_FAILED_LOOKS) this.#answeredAt = this.#parts.now()
+  }
+
+  async #look(): Promise<void> {
+    const { api, now } = this.#parts
+    const { hash, height, version, finalized, state, problem, isCatchingUp, parameters } = await api.head(() =>
+      this.#heard(),
+    )
+    const headAt = now()
+    this.#heard()
+    this.version = version
+    this.parameters = parameters
+    const since = isCatchingUp ? headAt : (this.problem?.since ?? headAt)
+    this.problem = problem === undefined ? undefined : { text: problem, since }
+    const head = hash === undefined ? undefined : { hash, height }
+    if (!head && height > 0 && !this.head) throw new Error(`it names no block for its height ${height}`)
+    this.startedWith ??= { head, finalized }
+    this.#firstAnswer.resolve()
+    // A step back shows at once, also if the rest of the look fails.
+    const kept = finalized && height < Math.min(finalized.height, this.head?.height ?? 0) ? head : finalized
+    // A client may count a block that it has failed to store, as CometBFT does. It then names no head, but has lost nothing.
+    const hasOnlyCounted = !head && height >= (this.head?.height ?? 1)
+    if (!hasOnlyCounted && (kept?.height ?? 0) < (this.finalized?.height ?? 0)) this.finalized = kept
+    const isNew = hash !== undefined && hash !== this.head?.hash
+    if (isNew) await this.#follow(height)
+    // A client that catches up may prune these blocks before they are read. It must not be shown at its genesis.
+    if (isNew && !this.head) throw new Error(`it serves no block up to its head at height ${height}`)
+    // btcd shows such heads for a moment during a reorg. If it lasts, the blocks above must not be shown as its chain.
+    if (this.head && height < this.head.height)
+      throw new Error(`its chain shrank from ${this.head.height} to ${height} blocks`)
+    this.#headAt = headAt
+    if (finalized && finalized.hash !== this.finalized?.hash) this.#finalize(finalized)
+    const executed = state && (state.hash ?? this.#chain.find(block => block.height === state.height)?.hash)
+    if (executed) this.state = { ...state, hash: executed }
+    const arePeersDue = this.#arePeersDue()
+    if (arePeersDue) this.#comparePeers(await api.peers())
+    // While empty blocks follow each other, an empty pool is checked only as often as the peers.
+    const isIdle = isNew && this.head?.transactionCount === 0 && this.pool.count === 0
+    if (arePeersDue || !isIdle) this.pool = await api.pool()
+  }
+
+  #arePeersDue(): boolean {
+    const { api, connections, now } = this.#parts
+    const carried = connections()
+    const agree = carried?.length === this.#peers?.size && carried?.every(({ id }) => this.#peers?.has(id))
+    return !api.reportsBlocks || !agree || now() - this.#peersAt >= PEERS_EVERY_MS
+  }
+
+  #finalize(block: BlockRef): void {
+    this.finalized = block
+    this.#parts.observer.justified(block)
+    this.#parts.observer.finalized(block)
+  }
+
+  async #follow(height: number): Promise<void> {
+    const last = this.head
+    if (last && height <= last.height) return this.#reorganise(height)
+    const oldest = height - (last ? KEPT_BLOCKS : LISTED_BLOCKS) + 1
+    for await (const blocks of this.#read(Math.max(oldest, (last?.height ?? 0) + 1), height)) {
+      const first = blocks[0]!
+      const { head } = this
+      if (first.height - 1 === head?.height && first.parent !== head.hash) return this.#reorganise(height)
+      this.#report(blocks)
+    }
+  }
+
+  /** Blocks of the main chain, lowest first, in batches that are not empty. They begin above those that the client has pruned. */
+  async *#read(from: number, to: number): AsyncGenerator<readonly ClientBlock[]> {
+    let hasSearched = false
+    for (let [next, due] = [from, from]; next <= to && !this.#ended.signal.aborted; ) {
+      const blocks = await this.#parts.api.blocks(next, Math.min(to, next + BLOCKS_AT_ONCE - 1))
+      this.#heard()
+      if (blocks.length === 0) {
+        // A client that prunes its oldest block during each search would escape them all, so the second miss skips half.
+        next = hasSearched
+          ? next + Math.ceil((to + 1 - next) / 2)
+          : await firstWhere(next + 1, to + 1, async height => (await this.#hashAt(height)) !== undefined)
+        hasSearched = true
+        continue
+      }
+      hasSearched = false
+      if (blocks[0]!.height > due && due > 1 && (await this.#hashAt(due - 1)) !== undefined)
+        throw new Error(`it serves its blocks ${due - 1} and ${blocks[0]!.height}, but not those in between`)
+      const stray = blocks.find((block, index) => index > 0 && block.parent !== blocks[index - 1]!.hash)
+      if (stray) throw new Error(strayText(stray))
+      yield blocks
+      due = blocks.at(-1)!.height + 1
+      next = due
+    }
+  }
+
+  /** undefined when the client serves no block at this height. */
+  async #hashAt(height: number): Promise<string | undefined> {
+    const [block] = await this.#parts.api.blocks(height, height)
+    this.#heard()
+    return block?.hash
+  }
+
+  /** The client left blocks for others, up to this height. */
+  async #reorganise(height: number): Promise<void> {
+    const reverted = await this.#reverted(height)
+    const from = this.head!.height - reverted.length + 1
+    const batches = await Array.fromAsync(this.#read(from, Math.min(height, this.head!.height + KEPT_BLOCKS)))
+    const branch = batches.flat()
+    const [first, newest] = [branch[0], branch.at(-1)]
+    if (first === undefined || newest === undefined) return
+    if (branch.some((block, index) => index > 0 && block.parent !== branch[index - 1]!.hash))
+      throw new Error('a reorg changed the chain while it was read')
+    const kept = this.#chain[reverted.length]
+    if (kept && first.parent !== kept.hash) {
+      // The client still serves that block by its height, and a block of another branch above it.
+      if ((await this.#hashAt(kept.height)) !== undefined) throw new Error(strayText(first))
+      // It has pruned the fork. The judge finds the depth from the blocks of other nodes.
+      this.#report(branch)
+    } else {
+      const returned = (await this.#transactionsOf(reverted)).difference(await this.#transactionsOf(branch))
+      this.#chain = this.#chain.slice(reverted.length)
+      this.#take(branch)
+      const ancestor = { hash: reverted.at(-1)?.parent ?? first.parent, height: from - 1 }
+      this.#parts.observer.head(
+        { ...newest, work: 0n },
+        { reverted: reverted.map(({ hash }) => hash), ancestor },
+        returned.size,
+      )
+    }
+    if (newest.height < height) await this.#follow(height)
+  }
+
+  /** The kept blocks that are not in the client's chain of this height, newest first: all above the fork, or above the pruned ones. */
+  async #reverted(height: number): Promise<readonly ClientBlock[]> {
+    const depth = await firstWhere(0, this.#chain.length, async index => {
+      const kept = this.#chain[index]!
+      return kept.height <= height && ((await this.#hashAt(kept.height)) ?? kept.hash) === kept.hash
+    })
+    return this.#chain.slice(0, depth)
+  }
+
+  async #transactionsOf(blocks: readonly ClientBlock[]): Promise<Set<string>> {
+    const ids = new Set<string>()
+    for (const block of blocks.filter(({ transactionCount }) => transactionCount > 0)) {
+      // They are only counted, and a client may not have kept a reverted block.
+      for (const id of await this.#parts.api.transactions(block).catch(() => [])) ids.add(id)
+      this.#heard()
+    }
+    return ids
+  }
+
+  #report(blocks: readonly ClientBlock[]): void {
+    this.#take(blocks)
+    const newest = this.head!
+    this.#parts.observer.head(
+      { ...newest, work: 0n },
+      { reverted: [], ancestor: { hash: newest.parent, height: newest.height - 1 } },
+    )
+  }
+
+  /** Adds blocks of the main chain, lowest first. */
+  #take(blocks: readonly ClientBlock[]): void {
+    const { observer, now } = this.#parts
+    const last = this.head
+    // The list has no gaps.
+    const below = last?.hash === blocks[0]!.parent ? this.#chain : []
+    this.#chain = [...blocks.toReversed(), ...below].slice(0, KEPT_BLOCKS)
+    const lowest = blocks[0]!.height
+    const isFirstLook = !last && this.startedWith?.head !== undefined
+    if (below.length === 0 && lowest > 1 && !isFirstLook) observer.skipped(lowest - 1)
+    const receivedAt = now()
+    this.headSince = receivedAt
+    for (const block of blocks) {
+      if (this.#seen.has(block.hash)) continue
+      this.#seen.add(block.hash)
+      dropOldest(this.#seen, 2 * KEPT_BLOCKS)
+      // The client had it before it was started.
+      if (last === undefined && block.timestamp < this.#startedAt!) continue
+      observer.block(block, block.transactionCount, this.#senderOf(block, receivedAt), receivedAt)
+      for (const proof of block.equivocations ?? []) observer.equivocation(proof)
+    }
+  }
+
+  /** A block that is seen late has arrived late only if the look before lacked it. Otherwise the look may be what was late. */
+  #senderOf({ timestamp }: ClientBlock, seenAt: number): string {
+    if ((this.#headAt ?? this.#startedAt!) - timestamp > FRESH_MS) return `sync:${UNKNOWN_SENDER}`
+    return this.#parts.api.reportsBlocks && seenAt - timestamp <= FRESH_MS + LOOK_AFTER_BLOCK_MS
+      ? UNKNOWN_SENDER
+      : UNSEEN
+  }
+
+  #comparePeers(found: Awaited<ReturnType<ChainApi['peers']>>): void {
+    const { observer, nameOf, now } = this.#parts
+    const before = this.#peers ?? new Map<string, Peer>()
+    this.#peersAt = now()
+    this.#peers = found && new Map(found.map(peer => [peer.id, before.get(peer.id) ?? { ...peer, connectedAt: now() }]))
+    for (const peer of before.values())
+      if (!this.#peers?.has(peer.id)) observer.peer('disconnected', peer, nameOf(peer.id), 'no longer listed')
+    for (const peer of this.#peers?.values() ?? [])
+      if (!before.has(peer.id)) observer.peer('connected', peer, nameOf(peer.id), '')
+  }
+}

@@ -1,0 +1,61 @@
+// The blocks whose heights a sidecar has counted, in a file with one block a line: counting again after a restart would take
+// one request for each block. The height of a block never changes, so the file stays true whatever the client does.
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { dropOldest } from '../../foundation/bounded-map.ts'
+
+/** Blocks that are kept, and the most that are counted at once: a week of slots of 12 s. */
+export const MAX_COUNTED_BLOCKS = 50_000
+
+/** A line that a crash cut off does not match. */
+const LINE = /^(\d+) (\d+) (\d+) ([0-9a-f]{64}) ([0-9a-f]{64})$/gm
+const lineOf = ({ height, slot, proposer, hash, parent }: CountedBlock): string =>
+  `\n${height} ${slot} ${proposer} ${hash} ${parent}`
+
+export interface CountedBlock {
+  readonly height: number
+  readonly slot: number
+  /** The index of the validator. */
+  readonly proposer: number
+  readonly hash: string
+  readonly parent: string
+}
+
+export class CountedBlocks {
+  readonly #file: string
+  readonly #blocks = new Map<string, CountedBlock>()
+  #lines = 0
+
+  constructor(folder: string) {
+    this.#file = join(folder, 'counted-blocks.txt')
+    const text = existsSync(this.#file) ? readFileSync(this.#file, 'utf8') : ''
+    for (const [, height, slot, proposer, hash, parent] of text.matchAll(LINE))
+      this.#keep({
+        height: Number(height),
+        slot: Number(slot),
+        proposer: Number(proposer),
+        hash: hash!,
+        parent: parent!,
+      })
+  }
+
+  get(hash: string): CountedBlock | undefined {
+    return this.#blocks.get(hash)
+  }
+
+  /** Returns the block. @throws the system's error for the file */
+  add(block: CountedBlock): CountedBlock {
+    appendFileSync(this.#file, lineOf(block))
+    this.#keep(block)
+    if (this.#lines < 2 * MAX_COUNTED_BLOCKS) return block
+    writeFileSync(this.#file, Array.from(this.#blocks.values(), lineOf).join(''))
+    this.#lines = this.#blocks.size
+    return block
+  }
+
+  #keep(block: CountedBlock): void {
+    this.#blocks.set(block.hash, block)
+    dropOldest(this.#blocks, MAX_COUNTED_BLOCKS)
+    this.#lines++
+  }
+}

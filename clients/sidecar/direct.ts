@@ -1,0 +1,69 @@
+// The connections of a client that has a network namespace of its own. The sidecar does not carry them: it reads them from the
+// kernel's tables of sockets.
+import { createSocket } from 'node:dgram'
+import type { SidecarConfig } from '../../api/sidecar-config.ts'
+import type { NodeProcess } from '../../runtime/node-process.ts'
+import type { ClientPeer } from './chain-api.ts'
+import type { ClientConnections } from './connections.ts'
+import { readSockets, type SocketEntry } from './socket-table.ts'
+
+/** The kernel walks through the sockets of all namespaces to write a table. */
+const READ_EVERY_MS = 500
+
+export class DirectConnections implements ClientConnections {
+  readonly #config
+  readonly #node: NodeProcess
+  readonly #peerIds: ReadonlyMap<string, string>
+  readonly #read = new Map<string, { readonly at: number; readonly sockets: readonly SocketEntry[] }>()
+
+  constructor(
+    config: Pick<SidecarConfig, 'name' | 'client' | 'nodes'> & { listen: { p2p: number } },
+    node: NodeProcess,
+  ) {
+    this.#node = node
+    this.#config = config
+    const others = config.nodes.filter(({ name }) => name !== config.name)
+    this.#peerIds = new Map(others.map(({ host, peerId }) => [host, peerId]))
+  }
+
+  async start(): Promise<void> {}
+
+  /** The rules of the namespace wait for this datagram (`gateRules` in local/network/plan.ts). */
+  open(): void {
+    const socket = createSocket('udp4')
+    socket.send('', this.#config.listen.p2p, this.#config.client.host, () => socket.close())
+  }
+
+  peerAt(address: string): string | undefined {
+    return this.#peerIds.get(/\d+(\.\d+){3}/.exec(address)?.[0] ?? '')
+  }
+
+  /** Those over TCP. Without any, a client that has a UDP socket may still have peers. */
+  get connections(): readonly ClientPeer[] | undefined {
+    const tcp = this.#sockets('tcp')
+    const listening = new Set(tcp.flatMap(({ state, localPort }) => (state === 'listening' ? [localPort] : [])))
+    const peers = new Map<string, ClientPeer>()
+    for (const { state, localPort, remoteHost: address } of tcp) {
+      const id = this.#peerIds.get(address)
+      if (id !== undefined && state === 'established')
+        peers.set(id, { id, address, direction: listening.has(localPort) ? 'inbound' : 'outbound' })
+    }
+    return peers.size === 0 && this.#sockets('udp').length > 0 ? undefined : [...peers.values()]
+  }
+
+  get dialFailure(): string | undefined {
+    const { host, p2p } = this.#config.client
+    const listens = [...this.#sockets('tcp'), ...this.#sockets('udp')].some(({ localPort }) => localPort === p2p)
+    return listens ? undefined : `its client does not listen for peers on ${host}:${p2p}`
+  }
+
+  async stop(): Promise<void> {}
+
+  #sockets(protocol: 'tcp' | 'udp'): readonly SocketEntry[] {
+    const [at, last] = [performance.now(), this.#read.get(protocol)]
+    if (last && at - last.at < READ_EVERY_MS) return last.sockets
+    const sockets = readSockets(this.#node, protocol)
+    this.#read.set(protocol, { at, sockets })
+    return sockets
+  }
+}

@@ -1,0 +1,34 @@
+// Copies the sidecar, Node.js and the libraries that it needs into a folder, from which they run in the image of any client:
+//
+//   FOLDER/loader --library-path FOLDER/lib FOLDER/node FOLDER/sidecar.js --config FILE...
+import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { NATIVE_PROGRAM } from '../../foundation/native-build.ts'
+
+/** The C library's program that loads others; the kernel would look for it in the client's image. */
+const isLoader = (library: string): boolean => basename(library).startsWith('ld-')
+
+/** `files`: beside this bundle. Replaces what an earlier run left. @throws the system's error when the folder cannot be written */
+export function installBundle(folder: string, files: readonly string[]): void {
+  const [lib, loader] = [join(folder, 'lib'), join(folder, 'loader')]
+  rmSync(loader, { force: true })
+  mkdirSync(lib, { recursive: true })
+  const { sharedObjects } = process.report.getReport() as unknown as { readonly sharedObjects: readonly string[] }
+  // An object without a path belongs to the kernel; addons are copied with their packages.
+  for (const library of sharedObjects.filter(path => path.startsWith('/') && !path.endsWith('.node'))) {
+    copyFileSync(library, join(lib, basename(library)))
+    if (isLoader(library)) symlinkSync(`lib/${basename(library)}`, loader)
+  }
+  copyFileSync(process.execPath, join(folder, 'node'))
+  for (const file of [...files, 'pause-child.js', 'throttle-child.js'])
+    cpSync(join(import.meta.dirname, file), join(folder, file), { recursive: true })
+  const helper = join(import.meta.dirname, NATIVE_PROGRAM)
+  if (existsSync(helper)) copyFileSync(helper, join(folder, NATIVE_PROGRAM))
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n')
+}
+
+/** As `installBundle`, with the parts that this bundle loads on demand. */
+export function installSidecar(folder: string): void {
+  const parts = readdirSync(import.meta.dirname).filter(file => /^sidecar-part-.*\.js$/.test(file))
+  installBundle(folder, ['sidecar.js', ...parts])
+}

@@ -1,0 +1,16 @@
+// A sidecar process: `node main.ts --config FILE...`. Its client runs in the same process group.
+// Exit codes: those of a node, and 3 when the client cannot be started, 1 when it ended.
+// With `--shared SOCKET` it runs the sidecars of all nodes that connect there (shared/README.md).
+import { restartWithHelper } from '../../runtime/host/native.ts'
+import { thisProcess } from '../../runtime/node-process.ts'
+import { installSidecar } from './install.ts'
+import { runSidecar } from './run-sidecar.ts'
+
+const [first, path] = process.argv.slice(2)
+if (first === '--install' && path !== undefined) installSidecar(path)
+else if (first === '--shared' && path !== undefined)
+  void import('./shared/serve.ts').then(({ serveStandIns }) => serveStandIns(path, runSidecar))
+else {
+  restartWithHelper('above')
+  runSidecar(thisProcess)
+}

@@ -1,0 +1,24 @@
+import { sidecarConfigSchema, sidecarRosterSchema } from '../../api/sidecar-config.ts'
+import type { NodeProcess } from '../../runtime/node-process.ts'
+import { runProcess } from '../../runtime/run-process.ts'
+import { exitWithClient } from './exit.ts'
+import { loadApi } from './load-api.ts'
+import { Sidecar } from './sidecar.ts'
+
+/** Runs the sidecar of a node until the node exits. */
+export const runSidecar = (node: NodeProcess): void =>
+  runProcess(
+    {
+      schema: sidecarConfigSchema,
+      roster: sidecarRosterSchema,
+      create: async (config, log) =>
+        new Sidecar({
+          node,
+          config,
+          log,
+          createApi: await loadApi(config.client),
+          onEnd: end => exitWithClient(node, config.client.name, end, log),
+        }),
+    },
+    node,
+  )

@@ -1,0 +1,299 @@
+// The sidecar of one node: runs its client, watches or carries its connections, and serves the ports of a node for it, so that
+// everything that reads or breaks nodes works with other clients too.
+
+import { type MachineFault, mayProduce } from '../../api/machine-faults.ts'
+import { promisesOfProtocol } from '../../api/promises.ts'
+import { protocolOfClient } from '../../api/protocols.ts'
+import type { SidecarConfig, SidecarRoster } from '../../api/sidecar-config.ts'
+import type { RunningServer } from '../../foundation/http-listener.ts'
+import { steadyNow } from '../../runtime/clock.ts'
+import { MachineLeases } from '../../runtime/host/leases.ts'
+import { processMachine } from '../../runtime/host/process-machine.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
+import type { NodeControl } from '../../runtime/http/view.ts'
+import { ownProcess } from '../../runtime/lifecycle/own-process.ts'
+import { LinkRows } from '../../runtime/links/link-rows.ts'
+import { standingLinks } from '../../runtime/links/standing.ts'
+import type { NodeProcess } from '../../runtime/node-process.ts'
+import { Lateness } from '../../runtime/observe/lateness.ts'
+import type { Log } from '../../runtime/observe/log.ts'
+import { measureLinks } from '../../runtime/observe/measure-links.ts'
+import { createMetrics, createSharedMetrics } from '../../runtime/observe/metrics.ts'
+import { Observer } from '../../runtime/observe/observer.ts'
+import { measureUsage } from '../../runtime/observe/usage.ts'
+import type { ChainApi } from './chain-api.ts'
+import { ClientClock } from './client-clock.ts'
+import { ClientProcess, type ClientProcessParts } from './client-process.ts'
+import { ClientWatch } from './client-watch.ts'
+import type { ClientConnections } from './connections.ts'
+import { DirectConnections } from './direct.ts'
+import { runLoad } from './load.ts'
+import type { ChainApiFactory } from './load-api.ts'
+import { EndpointPorts } from './ports.ts'
+import { ClientProblem } from './problem.ts'
+import { ClientRelays } from './relays.ts'
+import { ClientView } from './view.ts'
+
+/** A sidecar mostly sleeps, and each wake-up costs processor time. */
+const LAG_RESOLUTION_MS = 500
+
+export interface SidecarParts extends Pick<ClientProcessParts, 'onEnd'> {
+  readonly node: NodeProcess
+  readonly config: SidecarConfig
+  readonly log: Log
+  readonly createApi: ChainApiFactory
+}
+
+export class Sidecar {
+  readonly #parts: SidecarParts
+  readonly #startedAt = Date.now()
+  readonly #lateness: Lateness
+  readonly #clock = new ClientClock(() => this.#api.time?.())
+  readonly #metrics
+  readonly #observer: Observer
+  readonly #links: LinkRows
+  readonly #machine: MachineLeases
+  readonly #api: ChainApi
+  readonly #client: ClientProcess
+  readonly #watch: ClientWatch
+  readonly #problem: ClientProblem
+  readonly #connections: ClientConnections
+  readonly #ports: EndpointPorts
+  readonly #view: ClientView
+  readonly #stopped = new AbortController()
+  readonly #servers: RunningServer[] = []
+  #nodes: SidecarConfig['nodes']
+
+  constructor(parts: SidecarParts) {
+    this.#parts = parts
+    const { node, config, log } = parts
+    const { remote } = node
+    this.#lateness = new Lateness(steadyNow, remote?.whenRunning)
+    const { listen, announce = listen.host, nodes, testnet, name, group } = config
+    this.#nodes = nodes
+    const labels = { testnet, node: name, group }
+    this.#metrics = remote ? createSharedMetrics(labels) : createMetrics(labels, LAG_RESOLUTION_MS)
+    this.#observer = new Observer({ log, metrics: this.#metrics, now: Date.now })
+    this.#links = new LinkRows({
+      ownHost: announce,
+      standing: standingLinks(config, config),
+      onRow: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
+    })
+    const machine = processMachine({
+      node,
+      config,
+      client: { isAlone: true, onClock: offsetMs => this.#clock.setOffset(offsetMs) },
+    })
+    let faults: readonly MachineFault[] = []
+    this.#machine = new MachineLeases(machine, {
+      onChange: (id, change, inForce) => {
+        faults = inForce
+        this.#observer.events.emit({ kind: 'faults', id, change })
+      },
+      onError: error => log.error('ending a fault', { error: String(error) }),
+    })
+    this.#client = new ClientProcess({
+      ...parts,
+      onPrograms: machine.setPrograms,
+      write: output => {
+        node.write(output)
+        this.#clock.read(output)
+        // What fails in a client that is being stopped is no problem.
+        if (!this.#stopped.signal.aborted) this.#problem.read(output)
+      },
+    })
+    this.#connections = config.client.direct ? new DirectConnections(config, node) : this.#createRelays()
+    this.#api = parts.createApi({
+      node,
+      config,
+      log,
+      restart: () => this.#client.restart(),
+      peerAt: address => this.#connections.peerAt(address),
+      connections: () => this.#connections.connections,
+      mayProduce: height => mayProduce(faults, height),
+    })
+    this.#watch = new ClientWatch({
+      api: this.#api,
+      observer: this.#observer,
+      connections: () => this.#connections.connections,
+      now: Date.now,
+      startTimeoutMs: config.client.startTimeoutMs,
+      untilRunning: remote && (() => new Promise(resolve => remote.whenRunning(resolve))),
+      nameOf: peer => this.#nameOf(peer),
+    })
+    this.#problem = new ClientProblem(this.#api, this.#watch)
+    this.#ports = new EndpointPorts(config)
+    this.#view = new ClientView({
+      config,
+      api: this.#api,
+      watch: this.#watch,
+      problem: this.#problem,
+      ports: this.#ports,
+      clock: this.#clock,
+      isSlowed: machine.isSlowed,
+      pid: node.pid,
+      startedAt: this.#startedAt,
+      lagMs: () => this.#lateness.worstMs,
+      dialFailure: () => this.#connections.dialFailure,
+      nameOf: peer => this.#nameOf(peer),
+    })
+    this.#metrics.onScrape(() => this.#measure())
+  }
+
+  /** @throws the system's error for a port */
+  async start(): Promise<void> {
+    await this.#machine.start()
+    await this.#connections.start()
+    // The client first: it spends most of its start waiting, and the servers are loaded meanwhile.
+    await Promise.all([this.#startClient(), this.#serve()])
+  }
+
+  async #startClient(): Promise<void> {
+    const { config, log } = this.#parts
+    if (config.client.setup) await (await import('./setup-exchange.ts')).obtainSetup(config, log, this.#stopped.signal)
+    const wiped = await this.#client.start()
+    if (this.#stopped.signal.aborted) return
+    log.info('client started', { client: config.client.name, command: config.client.command, wiped })
+    void this.#watch.start().then(() => {
+      if (this.#stopped.signal.aborted) return
+      this.#connections.open()
+      // Not earlier, because the node is ready then: btcd first gets its starting blocks, and another start.
+      this.#ports
+        .watch(() => this.#watch.hasAnswered, this.#stopped.signal)
+        .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
+      this.#startLoad()
+    })
+  }
+
+  #startLoad(): void {
+    const { config, log } = this.#parts
+    const { load } = config.client
+    const sender = load && this.#api.load?.(load)
+    if (!load || !sender) return
+    const isReady = (): boolean => this.#view.ready()
+    const recent = () => this.#watch.recent
+    void runLoad({ load, sender, isReady, recent, metrics: this.#metrics, log }, this.#stopped.signal)
+  }
+
+  /** Takes over other nodes, whose clients may then connect, and other links between regions. */
+  updateRoster(roster: SidecarRoster): void {
+    this.#nodes = roster.nodes
+    this.#links.stand(standingLinks(this.#parts.config, roster))
+    this.#parts.log.info('roster changed', { nodes: roster.nodes.length, links: roster.links.length })
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped.abort()
+    this.#watch.stop()
+    await this.#client.stop()
+    await this.#connections.stop()
+    await Promise.all(this.#servers.map(server => server.close()))
+    this.#links.stop()
+    this.#machine.stop()
+    this.#clock.setOffset(undefined)
+    this.#lateness.stop()
+    this.#metrics.stop()
+  }
+
+  #createRelays(): ClientRelays {
+    const { config } = this.#parts
+    return new ClientRelays({
+      config,
+      nodes: () => this.#nodes,
+      listen: config.listen,
+      links: this.#links,
+      onChange: () => this.#api.reportsBlocks && this.#watch.hurry(),
+    })
+  }
+
+  #nameOf(peer: string): string {
+    return this.#nodes.find(({ peerId }) => peerId === peer)?.name ?? ''
+  }
+
+  async #serve(): Promise<void> {
+    const { startAdminServer } = await import('../../runtime/http/admin.ts')
+    const { startPublicServer } = await import('../../runtime/http/public.ts')
+    const { node, config, log } = this.#parts
+    const { host, http, admin } = config.listen
+    const onDefect = (error: unknown, path: string): void => log.error('http', { path, error: String(error) })
+    const { adminToken: token } = config
+    const access = { host, port: admin, ...node.remote, ...(token !== undefined && { token }) }
+    const routes = config.client.setup && (await import('./setup-exchange.ts')).setupRoutes(config.dataDir)
+    this.#servers.push(await startAdminServer({ ...access, control: this.#control(), routes, onDefect }))
+    const view = this.#view
+    const onClients = (count: number): void => this.#metrics.get('trellis_node_event_clients').set(count)
+    const events = { events: this.#observer.events, startedAt: this.#startedAt, onClients }
+    const usage = () => measureUsage(this.#client.pids, config.dataDir)
+    this.#servers.push(
+      await startPublicServer({
+        host,
+        port: http,
+        ...node.remote,
+        view,
+        usage,
+        metrics: this.#metrics,
+        events,
+        onDefect,
+      }),
+    )
+  }
+
+  #control(): NodeControl {
+    const { node, config } = this.#parts
+    const { dataDir, adminToken } = config
+    const bySupervisor = async (): Promise<never> => {
+      throw new HttpError('refused', 'only the supervisor of the testnet kills, pauses and restarts this node')
+    }
+    return {
+      faults: this.#links,
+      machine: this.#machine,
+      lifecycle:
+        adminToken === undefined || node.remote
+          ? {
+              state: () => ({ state: 'running' }),
+              pid: node.pid,
+              kill: bySupervisor,
+              revive: bySupervisor,
+              pause: bySupervisor,
+              resume: bySupervisor,
+              restart: bySupervisor,
+            }
+          : ownProcess({
+              dataDir,
+              adminToken,
+              servers: () => {
+                const [admin, open] = this.#servers
+                return { admin: admin!.listening, public: open!.listening }
+              },
+            }),
+      disconnect: async () => false,
+    }
+  }
+
+  #measure(): void {
+    const { config } = this.#parts
+    const { head, finalized, peers, pool, version } = this.#watch
+    const metrics = this.#metrics
+    measureLinks(metrics, this.#links)
+    metrics
+      .get('trellis_node_info')
+      .set({ version, stack: config.client.name, role: config.role, region: config.region }, 1)
+    metrics.get('trellis_node_block_interval_seconds').set(config.genesis.blockIntervalMs / 1_000)
+    metrics.get('trellis_node_head_height').set(head?.height ?? 0)
+    if (promisesOfProtocol[protocolOfClient[config.client.name]].finality === 'instant')
+      metrics.get('trellis_node_checkpoint_interval').set(1)
+    if (finalized)
+      for (const name of ['justified', 'finalized'] as const)
+        metrics.get(`trellis_node_${name}_height`).set(finalized.height)
+    metrics.get('trellis_node_head_age_seconds').set(head ? Math.max(0, Date.now() - head.timestamp) / 1_000 : 0)
+    metrics.get('trellis_node_branch_tips').set(1)
+    metrics.get('trellis_node_pool_transactions').set(pool.count)
+    metrics.get('trellis_node_pool_bytes').set(pool.bytes)
+    metrics.get('trellis_node_peers').reset()
+    if (!peers) return
+    for (const direction of ['inbound', 'outbound'] as const)
+      metrics
+        .get('trellis_node_peers')
+        .set({ direction, kind: 'static' }, peers.filter(peer => peer.direction === direction).length)
+  }
+}

@@ -1,0 +1,57 @@
+// The sidecar of a client in a pod. It runs in the client's image, which may contain nothing but the client: an init container
+// copies the sidecar there, with Node.js and its libraries (clients/sidecar/install.ts).
+import type { Testnet } from '../../api/testnet.ts'
+import { bundleOf, flagsOf, nodeEnvironment } from '../../testnet/program.ts'
+import type { OperatorConfig } from '../config.ts'
+import type { StatefulSet } from '../runtime/resource.ts'
+import { withoutRights } from './security.ts'
+
+type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>
+type Container = PodSpec['containers'][number]
+
+const VOLUME = 'sidecar'
+const FOLDER = '/opt/trellis'
+const TEMPORARY_VOLUME = 'tmp'
+/** In an image of Alpine, such as geth's, the loader of native packages would look for builds for musl. */
+const withOurLibc = { LIBC: 'glibc' }
+
+export interface PodSidecar {
+  readonly installer: Container
+  /** Of the client's container. */
+  readonly container: Pick<Container, 'command' | 'env' | 'volumeMounts'>
+  readonly volumes: NonNullable<PodSpec['volumes']>
+}
+
+export const sidecar = (spec: Testnet['spec'], { nodes }: Pick<OperatorConfig, 'nodes'>): PodSidecar => ({
+  installer: {
+    name: 'install-sidecar',
+    image: nodes.image,
+    imagePullPolicy: nodes.imagePullPolicy,
+    command: ['/usr/local/bin/node', `/app/${bundleOf(spec)}.js`, '--install', FOLDER],
+    volumeMounts: [{ name: VOLUME, mountPath: FOLDER }],
+    resources: { requests: { ...nodes.resources.requests }, limits: { ...nodes.resources.limits } },
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+    securityContext: withoutRights,
+  },
+  container: {
+    command: [
+      `${FOLDER}/loader`,
+      ...['--library-path', `${FOLDER}/lib`],
+      `${FOLDER}/node`,
+      ...flagsOf(spec),
+      `${FOLDER}/${bundleOf(spec)}.js`,
+    ],
+    env: Object.entries(nodeEnvironment(spec.chain.execution ? withOurLibc : {})).map(([name, value]) => ({
+      name,
+      value: value!,
+    })),
+    volumeMounts: [
+      { name: VOLUME, mountPath: FOLDER, readOnly: true },
+      { name: TEMPORARY_VOLUME, mountPath: '/tmp' },
+    ],
+  },
+  volumes: [
+    { name: VOLUME, emptyDir: {} },
+    { name: TEMPORARY_VOLUME, emptyDir: {} },
+  ],
+})
