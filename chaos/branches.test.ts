@@ -66,7 +66,7 @@ test.each<[string, Round[], string]>([
     'x2 ab, y2 c',
   ],
   ['a side that is silent', [{ a: 'ttxx', b: 'ttyy' }, { a: 'ttxxx' }], 'x2 a'],
-  ['a client without blocks, whose genesis is a stand-in', [{ a: 'ttt', b: 'g' }], 'trunk ab'],
+  ['a client without blocks, whose genesis is a placeholder', [{ a: 'ttt', b: 'g' }], 'trunk ab'],
   ['no answers', [{ a: 'ttt' }, {}], ''],
 ])('names %s', (_, rounds, expected) => expect(last(rounds)).toBe(expected))
 

@@ -127,7 +127,7 @@ export class BranchNames {
   }
 }
 
-/** Height 0 may be a sidecar's stand-in for a genesis that the client does not name. */
+/** Height 0 may be a sidecar's placeholder for a genesis that the client does not name. */
 const hasBlocks = ({ height, recent }: NodeChain): boolean => height > 0 && recent.length > 0
 
 const collator = new Intl.Collator('en', { numeric: true })

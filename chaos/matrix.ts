@@ -34,7 +34,7 @@ export interface CompiledFault {
   readonly selected: ReadonlySet<string>
   /** Of the fault `twins`: the selected validators by the names of their twins. Only `grudge` names the twins too. */
   readonly twins?: ReadonlyMap<string, string>
-  /** True while `select.pick` has not picked: the nodes here are stand-ins, with which a run is checked and planned. */
+  /** True while `select.pick` has not picked: the nodes here are placeholders, with which a run is checked and planned. */
   readonly isTentative?: boolean
 }
 

@@ -33,7 +33,7 @@ export function heaviestNodes<N extends SelectableNode>(nodes: readonly N[], cou
   return nodes.filter(node => heaviest.has(node))
 }
 
-/** Returns a seeded sample of the matching nodes, in the testnet's order; with `pick`, stand-ins for planning. May be empty. */
+/** Returns a seeded sample of the matching nodes, in the testnet's order; with `pick`, placeholders for planning. May be empty. */
 export function selectNodes<N extends SelectableNode>(nodes: readonly N[], select: Select, rng: Rng): N[] {
   const matching = matchingNodes(nodes, select)
   if (select.pick) return heaviestNodes(matching, select.count)

@@ -81,7 +81,7 @@ test('a fault that follows a repeated one waits for the last repetition, and eac
   expect(Object.fromEntries(latest)).toEqual({ 'a-1': 20_000, 'a-2': 49_000, b: 59_000 })
 })
 
-test('the recorded choice replaces the stand-in', () => {
+test('the recorded choice replaces the placeholder', () => {
   const experiment = experimentOf(kill('a', 'select: { pick: most-weight }'))
   expect(compile(experiment, net.nodes)).toMatchObject([{ targets: ['n-2'], isTentative: true }])
   const [picked] = compile(experiment, net.nodes, [{ fault: 'a', picked: { nodes: ['n-4'] } }])

@@ -247,9 +247,9 @@ export class SupervisedNode {
   /** Program and arguments of the node's process. */
   #launch(): readonly string[] {
     const { folder, network } = this.#options
-    const [helper, standIn] = [nativeHelper(), network?.standIn(this.#record)]
-    if (standIn && 'problem' in helper) throw new Error(helper.problem)
-    const program = standIn && 'program' in helper ? [helper.program, ...standIn] : this.#options.program
+    const [helper, launcher] = [nativeHelper(), network?.launcher(this.#record)]
+    if (launcher && 'problem' in helper) throw new Error(helper.problem)
+    const program = launcher && 'program' in helper ? [helper.program, ...launcher] : this.#options.program
     const config = nodeConfigFile(folder, this.#record.name)
     const build = this.#otherBuild ?? this.#keptBuild
     return build ? otherBuild(program, config, build) : [...program, '--config', config]

@@ -188,7 +188,7 @@ static _Noreturn void serve(int channel, const sigset_t *blocked) {
 }
 
 int main(int count, char **words) {
-  if (count > 2 && strcmp(words[1], "stand-in") == 0) stand_in(words[2]);
+  if (count > 2 && strcmp(words[1], "launcher") == 0) launcher(words[2]);
   is_above = count > 2 && strcmp(words[1], "above") == 0;
   if (!is_above && (count <= 2 || strcmp(words[1], "beside") != 0)) {
     fputs("usage: trellis-native above|beside PROGRAM [ARGUMENT...]\n", stderr);

@@ -40,10 +40,10 @@ _Noreturn void fail(const char *what);
 /** Called with the wait status of each process that has ended. */
 void on_ended(pid_t pid, int status);
 
-// stand-in.c
+// launcher.c
 
 /** Serves the sidecar that listens at this Unix socket. */
-_Noreturn void stand_in(const char *path);
+_Noreturn void launcher(const char *path);
 
 // clock.c
 

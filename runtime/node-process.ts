@@ -1,5 +1,5 @@
 // What the code of a node needs of the process that is the node. Usually it runs in that process. A sidecar may instead run in
-// one that it shares with others, and reach its node through a stand-in (clients/sidecar/shared).
+// one that it shares with others, and reach its node through a launcher (clients/sidecar/shared).
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import type { EventEmitter } from 'node:events'
 import { NODE_PID_VARIABLE } from '../api/sidecar-config.ts'

@@ -2,8 +2,8 @@
 // timers from the globals when they are loaded or when they call.
 import { installChance } from './chance.ts'
 import { currentProcess, EPOCH, SimulatedTimer, schedule, virtualNow } from './clock.ts'
-import { PlainAbortController, PlainAbortSignal } from './stand-ins/abort.ts'
-import { PlainEvent, TypedEventEmitter } from './stand-ins/events.ts'
+import { PlainAbortController, PlainAbortSignal } from './stubs/abort.ts'
+import { PlainEvent, TypedEventEmitter } from './stubs/events.ts'
 
 type Callback = (...args: unknown[]) => void
 

@@ -1,5 +1,5 @@
 // Runs experiments on testnets in virtual time, one for each message of its parent (local/simulator.ts). tools/build.mjs
-// puts the modules of stand-ins/ in the place of others. A defect ends the process with code 1 and the reason on standard error.
+// puts the modules of stubs/ in the place of others. A defect ends the process with code 1 and the reason on standard error.
 import './globals.ts'
 // The runner checks thousands of statuses. Only schemas that are made after this import are compiled.
 import 'zod/compile'
@@ -18,7 +18,7 @@ import { guardAgainstRealWorld } from './guard.ts'
 import { clearRunMaps } from './run-map.ts'
 import { Shard } from './shards.ts'
 import { setHostMap } from './sockets.ts'
-import { fetch } from './stand-ins/http-listener.ts'
+import { fetch } from './stubs/http-listener.ts'
 import { attachWire, sendPacket } from './wire.ts'
 import { World } from './world.ts'
 import { writeFully } from './write-fully.ts'

@@ -20,7 +20,7 @@ import {
 import { loseData } from './disk.ts'
 import type { HostCommand, HostResult } from './packet.ts'
 import { receivedChecksum, resetSockets } from './sockets.ts'
-import { writeFile } from './stand-ins/files.ts'
+import { writeFile } from './stubs/files.ts'
 import { WITNESSED, type WitnessedChain, witness } from './witness.ts'
 
 /** Until a process runs its first line. */

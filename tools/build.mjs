@@ -5,7 +5,7 @@ import { build } from 'esbuild'
 import { bundleSources, entryPointsOf, nativePackageNames, WEBRTC_PACKAGE } from './bundles.ts'
 import { takeInventory } from './notices/bundled.ts'
 import { INVENTORY_FILE } from './notices/text.ts'
-import { standIns } from './stand-ins.ts'
+import { stubs } from './stubs.ts'
 
 const OUT_FOLDER = 'dist'
 /** `import` reads all exports of a module, and one of node:http loads an HTTP client and its WebSockets, a tenth of the start of a node. */
@@ -129,7 +129,7 @@ await bundle({
 await bundleInParts('sidecar')
 await bundleInParts('network')
 // The simulator runs the same nodes, with other modules below them.
-const simulated = standIns('sim/stand-ins', {
+const simulated = stubs('sim/stubs', {
   'classic-level': 'level',
   'main-event': 'events',
   mortice: 'mortice',
@@ -173,15 +173,15 @@ await bundle({
 await bundle({
   ...inBrowser,
   entryPoints: entryPointsOf('trellis-page-dial'),
-  inject: ['web/light/stand-ins/globals.ts'],
+  inject: ['web/light/stubs/globals.ts'],
   plugins: [zodInEnglish, sodiumOnlyIfUsed],
 })
 await bundle({
   ...inBrowser,
   entryPoints: entryPointsOf('trellis-page-light'),
-  inject: ['web/light/stand-ins/globals.ts'],
+  inject: ['web/light/stubs/globals.ts'],
   plugins: [
-    standIns('web/light/stand-ins', {
+    stubs('web/light/stubs', {
       'classic-level': 'storage',
       'node:fs/promises': 'storage',
       'node:path': 'storage',

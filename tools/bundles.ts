@@ -15,14 +15,14 @@ export const bundleSources = {
   operator: ['operator/main.ts'],
   runner: ['operator/runner/main.ts'],
   agent: ['chaos/agent/main.ts'],
-  sim: ['sim/main.ts', 'sim/stand-ins'],
+  sim: ['sim/main.ts', 'sim/stubs'],
   trellis: ['cli/main.ts'],
   'trellis-host': ['sdk/host/main.ts'],
   'trellis-library': ['sdk/library/index.ts'],
   'trellis-vitest': ['sdk/library/vitest.ts'],
   'trellis-page': ['web/main.tsx', 'web/page.css'],
-  'trellis-page-dial': ['node/browsers/dial.ts', 'web/light/stand-ins'],
-  'trellis-page-light': ['web/light/worker.ts', 'web/light/stand-ins'],
+  'trellis-page-dial': ['node/browsers/dial.ts', 'web/light/stubs'],
+  'trellis-page-light': ['web/light/worker.ts', 'web/light/stubs'],
 } as const satisfies Record<string, readonly string[]>
 
 /** Returns esbuild's `entryPoints` for these programs. */

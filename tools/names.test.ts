@@ -1,5 +1,5 @@
 // One exported name has one meaning in the whole repository, so that it can be searched for. Network stacks do not
-// know each other and share the words of their trade. Stand-ins have the names of what they replace, and the library
+// know each other and share the words of their trade. Stubs have the names of what they replace, and the library
 // those of what it calls.
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
@@ -9,7 +9,7 @@ const declaration = /^export (?:abstract |async )?(?:interface|type|class|functi
 const onlyForTests = ['test', '*.test.ts']
 
 test('every exported name is declared once', async () => {
-  const excluded = [...onlyForTests, '*/stand-ins/*', 'sdk/library/index.ts'].map(pattern => `:!${pattern}`)
+  const excluded = [...onlyForTests, '*/stubs/*', 'sdk/library/index.ts'].map(pattern => `:!${pattern}`)
   const { stdout } = await $`git ls-files -- ${'*.ts'} ${'*.tsx'} ${excluded}`
   const places = new Map<string, Set<string>>()
   for (const file of stdout.trim().split('\n')) {

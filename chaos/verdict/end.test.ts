@@ -83,7 +83,7 @@ describe('healthy at the end', () => {
       false,
       'd 49 blocks behind',
       samplesOf(45_000, 1e9, ['d'], status => {
-        Object.assign(status, { head: { hash: 'stand-in', height: 0 }, recent: ['stand-in'] })
+        Object.assign(status, { head: { hash: 'placeholder', height: 0 }, recent: ['placeholder'] })
       }),
     ],
     [

@@ -83,7 +83,7 @@ describe('finality', () => {
       '0 check',
       all(sampled(39_500, 'l24', 24), finalize('a', 41_000, 'l24', 24)),
     ],
-    ['a stand-in for the genesis', true, '0 conflicts', sampled(1_000, 'stand-in', 0)],
+    ['a placeholder for the genesis', true, '0 conflicts', sampled(1_000, 'placeholder', 0)],
     ['the earlier report is named first', false, 'other by b, m12 by a', finalize('b', 14_000, 'other', 12)],
     [
       'the lower block is finalized later',

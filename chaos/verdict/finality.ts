@@ -75,7 +75,7 @@ function conflictsOf(observations: Observations, reports: readonly FinalityRepor
   const { blocks } = observations
   const byHeight = new Map<number, FinalityReport>()
   const conflicts = new Set<string>()
-  // Height 0 may be the sidecar's stand-in for a genesis that the client does not name.
+  // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
   for (const report of reports.filter(({ height }) => height > 0).sort((a, b) => a.at - b.at)) {
     const other = byHeight.get(report.height)
     if (!other) byHeight.set(report.height, report)

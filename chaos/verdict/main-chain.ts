@@ -23,7 +23,7 @@ export function chainContains(
 export function chainGroups(observations: Parents, { views }: SampleRound): HeadGroup[] {
   const lowest = Math.min(...views.map(({ height }) => height)) - 1
   const deepened = new Map<string, readonly string[]>()
-  // Height 0 may be the sidecar's stand-in for a genesis that the client does not name.
+  // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
   const empty = views.some(({ height }) => height > 0) ? views.filter(({ height }) => height === 0) : []
   const groups = headGroups(
     views

@@ -83,7 +83,7 @@ function reorgsBetweenSamples(observations: Observations, { from, to }: TimeSpan
 /** Counts the blocks of a chain that a later one is known not to contain. A client that prunes lists too few to show that by itself. */
 function revertedBlocks(observations: Observations, before: NodeChain, after: NodeChain): number {
   let depth = 0
-  // Height 0 may be the sidecar's stand-in for a genesis that the client does not name.
+  // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
   for (let hash = before.recent[0]; hash !== undefined && depth < before.height; depth++) {
     if (chainContains(observations, after, { hash, height: before.height - depth }) !== false) break
     hash = observations.blocks.parents.get(hash)

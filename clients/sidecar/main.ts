@@ -9,7 +9,7 @@ import { runSidecar } from './run-sidecar.ts'
 const [first, path] = process.argv.slice(2)
 if (first === '--install' && path !== undefined) installSidecar(path)
 else if (first === '--shared' && path !== undefined)
-  void import('./shared/serve.ts').then(({ serveStandIns }) => serveStandIns(path, runSidecar))
+  void import('./shared/serve.ts').then(({ serveLaunchers }) => serveLaunchers(path, runSidecar))
 else {
   restartWithHelper('above')
   runSidecar(thisProcess)

@@ -121,10 +121,10 @@ export class Namespaces {
   }
 
   /** Returns the arguments with which the helper stands in for the node's sidecar; undefined where the node runs its own. */
-  standIn({ inside }: NodeRecord): string[] | undefined {
+  launcher({ inside }: NodeRecord): string[] | undefined {
     // From the node's folder, because the path of a socket must be short.
     return this.#sharesSidecars
-      ? ['stand-in', `../../operator/${SIDECARS_SOCKET}`, sharedHostOf(inside!.host)]
+      ? ['launcher', `../../operator/${SIDECARS_SOCKET}`, sharedHostOf(inside!.host)]
       : undefined
   }
 

@@ -98,7 +98,7 @@ async function frameRate(chromium: Chromium): Promise<Row> {
   return { name: '1,000 nodes with blocks in flight', value, unit: 'frames/s', aim: '>= 30', note: 'no GPU' }
 }
 
-/** Adds deliveries of blocks, which stand-in nodes do not report. */
+/** Adds deliveries of blocks, which stub nodes do not report. */
 const withDeliveries = (place: Driver): Driver => ({
   ...place,
   feed: emit => {

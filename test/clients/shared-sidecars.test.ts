@@ -72,10 +72,10 @@ describe.skipIf(!canRun)('three nodes of an ordinary user', () => {
   })
 
   test('a node that gets no CPU time reports late timers, although its sidecar is on time', async () => {
-    const [standIn] = below(node(2).process!.pid, /^\S+ stand-in /)
-    process.kill(standIn!, 'SIGSTOP')
+    const [launcher] = below(node(2).process!.pid, /^\S+ launcher /)
+    process.kill(launcher!, 'SIGSTOP')
     await delay(2_500)
-    process.kill(standIn!, 'SIGCONT')
+    process.kill(launcher!, 'SIGCONT')
     expect((await statusOf(node(2))).lagMs).toBeGreaterThan(1_900)
   })
 

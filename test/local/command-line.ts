@@ -1,12 +1,12 @@
-// Runs bin/trellis as users do, with its own state folder and stand-in nodes.
+// Runs bin/trellis as users do, with its own state folder and stub nodes.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { standIn, temporaryRoot } from './testnet-folder.ts'
+import { stub, temporaryRoot } from './testnet-folder.ts'
 
 const trellis = resolve(import.meta.dirname, '../../bin/trellis')
 
-/** Environment for `commandLine`: testnets run the node itself instead of the stand-in. */
+/** Environment for `commandLine`: testnets run the node itself instead of the stub. */
 export const realNodes: NodeJS.ProcessEnv = { TRELLIS_NODE_PROGRAM: undefined }
 
 export interface Outcome {
@@ -53,7 +53,7 @@ export function commandLine(env: NodeJS.ProcessEnv = {}, launcher = trellis): Co
     const child = spawn(program, args, {
       detached,
       cwd: folder,
-      env: { ...process.env, TRELLIS_HOME: home, TRELLIS_NODE_PROGRAM: standIn, NO_COLOR: '1', ...env, ...more },
+      env: { ...process.env, TRELLIS_HOME: home, TRELLIS_NODE_PROGRAM: stub, NO_COLOR: '1', ...env, ...more },
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     let stdout = ''
@@ -96,7 +96,7 @@ export function commandLine(env: NodeJS.ProcessEnv = {}, launcher = trellis): Co
   }
 }
 
-/** A Testnet whose groups are `name: count`; groups behave as their names say (test/fixtures/stand-in-node.ts). */
+/** A Testnet whose groups are `name: count`; groups behave as their names say (test/fixtures/stub-node.ts). */
 export function testnetYaml(
   name: string,
   groups: Readonly<Record<string, number>>,

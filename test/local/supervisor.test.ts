@@ -1,4 +1,4 @@
-// The supervisor with real processes: the stand-in node of test/fixtures.
+// The supervisor with real processes: the stub node of test/fixtures.
 // @module-tag full
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'

@@ -1,4 +1,4 @@
-// A testnet folder with stand-in nodes, for tests of the supervisor.
+// A testnet folder with stub nodes, for tests of the supervisor.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -8,14 +8,14 @@ import { writeRecord } from '../../local/record.ts'
 import { claimFolder, nodeConfigFile, nodeDataFolder, nodeFolder, testnetFolder } from '../../local/state-folder.ts'
 import { until } from '../cluster/until.ts'
 
-export const standIn = resolve(import.meta.dirname, '../fixtures/stand-in-node.ts')
+export const stub = resolve(import.meta.dirname, '../fixtures/stub-node.ts')
 
 export function temporaryRoot(): { root: string; remove: () => void } {
   const root = mkdtempSync(join(tmpdir(), 'trellis-test-'))
   return { root, remove: () => rmSync(root, { recursive: true, force: true }) }
 }
 
-/** Nodes behave as their names say: see test/fixtures/stand-in-node.ts. */
+/** Nodes behave as their names say: see test/fixtures/stub-node.ts. */
 export async function makeTestnet(root: string, name: string, nodes: readonly string[]): Promise<TestnetRecord> {
   claimFolder(root, name)
   const folder = testnetFolder(root, name)
@@ -30,7 +30,7 @@ export async function makeTestnet(root: string, name: string, nodes: readonly st
     genesisTime: now,
     chain: { blockIntervalMs: 100, checkpointInterval: 4 },
     phase: 'starting',
-    program: [process.execPath, standIn],
+    program: [process.execPath, stub],
     supervisor: null,
     nodes: nodes.map(node => ({
       name: node,

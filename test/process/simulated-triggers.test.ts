@@ -109,7 +109,7 @@ test('the validator with the most weight stays down after another fault has ende
   expect(gone!.injectedAt! - slow!.endedAt!).toBeGreaterThanOrEqual(1_000)
 })
 
-test('an event that never comes makes the run inconclusive, and no stand-in is hit', async () => {
+test('an event that never comes makes the run inconclusive, and no placeholder is hit', async () => {
   const never =
     '{ name: never, when: { event: restarted, within: 5s }, duration: 2s, repeat: { times: 20 }, select: { pick: event-node }, kill: {} }'
   const files = [cli.file('never.yaml', yamlOf(never)), '--on', cli.file('testnet.yaml', testnet)]

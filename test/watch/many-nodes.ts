@@ -1,4 +1,4 @@
-// Runs the stand-in testnet of test/fixtures/many-nodes.ts as a process.
+// Runs the stub testnet of test/fixtures/many-nodes.ts as a process.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { resolve } from 'node:path'

@@ -139,10 +139,10 @@ describe('finality never goes back', () => {
       finalized(['b'], 35_000, 50_000, 'l24', 24),
     ],
     [
-      'a stand-in for the genesis',
+      'a placeholder for the genesis',
       true,
       '4 nodes',
-      all(headAt(['b'], 0, 2_000, 'stand-in', 0), finalized(['b'], 0, 5_000, 'stand-in', 0)),
+      all(headAt(['b'], 0, 2_000, 'placeholder', 0), finalized(['b'], 0, 5_000, 'placeholder', 0)),
     ],
     ['while another node never finalizes', false, 'b went', all(lower(56_000), finalized(['a'], 0, Infinity, 'm0', 0))],
   ])

@@ -1,4 +1,4 @@
-// A program that a stand-in starts, with the events of a ChildProcess.
+// A program that a launcher starts, with the events of a ChildProcess.
 import { EventEmitter } from 'node:events'
 import type { Socket } from 'node:net'
 import { constants } from 'node:os'

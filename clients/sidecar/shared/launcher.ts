@@ -7,10 +7,10 @@ import { type AskHelper, helperAt } from '../../../runtime/host/native.ts'
 import type { ChildOptions, NodeChild, NodeProcess } from '../../../runtime/node-process.ts'
 import { RemoteChild, signalName } from './child.ts'
 
-/** As MAX_REQUEST in native/stand-in.c. */
+/** As MAX_REQUEST in native/launcher.c. */
 const MAX_REQUEST_BYTES = 2 << 20
 
-export class StandIn implements NodeProcess {
+export class Launcher implements NodeProcess {
   readonly pid: number
   readonly args: readonly string[]
   readonly procFolder: string
@@ -43,7 +43,7 @@ export class StandIn implements NodeProcess {
     this.#control = control
   }
 
-  /** Takes a line that the stand-in has sent. */
+  /** Takes a line that the launcher has sent. */
   take(line: string): void {
     if (this.#hasEnded) return
     const [verb, ...numbers] = line.split(' ')
@@ -60,7 +60,7 @@ export class StandIn implements NodeProcess {
     }
   }
 
-  /** Takes a further connection of the stand-in. */
+  /** Takes a further connection of the launcher. */
   attach(id: number, descriptor: number, socket: Socket): void {
     const child = this.#children.get(id)
     if (id === 0) this.#helper.resolve(helperAt(socket))
@@ -135,7 +135,7 @@ export class StandIn implements NodeProcess {
     return this.#ended.signal.aborted
   }
 
-  /** A paused node must not answer, and its stand-in is paused with it. */
+  /** A paused node must not answer, and its launcher is paused with it. */
   #whenRunning(handle: () => void): () => void {
     this.#held.add(handle)
     if (!this.#isPinged) this.#send('ping', 0)

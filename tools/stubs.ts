@@ -6,22 +6,22 @@ import type { Plugin } from 'esbuild'
  * working directory, to a file without its `.ts`. The build fails if a module is never imported: after an upgrade that moved it,
  * the bundle would silently contain the real one.
  */
-export const standIns = (folder: string, names: Readonly<Record<string, string>>): Plugin => ({
-  name: 'stand-ins',
+export const stubs = (folder: string, names: Readonly<Record<string, string>>): Plugin => ({
+  name: 'stubs',
   setup: ({ onResolve, onEnd, initialOptions: { absWorkingDir: root = process.cwd() } }) => {
     const unused = new Set(Object.keys(names))
     onResolve({ filter: /./ }, ({ path, resolveDir, importer }) => {
       const module = path.startsWith('.') ? relative(root, join(resolveDir, path)) : path
       if (!Object.hasOwn(names, module)) return undefined
-      const standIn = join(root, folder, `${names[module]}.ts`)
-      // A stand-in may use the module that it replaces.
-      if (standIn === importer) return undefined
+      const stub = join(root, folder, `${names[module]}.ts`)
+      // A stub may use the module that it replaces.
+      if (stub === importer) return undefined
       unused.delete(module)
-      return { path: standIn }
+      return { path: stub }
     })
     onEnd(() => ({
       errors: [...unused].map(module => ({
-        text: `the stand-in ${folder}/${names[module]}.ts replaces nothing, because no module imports ${module}; correct or remove its entry in tools/build.mjs`,
+        text: `the stub ${folder}/${names[module]}.ts replaces nothing, because no module imports ${module}; correct or remove its entry in tools/build.mjs`,
       })),
     }))
   },

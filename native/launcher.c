@@ -1,5 +1,5 @@
 // Takes the place of a node's sidecar, which runs in a process that all nodes of the testnet share (ADR 57):
-// `trellis-native stand-in SOCKET [ARGUMENT...]`. It starts the client for the sidecar, so that the client has the node's namespaces,
+// `trellis-native launcher SOCKET [ARGUMENT...]`. It starts the client for the sidecar, so that the client has the node's namespaces,
 // process group and helper. clients/sidecar/shared/README.md describes the protocol.
 #include "native.h"
 #include <poll.h>
@@ -13,7 +13,7 @@
 static struct sockaddr_un address = {.sun_family = AF_UNIX};
 static int control;
 
-/** Opens a stream of the child with this id, or with 0 one of the stand-in. Returns -1 after an error. */
+/** Opens a stream of the child with this id, or with 0 one of the launcher. Returns -1 after an error. */
 static int open_stream(int id, int number) {
   int stream = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
   int32_t header[] = {getpid(), id, number};
@@ -87,14 +87,14 @@ static bool pass_on(int from, int to) {
   return count > 0 && write(to, bytes, count) == count;
 }
 
-_Noreturn void stand_in(const char *path) {
+_Noreturn void launcher(const char *path) {
   sigset_t taken;
   sigemptyset(&taken);
   for (const int *number = (const int[]){SIGCHLD, SIGTERM, SIGINT, 0}; *number; number++) sigaddset(&taken, *number);
   sigprocmask(SIG_BLOCK, &taken, NULL);
   signal(SIGPIPE, SIG_IGN);
   int helper = atoi(getenv("TRELLIS_NATIVE_FD") ?: "-1");
-  if (fcntl(helper, F_SETFD, FD_CLOEXEC) < 0) fail("a stand-in runs below the helper");
+  if (fcntl(helper, F_SETFD, FD_CLOEXEC) < 0) fail("a launcher runs below the helper");
   unsetenv("TRELLIS_NATIVE_FD");
   unsetenv("TRELLIS_NATIVE_ABOVE");
   snprintf(address.sun_path, sizeof address.sun_path, "%s", path);
