@@ -3,7 +3,7 @@
 #   docker build --target operator -t trellis-operator:0.1.0 .
 #   docker build --target agent -t trellis-agent:0.1.0 --build-arg BASE=... .   with nft, tc and ip in the base, too
 # Node and the libraries it loads are taken out of the base; nothing else of it is left: no shell, no package manager.
-# Only `npm run images` adds the native helper, which some faults need (native/README.md).
+# Only `npm run images` adds the native tracer, which some faults need (native/README.md).
 # BASE is any Debian image with Node 26 at /usr/local/bin/node and its licence at /usr/local/LICENSE.
 ARG BASE=docker.io/library/node:26-slim
 

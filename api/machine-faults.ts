@@ -5,7 +5,7 @@ import { z } from 'zod'
 const MAX_SKEW_MS = 3_600_000
 /** Of the files that a kill changed, so many are named. */
 export const MAX_NAMED_FILES = 8
-/** In a node's data folder: the faults in force and the files of the native helper. No fault acts on it, and a wipe keeps it. */
+/** In a node's data folder: the faults in force and the files of the native tracer. No fault acts on it, and a wipe keeps it. */
 export const MACHINE_FOLDER = '.trellis-machine'
 
 const lease = {

@@ -16,7 +16,7 @@ export const toChainTime = (lapse: TimeLapse | undefined, trueTime: number): num
 export const toTrueTime = (lapse: TimeLapse | undefined, chainTime: number): number =>
   lapse ? Math.ceil(lapse.origin + (chainTime - lapse.origin) / lapse.factor) : chainTime
 
-/** Returns the environment with which the native helper runs a node in the time lapse (native/lapse.c), or in true time. */
+/** Returns the environment with which the native tracer runs a node in the time lapse (native/lapse.c), or in true time. */
 export const timeLapseEnvironment = (lapse: TimeLapse | undefined): NodeJS.ProcessEnv => ({
   TRELLIS_TIME_LAPSE: lapse && `${lapse.factor} ${lapse.origin}`,
 })

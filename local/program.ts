@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import type { UnsupportedFaults } from '../api/machine-faults.ts'
 import type { Testnet } from '../api/testnet.ts'
-import { buildNativeHelper, NATIVE_PROBLEM_VARIABLE, type NativeBuild } from '../foundation/native-build.ts'
+import { buildNativeTracer, NATIVE_PROBLEM_VARIABLE, type NativeBuild } from '../foundation/native-build.ts'
 import { packageFolder } from '../foundation/package-folder.ts'
 import { bundleOf, flagsOf, nodeFlags, type ProgramSpec } from '../testnet/program.ts'
 import { LocalError } from './errors.ts'
@@ -36,38 +36,38 @@ export function nodeProgram(env: NodeJS.ProcessEnv, spec?: ProgramSpec, here: st
 
 let built: NativeBuild | undefined
 
-/** Returns the native helper (native/README.md), or why this machine has none. */
-export function nativeHelper(): NativeBuild {
+/** Returns the native tracer (native/README.md), or why this machine has none. */
+export function nativeTracer(): NativeBuild {
   // The cache may have been deleted while the testnet runs.
-  if (!built || ('program' in built && !existsSync(built.program))) built = buildNativeHelper()
+  if (!built || ('program' in built && !existsSync(built.program))) built = buildNativeTracer()
   return built
 }
 
-/** The faults that need the native helper, if this machine has none. Before a run, each node adds what its kernel forbids. */
+/** The faults that need the native tracer, if this machine has none. Before a run, each node adds what its kernel forbids. */
 export function unsupportedHere(runsClients: boolean): UnsupportedFaults {
-  const helper = nativeHelper()
-  const problem = 'problem' in helper ? helper.problem : undefined
+  const tracer = nativeTracer()
+  const problem = 'problem' in tracer ? tracer.problem : undefined
   return { disk: problem, powerLoss: problem, ...(runsClients && { clock: problem }) }
 }
 
-/** Puts the native helper before the command of a node. Where there is none, the node gets the reason instead. */
-export function withHelper(
+/** Puts the native tracer before the command of a node. Where there is none, the node gets the reason instead. */
+export function withTracer(
   command: readonly string[],
   runsClient: boolean,
 ): { command: readonly string[]; env?: NodeJS.ProcessEnv } {
-  const helper = nativeHelper()
-  if ('problem' in helper) return { command, env: { [NATIVE_PROBLEM_VARIABLE]: helper.problem } }
-  return { command: [helper.program, runsClient ? 'above' : 'beside', ...command] }
+  const tracer = nativeTracer()
+  if ('problem' in tracer) return { command, env: { [NATIVE_PROBLEM_VARIABLE]: tracer.problem } }
+  return { command: [tracer.program, runsClient ? 'above' : 'beside', ...command] }
 }
 
 /**
  * Returns the command of one process for all sidecars of a testnet with namespaces. Undefined when each node needs its own: without
- * the helper, and for execution clients, whose sidecars are nodes of ours.
+ * the tracer, and for execution clients, whose sidecars are nodes of ours.
  */
 export function sharedSidecars({ testnet, program, timeLapse }: TestnetRecord, socket: string): string[] | undefined {
-  const helper = nativeHelper()
-  if ('problem' in helper || bundleOf((testnet as Testnet).spec) !== 'sidecar') return undefined
-  return [...(timeLapse ? [helper.program, 'above'] : []), ...program, '--shared', socket]
+  const tracer = nativeTracer()
+  if ('problem' in tracer || bundleOf((testnet as Testnet).spec) !== 'sidecar') return undefined
+  return [...(timeLapse ? [tracer.program, 'above'] : []), ...program, '--shared', socket]
 }
 
 /** Program and arguments of the network process of a testnet with namespaces. */

@@ -23,7 +23,7 @@ import type { Namespaces } from './network/namespaces.ts'
 import { type OtherBuild, otherBuild } from './other-build.ts'
 import { niceSession, withNice } from './priority.ts'
 import { identityOf, killGroupOf, signalGroup } from './process-identity.ts'
-import { nativeHelper, sidecarEnvironment, withHelper } from './program.ts'
+import { nativeTracer, sidecarEnvironment, withTracer } from './program.ts'
 import { type Readiness, readinessOf, readyPollMs } from './readiness.ts'
 import { MAX_RECORDED_EXITS, type NodeRecord } from './record.ts'
 import { CRASH_WINDOW_MS, decideRestart, EXIT_UNUSABLE } from './restart-policy.ts'
@@ -124,15 +124,15 @@ export class SupervisedNode {
       boundLog(log)
       fd = openSync(log, 'a', 0o600)
       this.#logStart = fstatSync(fd).size
-      const helper = withHelper(this.#launch(), this.#record.address.client !== undefined)
-      const [cwd, launch] = [nodeFolder(folder, name), helper.command]
+      const tracer = withTracer(this.#launch(), this.#record.address.client !== undefined)
+      const [cwd, launch] = [nodeFolder(folder, name), tracer.command]
       const [command = '', ...args] = withNice(nice, network?.enter(this.#record, cwd, launch) ?? launch)
       // In a new session, so that Ctrl-C in the terminal reaches only the supervisor, which then ends the nodes in order.
       const child = spawn(command, args, {
         cwd,
         env: {
           ...nodeEnvironment(process.env),
-          ...helper.env,
+          ...tracer.env,
           ...timeLapseEnvironment(this.#options.timeLapse),
           ...(this.#record.address.client && { ...sidecarEnvironment, ...daemonMark(nodeFolder(folder, name)) }),
         },
@@ -247,9 +247,9 @@ export class SupervisedNode {
   /** Program and arguments of the node's process. */
   #launch(): readonly string[] {
     const { folder, network } = this.#options
-    const [helper, launcher] = [nativeHelper(), network?.launcher(this.#record)]
-    if (launcher && 'problem' in helper) throw new Error(helper.problem)
-    const program = launcher && 'program' in helper ? [helper.program, ...launcher] : this.#options.program
+    const [tracer, launcher] = [nativeTracer(), network?.launcher(this.#record)]
+    if (launcher && 'problem' in tracer) throw new Error(tracer.problem)
+    const program = launcher && 'program' in tracer ? [tracer.program, ...launcher] : this.#options.program
     const config = nodeConfigFile(folder, this.#record.name)
     const build = this.#otherBuild ?? this.#keptBuild
     return build ? otherBuild(program, config, build) : [...program, '--config', config]

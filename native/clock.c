@@ -71,7 +71,7 @@ static struct function {
 };
 #define EACH_FUNCTION for (struct function *function = functions; function < functions + sizeof functions / sizeof *functions; function++)
 
-/** The helper's own vDSO, which is the same as that of every 64-bit process. */
+/** The tracer's own vDSO, which is the same as that of every 64-bit process. */
 static const char *original;
 /** The offset of the stub: at the end of the last page, behind all that is loaded. */
 static uint64_t stub_at;

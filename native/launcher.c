@@ -1,6 +1,6 @@
 // Takes the place of a node's sidecar, which runs in a process that all nodes of the testnet share (ADR 57):
 // `trellis-native launcher SOCKET [ARGUMENT...]`. It starts the client for the sidecar, so that the client has the node's namespaces,
-// process group and helper. clients/sidecar/shared/README.md describes the protocol.
+// process group and tracer. clients/sidecar/shared/README.md describes the protocol.
 #include "native.h"
 #include <poll.h>
 #include <sys/signalfd.h>
@@ -93,22 +93,22 @@ _Noreturn void launcher(const char *path) {
   for (const int *number = (const int[]){SIGCHLD, SIGTERM, SIGINT, 0}; *number; number++) sigaddset(&taken, *number);
   sigprocmask(SIG_BLOCK, &taken, NULL);
   signal(SIGPIPE, SIG_IGN);
-  int helper = atoi(getenv("TRELLIS_NATIVE_FD") ?: "-1");
-  if (fcntl(helper, F_SETFD, FD_CLOEXEC) < 0) fail("a launcher runs below the helper");
+  int tracer = atoi(getenv("TRELLIS_NATIVE_FD") ?: "-1");
+  if (fcntl(tracer, F_SETFD, FD_CLOEXEC) < 0) fail("a launcher runs below the tracer");
   unsetenv("TRELLIS_NATIVE_FD");
   unsetenv("TRELLIS_NATIVE_ABOVE");
   snprintf(address.sun_path, sizeof address.sun_path, "%s", path);
   control = open_stream(0, 0);
-  int to_helper = open_stream(0, 1);
-  if (control < 0 || to_helper < 0) fail(path);
-  struct pollfd watched[] = {{signalfd(-1, &taken, SFD_CLOEXEC), POLLIN, 0}, {control, POLLIN, 0}, {to_helper, POLLIN, 0}, {helper, POLLIN, 0}};
+  int to_tracer = open_stream(0, 1);
+  if (control < 0 || to_tracer < 0) fail(path);
+  struct pollfd watched[] = {{signalfd(-1, &taken, SFD_CLOEXEC), POLLIN, 0}, {control, POLLIN, 0}, {to_tracer, POLLIN, 0}, {tracer, POLLIN, 0}};
   if (watched[0].fd < 0) fail("signalfd");
   // Without its sidecar it waits for the end of the testnet. To end first would look like a crash of the client.
   for (;;) {
     if (poll(watched, 4, -1) < 0) continue;
     if (watched[0].revents) take_signal(watched[0].fd);
     if (watched[1].revents && !take_request()) watched[1].fd = -1;
-    if (watched[2].revents && !pass_on(to_helper, helper)) watched[2].fd = -1;
-    if (watched[3].revents && !pass_on(helper, to_helper)) watched[3].fd = -1;
+    if (watched[2].revents && !pass_on(to_tracer, tracer)) watched[2].fd = -1;
+    if (watched[3].revents && !pass_on(tracer, to_tracer)) watched[3].fd = -1;
   }
 }

@@ -2,7 +2,7 @@
 //
 //   above    This process stays the parent of the program, passes signals on, and ends as the program ends. Yama lets only an
 //            ancestor trace the processes of a client.
-//   beside   The program keeps the pid, and the helper is its child. For a node that starts no client.
+//   beside   The program keeps the pid, and the tracer is its child. For a node that starts no client.
 //
 // The program finds a socket at the descriptor in TRELLIS_NATIVE_FD. It sends lines "VERB ARGUMENTS", and gets a line for each: "ok", or
 // the reason why not.
@@ -17,7 +17,7 @@
 #include <time.h>
 
 #if !defined(__linux__) || !defined(__x86_64__)
-#error "The helper needs Linux on x86-64."
+#error "The tracer needs Linux on x86-64."
 #endif
 
 /** A request holds at most one path. */
@@ -90,7 +90,7 @@ void on_ended(pid_t pid, int status) {
   if (is_above && pid == node) end_as(status);
 }
 
-/** "open IS_NODE_TARGET FOLDER" is the first request. The folder is the helper's own. */
+/** "open IS_NODE_TARGET FOLDER" is the first request. The folder is the tracer's own. */
 static const char *open_request(const char *arguments) {
   is_node_target = arguments[0] == '1';
   if (strlen(arguments) < 3 || !realpath(arguments + 2, data_folder)) return problem("%s: %s", arguments, strerror(errno));
@@ -106,7 +106,7 @@ static const char *open_request(const char *arguments) {
   return NULL;
 }
 
-/** "check" finds out whether the kernel lets the helper trace. */
+/** "check" finds out whether the kernel lets the tracer trace. */
 static const char *check_request(const char *arguments) {
   (void)arguments;
   char text[64];
@@ -122,7 +122,7 @@ static const char *check_request(const char *arguments) {
   return NULL;
 }
 
-/** Each part of the helper: its request, and what ends its fault in time. `step` returns when it is due again, or INFINITY. */
+/** Each part of the tracer: its request, and what ends its fault in time. `step` returns when it is due again, or INFINITY. */
 static const struct part {
   const char *verb;
   const char *(*request)(const char *arguments);
@@ -199,7 +199,7 @@ int main(int count, char **words) {
   sigprocmask(SIG_BLOCK, &all, &before);
   int ends[2];
   if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) < 0) fail("socketpair");
-  // Orphans of a client stay descendants of the helper.
+  // Orphans of a client stay descendants of the tracer.
   if (is_above) prctl(PR_SET_CHILD_SUBREAPER, 1);
   bool has_lapse = is_above && lapse_configure();
   pid_t parent = getpid(), child = fork();
@@ -212,18 +212,18 @@ int main(int count, char **words) {
     snprintf(number, sizeof number, "%d", ends[1]);
     setenv("TRELLIS_NATIVE_FD", number, 1);
     if (is_above) {
-      // The helper leads the process group, and its number stands for the node.
+      // The tracer leads the process group, and its number stands for the node.
       snprintf(number, sizeof number, "%d", parent);
       setenv("TRELLIS_NATIVE_ABOVE", number, 1);
     }
-    // The helper sends a byte once it traces this process.
+    // The tracer sends a byte once it traces this process.
     if (has_lapse && (read(ends[1], number, 1) != 1 || !lapse_filter_calls())) fail("a time lapse needs seccomp");
     sigprocmask(SIG_SETMASK, &before, NULL);
     execvp(words[2], words + 2);
     fail(words[2]);
   }
   close(ends[1]);
-  // Nodes are found by their arguments, and the helper is none.
+  // Nodes are found by their arguments, and the tracer is none.
   for (int index = 1; index < count; index++) memset(words[index], 0, strlen(words[index]));
   node = is_above ? child : parent;
   const char *reason = has_lapse ? clock_attach(FOR_LAPSE) : NULL;

@@ -1,4 +1,4 @@
-// What the parts of the helper share. README.md says how they fit together.
+// What the parts of the tracer share. README.md says how they fit together.
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
@@ -21,7 +21,7 @@
 extern pid_t node;
 /** False for a sidecar, which is no part of the machine that faults act on. */
 extern bool is_node_target;
-/** The node's data folder, and the helper's own folder in it. Both have no symbolic links and end with a slash. */
+/** The node's data folder, and the tracer's own folder in it. Both have no symbolic links and end with a slash. */
 extern char data_folder[PATH_MAX], own_folder[PATH_MAX];
 /** Totals in a shared mapping of a file, so that they outlast the processes. runtime/host/native.ts reads them in this order. */
 extern struct counters {
@@ -75,7 +75,7 @@ enum trace_user { FOR_CLOCK = 1, FOR_DISK = 2, FOR_UNSYNCED = 4, FOR_LAPSE = 8 }
 struct tracee {
   pid_t thread, process;
   bool is_stopped, is_in_group_stop, is_in_vfork;
-  /** It may be in a system call whose start the helper did not see. */
+  /** It may be in a system call whose start the tracer did not see. */
   bool is_unseen;
   /** To deliver when it continues. */
   int signal;
@@ -105,7 +105,7 @@ bool is_spared(pid_t process);
 void each_process(void (*visit)(pid_t process));
 /** Attaches or detaches as needed. Returns NULL, or the reason why it cannot attach. */
 const char *trace_for(enum trace_user user, bool is_needed);
-/** Stops all tracees; they continue when the helper returns to its loop. False when one does not stop within two seconds. */
+/** Stops all tracees; they continue when the tracer returns to its loop. False when one does not stop within two seconds. */
 bool trace_stop_all(void);
 /** Takes the events of tracees and children, and continues those that are due. Returns when the next is due, or INFINITY. */
 double trace_step(void);

@@ -8,7 +8,7 @@
 /** A client has some dozen threads. */
 #define MAX_TRACEES 4096
 #define STOP_WITHIN_MS 2000
-/** With EXITKILL no process outlives the helper in the middle of a changed call, or syncs without being seen. */
+/** With EXITKILL no process outlives the tracer in the middle of a changed call, or syncs without being seen. */
 #define OPTIONS                                                                                                         \
   (PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEVFORKDONE | \
    PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL)
@@ -46,7 +46,7 @@ static void each_thread(pid_t process, void (*visit)(pid_t thread, pid_t process
   closedir(threads);
 }
 
-static pid_t processes[MAX_TRACEES], helper;
+static pid_t processes[MAX_TRACEES], tracer;
 static int process_count;
 
 static void add_children(pid_t thread, pid_t process) {
@@ -54,15 +54,15 @@ static void add_children(pid_t thread, pid_t process) {
   read_text(children, sizeof children, "/proc/%d/task/%d/children", process, thread);
   // A space follows each number. Without it the list was cut there, and the number is that of another process.
   for (pid_t child; (child = strtol(rest, &rest, 10)) > 0 && *rest == ' ' && process_count < MAX_TRACEES;)
-    if (child != node && child != helper && !is_spared(child)) processes[process_count++] = child;
+    if (child != node && child != tracer && !is_spared(child)) processes[process_count++] = child;
 }
 
 void each_process(void (*visit)(pid_t process)) {
-  helper = getpid();
+  tracer = getpid();
   processes[0] = node;
   process_count = 1;
   // The orphans of clients.
-  add_children(helper, helper);
+  add_children(tracer, tracer);
   for (int index = 0; index < process_count; index++) {
     visit(processes[index]);
     each_thread(processes[index], add_children);

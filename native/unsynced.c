@@ -42,7 +42,7 @@ static const char *path_of(const struct log *log) {
 }
 
 static void delete_log(struct log *log) {
-  // Otherwise a power loss would undo what is synced. The tracees end with the helper.
+  // Otherwise a power loss would undo what is synced. The tracees end with the tracer.
   if (unlink(path_of(log)) < 0 && errno != ENOENT) {
     perror("trellis-native: an undo log cannot be deleted");
     _exit(1);
@@ -73,7 +73,7 @@ static void go_blind(const char *reason) {
 
 static const char URING[] = "it uses io_uring, whose syncs Trellis cannot see; turn that off in the client";
 
-/** "unsynced UNTIL". The folder of the logs exists while the helper watches. */
+/** "unsynced UNTIL". The folder of the logs exists while the tracer watches. */
 const char *unsynced_request(const char *arguments) {
   bool begins = until == 0;
   until = atof(arguments);

@@ -1,9 +1,9 @@
 // A node process: `node main.ts --config FILE...`.
 
-import { restartWithHelper } from '../runtime/host/native.ts'
+import { restartWithTracer } from '../runtime/host/native.ts'
 import { adaptHeapToWorkload } from './heap-policy.ts'
 
-restartWithHelper('beside')
+restartWithTracer('beside')
 adaptHeapToWorkload()
 const { nodeConfigSchema, rosterSchema } = await import('../api/node-config.ts')
 const { Node } = await import('./node.ts')

@@ -4,7 +4,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import type { EventEmitter } from 'node:events'
 import { NODE_PID_VARIABLE } from '../api/sidecar-config.ts'
 import type { ListenOptions } from '../foundation/http-listener.ts'
-import { type AskHelper, askOwnHelper, groupLeader } from './host/native.ts'
+import { type AskTracer, askOwnTracer, groupLeader } from './host/native.ts'
 
 /** It has the events `spawn`, `error`, `exit` and `close` of a ChildProcess. Its pid may be unknown before `spawn`. */
 export type NodeChild = EventEmitter &
@@ -27,7 +27,7 @@ export interface NodeProcess {
   readonly procFolder: string
   /** Present where the code runs in another process. With it the node's servers get their address, and end and pause with the node. */
   readonly remote?: { readonly host: string } & Required<Pick<ListenOptions, 'signal' | 'whenRunning'>>
-  readonly askHelper: AskHelper
+  readonly askTracer: AskTracer
   /** Writes to the node's log. */
   write(output: string | Buffer): void
   /** Starts a program in the node's namespaces and process group. */
@@ -46,7 +46,7 @@ export const thisProcess: NodeProcess = {
   pid: Number(process.env[NODE_PID_VARIABLE] ?? groupLeader),
   args: process.argv.slice(2),
   procFolder: '/proc/self',
-  askHelper: askOwnHelper,
+  askTracer: askOwnTracer,
   write: output => void process.stdout.write(output),
   spawn: ([program = '', ...args], { cwd, env, hasInput }) =>
     spawn(program, args, {

@@ -1,7 +1,7 @@
 // Collects the files of the images: `node image-files.ts SOURCE TARGET`. The Dockerfile runs it on the base image, so that the
 // libraries and the native addons match the image's platform. Writes below TARGET
 //   runtime/    Node, the libraries it has loaded, the users
-//   node/       the bundles of the node and of sidecars, the native packages, which cannot be bundled, and the native helper
+//   node/       the bundles of the node and of sidecars, the native packages, which cannot be bundled, and the native tracer
 //   operator/   the bundles of the operator and of the runner
 //   agent/      the net agent's bundle, and the programs of the base that it runs, if BASE has them
 // The last three each get the licence notices of their image.
@@ -121,8 +121,8 @@ const nodePrograms = ['node', 'sidecar', 'execution', 'pause-child', 'throttle-c
 bundle(nodePrograms, join(target, 'node'))
 nativePackages(join(target, 'node'))
 // tools/images.ts puts it there if it can be compiled.
-const helper = join(source, 'dist/for-images/trellis-native')
-if (existsSync(helper)) copy(helper, join(target, 'node/trellis-native'))
+const tracer = join(source, 'dist/for-images/trellis-native')
+if (existsSync(tracer)) copy(tracer, join(target, 'node/trellis-native'))
 writeNotices('node', join(target, 'node'), [...nodePrograms, ...NATIVE_PACKAGES], runtimeLibraries)
 
 const operatorPrograms = ['operator', 'runner']

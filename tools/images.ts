@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { $, ProcessOutput } from 'zx'
 import { cacheFolder } from '../foundation/cache-folder.ts'
 import { exclusively } from '../foundation/exclusively.ts'
-import { buildNativeHelper, NATIVE_PROGRAM } from '../foundation/native-build.ts'
+import { buildNativeTracer, NATIVE_PROGRAM } from '../foundation/native-build.ts'
 import { canInstall } from './debian-packages.ts'
 import { installPrograms } from './debian-programs.ts'
 import { type Descriptor, writeArchive } from './image-archive.ts'
@@ -65,14 +65,14 @@ export async function buildImage(name: ImageName, options: ImageOptions = {}): P
   const { log = () => {}, tag = version, revision, labels = {} } = options
   for (const file of [`${name}.js`, INVENTORY_FILE])
     if (!existsSync(join(root, 'dist', file))) throw new Error(`dist/${file} is missing: run \`npm run build\``)
-  const helper = name === 'node' ? stageHelper(log) : []
+  const tracer = name === 'node' ? stageTracer(log) : []
   const reference = `trellis-${name}:${tag}`
   const folder = join(cacheFolder(), 'images')
   const args = [
     ...buildArguments(revision),
     ...Object.entries(labels).flatMap(([key, text]) => ['--label', `${key}=${text}`]),
   ]
-  const archive = join(folder, `${name}-${key(name, [reference, ...args, ...helper])}.tar`)
+  const archive = join(folder, `${name}-${key(name, [reference, ...args, ...tracer])}.tar`)
   await mkdir(folder, { recursive: true })
   await exclusively(join(folder, 'lock'), MAX_BUILD_MS, async () => {
     if (existsSync(archive)) return utimes(archive, new Date(), new Date())
@@ -91,11 +91,11 @@ export async function buildImage(name: ImageName, options: ImageOptions = {}): P
   return { reference, archive, bytes: (await stat(archive)).size }
 }
 
-/** Puts the native helper where the Dockerfile finds it. Returns its hash, if there is one. */
-function stageHelper(log: (line: string) => void): string[] {
-  const [built, staged] = [buildNativeHelper(), join(root, 'dist/for-images', NATIVE_PROGRAM)]
+/** Puts the native tracer where the Dockerfile finds it. Returns its hash, if there is one. */
+function stageTracer(log: (line: string) => void): string[] {
+  const [built, staged] = [buildNativeTracer(), join(root, 'dist/for-images', NATIVE_PROGRAM)]
   if ('problem' in built) {
-    log(`nodes of this image will refuse the faults that need the native helper: ${built.problem}`)
+    log(`nodes of this image will refuse the faults that need the native tracer: ${built.problem}`)
     rmSync(staged, { force: true })
     return []
   }

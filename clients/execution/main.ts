@@ -4,7 +4,7 @@
 import { executionConfigSchema } from '../../api/execution-config.ts'
 import { sidecarRosterSchema } from '../../api/sidecar-config.ts'
 import { adaptHeapToWorkload } from '../../node/heap-policy.ts'
-import { restartWithHelper } from '../../runtime/host/native.ts'
+import { restartWithTracer } from '../../runtime/host/native.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import { runProcess } from '../../runtime/run-process.ts'
 import { exitWithClient } from '../sidecar/exit.ts'
@@ -14,7 +14,7 @@ import { installNode } from './install.ts'
 const [first, folder] = process.argv.slice(2)
 if (first === '--install' && folder !== undefined) installNode(folder)
 else {
-  restartWithHelper('above')
+  restartWithTracer('above')
   adaptHeapToWorkload()
   runProcess(
     {

@@ -22,8 +22,8 @@ export function installBundle(folder: string, files: readonly string[]): void {
   copyFileSync(process.execPath, join(folder, 'node'))
   for (const file of [...files, 'pause-child.js', 'throttle-child.js'])
     cpSync(join(import.meta.dirname, file), join(folder, file), { recursive: true })
-  const helper = join(import.meta.dirname, NATIVE_PROGRAM)
-  if (existsSync(helper)) copyFileSync(helper, join(folder, NATIVE_PROGRAM))
+  const tracer = join(import.meta.dirname, NATIVE_PROGRAM)
+  if (existsSync(tracer)) copyFileSync(tracer, join(folder, NATIVE_PROGRAM))
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n')
 }
 

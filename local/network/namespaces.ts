@@ -120,7 +120,7 @@ export class Namespaces {
     return existsSync('/proc/thread-self/children') && !existsSync(`/proc/${init}/exe`)
   }
 
-  /** Returns the arguments with which the helper stands in for the node's sidecar; undefined where the node runs its own. */
+  /** Returns the arguments with which the tracer stands in for the node's sidecar; undefined where the node runs its own. */
   launcher({ inside }: NodeRecord): string[] | undefined {
     // From the node's folder, because the path of a socket must be short.
     return this.#sharesSidecars

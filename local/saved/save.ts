@@ -174,7 +174,7 @@ async function whileHalted(folder: string, nodes: readonly string[], work: () =>
   }
 }
 
-/** Leaves out sockets, and the files of the native helper. */
+/** Leaves out sockets, and the files of the native tracer. */
 const copyData = (from: string, to: string, signal: AbortSignal): Promise<void> =>
   cp(from, to, {
     recursive: true,

@@ -1,11 +1,11 @@
-// This process's end of the native helper (native/README.md).
+// This process's end of the native tracer (native/README.md).
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
 import { MACHINE_FOLDER, type MachineCounters } from '../../api/machine-faults.ts'
-import { NATIVE_PROBLEM_VARIABLE, NATIVE_PROGRAM, runsAsHelper } from '../../foundation/native-build.ts'
+import { NATIVE_PROBLEM_VARIABLE, NATIVE_PROGRAM, runsAsTracer } from '../../foundation/native-build.ts'
 import { ownNode } from '../../foundation/own-node.ts'
 import { noCounters } from './machine.ts'
 
@@ -18,35 +18,35 @@ function take(name: string): string | undefined {
 const descriptor = take('TRELLIS_NATIVE_FD')
 const missing =
   take(NATIVE_PROBLEM_VARIABLE) ??
-  'this fault needs a helper that the image of the node lacks; build the images on Linux on x86-64 with a C compiler'
+  'this fault needs a tracer that the image of the node lacks; build the images on Linux on x86-64 with a C compiler'
 
-/** The process that stands for the node in signals: the helper where it is this process's parent. */
+/** The process that stands for the node in signals: the tracer where it is this process's parent. */
 export const groupLeader = Number(take('TRELLIS_NATIVE_ABOVE') ?? process.pid)
 /** For the environment of a child process that faults must not act on. */
 export const sparedByFaults = { TRELLIS_NATIVE_SPARED: '1' }
 
-/** In an image the helper lies beside the bundles. Starts this program again with it, and then does not return. */
-export function restartWithHelper(place: 'above' | 'beside'): void {
+/** In an image the tracer lies beside the bundles. Starts this program again with it, and then does not return. */
+export function restartWithTracer(place: 'above' | 'beside'): void {
   const program = join(import.meta.dirname, NATIVE_PROGRAM)
   if (descriptor !== undefined || !existsSync(program)) return
   // In the image of a client, it needs the same loader and C library as Node.js.
-  const helper = [...ownNode().slice(0, -1), program]
-  if (!runsAsHelper(helper)) return
+  const tracer = [...ownNode().slice(0, -1), program]
+  if (!runsAsTracer(tracer)) return
   process.execve!(
-    helper[0]!,
-    [...helper, place, ...ownNode(), ...process.execArgv, ...process.argv.slice(1)],
+    tracer[0]!,
+    [...tracer, place, ...ownNode(), ...process.execArgv, ...process.argv.slice(1)],
     process.env,
   )
 }
 
-const ENDED = 'the helper for this fault has ended; restart the node'
+const ENDED = 'the tracer for this fault has ended; restart the node'
 
-/** Sends a request to a helper. Resolves with the reason why it failed, or with undefined. */
-export type AskHelper = (line: string) => Promise<string | undefined>
+/** Sends a request to a tracer. Resolves with the reason why it failed, or with undefined. */
+export type AskTracer = (line: string) => Promise<string | undefined>
 
-/** Returns the function that asks the helper at the other end of the socket. */
-export function helperAt(socket: Duplex): AskHelper {
-  /** The helper answers in order. */
+/** Returns the function that asks the tracer at the other end of the socket. */
+export function tracerAt(socket: Duplex): AskTracer {
+  /** The tracer answers in order. */
   const waiting: ((answer: string) => void)[] = []
   createInterface(socket)
     .on('error', () => {})
@@ -62,28 +62,28 @@ export function helperAt(socket: Duplex): AskHelper {
   }
 }
 
-let own: AskHelper | undefined
+let own: AskTracer | undefined
 
-export const askOwnHelper: AskHelper = async line => {
+export const askOwnTracer: AskTracer = async line => {
   if (descriptor === undefined) return missing
-  own ??= helperAt(new Socket({ fd: Number(descriptor) }))
+  own ??= tracerAt(new Socket({ fd: Number(descriptor) }))
   return await own(line)
 }
 
-export class NativeHelper {
+export class NativeTracer {
   readonly #folder: string
   readonly #isNodeTarget: boolean
-  readonly #ask: AskHelper
+  readonly #ask: AskTracer
   #isOpen = false
 
   /** `isNodeTarget`: faults act on this process too, and not only on those that it starts. */
-  constructor(dataDir: string, isNodeTarget: boolean, ask = askOwnHelper) {
+  constructor(dataDir: string, isNodeTarget: boolean, ask = askOwnTracer) {
     this.#ask = ask
     this.#folder = join(dataDir, MACHINE_FOLDER)
     this.#isNodeTarget = isNodeTarget
   }
 
-  /** Resolves with the reason and the fix if this process has no helper, or the kernel does not let the helper trace. */
+  /** Resolves with the reason and the fix if this process has no tracer, or the kernel does not let the tracer trace. */
   problem(): Promise<string | undefined> {
     return this.#ask('check')
   }
@@ -93,7 +93,7 @@ export class NativeHelper {
     return this.#ask('lapse')
   }
 
-  /** Sends a request of the table in native/main.c. @throws Error with the helper's reason */
+  /** Sends a request of the table in native/main.c. @throws Error with the tracer's reason */
   async request(verb: string, ...values: readonly (number | string)[]): Promise<void> {
     if (!this.#isOpen) {
       mkdirSync(this.#folder, { recursive: true })
@@ -111,7 +111,7 @@ export class NativeHelper {
       const bytes = readFileSync(join(this.#folder, 'counters'))
       return { ...noCounters, delayedCalls: bytes.readDoubleLE(0), failedCalls: bytes.readDoubleLE(8) }
     } catch {
-      // No fault has needed the helper yet.
+      // No fault has needed the tracer yet.
       return noCounters
     }
   }

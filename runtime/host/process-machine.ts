@@ -5,7 +5,7 @@ import type { NodeProcess } from '../node-process.ts'
 import { inheritLeases, leaveWatches } from './hand-over.ts'
 import { forgetUnsynced, forgetWatch } from './lose-data.ts'
 import { combineFaults, type Machine } from './machine.ts'
-import { NativeHelper } from './native.ts'
+import { NativeTracer } from './native.ts'
 import { realDisk } from './real-disk.ts'
 import { Throttle, whyNoThrottle } from './throttle.ts'
 
@@ -30,16 +30,16 @@ export interface ProcessMachine extends Machine {
 
 /** Our own node skews its clock itself (runtime/clock.ts), so only the machine of a client has to apply clock faults. */
 export function processMachine({ config, client, node }: ProcessMachineOptions): ProcessMachine {
-  const helper = new NativeHelper(config.dataDir, !client?.isAlone, node.askHelper)
+  const tracer = new NativeTracer(config.dataDir, !client?.isAlone, node.askTracer)
   const throttle = new Throttle(node, { own: client?.isAlone ? null : process.pid, standing: config.cpuLimit ?? null })
-  const applyToDisk = realDisk(helper)
+  const applyToDisk = realDisk(tracer)
   let isSkewed = false
   forgetUnsynced(config.dataDir)
 
   async function skewClient(faults: readonly MachineFault[]): Promise<void> {
     if (!client || (faults.length === 0 && !isSkewed)) return
     const { offsetMs } = combineFaults(faults)
-    await helper.request(
+    await tracer.request(
       'clock',
       offsetMs,
       Math.max(0, ...faults.map(({ endsAt }) => toTrueTime(ownTimeLapse, endsAt))),
@@ -50,8 +50,8 @@ export function processMachine({ config, client, node }: ProcessMachineOptions):
 
   return {
     unsupported: async () => {
-      const problem = await helper.problem()
-      const timeLapse = ownTimeLapse && (await helper.whyNoTimeLapse())
+      const problem = await tracer.problem()
+      const timeLapse = ownTimeLapse && (await tracer.whyNoTimeLapse())
       return { timeLapse, cpu: whyNoThrottle(), clock: client && problem, disk: problem, powerLoss: problem }
     },
     apply: async faults => {
@@ -60,7 +60,7 @@ export function processMachine({ config, client, node }: ProcessMachineOptions):
       leaveWatches(config.dataDir, faults)
       await throttle.setFaults(faults.filter(fault => fault.kind === 'cpu'))
     },
-    counters: async () => ({ ...helper.counters(), ...(await throttle.counters()) }),
+    counters: async () => ({ ...tracer.counters(), ...(await throttle.counters()) }),
     handOver: atExit => {
       const left = inheritLeases(node, config.dataDir, atExit)
       if (!left.some(({ fault }) => fault.kind === 'powerLoss' && fault.endsAt > Date.now()))

@@ -1,17 +1,17 @@
-// The disk of a real process, as the native helper makes it: full, slow or failing, and with a log of the writes without a sync.
+// The disk of a real process, as the native tracer makes it: full, slow or failing, and with a log of the writes without a sync.
 import type { MachineFault } from '../../api/machine-faults.ts'
 import { combineFaults } from './machine.ts'
-import type { NativeHelper } from './native.ts'
+import type { NativeTracer } from './native.ts'
 
 /** Returns the function that puts exactly the disk's faults among those given in force. */
-export function realDisk(helper: NativeHelper): (faults: readonly MachineFault[]) => Promise<void> {
+export function realDisk(tracer: NativeTracer): (faults: readonly MachineFault[]) => Promise<void> {
   const sent = new Map<string, string>()
   async function keep(verb: string, faults: readonly MachineFault[], ...values: number[]): Promise<void> {
     // The faults that end earlier are removed by another call.
     const endsAt = Math.max(0, ...faults.map(fault => fault.endsAt))
     const request = endsAt === 0 ? '' : [endsAt, ...values].join(' ')
     if (request === (sent.get(verb) ?? '')) return
-    await helper.request(verb, endsAt, ...values)
+    await tracer.request(verb, endsAt, ...values)
     sent.set(verb, request)
   }
   return async faults => {

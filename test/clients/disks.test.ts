@@ -5,13 +5,13 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import type { RunRecord } from '../../api/run.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import { buildNativeHelper } from '../../foundation/native-build.ts'
+import { buildNativeTracer } from '../../foundation/native-build.ts'
 import { type CommandLine, commandLine, experimentYaml, realNodes, testnetYaml } from '../local/command-line.ts'
 import { ordinaryUser } from './ordinary-user.ts'
 import { clientYaml, hasClient, skipped } from './testnet.ts'
 
-const helper = buildNativeHelper()
-const hasHelper = 'program' in helper || skipped(helper.problem)
+const tracer = buildNativeTracer()
+const hasTracer = 'program' in tracer || skipped(tracer.problem)
 const ownChain = '{ blockInterval: 500ms, finality: { checkpointInterval: 4 } }'
 
 /** Runs the faults, which must pass. Returns the evidence of each. */
@@ -52,7 +52,7 @@ const nodes = [
 ] as const
 
 for (const { client, scratch, ...traits } of nodes)
-  describe.skipIf(!hasHelper || (client && !(await hasClient(client))))(client ?? 'our node, without root', () => {
+  describe.skipIf(!hasTracer || (client && !(await hasClient(client))))(client ?? 'our node, without root', () => {
     let cli: CommandLine
     beforeAll(async () => {
       cli = client ? commandLine() : ordinaryUser()

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { readNodeStatus } from '../../api/read-node.ts'
-import { buildNativeHelper } from '../../foundation/native-build.ts'
+import { buildNativeTracer } from '../../foundation/native-build.ts'
 import { processTree } from '../../foundation/process-usage.ts'
 import { controlNode } from '../../local/control-client.ts'
 import { type NodeRecord, readRecord, type TestnetRecord } from '../../local/record.ts'
@@ -14,8 +14,8 @@ import { commandLine } from '../local/command-line.ts'
 import { ordinaryUser, type UserCommandLine } from './ordinary-user.ts'
 import { clientYaml, hasNamespaces, processesOf, settingsOf, skipped } from './testnet.ts'
 
-const helper = buildNativeHelper()
-const canRun = (await hasNamespaces()) && ('program' in helper || skipped(helper.problem))
+const tracer = buildNativeTracer()
+const canRun = (await hasNamespaces()) && ('program' in tracer || skipped(tracer.problem))
 const soon = { timeout: 60_000 }
 
 const testnetOf = (client: string, count = 3): string =>

@@ -5,15 +5,15 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { SearchReport } from '../../api/search.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import { buildNativeHelper } from '../../foundation/native-build.ts'
+import { buildNativeTracer } from '../../foundation/native-build.ts'
 import { timeLapseEnvironment, toTrueTime } from '../../foundation/time-lapse.ts'
 import { commandLine, experimentYaml, realNodes, testnetYaml } from '../local/command-line.ts'
 import { testnetOf } from '../mutants/trial.ts'
 import { clientYaml, hasClient, hasNamespaces, settingsOf, skipped } from './testnet.ts'
 
-const helper = buildNativeHelper()
+const tracer = buildNativeTracer()
 const canRun =
-  ('program' in helper || skipped(helper.problem)) && (await hasClient('cometbft')) && (await hasNamespaces())
+  ('program' in tracer || skipped(tracer.problem)) && (await hasClient('cometbft')) && (await hasNamespaces())
 const cli = commandLine(realNodes)
 afterAll(() => cli.remove())
 
@@ -44,7 +44,7 @@ describe('a time lapse', { skip: !canRun }, () => {
   const lapse = { factor: 50, origin: Date.now() - 60_000 }
   const outputOf = (...command: string[]): string =>
     String(
-      execFileSync((helper as { program: string }).program, ['above', ...command], {
+      execFileSync((tracer as { program: string }).program, ['above', ...command], {
         env: { ...process.env, ...timeLapseEnvironment(lapse) },
       }),
     )

@@ -11,7 +11,7 @@ import { testnetKind } from '../../api/check/testnet.ts'
 import { MACHINE_FOLDER } from '../../api/machine-faults.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { NodeClient } from '../../chaos/runner/node-client.ts'
-import { buildNativeHelper, NATIVE_PROGRAM } from '../../foundation/native-build.ts'
+import { buildNativeTracer, NATIVE_PROGRAM } from '../../foundation/native-build.ts'
 import { nodeLifecycle } from '../../operator/runner/node-lifecycle.ts'
 import { expand } from '../../testnet/expand.ts'
 import { nodeConfigs } from '../../testnet/node-config.ts'
@@ -246,13 +246,13 @@ describe.each([
   })
 })
 
-test('a node with the helper beside its bundle loses power and has its files damaged', async ({ skip }) => {
-  const helper = buildNativeHelper()
-  if ('problem' in helper) return skip(helper.problem)
+test('a node with the tracer beside its bundle loses power and has its files damaged', async ({ skip }) => {
+  const tracer = buildNativeTracer()
+  if ('problem' in tracer) return skip(tracer.problem)
   const folder = await mkdtemp(join(tmpdir(), 'trellis-lifecycle-'))
   stops.push(() => rm(folder, { recursive: true, force: true }))
   await cp(dirname(main), join(folder, 'app'), { recursive: true })
-  await cp(helper.program, join(folder, 'app', NATIVE_PROGRAM))
+  await cp(tracer.program, join(folder, 'app', NATIVE_PROGRAM))
   for (const name of ['node_modules', 'package.json']) await symlink(join(main, '../..', name), join(folder, name))
   // The process of a container leads a process group.
   const pod = await Pod.start(folder, ['setsid'], join(folder, 'app/node.js'))

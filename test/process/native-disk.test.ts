@@ -1,17 +1,17 @@
-// What the native helper does to the calls and files of real processes. clients/disks.test.ts has whole testnets.
+// What the native tracer does to the calls and files of real processes. clients/disks.test.ts has whole testnets.
 import { execFileSync, spawn } from 'node:child_process'
 import { chmodSync, linkSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import fc from 'fast-check'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { buildNativeHelper } from '../../foundation/native-build.ts'
+import { buildNativeTracer } from '../../foundation/native-build.ts'
 import { applyFileLoss } from '../../runtime/host/lose-data.ts'
-import { NativeHelper } from '../../runtime/host/native.ts'
+import { NativeTracer } from '../../runtime/host/native.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 
-const helper = buildNativeHelper()
-if ('problem' in helper) console.log(`skipped: ${helper.problem}`)
+const tracer = buildNativeTracer()
+if ('problem' in tracer) console.log(`skipped: ${tracer.problem}`)
 
 function dataFolder(): string {
   const { root, remove } = temporaryRoot()
@@ -24,12 +24,12 @@ function dataFolder(): string {
 async function run(script: string, mode = 'above') {
   const folder = dataFolder()
   const user = [process.execPath, join(import.meta.dirname, '../fixtures/disk-user.ts'), folder, script]
-  const child = spawn('program' in helper ? helper.program : '', [mode, ...user], { detached: true })
+  const child = spawn('program' in tracer ? tracer.program : '', [mode, ...user], { detached: true })
   const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr)])
   expect(errors).toBe('')
   return {
     result: JSON.parse(output),
-    counters: new NativeHelper(folder, true).counters(),
+    counters: new NativeTracer(folder, true).counters(),
     losePower: (laterMs = 0) => applyFileLoss(folder, { kind: 'powerLoss' }, Date.now() + laterMs),
     read: (file: string) => readFileSync(join(folder, file), 'utf8'),
   }
@@ -39,7 +39,7 @@ const WATCH = "await apply({ kind: 'powerLoss' })"
 const ATTEMPT =
   "const attempt = work => { try { work(); return 'ok' } catch (error) { return error.code ?? 'failed' } }"
 
-describe.skipIf('problem' in helper)('a power loss', () => {
+describe.skipIf('problem' in tracer)('a power loss', () => {
   /** Each begins with a file `f` that holds "old", and ends with what it must hold after the power loss. */
   const cases: Readonly<Record<string, readonly [script: string, kept: string]>> = {
     'an append': ["fs.appendFileSync(f, '1')", 'old'],
@@ -66,7 +66,7 @@ describe.skipIf('problem' in helper)('a power loss', () => {
     ],
   }
 
-  test.each(['above', 'beside'])('drops exactly what has no sync, with the helper %s', async mode => {
+  test.each(['above', 'beside'])('drops exactly what has no sync, with the tracer %s', async mode => {
     const all = Object.entries(cases).map(([name, [script, kept]], index) => ({ name, script, kept, f: `f${index}` }))
     const { losePower, read } = await run(
       [
@@ -128,7 +128,7 @@ describe.skipIf('problem' in helper)('a power loss', () => {
   })
 })
 
-describe.skipIf('problem' in helper)('a disk', () => {
+describe.skipIf('problem' in tracer)('a disk', () => {
   test('that is full fails the writes of all processes to the data folder, and no others', async () => {
     const { result, counters, read } = await run(`${ATTEMPT}
       const d = fs.openSync('f', 'w')

@@ -3,7 +3,7 @@ import { closeSync, openSync, readFileSync, writeSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { constants } from 'node:os'
 import { NODE_PID_VARIABLE } from '../../../api/sidecar-config.ts'
-import { type AskHelper, helperAt } from '../../../runtime/host/native.ts'
+import { type AskTracer, tracerAt } from '../../../runtime/host/native.ts'
 import type { ChildOptions, NodeChild, NodeProcess } from '../../../runtime/node-process.ts'
 import { RemoteChild, signalName } from './child.ts'
 
@@ -18,7 +18,7 @@ export class Launcher implements NodeProcess {
   readonly #control: Socket
   readonly #log: number
   readonly #ended = new AbortController()
-  readonly #helper = Promise.withResolvers<AskHelper>()
+  readonly #tracer = Promise.withResolvers<AskTracer>()
   /** By id, until they have ended and their outputs are closed. */
   readonly #children = new Map<number, RemoteChild>()
   #lastId = 0
@@ -63,12 +63,12 @@ export class Launcher implements NodeProcess {
   /** Takes a further connection of the launcher. */
   attach(id: number, descriptor: number, socket: Socket): void {
     const child = this.#children.get(id)
-    if (id === 0) this.#helper.resolve(helperAt(socket))
+    if (id === 0) this.#tracer.resolve(tracerAt(socket))
     else if (child) child.attach(descriptor, socket)
     else socket.destroy()
   }
 
-  readonly askHelper: AskHelper = async line => (await this.#helper.promise)(line)
+  readonly askTracer: AskTracer = async line => (await this.#tracer.promise)(line)
 
   readonly write = (output: string | Buffer): void => {
     try {
