@@ -10,7 +10,7 @@ import { reasonOf } from './node-client.ts'
 import type { Session } from './session.ts'
 import type { CommandEnd } from './target.ts'
 
-/** Of all commands of a run together, because a checkpoint must fit into a ConfigMap. */
+/** Of all commands of a run together, because a resume state must fit into a ConfigMap. */
 const MAX_RUN_OUTPUT_CHARS = 128 * 1_024
 const MAX_PROBLEM_CHARS = 1_000
 

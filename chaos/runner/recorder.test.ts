@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
-import { runCheckpointOf } from './checkpoint.ts'
 import { Recorder } from './recorder.ts'
+import { resumeStateOf } from './resume-state.ts'
 
 const facts = healthyRun()
 const recorder = (): Recorder => {
@@ -42,5 +42,5 @@ test('keeps the first ends and the last errors of a node that fails again and ag
 test('a runner that takes over knows the ends that the one before it recorded', () => {
   const first = recorder()
   first.exit(exit('a', 5))
-  expect(new Recorder(facts, () => 1, runCheckpointOf(first.record)).record.exits).toEqual([exit('a', 5)])
+  expect(new Recorder(facts, () => 1, resumeStateOf(first.record)).record.exits).toEqual([exit('a', 5)])
 })

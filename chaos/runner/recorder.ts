@@ -18,7 +18,7 @@ import {
 import { truncated } from '../../foundation/truncated.ts'
 import { Newcomers } from '../newcomers.ts'
 import type { RunRound } from '../verdict/observations.ts'
-import type { RunCheckpoint } from './checkpoint.ts'
+import type { ResumeState } from './resume-state.ts'
 
 const MAX_NOTES = 1_000
 /** A node that fails again and again must leave room for the others. */
@@ -36,11 +36,11 @@ export class Recorder {
   readonly #statusErrors = new Map<string, string | undefined>()
   readonly #now: () => number
 
-  /** `checkpoint`: the state of an earlier runner from which the record continues. */
+  /** `resumeState`: the state of an earlier runner from which the record continues. */
   constructor(
     facts: Pick<RunRecord, 'experiment' | 'testnet' | 'injector' | 'timeLapse' | 'canaryAccounts'>,
     now: () => number,
-    checkpoint?: RunCheckpoint,
+    resumeState?: ResumeState,
   ) {
     this.#now = now
     this.newcomers = new Newcomers(facts.testnet.nodes)
@@ -60,8 +60,8 @@ export class Recorder {
       usage: [],
       notes: [],
     }
-    if (checkpoint) {
-      const { baseline, during, ...taken } = structuredClone(checkpoint)
+    if (resumeState) {
+      const { baseline, during, ...taken } = structuredClone(resumeState)
       Object.assign(this.record, taken, { samples: [...baseline, ...during] })
       this.note('another runner continued from here: most samples between the steady state and this point are missing')
     }

@@ -1,5 +1,5 @@
 // Runs an experiment: preflight, steady state, faults, heal, verdict. All I/O of the run is in this folder; the verdict follows
-// from the record alone. When a runner dies, another one continues from its last checkpoint: faults end as planned, no process
+// from the record alone. When a runner dies, another one continues from its last resume state: faults end as planned, no process
 // is killed twice, and faults whose lease expired are injected again.
 import type { Experiment } from '../../api/experiment-values.ts'
 import type { RunRecord } from '../../api/run.ts'
@@ -7,7 +7,6 @@ import type { Verdict } from '../../api/verdict.ts'
 import { toChainTime } from '../../foundation/time-lapse.ts'
 import { judge } from '../verdict/judge.ts'
 import { feedChain, sampleUsage } from './background.ts'
-import type { RunCheckpoint } from './checkpoint.ts'
 import { runChecks } from './commands.ts'
 import { collectEvents } from './event-collector.ts'
 import { injectFaults } from './injection.ts'
@@ -15,6 +14,7 @@ import { reasonOf } from './node-client.ts'
 import { PreflightFailed, preflight, prepareCommands, whyNotFollowing } from './preflight.ts'
 import type { RunProgress } from './progress.ts'
 import { recover } from './recovery.ts'
+import type { ResumeState } from './resume-state.ts'
 import { injectScript, type ScriptSource } from './script.ts'
 import { Session } from './session.ts'
 import { reachSteadyState } from './steady-state.ts'
@@ -36,12 +36,12 @@ export interface ExperimentOptions {
   readonly signal?: AbortSignal | undefined
   /** Called on every round and change; must not throw. */
   readonly onProgress?: ((progress: RunProgress) => void) | undefined
-  /** The last checkpoint of a runner that died: the run continues from it. */
-  readonly checkpoint?: RunCheckpoint | undefined
+  /** The last resume state of a runner that died: the run continues from it. */
+  readonly resumeState?: ResumeState | undefined
   /** Called with every state that another runner must know; the run waits until it resolves. A failure aborts the run. */
-  readonly onCheckpoint?: ((checkpoint: RunCheckpoint) => Promise<void>) | undefined
+  readonly onResumeState?: ((resumeState: ResumeState) => Promise<void>) | undefined
   /** Called every few seconds during faults, so that another runner has recent samples of them; must not throw. */
-  readonly onNote?: ((checkpoint: RunCheckpoint) => void) | undefined
+  readonly onNote?: ((resumeState: ResumeState) => void) | undefined
   /** Milliseconds since the epoch. */
   readonly now?: () => number
 }
@@ -56,7 +56,7 @@ export const runExperiment = (options: ExperimentOptions): Promise<RunResult> =>
   withFactor(options.target.timeLapse?.factor, () => runPhases(options))
 
 async function runPhases(options: ExperimentOptions): Promise<RunResult> {
-  const { experiment, target, script, checkpoint, onCheckpoint } = options
+  const { experiment, target, script, resumeState, onResumeState } = options
   const { now = () => toChainTime(target.timeLapse, Date.now()) } = options
   if (experiment.injector !== 'auto' && experiment.injector !== target.fidelity)
     throw new PreflightFailed([
@@ -67,23 +67,23 @@ async function runPhases(options: ExperimentOptions): Promise<RunResult> {
   const session = new Session({
     experiment,
     target,
-    checkpoint,
+    resumeState,
     now,
     signal: options.signal ? AbortSignal.any([options.signal, ended.signal]) : ended.signal,
     onProgress: options.onProgress ?? (() => {}),
     note: options.onNote,
     save:
-      onCheckpoint &&
+      onResumeState &&
       (async state => {
         try {
-          await onCheckpoint(state)
+          await onResumeState(state)
         } catch (error) {
           abort(`the state of the run could not be stored: ${reasonOf(error)}`)
         }
       }),
   })
   session.enter('preflight', 'every node to answer', null)
-  if (!checkpoint) {
+  if (!resumeState) {
     await preflight(session)
     await prepareCommands(session, script !== undefined)
   }

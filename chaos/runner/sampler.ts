@@ -34,7 +34,7 @@ export class Sampler {
     this.#recorder = recorder
     this.intervalMs = options.intervalMs
     this.#now = options.now
-    // Round 0 is that of a checkpoint.
+    // Round 0 is that of a resume state.
     this.#firstRound = options.firstRound ?? 1
   }
 

@@ -7,12 +7,12 @@ import { Reachability } from '../connectivity.ts'
 import { actsOnProcesses, type CompiledFault, compile, stopsForGood } from '../matrix.ts'
 import { SAMPLE_MS, sampleIntervalMs } from '../run-length.ts'
 import type { RunRound } from '../verdict/observations.ts'
-import { type RunCheckpoint, runCheckpointOf } from './checkpoint.ts'
 import { withLostRowsCovered } from './lost-rows.ts'
 import { NodeClient, reasonOf } from './node-client.ts'
 import { Processes } from './processes.ts'
 import type { FaultProgress, RunProgress } from './progress.ts'
 import { Recorder } from './recorder.ts'
+import { type ResumeState, resumeStateOf } from './resume-state.ts'
 import { Sampler } from './sampler.ts'
 import { SeenBlocks } from './seen-blocks.ts'
 import type { ChaosTarget } from './target.ts'
@@ -29,12 +29,12 @@ export interface SessionOptions {
   readonly target: ChaosTarget
   readonly signal: AbortSignal
   readonly onProgress: (progress: RunProgress) => void
-  /** The last checkpoint of a runner that died. */
-  readonly checkpoint: RunCheckpoint | undefined
-  /** Resolves when the checkpoint is stored outside this process. A failure ends the run. */
-  readonly save: ((checkpoint: RunCheckpoint) => Promise<void>) | undefined
-  /** Stores a checkpoint without waiting for it. */
-  readonly note: ((checkpoint: RunCheckpoint) => void) | undefined
+  /** The last resume state of a runner that died. */
+  readonly resumeState: ResumeState | undefined
+  /** Resolves when the resume state is stored outside this process. A failure ends the run. */
+  readonly save: ((resumeState: ResumeState) => Promise<void>) | undefined
+  /** Stores a resume state without waiting for it. */
+  readonly note: ((resumeState: ResumeState) => void) | undefined
   readonly now: () => number
 }
 
@@ -71,7 +71,7 @@ export class Session {
   #message = ''
   #until: number | null = null
 
-  constructor({ experiment, target, signal, onProgress, checkpoint, save, note, now }: SessionOptions) {
+  constructor({ experiment, target, signal, onProgress, resumeState, save, note, now }: SessionOptions) {
     const { testnet } = target
     this.experiment = experiment
     this.target = target
@@ -92,12 +92,16 @@ export class Session {
     )
     const canaryAccounts = target.canaries?.addresses.length ?? 0
     const lapse = target.timeLapse && { timeLapse: target.timeLapse.factor }
-    this.recorder = new Recorder({ experiment, testnet, injector: fidelity, ...lapse, canaryAccounts }, now, checkpoint)
+    this.recorder = new Recorder(
+      { experiment, testnet, injector: fidelity, ...lapse, canaryAccounts },
+      now,
+      resumeState,
+    )
     this.revise(experiment)
     this.sampler = new Sampler([...this.clients.values()], this.recorder, {
       intervalMs: this.interval(SAMPLE_MS),
       now,
-      firstRound: 1 + Math.max(0, ...(checkpoint?.during ?? []).map(({ round }) => round)),
+      firstRound: 1 + Math.max(0, ...(resumeState?.during ?? []).map(({ round }) => round)),
     })
   }
 
@@ -169,7 +173,7 @@ export class Session {
   }
 
   async save(): Promise<void> {
-    await this.#save?.(runCheckpointOf(this.record))
+    await this.#save?.(resumeStateOf(this.record))
   }
 
   fault(name: string): FaultProgress {
@@ -232,7 +236,7 @@ export class Session {
     const lasting = this.record.windows.some(({ injectedAt, liftedAt }) => injectedAt !== null && liftedAt === null)
     if (!lasting || this.now() - this.#notedAt < NOTE_MS) return
     this.#notedAt = this.now()
-    this.#note?.(runCheckpointOf(this.record))
+    this.#note?.(resumeStateOf(this.record))
   }
 
   /** Records the processes that ended by themselves since the wait for a steady state began. */

@@ -19,8 +19,8 @@ export const RUNNER_APP = 'trellis-runner'
 export const runnerObject = (experiment: string): string => `${experiment}--runner`
 /** Name of the RoleBinding that lets the runner start steps and checks. */
 export const commandsObject = (experiment: string): string => `${experiment}--commands`
-/** Name of the ConfigMap with the checkpoint for the runner's successor. */
-export const checkpointObject = (experiment: string): string => `${experiment}--checkpoint`
+/** Name of the ConfigMap with the resume state for the runner's successor. */
+export const resumeStateObject = (experiment: string): string => `${experiment}--resume`
 /** Name of the ConfigMap with the recorded run. */
 export const recordObject = (experiment: string): string => `${experiment}--record`
 

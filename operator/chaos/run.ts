@@ -192,7 +192,7 @@ function decideRunning(
       requeueAfterMs: REQUEUE_MS,
     }
   }
-  // The Job was deleted. Once it is gone, another one is created if there is time, and resumes from the checkpoint.
+  // The Job was deleted. Once it is gone, another one is created if there is time, and resumes from the resume state.
   if (job.metadata.deletionTimestamp) return { ...nothing(said), requeueAfterMs: REQUEUE_MS }
   const end = endOfJob(job)
   if (end) {

@@ -1,13 +1,13 @@
 // Decides which runner may act. Two may live at the same time: a replaced one may not know it yet, for example because its
-// machine cannot reach the API server. The checkpoint's ConfigMap names the runner that holds it, and a later runner takes
-// it over. Every write has the version that was read last, so a replaced runner fails to save a checkpoint. It learns from
-// that that it was replaced, and does nothing that needs a checkpoint first.
+// machine cannot reach the API server. The resume state's ConfigMap names the runner that holds it, and a later runner takes
+// it over. Every write has the version that was read last, so a replaced runner fails to save a resume state. It learns from
+// that that it was replaced, and does nothing that needs a resume state first.
 import type { Api } from '../runtime/api.ts'
 import { isConflict, isNotFound } from '../runtime/api-error.ts'
 import { type ConfigMap, type ObjectName, resources } from '../runtime/resource.ts'
 import type { Intent, Writer } from '../runtime/writer.ts'
 
-/** Annotation with the name of the runner that holds the checkpoint. */
+/** Annotation with the name of the runner that holds the resume state. */
 const HOLDER_ANNOTATION = 'trellis.dev/held-by'
 /** Attempts after conflicts with other writers. */
 const MAX_TRIES = 8
@@ -30,7 +30,7 @@ export interface ClaimOptions {
   readonly object: Intent<ConfigMap>
 }
 
-export class CheckpointClaim {
+export class ResumeStateClaim {
   readonly #options: ClaimOptions
   #data: ConfigMap['binaryData']
   #version: string | undefined
@@ -39,7 +39,7 @@ export class CheckpointClaim {
     this.#options = options
   }
 
-  /** Takes the checkpoint over and resolves with its data. @throws ApiError, ConnectionError */
+  /** Takes the resume state over and resolves with its data. @throws ApiError, ConnectionError */
   async take(signal: AbortSignal): Promise<ConfigMap['binaryData']> {
     for (let tries = 1; ; tries++) {
       this.#remember(await this.#read(signal))

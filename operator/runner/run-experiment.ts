@@ -154,9 +154,9 @@ async function finalStatus(
   try {
     const given = await persistently(READ_WITHIN_MS, early, () => readRunInput(api, name, early))
     const { expanded, experiment, stored, endsBy } = given
-    const checkpoint = await persistently(READ_WITHIN_MS, early, () => storage.takeOver(early))
+    const resumeState = await persistently(READ_WITHIN_MS, early, () => storage.takeOver(early))
     void reasonToLeave(storage, leaving, signal).then(abandon)
-    if (!checkpoint && Date.now() >= endsBy)
+    if (!resumeState && Date.now() >= endsBy)
       throw new InvalidInputError(`the run did not begin before its deadline, ${stored.status?.plan?.endsBy}`)
     const script = storedScript(api, given)
     const pods = new PodAddresses(api, name.namespace ?? '', expanded)
@@ -169,11 +169,11 @@ async function finalStatus(
       secrets,
       pods,
       signal,
-      before: checkpoint && stored.status?.fidelity,
+      before: resumeState && stored.status?.fidelity,
     })
     const unsupported = whyUnsupported(experiment, choice)
     if (unsupported !== undefined) return statusRefused('Unsupported', unsupported, Date.now())
-    const windows = checkpoint?.windows ?? []
+    const windows = resumeState?.windows ?? []
     const lapsed = await lapses(target, experiment.name, windows, signal, Date.now())
     // Without net agents the nodes are expected to inject the faults, and `fidelity` says so.
     const reasons = expanded.nodes.some(({ name }) => pods.of(name)?.agent) ? choice.reasons : []
@@ -181,11 +181,11 @@ async function finalStatus(
       ...(reasons.length > 0 ? [`faults are not injected by the kernel: ${reasons.join('; ')}`] : []),
       ...lapsed,
     ]
-    log.info('running', { fidelity: choice.fidelity, notes, takenOver: checkpoint !== undefined })
+    log.info('running', { fidelity: choice.fidelity, notes, takenOver: resumeState !== undefined })
     const kinds = new Map(experiment.faults.map(fault => [writtenName(fault), nameOfAction(fault.action)]))
     const held = new Map(experiment.faults.map(fault => [rowId(experiment.name, fault.name), writtenName(fault)]))
     meters.testnet = expanded.name
-    let startedAt = checkpoint?.phases.find(({ phase }) => phase === 'inject')?.at
+    let startedAt = resumeState?.phases.find(({ phase }) => phase === 'inject')?.at
     let testnetGone = false
     const commands =
       commandsOf(experiment).length === 0
@@ -213,21 +213,21 @@ async function finalStatus(
           return reason
         },
       },
-      checkpoint,
+      resumeState,
       signal: stop,
-      onCheckpoint: async state => {
+      onResumeState: async state => {
         try {
-          await storage.saveCheckpoint(state, signal)
+          await storage.saveResumeState(state, signal)
         } catch (error) {
           // The token of a pod ends when the pod is deleted by force, while its process may still run.
           const isDeleted = error instanceof ApiError && error.status === 401
           if (!(error instanceof SupersededError) && !mayPass(error) && !isDeleted) throw error
           // A successor may already renew the faults, so they must not be lifted.
-          abandon(`the checkpoint could not be stored: ${(error as Error).message}`)
+          abandon(`the resume state could not be stored: ${(error as Error).message}`)
           await new Promise<never>(() => {})
         }
       },
-      onNote: state => storage.noteCheckpoint(state, signal),
+      onNote: state => storage.noteResumeState(state, signal),
       onProgress: progress => {
         if (progress.phase === 'inject') startedAt ??= Date.now()
         const update = statusWhile(progress, choice.fidelity, startedAt)

@@ -1,7 +1,7 @@
 // Two runners of one experiment at the same time: the newer one continues, and the older one notices before it acts.
 import { afterEach, beforeEach, describe, expect, inject, test } from 'vitest'
-import { type RunCheckpoint, runCheckpointOf } from '../../chaos/runner/checkpoint.ts'
-import { checkpointObject } from '../../operator/chaos/names.ts'
+import { type ResumeState, resumeStateOf } from '../../chaos/runner/resume-state.ts'
+import { resumeStateObject } from '../../operator/chaos/names.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { SupersededError } from '../../operator/runner/claim.ts'
 import { reasonToLeave } from '../../operator/runner/lookout.ts'
@@ -24,60 +24,60 @@ function runner(holder: string, { uid = 'u-cut', proxied = false } = {}): RunSto
   const owner: StoredExperiment = { metadata: { name: 'cut', namespace: space.namespace, uid }, spec: {} }
   return new RunStorage(api, new Writer(api, alwaysLeader, RUNNER_FIELD_MANAGER), owner, holder)
 }
-const noted = (note: string): RunCheckpoint => ({ ...runCheckpointOf(healthyRun()), notes: [note] })
-const name = () => ({ namespace: space.namespace, name: checkpointObject('cut') })
+const noted = (note: string): ResumeState => ({ ...resumeStateOf(healthyRun()), notes: [note] })
+const name = () => ({ namespace: space.namespace, name: resumeStateObject('cut') })
 
 describe.skipIf(tier.missing !== undefined)('a runner', () => {
-  test('continues from the checkpoint of the previous one, which then stops', async () => {
+  test('continues from the resume state of the previous one, which then stops', async () => {
     const [old, next] = [runner('old'), runner('next')]
     expect(await old.takeOver(never)).toBeUndefined()
-    await old.saveCheckpoint(noted('of old'), never)
+    await old.saveResumeState(noted('of old'), never)
     const end = new AbortController()
     const letGo = reasonToLeave(old, end.signal, end.signal)
     expect(await next.takeOver(never)).toEqual(noted('of old'))
-    // Before a kill the runner saves a checkpoint, so the old one can no longer repeat a kill.
-    await expect(old.saveCheckpoint(noted('too late'), never)).rejects.toThrow(SupersededError)
+    // Before a kill the runner saves a resume state, so the old one can no longer repeat a kill.
+    await expect(old.saveResumeState(noted('too late'), never)).rejects.toThrow(SupersededError)
     expect(await letGo).toBe('next has taken over the run')
-    await next.saveCheckpoint(noted('of next'), never)
+    await next.saveResumeState(noted('of next'), never)
     expect(await runner('third').takeOver(never)).toEqual(noted('of next'))
     end.abort()
   })
 
-  test('is the only one that can save a checkpoint after two take over at the same time', async () => {
+  test('is the only one that can save a resume state after two take over at the same time', async () => {
     await runner('before').takeOver(never)
     const both = [runner('a'), runner('b')]
     await Promise.all(both.map(each => each.takeOver(never)))
-    const saved = await Promise.allSettled(both.map(each => each.saveCheckpoint(noted('x'), never)))
+    const saved = await Promise.allSettled(both.map(each => each.saveResumeState(noted('x'), never)))
     expect(saved.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected'])
     const [loser] = saved.filter(each => each.status === 'rejected')
     expect(loser!.reason).toBeInstanceOf(SupersededError)
   })
 
-  test('keeps its claim through lost answers, edits and a deleted checkpoint', async () => {
+  test('keeps its claim through lost answers, edits and a deleted resume state', async () => {
     const one = runner('one', { proxied: true })
     await one.takeOver(never)
     const writes = { match: ({ method }: { method: string }) => method === 'PATCH', times: 1 }
     space.proxy.inject({ ...writes, fault: { kind: 'cut', server: 'served' } })
-    await one.saveCheckpoint(noted('first'), never)
+    await one.saveResumeState(noted('first'), never)
     await space.writer.apply(
       resources.configMaps,
       { apiVersion: 'v1', kind: 'ConfigMap', metadata: { ...name(), labels: { team: 'net' } } },
       never,
     )
-    await one.saveCheckpoint(noted('second'), never)
-    await space.remove(checkpointObject('cut'))
-    await one.saveCheckpoint(noted('third'), never)
+    await one.saveResumeState(noted('second'), never)
+    await space.remove(resumeStateObject('cut'))
+    await one.saveResumeState(noted('third'), never)
     await one.check(never)
     expect(await runner('two').takeOver(never)).toEqual(noted('third'))
   })
 
-  test('ignores the checkpoint of a deleted experiment of the same name', async () => {
+  test('ignores the resume state of a deleted experiment of the same name', async () => {
     const gone = runner('gone', { uid: 'u-before' })
     await gone.takeOver(never)
-    await gone.saveCheckpoint(noted('of another'), never)
+    await gone.saveResumeState(noted('of another'), never)
     const next = runner('next')
     expect(await next.takeOver(never)).toBeUndefined()
-    await next.saveCheckpoint(noted('ours'), never)
+    await next.saveResumeState(noted('ours'), never)
     expect(await runner('third').takeOver(never)).toEqual(noted('ours'))
   })
 })

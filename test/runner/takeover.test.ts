@@ -1,11 +1,11 @@
-// A runner dies in the middle of an experiment and another goes on from its last checkpoint.
+// A runner dies in the middle of an experiment and another goes on from its last resume state.
 // @module-tag full
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
 import type { Experiment, ExperimentFault } from '../../api/experiment-values.ts'
 import { ALLOWANCE_MS } from '../../chaos/run-length.ts'
-import { checkpointSchema, type RunCheckpoint } from '../../chaos/runner/checkpoint.ts'
 import { LEASE_MS, RENEW_MS } from '../../chaos/runner/fault.ts'
+import { type ResumeState, resumeStateSchema } from '../../chaos/runner/resume-state.ts'
 import { runExperiment } from '../../chaos/runner/run.ts'
 import type { ChaosTarget } from '../../chaos/runner/target.ts'
 import { runCommand } from '../../local/run-command.ts'
@@ -65,12 +65,12 @@ function mortal(target: ChaosTarget): { target: ChaosTarget; die: () => void } {
   }
 }
 
-/** Runs until `when` holds of a checkpoint, dies there, and says what was kept. */
+/** Runs until `when` holds of a resume state, dies there, and says what was kept. */
 async function diesWhen(
   target: ChaosTarget,
   faults: readonly ExperimentFault[],
-  when: (checkpoint: RunCheckpoint) => boolean,
-): Promise<RunCheckpoint> {
+  when: (resumeState: ResumeState) => boolean,
+): Promise<ResumeState> {
   const first = mortal(target)
   const end = new AbortController()
   stops.push(() => end.abort())
@@ -80,18 +80,18 @@ async function diesWhen(
       experiment: experiment(faults),
       target: first.target,
       signal: end.signal,
-      onCheckpoint: async checkpoint => {
-        if (!died && when(checkpoint)) {
+      onResumeState: async resumeState => {
+        if (!died && when(resumeState)) {
           died = true
           first.die()
-          resolve(checkpointSchema.parse(JSON.parse(JSON.stringify(checkpoint))))
+          resolve(resumeStateSchema.parse(JSON.parse(JSON.stringify(resumeState))))
         }
       },
     }).catch(reject)
   })
 }
 
-test.each<{ name: string; when: (checkpoint: RunCheckpoint) => boolean; kills: string[] }>([
+test.each<{ name: string; when: (resumeState: ResumeState) => boolean; kills: string[] }>([
   {
     name: 'while both faults are in force: the kill is not repeated, and its node comes back',
     when: ({ windows }) => windows.some(({ fault, injectedAt }) => fault === 'kill' && injectedAt !== null),
@@ -106,12 +106,12 @@ test.each<{ name: string; when: (checkpoint: RunCheckpoint) => boolean; kills: s
   const toy = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
   stops.push(() => toy.stop())
   const calls: string[] = []
-  const checkpoint = await diesWhen(toy.target({}, calls), [cut, kill], when)
-  const before = checkpoint.windows.find(({ fault }) => fault === 'cut')!
+  const resumeState = await diesWhen(toy.target({}, calls), [cut, kill], when)
+  const before = resumeState.windows.find(({ fault }) => fault === 'cut')!
   const { record, verdict } = await runExperiment({
     experiment: experiment([cut, kill]),
     target: toy.target({}, calls),
-    checkpoint,
+    resumeState,
   })
   expect(calls).toEqual(kills)
   const [after] = record.windows
@@ -152,18 +152,18 @@ test.each([
 ])('%s that became due while no runner was there keep their distance', async (_, faults) => {
   const toy = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
   stops.push(() => toy.stop())
-  const checkpoint = await diesWhen(toy.target(), faults, ({ windows }) => windows.some(({ hits }) => hits))
+  const resumeState = await diesWhen(toy.target(), faults, ({ windows }) => windows.some(({ hits }) => hits))
   await delay(2_500)
   const resumedAt = Date.now()
-  const { record } = await runExperiment({ experiment: experiment(faults), target: toy.target(), checkpoint })
+  const { record } = await runExperiment({ experiment: experiment(faults), target: toy.target(), resumeState })
   const last = record.windows.flatMap(({ hits = [] }) => hits).at(-1)!
   expect(last.node).toBe('c')
   expect(last.at - resumedAt).toBeGreaterThan(950)
 })
 
 test.each([
-  ['during the delay after the event', ({ starts }: RunCheckpoint) => starts?.[0]?.cause !== undefined],
-  ['while the picked node is down', ({ windows }: RunCheckpoint) => Boolean(windows[0]?.injectedAt)],
+  ['during the delay after the event', ({ starts }: ResumeState) => starts?.[0]?.cause !== undefined],
+  ['while the picked node is down', ({ windows }: ResumeState) => Boolean(windows[0]?.injectedAt)],
 ])('%s: the fault keeps its event and its node, and each repetition happens once', async (_, dies) => {
   const toy = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
   stops.push(() => toy.stop())
@@ -171,10 +171,10 @@ test.each([
   const first: ExperimentFault = { ...kill, name: 'kill-1', durationMs: 1_000, when, select: { pick: 'event-node' } }
   const faults = [first, { ...first, name: 'kill-2', when: { ...when, after: { fault: 'kill-1' } } }]
   const calls: string[] = []
-  const checkpoint = await diesWhen(toy.target({}, calls), faults, dies)
-  const { record } = await runExperiment({ experiment: experiment(faults), target: toy.target({}, calls), checkpoint })
+  const resumeState = await diesWhen(toy.target({}, calls), faults, dies)
+  const { record } = await runExperiment({ experiment: experiment(faults), target: toy.target({}, calls), resumeState })
   const causes = record.starts!.map(({ cause }) => cause!)
-  expect(causes).toEqual([checkpoint.starts![0]!.cause, expect.anything()])
+  expect(causes).toEqual([resumeState.starts![0]!.cause, expect.anything()])
   expect(causes[1]!.at).toBeGreaterThanOrEqual(record.windows[0]!.liftedAt!)
   expect(calls).toEqual(causes.flatMap(({ node }) => [`kill ${node}`, `revive ${node}`]))
 })
@@ -207,14 +207,14 @@ test('rows end no later than the lease and the end of the fault', async () => {
   expect(ends.length / toy.nodes.length - 1).toBeOneOf([renewals, renewals + 1])
 })
 
-test('a checkpoint that cannot be saved ends the run', async () => {
+test('a resume state that cannot be saved ends the run', async () => {
   const toy = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
   stops.push(() => toy.stop())
   const calls: string[] = []
   const { verdict } = await runExperiment({
     experiment: experiment([kill]),
     target: toy.target({}, calls),
-    onCheckpoint: async () => {
+    onResumeState: async () => {
       throw new Error('no space left')
     },
   })
@@ -247,12 +247,16 @@ test.each([
   })
   const action = { kind: 'run', command: ['true'], timeoutMs: 10_000 } as const
   const faults = [{ name: 'deploy', atMs: 0, durationMs: action.timeoutMs, select: {}, action }]
-  const checkpoint = await diesWhen(
+  const resumeState = await diesWhen(
     target([]),
     faults,
     ({ commands: [step] = [] }) => step !== undefined && (step.endedAt !== null) === isOver,
   )
-  const { verdict } = await runExperiment({ experiment: experiment(faults), target: target(calls.started), checkpoint })
+  const { verdict } = await runExperiment({
+    experiment: experiment(faults),
+    target: target(calls.started),
+    resumeState,
+  })
   expect(calls).toEqual({ started: [], abandoned })
   expect(verdict.result, verdict.reason).toBe(result)
 })

@@ -5,7 +5,7 @@ import { type RunRecord, runRecordSchema, type Sample } from '../../api/run.ts'
 
 const MAX_KEPT_SAMPLES = 1_000
 
-export const checkpointSchema = runRecordSchema
+export const resumeStateSchema = runRecordSchema
   .pick({
     version: true,
     phases: true,
@@ -24,7 +24,7 @@ export const checkpointSchema = runRecordSchema
     /** The last round of each fault so far, which shows whether its sides had forked. */
     during: z.array(runRecordSchema.shape.samples.element).max(MAX_KEPT_SAMPLES),
   })
-export type RunCheckpoint = z.infer<typeof checkpointSchema>
+export type ResumeState = z.infer<typeof resumeStateSchema>
 
 /** Notes are for people: only the last ones are kept. */
 const MAX_KEPT_NOTES = 32
@@ -33,7 +33,7 @@ const MAX_KEPT_EXITS = 200
 /** About a hundred bytes each. The newest windows keep theirs; without counters a finding is not measured. */
 const MAX_KEPT_LINKS = 2_000
 
-export function runCheckpointOf(record: RunRecord): RunCheckpoint {
+export function resumeStateOf(record: RunRecord): ResumeState {
   const { version, phases, steady, windows, starts, commands, canaries, notes, exits, historyBefore } = record
   return structuredClone({
     version,

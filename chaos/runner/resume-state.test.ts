@@ -1,10 +1,10 @@
-// A checkpoint contains enough for the same verdict on faults that are over.
+// A resume state contains enough for the same verdict on faults that are over.
 import { expect, test } from 'vitest'
 import type { RunRecord } from '../../api/run.ts'
 import { healthyRun, times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { judge } from '../verdict/judge.ts'
-import { checkpointSchema, runCheckpointOf } from './checkpoint.ts'
 import { Recorder } from './recorder.ts'
+import { resumeStateOf, resumeStateSchema } from './resume-state.ts'
 
 /** The complete record of a runner up to `at`. */
 const upTo = (record: RunRecord, at: number): RunRecord => ({
@@ -15,8 +15,8 @@ const upTo = (record: RunRecord, at: number): RunRecord => ({
 })
 /** The record of the next runner at the end: nodes send their events again, but earlier samples are missing. */
 function takenOver(record: RunRecord, at: number): RunRecord {
-  const checkpoint = checkpointSchema.parse(JSON.parse(JSON.stringify(runCheckpointOf(upTo(record, at)))))
-  const { record: next } = new Recorder(record, () => at, checkpoint)
+  const resumeState = resumeStateSchema.parse(JSON.parse(JSON.stringify(resumeStateOf(upTo(record, at)))))
+  const { record: next } = new Recorder(record, () => at, resumeState)
   const first = 1 + Math.max(...next.samples.map(({ round }) => round))
   const seen = record.samples.filter(sample => sample.at >= at)
   const later = record.phases.filter(phase => phase.at >= at)
@@ -44,7 +44,7 @@ test('keeps the last round of a fault that is still in force', () => {
   const middle = (times.injected + times.lifted) / 2
   const [window] = record.windows
   const lasting = { ...upTo(record, middle), windows: [{ ...window!, liftedAt: null, endedAt: null, counters: [] }] }
-  const { during } = runCheckpointOf(lasting)
+  const { during } = resumeStateOf(lasting)
   const last = Math.max(...lasting.samples.map(({ round }) => round))
   expect(during.map(({ node, at }) => [node, at])).toEqual(
     lasting.samples.filter(({ round }) => round === last).map(({ node, at }) => [node, at]),
@@ -57,6 +57,6 @@ test('counters of the newest windows are kept, and not more than fit', () => {
   const [window] = record.windows
   const link = window!.counters[0]!.links[0]!
   const full = { ...window!, counters: [{ node: 'a', links: Array.from({ length: 1_500 }, () => link) }] }
-  const { windows } = runCheckpointOf({ ...record, windows: [full, full] })
+  const { windows } = resumeStateOf({ ...record, windows: [full, full] })
   expect(windows.map(({ counters }) => counters.length)).toEqual([0, 1])
 })
