@@ -10,8 +10,8 @@ import {
   tacticSchema,
 } from './attack.ts'
 import { commandFields, resolveCommand, type UserCommand } from './commands.ts'
+import type { DataLoss, HostAbility, HostAction } from './host-faults.ts'
 import { RATE_MEANING } from './link.ts'
-import type { DataLoss, MachineAbility, MachineAction } from './machine-faults.ts'
 import { image } from './pod-settings.ts'
 import { cpu, milliCores } from './quantity.ts'
 import { bytesPerSecond, duration, milliseconds, percent, percentage, rate } from './units.ts'
@@ -123,7 +123,7 @@ export type FaultAction =
   | (Stagger & { readonly kind: 'pause' })
   | (Stagger & { readonly kind: 'restart' })
   | (Stagger & { readonly kind: 'replace' } & Build)
-  | MachineAction
+  | HostAction
   | ({ readonly kind: 'run' } & UserCommand)
 export type ActionKind = FaultAction['kind']
 
@@ -449,7 +449,7 @@ export type ProcessAction = Extract<FaultAction, { readonly kind: keyof typeof i
 
 export const isProcessAction = (action: FaultAction): action is ProcessAction => action.kind in interruptions
 
-export const isMachineAction = (action: FaultAction): action is MachineAction =>
+export const isHostAction = (action: FaultAction): action is HostAction =>
   action.kind === 'clock' || action.kind === 'cpu' || action.kind === 'disk'
 
 /** Its targets run, but may be slow, silent or unable to work. */
@@ -460,8 +460,8 @@ export const failsWrites = (action: FaultAction): boolean =>
   action.kind === 'disk' && (action.full || action.errors > 0)
 
 /** What the machines of its targets must be able to do; undefined when all can make the fault. */
-export const abilityFor = (action: FaultAction): MachineAbility | undefined =>
-  isMachineAction(action) ? action.kind : action.kind === 'kill' ? action.loss?.kind : undefined
+export const abilityFor = (action: FaultAction): HostAbility | undefined =>
+  isHostAction(action) ? action.kind : action.kind === 'kill' ? action.loss?.kind : undefined
 
 /** The field in which the user wrote the action. */
 export function nameOfAction(action: FaultAction): ActionName {

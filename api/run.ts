@@ -6,8 +6,8 @@ import { commandRunSchema, MAX_CHECKS } from './commands.ts'
 import { MAX_RUN_FAULTS } from './experiment.ts'
 import type { Experiment, ExperimentFault } from './experiment-values.ts'
 import { actionKinds } from './fault-actions.ts'
+import { hostFaultStatusSchema, lostDataSchema } from './host-faults.ts'
 import { joinTimeSchema } from './join-time.ts'
-import { lostDataSchema, machineFaultStatusSchema } from './machine-faults.ts'
 import { exitSchema } from './node-exit.ts'
 import type { NodeEvent } from './observation.ts'
 import { finalities } from './phase-limits.ts'
@@ -35,7 +35,7 @@ export const MAX_RUN_BYTES = 512 * 1_024 * 1_024
 /** Of `exits`, and of `statusErrors`. */
 export const MAX_NODE_ERRORS = 4_000
 /** Of one fault: a node that keeps restarting has many. */
-export const MAX_MACHINE_COUNTERS = 2_000
+export const MAX_HOST_COUNTERS = 2_000
 const MAX_NOTES = 2_000
 const MAX_LINKS = 20_000
 /** Length of NodeStatus.recent. */
@@ -163,8 +163,8 @@ const windowSchema = z.object({
     .optional(),
   /** For faults of disks and CPUs: the last counters of each process that had the fault. */
   machines: z
-    .array(machineFaultStatusSchema.omit({ id: true }).extend({ node }))
-    .max(MAX_MACHINE_COUNTERS)
+    .array(hostFaultStatusSchema.omit({ id: true }).extend({ node }))
+    .max(MAX_HOST_COUNTERS)
     .optional(),
   /** For a reorg: the last common block, and the tips of both branches once they are complete. */
   reorg: z.object({ fork: ref, lost: ref.optional(), won: ref.optional() }).optional(),

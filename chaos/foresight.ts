@@ -13,8 +13,8 @@ import {
   nameOfAction,
   stopsNodes,
 } from '../api/fault-actions.ts'
+import type { UnsupportedFaults } from '../api/host-faults.ts'
 import { isOpen } from '../api/link.ts'
-import type { UnsupportedFaults } from '../api/machine-faults.ts'
 import type { PhaseLimits } from '../api/phase-limits.ts'
 import { hasRotation, hasSlots, isFinalByVotes } from '../api/promises.ts'
 import type { TestnetFacts } from '../api/run.ts'

@@ -2,7 +2,7 @@
 // Not a Unix socket, because its path is limited to about 100 bytes and that of a state folder may be longer.
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
-import { fileLossSchema } from '../api/machine-faults.ts'
+import { fileLossSchema } from '../api/host-faults.ts'
 import { boundedText } from '../foundation/bounded-text.ts'
 import { listen, type RunningServer } from '../foundation/http-listener.ts'
 import type { LocalError } from './errors.ts'

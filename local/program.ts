@@ -2,7 +2,7 @@
 // command, the source for a command that runs from source. So nodes are always from the same build as the command.
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import type { UnsupportedFaults } from '../api/machine-faults.ts'
+import type { UnsupportedFaults } from '../api/host-faults.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { buildNativeTracer, NATIVE_PROBLEM_VARIABLE, type NativeBuild } from '../foundation/native-build.ts'
 import { packageFolder } from '../foundation/package-folder.ts'

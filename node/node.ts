@@ -1,16 +1,16 @@
 // One node: opens its store, creates the ledger and the network, serves HTTP, and closes them in order.
 // When its disk fails, it leaves the network, and opens the store, a ledger and a network again as soon as it can (ADR 53).
 import type { Router } from 'express'
-import { type MachineFault, mayProduce } from '../api/machine-faults.ts'
+import { type HostFault, mayProduce } from '../api/host-faults.ts'
 import type { NodeConfig, Roster } from '../api/node-config.ts'
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { tryParseJson } from '../foundation/json.ts'
 import { latest } from '../foundation/latest.ts'
 import { pause } from '../foundation/pause.ts'
 import { chainTime, steadyNow } from '../runtime/clock.ts'
-import { MachineLeases } from '../runtime/host/leases.ts'
-import type { Machine } from '../runtime/host/machine.ts'
-import { processMachine } from '../runtime/host/process-machine.ts'
+import type { FaultHost } from '../runtime/host/host.ts'
+import { HostLeases } from '../runtime/host/leases.ts'
+import { processHost } from '../runtime/host/process-host.ts'
 import { startAdminServer } from '../runtime/http/admin.ts'
 import { startPublicServer } from '../runtime/http/public.ts'
 import type { NodeReader } from '../runtime/http/view.ts'
@@ -65,7 +65,7 @@ interface Parts {
 export interface NodeExecution {
   readonly port: ExecutionPort
   /** That of the node and its client together. */
-  readonly machine: Machine
+  readonly machine: FaultHost
   /** What the public port shows instead of the node's own view. */
   readonly view: (own: NodeReader) => NodeReader
 }
@@ -83,7 +83,7 @@ export class Node {
   readonly #execution: NodeExecution | undefined
   readonly #context: NodeContext
   readonly #startedAt = Date.now()
-  readonly #machine: MachineLeases
+  readonly #machine: HostLeases
   readonly #lateness = new Lateness(steadyNow)
   readonly #servers: RunningServer[] = []
   readonly #links: LinkRows
@@ -108,9 +108,9 @@ export class Node {
     const metrics = createMetrics({ testnet: config.testnet, node: config.name, group: config.group })
     // Events carry the true time: those of several nodes could not be ordered if one had a skewed clock.
     const observer = new Observer({ log, metrics, now: Date.now })
-    let faults: readonly MachineFault[] = []
-    const machine = execution?.machine ?? processMachine({ node: thisProcess, config })
-    this.#machine = new MachineLeases(machine, {
+    let faults: readonly HostFault[] = []
+    const machine = execution?.machine ?? processHost({ node: thisProcess, config })
+    this.#machine = new HostLeases(machine, {
       onChange: (id, change, inForce) => {
         faults = inForce
         observer.events.emit({ kind: 'faults', id, change })

@@ -1,5 +1,5 @@
 // What hosts send each other.
-import type { DataLoss, LostData } from '../api/machine-faults.ts'
+import type { DataLoss, LostData } from '../api/host-faults.ts'
 
 /** From one end of a connection to the other. */
 export type Segment =

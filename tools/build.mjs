@@ -146,7 +146,7 @@ const simulated = stubs('sim/stubs', {
   'foundation/ed25519.ts': 'signing-key',
   'foundation/http-listener.ts': 'http-listener',
   'runtime/http/public.ts': 'public-server',
-  'runtime/host/process-machine.ts': 'process-machine',
+  'runtime/host/process-host.ts': 'process-host',
   'runtime/observe/metrics.ts': 'metrics',
   'node/stacks/gossipsub/encryption.ts': 'noise',
   'node/stacks/kademlia/rpc/channel.ts': 'rpc',

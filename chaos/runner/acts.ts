@@ -1,8 +1,8 @@
 // How to inject each kind of fault into one node and lift it again. fault.ts decides when.
 import { failsWrites, type ProcessAction } from '../../api/fault-actions.ts'
-import type { MachineFault, MachineFaultStatus } from '../../api/machine-faults.ts'
+import type { HostFault, HostFaultStatus } from '../../api/host-faults.ts'
 import type { FaultStatus } from '../../api/observation.ts'
-import { type FaultWindow, MAX_MACHINE_COUNTERS } from '../../api/run.ts'
+import { type FaultWindow, MAX_HOST_COUNTERS } from '../../api/run.ts'
 import { type CompiledFault, rowsOf } from '../matrix.ts'
 import { ALLOWANCE_MS } from '../run-length.ts'
 import { attackStore } from './attack-store.ts'
@@ -98,12 +98,12 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
       const endsWithLease = action.kind === 'cpu' || failsWrites(action)
       const end = (): number =>
         window.injectedAt === null ? context.now() + window.plannedEnd - window.plannedStart : window.plannedEnd
-      const item = (_node: string, until: number): MachineFault => ({
+      const item = (_node: string, until: number): HostFault => ({
         ...action,
         id,
         endsAt: endsWithLease ? Math.min(until, Math.ceil(end())) : until,
       })
-      const counted = (node: string, status: MachineFaultStatus): void => setMachineCounters(window, node, status)
+      const counted = (node: string, status: HostFaultStatus): void => setHostCounters(window, node, status)
       // The driver may have given up on a node that could not write. The user asks whether it works once it can.
       const revive = failsWrites(action) ? (node: string) => context.processes.reviveCrashed(node) : undefined
       return leasedActuator(targets, withFinalZeros(target.machines), item, context, counted, { endsWithLease, revive })
@@ -132,9 +132,9 @@ const withFinalZeros = (store: ChaosTarget['machines']): Omit<ChaosTarget['machi
 })
 
 /** Keeps the newest counters of each process of the node. */
-function setMachineCounters(window: FaultWindow, node: string, { id: _, ...status }: MachineFaultStatus): void {
+function setHostCounters(window: FaultWindow, node: string, { id: _, ...status }: HostFaultStatus): void {
   const others = (window.machines ?? []).filter(other => other.node !== node || other.since !== status.since)
-  window.machines = [...others, { node, ...status }].slice(0, MAX_MACHINE_COUNTERS)
+  window.machines = [...others, { node, ...status }].slice(0, MAX_HOST_COUNTERS)
 }
 
 /** For link rows, faults of machines and attacks, which a store holds for each node under a lease. */

@@ -1,14 +1,14 @@
 // One node's HTTP ports, as the runner uses them. Every call has a deadline and a bounded answer.
 import { z } from 'zod'
 import { type AttackOrder, type AttackReport, attackReportSchema } from '../../api/attack.ts'
-import type { LinkRow } from '../../api/link.ts'
 import {
-  type MachineFault,
-  type MachineFaultStatus,
-  type MachineReport,
-  machineFaultStatusSchema,
-  machineReportSchema,
-} from '../../api/machine-faults.ts'
+  type HostFault,
+  type HostFaultStatus,
+  type HostReport,
+  hostFaultStatusSchema,
+  hostReportSchema,
+} from '../../api/host-faults.ts'
+import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus, NodeStatus, NodeUsage } from '../../api/observation.ts'
 import { faultStatusSchema, readNodeStatus, usageSchema } from '../../api/read-node.ts'
 import type { OldBlock } from '../../api/run.ts'
@@ -105,18 +105,18 @@ export class NodeClient {
   }
 
   /** The faults of its machine that are in force, and those that it cannot make. */
-  async machine(options: NodeCallOptions): Promise<MachineReport> {
-    return machineReportSchema.parse(JSON.parse(await this.#admin('GET', '/v1/machine', options)))
+  async machine(options: NodeCallOptions): Promise<HostReport> {
+    return hostReportSchema.parse(JSON.parse(await this.#admin('GET', '/v1/host', options)))
   }
 
-  async putMachineFault(fault: MachineFault, options: NodeCallOptions): Promise<void> {
-    await this.#admin('PUT', `/v1/machine/${encodeURIComponent(fault.id)}`, options, fault)
+  async putHostFault(fault: HostFault, options: NodeCallOptions): Promise<void> {
+    await this.#admin('PUT', `/v1/host/${encodeURIComponent(fault.id)}`, options, fault)
   }
 
   /** Ends the fault. Its counters; undefined when the node remembers no such fault. */
-  async deleteMachineFault(id: string, options: NodeCallOptions): Promise<MachineFaultStatus | undefined> {
-    const answer = this.#admin('DELETE', `/v1/machine/${encodeURIComponent(id)}`, options)
-    return await unlessMissing(machineFaultStatusSchema, answer)
+  async deleteHostFault(id: string, options: NodeCallOptions): Promise<HostFaultStatus | undefined> {
+    const answer = this.#admin('DELETE', `/v1/host/${encodeURIComponent(id)}`, options)
+    return await unlessMissing(hostFaultStatusSchema, answer)
   }
 
   /** Makes a dormant twin run until that time. */

@@ -22,11 +22,11 @@ export function nodeFaultStores(nodes: readonly NodeEndpoint[]): Pick<ChaosTarge
     machines: {
       put: async (node, fault, options) => {
         const client = clientOf(node)
-        await client.putMachineFault(fault, options)
+        await client.putHostFault(fault, options)
         const report = await client.machine(options).catch(() => undefined)
         return report?.faults.find(({ id }) => id === fault.id)
       },
-      end: async (node, id, options) => await clientOf(node).deleteMachineFault(id, options),
+      end: async (node, id, options) => await clientOf(node).deleteHostFault(id, options),
       inForce: async (node, options) => (await clientOf(node).machine(options)).faults.map(({ id }) => id),
     },
   }

@@ -1,7 +1,7 @@
 // Checks, before any fault, that every node that has joined answers on both ports and is the expected node.
 
 import { commandsOf, isFirst, writtenName } from '../../api/experiment-values.ts'
-import { abilityFor, isMachineAction, needsTrueTime } from '../../api/fault-actions.ts'
+import { abilityFor, isHostAction, needsTrueTime } from '../../api/fault-actions.ts'
 import type { JoinTime } from '../../api/join-time.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
@@ -159,7 +159,7 @@ async function inspect(session: Session): Promise<Inspection> {
   )
   const stores = [
     target.links,
-    ...(compiled.some(({ fault }) => isMachineAction(fault.action) || reorgOf(fault)) ? [target.machines] : []),
+    ...(compiled.some(({ fault }) => isHostAction(fault.action) || reorgOf(fault)) ? [target.machines] : []),
   ]
   let highest = 0
   const silent: SilentNode[] = []

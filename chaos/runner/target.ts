@@ -11,8 +11,8 @@
 // - `end` of an item that is not in force is not an error.
 import type { UserCommand } from '../../api/commands.ts'
 import type { Build } from '../../api/fault-actions.ts'
+import type { DataLoss, HostFault, HostFaultStatus, LostData } from '../../api/host-faults.ts'
 import type { LinkRow } from '../../api/link.ts'
-import type { DataLoss, LostData, MachineFault, MachineFaultStatus } from '../../api/machine-faults.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import type { NodeExit, TestnetChange, TestnetFacts } from '../../api/run.ts'
 import type { TimeLapse } from '../../foundation/time-lapse.ts'
@@ -28,7 +28,7 @@ export interface ChaosTarget {
   readonly timeLapse?: TimeLapse
   readonly links: FaultStore<LinkRow>
   /** Faults of clocks, CPUs and disks. Each node says itself which it cannot make (`NodeClient.machine`). */
-  readonly machines: FaultStore<MachineFault, MachineFaultStatus>
+  readonly machines: FaultStore<HostFault, HostFaultStatus>
   /** Absent when the target has no access to the processes. */
   readonly lifecycle?: Lifecycle | undefined
   /** Absent when the target cannot run the user's steps and checks. */

@@ -1,8 +1,8 @@
 // Power losses, damaged files, and faults of disks and CPUs.
 import { expect, test } from 'vitest'
 import type { FaultAction } from '../../api/fault-actions.ts'
-import type { MachineCounters } from '../../api/machine-faults.ts'
-import { noCounters } from '../../runtime/host/machine.ts'
+import type { HostCounters } from '../../api/host-faults.ts'
+import { noCounters } from '../../runtime/host/host.ts'
 import {
   all,
   anotherFault,
@@ -20,7 +20,7 @@ const disk = { kind: 'disk', full: false, delayMs: 0, errors: 0 } as const
 
 /** From 25 s to 40 s, beside the partition of the healthy run. */
 const leased =
-  (action: FaultAction, targets: string[], counters?: Partial<MachineCounters>): RecordChange =>
+  (action: FaultAction, targets: string[], counters?: Partial<HostCounters>): RecordChange =>
   run => {
     anotherFault(action, targets, 25_000, 40_000)(run)
     run.windows.at(-1)!.machines = counters && targets.map(node => ({ node, since: 1, ...noCounters, ...counters }))

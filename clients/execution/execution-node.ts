@@ -7,7 +7,7 @@ import type { ExecutionConfig } from '../../api/execution-config.ts'
 import type { SidecarRoster } from '../../api/sidecar-config.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { Node } from '../../node/node.ts'
-import { processMachine } from '../../runtime/host/process-machine.ts'
+import { processHost } from '../../runtime/host/process-host.ts'
 import type { NodeReader } from '../../runtime/http/view.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import type { Log } from '../../runtime/observe/log.ts'
@@ -55,7 +55,7 @@ export class ExecutionNode {
     const clock = new ClientClock(() => askDateHeader(client))
     const rpc = new EthereumRpc({ client, dataDir: clientDir }, () => Date.now() + clock.offsetMs)
     this.#rpc = rpc
-    const machine = processMachine({
+    const machine = processHost({
       node: thisProcess,
       config,
       client: { isAlone: false, onClock: offsetMs => clock.setOffset(offsetMs) },

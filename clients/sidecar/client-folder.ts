@@ -1,7 +1,7 @@
 // The folder of a client: its configuration, the files of the testnet's setup, and what a wipe deletes.
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { MACHINE_FOLDER } from '../../api/machine-faults.ts'
+import { HOST_FOLDER } from '../../api/host-faults.ts'
 import type { SidecarConfig } from '../../api/sidecar-config.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { ConfigError } from '../../runtime/config.ts'
@@ -30,7 +30,7 @@ export class ClientFolder {
     const { dataDir, client } = this.#config
     if (!this.#has(WIPE_FILE)) return false
     const everything = (): string[] =>
-      readdirSync(dataDir).filter(name => ![WIPE_FILE, ARCHIVE_FILE, MACHINE_FOLDER].includes(name))
+      readdirSync(dataDir).filter(name => ![WIPE_FILE, ARCHIVE_FILE, HOST_FOLDER].includes(name))
     const paths = client.chainData.includes('.') ? everything() : [...client.chainData, PREPARED]
     for (const path of paths) rmSync(join(dataDir, path), { recursive: true, force: true })
     // Last: after a crash in between the wipe is repeated.

@@ -1,14 +1,14 @@
 // The sidecar of one node: runs its client, watches or carries its connections, and serves the ports of a node for it, so that
 // everything that reads or breaks nodes works with other clients too.
 
-import { type MachineFault, mayProduce } from '../../api/machine-faults.ts'
+import { type HostFault, mayProduce } from '../../api/host-faults.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
 import { protocolOfClient } from '../../api/protocols.ts'
 import type { SidecarConfig, SidecarRoster } from '../../api/sidecar-config.ts'
 import type { RunningServer } from '../../foundation/http-listener.ts'
 import { steadyNow } from '../../runtime/clock.ts'
-import { MachineLeases } from '../../runtime/host/leases.ts'
-import { processMachine } from '../../runtime/host/process-machine.ts'
+import { HostLeases } from '../../runtime/host/leases.ts'
+import { processHost } from '../../runtime/host/process-host.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { NodeControl } from '../../runtime/http/view.ts'
 import { ownProcess } from '../../runtime/lifecycle/own-process.ts'
@@ -52,7 +52,7 @@ export class Sidecar {
   readonly #metrics
   readonly #observer: Observer
   readonly #links: LinkRows
-  readonly #machine: MachineLeases
+  readonly #machine: HostLeases
   readonly #api: ChainApi
   readonly #client: ClientProcess
   readonly #watch: ClientWatch
@@ -79,13 +79,13 @@ export class Sidecar {
       standing: standingLinks(config, config),
       onRow: (id, change) => this.#observer.events.emit({ kind: 'faults', id, change }),
     })
-    const machine = processMachine({
+    const machine = processHost({
       node,
       config,
       client: { isAlone: true, onClock: offsetMs => this.#clock.setOffset(offsetMs) },
     })
-    let faults: readonly MachineFault[] = []
-    this.#machine = new MachineLeases(machine, {
+    let faults: readonly HostFault[] = []
+    this.#machine = new HostLeases(machine, {
       onChange: (id, change, inForce) => {
         faults = inForce
         this.#observer.events.emit({ kind: 'faults', id, change })

@@ -3,7 +3,7 @@
 import { constants, existsSync } from 'node:fs'
 import { access, cp, lstat, rename, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { MACHINE_FOLDER } from '../../api/machine-faults.ts'
+import { HOST_FOLDER } from '../../api/host-faults.ts'
 import type { BlockRef, NodeStatus } from '../../api/observation.ts'
 import { isTwin } from '../../api/roles.ts'
 import type { Testnet } from '../../api/testnet.ts'
@@ -184,6 +184,6 @@ const copyData = (from: string, to: string, signal: AbortSignal): Promise<void> 
       const entry = await lstat(path)
       if (entry.isSymbolicLink())
         throw new LocalError('refused', `${path} is a symbolic link, which is not saved`, 'put a copy in its place')
-      return (entry.isFile() || entry.isDirectory()) && basename(path) !== MACHINE_FOLDER
+      return (entry.isFile() || entry.isDirectory()) && basename(path) !== HOST_FOLDER
     },
   })

@@ -1,6 +1,6 @@
 // Kills, pauses and restarts nodes in pods: by a request to the node itself (runtime/lifecycle), by deleting its pod, or
 // by changing the image of the pod.
-import { type FileLoss, lostDataSchema } from '../../api/machine-faults.ts'
+import { type FileLoss, lostDataSchema } from '../../api/host-faults.ts'
 import { NodeRefused } from '../../chaos/runner/node-client.ts'
 import type { Lifecycle, ProcessAct } from '../../chaos/runner/target.ts'
 import { requestText } from '../../foundation/http-request.ts'

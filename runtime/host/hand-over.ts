@@ -3,21 +3,16 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import {
-  MACHINE_FOLDER,
-  type MachineFault,
-  machineCountersSchema,
-  machineFaultSchema,
-} from '../../api/machine-faults.ts'
+import { HOST_FOLDER, type HostFault, hostCountersSchema, hostFaultSchema } from '../../api/host-faults.ts'
 import { tryParseJson } from '../../foundation/json.ts'
 import type { NodeProcess } from '../node-process.ts'
-import { type MachineLease, noCounters } from './machine.ts'
+import { type HostLease, noCounters } from './host.ts'
 
-const leasesSchema = z.array(z.object({ fault: machineFaultSchema, since: z.number(), before: machineCountersSchema }))
+const leasesSchema = z.array(z.object({ fault: hostFaultSchema, since: z.number(), before: hostCountersSchema }))
 
-const fileIn = (dataDir: string): string => join(dataDir, MACHINE_FOLDER, 'leases.json')
+const fileIn = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'leases.json')
 
-function leave(dataDir: string, leases: readonly MachineLease[]): void {
+function leave(dataDir: string, leases: readonly HostLease[]): void {
   try {
     if (leases.length > 0) writeFileSync(fileIn(dataDir), JSON.stringify(leases))
     else rmSync(fileIn(dataDir), { force: true })
@@ -30,7 +25,7 @@ function leave(dataDir: string, leases: readonly MachineLease[]): void {
  * A process that is killed leaves only its watches for a power loss, which may come while the next one starts. The runner may lift
  * other faults while the node is down, and could not end them there.
  */
-export function leaveWatches(dataDir: string, faults: readonly MachineFault[]): void {
+export function leaveWatches(dataDir: string, faults: readonly HostFault[]): void {
   const watches = faults.filter(({ kind }) => kind === 'powerLoss')
   leave(
     dataDir,
@@ -42,8 +37,8 @@ export function leaveWatches(dataDir: string, faults: readonly MachineFault[]): 
 export function inheritLeases(
   node: Pick<NodeProcess, 'onExit'>,
   dataDir: string,
-  atExit: () => readonly MachineLease[],
-): MachineLease[] {
+  atExit: () => readonly HostLease[],
+): HostLease[] {
   const file = fileIn(dataDir)
   node.onExit(() =>
     leave(

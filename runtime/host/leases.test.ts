@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import type { MachineFault } from '../../api/machine-faults.ts'
+import type { HostFault } from '../../api/host-faults.ts'
 import { chainTime } from '../clock.ts'
-import { MAX_LEASE_MS, MAX_MACHINE_FAULTS, MachineLeases } from './leases.ts'
-import { combineFaults, type MachineLease, noCounters } from './machine.ts'
+import { combineFaults, type HostLease, noCounters } from './host.ts'
+import { HostLeases, MAX_HOST_FAULTS, MAX_LEASE_MS } from './leases.ts'
 
 const start = 1_000_000
 beforeEach(() => void vi.useFakeTimers({ now: start }))
@@ -12,15 +12,15 @@ const slow = (id: string, forMs: number) =>
   ({ id, endsAt: start + forMs, kind: 'disk', full: false, delayMs: 10, errors: 0.5 }) as const
 
 const newMachine = () => ({
-  faults: [] as readonly MachineFault[],
+  faults: [] as readonly HostFault[],
   failedCalls: 0,
-  atExit: (): readonly MachineLease[] => [],
+  atExit: (): readonly HostLease[] => [],
 })
 
-/** Returns the leases of one process on the machine. */
+/** Returns the leases of one process on the host. */
 function create(machine = newMachine()) {
   const changes: string[] = []
-  const leases = new MachineLeases(
+  const leases = new HostLeases(
     {
       unsupported: async () => ({ cpu: 'no C compiler' }),
       apply: async faults => {
@@ -89,7 +89,7 @@ test('ending one fault leaves the others in force', async () => {
   expect(await leases.end('a')).toBeUndefined()
 })
 
-test.each<[string, MachineFault]>([
+test.each<[string, HostFault]>([
   ['ended 0 ms ago', slow('a', 0)],
   ['at most 24 h', slow('a', MAX_LEASE_MS + 1)],
   ['no C compiler', { id: 'a', endsAt: start + 1, kind: 'cpu', milliCores: 50 }],
@@ -102,7 +102,7 @@ test.each<[string, MachineFault]>([
 
 test('refuses one fault too many, but takes the renewal of one that it has', async () => {
   const { leases } = create()
-  for (let index = 0; index < MAX_MACHINE_FAULTS; index++) await leases.put(slow(`${index}`, 1_000))
+  for (let index = 0; index < MAX_HOST_FAULTS; index++) await leases.put(slow(`${index}`, 1_000))
   await expect(leases.put(slow('more', 1_000))).rejects.toThrow('end one first')
   expect(await leases.put(slow('0', 2_000))).toBe('replaced')
 })

@@ -1,11 +1,11 @@
 // Holds the faults of a node's machine until they end, and tells what each has done.
-import type { MachineCounters, MachineFault, MachineFaultStatus, MachineReport } from '../../api/machine-faults.ts'
+import type { HostCounters, HostFault, HostFaultStatus, HostReport } from '../../api/host-faults.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { HttpError } from '../http/errors.ts'
-import type { Machine, MachineLease } from './machine.ts'
+import type { FaultHost, HostLease } from './host.ts'
 
 /** In force at one time. As many that have expired keep their counters. */
-export const MAX_MACHINE_FAULTS = 16
+export const MAX_HOST_FAULTS = 16
 /** As for link rows: one that is forgotten ends within a day. */
 export const MAX_LEASE_MS = 24 * 3_600_000
 
@@ -14,20 +14,20 @@ const LATE_RENEWAL_MS = 2_000
 
 export interface MachineListener {
   /** Called after a fault has begun, changed or ended. */
-  onChange(id: string, change: 'applied' | 'replaced' | 'ended', inForce: readonly MachineFault[]): void
-  /** The machine could not end a fault that has expired. */
+  onChange(id: string, change: 'applied' | 'replaced' | 'ended', inForce: readonly HostFault[]): void
+  /** The host could not end a fault that has expired. */
   onError(error: unknown): void
 }
 
-export class MachineLeases {
-  readonly #machine: Machine
+export class HostLeases {
+  readonly #machine: FaultHost
   readonly #listener: MachineListener
-  readonly #leases = new Map<string, MachineLease>()
-  readonly #expired = new Map<string, { readonly lease: MachineLease; readonly status: MachineFaultStatus }>()
+  readonly #leases = new Map<string, HostLease>()
+  readonly #expired = new Map<string, { readonly lease: HostLease; readonly status: HostFaultStatus }>()
   #timer: NodeJS.Timeout | undefined
   #changing: Promise<unknown> = Promise.resolve()
 
-  constructor(machine: Machine, listener: MachineListener) {
+  constructor(machine: FaultHost, listener: MachineListener) {
     this.#machine = machine
     this.#listener = listener
   }
@@ -46,14 +46,14 @@ export class MachineLeases {
     }).catch(error => this.#listener.onError(error))
   }
 
-  async report(): Promise<MachineReport> {
+  async report(): Promise<HostReport> {
     const totals = await this.#machine.counters()
     const faults = [...this.#leases.values()].map(lease => statusOf(lease, totals))
     return { faults, unsupported: await this.#machine.unsupported() }
   }
 
   /** Applies the fault, or renews the one with its id, whose counters continue. @throws HttpError with the reason */
-  put(fault: MachineFault): Promise<'applied' | 'replaced'> {
+  put(fault: HostFault): Promise<'applied' | 'replaced'> {
     return this.#inTurn(async () => {
       const { id, kind, endsAt } = fault
       const reason = kind === 'production' ? undefined : (await this.#machine.unsupported())[kind]
@@ -63,8 +63,8 @@ export class MachineLeases {
       if (leftMs > MAX_LEASE_MS)
         throw new HttpError('refused', `fault "${id}" ends in ${leftMs} ms; at most 24 h are allowed`, 'endsAt')
       const known = this.#leases.get(id)
-      if (!known && this.#leases.size >= MAX_MACHINE_FAULTS)
-        throw new HttpError('refused', `${MAX_MACHINE_FAULTS} faults are in force; end one first`, 'id')
+      if (!known && this.#leases.size >= MAX_HOST_FAULTS)
+        throw new HttpError('refused', `${MAX_HOST_FAULTS} faults are in force; end one first`, 'id')
       const expired = this.#expired.get(id)?.lease
       const renewed = expired && Date.now() - expired.fault.endsAt < LATE_RENEWAL_MS ? expired : undefined
       const begun = known ?? renewed ?? { since: Date.now(), before: await this.#machine.counters() }
@@ -80,7 +80,7 @@ export class MachineLeases {
   }
 
   /** Ends the fault now and returns its counters, also if it has expired; undefined when none has that id. */
-  end(id: string): Promise<MachineFaultStatus | undefined> {
+  end(id: string): Promise<HostFaultStatus | undefined> {
     return this.#inTurn(async () => {
       const lease = this.#leases.get(id)
       const status = lease ? await this.#remove(lease) : this.#expired.get(id)?.status
@@ -96,20 +96,20 @@ export class MachineLeases {
   }
 
   /** A client may exit for a failed write after the fault has expired, and before the runner has asked for its counters. */
-  #expiredOfDisk(): MachineLease[] {
+  #expiredOfDisk(): HostLease[] {
     return [...this.#expired.values()].map(({ lease }) => lease).filter(({ fault }) => fault.kind === 'disk')
   }
 
-  #keepCounters(lease: MachineLease, status: MachineFaultStatus): void {
+  #keepCounters(lease: HostLease, status: HostFaultStatus): void {
     this.#expired.set(lease.fault.id, { lease, status })
-    dropOldest(this.#expired, MAX_MACHINE_FAULTS)
+    dropOldest(this.#expired, MAX_HOST_FAULTS)
   }
 
-  #faultsWithout(id?: string): MachineFault[] {
+  #faultsWithout(id?: string): HostFault[] {
     return [...this.#leases.values()].flatMap(({ fault }) => (fault.id === id ? [] : [fault]))
   }
 
-  async #remove(lease: MachineLease): Promise<MachineFaultStatus> {
+  async #remove(lease: HostLease): Promise<HostFaultStatus> {
     const { id } = lease.fault
     this.#leases.delete(id)
     await this.#machine.apply(this.#faultsWithout()).finally(() => this.#changed(id, 'ended'))
@@ -142,7 +142,7 @@ export class MachineLeases {
   }
 }
 
-const statusOf = ({ fault, since, before }: MachineLease, totals: MachineCounters): MachineFaultStatus => ({
+const statusOf = ({ fault, since, before }: HostLease, totals: HostCounters): HostFaultStatus => ({
   id: fault.id,
   since,
   delayedCalls: totals.delayedCalls - before.delayedCalls,

@@ -16,13 +16,7 @@ import {
   writeSync,
 } from 'node:fs'
 import { join, matchesGlob } from 'node:path'
-import {
-  damagedOffset,
-  type FileLoss,
-  type LostData,
-  MACHINE_FOLDER,
-  MAX_NAMED_FILES,
-} from '../../api/machine-faults.ts'
+import { damagedOffset, type FileLoss, HOST_FOLDER, type LostData, MAX_NAMED_FILES } from '../../api/host-faults.ts'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { STANDBY_FILE } from '../lifecycle/standby-file.ts'
 
@@ -31,7 +25,7 @@ const WRITE_BACK_MS = 30_000
 /** `struct change` in that file. */
 const CHANGE_BYTES = 5 * 8
 
-const logFolder = (dataDir: string): string => join(dataDir, MACHINE_FOLDER, 'unsynced')
+const logFolder = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'unsynced')
 
 /** Deletes the undo logs, which become wrong as soon as another process writes. Their folder says that the node is watched. */
 export function forgetUnsynced(dataDir: string): void {
@@ -69,7 +63,7 @@ export function applyFileLoss(dataDir: string, loss: FileLoss, now: number): Los
 function* filesBelow(root: string, folder = ''): Generator<[string, BigIntStats]> {
   for (const name of readdirSync(join(root, folder)).sort()) {
     const path = join(folder, name)
-    if ([MACHINE_FOLDER, STANDBY_FILE, WIPE_FILE].includes(path)) continue
+    if ([HOST_FOLDER, STANDBY_FILE, WIPE_FILE].includes(path)) continue
     const stats = lstatSync(join(root, path), { bigint: true, throwIfNoEntry: false })
     if (stats?.isDirectory() && allows(join(root, path), constants.R_OK | constants.X_OK)) yield* filesBelow(root, path)
     else if (stats?.isFile() && allows(join(root, path), constants.R_OK | constants.W_OK)) yield [path, stats]

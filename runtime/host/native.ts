@@ -4,10 +4,10 @@ import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
-import { MACHINE_FOLDER, type MachineCounters } from '../../api/machine-faults.ts'
+import { HOST_FOLDER, type HostCounters } from '../../api/host-faults.ts'
 import { NATIVE_PROBLEM_VARIABLE, NATIVE_PROGRAM, runsAsTracer } from '../../foundation/native-build.ts'
 import { ownNode } from '../../foundation/own-node.ts'
-import { noCounters } from './machine.ts'
+import { noCounters } from './host.ts'
 
 /** Reads a variable that is meant for this process only. */
 function take(name: string): string | undefined {
@@ -79,7 +79,7 @@ export class NativeTracer {
   /** `isNodeTarget`: faults act on this process too, and not only on those that it starts. */
   constructor(dataDir: string, isNodeTarget: boolean, ask = askOwnTracer) {
     this.#ask = ask
-    this.#folder = join(dataDir, MACHINE_FOLDER)
+    this.#folder = join(dataDir, HOST_FOLDER)
     this.#isNodeTarget = isNodeTarget
   }
 
@@ -106,7 +106,7 @@ export class NativeTracer {
   }
 
   /** Totals of all processes that had this data folder. */
-  counters(): MachineCounters {
+  counters(): HostCounters {
     try {
       const bytes = readFileSync(join(this.#folder, 'counters'))
       return { ...noCounters, delayedCalls: bytes.readDoubleLE(0), failedCalls: bytes.readDoubleLE(8) }

@@ -1,12 +1,12 @@
 // The disk of a real process, as the native tracer makes it: full, slow or failing, and with a log of the writes without a sync.
-import type { MachineFault } from '../../api/machine-faults.ts'
-import { combineFaults } from './machine.ts'
+import type { HostFault } from '../../api/host-faults.ts'
+import { combineFaults } from './host.ts'
 import type { NativeTracer } from './native.ts'
 
 /** Returns the function that puts exactly the disk's faults among those given in force. */
-export function realDisk(tracer: NativeTracer): (faults: readonly MachineFault[]) => Promise<void> {
+export function realDisk(tracer: NativeTracer): (faults: readonly HostFault[]) => Promise<void> {
   const sent = new Map<string, string>()
-  async function keep(verb: string, faults: readonly MachineFault[], ...values: number[]): Promise<void> {
+  async function keep(verb: string, faults: readonly HostFault[], ...values: number[]): Promise<void> {
     // The faults that end earlier are removed by another call.
     const endsAt = Math.max(0, ...faults.map(fault => fault.endsAt))
     const request = endsAt === 0 ? '' : [endsAt, ...values].join(' ')
@@ -15,7 +15,7 @@ export function realDisk(tracer: NativeTracer): (faults: readonly MachineFault[]
     sent.set(verb, request)
   }
   return async faults => {
-    const ofKind = (kind: MachineFault['kind']) => faults.filter(fault => fault.kind === kind)
+    const ofKind = (kind: HostFault['kind']) => faults.filter(fault => fault.kind === kind)
     const { full, delayMs, errors } = combineFaults(ofKind('disk'))
     await keep('disk', ofKind('disk'), Number(full), delayMs, errors)
     await keep('unsynced', ofKind('powerLoss'))

@@ -1,7 +1,7 @@
 // Limits the CPU time of a node and of its client, through a child process (throttle-child.ts) that runs while there is a limit.
 import { extname, join } from 'node:path'
 import { createInterface } from 'node:readline'
-import type { MachineCounters } from '../../api/machine-faults.ts'
+import type { HostCounters } from '../../api/host-faults.ts'
 import { ownNode } from '../../foundation/own-node.ts'
 import { processTree, readCpuTime } from '../../foundation/process-usage.ts'
 import { sendSignal } from '../../foundation/signals.ts'
@@ -20,7 +20,7 @@ export interface ThrottleOrder {
 }
 
 /** Of the times in which the limit of a fault held. */
-export type ThrottleCounters = Pick<MachineCounters, 'stoppedMs' | 'cpuMs'>
+export type ThrottleCounters = Pick<HostCounters, 'stoppedMs' | 'cpuMs'>
 
 /** The script beside this file: a bundle in a release, else the source. */
 const childScript = (): string => join(import.meta.dirname, `throttle-child${extname(import.meta.filename)}`)

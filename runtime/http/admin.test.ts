@@ -1,7 +1,7 @@
 import { get } from 'node:http'
 import { afterEach, describe, expect, test } from 'vitest'
 import type { RunningServer } from '../../foundation/http-listener.ts'
-import { idleMachine } from '../../test/fixtures/idle-machine.ts'
+import { idleHost } from '../../test/fixtures/idle-host.ts'
 import { ownProcess } from '../lifecycle/own-process.ts'
 import { LinkRows } from '../links/link-rows.ts'
 import { isLoopbackAddress, startAdminServer } from './admin.ts'
@@ -34,7 +34,7 @@ afterEach(async () => {
 
 async function start(options: { token?: string } = {}) {
   const links = new LinkRows({ ownHost: '127.1.0.1' })
-  const machine = idleMachine()
+  const machine = idleHost()
   const disconnected: string[] = []
   const server = await startAdminServer({
     host: '127.0.0.1',
@@ -122,18 +122,18 @@ describe('the administration server', () => {
   test('takes a fault of the machine, shows it, and ends it with its counters', async () => {
     const { call } = await start()
     const skew = { id: 'fast', kind: 'clock', offsetMs: 60_000, endsAt: Date.now() + 30_000 }
-    expect(await call('PUT', '/v1/machine/fast', skew)).toMatchObject({ status: 201, body: { change: 'applied' } })
-    expect(await call('PUT', '/v1/machine/fast', skew)).toMatchObject({ status: 200, body: { change: 'replaced' } })
-    expect(await call('GET', '/v1/machine')).toMatchObject({ body: { faults: [{ id: 'fast' }], unsupported: {} } })
-    expect(await call('DELETE', '/v1/machine/fast')).toMatchObject({ status: 200, body: { failedCalls: 0 } })
-    expect(await call('DELETE', '/v1/machine/fast')).toMatchObject({ status: 404 })
+    expect(await call('PUT', '/v1/host/fast', skew)).toMatchObject({ status: 201, body: { change: 'applied' } })
+    expect(await call('PUT', '/v1/host/fast', skew)).toMatchObject({ status: 200, body: { change: 'replaced' } })
+    expect(await call('GET', '/v1/host')).toMatchObject({ body: { faults: [{ id: 'fast' }], unsupported: {} } })
+    expect(await call('DELETE', '/v1/host/fast')).toMatchObject({ status: 200, body: { failedCalls: 0 } })
+    expect(await call('DELETE', '/v1/host/fast')).toMatchObject({ status: 404 })
     for (const [body, status, field] of [
       [{ ...skew, endsAt: 1 }, 422, 'endsAt'],
       [{ ...skew, offsetMs: 1e9 }, 400, 'offsetMs'],
       [{ ...skew, id: 'slow' }, 400, 'id'],
       [{ ...skew, until: 5 }, 400, 'body'],
     ] as const)
-      expect(await call('PUT', '/v1/machine/fast', body)).toMatchObject({ status, body: { error: { field } } })
+      expect(await call('PUT', '/v1/host/fast', body)).toMatchObject({ status, body: { error: { field } } })
   })
 
   test('disconnects peers, and answers 404 for unknown ones', async () => {
@@ -182,7 +182,7 @@ describe('the administration server', () => {
   test('does not open itself to the network without a token', async () => {
     const control = {
       faults: new LinkRows({ ownHost: 'x' }),
-      machine: idleMachine(),
+      machine: idleHost(),
       lifecycle,
       disconnect: async () => false,
     }

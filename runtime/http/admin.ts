@@ -3,8 +3,8 @@
 import { BlockList, isIP } from 'node:net'
 import express, { type Express, type Router } from 'express'
 import type { z } from 'zod'
+import { hostFaultSchema } from '../../api/host-faults.ts'
 import type { LinkRow } from '../../api/link.ts'
-import { machineFaultSchema } from '../../api/machine-faults.ts'
 import { linkRowSchema } from '../../api/node-config.ts'
 import { type ListenOptions, listen, type RunningServer } from '../../foundation/http-listener.ts'
 import { answerLifecycle, isLifecycle } from '../lifecycle/requests.ts'
@@ -94,17 +94,17 @@ function adminApp({ token, control, routes, onDefect }: AdminOptions): Express {
     onlyQuery(request)
     response.json({ faults: control.faults.clear() })
   })
-  app.get('/v1/machine', async (request, response) => {
+  app.get('/v1/host', async (request, response) => {
     onlyQuery(request)
     response.json(await control.machine.report())
   })
-  app.put('/v1/machine/:id', express.json({ limit: MAX_FAULT_BODY_BYTES }), async (request, response) => {
+  app.put('/v1/host/:id', express.json({ limit: MAX_FAULT_BODY_BYTES }), async (request, response) => {
     onlyQuery(request)
-    const fault = bodyOf(machineFaultSchema, 'a fault', request.body, parameter(request, 'id'))
+    const fault = bodyOf(hostFaultSchema, 'a fault', request.body, parameter(request, 'id'))
     const change = await control.machine.put(fault)
     response.status(change === 'applied' ? 201 : 200).json({ id: fault.id, change, endsAt: fault.endsAt })
   })
-  app.delete('/v1/machine/:id', async (request, response) => {
+  app.delete('/v1/host/:id', async (request, response) => {
     onlyQuery(request)
     const id = parameter(request, 'id')
     const status = await control.machine.end(id)
@@ -131,8 +131,8 @@ function adminApp({ token, control, routes, onDefect }: AdminOptions): Express {
 
   app.all('/v1/faults', onlyMethods('GET', 'DELETE'))
   app.all('/v1/faults/:id', onlyMethods('GET', 'PUT', 'DELETE'))
-  app.all('/v1/machine', onlyMethods('GET'))
-  app.all('/v1/machine/:id', onlyMethods('PUT', 'DELETE'))
+  app.all('/v1/host', onlyMethods('GET'))
+  app.all('/v1/host/:id', onlyMethods('PUT', 'DELETE'))
   app.all('/v1/peers/:id/disconnect', onlyMethods('POST'))
   app.all('/v1/browser-listeners/:transport', onlyMethods('PUT'))
   app.use(unknownRoute)

@@ -1,7 +1,7 @@
 // What the HTTP servers use of the node. They know nothing else of the chain.
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus, NodeStatus, PeerStatus } from '../../api/observation.ts'
-import type { MachineLeases } from '../host/leases.ts'
+import type { HostLeases } from '../host/leases.ts'
 import type { LifecycleActions } from '../lifecycle/requests.ts'
 
 /** GET /v1/blocks. Hashes, keys and roots are lowercase hex. */
@@ -99,7 +99,7 @@ export interface NodeControl {
     find(id: string): FaultStatus | undefined
     status(options?: { readonly ended?: boolean }): FaultStatus[]
   }
-  readonly machine: Pick<MachineLeases, 'report' | 'put' | 'end'>
+  readonly machine: Pick<HostLeases, 'report' | 'put' | 'end'>
   /** runtime/lifecycle/own-process.ts */
   readonly lifecycle: LifecycleActions
   /** False when no such peer is connected. */

@@ -1,6 +1,6 @@
 // A power loss or damage that a kill request asks for. The process that serves it loads this file only then.
 import { readdirSync, readFileSync } from 'node:fs'
-import { fileLossSchema, type LostData } from '../../api/machine-faults.ts'
+import { fileLossSchema, type LostData } from '../../api/host-faults.ts'
 import { pause } from '../../foundation/pause.ts'
 import { applyFileLoss } from '../host/lose-data.ts'
 import { HttpError } from '../http/errors.ts'

@@ -16,7 +16,7 @@
 // for GET it is the node's process, null while the node is down.
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import type { LostData } from '../../api/machine-faults.ts'
+import type { LostData } from '../../api/host-faults.ts'
 import { HttpError } from '../http/errors.ts'
 
 /** The latest time that a Date can hold. */

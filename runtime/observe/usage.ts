@@ -1,7 +1,7 @@
 // What a node or a client uses of its machine, for GET /v1/usage.
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { MACHINE_FOLDER } from '../../api/machine-faults.ts'
+import { HOST_FOLDER } from '../../api/host-faults.ts'
 import type { NodeUsage } from '../../api/observation.ts'
 import { readProcessUsage } from '../../foundation/process-usage.ts'
 
@@ -24,7 +24,7 @@ async function bytesBelow(root: string): Promise<number> {
     // The undo logs for a power loss are not the node's data.
     else
       for (const name of (await readdir(path).catch(() => [])).slice(0, MAX_FILES - paths.length))
-        if (name !== MACHINE_FOLDER) paths.push(join(path, name))
+        if (name !== HOST_FOLDER) paths.push(join(path, name))
   }
   return bytes
 }

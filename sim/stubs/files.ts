@@ -1,7 +1,7 @@
 // In the place of node:fs/promises: the files of sim/disk.ts, of which nodes use only names and small texts.
 import { dirname, sep } from 'node:path'
 import { files, type SimulatedFile, TextFile } from '../disk.ts'
-import { diskCall } from '../machine.ts'
+import { diskCall } from '../simulated-host.ts'
 
 function existing(path: string): SimulatedFile {
   const file = files.get(path)

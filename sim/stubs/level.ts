@@ -2,7 +2,7 @@
 import { dirname, join } from 'node:path'
 import { files, TextFile } from '../disk.ts'
 import { type LevelOperation, LogFile, TableFile } from '../level-files.ts'
-import { diskCall } from '../machine.ts'
+import { diskCall } from '../simulated-host.ts'
 
 interface Range {
   readonly gte: string

@@ -2,7 +2,7 @@
 import type { SignatureJob } from '../../node/chain/types.ts'
 import { areSigned as verify } from '../../node/validation/signature.ts'
 import { costMs } from '../costs.ts'
-import { spend } from '../machine.ts'
+import { spend } from '../simulated-host.ts'
 import { keyOfBytes, sharingResults } from './shared-results.ts'
 
 const verifyOnce = sharingResults(

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
 import { testnetKind } from '../../api/check/testnet.ts'
-import { MACHINE_FOLDER } from '../../api/machine-faults.ts'
+import { HOST_FOLDER } from '../../api/host-faults.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { NodeClient } from '../../chaos/runner/node-client.ts'
 import { buildNativeTracer, NATIVE_PROGRAM } from '../../foundation/native-build.ts'
@@ -269,14 +269,14 @@ test('a node with the tracer beside its bundle loses power and has its files dam
   })
 
   const end = Date.now() + 60_000
-  await client.putMachineFault({ id: 'watch', kind: 'powerLoss', endsAt: end }, { signal })
+  await client.putHostFault({ id: 'watch', kind: 'powerLoss', endsAt: end }, { signal })
   // So that no sync follows the next write before the power loss.
-  await client.putMachineFault(
+  await client.putHostFault(
     { id: 'slow', kind: 'disk', endsAt: end, full: false, errors: 0, delayMs: 3_000 },
     { signal },
   )
   await pod.until('a write has landed', async () => {
-    const logs = await readdir(join(folder, 'data', MACHINE_FOLDER, 'unsynced'))
+    const logs = await readdir(join(folder, 'data', HOST_FOLDER, 'unsynced'))
     return logs.length > 0
   })
   const { pid } = await pod.untilAnswers()

@@ -15,7 +15,7 @@ import { ShapedConnection } from '../../runtime/links/connection.ts'
 import { LinkRows } from '../../runtime/links/link-rows.ts'
 import { RunningRunner } from '../agent/running-runner.ts'
 import { until } from '../cluster/until.ts'
-import { idleMachine } from '../fixtures/idle-machine.ts'
+import { idleHost } from '../fixtures/idle-host.ts'
 import { isFull } from '../support/campaign.ts'
 
 const rounds = isFull ? 100 : 3
@@ -55,7 +55,7 @@ class Obedient {
       port: this.#port,
       control: {
         faults: this.links,
-        machine: idleMachine(),
+        machine: idleHost(),
         lifecycle: ownProcess({ dataDir: '/nonexistent', adminToken: '', servers: never }),
         disconnect: async () => false,
       },

@@ -199,7 +199,7 @@ class ToyNode {
       endsAt: row.endsAt,
       links: [{ peer: 'all', direction: 'out', heldBytes: held, delayedBytes: 0, leakedBytes: 0 }],
     })
-    if (request.url === '/v1/machine') answer(response, { faults: [], unsupported: { clock: 'a toy has no clock' } })
+    if (request.url === '/v1/host') answer(response, { faults: [], unsupported: { clock: 'a toy has no clock' } })
     else if (request.method === 'GET') {
       const entry = this.rows.get(id)
       answer(response, id ? entry && rowReport(entry) : { faults: [...this.rows.values()].map(rowReport) })

@@ -1,24 +1,24 @@
 // The faults of the CPU and the disk that each simulated process has, and what they have done.
-import type { MachineCounters, MachineFault } from '../api/machine-faults.ts'
-import { combineFaults, type MachineState, noCounters } from '../runtime/host/machine.ts'
+import type { HostCounters, HostFault } from '../api/host-faults.ts'
+import { combineFaults, type HostState, noCounters } from '../runtime/host/host.ts'
 import { currentProcess, occupy } from './clock.ts'
 import { runMap } from './run-map.ts'
 
-interface SimulatedMachine {
-  readonly state: MachineState
-  readonly counters: { -readonly [Name in keyof MachineCounters]: number }
+interface SimulatedHost {
+  readonly state: HostState
+  readonly counters: { -readonly [Name in keyof HostCounters]: number }
 }
 
 /** By process; absent until its first fault. */
-const machines = runMap<number, SimulatedMachine>()
+const machines = runMap<number, SimulatedHost>()
 
-export const machineCounters = (): MachineCounters => ({
+export const hostCounters = (): HostCounters => ({
   ...(machines.get(currentProcess().id)?.counters ?? noCounters),
 })
 
 /** Puts exactly these faults in force for the running process. */
-export function setMachineFaults(faults: readonly MachineFault[]): void {
-  machines.set(currentProcess().id, { state: combineFaults(faults), counters: machineCounters() })
+export function setHostFaults(faults: readonly HostFault[]): void {
+  machines.set(currentProcess().id, { state: combineFaults(faults), counters: hostCounters() })
 }
 
 /** The running event takes this much more CPU time. With a share of a core it takes longer, as on a slower processor. */

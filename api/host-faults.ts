@@ -6,7 +6,7 @@ const MAX_SKEW_MS = 3_600_000
 /** Of the files that a kill changed, so many are named. */
 export const MAX_NAMED_FILES = 8
 /** In a node's data folder: the faults in force and the files of the native tracer. No fault acts on it, and a wipe keeps it. */
-export const MACHINE_FOLDER = '.trellis-machine'
+export const HOST_FOLDER = '.trellis-host'
 
 const lease = {
   id: z.string().min(1).max(253),
@@ -14,8 +14,8 @@ const lease = {
   endsAt: z.int().positive(),
 }
 
-/** Body of PUT /v1/machine/:id on the administration port. Faults of different ids combine (runtime/host/machine.ts). */
-export const machineFaultSchema = z.discriminatedUnion('kind', [
+/** Body of PUT /v1/host/:id on the administration port. Faults of different ids combine (runtime/host/host.ts). */
+export const hostFaultSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     ...lease,
     kind: z.literal('clock'),
@@ -38,16 +38,16 @@ export const machineFaultSchema = z.discriminatedUnion('kind', [
   /** Changes nothing. The machine notes which writes have no sync yet, so that a power loss can drop them. */
   z.strictObject({ ...lease, kind: z.literal('powerLoss') }),
 ])
-export type MachineFault = z.infer<typeof machineFaultSchema>
+export type HostFault = z.infer<typeof hostFaultSchema>
 
 type WithoutLease<Fault> = Fault extends unknown ? Readonly<Omit<Fault, keyof typeof lease>> : never
-export type MachineAction = WithoutLease<Exclude<MachineFault, { kind: 'production' | 'powerLoss' }>>
+export type HostAction = WithoutLease<Exclude<HostFault, { kind: 'production' | 'powerLoss' }>>
 
-export const mayProduce = (faults: readonly MachineFault[], height: number): boolean =>
+export const mayProduce = (faults: readonly HostFault[], height: number): boolean =>
   faults.every(fault => fault.kind !== 'production' || (height >= (fault.from ?? 0) && height <= (fault.to ?? height)))
 
 const amount = z.number().min(0)
-export const machineCountersSchema = z.object({
+export const hostCountersSchema = z.object({
   /** Calls to the disk. */
   delayedCalls: amount,
   failedCalls: amount,
@@ -56,11 +56,11 @@ export const machineCountersSchema = z.object({
   /** CPU time that it used under the limit. */
   cpuMs: amount,
 })
-export type MachineCounters = Readonly<z.infer<typeof machineCountersSchema>>
+export type HostCounters = Readonly<z.infer<typeof hostCountersSchema>>
 
 /** What a fault has done since one process of the node got it. */
-export const machineFaultStatusSchema = machineCountersSchema.extend({ id: z.string().max(253), since: amount })
-export type MachineFaultStatus = z.infer<typeof machineFaultStatusSchema>
+export const hostFaultStatusSchema = hostCountersSchema.extend({ id: z.string().max(253), since: amount })
+export type HostFaultStatus = z.infer<typeof hostFaultStatusSchema>
 
 /** What is done to the files of a killed node. */
 export const fileLossSchema = z.discriminatedUnion('kind', [
@@ -97,14 +97,14 @@ export type LostData = z.infer<typeof lostDataSchema>
 
 const abilities = ['clock', 'cpu', 'disk', 'powerLoss', 'damage', 'timeLapse'] as const
 /** A fault that not every machine can make, or a time lapse, which not every client follows. */
-export type MachineAbility = (typeof abilities)[number]
+export type HostAbility = (typeof abilities)[number]
 /** The faults that a machine cannot make, each with a sentence that gives the reason and the fix. */
-export type UnsupportedFaults = { readonly [Ability in MachineAbility]?: string | undefined }
+export type UnsupportedFaults = { readonly [Ability in HostAbility]?: string | undefined }
 
-/** The answer to GET /v1/machine on the administration port. */
-export const machineReportSchema = z.object({
+/** The answer to GET /v1/host on the administration port. */
+export const hostReportSchema = z.object({
   /** Those in force. */
-  faults: z.array(machineFaultStatusSchema),
+  faults: z.array(hostFaultStatusSchema),
   unsupported: z.partialRecord(z.enum(abilities), z.string().max(4_096)),
 })
-export type MachineReport = z.infer<typeof machineReportSchema>
+export type HostReport = z.infer<typeof hostReportSchema>

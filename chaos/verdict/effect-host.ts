@@ -1,11 +1,11 @@
 // A fault of a disk took effect when it delayed or failed calls of each target, and a CPU limit when it stopped each of them.
-import type { MachineCounters } from '../../api/machine-faults.ts'
+import type { HostCounters } from '../../api/host-faults.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { both, type FaultEffect } from './effect-seen.ts'
 import type { Observations, Window } from './observations.ts'
 
-type Counter = keyof MachineCounters
+type Counter = keyof HostCounters
 
 export function diskEffect(_observations: Observations, window: Window): FaultEffect {
   const { action } = window.compiled.fault

@@ -1,15 +1,15 @@
-// The machine of a real process: Trellis' own node, or a client beside its sidecar.
-import type { MachineFault } from '../../api/machine-faults.ts'
+// The host of a real process: Trellis' own node, or a client beside its sidecar.
+import type { HostFault } from '../../api/host-faults.ts'
 import { ownTimeLapse, toTrueTime } from '../../foundation/time-lapse.ts'
 import type { NodeProcess } from '../node-process.ts'
 import { inheritLeases, leaveWatches } from './hand-over.ts'
+import { combineFaults, type FaultHost } from './host.ts'
 import { forgetUnsynced, forgetWatch } from './lose-data.ts'
-import { combineFaults, type Machine } from './machine.ts'
 import { NativeTracer } from './native.ts'
 import { realDisk } from './real-disk.ts'
 import { Throttle, whyNoThrottle } from './throttle.ts'
 
-export interface ProcessMachineOptions {
+export interface ProcessHostOptions {
   readonly config: { readonly dataDir: string; readonly cpuLimit?: number | undefined }
   readonly node: NodeProcess
   /** Absent when the node has no client. */
@@ -21,22 +21,22 @@ export interface ProcessMachineOptions {
   }
 }
 
-export interface ProcessMachine extends Machine {
+export interface ProcessHost extends FaultHost {
   /** Names the processes of the client. A CPU limit acts on them and on their descendants. */
   setPrograms(pids: readonly number[]): void
   /** A fault limits the CPU time, so a client that does not answer must not be given up. */
   isSlowed(): boolean
 }
 
-/** Our own node skews its clock itself (runtime/clock.ts), so only the machine of a client has to apply clock faults. */
-export function processMachine({ config, client, node }: ProcessMachineOptions): ProcessMachine {
+/** Our own node skews its clock itself (runtime/clock.ts), so only the host of a client has to apply clock faults. */
+export function processHost({ config, client, node }: ProcessHostOptions): ProcessHost {
   const tracer = new NativeTracer(config.dataDir, !client?.isAlone, node.askTracer)
   const throttle = new Throttle(node, { own: client?.isAlone ? null : process.pid, standing: config.cpuLimit ?? null })
   const applyToDisk = realDisk(tracer)
   let isSkewed = false
   forgetUnsynced(config.dataDir)
 
-  async function skewClient(faults: readonly MachineFault[]): Promise<void> {
+  async function skewClient(faults: readonly HostFault[]): Promise<void> {
     if (!client || (faults.length === 0 && !isSkewed)) return
     const { offsetMs } = combineFaults(faults)
     await tracer.request(

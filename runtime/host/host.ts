@@ -1,30 +1,30 @@
-// The machine under a node or a client, as faults see it. process-machine.ts is that of real processes, and the simulator has another.
-import type { MachineCounters, MachineFault, UnsupportedFaults } from '../../api/machine-faults.ts'
+// The host under a node or a client, as faults see it. process-host.ts is that of real processes, and the simulator has another.
+import type { HostCounters, HostFault, UnsupportedFaults } from '../../api/host-faults.ts'
 
-export interface MachineLease {
-  readonly fault: MachineFault
+export interface HostLease {
+  readonly fault: HostFault
   readonly since: number
-  /** The machine's totals at that time. */
-  readonly before: MachineCounters
+  /** The host's totals at that time. */
+  readonly before: HostCounters
 }
 
-export interface Machine {
+export interface FaultHost {
   unsupported(): Promise<UnsupportedFaults>
   /**
    * Puts exactly these faults in force. It is called after each change, one call at a time, and never with a fault that is
    * unsupported. A fault that can keep this process from running must also end by itself, at its `endsAt`. Rejects with the reason.
    */
-  apply(faults: readonly MachineFault[]): Promise<void>
+  apply(faults: readonly HostFault[]): Promise<void>
   /** Totals, which never fall. */
-  counters(): Promise<MachineCounters>
+  counters(): Promise<HostCounters>
   /** Returns the leases that the node's last process had when it exited, and passes those of `atExit` to the next. */
-  handOver?(atExit: () => readonly MachineLease[]): readonly MachineLease[]
+  handOver?(atExit: () => readonly HostLease[]): readonly HostLease[]
 }
 
-export const noCounters: MachineCounters = { delayedCalls: 0, failedCalls: 0, stoppedMs: 0, cpuMs: 0 }
+export const noCounters: HostCounters = { delayedCalls: 0, failedCalls: 0, stoppedMs: 0, cpuMs: 0 }
 
 /** What several faults amount to. */
-export interface MachineState {
+export interface HostState {
   readonly offsetMs: number
   /** Infinite without a limit. */
   readonly milliCores: number
@@ -35,7 +35,7 @@ export interface MachineState {
 }
 
 /** Offsets and delays add up, the lowest CPU limit holds, and each fault fails its share of the calls that the others let pass. */
-export function combineFaults(faults: readonly MachineFault[]): MachineState {
+export function combineFaults(faults: readonly HostFault[]): HostState {
   const state = { offsetMs: 0, milliCores: Number.POSITIVE_INFINITY, full: false, delayMs: 0, errors: 0 }
   for (const fault of faults) {
     if (fault.kind === 'clock') state.offsetMs += fault.offsetMs
