@@ -1,4 +1,4 @@
-// The configuration of one node process: written by a driver (local, operator), read by runtime/config.ts.
+// The configuration of one node process: written by the supervisor or the operator, read by runtime/config.ts.
 import { z } from 'zod'
 import { defencesSchema, MAX_ATTACKED_NODES, MAX_IDENTITIES } from './attack.ts'
 import { linkSchema } from './link.ts'

@@ -1,5 +1,5 @@
 // What a node reports: the types of GET /status, GET /v1/peers and the events of GET /v1/events. runtime/http produces them; the
-// local driver, the operator, the chaos runner and the dashboard read them.
+// supervisor, the operator, the chaos runner and the dashboard read them.
 import type { ChainParameters } from './access.ts'
 
 /** The most ports of a client, and so of `closedPorts`. */

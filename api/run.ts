@@ -147,7 +147,7 @@ const windowSchema = z.object({
   failures: z.array(z.object({ node, message })).max(MAX_RUN_NODES),
   /**
    * For faults on processes: when each target was hit and released (null while it is not). `pid` is the process that the fault
-   * ended or stopped according to the driver; null when there was none. `lost` is what a power loss or damage did to its files.
+   * ended or stopped according to the supervisor; null when there was none. `lost` is what a power loss or damage did to its files.
    */
   hits: z
     .array(
@@ -271,7 +271,7 @@ export const runRecordSchema = z.object({
   events: z.array(z.object({ node, event: eventSchema })).max(MAX_EVENTS),
   /** Changes of the testnet that the experiment did not make. */
   changes: z.array(changeSchema).max(MAX_NOTES),
-  /** Ends of processes that no fault caused; absent without any, and where the driver reports none. */
+  /** Ends of processes that no fault caused; absent without any, and where the supervisor reports none. */
   exits: z.array(exitSchema.extend({ node })).max(MAX_NODE_ERRORS).optional(),
   /** What nodes answered instead of a status, each time that it changed; absent without any. */
   statusErrors: z

@@ -1,4 +1,4 @@
-// The configuration of the sidecar of one node whose program is a client of another project: written by a driver, read by
+// The configuration of the sidecar of one node whose program is a client of another project: written by the supervisor or the operator, read by
 // clients/sidecar/main.ts.
 import { z } from 'zod'
 import { standardApis } from './exec.ts'

@@ -6,7 +6,7 @@ import { CannotRunError } from '../foundation/cannot-run-error.ts'
 
 /** A node's configuration is at most this long, all files together; 4,096 validators and 65,536 accounts fit. */
 const MAX_CONFIG_BYTES = 16 * 1024 * 1024
-/** Files of one node; a driver writes at most one for each layer. */
+/** Files of one node; the supervisor or the operator writes at most one for each layer. */
 const MAX_CONFIG_FILES = 16
 /** Problems listed in one error. */
 const MAX_PROBLEMS = 8

@@ -40,7 +40,7 @@ export function nodeConfigs(
     const address = addresses.get(name)
     if (!address)
       throw new Error(
-        `no address for node ${name}: the driver gave ${addresses.size} for ${expanded.nodes.length} nodes`,
+        `no address for node ${name}: there are ${addresses.size} addresses for ${expanded.nodes.length} nodes`,
       )
     return address
   }

@@ -3,14 +3,14 @@ import { planCandidate } from '../../sdk/explore/check.ts'
 import { miners, searchOf } from '../../test/fixtures/search.ts'
 import { type CheckedCandidate, kindsOf } from './candidate.ts'
 import { confirm } from './confirm.ts'
-import type { SearchSite, TrialRun } from './trial.ts'
+import type { SearchExecutor, TrialRun } from './trial.ts'
 
 test.each([
   ['a limit on bandwidth', [], ['bandwidth']],
   ['a CPU limit where the kernel refuses to limit bandwidth', ['bandwidth'], ['bandwidth', 'cpu']],
 ])('the control run has %s', async (_, refused: string[], expected) => {
   const controls: string[] = []
-  const run: SearchSite['run'] = async candidate => {
+  const run: SearchExecutor['run'] = async candidate => {
     const kind = kindsOf(planCandidate(candidate, { cluster: true }) as CheckedCandidate)[0]!
     const passed = kind !== 'partition'
     if (passed) controls.push(kind)
@@ -23,6 +23,6 @@ test.each([
     return { candidate, ...result } as unknown as TrialRun
   }
   const drawn = searchOf(miners(4), { faults: ['partition'] }).plan.draw(0)!
-  expect(await confirm({ run, isSimulated: false } as SearchSite, drawn, 'end')).toMatchObject({ fails: 2, of: 2 })
+  expect(await confirm({ run, isSimulated: false } as SearchExecutor, drawn, 'end')).toMatchObject({ fails: 2, of: 2 })
   expect(controls).toEqual(expected)
 })

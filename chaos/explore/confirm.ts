@@ -2,7 +2,7 @@
 import { endOf } from '../matrix.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { type Candidate, type CheckedCandidate, tenthsText, withFaults } from './candidate.ts'
-import { failsAt, type SearchSite, type TrialRun, wasDisturbed } from './trial.ts'
+import { failsAt, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
 import { SHORTEST_MS } from './variants.ts'
 
 const MAX_REPETITIONS = 3
@@ -15,33 +15,37 @@ export type Confirmation =
   | { readonly run: TrialRun; readonly fails: number; readonly of: number }
   | { readonly why: string; readonly failsAnyway: boolean }
 
-export async function confirm(site: SearchSite, checked: CheckedCandidate, finding: string): Promise<Confirmation> {
+export async function confirm(
+  executor: SearchExecutor,
+  checked: CheckedCandidate,
+  finding: string,
+): Promise<Confirmation> {
   // Nothing but the seed decides a simulated run, so neither the machine nor chance can have caused its failure.
   const [repeated, doubt] = await Promise.all([
-    repeat(site, checked.candidate, finding),
-    site.isSimulated ? undefined : doubtFromControl(site, checked, finding),
+    repeat(executor, checked.candidate, finding),
+    executor.isSimulated ? undefined : doubtFromControl(executor, checked, finding),
   ])
   return doubt ?? repeated
 }
 
-async function repeat(site: SearchSite, candidate: Candidate, finding: string): Promise<Confirmation> {
+async function repeat(executor: SearchExecutor, candidate: Candidate, finding: string): Promise<Confirmation> {
   for (let count = 1; count <= MAX_REPETITIONS; count++) {
-    const run = await site.run(candidate)
+    const run = await executor.run(candidate)
     // The repetition of a simulated run is the same run.
-    if (failsAt(run, finding)) return site.isSimulated ? { run, fails: 1, of: 1 } : { run, fails: 2, of: count + 1 }
+    if (failsAt(run, finding)) return executor.isSimulated ? { run, fails: 1, of: 1 } : { run, fails: 2, of: count + 1 }
   }
   return { why: `it failed only 1 of ${MAX_REPETITIONS + 1} runs`, failsAnyway: false }
 }
 
 async function doubtFromControl(
-  site: SearchSite,
+  executor: SearchExecutor,
   checked: CheckedCandidate,
   finding: string,
 ): Promise<Confirmation | undefined> {
   let [why, failures] = ['', 0]
   let avoidsLinks = Boolean(checked.testnet.attackers)
   for (let count = 1; count <= MAX_CONTROL_RUNS && failures < CONTROL_FAILURES; count++) {
-    const { verdict, record } = await site.run(controlOf(checked, avoidsLinks))
+    const { verdict, record } = await executor.run(controlOf(checked, avoidsLinks))
     // Not every kernel can limit bandwidth.
     avoidsLinks ||= !record
     const same = failedFindings(verdict).find(({ id }) => id === finding)

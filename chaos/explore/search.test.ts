@@ -7,7 +7,7 @@ import { type CheckedCandidate, kindOf, kindsOf } from './candidate.ts'
 import { search } from './search.ts'
 import type { SearchState } from './state.ts'
 import { reportOf } from './summary.ts'
-import type { SearchSite } from './trial.ts'
+import type { SearchExecutor } from './trial.ts'
 
 /** Returns the finding that fails, and the result if that is not `failed`. */
 type Bug = (
@@ -33,7 +33,7 @@ async function explore(
   } = searchOf(miners(6), { runs, faults: ['partition', 'kill', 'powerLoss', 'pause'] })
   const state = from ?? fresh
   let count = 0
-  const site: SearchSite = {
+  const executor: SearchExecutor = {
     jobs: () => jobs,
     isSimulated: false,
     check,
@@ -52,7 +52,7 @@ async function explore(
     },
   }
   const ignore = (): void => {}
-  await search(state, plan, site, { onChange: ignore, onLead: ignore, onFind: ignore, onDuplicate: ignore }).catch(
+  await search(state, plan, executor, { onChange: ignore, onLead: ignore, onFind: ignore, onDuplicate: ignore }).catch(
     error => {
       if (error.message !== 'interrupted') throw error
     },

@@ -9,7 +9,7 @@ import { statesIn } from './reached.ts'
 import { checkedOf, isUnfinished, REPETITIONS, repeatFind, shrink } from './shrink.ts'
 import { withOnly } from './simplify.ts'
 import { type Confirmed, countRun, type Lead, type SearchState } from './state.ts'
-import { failsAt, failuresOf, type SearchSite, type TrialRun, wasDisturbed } from './trial.ts'
+import { failsAt, failuresOf, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
 
 /** Runs of one candidate until one is neither lost nor overloaded. */
 const MAX_DISTURBED = 3
@@ -35,20 +35,20 @@ export interface SearchListener {
   onDuplicate(find: Confirmed, of: Confirmed): void
 }
 
-/** Continues the search of the state, and changes the state. Rejects when the site does, and other runs may then still go on. */
+/** Continues the search of the state, and changes the state. Rejects when the executor does, and other runs may then still go on. */
 export async function search(
   state: SearchState,
   plan: SearchPlan,
-  site: SearchSite,
+  executor: SearchExecutor,
   listener: SearchListener,
 ): Promise<void> {
-  const further: SearchSite = {
-    ...site,
+  const further: SearchExecutor = {
+    ...executor,
     run: async candidate => {
       for (let count = 1; ; count++) {
-        const run = await site.run(candidate)
+        const run = await executor.run(candidate)
         state.furtherRuns++
-        if (count === MAX_DISTURBED || site.isSimulated || !wasDisturbed(run.verdict)) return run
+        if (count === MAX_DISTURBED || executor.isSimulated || !wasDisturbed(run.verdict)) return run
       }
     },
   }
@@ -61,10 +61,10 @@ export async function search(
       if (!open.isShrunk) return
     } else if (state.finds.length >= plan.finds) return
     else if (state.leads.length > 0) await followLead(state, further, listener)
-    else if (drawn.size < site.jobs() && (resumed.length > 0 || state.next < plan.runs)) {
+    else if (drawn.size < executor.jobs() && (resumed.length > 0 || state.next < plan.runs)) {
       const number = resumed.shift() ?? state.next++
       state.unfinished = [...new Set([...state.unfinished, number])]
-      const trial = tryDrawn(state, number, plan, site, further, listener).then(() => {
+      const trial = tryDrawn(state, number, plan, executor, further, listener).then(() => {
         state.unfinished = state.unfinished.filter(other => other !== number)
         drawn.delete(trial)
         listener.onChange()
@@ -81,18 +81,18 @@ async function tryDrawn(
   state: SearchState,
   number: number,
   plan: SearchPlan,
-  site: SearchSite,
-  further: SearchSite,
+  executor: SearchExecutor,
+  further: SearchExecutor,
   listener: SearchListener,
 ): Promise<void> {
   const drawn = plan.draw(number)
   if (!drawn) return
-  const first = await site.run(drawn.candidate, true)
+  const first = await executor.run(drawn.candidate, true)
   let run = first
   const observations = run.record && observe(run.record)
   const effective = observations ? effectiveFaults(observations) : []
   if (hiddenFailure(run)) {
-    const reduced = effective.length > 0 ? site.check(withOnly(drawn, effective)) : ''
+    const reduced = effective.length > 0 ? executor.check(withOnly(drawn, effective)) : ''
     run = await further.run(typeof reduced === 'string' ? drawn.candidate : reduced.candidate)
   } else if (run.verdict.timeLapse && run.verdict.result === 'failed') run = await further.run(drawn.candidate)
   countRun(state, run.verdict)
@@ -109,7 +109,7 @@ async function tryDrawn(
   const { finding, doubt, run: failed } = failure
   const { candidate, verdict } = failed
   const lead = { name: `unconfirmed/${finding}-${number + 1}`, candidate, values: drawn.values, finding, verdict }
-  if (isKnown(state, lead, site) || (doubt && state.unconfirmed.length >= MAX_UNCONFIRMED)) return
+  if (isKnown(state, lead, executor) || (doubt && state.unconfirmed.length >= MAX_UNCONFIRMED)) return
   if (doubt) state.unconfirmed.push({ ...lead, why: doubt, failsAnyway: false })
   else state.leads.push(lead)
   listener.onLead(lead, failed)
@@ -133,16 +133,16 @@ const hiddenFailure = ({ verdict }: TrialRun): string | undefined =>
   verdict.result === 'inconclusive' ? failedFindings(verdict)[0]?.id : undefined
 
 /** Whether each fails the finding of the other, and the lead has all kinds of faults that the find needs. */
-function explains(find: Confirmed, lead: Lead, site: SearchSite): boolean {
+function explains(find: Confirmed, lead: Lead, executor: SearchExecutor): boolean {
   const isAlike = find.finding === lead.finding || (failsAt(lead, find.finding) && failsAt(find, lead.finding))
   if (!isAlike) return false
-  const kinds = kindsOf(checkedOf(site, lead))
+  const kinds = kindsOf(checkedOf(executor, lead))
   return find.triggers.some(trigger => trigger.every(kind => kinds.includes(kind)))
 }
 
 /** Counts a lead that a find explains. */
-function isKnown(state: SearchState, lead: Lead, site: SearchSite): boolean {
-  const known = state.finds.find(find => explains(find, lead, site))
+function isKnown(state: SearchState, lead: Lead, executor: SearchExecutor): boolean {
+  const known = state.finds.find(find => explains(find, lead, executor))
   if (known) known.seen++
   return (
     known !== undefined || state.unconfirmed.some(({ finding, failsAnyway }) => failsAnyway && finding === lead.finding)
@@ -150,10 +150,10 @@ function isKnown(state: SearchState, lead: Lead, site: SearchSite): boolean {
 }
 
 /** Makes the first lead a find, or notes why it is none. */
-async function followLead(state: SearchState, site: SearchSite, listener: SearchListener): Promise<void> {
+async function followLead(state: SearchState, executor: SearchExecutor, listener: SearchListener): Promise<void> {
   const lead = state.leads[0]!
-  const checked = checkedOf(site, lead)
-  const outcome = isKnown(state, lead, site) ? undefined : await confirm(site, checked, lead.finding)
+  const checked = checkedOf(executor, lead)
+  const outcome = isKnown(state, lead, executor) ? undefined : await confirm(executor, checked, lead.finding)
   state.leads.shift()
   if (outcome && 'why' in outcome) {
     if (outcome.failsAnyway || state.unconfirmed.length < MAX_UNCONFIRMED)
@@ -177,11 +177,16 @@ async function followLead(state: SearchState, site: SearchSite, listener: Search
   listener.onChange()
 }
 
-async function refine(state: SearchState, find: Confirmed, site: SearchSite, listener: SearchListener): Promise<void> {
+async function refine(
+  state: SearchState,
+  find: Confirmed,
+  executor: SearchExecutor,
+  listener: SearchListener,
+): Promise<void> {
   const onChange = (run?: TrialRun): void => {
     if (run) listener.onFind(find, run, false)
     // More shrinking is of no use once it has the form of an earlier find.
-    const same = state.finds.slice(0, state.finds.indexOf(find)).find(other => explains(other, find, site))
+    const same = state.finds.slice(0, state.finds.indexOf(find)).find(other => explains(other, find, executor))
     if (same) {
       same.seen += find.seen
       same.triggers.push(...find.triggers)
@@ -189,11 +194,11 @@ async function refine(state: SearchState, find: Confirmed, site: SearchSite, lis
       state.finds.splice(state.finds.indexOf(find), 1)
       listener.onDuplicate(find, same)
     }
-    for (const lead of state.leads.splice(0)) if (!isKnown(state, lead, site)) state.leads.push(lead)
+    for (const lead of state.leads.splice(0)) if (!isKnown(state, lead, executor)) state.leads.push(lead)
     for (const lead of state.unconfirmed.splice(0))
-      if (!state.finds.some(each => explains(each, lead, site))) state.unconfirmed.push(lead)
+      if (!state.finds.some(each => explains(each, lead, executor))) state.unconfirmed.push(lead)
     listener.onChange()
   }
-  await shrink(site, find, onChange)
-  await repeatFind(site, find, listener.onChange)
+  await shrink(executor, find, onChange)
+  await repeatFind(executor, find, listener.onChange)
 }

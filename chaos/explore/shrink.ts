@@ -3,7 +3,7 @@ import { type Candidate, type CheckedCandidate, kindsOf, withSeed } from './cand
 import { confirm } from './confirm.ts'
 import { type Simplification, simplifications } from './simplify.ts'
 import type { Confirmed } from './state.ts'
-import { failsAt, type SearchSite, type TrialRun } from './trial.ts'
+import { failsAt, type SearchExecutor, type TrialRun } from './trial.ts'
 
 export const REPETITIONS = 10
 /** Ends the shrinking of an experiment with very many faults. */
@@ -18,22 +18,25 @@ export const isUnfinished = ({ isShrunk, of }: Confirmed): boolean => !isShrunk 
 /** Called after each change of the find, with the run that failed if its candidate is new. */
 type OnChange = (run?: TrialRun) => void
 
-/** Takes simplifications until none is left or the time is short, as many at a time as the site runs. */
-export async function shrink(site: SearchSite, find: Confirmed, onChange: OnChange): Promise<void> {
-  while (!find.isShrunk && site.hasTimeFor(RESERVED_RUNS)) {
-    const steps = nextSteps(site, find)
-    const runs = await Promise.all(steps.map(step => attempt(site, find, step)))
+/** Takes simplifications until none is left or the time is short, as many at a time as the executor runs. */
+export async function shrink(executor: SearchExecutor, find: Confirmed, onChange: OnChange): Promise<void> {
+  while (!find.isShrunk && executor.hasTimeFor(RESERVED_RUNS)) {
+    const steps = nextSteps(executor, find)
+    const runs = await Promise.all(steps.map(step => attempt(executor, find, step)))
     find.refusedSteps.push(...steps.flatMap(({ step }, index) => (runs[index] ? [] : step)))
     find.isShrunk = steps.length === 0 || find.refusedSteps.length >= MAX_REFUSED_STEPS
     const index = runs.findIndex(Boolean)
     const run = runs[index]
     // A real run may have failed by chance, and a smaller testnet may fail without any fault.
     const outcome =
-      run && (site.isSimulated ? { run, fails: 1, of: 1 } : await confirm(site, checkedOf(site, run), find.finding))
+      run &&
+      (executor.isSimulated
+        ? { run, fails: 1, of: 1 }
+        : await confirm(executor, checkedOf(executor, run), find.finding))
     if (outcome && 'run' in outcome) {
       const { candidate, verdict } = outcome.run
       Object.assign(find, { candidate, verdict, fails: outcome.fails, of: outcome.of })
-      const kinds = kindsOf(checkedOf(site, find))
+      const kinds = kindsOf(checkedOf(executor, find))
       if (`${find.triggers.at(-1)}` !== `${kinds}`) find.triggers.push(kinds)
       onChange(outcome.run)
     } else {
@@ -44,31 +47,31 @@ export async function shrink(site: SearchSite, find: Confirmed, onChange: OnChan
 }
 
 /** The candidate of a find has passed the check before. */
-export function checkedOf(site: SearchSite, { candidate }: Pick<Confirmed, 'candidate'>): CheckedCandidate {
-  const checked = site.check(candidate)
+export function checkedOf(executor: SearchExecutor, { candidate }: Pick<Confirmed, 'candidate'>): CheckedCandidate {
+  const checked = executor.check(candidate)
   if (typeof checked === 'string') throw new Error(`an experiment that has run is refused: ${checked}`)
   return checked
 }
 
-function nextSteps(site: SearchSite, find: Confirmed): Simplification[] {
+function nextSteps(executor: SearchExecutor, find: Confirmed): Simplification[] {
   const steps = new Map<string, Simplification>()
-  for (const simpler of simplifications(checkedOf(site, find))) {
-    const checked = find.refusedSteps.includes(simpler.step) ? '' : site.check(simpler.candidate)
+  for (const simpler of simplifications(checkedOf(executor, find))) {
+    const checked = find.refusedSteps.includes(simpler.step) ? '' : executor.check(simpler.candidate)
     if (typeof checked === 'string') continue
     const text = JSON.stringify(checked.candidate)
     if (text !== JSON.stringify(find.candidate)) steps.getOrInsert(text, { ...simpler, candidate: checked.candidate })
-    if (steps.size === site.jobs()) break
+    if (steps.size === executor.jobs()) break
   }
   return [...steps.values()]
 }
 
 /** Returns a run of the simpler experiment that fails in the same way. */
-async function attempt(site: SearchSite, find: Confirmed, { candidate, isOfTime }: Simplification) {
+async function attempt(executor: SearchExecutor, find: Confirmed, { candidate, isOfTime }: Simplification) {
   // A shorter time that fails only with luck would make the find worse.
-  const tries = isOfTime ? 1 : site.isSimulated ? SEEDS : find.fails < find.of ? 2 : 1
+  const tries = isOfTime ? 1 : executor.isSimulated ? SEEDS : find.fails < find.of ? 2 : 1
   for (let count = 0; count < tries; count++) {
-    const run = await site.run(
-      count === 0 ? candidate : another(site, candidate, `${find.refusedSteps.length}.${count}`),
+    const run = await executor.run(
+      count === 0 ? candidate : another(executor, candidate, `${find.refusedSteps.length}.${count}`),
     )
     if (failsAt(run, find.finding)) return run
   }
@@ -76,18 +79,18 @@ async function attempt(site: SearchSite, find: Confirmed, { candidate, isOfTime 
 }
 
 /** Returns the candidate for one more run, in which chance decides anew. */
-function another(site: SearchSite, candidate: Candidate, suffix: string): Candidate {
-  if (!site.isSimulated) return candidate
-  const checked = site.check(
+function another(executor: SearchExecutor, candidate: Candidate, suffix: string): Candidate {
+  if (!executor.isSimulated) return candidate
+  const checked = executor.check(
     withSeed(candidate, `${`${candidate.testnet.spec.seed}`.replace(/\/[\d.]+$/, '')}/${suffix}`),
   )
   return typeof checked === 'string' ? candidate : checked.candidate
 }
 
 /** Runs the find until it has had REPETITIONS runs. */
-export async function repeatFind(site: SearchSite, find: Confirmed, onChange: OnChange): Promise<void> {
+export async function repeatFind(executor: SearchExecutor, find: Confirmed, onChange: OnChange): Promise<void> {
   const runs = Array.from({ length: REPETITIONS - find.of }, async (_, index) => {
-    const run = await site.run(another(site, find.candidate, `${find.of + index}`))
+    const run = await executor.run(another(executor, find.candidate, `${find.of + index}`))
     find.of++
     if (failsAt(run, find.finding)) find.fails++
     onChange()

@@ -15,7 +15,7 @@ export interface TrialRun {
   readonly logs?: Readonly<Record<string, readonly string[]>>
 }
 
-export interface SearchSite {
+export interface SearchExecutor {
   /** Returns how many runs go on at a time now. Further calls of `run` wait. */
   jobs(): number
   /** Whether a run follows from its seed alone. */

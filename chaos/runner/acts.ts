@@ -104,7 +104,7 @@ export function actuatorOf(compiled: CompiledFault, context: ActuatorContext): F
         endsAt: endsWithLease ? Math.min(until, Math.ceil(end())) : until,
       })
       const counted = (node: string, status: HostFaultStatus): void => setHostCounters(window, node, status)
-      // The driver may have given up on a node that could not write. The user asks whether it works once it can.
+      // The supervisor may have given up on a node that could not write. The user asks whether it works once it can.
       const revive = failsWrites(action) ? (node: string) => context.processes.reviveCrashed(node) : undefined
       return leasedActuator(targets, withFinalZeros(target.machines), item, context, counted, { endsWithLease, revive })
     }

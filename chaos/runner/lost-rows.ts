@@ -7,7 +7,7 @@ import { addCounters } from './acts.ts'
 import type { NodeClient } from './node-client.ts'
 import type { ChaosTarget, Lifecycle } from './target.ts'
 
-/** The longest that a node waits for others. It is below ALLOWANCE_MS, after which the driver starts a killed node by itself. */
+/** The longest that a node waits for others. It is below ALLOWANCE_MS, after which the supervisor starts a killed node by itself. */
 const ROWS_WITHIN_MS = 3_000
 const LOOK_EVERY_MS = 100
 /** The longest that a kill waits for the counters of a node. */

@@ -54,7 +54,7 @@ test('with overlapping faults, a node is down during any kill and otherwise paus
           }
           const kinds = inForce.map(hold => hold.kind)
           expect(model.state).toBe(kinds.includes('kill') ? 'down' : kinds.includes('pause') ? 'still' : 'up')
-          // The driver releases the node by itself, but not before the end of the last fault on it.
+          // The supervisor releases the node by itself, but not before the end of the last fault on it.
           const holding = inForce.filter(hold => hold.kind === (model.state === 'down' ? 'kill' : 'pause'))
           if (model.state !== 'up')
             expect(model.until).toBeGreaterThanOrEqual(Math.max(...holding.map(hold => hold.until)))

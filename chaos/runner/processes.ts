@@ -1,5 +1,5 @@
 // Combines overlapping faults on processes: a node is down while any fault kills it, and paused while any other fault pauses
-// it. The driver of the nodes gets only the changes, one at a time for each node.
+// it. Their supervisor gets only the changes, one at a time for each node.
 import type { Build } from '../../api/fault-actions.ts'
 import type { KillOptions, Lifecycle, ProcessAct } from './target.ts'
 
@@ -7,7 +7,7 @@ import type { KillOptions, Lifecycle, ProcessAct } from './target.ts'
 const noProcess: ProcessAct = { pid: null }
 
 interface Holds {
-  /** For each kill and each pause in force, when the driver ends it. */
+  /** For each kill and each pause in force, when the supervisor ends it. */
   readonly kills: number[]
   readonly pauses: number[]
   /** Resolves when the current change of the node is done. */
@@ -31,67 +31,67 @@ export class Processes {
   }
 
   kill(node: string, until: number, options: Pick<KillOptions, 'how' | 'loss'> = {}): Promise<ProcessAct> {
-    return this.#next(node, async (driver, { kills }) => {
+    return this.#next(node, async (lifecycle, { kills }) => {
       kills.push(until)
-      return await driver.kill(node, { until: Math.max(...kills), signal: this.#always, ...options })
+      return await lifecycle.kill(node, { until: Math.max(...kills), signal: this.#always, ...options })
     })
   }
 
   /** Lifts the kill with this end. */
   revive(node: string, until: number): Promise<void> {
-    return this.#next(node, async (driver, { kills, pauses }) => {
+    return this.#next(node, async (lifecycle, { kills, pauses }) => {
       remove(kills, until)
       if (kills.length > 0) return
-      await driver.revive(node, this.#always)
-      if (pauses.length > 0) await driver.pause(node, Math.max(...pauses), this.#always)
+      await lifecycle.revive(node, this.#always)
+      if (pauses.length > 0) await lifecycle.pause(node, Math.max(...pauses), this.#always)
     })
   }
 
   /** Starts a node whose process has ended by itself, unless a fault stops it. Never rejects: the verdict names a node that stays down. */
   async reviveCrashed(node: string): Promise<void> {
-    await this.#next(node, async (driver, { kills, pauses }) => {
-      if (kills.length + pauses.length === 0) await driver.revive(node, this.#always)
+    await this.#next(node, async (lifecycle, { kills, pauses }) => {
+      if (kills.length + pauses.length === 0) await lifecycle.revive(node, this.#always)
     }).catch(() => {})
   }
 
   pause(node: string, until: number): Promise<ProcessAct> {
-    return this.#next(node, async (driver, { kills, pauses }) => {
+    return this.#next(node, async (lifecycle, { kills, pauses }) => {
       pauses.push(until)
-      return kills.length === 0 ? await driver.pause(node, Math.max(...pauses), this.#always) : noProcess
+      return kills.length === 0 ? await lifecycle.pause(node, Math.max(...pauses), this.#always) : noProcess
     })
   }
 
   /** Lifts the pause with this end. */
   resume(node: string, until: number): Promise<void> {
-    return this.#next(node, async (driver, { kills, pauses }) => {
+    return this.#next(node, async (lifecycle, { kills, pauses }) => {
       remove(pauses, until)
-      if (pauses.length === 0 && kills.length === 0) await driver.resume(node, this.#always)
+      if (pauses.length === 0 && kills.length === 0) await lifecycle.resume(node, this.#always)
     })
   }
 
   /** Does nothing to a node that is down: it gets a new process anyway. */
   restart(node: string): Promise<ProcessAct> {
-    return this.#startAgain(node, driver => driver.restart(node, this.#always))
+    return this.#startAgain(node, lifecycle => lifecycle.restart(node, this.#always))
   }
 
   /** As `restart`, with another build until it is restored. */
   replace(node: string, until: number, build: Build): Promise<ProcessAct> {
-    return this.#startAgain(node, driver => driver.restart(node, this.#always, { ...build, until }))
+    return this.#startAgain(node, lifecycle => lifecycle.restart(node, this.#always, { ...build, until }))
   }
 
   restore(node: string): Promise<void> {
-    return this.#next(node, async (driver, { pauses }) => {
-      await driver.restart(node, this.#always, null)
-      if (pauses.length > 0) await driver.pause(node, Math.max(...pauses), this.#always)
+    return this.#next(node, async (lifecycle, { pauses }) => {
+      await lifecycle.restart(node, this.#always, null)
+      if (pauses.length > 0) await lifecycle.pause(node, Math.max(...pauses), this.#always)
     })
   }
 
   /** Starts another process, which is paused if the node is to be. */
-  #startAgain(node: string, start: (driver: Lifecycle) => Promise<ProcessAct>): Promise<ProcessAct> {
-    return this.#next(node, async (driver, { kills, pauses }) => {
+  #startAgain(node: string, start: (lifecycle: Lifecycle) => Promise<ProcessAct>): Promise<ProcessAct> {
+    return this.#next(node, async (lifecycle, { kills, pauses }) => {
       if (kills.length > 0) return noProcess
-      const acted = await start(driver)
-      if (pauses.length > 0) await driver.pause(node, Math.max(...pauses), this.#always)
+      const acted = await start(lifecycle)
+      if (pauses.length > 0) await lifecycle.pause(node, Math.max(...pauses), this.#always)
       return acted
     })
   }
@@ -104,11 +104,11 @@ export class Processes {
     return holds
   }
 
-  async #next<T>(node: string, act: (driver: Lifecycle, holds: Holds) => Promise<T>): Promise<T> {
-    const driver = this.#lifecycle
-    if (!driver) throw new Error('the processes of these nodes cannot be killed, paused or restarted')
+  async #next<T>(node: string, act: (lifecycle: Lifecycle, holds: Holds) => Promise<T>): Promise<T> {
+    const lifecycle = this.#lifecycle
+    if (!lifecycle) throw new Error('the processes of these nodes cannot be killed, paused or restarted')
     const holds = this.#of(node)
-    const done = holds.running.then(() => act(driver, holds))
+    const done = holds.running.then(() => act(lifecycle, holds))
     holds.running = done.then(
       () => {},
       () => {},

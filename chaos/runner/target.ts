@@ -66,7 +66,7 @@ export interface ProcessAct {
 }
 
 export interface KillOptions {
-  /** When the driver starts the node again; years ahead if it should stay down. */
+  /** When the supervisor starts the node again; years ahead if it should stay down. */
   readonly until: number
   readonly signal: AbortSignal
   /** `pod`: deletes the pod instead; Kubernetes starts another. */
@@ -76,11 +76,11 @@ export interface KillOptions {
 }
 
 interface TimedBuild extends Build {
-  /** When the driver starts the node's own build again, unless the build is kept. */
+  /** When the supervisor starts the node's own build again, unless the build is kept. */
   readonly until: number
 }
 
-/** Actions on the processes of nodes. `until` is absolute: at that time the driver undoes the action. */
+/** Actions on the processes of nodes. `until` is absolute: at that time the supervisor undoes the action. */
 export interface Lifecycle {
   /** Ends the node's process at once (SIGKILL) and keeps it down. For a node that is down, only changes the end. */
   kill(node: string, options: KillOptions): Promise<ProcessAct>

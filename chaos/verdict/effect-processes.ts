@@ -1,4 +1,4 @@
-// Kill, pause and restart took effect when the driver ended or stopped a process of each target. Where the record does not name
+// Kill, pause and restart took effect when the supervisor ended or stopped a process of each target. Where the record does not name
 // the process, the samples decide: no answers while it was down, another process afterwards.
 import type { ProcessAction } from '../../api/fault-actions.ts'
 import type { NodeExit } from '../../api/run.ts'
@@ -33,7 +33,7 @@ function seenAt(kind: ProcessAction['kind'], observations: Observations, window:
   let alreadyDown = 0
   for (const node of compiled.targets) {
     const hit = record.hits?.find(other => other.node === node) ?? { node, at: from, until: gone }
-    // The driver reports whether there was a process to act on; without its report the other faults show it.
+    // The supervisor reports whether there was a process to act on; without its report the other faults show it.
     const other = hit.pid === undefined || hit.pid === null ? downBy(observations, window, hit) : undefined
     // Another build, or a node without its data, also starts where the process has ended by itself; restarts.ts judges that end.
     const startsAnyway = isFreshStart && observations.record.exits?.some(exit => isBefore(exit, hit))
@@ -107,7 +107,7 @@ function bySamples(
   const replaced = first && last ? first.pid !== last.pid || first.startedAt !== last.startedAt : null
   const successor = replaced ? 'another process runs' : 'no new process was seen'
   if (hit.pid !== undefined) {
-    // The driver's report counts, unless the same process answered while it should have been down.
+    // The supervisor's report counts, unless the same process answered while it should have been down.
     const answered = inside.some(({ digests, answeredAt }) => {
       const at = answeredAt.get(node) ?? 0
       return at > hit.at + IN_FLIGHT_MS && at < until && digests.get(node)?.pid === hit.pid
@@ -117,7 +117,7 @@ function bySamples(
     if (kind === 'restart') return [replaced !== false, `${line}, ${successor}`]
     if (kind === 'replace' && inside.length === 0)
       return [null, `${line}, no sample is from the time of the other build`]
-    // The driver's report counts for a node that other faults kept from answering, from its start on.
+    // The supervisor's report counts for a node that other faults kept from answering, from its start on.
     const isHeld = (at: number): boolean => holding(observations, window, node, at).length > 0
     const hadNoChance = (): boolean =>
       isHeld(inside.at(-1)!.at) && inside.every(({ at }) => at < hit.at + FIRST_ANSWER_MS || isHeld(at))

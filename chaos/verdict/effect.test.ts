@@ -18,7 +18,7 @@ import {
   staggered,
 } from '../../test/fixtures/chaos/record-changes.ts'
 
-/** The driver's report about its action on b. */
+/** The supervisor's report about its action on b. */
 const hit =
   (fields: { at: number; until: number; pid: number | null }): RecordChange =>
   run => {
@@ -251,13 +251,13 @@ describe('the faults took effect', () => {
     ['a client without timestamps', null, 'b wrote no timestamp', clientClock(0, 0)],
     ['a clock that no node reported', null, 'do not show the clocks', clock(3_000)],
     [
-      'killed by the driver, too briefly for any sample',
+      'killed by the supervisor, too briefly for any sample',
       true,
       'kill of b',
       all(action('kill', ['b']), hit({ at: 20_100, until: 20_300, pid: 101 }), samplesOf(20_300, 1e9, ['b'], next)),
     ],
     [
-      'a process that the driver ended, and that kept answering',
+      'a process that the supervisor ended, and that kept answering',
       false,
       'process 101 kept answering',
       all(action('kill', ['b']), hit({ at: 20_100, until: 40_100, pid: 101 })),

@@ -129,7 +129,7 @@ function doubtsAbout(repetitions: readonly WindowEffect[]): WindowEffect[] {
   return isMinority ? unproven.filter(({ seen, isIdle }) => seen === false && !isIdle) : unproven
 }
 
-/** The driver ends even a lasting fault after its planned time, in case the runner is gone. A stopped node then answers again. */
+/** The supervisor ends even a lasting fault after its planned time, in case the runner is gone. A stopped node then answers again. */
 function hasLapsed({ rounds, ended, record: { timeLapse = 1 } }: Observations, { compiled, record }: Window): boolean {
   const lapsedAt = record.plannedEnd + timeLapse * ALLOWANCE_MS
   const { action } = compiled.fault

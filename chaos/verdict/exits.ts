@@ -44,7 +44,7 @@ export function haltsOf({ rounds, nodes, record: run }: Observations, { compiled
   const highestUntil = highestSoFar(rounds)
   const isOfAll = hitsAllValidators(compiled, nodes)
   return (record.hits ?? []).flatMap(({ node, at: swappedAt }) => {
-    // Only the first one: later ones are attempts of the driver to start the old release again.
+    // Only the first one: later ones are attempts of the supervisor to start the old release again.
     const exit = run.exits?.find(other => other.node === node && other.at <= swappedAt && isPlannedEnd(other, height))
     if (!exit) return []
     const own = rounds.findLast(({ at, digests }) => at <= swappedAt && digests.has(node))?.digests.get(node)
@@ -57,7 +57,7 @@ export function haltsOf({ rounds, nodes, record: run }: Observations, { compiled
       isOfAll &&
       reached >= Math.max(highestUntil(from), height - unseenBlocks(blockIntervalMs)) &&
       (resumed?.digests.get(node)?.head.height ?? height) >= height - 1
-    // The same, when the driver has started the old release again before the swap.
+    // The same, when the supervisor has started the old release again before the swap.
     const again = rounds.find(({ digests }) => (digests.get(node)?.startedAt ?? 0) > exit.at)?.digests.get(node)
     const hadBlock =
       reached >= height - unseenBlocks(blockIntervalMs) && (again?.startedWith?.head.height ?? 0) >= height

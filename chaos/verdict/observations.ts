@@ -117,7 +117,7 @@ export function observe(record: RunRecord): Observations {
   const down = byFaults.filter(({ isDown }) => isDown)
   const delayed = [...byFaults.filter(({ isPause }) => isPause), ...impairedSpans(record)]
   const failStops = failStopSpans(record)
-  // Shortened, because the times are those of the driver's answers: near them the node may have been running.
+  // Shortened, because the times are those of the supervisor's answers: near them the node may have been running.
   const surelyDown = down.map(outage => ({ ...outage, from: outage.from + EDGE_MS, to: outage.to - EDGE_MS }))
   const outages = [...surelyDown.filter(({ from, to }) => from < to), ...beforeJoining(nodes, newcomers)]
   const interruptions = [...byFaults, ...outages, ...failStops]
@@ -214,7 +214,7 @@ function faultTime(windows: readonly Window[]): TimeSpan | null {
 
 /** A block that was made this long before the run is not on its way any more. */
 const OLD_BLOCK_MS = 5_000
-/** Longest time between an action and the driver's answer. */
+/** Longest time between an action and the supervisor's answer. */
 const EDGE_MS = 250
 /** Nodes report how late their timers were in the last five seconds (runtime/observe/lateness.ts), and answer within a second. */
 const LATE_AFTER_FAULT_MS = 6_000
@@ -355,7 +355,7 @@ export function replacementsOf({ record, compiled, failStops }: Observations): M
 }
 
 /**
- * Whether a fault ended, or allowed to end, the process that the node had at this time. A process can outlive the driver's answer, as in a pod that
+ * Whether a fault ended, or allowed to end, the process that the node had at this time. A process can outlive the supervisor's answer, as in a pod that
  * is being deleted, so it counts as running until the next one has started.
  */
 export const wasEndedSince = ({ record, compiled, failStops }: Observations, node: string, time: number): boolean =>

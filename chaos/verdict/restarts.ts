@@ -3,7 +3,7 @@ import { allHalts, exitText, isHalted, unexpectedExits } from './exits.ts'
 import { isInSpans } from './impairments.ts'
 import { type Observations, type Replacement, replacementsOf } from './observations.ts'
 
-/** A process may start this long before the time that the driver recorded for it. */
+/** A process may start this long before the time that the supervisor recorded for it. */
 const EARLY_MS = 500
 
 /** More than any distance. */
@@ -32,7 +32,7 @@ function seenInSamples(observations: Observations, nodes: ReadonlySet<string>): 
   const processes = new Map<string, Process[]>()
   for (const { digests, answeredAt } of observations.rounds) {
     for (const [node, { pid, startedAt }] of digests) {
-      // The driver starts a release that has halted again, until the upgrade replaces it.
+      // The supervisor starts a release that has halted again, until the upgrade replaces it.
       if (!nodes.has(node) || isHalted(halts, node, startedAt)) continue
       const known = processes.get(node) ?? []
       processes.set(node, known)

@@ -122,8 +122,8 @@ export class LibraryHost implements Handlers {
   }
 
   async inject({ script, settings, fault }: Request<'inject'>, signal: AbortSignal) {
-    const site = { testnet: this.#testnet, isLocal: !this.#settings.cluster, run: this.#run.bind(this) }
-    if (!this.#scripts.has(script)) this.#scripts.set(script, new ScriptedRun(site, settings))
+    const executor = { testnet: this.#testnet, isLocal: !this.#settings.cluster, run: this.#run.bind(this) }
+    if (!this.#scripts.has(script)) this.#scripts.set(script, new ScriptedRun(executor, settings))
     return await this.#scripts.get(script)!.inject(fault, signal)
   }
 

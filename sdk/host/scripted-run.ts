@@ -25,7 +25,7 @@ const ownSettings = z.object({ within: withinSchema.default('10m') })
 /** A fault as the user wrote it, with a name. */
 type WrittenFault = Partial<FaultSpec> & { readonly name: string }
 
-interface ScriptSite {
+interface ScriptExecutor {
   readonly testnet: Testnet
   /** Whether programs that faults name are files of this machine. */
   readonly isLocal: boolean
@@ -33,21 +33,21 @@ interface ScriptSite {
 }
 
 export class ScriptedRun {
-  readonly #site: ScriptSite
+  readonly #executor: ScriptExecutor
   readonly #settings: ScriptSettings
   readonly #written: WrittenFault[] = []
   readonly #cancelled = new AbortController()
   /** Set by the first fault. */
   #started: { readonly script: Script; readonly result: Promise<RunResult> } | undefined
 
-  constructor(site: ScriptSite, settings: ScriptSettings) {
-    this.#site = site
+  constructor(executor: ScriptExecutor, settings: ScriptSettings) {
+    this.#executor = executor
     this.#settings = settings
   }
 
   /** Resolves when the fault is in force. A fault that breaks a rule is refused, and the run goes on. */
   async inject(fault: Partial<FaultSpec>, signal: AbortSignal): Promise<ReturnType<HostCalls['inject']>> {
-    const { testnet, isLocal } = this.#site
+    const { testnet, isLocal } = this.#executor
     const { within } = checkArguments('experiment', ownSettings, this.#settings)
     const written = { ...fault, name: fault.name ?? this.#freeName(fault) }
     assertUntimed(written)
@@ -76,7 +76,7 @@ export class ScriptedRun {
       const plan = this.#experimentWith([
         written.run ? { name, duration: within, pause: { stagger: '0s' } } : { ...written, duration: within },
       ])
-      this.#started = { script, result: this.#site.run({ ...plan, script }, this.#cancelled.signal) }
+      this.#started = { script, result: this.#executor.run({ ...plan, script }, this.#cancelled.signal) }
     }
     this.#written.push(written)
     const ended = await this.#reached(name, 'in force', signal)
@@ -124,7 +124,7 @@ export class ScriptedRun {
     const { name = 'script', within: _within, ...spec } = this.#settings
     // A step ends with its command.
     const timed = faults.map(({ duration, ...fault }) => (fault.run ? fault : { ...fault, duration }))
-    return readSingleRun({ metadata: { name }, spec: { ...spec, faults: timed } }, this.#site.testnet.metadata.name)
+    return readSingleRun({ metadata: { name }, spec: { ...spec, faults: timed } }, this.#executor.testnet.metadata.name)
   }
 
   /** Returns `partition`, then `partition-2`, and so on. A name has no capitals, so `powerLoss` gives `power-loss`. */

@@ -34,7 +34,7 @@ export function noise(simulation: Simulation): void {
 /** Marks a record that `removeOptionalFields` has changed. It does not contain the delays of event loops. */
 export const SPARSE_RECORD = 'a record without its optional fields'
 
-/** Removes the fields that nodes and drivers need not report. */
+/** Removes the fields that nodes and supervisors need not report. */
 export function removeOptionalFields(record: RunRecord): void {
   const { samples, events, windows } = record
   delete record.exits
