@@ -1,4 +1,5 @@
 // Faults end with their leases even when the agent dies: this machine's kernel, in network namespaces.
+// @module-tag full
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { until } from '../cluster/until.ts'

@@ -1,5 +1,6 @@
 // Wrong clocks and CPU limits on real nodes and clients, without root.
 // @module-tag alone
+// @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Verdict } from '../../api/verdict.ts'
 import { type CommandLine, commandLine, experimentYaml, realNodes } from '../local/command-line.ts'

@@ -1,5 +1,6 @@
 // What a developer of contracts gets from `execution: geth`, with today's tools.
 // @module-tag judging
+// @module-tag full
 import solc from 'solc'
 import {
   type Abi,

@@ -1,4 +1,5 @@
 // Programs that are no Cosmos SDK chain, and a genesis that the chain rejects.
+// @module-tag full
 import { afterAll, describe, expect, test } from 'vitest'
 import { commandLine } from '../local/command-line.ts'
 import { exampled, testnetYaml } from './cosmos.ts'

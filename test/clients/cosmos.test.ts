@@ -1,5 +1,6 @@
 // A Cosmos SDK chain of which Trellis knows only the program.
 // @module-tag judging
+// @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { commandLine } from '../local/command-line.ts'
 import {

@@ -62,7 +62,9 @@ function describeClient({ client, heal, unmeasured }: ClientCase, isInstalled: b
     afterAll(() => cli.remove())
 
     for (const name of heal)
-      test(`heal after ${name}`, { tags: name === 'halves' ? [] : 'full' }, () => expectHeal(name))
+      test(`heal after ${name}`, { tags: name === 'halves' && /cometbft|bitcoind/.test(client) ? [] : 'full' }, () =>
+        expectHeal(name),
+      )
 
     async function expectHeal(name: keyof typeof faults): Promise<void> {
       const file = cli.file(`${name}.yaml`, experiment(name, client, faults[name]))

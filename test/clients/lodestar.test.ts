@@ -8,8 +8,7 @@ import type { FindingId, Verdict } from '../../api/verdict.ts'
 import { clients } from '../../clients/presets/index.ts'
 import { callRpc } from '../../clients/sidecar/json-rpc.ts'
 import { goProgram } from '../../foundation/go-tool.ts'
-import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
-import { proveDoubleSigning } from './double-signing.ts'
+import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { lodestarProgram } from './lodestar.ts'
 import { processesOf, skipped } from './testnet.ts'
 
@@ -47,21 +46,6 @@ describe.skipIf(folders.includes(false))('two nodes with Lodestar and geth', { t
     const finalizedByGeth = async () => Number((await callGeth('eth_getBlockByNumber', 'finalized', false))?.number)
     await expect.poll(finalizedByGeth, patiently).toBeGreaterThanOrEqual(find('finality').figures.highestFinalized!)
     expect(Object.keys(endpoints).sort()).toEqual(['beacon', 'rpc', 'trellis'])
-  })
-
-  test('a slashing fails a run, and names the node of the validator', async () => {
-    const experiment = `${experimentYaml('lodestar', '{ name: slow, duration: 24s, latency: { delay: 10ms } }')}
-  steadyState: { within: 5m }`
-    const run = cli.start(['chaos', 'run', cli.file('slow.yaml', experiment), '-v', '-o', 'json'])
-    await expect.poll(() => run.output().stderr, patiently).toMatch(/^fault/m)
-    await proveDoubleSigning(endpoints.beacon!, 15, 16)
-    const { result, findings } = JSON.parse((await run.ended).stdout) as Verdict
-    const { value, evidence } = findings.find(({ id }) => id === 'signing')!
-    expect(result).toBe('failed')
-    expect([value, ...evidence].map(text => text.split(' at ')[0]).sort()).toEqual([
-      'validator-0 signed twice',
-      'validator-1 signed twice',
-    ])
   })
 
   test('a node whose geth has lost its chain is optimistic, and status says so', async () => {

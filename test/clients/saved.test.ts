@@ -1,5 +1,6 @@
 // `trellis save` and `up --from`, with real clients and with our own node.
 // @module-tag judging
+// @module-tag full
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { create, extract } from 'tar'

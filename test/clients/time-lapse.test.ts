@@ -1,5 +1,6 @@
 // Unchanged programs in a time lapse. The factors of whole testnets are low, so that no test needs a fast machine.
 // @module-tag alone
+// @module-tag full
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'

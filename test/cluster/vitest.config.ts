@@ -7,13 +7,13 @@ import { inOrder } from '../in-order.ts'
 // end what looks back at the whole run. Whole testnets that are judged by how they heal have the machine to themselves.
 // `scrape` also runs alone: with so few samples, one conflict from another case would raise an alert.
 const first = [
-  ...['cluster', 'quickstart', 'scrape', 'stacks', 'clients', 'library'],
-  ...['chaos-partition', 'chaos-command', 'gate', 'explore', 'cosmos', 'twins', 'disks'],
+  ...['quickstart', 'scrape', 'clients', 'library'],
+  ...['chaos-partition', 'chaos-command', 'cosmos', 'twins', 'disks'],
 ]
 // So that the calm phase does not end with one long file on an idle cluster.
 const longestCalm = ['chaos-control', 'images', 'causes', 'removal']
-const killing = ['scale', 'rollout', 'suspend', 'chaos-campaign']
-const last = ['platform', 'chaos-changes', 'machines', 'deletion', 'namespaces', 'permissions']
+const killing = ['scale', 'rollout', 'suspend']
+const last = ['platform', 'namespaces', 'permissions']
 
 const files = (names: readonly string[]): string[] => names.map(name => `cases/${name}.test.ts`)
 const order = [...first, ...killing, ...last]

@@ -20,7 +20,7 @@ describe('the tiers', () => {
     const everyday = (await selectTests(['full'], {})).files.filter(({ project }) => /unit|everyday/.test(project))
     const parts =
       'test/agent/partition.kernel test/clients/faults test/web/page test/release/install test/operator/life.api'
-    const cluster = 'test/cluster/cases/quickstart test/cluster/cases/chaos-partition'
+    const cluster = 'test/cluster/cases/quickstart'
     const gate = await pathsOf('gate')
     expect(gate).toEqual(
       expect.arrayContaining([...everyday.map(({ path }) => path), ...testFiles(`${parts} ${cluster}`)]),

@@ -16,19 +16,9 @@ export const allowedSkips: readonly AllowedSkip[] = [
     reason: 'a kernel with netem needs no delay line',
   },
   {
-    path: 'test/cluster/cases/chaos-library.test.ts',
-    name: 'the library passes in pods',
-    reason: 'its nine experiments take ten minutes; TRELLIS_CHAOS=all runs them',
-  },
-  {
     path: 'test/process/chaos-library.test.ts',
     name: 'the whole library passes on processes',
     reason: 'one experiment runs here, and all are simulated; TRELLIS_CHAOS=all runs them on processes',
-  },
-  {
-    path: 'test/cluster/cases/chaos-campaign.test.ts',
-    name: 'an experiment > survives the kill of each part',
-    reason: 'one of its ten kills runs; TRELLIS_CAMPAIGN=full runs all',
   },
 ]
 

@@ -1,4 +1,5 @@
 // The experiment of the README on a testnet in pods: two halves that the kernel keeps apart, healed and judged.
+// @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { judge } from '../../../chaos/verdict/judge.ts'
 import { podName } from '../../../operator/build/names.ts'
