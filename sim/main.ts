@@ -1,4 +1,4 @@
-// Runs experiments on testnets in virtual time, one for each message of its parent (local/simulator.ts). tools/build.mjs
+// Runs experiments on testnets in virtual time, one for each message of its parent (sdk/simulated/simulator.ts). tools/build.mjs
 // puts the modules of stubs/ in the place of others. A defect ends the process with code 1 and the reason on standard error.
 import './globals.ts'
 // The runner checks thousands of statuses. Only schemas that are made after this import are compiled.
@@ -6,11 +6,11 @@ import 'zod/compile'
 import { on } from 'node:events'
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
-import type { SimulationJob } from '../api/simulation-job.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
 import { onOtherClock, type RunProgress } from '../chaos/runner/progress.ts'
-import type { SimulatorMessage } from '../local/simulator.ts'
+import type { SimulationJob } from '../chaos/runner/simulation-job.ts'
 import { Log } from '../runtime/observe/log.ts'
+import type { SimulatorMessage } from '../sdk/simulated/simulator.ts'
 import { setSeed } from './chance.ts'
 import { resetClock, runnerProcess, schedule } from './clock.ts'
 import { runInWorld } from './experiment.ts'

@@ -1,7 +1,7 @@
 // One simulation in several processes of the operating system, called shards. No packet arrives sooner than WIRE_MS, so all shards
 // run a window of that length on their own and then exchange packets: conservative parallel simulation, without rollback (ADR 23).
 import { type ChildProcess, fork } from 'node:child_process'
-import type { SimulationJob } from '../api/simulation-job.ts'
+import type { SimulationJob } from '../chaos/runner/simulation-job.ts'
 import { nextEventAt, play } from './clock.ts'
 import { WIRE_MS } from './costs.ts'
 import { deliverEnvelope, type Envelope } from './wire.ts'

@@ -1,8 +1,8 @@
 // trellis chaos run FILE: breaks a testnet, heals it, judges it. trellis chaos abort: ends an experiment.
 // The other commands of `chaos` have their own files.
 import { type Command, Option } from 'commander'
-import { MAX_SIMULATOR_PROCESSES } from '../../api/simulation-job.ts'
 import { LEASE_MS } from '../../chaos/runner/fault.ts'
+import { MAX_SIMULATOR_PROCESSES } from '../../chaos/runner/simulation-job.ts'
 import { abortExperiment, claimed } from '../../local/experiment-claim.ts'
 import { rootOfStateFolders } from '../../local/state-folder.ts'
 import { chooseTestnet, listTestnets } from '../../local/testnets.ts'

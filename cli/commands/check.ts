@@ -1,9 +1,9 @@
 // trellis check: whether this machine or a cluster can run testnets, and how to fix what is missing.
 import type { Command } from 'commander'
+import { kernelRows, TRIAL, tryKernel } from '../../sdk/check/kernel.ts'
+import { machineFacts, machineRows } from '../../sdk/check/machine.ts'
+import { type CheckRow, isFit } from '../../sdk/check/row.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
-import { kernelRows, TRIAL, tryKernel } from '../check/kernel.ts'
-import { machineFacts, machineRows } from '../check/machine.ts'
-import { type CheckRow, isFit } from '../check/row.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
 import { encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
@@ -42,7 +42,7 @@ async function check({ output = 'table', ...options }: CheckOptions, terminal: T
 async function look(options: PlaceOptions, terminal: Terminal): Promise<CheckRow[]> {
   const cluster = await clusterOf(options, terminal)
   if (!cluster) return [...machineRows(await machineFacts(terminal.env)), ...(await kernelRows())]
-  const { clusterRows } = await import('../check/cluster.ts')
+  const { clusterRows } = await import('../../sdk/check/cluster.ts')
   const interrupts = listenForInterrupts()
   try {
     return await clusterRows(cluster, terminal.env, interrupts.stop)

@@ -5,10 +5,10 @@ import type { Command } from 'commander'
 import { rootOfStateFolders } from '../../local/state-folder.ts'
 import { chooseTestnet } from '../../local/testnets.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
+import { Archive } from '../../sdk/dump/archive.ts'
+import { dumpLocal } from '../../sdk/dump/local.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
-import { Archive } from '../dump/archive.ts'
-import { dumpLocal } from '../dump/local.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
@@ -92,7 +92,7 @@ async function find(
     }
   }
   const { chooseClusterTestnet } = await import('../../sdk/cluster/testnet-objects.ts')
-  const { dumpCluster } = await import('../dump/cluster.ts')
+  const { dumpCluster } = await import('../../sdk/dump/cluster.ts')
   const testnet = await chooseClusterTestnet(cluster, name, signal)
   return {
     name: testnet.metadata.name,

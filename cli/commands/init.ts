@@ -7,6 +7,7 @@ import { goClients } from '../../clients/presets/index.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
+import { shownPath } from '../../sdk/shown-path.ts'
 import {
   renderStarterExperiment,
   renderStarterTestnet,
@@ -14,7 +15,6 @@ import {
   type StarterClient,
   starterFiles,
 } from '../init/templates.ts'
-import { shownPath } from '../shown-path.ts'
 import type { Terminal } from '../terminal.ts'
 
 export function addInit(program: Command, terminal: Terminal): void {

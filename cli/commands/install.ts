@@ -4,12 +4,12 @@ import { type Command, Option } from 'commander'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { UsageError } from '../../sdk/errors.ts'
+import { helmLine, INSTALL_NAMESPACE, RELEASE } from '../../sdk/install/helm.ts'
+import type { InstallOptions } from '../../sdk/install/install-operator.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { isInPath, runShellLine } from '../../sdk/shell-line.ts'
-import { helmLine, INSTALL_NAMESPACE, RELEASE } from '../install/helm.ts'
-import type { InstallOptions } from '../install/install-operator.ts'
+import { shownPath } from '../../sdk/shown-path.ts'
 import { type ProgressDisplay, stderrProgress } from '../progress.ts'
-import { shownPath } from '../shown-path.ts'
 import type { Terminal } from '../terminal.ts'
 import { parseSeconds } from './numbers.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
@@ -48,7 +48,7 @@ export function addUninstall(program: Command, terminal: Terminal): void {
 }
 
 async function install(options: InstallOptions, terminal: Terminal): Promise<void> {
-  const { installOperator } = await import('../install/install-operator.ts')
+  const { installOperator } = await import('../../sdk/install/install-operator.ts')
   await withHelm(options, terminal, async (cluster, progress, signal) => {
     const output = {
       print: terminal.out,
@@ -66,7 +66,7 @@ async function install(options: InstallOptions, terminal: Terminal): Promise<voi
 }
 
 async function uninstall(options: PlaceOptions, terminal: Terminal): Promise<void> {
-  const { remainingTestnets } = await import('../install/remaining.ts')
+  const { remainingTestnets } = await import('../../sdk/install/remaining.ts')
   await withHelm(options, terminal, async (cluster, progress, signal) => {
     progress.update('removing the operator')
     const line = helmLine(options, ['uninstall', RELEASE, '--wait'])

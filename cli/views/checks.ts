@@ -1,7 +1,7 @@
 // The text of `trellis check`: one line per check.
 
 import { glyphs, type Paint, type Style } from '../../foundation/theme.ts'
-import type { CheckRow, CheckState } from '../check/row.ts'
+import type { CheckRow, CheckState } from '../../sdk/check/row.ts'
 import { formatTable } from './table.ts'
 
 /** Glyph, style and word of each state. */

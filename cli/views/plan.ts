@@ -1,7 +1,7 @@
 // The text of `trellis plan` for a Testnet.
 import { plural } from '../../foundation/format.ts'
 import type { ObjectChange } from '../../sdk/model/object-changes.ts'
-import type { PlannedNode, TestnetPreview } from '../model/plan.ts'
+import type { PlannedNode, TestnetPreview } from '../../sdk/model/testnet-preview.ts'
 import { linksText } from './links.ts'
 import { formatTable } from './table.ts'
 

@@ -9,7 +9,7 @@ import type { RunDriver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { planRuns } from '../experiment-plan.ts'
 import { checkWithoutCluster } from '../local/run.ts'
-import { withSimulator } from './simulator.ts'
+import { withSimulator } from './with-simulator.ts'
 
 /** `seed`: of all random choices; by default that of the testnet. */
 export function simulatedDriver(seed?: string): RunDriver {

@@ -7,7 +7,7 @@ import { testnetKind } from '../../api/check/testnet.ts'
 import { stacks } from '../../api/stacks.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { fastRng } from '../../foundation/random.ts'
-import { Simulator } from '../../local/simulator.ts'
+import { Simulator } from '../../sdk/simulated/simulator.ts'
 import { commandLine, experimentYaml } from '../local/command-line.ts'
 import { parseDraft, passingRun } from '../support/simulated-run.ts'
 

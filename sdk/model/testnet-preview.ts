@@ -2,8 +2,8 @@
 import { openLink } from '../../api/link.ts'
 import type { ChainPromises, FinalityKind } from '../../api/promises.ts'
 import type { NodeAddress } from '../../local/record.ts'
-import type { ObjectChange } from '../../sdk/model/object-changes.ts'
 import type { ExpandedTestnet, RegionLink } from '../../testnet/spec.ts'
+import type { ObjectChange } from './object-changes.ts'
 
 export interface PlannedNode {
   readonly name: string

@@ -1,9 +1,9 @@
 // What stays in a cluster without an operator, and how to remove it.
 
-import type { Cluster } from '../../sdk/cluster/connect.ts'
-import { listClusterTestnets } from '../../sdk/cluster/testnet-objects.ts'
-import { UsageError } from '../../sdk/errors.ts'
-import { shellLine } from '../../sdk/shell-line.ts'
+import type { Cluster } from '../cluster/connect.ts'
+import { listClusterTestnets } from '../cluster/testnet-objects.ts'
+import { UsageError } from '../errors.ts'
+import { shellLine } from '../shell-line.ts'
 
 const definitions = ['testnets.trellis.dev', 'chaosexperiments.trellis.dev']
 

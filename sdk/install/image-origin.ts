@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { packageFolder } from '../../foundation/package-folder.ts'
-import { UsageError } from '../../sdk/errors.ts'
-import { runShellLine, type ShellOptions, shellLine } from '../../sdk/shell-line.ts'
+import { UsageError } from '../errors.ts'
+import { runShellLine, type ShellOptions, shellLine } from '../shell-line.ts'
 import { shownPath } from '../shown-path.ts'
 import type { Image } from './image-delivery.ts'
 

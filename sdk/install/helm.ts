@@ -1,7 +1,7 @@
 // Helm command lines for the operator's release.
 
-import { shellLine } from '../../sdk/shell-line.ts'
-import type { PlaceOptions } from '../commands/place.ts'
+import type { PlaceOptions } from '../../cli/commands/place.ts'
+import { shellLine } from '../shell-line.ts'
 
 export const RELEASE = 'trellis'
 export const INSTALL_NAMESPACE = 'trellis-system'

@@ -1,6 +1,6 @@
 // What the command and its simulator (sim/) tell each other.
-import type { ChaosExperiment } from './experiment.ts'
-import type { Testnet } from './testnet.ts'
+import type { ChaosExperiment } from '../../api/experiment.ts'
+import type { Testnet } from '../../api/testnet.ts'
 
 /** Each loads the whole program, and one of them passes on all packets. */
 export const MAX_SIMULATOR_PROCESSES = 64

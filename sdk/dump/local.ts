@@ -15,9 +15,9 @@ import {
   supervisorLog,
 } from '../../local/state-folder.ts'
 import type { LocalTestnet } from '../../local/testnets.ts'
-import { observeNodes } from '../../sdk/local/node-status.ts'
-import { nodeRows } from '../../sdk/model/node-rows.ts'
-import { summarize } from '../../sdk/model/testnet-summary.ts'
+import { observeNodes } from '../local/node-status.ts'
+import { nodeRows } from '../model/node-rows.ts'
+import { summarize } from '../model/testnet-summary.ts'
 import type { Archive } from './archive.ts'
 import { chooseNodes } from './choose-nodes.ts'
 import { clientKeys } from './client-keys.ts'

@@ -6,10 +6,10 @@ import { type Event, type Json, type Pod, resource, resources } from '../../oper
 import { findingsByPod } from '../../operator/testnet/causes.ts'
 import type { CauseReason } from '../../operator/testnet/pod-problem.ts'
 import { madeAt } from '../../operator/testnet/pods.ts'
-import type { Cluster } from '../../sdk/cluster/connect.ts'
-import { OPERATOR_LABEL } from '../../sdk/cluster/operator-service.ts'
-import { listAll } from '../../sdk/cluster/testnet-objects.ts'
-import { UsageError } from '../../sdk/errors.ts'
+import type { Cluster } from '../cluster/connect.ts'
+import { OPERATOR_LABEL } from '../cluster/operator-service.ts'
+import { listAll } from '../cluster/testnet-objects.ts'
+import { UsageError } from '../errors.ts'
 
 export type Deployment = Json<V1Deployment>
 const deployments = resource<Deployment>('apps/v1', 'Deployment', 'deployments')

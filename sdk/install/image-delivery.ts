@@ -1,5 +1,5 @@
 // Decides how images get into a cluster: pushed to a registry, or loaded into its machines by the tool that made them. Pure.
-import { shellLine } from '../../sdk/shell-line.ts'
+import { shellLine } from '../shell-line.ts'
 
 export interface Image {
   /** `trellis-node:0.1.0` */

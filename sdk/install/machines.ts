@@ -1,8 +1,8 @@
 // Reads the nodes of a cluster, to find out how images get into them.
 import { hostname, networkInterfaces } from 'node:os'
 import { resources } from '../../operator/runtime/resource.ts'
-import type { Cluster } from '../../sdk/cluster/connect.ts'
-import { listAll } from '../../sdk/cluster/testnet-objects.ts'
+import type { Cluster } from '../cluster/connect.ts'
+import { listAll } from '../cluster/testnet-objects.ts'
 import type { ClusterMachine } from './image-delivery.ts'
 
 /** @throws ApiError, ConnectionError */
