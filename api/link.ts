@@ -1,4 +1,4 @@
-// The link matrix: for each ordered pair of nodes, what happens to the bytes from the first to the second. Network faults and
+// The link rules: for each ordered pair of nodes, what happens to the bytes from the first to the second. Network faults and
 // the permanent properties of a testnet's links both become links of this form.
 import { z } from 'zod'
 
@@ -132,7 +132,7 @@ export interface LinkClass {
   readonly peers: readonly LinkPeer[]
 }
 
-/** One node's share of the matrix. */
+/** One node's share of the link rules. */
 export interface LinkRow {
   /** Rows with different ids compose; a row with the same id replaces the earlier one. */
   readonly id: string

@@ -2,7 +2,7 @@
 import { isHonest } from '../api/attack.ts'
 import type { RuleViolation } from '../api/errors.ts'
 import { nameOfAction } from '../api/fault-actions.ts'
-import { actsOnLinks, actsOnProcesses, type CompiledFault } from './matrix.ts'
+import { actsOnLinks, actsOnProcesses, type CompiledFault } from './link-rules.ts'
 import type { SelectableNode } from './select.ts'
 
 export function checkAttacks(

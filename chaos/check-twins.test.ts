@@ -3,7 +3,7 @@ import { experimentKind } from '../api/check/experiment.ts'
 import { resolveExperiment } from '../api/experiment-values.ts'
 import { checkAgainst } from './check.ts'
 import { Reachability } from './connectivity.ts'
-import { compile, rowsOf } from './matrix.ts'
+import { compile, rowsOf } from './link-rules.ts'
 
 const nodesOf = (validators: number, twins: number) =>
   Array.from({ length: validators }, (_, index) => ({

@@ -1,6 +1,6 @@
 // Which nodes can reach each other, over any number of hops, at each time of a run. It follows from the topology, the faults
 // in force, and the nodes that are down (docs/verdict.md).
-import { type CompiledFault, linkUnder } from './matrix.ts'
+import { type CompiledFault, linkUnder } from './link-rules.ts'
 
 export interface ConnectedNode {
   readonly name: string

@@ -4,7 +4,7 @@ import { MAX_FAULT_MS } from '../api/experiment.ts'
 import type { Experiment } from '../api/experiment-values.ts'
 import { MAX_SAMPLES, type TestnetFacts } from '../api/run.ts'
 import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
-import { type CompiledFault, endOf, lengthOf } from './matrix.ts'
+import { type CompiledFault, endOf, lengthOf } from './link-rules.ts'
 
 const OBSERVE_BLOCKS = 10
 const MIN_OBSERVE_MS = 5_000

@@ -121,8 +121,8 @@ static uint64_t find_vdso(pid_t thread, bool is_new) {
 
 static bool is_changed(void) { return offset_us != 0 || lapse.factor != 1; }
 
-// Only a time lapse keeps spared processes among the tracees.
-int64_t clock_offset_us(pid_t process) { return offset_us == 0 || process == node || is_spared(process) ? 0 : offset_us; }
+// Only a time lapse keeps exempt processes among the tracees.
+int64_t clock_offset_us(pid_t process) { return offset_us == 0 || process == node || is_exempt(process) ? 0 : offset_us; }
 
 /** Gives the process of a stopped thread the rates. Without any it gets its own functions back; the stub stays for threads that are in it. */
 static void patch(pid_t thread, uint64_t vdso) {

@@ -99,9 +99,9 @@ extern int tracee_count;
 
 /** Whether faults act on this process: all but a sidecar. */
 bool is_target(pid_t process);
-/** Whether it has TRELLIS_NATIVE_SPARED in its environment. */
-bool is_spared(pid_t process);
-/** Calls `visit` for the node and each of its descendants, except those with TRELLIS_NATIVE_SPARED in their environment. */
+/** Whether it has TRELLIS_NATIVE_EXEMPT in its environment. */
+bool is_exempt(pid_t process);
+/** Calls `visit` for the node and each of its descendants, except those with TRELLIS_NATIVE_EXEMPT in their environment. */
 void each_process(void (*visit)(pid_t process));
 /** Attaches or detaches as needed. Returns NULL, or the reason why it cannot attach. */
 const char *trace_for(enum trace_user user, bool is_needed);

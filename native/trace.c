@@ -30,9 +30,9 @@ static int status_field(pid_t thread, const char *name) {
   return field && !strstr(text, "\nState:\tZ") ? atoi(field + strlen(name)) : 0;
 }
 
-bool is_spared(pid_t process) {
+bool is_exempt(pid_t process) {
   static char environment[1 << 18];
-  static const char mark[] = "TRELLIS_NATIVE_SPARED=";
+  static const char mark[] = "TRELLIS_NATIVE_EXEMPT=";
   return memmem(environment, read_text(environment, sizeof environment, "/proc/%d/environ", process), mark, sizeof mark - 1);
 }
 
@@ -54,7 +54,7 @@ static void add_children(pid_t thread, pid_t process) {
   read_text(children, sizeof children, "/proc/%d/task/%d/children", process, thread);
   // A space follows each number. Without it the list was cut there, and the number is that of another process.
   for (pid_t child; (child = strtol(rest, &rest, 10)) > 0 && *rest == ' ' && process_count < MAX_TRACEES;)
-    if (child != node && child != tracer && !is_spared(child)) processes[process_count++] = child;
+    if (child != node && child != tracer && !is_exempt(child)) processes[process_count++] = child;
 }
 
 void each_process(void (*visit)(pid_t process)) {
@@ -156,7 +156,7 @@ static void on_exec(struct tracee *tracee) {
   // The thread that called exec has taken the number of its process.
   if ((pid_t)former != process) forget(find(former));
   // Without a tracer, the calls that the filter of a time lapse stops would fail.
-  if (!(users & FOR_LAPSE) && is_spared(process)) {
+  if (!(users & FOR_LAPSE) && is_exempt(process)) {
     ptrace(PTRACE_DETACH, process, 0, 0);
     forget(find(process));
   } else clock_on_exec(process);

@@ -76,7 +76,7 @@ test('a new kind of fault or property of a link does not compile until every pla
     'chaos/agent/tc-commands.ts',
     'chaos/explore/candidate.ts',
     'chaos/explore/simplify.ts',
-    'chaos/matrix.ts',
+    'chaos/link-rules.ts',
     'chaos/runner/acts.ts',
     'chaos/verdict/effect.ts',
     'runtime/links/shaper.ts',

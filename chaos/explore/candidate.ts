@@ -6,7 +6,7 @@ import type { TestnetFacts } from '../../api/run.ts'
 import type { SearchKind } from '../../api/search.ts'
 import type { testnetSchema } from '../../api/testnet.ts'
 import { secondsText } from '../../foundation/format.ts'
-import type { CompiledFault } from '../matrix.ts'
+import type { CompiledFault } from '../link-rules.ts'
 
 export type WrittenTestnet = z.input<typeof testnetSchema>
 export type WrittenExperiment = z.input<typeof experimentSchema>

@@ -1,5 +1,5 @@
 // Decides whether a failure is a find: it must happen again, and not happen without the faults.
-import { endOf } from '../matrix.ts'
+import { endOf } from '../link-rules.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { type Candidate, type CheckedCandidate, tenthsText, withFaults } from './candidate.ts'
 import { failsAt, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'

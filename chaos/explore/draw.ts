@@ -7,7 +7,7 @@ import { milliseconds } from '../../api/units.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'
 import { nameOfKind, tenthsText, type WrittenFault } from './candidate.ts'
-import { standsAlone } from './owed.ts'
+import { standsAlone } from './fault-model.ts'
 import { pairs } from './pairs.ts'
 import { FaultChoices, type FaultDraft, type SearchSpace, SHORTEST_MS, type Variant, variants } from './variants.ts'
 

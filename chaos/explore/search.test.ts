@@ -52,11 +52,14 @@ async function explore(
     },
   }
   const ignore = (): void => {}
-  await search(state, plan, executor, { onChange: ignore, onLead: ignore, onFind: ignore, onDuplicate: ignore }).catch(
-    error => {
-      if (error.message !== 'interrupted') throw error
-    },
-  )
+  await search(state, plan, executor, {
+    onChange: ignore,
+    onFailure: ignore,
+    onFind: ignore,
+    onDuplicate: ignore,
+  }).catch(error => {
+    if (error.message !== 'interrupted') throw error
+  })
   const placeOf = (folder: string) => ({ folder, command: '' })
   return {
     state,

@@ -8,7 +8,7 @@ import { confirm } from './confirm.ts'
 import { statesIn } from './reached.ts'
 import { checkedOf, isUnfinished, REPETITIONS, repeatFind, shrink } from './shrink.ts'
 import { withOnly } from './simplify.ts'
-import { type Confirmed, countRun, type Lead, type SearchState } from './state.ts'
+import { type Confirmed, countRun, type SearchState, type UnconfirmedFailure } from './state.ts'
 import { failsAt, failuresOf, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
 
 /** Runs of one candidate until one is neither lost nor overloaded. */
@@ -18,7 +18,9 @@ const MAX_UNCONFIRMED = 20
 
 export interface SearchPlan {
   /** Returns the experiment with this number; undefined when none was found that can run. */
-  draw(number: number): (CheckedCandidate & Pick<Lead, 'values'> & { readonly isReduced?: boolean }) | undefined
+  draw(
+    number: number,
+  ): (CheckedCandidate & Pick<UnconfirmedFailure, 'values'> & { readonly isReduced?: boolean }) | undefined
   /** The search ends after so many drawn experiments, or with so many finds. */
   readonly runs: number
   readonly finds: number
@@ -28,7 +30,7 @@ export interface SearchPlan {
 export interface SearchListener {
   onChange(): void
   /** A finding of a drawn experiment has failed in a new way. */
-  onLead(lead: Lead, run: TrialRun): void
+  onFailure(failure: UnconfirmedFailure, run: TrialRun): void
   /** `run` is the first that failed in the present form of the find. */
   onFind(find: Confirmed, run: TrialRun, isOriginal: boolean): void
   /** The find has turned out to be an earlier one. */
@@ -60,7 +62,7 @@ export async function search(
       await refine(state, open, further, listener)
       if (!open.isShrunk) return
     } else if (state.finds.length >= plan.finds) return
-    else if (state.leads.length > 0) await followLead(state, further, listener)
+    else if (state.toConfirm.length > 0) await confirmNext(state, further, listener)
     else if (drawn.size < executor.jobs() && (resumed.length > 0 || state.next < plan.runs)) {
       const number = resumed.shift() ?? state.next++
       state.unfinished = [...new Set([...state.unfinished, number])]
@@ -104,15 +106,15 @@ async function tryDrawn(
     )
     state.reached = [...new Set([...state.reached, ...statesIn(observations), ...kinds])]
   }
-  const failure = failureIn(run, first)
-  if (!failure) return
-  const { finding, doubt, run: failed } = failure
+  const found = failureIn(run, first)
+  if (!found) return
+  const { finding, doubt, run: failed } = found
   const { candidate, verdict } = failed
-  const lead = { name: `unconfirmed/${finding}-${number + 1}`, candidate, values: drawn.values, finding, verdict }
-  if (isKnown(state, lead, executor) || (doubt && state.unconfirmed.length >= MAX_UNCONFIRMED)) return
-  if (doubt) state.unconfirmed.push({ ...lead, why: doubt, failsAnyway: false })
-  else state.leads.push(lead)
-  listener.onLead(lead, failed)
+  const failure = { name: `unconfirmed/${finding}-${number + 1}`, candidate, values: drawn.values, finding, verdict }
+  if (isKnown(state, failure, executor) || (doubt && state.unconfirmed.length >= MAX_UNCONFIRMED)) return
+  if (doubt) state.unconfirmed.push({ ...failure, why: doubt, failsAnyway: false })
+  else state.toConfirm.push(failure)
+  listener.onFailure(failure, failed)
 }
 
 /** Returns what failed in the last or the first run of a drawn experiment. A failure with a `doubt` is listed, and not followed. */
@@ -132,37 +134,38 @@ function failureIn(last: TrialRun, first: TrialRun): { run: TrialRun; finding: s
 const hiddenFailure = ({ verdict }: TrialRun): string | undefined =>
   verdict.result === 'inconclusive' ? failedFindings(verdict)[0]?.id : undefined
 
-/** Whether each fails the finding of the other, and the lead has all kinds of faults that the find needs. */
-function explains(find: Confirmed, lead: Lead, executor: SearchExecutor): boolean {
-  const isAlike = find.finding === lead.finding || (failsAt(lead, find.finding) && failsAt(find, lead.finding))
+/** Whether each fails the finding of the other, and the failure has all kinds of faults that the find needs. */
+function explains(find: Confirmed, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
+  const isAlike = find.finding === failure.finding || (failsAt(failure, find.finding) && failsAt(find, failure.finding))
   if (!isAlike) return false
-  const kinds = kindsOf(checkedOf(executor, lead))
+  const kinds = kindsOf(checkedOf(executor, failure))
   return find.triggers.some(trigger => trigger.every(kind => kinds.includes(kind)))
 }
 
-/** Counts a lead that a find explains. */
-function isKnown(state: SearchState, lead: Lead, executor: SearchExecutor): boolean {
-  const known = state.finds.find(find => explains(find, lead, executor))
+/** Counts a failure that a find explains. */
+function isKnown(state: SearchState, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
+  const known = state.finds.find(find => explains(find, failure, executor))
   if (known) known.seen++
   return (
-    known !== undefined || state.unconfirmed.some(({ finding, failsAnyway }) => failsAnyway && finding === lead.finding)
+    known !== undefined ||
+    state.unconfirmed.some(({ finding, failsAnyway }) => failsAnyway && finding === failure.finding)
   )
 }
 
-/** Makes the first lead a find, or notes why it is none. */
-async function followLead(state: SearchState, executor: SearchExecutor, listener: SearchListener): Promise<void> {
-  const lead = state.leads[0]!
-  const checked = checkedOf(executor, lead)
-  const outcome = isKnown(state, lead, executor) ? undefined : await confirm(executor, checked, lead.finding)
-  state.leads.shift()
+/** Makes the first failure a find, or notes why it is none. */
+async function confirmNext(state: SearchState, executor: SearchExecutor, listener: SearchListener): Promise<void> {
+  const failure = state.toConfirm[0]!
+  const checked = checkedOf(executor, failure)
+  const outcome = isKnown(state, failure, executor) ? undefined : await confirm(executor, checked, failure.finding)
+  state.toConfirm.shift()
   if (outcome && 'why' in outcome) {
     if (outcome.failsAnyway || state.unconfirmed.length < MAX_UNCONFIRMED)
-      state.unconfirmed.push({ ...lead, ...outcome })
+      state.unconfirmed.push({ ...failure, ...outcome })
   } else if (outcome) {
     const { run, fails, of } = outcome
     const find: Confirmed = {
-      ...lead,
-      name: `${state.finds.length + 1}-${lead.finding}`,
+      ...failure,
+      name: `${state.finds.length + 1}-${failure.finding}`,
       verdict: run.verdict,
       triggers: [kindsOf(checked)],
       refusedSteps: [],
@@ -194,9 +197,10 @@ async function refine(
       state.finds.splice(state.finds.indexOf(find), 1)
       listener.onDuplicate(find, same)
     }
-    for (const lead of state.leads.splice(0)) if (!isKnown(state, lead, executor)) state.leads.push(lead)
-    for (const lead of state.unconfirmed.splice(0))
-      if (!state.finds.some(each => explains(each, lead, executor))) state.unconfirmed.push(lead)
+    for (const failure of state.toConfirm.splice(0))
+      if (!isKnown(state, failure, executor)) state.toConfirm.push(failure)
+    for (const failure of state.unconfirmed.splice(0))
+      if (!state.finds.some(each => explains(each, failure, executor))) state.unconfirmed.push(failure)
     listener.onChange()
   }
   await shrink(executor, find, onChange)

@@ -3,7 +3,7 @@ import { isFirst } from '../../api/experiment-values.ts'
 import { actionKinds } from '../../api/fault-actions.ts'
 import { canonicalRole } from '../../api/roles.ts'
 import { milliseconds } from '../../api/units.ts'
-import type { CompiledFault } from '../matrix.ts'
+import type { CompiledFault } from '../link-rules.ts'
 import {
   type Candidate,
   type CheckedCandidate,

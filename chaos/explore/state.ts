@@ -5,7 +5,7 @@ import type { Result, Verdict } from '../../api/verdict.ts'
 import type { Candidate } from './candidate.ts'
 
 /** An experiment that has failed once. */
-export interface Lead {
+export interface UnconfirmedFailure {
   /** Of its folder. */
   readonly name: string
   readonly candidate: Candidate
@@ -15,8 +15,8 @@ export interface Lead {
   readonly verdict: Verdict
 }
 
-/** A lead that is confirmed. Its candidate gets smaller. */
-export interface Confirmed extends Lead {
+/** A failure that is confirmed. Its candidate gets smaller. */
+export interface Confirmed extends UnconfirmedFailure {
   candidate: Candidate
   verdict: Verdict
   /** The kinds of faults of each form that has failed. A later failure with all kinds of one of them counts as the same. */
@@ -44,10 +44,10 @@ export interface SearchState {
   reached: string[]
   /** With the reason. */
   readonly notDrawn: Partial<Record<SearchKind, string>>
-  readonly leads: Lead[]
+  readonly toConfirm: UnconfirmedFailure[]
   readonly finds: Confirmed[]
   /** `failsAnyway`: also without faults. */
-  readonly unconfirmed: (Lead & { readonly why: string; readonly failsAnyway: boolean })[]
+  readonly unconfirmed: (UnconfirmedFailure & { readonly why: string; readonly failsAnyway: boolean })[]
 }
 
 export const newSearch = (seed: string): SearchState => ({
@@ -61,7 +61,7 @@ export const newSearch = (seed: string): SearchState => ({
   inconclusive: {},
   reached: [],
   notDrawn: {},
-  leads: [],
+  toConfirm: [],
   finds: [],
   unconfirmed: [],
 })

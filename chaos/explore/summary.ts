@@ -4,7 +4,7 @@ import type { Find, ReportedFailure, SearchKind, SearchReport } from '../../api/
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { WrittenFault } from './candidate.ts'
-import type { Confirmed, Lead, SearchState } from './state.ts'
+import type { Confirmed, SearchState, UnconfirmedFailure } from './state.ts'
 
 const LISTED_REASONS = 3
 
@@ -48,10 +48,15 @@ interface Circumstances {
 
 export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf }: Circumstances): SearchReport {
   const { seed, seconds, runs, reducedRuns, furtherRuns } = state
-  const doubted = ({ name, finding, verdict }: Lead, why: string) => ({ ...placeOf(name), finding, why, verdict })
+  const doubted = ({ name, finding, verdict }: UnconfirmedFailure, why: string) => ({
+    ...placeOf(name),
+    finding,
+    why,
+    verdict,
+  })
   const unconfirmed = [
-    ...state.unconfirmed.map(lead => doubted(lead, lead.why)),
-    ...state.leads.map(lead => doubted(lead, 'the search ended before it was repeated')),
+    ...state.unconfirmed.map(failure => doubted(failure, failure.why)),
+    ...state.toConfirm.map(failure => doubted(failure, 'the search ended before it was repeated')),
   ]
   const idle = goals.kinds.filter(kind => !state.reached.includes(kind) && !(kind in state.notDrawn))
   return {

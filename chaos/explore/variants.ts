@@ -5,7 +5,7 @@ import type { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'
 import { votingPower } from '../quorum.ts'
 import { tenthsText, type WrittenFault } from './candidate.ts'
-import { canSpare, type StoragePromises } from './owed.ts'
+import { canSpare, type StoragePromises } from './fault-model.ts'
 
 export interface SearchSpace extends StoragePromises {
   readonly testnet: TestnetFacts

@@ -4,7 +4,7 @@ import type { LinkRow } from '../../api/link.ts'
 import type { TestnetFacts } from '../../api/run.ts'
 import { listed } from '../../foundation/listed.ts'
 import { missingFor, type Primitive } from '../agent/preflight.ts'
-import { actsOnLinks, compile, rowsOf, whyOnlyKernel } from '../matrix.ts'
+import { actsOnLinks, compile, rowsOf, whyOnlyKernel } from '../link-rules.ts'
 
 export interface AgentStatus {
   readonly node: string

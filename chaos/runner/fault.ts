@@ -2,7 +2,7 @@
 // can continue from the window alone.
 // No fault is left behind: rows and faults of machines expire with their leases, and the fault is always lifted before the promise resolves.
 import type { FaultWindow } from '../../api/run.ts'
-import { type CompiledFault, isLasting, staggerOf } from '../matrix.ts'
+import { type CompiledFault, isLasting, staggerOf } from '../link-rules.ts'
 import { ALLOWANCE_MS } from '../run-length.ts'
 import { type ActuatorContext, actuatorOf, type FaultActuator } from './acts.ts'
 import { reasonOf } from './node-client.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
-import { compile } from '../matrix.ts'
+import { compile } from '../link-rules.ts'
 import { faultProblems } from './preflight.ts'
 import type { ChaosTarget } from './target.ts'
 

@@ -3,7 +3,7 @@
 import type { ExperimentFault, Trigger } from '../../api/experiment-values.ts'
 import type { FaultStart, RecordedEvent } from '../../api/run.ts'
 import { span } from '../../foundation/format.ts'
-import { actsOnProcesses, type CompiledFault } from '../matrix.ts'
+import { actsOnProcesses, type CompiledFault } from '../link-rules.ts'
 import { longestWaitMs, usualWaitMs } from '../run-length.ts'
 import { heaviestNodes, matchingNodes } from '../select.ts'
 import { eventTypes, isSynced, watchedNodes, watchedText } from '../triggers.ts'

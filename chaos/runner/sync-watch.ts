@@ -1,7 +1,7 @@
 // A power loss can drop only the writes that it knows to be without a sync. So the machines of its targets watch writes and syncs
 // before it, under a lease. That slows them, so they do it only while a power loss may be near.
 import { pause } from '../../foundation/pause.ts'
-import { type CompiledFault, rowId } from '../matrix.ts'
+import { type CompiledFault, rowId } from '../link-rules.ts'
 import { RENEW_MS } from './fault.ts'
 import { NodeRefused } from './node-client.ts'
 import type { Session } from './session.ts'

@@ -46,8 +46,8 @@ export function attackEffect({ record }: Observations, window: Window): FaultEff
   const absent = (record.testnet.attackers ?? []).filter(name => !complete.some(({ node }) => node === name))
   if (absent.length > 0) return effect(null, `no report of the whole attack from ${listed(absent)}`)
   const { targets } = window.compiled
-  const spared = targets.filter(victim => !tallies.some(({ reached }) => reached.includes(victim)))
-  if (spared.length > 0) return effect(false, `no attacker acted against ${listed(spared)}`)
+  const missed = targets.filter(victim => !tallies.some(({ reached }) => reached.includes(victim)))
+  if (missed.length > 0) return effect(false, `no attacker acted against ${listed(missed)}`)
   return effect(true, `attackers acted ${plural(acts, 'time')} against ${listed(targets)}`)
 }
 

@@ -18,9 +18,9 @@ export function withLostData(kill: FaultEffect, { compiled, record: { hits = [] 
   const result = (seen: boolean | null, why: string) => ({ seen, why, lines: [...kill.lines, ...lines], figures })
   const unknown = compiled.targets.filter(node => !hits.some(hit => hit.node === node && hit.lost))
   if (unknown.length > 0) return result(null, `the record does not show what the files of ${listed(unknown)} lost`)
-  const spared = hits.flatMap(({ node, lost }) => (lost?.bytes === 0 ? [node] : []))
-  if (loss.kind === 'damage' && spared.length > 0)
-    return result(false, `\`${loss.file}\` matches no file with content at ${listed(spared)}`)
+  const missed = hits.flatMap(({ node, lost }) => (lost?.bytes === 0 ? [node] : []))
+  if (loss.kind === 'damage' && missed.length > 0)
+    return result(false, `\`${loss.file}\` matches no file with content at ${listed(missed)}`)
   const what = loss.kind === 'damage' ? `damage to ${loss.file}` : 'power loss'
   return result(true, `${kill.why.replace(/^kill/, what)}: ${plural(bytes, 'byte')} ${how}`)
 }

@@ -44,8 +44,8 @@ function byCounters(
   const hit = results.filter(({ seen }) => seen).map(({ node }) => node)
   const needed = isRandom && hit.length > 0 ? results.filter(({ seen }) => seen !== false) : results
   const seen = needed.reduce<boolean | null>((all, result) => both(all, result.seen), true)
-  const spared = targets.filter(node => !hit.includes(node))
-  const others = spared.length > 0 ? `, and none of ${listed(spared)}` : ''
+  const missed = targets.filter(node => !hit.includes(node))
+  const others = missed.length > 0 ? `, and none of ${listed(missed)}` : ''
   const lacking = results.filter(result => result.seen === seen).map(({ line }) => line)
   return {
     seen,

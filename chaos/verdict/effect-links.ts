@@ -3,7 +3,7 @@
 import { byteText, percentText, plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { quantile } from '../../foundation/statistics.ts'
-import { linkUnder } from '../matrix.ts'
+import { linkUnder } from '../link-rules.ts'
 import type { FaultEffect } from './effect-seen.ts'
 import type { Observations, Window } from './observations.ts'
 import { rateText } from './wording.ts'

@@ -3,7 +3,7 @@
 
 import { span } from '../../foundation/format.ts'
 import { highestHead } from '../convergence.ts'
-import { isLasting, staggerOf } from '../matrix.ts'
+import { isLasting, staggerOf } from '../link-rules.ts'
 import { haltsOf, highestSoFar, hitsAllValidators, whySilent } from './exits.ts'
 import type { Observations, Window } from './observations.ts'
 

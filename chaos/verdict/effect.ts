@@ -2,7 +2,7 @@
 import { writtenName } from '../../api/experiment-values.ts'
 import type { ActionKind } from '../../api/fault-actions.ts'
 import type { Finding } from '../../api/verdict.ts'
-import { isLasting, stopsForGood } from '../matrix.ts'
+import { isLasting, stopsForGood } from '../link-rules.ts'
 import { reorgOf } from '../reorg.ts'
 import { ALLOWANCE_MS } from '../run-length.ts'
 import { attackEffect } from './attack.ts'

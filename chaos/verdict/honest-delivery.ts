@@ -3,7 +3,7 @@
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { quantile } from '../../foundation/statistics.ts'
-import { disturbsNodes } from '../matrix.ts'
+import { disturbsNodes } from '../link-rules.ts'
 import { type AttackWindow, underAttack } from './attack.ts'
 import { CLOCK_MS } from './block-history.ts'
 import type { Observations } from './observations.ts'

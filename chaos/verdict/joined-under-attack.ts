@@ -2,7 +2,7 @@
 
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import { disturbsNodes } from '../matrix.ts'
+import { disturbsNodes } from '../link-rules.ts'
 import { underAttack } from './attack.ts'
 import { finding } from './wording.ts'
 

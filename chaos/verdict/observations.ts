@@ -4,7 +4,7 @@ import { type NodeEvent, type NodeEventKind, UNSEEN } from '../../api/observatio
 import type { FaultWindow, RunNode, RunRecord, StatusDigest, TestnetFacts } from '../../api/run.ts'
 import { Connectivity, type TimeSpan } from '../connectivity.ts'
 import { checkpointBlocks, withoutNodes } from '../convergence.ts'
-import { actsOnLinks, actsOnProcesses, type CompiledFault, compile, isLasting, staggerOf } from '../matrix.ts'
+import { actsOnLinks, actsOnProcesses, type CompiledFault, compile, isLasting, staggerOf } from '../link-rules.ts'
 import { type Newcomer, Newcomers } from '../newcomers.ts'
 import { type BlockHistory, blockHistory, lastChain } from './block-history.ts'
 import { exitsIn, failStopSpans, impairedSpans, type NodeSpan } from './impairments.ts'

@@ -2,7 +2,7 @@
 import type { BlockRef } from '../../api/observation.ts'
 import { hasRotation } from '../../api/promises.ts'
 import type { RunNode } from '../../api/run.ts'
-import { isLasting } from '../matrix.ts'
+import { isLasting } from '../link-rules.ts'
 import { sumOfWeights } from '../quorum.ts'
 import type { Observations } from './observations.ts'
 

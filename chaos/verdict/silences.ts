@@ -1,6 +1,6 @@
 // Times in which a node gave no samples although no fault had stopped it. Figures of such a time may lack their extremes.
 import type { TimeSpan } from '../connectivity.ts'
-import { actsOnProcesses } from '../matrix.ts'
+import { actsOnProcesses } from '../link-rules.ts'
 import { allHalts } from './exits.ts'
 import { exitsIn } from './impairments.ts'
 import type { Observations } from './observations.ts'

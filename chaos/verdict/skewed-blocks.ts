@@ -2,7 +2,7 @@
 // that may be from a skewed clock: its producer's, or a median of several, or that of its parent where times must not go back.
 import { UNKNOWN_SENDER, UNSEEN } from '../../api/observation.ts'
 import type { FaultWindow, RunNode } from '../../api/run.ts'
-import type { CompiledFault } from '../matrix.ts'
+import type { CompiledFault } from '../link-rules.ts'
 import type { EventOf, RunRound } from './rounds.ts'
 
 interface Window {

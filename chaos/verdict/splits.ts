@@ -2,7 +2,7 @@
 
 import { span } from '../../foundation/format.ts'
 import { quantile } from '../../foundation/statistics.ts'
-import { isLasting } from '../matrix.ts'
+import { isLasting } from '../link-rules.ts'
 import { healedRounds, isApart } from './healing.ts'
 import type { Observations, RunRound } from './observations.ts'
 

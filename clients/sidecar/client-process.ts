@@ -5,7 +5,7 @@ import type { ClientConfig, SidecarConfig } from '../../api/sidecar-config.ts'
 import { pause } from '../../foundation/pause.ts'
 import { endText } from '../../foundation/process-end.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import { sparedByFaults } from '../../runtime/host/native.ts'
+import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { NodeChild, NodeProcess } from '../../runtime/node-process.ts'
 import { ClientFolder } from './client-folder.ts'
 import { isListening, whyPortIsTaken } from './ports.ts'
@@ -91,7 +91,7 @@ export class ClientProcess {
         this.#parts.onEnd({ wasRunning: false, reason: `cannot be prepared: ${command.join(' ')} ${reason}` })
       const timer = setTimeout(() => fail(tooSlow('end', commandTimeoutMs)), workLimitMs(commandTimeoutMs))
       // They set up the machine, and are not run again after a fault has hit what they wrote.
-      const end = await this.#run({ command, env: sparedByFaults }, signal)
+      const end = await this.#run({ command, env: exemptFromFaults }, signal)
       clearTimeout(timer)
       if (end?.code === 0) continue
       if (end) fail(end.reason)

@@ -1,7 +1,7 @@
 // Runs the commands of the testnet's file that query a client and send it transactions.
 import { endText } from '../../foundation/process-end.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import { sparedByFaults } from '../../runtime/host/native.ts'
+import { exemptFromFaults } from '../../runtime/host/native.ts'
 import type { NodeChild } from '../../runtime/node-process.ts'
 import type { ChainApiParts } from './chain-api.ts'
 
@@ -30,7 +30,7 @@ function start(
   onPrint = (): void => {},
 ): Started {
   const name = command.join(' ').slice(0, MAX_SHOWN_CHARS)
-  const child = node.spawn(command, { cwd: dataDir, env: { ...client.env, ...sparedByFaults }, hasInput: true })
+  const child = node.spawn(command, { cwd: dataDir, env: { ...client.env, ...exemptFromFaults }, hasInput: true })
   const { promise: ended, resolve } = Promise.withResolvers<Awaited<Started['ended']>>()
   const started = { child, name, ended, printed: '' }
   let errors = ''

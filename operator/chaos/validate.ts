@@ -7,7 +7,7 @@ import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../api/stat
 import { testnetDocument } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { checkAgainst, checkNodeCount } from '../../chaos/check.ts'
-import { compile, isLasting, lengthOf } from '../../chaos/matrix.ts'
+import { compile, isLasting, lengthOf } from '../../chaos/link-rules.ts'
 import { latestStarts, runLength } from '../../chaos/run-length.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { placements } from '../../testnet/expand.ts'

@@ -11,7 +11,7 @@ import {
   missingForAny,
   rowsNeeded,
 } from '../../chaos/injector/injector.ts'
-import { rowId } from '../../chaos/matrix.ts'
+import { rowId } from '../../chaos/link-rules.ts'
 import type { NodeEndpoint } from '../../chaos/runner/node-client.ts'
 import { reasonOf } from '../../chaos/runner/node-client.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'

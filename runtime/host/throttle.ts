@@ -6,7 +6,7 @@ import { ownNode } from '../../foundation/own-node.ts'
 import { processTree, readCpuTime } from '../../foundation/process-usage.ts'
 import { sendSignal } from '../../foundation/signals.ts'
 import type { NodeChild, NodeProcess } from '../node-process.ts'
-import { sparedByFaults } from './native.ts'
+import { exemptFromFaults } from './native.ts'
 
 /** The child reads each order as a line of JSON, and answers with its counters. */
 export interface ThrottleOrder {
@@ -87,7 +87,7 @@ export class Throttle {
   }
 
   #start(): Running {
-    const child = this.#node.spawn([...ownNode(), childScript()], { env: sparedByFaults, hasInput: true })
+    const child = this.#node.spawn([...ownNode(), childScript()], { env: exemptFromFaults, hasInput: true })
     child.stdin!.on('error', () => {})
     child.stderr.on('data', output => this.#node.write(output))
     const running: Running = { child, waiting: [] }

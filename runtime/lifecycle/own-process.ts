@@ -4,7 +4,7 @@ import type { Server, Socket } from 'node:net'
 import { extname, join } from 'node:path'
 import { ownNode } from '../../foundation/own-node.ts'
 import { sendToGroup } from '../../foundation/signals.ts'
-import { groupLeader, sparedByFaults } from '../host/native.ts'
+import { exemptFromFaults, groupLeader } from '../host/native.ts'
 import { HttpError } from '../http/errors.ts'
 import type { FromPauseChild, ToPauseChild } from './pause-protocol.ts'
 import { type LifecycleActions, noAction } from './requests.ts'
@@ -45,7 +45,7 @@ export function ownProcess({ dataDir, adminToken, servers }: OwnProcessOptions):
       // In a group of its own, which the pause does not stop.
       const started = spawn(program, [...args, childScript()], {
         detached: true,
-        env: { ...process.env, ...sparedByFaults },
+        env: { ...process.env, ...exemptFromFaults },
         stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
       })
       child = started

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { termsIn } from './requests.ts'
 
-/** native/disk.c spares this name. */
+/** native/disk.c exempts this name from faults. */
 export const STANDBY_FILE = 'held.json'
 
 /** Milliseconds since the epoch; undefined when the node may start at `now`. An unreadable file is ignored. */

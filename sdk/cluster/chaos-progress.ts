@@ -6,7 +6,7 @@ import type { NodeView } from '../../api/read-api.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
 import { Reachability } from '../../chaos/connectivity.ts'
-import { compile } from '../../chaos/matrix.ts'
+import { compile } from '../../chaos/link-rules.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
 import type { SelectableNode } from '../../chaos/select.ts'
 

@@ -17,9 +17,9 @@ import {
   type WrittenExperiment,
   type WrittenTestnet,
 } from '../../chaos/explore/candidate.ts'
-import { type StoragePromises, whyNotOwed } from '../../chaos/explore/owed.ts'
-import { planExperiment, type Warning } from '../../chaos/foresight.ts'
-import { compile, endOf, whyOnlyKernel } from '../../chaos/matrix.ts'
+import { type StoragePromises, whyBeyondFaultModel } from '../../chaos/explore/fault-model.ts'
+import { compile, endOf, whyOnlyKernel } from '../../chaos/link-rules.ts'
+import { planExperiment, type Warning } from '../../chaos/plan.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { unsupportedHere } from '../../local/program.ts'
 import { expand, placements } from '../../testnet/expand.ts'
@@ -119,10 +119,10 @@ function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedTestnet)
 
 /** Returns why a healthy network might not pass the candidate; undefined when it has to. */
 export const whyNotExpectedToPass = (planned: PlannedCandidate): string | undefined =>
-  whyNotOwed(planned, planned.storage) ?? planned.warnings[0]?.text
+  whyBeyondFaultModel(planned, planned.storage) ?? planned.warnings[0]?.text
 
 /** Returns the candidate with time limits in which a healthy network recovers from its faults. `given`: the user's, which win. */
-export function withOwedLimits(planned: PlannedCandidate, given: Partial<WrittenExperiment['spec']>): Candidate {
+export function withPromisedLimits(planned: PlannedCandidate, given: Partial<WrittenExperiment['spec']>): Candidate {
   const { candidate, documents, faults, testnet: facts } = planned
   const spanMs = endOf(faults)
   const neededMs = (changes: Partial<ChaosExperiment['spec']>): number => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { searchKinds } from '../../api/search.ts'
 import { kindOf, type WrittenFault } from '../../chaos/explore/candidate.ts'
-import { type CompiledFault, isLasting } from '../../chaos/matrix.ts'
+import { type CompiledFault, isLasting } from '../../chaos/link-rules.ts'
 import { plannedSpan } from '../../chaos/timeline.ts'
 import { cometbft, miners, searchOf } from '../../test/fixtures/search.ts'
 

@@ -23,7 +23,7 @@ import type { SearchSpace } from '../../chaos/explore/variants.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import { UsageError } from '../errors.ts'
-import { expandWritten, planCandidate, whyNotExpectedToPass, withOwedLimits } from './check.ts'
+import { expandWritten, planCandidate, whyNotExpectedToPass, withPromisedLimits } from './check.ts'
 import { readLimits } from './limits.ts'
 import type { SearchRequest } from './run-search.ts'
 import type { ExploreSettings, SearchedTestnet } from './settings.ts'
@@ -74,7 +74,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   const check: CandidateCheck = candidate => {
     const planned = planCandidate(candidate, settings)
     if (typeof planned === 'string') return planned
-    return whyNotExpectedToPass(planned) ?? planCandidate(withOwedLimits(planned, limits.spec), settings)
+    return whyNotExpectedToPass(planned) ?? planCandidate(withPromisedLimits(planned, limits.spec), settings)
   }
   const kinds = [...new Set(wanted ?? searchKinds)]
 

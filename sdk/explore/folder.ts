@@ -37,8 +37,8 @@ interface StoredSearch {
 }
 
 const hashOf = (value: unknown): string => hash('sha256', JSON.stringify(value))
-const failuresIn = ({ finds, leads, unconfirmed }: SearchState): string[] =>
-  [...finds, ...leads, ...unconfirmed].map(({ name }) => name)
+const failuresIn = ({ finds, toConfirm, unconfirmed }: SearchState): string[] =>
+  [...finds, ...toConfirm, ...unconfirmed].map(({ name }) => name)
 
 export class SearchFolder {
   readonly #path: string

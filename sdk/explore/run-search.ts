@@ -140,9 +140,9 @@ async function searchInFolder(
       { jobs, isSimulated: settings.simulated === true, check, run, hasTimeFor },
       {
         onChange: save,
-        onLead: (lead, failed) => {
-          folder.saveRun(lead.name, failed)
-          progress.line(truncated(`${lead.verdict.result}: ${lead.verdict.reason}`, MAX_LINE_CHARS))
+        onFailure: (failure, failed) => {
+          folder.saveRun(failure.name, failed)
+          progress.line(truncated(`${failure.verdict.result}: ${failure.verdict.reason}`, MAX_LINE_CHARS))
         },
         onFind: (find, failed, isOriginal) => {
           folder.saveRun(find.name, failed)
@@ -191,10 +191,10 @@ async function withSavedChain(
 }
 
 /** `12 runs, 1 find, 7m left | shrinking 1-end: 2 faults` */
-function progressText({ runs, furtherRuns, finds, leads }: SearchState, leftMs: number): string {
+function progressText({ runs, furtherRuns, finds, toConfirm }: SearchState, leftMs: number): string {
   const open = finds.find(isUnfinished)
   const doing = !open
-    ? leads.length > 0 && 'confirming a failure'
+    ? toConfirm.length > 0 && 'confirming a failure'
     : open.isShrunk
       ? `repeating ${open.name}: ${open.fails} of ${open.of} failed`
       : `shrinking ${open.name}: ${plural(open.candidate.experiment.spec.faults.length, 'fault')}`

@@ -4,7 +4,7 @@ import type { SearchReport } from '../../api/search.ts'
 import { seedOf } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { type CandidateCheck, type WrittenExperiment, withSeed } from '../../chaos/explore/candidate.ts'
-import { whyNotOwed } from '../../chaos/explore/owed.ts'
+import { whyBeyondFaultModel } from '../../chaos/explore/fault-model.ts'
 import type { StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { planRuns } from '../experiment-plan.ts'
@@ -45,13 +45,13 @@ export async function shrinkExperiment(
   }
   const original = planCandidate(simulated ? withSeed(given, seed) : given, settings)
   if (typeof original === 'string') throw new UsageError(`${plain.metadata.name} cannot run: ${original}`, 'correct it')
-  const isOwed = whyNotOwed(original, original.storage) === undefined
+  const isInFaultModel = whyBeyondFaultModel(original, original.storage) === undefined
   // A smaller form must not fail merely because it asks more of the chain than the original did.
   const check: CandidateCheck = candidate => {
     const planned = planCandidate(candidate, settings)
     if (typeof planned === 'string') return planned
     const warning = planned.warnings.length > original.warnings.length ? planned.warnings.at(-1)!.text : undefined
-    return warning ?? (isOwed ? whyNotOwed(planned, planned.storage) : undefined) ?? planned
+    return warning ?? (isInFaultModel ? whyBeyondFaultModel(planned, planned.storage) : undefined) ?? planned
   }
   const report = await runSearch(
     {

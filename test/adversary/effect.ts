@@ -1,6 +1,6 @@
 // Whether a fault took effect in the sense of docs/verdict.md, according to the simulated injector.
 import type { FaultWindow } from '../../api/run.ts'
-import { type CompiledFault, linkUnder } from '../../chaos/matrix.ts'
+import { type CompiledFault, linkUnder } from '../../chaos/link-rules.ts'
 import type { SimulatedNetwork } from './network.ts'
 import { hasLightRole, type SimulatedNode } from './node.ts'
 import type { Simulation, TrueFinding } from './simulation.ts'

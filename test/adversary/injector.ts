@@ -2,7 +2,7 @@
 import type { ProcessAction } from '../../api/fault-actions.ts'
 import { isOpen } from '../../api/link.ts'
 import type { FaultWindow, RunRecord } from '../../api/run.ts'
-import { actsOnProcesses, type CompiledFault, linkUnder, staggerOf } from '../../chaos/matrix.ts'
+import { actsOnProcesses, type CompiledFault, linkUnder, staggerOf } from '../../chaos/link-rules.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
 import type { SimulatedNetwork } from './network.ts'

@@ -41,8 +41,8 @@ export const anytime = ['inject', 'heal', 'observe'] as const
 export function bystander({ compiled, network, chance }: Simulation): SimulatedNode {
   const isHit = ({ name }: SimulatedNode): boolean =>
     compiled.some(({ fault, targets }) => isProcessAction(fault.action) && targets.includes(name))
-  const spared = network.nodes.filter(node => !isHit(node))
-  return chance.pick(spared.length > 0 ? spared : network.nodes)
+  const missed = network.nodes.filter(node => !isHit(node))
+  return chance.pick(missed.length > 0 ? missed : network.nodes)
 }
 
 export const hasFinality = ({ finality }: ChainPromises): boolean => finality !== 'none'

@@ -2,7 +2,7 @@
 import type { Experiment } from '../../api/experiment-values.ts'
 import type { ChainPromises } from '../../api/promises.ts'
 import type { PhaseName, RunRecord } from '../../api/run.ts'
-import type { CompiledFault } from '../../chaos/matrix.ts'
+import type { CompiledFault } from '../../chaos/link-rules.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
 import type { Health } from './health.ts'

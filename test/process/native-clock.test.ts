@@ -22,7 +22,7 @@ test('changes the wall clocks of running and new programs, and nothing else, unt
   expect(JSON.parse(stdout)).toEqual({
     monotonicHours: 0,
     newProgram: -1,
-    sparedProgram: 0,
+    exemptProgram: 0,
     ownHours: 0,
     afterwards: 0,
   })

@@ -2,7 +2,7 @@
 
 import type { Verdict } from '../../../api/verdict.ts'
 import { plural, span } from '../../../foundation/format.ts'
-import { staggerOf } from '../../matrix.ts'
+import { staggerOf } from '../../link-rules.ts'
 import { commandEndText, commandRunOf } from '../../verdict/commands.ts'
 import type { Observations } from '../../verdict/observations.ts'
 

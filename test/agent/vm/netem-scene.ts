@@ -1,4 +1,4 @@
-// Six nodes in three regions with a matrix of delays, and two pairs that stand aside, as a script for the virtual machine:
+// Six nodes in three regions with a table of delays, and two pairs that stand aside, as a script for the virtual machine:
 // what the compilers print is applied there, and round trips are measured before, during and after.
 import type { Link, LinkRow } from '../../../api/link.ts'
 import { compileNft, emptyTable } from '../../../chaos/agent/nft-script.ts'
@@ -11,7 +11,7 @@ import type { VmParts } from './parts.ts'
 const regions = ['eu', 'us', 'asia'] as const
 type Region = (typeof regions)[number]
 /** One-way delays, milliseconds, from the first region to the second; not the same both ways. */
-const matrix: Record<Region, Record<Region, number>> = {
+const delays: Record<Region, Record<Region, number>> = {
   eu: { eu: 0.4, us: 40, asia: 110 },
   us: { eu: 45, us: 1.5, asia: 75 },
   asia: { eu: 110, us: 70, asia: 0.8 },
@@ -57,7 +57,7 @@ function rowsFor(node: number, region: Region | undefined): ActiveRow[] {
   return [
     rowOf(
       'matrix',
-      nodes.filter(to => to.number !== node).map(to => classOf({ delayMs: matrix[region][to.region] }, to.number)),
+      nodes.filter(to => to.number !== node).map(to => classOf({ delayMs: delays[region][to.region] }, to.number)),
     ),
   ]
 }
@@ -167,7 +167,7 @@ export const quickestOf = ({ times }: Measured, when: string, from: number, to: 
 /** By how far each pair's round trip is off the sum of its delays, milliseconds. */
 export function errorsOf(measured: Measured): { pair: Pair; expected: number; error: number }[] {
   return pairs.map(([from, to]) => {
-    const expected = matrix[regionOf(from)][regionOf(to)] + matrix[regionOf(to)][regionOf(from)]
+    const expected = delays[regionOf(from)][regionOf(to)] + delays[regionOf(to)][regionOf(from)]
     const error = quickestOf(measured, 'during', from, to) - quickestOf(measured, 'before', 1, 2) - expected
     return { pair: [from, to], expected, error }
   })

@@ -1,5 +1,5 @@
 // Delays by a kernel that has sch_netem: what the compilers print, applied in a virtual machine, round trips measured
-// pair by pair against the matrix.
+// pair by pair against the table of delays.
 // @module-tag full
 import { beforeAll, describe, expect, test } from 'vitest'
 import {

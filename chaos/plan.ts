@@ -32,7 +32,7 @@ import {
   linkUnder,
   staggerOf,
   stopsForGood,
-} from './matrix.ts'
+} from './link-rules.ts'
 import { votingPower } from './quorum.ts'
 import { whyNoReorg } from './reorg.ts'
 import { runLength, SAMPLE_MS } from './run-length.ts'

@@ -1,4 +1,4 @@
-// Turns faults into the link matrix, and the matrix into one row for each node.
+// Turns faults into link rules, and these into one row for each node.
 import { isHonest } from '../api/attack.ts'
 import type { Experiment, ExperimentFault, Select } from '../api/experiment-values.ts'
 import { type FaultAction, impairsNodes, isProcessAction, keepsNodesDown, nameOfAction } from '../api/fault-actions.ts'
@@ -156,7 +156,7 @@ export function linkUnder({ fault, link, grudge, selected }: CompiledFault, from
   return isAimedAt ? link : openLink
 }
 
-/** The link from one node to another under all the faults together: the matrix, entry by entry. */
+/** The link from one node to another under all the faults together. */
 export function linkBetween(faults: readonly CompiledFault[], from: string, to: string): Link {
   return faults.reduce<Link>((link, fault) => composeLinks(link, linkUnder(fault, from, to)), openLink)
 }

@@ -4,7 +4,7 @@ import type { ExperimentFault, Select } from '../api/experiment-values.ts'
 import type { FaultAction } from '../api/fault-actions.ts'
 import { seededRng } from '../foundation/random.ts'
 import { Reachability } from './connectivity.ts'
-import { compile, endOf, lengthOf, linkBetween, linkUnder, rowsOf } from './matrix.ts'
+import { compile, endOf, lengthOf, linkBetween, linkUnder, rowsOf } from './link-rules.ts'
 import { selectNodes } from './select.ts'
 import { plannedOutages, plannedSpan } from './timeline.ts'
 
@@ -25,7 +25,7 @@ const fault = (
 const cut: FaultAction = { kind: 'partition', shape: 'groups', direction: 'both', groups: [['left'], ['right']] }
 const slow: FaultAction = { kind: 'latency', delayMs: 50, jitterMs: 0, correlation: 0 }
 
-test('the matrix does not depend on the order of the faults', () => {
+test('the link rules do not depend on the order of the faults', () => {
   const faults = compile(
     {
       seed: 's',
@@ -84,7 +84,7 @@ test('a one-way cut gives the sender an out row and the receiver an in row, and 
   ])
 })
 
-test('rows contain exactly the links of the matrix', () => {
+test('rows contain exactly the links that the rules give', () => {
   fc.assert(
     fc.property(
       fc.string(),

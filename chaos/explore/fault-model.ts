@@ -2,7 +2,7 @@
 import { abilityFor, endsProcesses, failsWrites } from '../../api/fault-actions.ts'
 import type { TestnetFacts } from '../../api/run.ts'
 import type { TimeSpan } from '../connectivity.ts'
-import { actsOnLinks, type CompiledFault, isLasting } from '../matrix.ts'
+import { actsOnLinks, type CompiledFault, isLasting } from '../link-rules.ts'
 import { isSafeWith, votingPower } from '../quorum.ts'
 import { plannedConnectivity, plannedSpan } from '../timeline.ts'
 import { type CheckedCandidate, kindOf } from './candidate.ts'
@@ -32,7 +32,10 @@ export function canSpare(names: Iterable<string>, testnet: TestnetFacts): boolea
 }
 
 /** Returns why the chain does not have to survive the faults; undefined when it does. */
-export function whyNotOwed({ testnet, faults }: CheckedCandidate, storage: StoragePromises): string | undefined {
+export function whyBeyondFaultModel(
+  { testnet, faults }: CheckedCandidate,
+  storage: StoragePromises,
+): string | undefined {
   const faulty = new Set(faults.flatMap(fault => (makesFaulty(fault, testnet) ? [...fault.selected] : [])))
   if (testnet.finality !== 'none' && !isSafeWith(new Set(), testnet))
     return 'with a quorum of a half or less, any delay may let two sides finalize different blocks'
