@@ -1,6 +1,11 @@
 // The criteria by which faults and limits name nodes.
-import { namesSchema } from './fault-actions.ts'
+import { z } from 'zod'
 import { canonicalRole } from './roles.ts'
+
+const MAX_NAMES = 1_024
+
+/** Names of nodes, groups, roles or regions. */
+export const namesSchema = z.array(z.string().min(1).max(253)).min(1).max(MAX_NAMES)
 
 export const criteriaFields = {
   groups: namesSchema.optional().describe('Only nodes of these groups.'),

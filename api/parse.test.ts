@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { parseResources } from '../chaos/resources.ts'
 import { formatProblem, InputError } from './errors.ts'
-import { parseResources } from './kinds.ts'
 import { MAX_DOCUMENTS, MAX_INPUT_CHARS, MAX_PROBLEMS } from './parse.ts'
 
 const head = 'apiVersion: trellis.dev/v1alpha1\nkind: Testnet\nmetadata:\n  name: demo\n'

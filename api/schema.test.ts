@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { z } from 'zod'
-import { experimentSchema } from './experiment.ts'
+import { experimentSchema } from '../chaos/experiment/schema.ts'
 import { testnetSchema } from './testnet.ts'
 
 // The custom resource definitions are generated from these schemas, so an API server must accept them.

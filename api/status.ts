@@ -3,13 +3,13 @@ import { z } from 'zod'
 import { attackFiguresSchema } from './attack.ts'
 import { MAX_CHECKS } from './commands.ts'
 import { conditionsSchema, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
-import { MAX_FAULTS } from './experiment.ts'
-import { actionKinds } from './fault-actions.ts'
 import { MAX_GROUPS, MAX_NODES } from './testnet.ts'
 import { findingIds } from './verdict.ts'
 
 /** Head groups listed, the largest first; `headCount` counts all. */
 export const MAX_LISTED_HEADS = 16
+/** An experiment may have so many faults, and its status lists each. */
+export const MAX_FAULTS = 64
 export const MAX_LISTED_PICKS = 16
 export const MAX_EXTERNAL_ADDRESSES = 24
 const height = z.int().min(0)
@@ -158,7 +158,7 @@ export const experimentStatusSchema = z
           .array(
             z.strictObject({
               name: faultName,
-              action: z.enum(actionKinds).describe('Kind of the fault.'),
+              action: z.string().max(63).describe('Kind of the fault.'),
               targets,
               at: z.string().max(16).describe('Its earliest start, counted from `startedAt`, such as `5s`.'),
               until: z

@@ -1,7 +1,7 @@
 // What is wrong with the faults of an experiment, given the attackers of its testnet.
 import { isHonest } from '../api/attack.ts'
 import type { RuleViolation } from '../api/errors.ts'
-import { nameOfAction } from '../api/fault-actions.ts'
+import { nameOfAction } from './faults/table.ts'
 import { actsOnLinks, actsOnProcesses, type CompiledFault } from './link-rules.ts'
 import type { SelectableNode } from './select.ts'
 

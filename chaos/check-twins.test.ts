@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { experimentKind } from '../api/check/experiment.ts'
-import { resolveExperiment } from '../api/experiment-values.ts'
 import { checkAgainst } from './check.ts'
 import { Reachability } from './connectivity.ts'
+import { experimentKind } from './experiment/document.ts'
+import { resolveExperiment } from './experiment/values.ts'
 import { compile, rowsOf } from './link-rules.ts'
 
 const nodesOf = (validators: number, twins: number) =>

@@ -1,10 +1,10 @@
 // What is wrong with the faults `twins` of an experiment, and what their run is likely to show. Pure.
 import type { RuleViolation } from '../api/errors.ts'
-import type { TestnetFacts } from '../api/run.ts'
 import { percentText } from '../foundation/format.ts'
 import { listed } from '../foundation/listed.ts'
 import type { CompiledFault } from './link-rules.ts'
 import { isSafeWith, votingPower } from './quorum.ts'
+import type { TestnetFacts } from './record.ts'
 import { matchingNodes, type SelectableNode } from './select.ts'
 import { plannedSpan } from './timeline.ts'
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { experimentKind } from '../api/check/experiment.ts'
 import { InputError } from '../api/errors.ts'
 import { parseDocuments } from '../api/parse.ts'
 import { checkAgainst, checkForMachine, checkWithoutKernel } from './check.ts'
+import { experimentKind } from './experiment/document.ts'
 
 const nodes = ['miner-0', 'miner-1', 'miner-2', 'load-0'].map(name => ({
   name,

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { type Direction, type FaultAction, type Shape, shapes } from '../api/fault-actions.ts'
 import { type ConnectedNode, Connectivity, cutUnder, Reachability } from './connectivity.ts'
+import { type Direction, type FaultAction, type Shape, shapes } from './faults/table.ts'
 import { compile } from './link-rules.ts'
 
 const nodesOf = (count: number) =>

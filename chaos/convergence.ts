@@ -1,5 +1,5 @@
 // Whether nodes agree, from the last blocks of each node's main chain. Shared by the runner, the verdict and the terminal.
-import type { TestnetFacts } from '../api/run.ts'
+import type { TestnetFacts } from './record.ts'
 
 export interface NodeChain {
   readonly name: string

@@ -1,6 +1,6 @@
 // A grudge lists, for each node, the nodes whose traffic it drops. Term and form are Jepsen's.
 // An asymmetric grudge is a one-way cut.
-import type { Direction } from '../api/fault-actions.ts'
+import type { Direction } from './faults/table.ts'
 
 export type Grudge = ReadonlyMap<string, ReadonlySet<string>>
 

@@ -1,7 +1,5 @@
 // Turns faults into link rules, and these into one row for each node.
 import { isHonest } from '../api/attack.ts'
-import type { Experiment, ExperimentFault, Select } from '../api/experiment-values.ts'
-import { type FaultAction, impairsNodes, isProcessAction, keepsNodesDown, nameOfAction } from '../api/fault-actions.ts'
 import {
   composeLinks,
   isOpen,
@@ -14,9 +12,11 @@ import {
   whyKernelOnly,
 } from '../api/link.ts'
 import { isTwin } from '../api/roles.ts'
-import type { FaultStart } from '../api/run.ts'
 import { seededRng } from '../foundation/random.ts'
+import type { Experiment, ExperimentFault, Select } from './experiment/values.ts'
+import { type FaultAction, impairsNodes, isProcessAction, keepsNodesDown, nameOfAction } from './faults/table.ts'
 import { drops, type Grudge } from './grudge.ts'
+import type { FaultStart } from './record.ts'
 import { type SelectableNode, selectNodes } from './select.ts'
 import { cutOf } from './shapes/index.ts'
 import { losingSide } from './shapes/reorg.ts'

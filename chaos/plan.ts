@@ -1,8 +1,17 @@
 // Predicts the run of an experiment: the nodes that each fault hits, the sides it leaves and which of them keep the quorum,
 // and what would make the run inconclusive. Pure.
 
-import type { TargetPick } from '../api/experiment.ts'
-import { type Experiment, writtenName } from '../api/experiment-values.ts'
+import type { UnsupportedFaults } from '../api/host-faults.ts'
+import { isOpen } from '../api/link.ts'
+import type { PhaseLimits } from '../api/phase-limits.ts'
+import { hasRotation, hasSlots, isFinalByVotes } from '../api/promises.ts'
+import { MIN_COMPACT_BLOCK_BYTES } from '../api/stacks.ts'
+import { plural, span } from '../foundation/format.ts'
+import { listed } from '../foundation/listed.ts'
+import { twinWarnings } from './check-twins.ts'
+import type { Reachability } from './connectivity.ts'
+import type { TargetPick } from './experiment/schema.ts'
+import { type Experiment, writtenName } from './experiment/values.ts'
 import {
   type ActionName,
   abilityFor,
@@ -12,17 +21,7 @@ import {
   keepsNodesDown,
   nameOfAction,
   stopsNodes,
-} from '../api/fault-actions.ts'
-import type { UnsupportedFaults } from '../api/host-faults.ts'
-import { isOpen } from '../api/link.ts'
-import type { PhaseLimits } from '../api/phase-limits.ts'
-import { hasRotation, hasSlots, isFinalByVotes } from '../api/promises.ts'
-import type { TestnetFacts } from '../api/run.ts'
-import { MIN_COMPACT_BLOCK_BYTES } from '../api/stacks.ts'
-import { plural, span } from '../foundation/format.ts'
-import { listed } from '../foundation/listed.ts'
-import { twinWarnings } from './check-twins.ts'
-import type { Reachability } from './connectivity.ts'
+} from './faults/table.ts'
 import {
   actsOnLinks,
   type CompiledFault,
@@ -34,6 +33,7 @@ import {
   stopsForGood,
 } from './link-rules.ts'
 import { votingPower } from './quorum.ts'
+import type { TestnetFacts } from './record.ts'
 import { whyNoReorg } from './reorg.ts'
 import { runLength, SAMPLE_MS } from './run-length.ts'
 import { matchingNodes } from './select.ts'

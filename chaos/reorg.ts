@@ -1,11 +1,12 @@
 // Who does what in a `reorg`: a partition in which Trellis decides how many blocks each side produces.
-import type { ExperimentFault } from '../api/experiment-values.ts'
-import type { ReorgSize } from '../api/fault-actions.ts'
-import type { TestnetFacts } from '../api/run.ts'
+
 import { plural, span } from '../foundation/format.ts'
 import { Reachability } from './connectivity.ts'
+import type { ExperimentFault } from './experiment/values.ts'
+import type { ReorgSize } from './faults/table.ts'
 import type { CompiledFault } from './link-rules.ts'
 import { intervalWith, votingPower } from './quorum.ts'
+import type { TestnetFacts } from './record.ts'
 import { heaviestNodes } from './select.ts'
 import { producersAmong } from './shapes/reorg.ts'
 

@@ -1,10 +1,10 @@
 // The maximum length of an experiment's run. Pure.
 
-import { MAX_FAULT_MS } from '../api/experiment.ts'
-import type { Experiment } from '../api/experiment-values.ts'
-import { MAX_SAMPLES, type TestnetFacts } from '../api/run.ts'
 import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
+import { MAX_FAULT_MS } from './experiment/schema.ts'
+import type { Experiment } from './experiment/values.ts'
 import { type CompiledFault, endOf, lengthOf } from './link-rules.ts'
+import { MAX_SAMPLES, type TestnetFacts } from './record.ts'
 
 const OBSERVE_BLOCKS = 10
 const MIN_OBSERVE_MS = 5_000

@@ -1,8 +1,8 @@
 // Selects the nodes that a fault is aimed at.
 import type { Criteria } from '../api/criteria.ts'
-import type { Select } from '../api/experiment-values.ts'
 import { shareOf } from '../api/shares.ts'
 import { type Rng, sampleInOrder } from '../foundation/random.ts'
+import type { Select } from './experiment/values.ts'
 
 /** The properties of a node that a selection can use. */
 export interface SelectableNode {

@@ -1,6 +1,7 @@
 // The planned faults as times, and which nodes will be able to hear each other at each of them.
-import { stopsNodes } from '../api/fault-actions.ts'
+
 import { type ConnectedNode, Connectivity, type Outage, type TimeSpan } from './connectivity.ts'
+import { stopsNodes } from './faults/table.ts'
 import { actsOnLinks, type CompiledFault, lengthOf, staggerOf } from './link-rules.ts'
 
 /** Planned start and end of the fault, milliseconds after the injection begins; infinite for one that lasts until the end of the run. */

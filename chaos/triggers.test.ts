@@ -1,14 +1,14 @@
 // Faults that repeat, wait or pick their targets: from the file to the plan.
 import { expect, test } from 'vitest'
-import type { ChaosExperiment } from '../api/experiment.ts'
-import { resolveExperiment } from '../api/experiment-values.ts'
-import { parseResources } from '../api/kinds.ts'
 import type { NodeEvent } from '../api/observation.ts'
 import { promisesOfProtocol } from '../api/promises.ts'
-import type { TestnetFacts } from '../api/run.ts'
 import { checkAgainst } from './check.ts'
+import type { ChaosExperiment } from './experiment/schema.ts'
+import { resolveExperiment } from './experiment/values.ts'
 import { compile } from './link-rules.ts'
 import { planExperiment } from './plan.ts'
+import type { TestnetFacts } from './record.ts'
+import { parseResources } from './resources.ts'
 import { latestStarts } from './run-length.ts'
 import { eventTypes } from './triggers.ts'
 

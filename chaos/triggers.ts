@@ -1,10 +1,11 @@
 // What a fault can wait for, and how it picks its targets when it begins: one entry for each event. Pure.
-import type { TriggerEvent } from '../api/experiment.ts'
-import type { ExperimentFault } from '../api/experiment-values.ts'
+
 import type { NodeEvent } from '../api/observation.ts'
-import type { RunNode, TestnetFacts } from '../api/run.ts'
 import { span } from '../foundation/format.ts'
 import { listed } from '../foundation/listed.ts'
+import type { TriggerEvent } from './experiment/schema.ts'
+import type { ExperimentFault } from './experiment/values.ts'
+import type { RunNode, TestnetFacts } from './record.ts'
 import { matchingNodes } from './select.ts'
 
 interface EventType {

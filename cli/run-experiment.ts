@@ -1,5 +1,5 @@
 // Shows the warnings and the progress of an experiment, for all commands that run one.
-import type { ChaosExperiment } from '../api/experiment.ts'
+import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import type { RunResult } from '../chaos/runner/run.ts'
 import type { LocalTestnet } from '../local/testnets.ts'
 import { UsageError } from '../sdk/errors.ts'

@@ -1,8 +1,8 @@
 // The chaos runner's ChaosTarget for a testnet of this machine.
 
-import type { Experiment } from '../api/experiment-values.ts'
 import type { SidecarConfig } from '../api/sidecar-config.ts'
 import type { Testnet } from '../api/testnet.ts'
+import type { Experiment } from '../chaos/experiment/values.ts'
 import { rowsNeeded, whyUnsupported } from '../chaos/injector/injector.ts'
 import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'

@@ -1,9 +1,9 @@
 // Reads the one document that a command works on from its file.
 import { InputError, type RuleViolation } from '../api/errors.ts'
-import type { ChaosExperiment } from '../api/experiment.ts'
-import { parseResources, type Resource } from '../api/kinds.ts'
 import type { ParsedDocument } from '../api/parse.ts'
 import { type Testnet, testnetSchema } from '../api/testnet.ts'
+import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
+import { parseResources, type Resource } from '../chaos/resources.ts'
 import { UsageError } from './errors.ts'
 import { readInput } from './input-file.ts'
 

@@ -1,12 +1,13 @@
 // The testnet of an experiment, and what each of its runs will do to it, computed before the first begins.
-import { checkShared, type MatrixRun, testnetOfRun, violationsInRuns } from '../api/check/experiment.ts'
-import type { ChaosExperiment } from '../api/experiment.ts'
+
 import { isOfTestnet } from '../api/experiment-matrix.ts'
-import { abilityFor } from '../api/fault-actions.ts'
 import type { ParsedDocument } from '../api/parse.ts'
 import { builtInLoad, runsClients, type Testnet } from '../api/testnet.ts'
 import { byteCount, milliseconds } from '../api/units.ts'
 import { checkAgainst } from '../chaos/check.ts'
+import { checkShared, type MatrixRun, testnetOfRun, violationsInRuns } from '../chaos/experiment/document.ts'
+import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
+import { abilityFor } from '../chaos/faults/table.ts'
 import { type ExperimentPlan, planExperiment, type TestnetOutlook } from '../chaos/plan.ts'
 import { unsupportedHere } from '../local/program.ts'
 import { rootOfStateFolders } from '../local/state-folder.ts'

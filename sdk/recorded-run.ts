@@ -1,6 +1,6 @@
 // Reads what an earlier run wrote.
 import { readFileSync } from 'node:fs'
-import { parseRunRecord, type RunRecord } from '../api/run.ts'
+import { parseRunRecord, type RunRecord } from '../chaos/record.ts'
 import { UsageError } from './errors.ts'
 
 /** Returns the recorded run in a file. @throws UsageError */

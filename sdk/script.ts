@@ -1,8 +1,8 @@
-// The side of a scripted experiment that gives the orders: holds the state that the runner follows (api/script.ts), and learns
+// The side of a scripted experiment that gives the orders: holds the state that the runner follows (chaos/experiment/script.ts), and learns
 // from the runner's reports when an order is carried out.
 import { EventEmitter, once } from 'node:events'
-import type { FaultSpec } from '../api/experiment.ts'
-import type { ScriptState } from '../api/script.ts'
+import type { FaultSpec } from '../chaos/experiment/schema.ts'
+import type { ScriptState } from '../chaos/experiment/script.ts'
 
 export class Script {
   #state: ScriptState

@@ -1,9 +1,9 @@
 // What the runner's host does: it starts the nodes, and runs the experiment with the world as its target.
 import { createHash } from 'node:crypto'
-import type { Experiment } from '../api/experiment-values.ts'
 import { hasCome, type JoinTime } from '../api/join-time.ts'
-import type { RunRecord } from '../api/run.ts'
 import { seedOf } from '../api/testnet.ts'
+import type { Experiment } from '../chaos/experiment/values.ts'
+import type { RunRecord } from '../chaos/record.ts'
 import { NodeClient, type NodeEndpoint } from '../chaos/runner/node-client.ts'
 import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
 import type { RunProgress } from '../chaos/runner/progress.ts'

@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process'
 import { existsSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { parseResources } from '../api/kinds.ts'
+import { parseResources } from '../chaos/resources.ts'
 import { type CommandLine, commandLine, realNodes } from './local/command-line.ts'
 import { commandsOf, readme, readmeCommands, repository } from './readme-commands.ts'
 

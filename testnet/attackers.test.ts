@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { checkTestnet } from '../api/check/testnet.ts'
-import { experimentSchema } from '../api/experiment.ts'
 import { API_VERSION } from '../api/metadata.ts'
 import { testnetSchema } from '../api/testnet.ts'
 import { checkAgainst } from '../chaos/check.ts'
+import { experimentSchema } from '../chaos/experiment/schema.ts'
 import { placements } from './expand.ts'
 
 const document = (kind: string, spec: object) => ({ apiVersion: API_VERSION, kind, metadata: { name: 'net' }, spec })

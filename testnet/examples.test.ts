@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { multiaddr } from '@multiformats/multiaddr'
 import { describe, expect, test } from 'vitest'
-import { parseResources, type Resource } from '../api/kinds.ts'
 import { nodeConfigSchema } from '../api/node-config.ts'
 import type { ParsedDocument } from '../api/parse.ts'
 import { checkAgainst } from '../chaos/check.ts'
+import { parseResources, type Resource } from '../chaos/resources.ts'
 import { expand, placements } from './expand.ts'
 import { type NodeAddresses, nodeConfigs } from './node-config.ts'
 

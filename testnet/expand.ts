@@ -39,7 +39,7 @@ export interface ExpandOptions {
   readonly derive?: Derive
 }
 
-/** Expands a parsed testnet (api/kinds.ts). Nodes are in the order of its groups. */
+/** Expands a parsed testnet (chaos/resources.ts). Nodes are in the order of its groups. */
 export function expand(
   testnet: Testnet,
   { genesis: given, derive = deriveIdentity }: ExpandOptions = {},

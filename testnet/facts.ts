@@ -3,7 +3,7 @@
 import { isHonest } from '../api/attack.ts'
 import { joinTimeOf } from '../api/join-time.ts'
 import { triggeredProtocols } from '../api/protocols.ts'
-import type { TestnetFacts } from '../api/run.ts'
+import type { TestnetFacts } from '../chaos/record.ts'
 import { seedNodesOf } from './seeds.ts'
 import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { experimentKind } from '../api/check/experiment.ts'
 import { testnetKind } from '../api/check/testnet.ts'
 import { parseDocuments } from '../api/parse.ts'
+import { experimentKind } from '../chaos/experiment/document.ts'
 import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
 import { experimentOn } from './heal-time.ts'
 

@@ -1,9 +1,10 @@
 // The time that a healthy network may need to become one chain again.
-import type { ChaosExperiment } from '../api/experiment.ts'
-import { type Experiment, type ExperimentFault, resolveExperiment } from '../api/experiment-values.ts'
+
 import { isFinalByVotes } from '../api/promises.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
+import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
+import { type Experiment, type ExperimentFault, resolveExperiment } from '../chaos/experiment/values.ts'
 import { clientOf } from './expand.ts'
 import { chainPromises } from './promises.ts'
 

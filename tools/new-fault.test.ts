@@ -53,7 +53,7 @@ async function filesWithErrors(include: readonly string[]): Promise<string[]> {
 }
 
 test('a new kind of fault or property of a link does not compile until every place handles it', async () => {
-  await insertAfter('api/fault-actions.ts', 'export type FaultAction =', "  | { readonly kind: 'duplication' }")
+  await insertAfter('chaos/faults/table.ts', 'export type FaultAction =', "  | { readonly kind: 'duplication' }")
   await insertAfter(
     'api/link.ts',
     'export interface Link {',
@@ -69,7 +69,7 @@ test('a new kind of fault or property of a link does not compile until every pla
   )
   await insertAfter('chaos/agent/steering.ts', 'const mechanisms = {', "  marking: 'class',")
   expect(await filesWithErrors(['api', 'chaos', 'runtime/links/shaper.ts', 'test/adversary'])).toEqual([
-    'api/fault-actions.ts',
+    'chaos/faults/table.ts',
     'api/regions.ts',
     'chaos/agent/preflight.ts',
     'chaos/agent/steering.ts',

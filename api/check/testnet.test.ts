@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
+import { parseResources } from '../../chaos/resources.ts'
 import { bad, good } from '../../test/fixtures/api/testnet-cases.ts'
 import { InputError } from '../errors.ts'
-import { parseResources } from '../kinds.ts'
 
 test.each(good)('%s is a Testnet', (_name, text) => {
   const parsed = parseResources(text, 'demo.yaml')

@@ -1,12 +1,12 @@
 // What a search runs: an ordinary Testnet and ChaosExperiment, as a user would write them.
 import type { z } from 'zod'
-import type { experimentSchema } from '../../api/experiment.ts'
-import { type FaultAction, nameOfAction } from '../../api/fault-actions.ts'
-import type { TestnetFacts } from '../../api/run.ts'
 import type { SearchKind } from '../../api/search.ts'
 import type { testnetSchema } from '../../api/testnet.ts'
 import { secondsText } from '../../foundation/format.ts'
+import type { experimentSchema } from '../experiment/schema.ts'
+import { type FaultAction, nameOfAction } from '../faults/table.ts'
 import type { CompiledFault } from '../link-rules.ts'
+import type { TestnetFacts } from '../record.ts'
 
 export type WrittenTestnet = z.input<typeof testnetSchema>
 export type WrittenExperiment = z.input<typeof experimentSchema>

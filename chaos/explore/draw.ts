@@ -1,11 +1,12 @@
 // Draws the faults of one experiment. Each experiment uses only a random part of the kinds, because some faults hide the bugs that
 // others show: a restart clears what a reorg has left behind. Source: Groce et al., "Swarm Testing" (ISSTA 2012).
-import type { TriggerEvent } from '../../api/experiment.ts'
+
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { SearchKind } from '../../api/search.ts'
 import { milliseconds } from '../../api/units.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'
+import type { TriggerEvent } from '../experiment/schema.ts'
 import { nameOfKind, tenthsText, type WrittenFault } from './candidate.ts'
 import { standsAlone } from './fault-model.ts'
 import { pairs } from './pairs.ts'

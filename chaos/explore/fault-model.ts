@@ -1,9 +1,10 @@
 // Which faults a chain must survive, by its promises. A failure beyond these bounds is expected, so a search does not look there.
-import { abilityFor, endsProcesses, failsWrites } from '../../api/fault-actions.ts'
-import type { TestnetFacts } from '../../api/run.ts'
+
 import type { TimeSpan } from '../connectivity.ts'
+import { abilityFor, endsProcesses, failsWrites } from '../faults/table.ts'
 import { actsOnLinks, type CompiledFault, isLasting } from '../link-rules.ts'
 import { isSafeWith, votingPower } from '../quorum.ts'
+import type { TestnetFacts } from '../record.ts'
 import { plannedConnectivity, plannedSpan } from '../timeline.ts'
 import { type CheckedCandidate, kindOf } from './candidate.ts'
 

@@ -1,6 +1,6 @@
 // States in which bugs hide. A search lists those that no run has reached, so that "nothing found" has a meaning.
 import { isFinalByVotes } from '../../api/promises.ts'
-import type { TestnetFacts } from '../../api/run.ts'
+import type { TestnetFacts } from '../record.ts'
 import { isSynced } from '../triggers.ts'
 import type { Observations } from '../verdict/observations.ts'
 import { FOR_MISBEHAVIOUR } from '../verdict/recognised.ts'

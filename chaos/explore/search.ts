@@ -1,5 +1,5 @@
 // The search: it draws experiments while nothing has failed, and confirms, shrinks and repeats each new failure before it goes on.
-import { writtenName } from '../../api/experiment-values.ts'
+import { writtenName } from '../experiment/values.ts'
 import { effectiveFaults } from '../verdict/effect.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { observe } from '../verdict/observations.ts'

@@ -1,8 +1,9 @@
 // The experiments that are one step simpler than a given one, the largest steps first. Some may not be valid.
-import { isFirst } from '../../api/experiment-values.ts'
-import { actionKinds } from '../../api/fault-actions.ts'
+
 import { canonicalRole } from '../../api/roles.ts'
 import { milliseconds } from '../../api/units.ts'
+import { isFirst } from '../experiment/values.ts'
+import { actionKinds } from '../faults/table.ts'
 import type { CompiledFault } from '../link-rules.ts'
 import {
   type Candidate,

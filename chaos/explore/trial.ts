@@ -1,7 +1,8 @@
 // What a search needs from the world in which it runs.
-import type { RunRecord } from '../../api/run.ts'
+
 import type { Verdict } from '../../api/verdict.ts'
 import { seededRng } from '../../foundation/random.ts'
+import type { RunRecord } from '../record.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import type { Candidate, CandidateCheck } from './candidate.ts'
 

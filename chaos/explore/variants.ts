@@ -1,9 +1,10 @@
 // The faults that a search draws: one entry for each way in which a kind is used.
-import type { RunNode, TestnetFacts } from '../../api/run.ts'
+
 import type { SearchKind } from '../../api/search.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'
 import { votingPower } from '../quorum.ts'
+import type { RunNode, TestnetFacts } from '../record.ts'
 import { tenthsText, type WrittenFault } from './candidate.ts'
 import { canSpare, type StoragePromises } from './fault-model.ts'
 

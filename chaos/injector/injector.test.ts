@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import type { ExperimentFault } from '../../api/experiment-values.ts'
 import type { Link, LinkRow } from '../../api/link.ts'
 import { primitiveNames } from '../agent/preflight.ts'
+import type { ExperimentFault } from '../experiment/values.ts'
 import { chooseInjector, whyUnsupported } from './injector.ts'
 
 const row = (link: Partial<Link>): LinkRow => ({

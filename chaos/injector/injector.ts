@@ -1,10 +1,11 @@
 // Decides whether the kernel or the nodes themselves inject the faults, from what was found at each node. Pure.
-import type { Experiment } from '../../api/experiment-values.ts'
+
 import type { LinkRow } from '../../api/link.ts'
-import type { TestnetFacts } from '../../api/run.ts'
 import { listed } from '../../foundation/listed.ts'
 import { missingFor, type Primitive } from '../agent/preflight.ts'
+import type { Experiment } from '../experiment/values.ts'
 import { actsOnLinks, compile, rowsOf, whyOnlyKernel } from '../link-rules.ts'
+import type { TestnetFacts } from '../record.ts'
 
 export interface AgentStatus {
   readonly node: string

@@ -1,7 +1,8 @@
 // A verdict or several, and the recorded run, as files.
-import type { RunRecord } from '../../api/run.ts'
+
 import type { SearchReport } from '../../api/search.ts'
 import type { Comparison, Verdict } from '../../api/verdict.ts'
+import type { RunRecord } from '../record.ts'
 
 export const verdictJson = (verdict: Verdict | Comparison | SearchReport): string =>
   `${JSON.stringify(verdict, null, 2)}\n`

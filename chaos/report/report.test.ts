@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util'
 import { expect, test } from 'vitest'
-import { parseRunRecord, type RunRecord } from '../../api/run.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { parseRunRecord, type RunRecord } from '../record.ts'
 import { judge } from '../verdict/judge.ts'
 import { runJson, verdictJson } from './json.ts'
 import { verdictJunit } from './junit.ts'

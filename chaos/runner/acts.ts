@@ -1,9 +1,10 @@
 // How to inject each kind of fault into one node and lift it again. fault.ts decides when.
-import { failsWrites, type ProcessAction } from '../../api/fault-actions.ts'
+
 import type { HostFault, HostFaultStatus } from '../../api/host-faults.ts'
 import type { FaultStatus } from '../../api/observation.ts'
-import { type FaultWindow, MAX_HOST_COUNTERS } from '../../api/run.ts'
+import { failsWrites, type ProcessAction } from '../faults/table.ts'
 import { type CompiledFault, rowsOf } from '../link-rules.ts'
+import { type FaultWindow, MAX_HOST_COUNTERS } from '../record.ts'
 import { ALLOWANCE_MS } from '../run-length.ts'
 import { attackStore } from './attack-store.ts'
 import type { Processes } from './processes.ts'

@@ -1,6 +1,6 @@
 // Orders of attacks, held by the attackers through their administration ports.
 import type { AttackOrder } from '../../api/attack.ts'
-import type { FaultWindow } from '../../api/run.ts'
+import type { FaultWindow } from '../record.ts'
 import { NodeClient, type NodeEndpoint } from './node-client.ts'
 import type { FaultStore } from './target.ts'
 

@@ -1,7 +1,8 @@
 // What the runner does during the whole run, beside its samples. Each function resolves when the signal aborts.
-import { MAX_USAGE_SAMPLES } from '../../api/run.ts'
+
 import { CANARY_ACCOUNTS } from '../../api/testnet.ts'
 import { pause } from '../../foundation/pause.ts'
+import { MAX_USAGE_SAMPLES } from '../record.ts'
 import { runLength } from '../run-length.ts'
 import type { Session } from './session.ts'
 import { elapse } from './time.ts'

@@ -1,8 +1,8 @@
 // Canary transactions: submitted to every side during the faults and after the heal, and looked up at the end.
 import type { BlockRef } from '../../api/observation.ts'
-import type { Canary } from '../../api/run.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import { highestHead, type SampleRound } from '../convergence.ts'
+import type { Canary } from '../record.ts'
 import { type NodeClient, NodeRefused, reasonOf, type ServedBlock } from './node-client.ts'
 import type { Recorder } from './recorder.ts'
 import type { SeenBlocks } from './seen-blocks.ts'

@@ -1,10 +1,10 @@
 // Runs the user's steps and checks. Each runs at most once: the record names it, and is stored, before it starts.
 import { stripVTControlCharacters } from 'node:util'
 import { type CommandRun, MAX_OUTPUT_CHARS, type UserCommand } from '../../api/commands.ts'
-import { commandsOf } from '../../api/experiment-values.ts'
-import type { FaultWindow } from '../../api/run.ts'
 import { span } from '../../foundation/format.ts'
 import { Redactor } from '../../foundation/redaction.ts'
+import { commandsOf } from '../experiment/values.ts'
+import type { FaultWindow } from '../record.ts'
 import { commandRunOf, failedStep } from '../verdict/commands.ts'
 import { reasonOf } from './node-client.ts'
 import type { Session } from './session.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { FaultAction } from '../../api/fault-actions.ts'
-import type { FaultWindow } from '../../api/run.ts'
+import type { FaultAction } from '../faults/table.ts'
 import { type CompiledFault, compile } from '../link-rules.ts'
+import type { FaultWindow } from '../record.ts'
 import { type FaultContext, runFault } from './fault.ts'
 import type { ChaosTarget } from './target.ts'
 

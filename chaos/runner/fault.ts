@@ -1,8 +1,9 @@
 // One fault from its start to its end: injected, renewed, lifted. Its window in the record is all its state, so another runner
 // can continue from the window alone.
 // No fault is left behind: rows and faults of machines expire with their leases, and the fault is always lifted before the promise resolves.
-import type { FaultWindow } from '../../api/run.ts'
+
 import { type CompiledFault, isLasting, staggerOf } from '../link-rules.ts'
+import type { FaultWindow } from '../record.ts'
 import { ALLOWANCE_MS } from '../run-length.ts'
 import { type ActuatorContext, actuatorOf, type FaultActuator } from './acts.ts'
 import { reasonOf } from './node-client.ts'

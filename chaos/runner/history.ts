@@ -1,7 +1,7 @@
 // Reads old blocks before and after the faults, so that the judge can see whether a node now tells another history.
 import { createHash } from 'node:crypto'
-import { HISTORY_PAGE_BLOCKS, HISTORY_PAGES, MAX_HISTORY_NODES, type OldBlock, type RunRecord } from '../../api/run.ts'
 import { commonHeight } from '../convergence.ts'
+import { HISTORY_PAGE_BLOCKS, HISTORY_PAGES, MAX_HISTORY_NODES, type OldBlock, type RunRecord } from '../record.ts'
 import { type NodeClient, reasonOf } from './node-client.ts'
 import type { Session } from './session.ts'
 

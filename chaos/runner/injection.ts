@@ -1,7 +1,8 @@
 // The injection phase: runs every fault at its time and sends canary transactions.
-import type { FaultWindow } from '../../api/run.ts'
+
 import type { Connectivity } from '../connectivity.ts'
 import { type CompiledFault, endOf, isLasting, lengthOf, rowId, staggerOf, untilHealOf } from '../link-rules.ts'
+import type { FaultWindow } from '../record.ts'
 import { reorgOf } from '../reorg.ts'
 import { runLength } from '../run-length.ts'
 import { plannedConnectivity } from '../timeline.ts'

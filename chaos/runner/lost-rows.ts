@@ -1,8 +1,9 @@
 // A node that applies its link rows itself loses them and their counters with its process, and gets the rows again once it answers.
 // A cut is in the rows of both ends, so it stays closed as long as nodes on its two sides do not start at the same time.
-import type { RunRecord } from '../../api/run.ts'
+
 import { pause } from '../../foundation/pause.ts'
 import { type CompiledFault, linkUnder, rowId } from '../link-rules.ts'
+import type { RunRecord } from '../record.ts'
 import { addCounters } from './acts.ts'
 import type { NodeClient } from './node-client.ts'
 import type { ChaosTarget, Lifecycle } from './target.ts'

@@ -11,8 +11,8 @@ import {
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus, NodeStatus, NodeUsage } from '../../api/observation.ts'
 import { faultStatusSchema, readNodeStatus, usageSchema } from '../../api/read-node.ts'
-import type { OldBlock } from '../../api/run.ts'
 import { boundedText } from '../../foundation/bounded-text.ts'
+import type { OldBlock } from '../record.ts'
 
 export interface NodeEndpoint {
   readonly name: string

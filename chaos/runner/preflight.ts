@@ -1,11 +1,11 @@
 // Checks, before any fault, that every node that has joined answers on both ports and is the expected node.
 
-import { commandsOf, isFirst, writtenName } from '../../api/experiment-values.ts'
-import { abilityFor, isHostAction, needsTrueTime } from '../../api/fault-actions.ts'
 import type { JoinTime } from '../../api/join-time.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
+import { commandsOf, isFirst, writtenName } from '../experiment/values.ts'
+import { abilityFor, isHostAction, needsTrueTime } from '../faults/table.ts'
 import { actsOnProcesses, type CompiledFault, rowId, whyOnlyKernel } from '../link-rules.ts'
 import { isOverdue } from '../newcomers.ts'
 import { reorgOf, whyNoReorg } from '../reorg.ts'

@@ -1,8 +1,8 @@
 // The state of a running experiment, for display.
 import type { Branch } from '../../api/branch.ts'
-import type { Repetition } from '../../api/experiment-values.ts'
-import type { PhaseName } from '../../api/run.ts'
 import type { NodeChain } from '../convergence.ts'
+import type { Repetition } from '../experiment/values.ts'
+import type { PhaseName } from '../record.ts'
 
 export interface FaultProgress {
   /** As in the file. */

@@ -1,5 +1,7 @@
 // Collects the record of a run, within the record's bounds.
 import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
+import { truncated } from '../../foundation/truncated.ts'
+import { Newcomers } from '../newcomers.ts'
 import {
   type Canary,
   digestSchema,
@@ -14,9 +16,7 @@ import {
   RUN_VERSION,
   type RunRecord,
   type StatusDigest,
-} from '../../api/run.ts'
-import { truncated } from '../../foundation/truncated.ts'
-import { Newcomers } from '../newcomers.ts'
+} from '../record.ts'
 import type { RunRound } from '../verdict/observations.ts'
 import type { ResumeState } from './resume-state.ts'
 

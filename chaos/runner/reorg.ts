@@ -1,12 +1,12 @@
 // Makes a reorg of a given depth. The producers stop on one block; behind a partition each side builds its branch to a given height;
 // then the partition ends. The window holds all the state, so another runner can continue.
 
-import { writtenName } from '../../api/experiment-values.ts'
-import type { ReorgSize } from '../../api/fault-actions.ts'
 import type { BlockRef } from '../../api/observation.ts'
-import type { FaultWindow } from '../../api/run.ts'
 import type { NodeChain } from '../convergence.ts'
+import { writtenName } from '../experiment/values.ts'
+import type { ReorgSize } from '../faults/table.ts'
 import { type CompiledFault, rowId } from '../link-rules.ts'
+import type { FaultWindow } from '../record.ts'
 import { type ReorgRoles, rolesIn } from '../reorg.ts'
 import { ALLOWANCE_MS } from '../run-length.ts'
 import { producersAmong } from '../shapes/reorg.ts'

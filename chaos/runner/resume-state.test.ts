@@ -1,7 +1,7 @@
 // A resume state contains enough for the same verdict on faults that are over.
 import { expect, test } from 'vitest'
-import type { RunRecord } from '../../api/run.ts'
 import { healthyRun, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import type { RunRecord } from '../record.ts'
 import { judge } from '../verdict/judge.ts'
 import { Recorder } from './recorder.ts'
 import { resumeStateOf, resumeStateSchema } from './resume-state.ts'

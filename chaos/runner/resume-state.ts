@@ -1,7 +1,7 @@
 // The state from which another runner can continue a run: the record without most samples and all events. Up to 50 kB plus
 // some hundred bytes for each node and the output of commands, so that it fits into a ConfigMap.
 import { z } from 'zod'
-import { type RunRecord, runRecordSchema, type Sample } from '../../api/run.ts'
+import { type RunRecord, runRecordSchema, type Sample } from '../record.ts'
 
 const MAX_KEPT_SAMPLES = 1_000
 

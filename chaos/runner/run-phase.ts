@@ -1,6 +1,7 @@
 // Maps the runner's phases to those of a ChaosExperiment's status.
-import type { PhaseName } from '../../api/run.ts'
+
 import type { ExperimentPhase } from '../../api/status.ts'
+import type { PhaseName } from '../record.ts'
 
 export const experimentPhaseOf = {
   preflight: 'SteadyState',

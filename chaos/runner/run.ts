@@ -1,10 +1,11 @@
 // Runs an experiment: preflight, steady state, faults, heal, verdict. All I/O of the run is in this folder; the verdict follows
 // from the record alone. When a runner dies, another one continues from its last resume state: faults end as planned, no process
 // is killed twice, and faults whose lease expired are injected again.
-import type { Experiment } from '../../api/experiment-values.ts'
-import type { RunRecord } from '../../api/run.ts'
+
 import type { Verdict } from '../../api/verdict.ts'
 import { toChainTime } from '../../foundation/time-lapse.ts'
+import type { Experiment } from '../experiment/values.ts'
+import type { RunRecord } from '../record.ts'
 import { judge } from '../verdict/judge.ts'
 import { feedChain, sampleUsage } from './background.ts'
 import { runChecks } from './commands.ts'

@@ -1,10 +1,11 @@
 // The injection phase of a scripted experiment: injects and lifts faults when a program asks for it. The experiment in the record
 // is rewritten to what happened, so the judge and the reports see an ordinary one (ADR 37).
-import { durationOf, type FaultSpec } from '../../api/experiment.ts'
-import type { Experiment } from '../../api/experiment-values.ts'
-import type { ScriptState } from '../../api/script.ts'
+
 import { span } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
+import { durationOf, type FaultSpec } from '../experiment/schema.ts'
+import type { ScriptState } from '../experiment/script.ts'
+import type { Experiment } from '../experiment/values.ts'
 import { endOf, staggerOf } from '../link-rules.ts'
 import { commandEndText, commandRunOf } from '../verdict/commands.ts'
 import { injectFault, whileInjecting } from './injection.ts'

@@ -1,7 +1,7 @@
 // Reads the transactions of each block soon after a node reports it, because a client that prunes no longer serves them at the end.
 import type { NodeEvent } from '../../api/observation.ts'
-import type { RunRecord } from '../../api/run.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
+import type { RunRecord } from '../record.ts'
 import type { NodeClient, ServedBlock } from './node-client.ts'
 import type { Sampler } from './sampler.ts'
 import { elapse } from './time.ts'

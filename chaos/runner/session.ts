@@ -1,10 +1,11 @@
 // The state that the phases of one run share: the clients of its nodes, the record, and the progress for display.
-import { type Experiment, writtenName } from '../../api/experiment-values.ts'
-import { impairsNodes } from '../../api/fault-actions.ts'
-import type { PhaseName, RunRecord, TestnetFacts } from '../../api/run.ts'
+
 import { BranchNames } from '../branches.ts'
 import { Reachability } from '../connectivity.ts'
+import { type Experiment, writtenName } from '../experiment/values.ts'
+import { impairsNodes } from '../faults/table.ts'
 import { actsOnProcesses, type CompiledFault, compile, stopsForGood } from '../link-rules.ts'
+import type { PhaseName, RunRecord, TestnetFacts } from '../record.ts'
 import { SAMPLE_MS, sampleIntervalMs } from '../run-length.ts'
 import type { RunRound } from '../verdict/observations.ts'
 import { withLostRowsCovered } from './lost-rows.ts'

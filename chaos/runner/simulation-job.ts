@@ -1,6 +1,7 @@
 // What the command and its simulator (sim/) tell each other.
-import type { ChaosExperiment } from '../../api/experiment.ts'
+
 import type { Testnet } from '../../api/testnet.ts'
+import type { ChaosExperiment } from '../experiment/schema.ts'
 
 /** Each loads the whole program, and one of them passes on all packets. */
 export const MAX_SIMULATOR_PROCESSES = 64

@@ -1,9 +1,10 @@
 // The start of a fault: waits for its time or its trigger, and picks its targets. What it has seen goes into `record.starts`, so that
 // another runner neither waits again nor picks other nodes.
-import type { ExperimentFault, Trigger } from '../../api/experiment-values.ts'
-import type { FaultStart, RecordedEvent } from '../../api/run.ts'
+
 import { span } from '../../foundation/format.ts'
+import type { ExperimentFault, Trigger } from '../experiment/values.ts'
 import { actsOnProcesses, type CompiledFault } from '../link-rules.ts'
+import type { FaultStart, RecordedEvent } from '../record.ts'
 import { longestWaitMs, usualWaitMs } from '../run-length.ts'
 import { heaviestNodes, matchingNodes } from '../select.ts'
 import { eventTypes, isSynced, watchedNodes, watchedText } from '../triggers.ts'

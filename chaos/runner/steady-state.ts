@@ -1,8 +1,8 @@
 // Waits for one growing, finalizing chain on all nodes, without which the run would be inconclusive.
 
-import type { TestnetFacts } from '../../api/run.ts'
 import { listed } from '../../foundation/listed.ts'
 import { checkpointBlocks, firstStable, headGroups, isOneHead, nodesBehind } from '../convergence.ts'
+import type { TestnetFacts } from '../record.ts'
 import { problemTexts } from '../verdict/exits.ts'
 import type { RunRound } from '../verdict/observations.ts'
 import { readHistoryBefore } from './history.ts'

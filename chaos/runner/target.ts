@@ -10,12 +10,12 @@
 // - `put` with an id that is in force replaces that item without a gap, and its counters continue.
 // - `end` of an item that is not in force is not an error.
 import type { UserCommand } from '../../api/commands.ts'
-import type { Build } from '../../api/fault-actions.ts'
 import type { DataLoss, HostFault, HostFaultStatus, LostData } from '../../api/host-faults.ts'
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus } from '../../api/observation.ts'
-import type { NodeExit, TestnetChange, TestnetFacts } from '../../api/run.ts'
 import type { TimeLapse } from '../../foundation/time-lapse.ts'
+import type { Build } from '../faults/table.ts'
+import type { NodeExit, TestnetChange, TestnetFacts } from '../record.ts'
 import type { NodeCallOptions, NodeEndpoint } from './node-client.ts'
 
 export interface ChaosTarget {

@@ -1,10 +1,11 @@
 // Runs the twins of a fault around its partition: starts them, waits until they follow the chain, and ends them afterwards.
 // Each twin knows when it has to end, so none outlives its fault when the runner is gone (runtime/lifecycle/dormant.ts).
-import type { TwinsTerms } from '../../api/fault-actions.ts'
-import type { FaultWindow } from '../../api/run.ts'
+
 import { span } from '../../foundation/format.ts'
 import { highestHead, MAX_LAG_BLOCKS } from '../convergence.ts'
+import type { TwinsTerms } from '../faults/table.ts'
 import type { CompiledFault } from '../link-rules.ts'
+import type { FaultWindow } from '../record.ts'
 import { ALLOWANCE_MS } from '../run-length.ts'
 import { NodeClient, reasonOf } from './node-client.ts'
 import type { Session } from './session.ts'

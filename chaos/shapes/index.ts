@@ -1,6 +1,7 @@
 // The shapes of partitions by name: selected nodes -> grudge.
-import type { PartitionAction } from '../../api/fault-actions.ts'
+
 import { type Rng, sampleInOrder } from '../../foundation/random.ts'
+import type { PartitionAction } from '../faults/table.ts'
 import { type Grudge, grudgeBetween } from '../grudge.ts'
 import type { SelectableNode } from '../select.ts'
 import { bridge } from './bridge.ts'

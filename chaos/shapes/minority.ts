@@ -1,6 +1,7 @@
 // A few nodes against all the others.
-import type { Together } from '../../api/fault-actions.ts'
+
 import { type Rng, sampleInOrder } from '../../foundation/random.ts'
+import type { Together } from '../faults/table.ts'
 
 /** The largest number of nodes strictly below a third: what Byzantine fault tolerance survives. */
 export const minoritySize = (count: number): number => Math.ceil(count / 3) - 1

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { directions, type PartitionAction, shapes } from '../../api/fault-actions.ts'
 import { seededRng } from '../../foundation/random.ts'
+import { directions, type PartitionAction, shapes } from '../faults/table.ts'
 import { drops, type Grudge } from '../grudge.ts'
 import type { SelectableNode } from '../select.ts'
 import { halves, randomHalves } from './halves.ts'

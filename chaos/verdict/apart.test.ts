@@ -1,6 +1,5 @@
 // Experiments that expect two chains: a half of the weight is enough for finality, and each side keeps making blocks.
 import { expect, test } from 'vitest'
-import type { RunRecord } from '../../api/run.ts'
 import {
   all,
   endsAt,
@@ -11,6 +10,7 @@ import {
   standsStillUntil,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import type { RunRecord } from '../record.ts'
 import { judge } from './judge.ts'
 import { observe } from './observations.ts'
 import { isSettled } from './settled.ts'

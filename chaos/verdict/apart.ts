@@ -1,9 +1,10 @@
 // Finding of experiments with `expect: apart`: the sides finalized different blocks and stayed apart to the end.
-import type { StatusDigest } from '../../api/run.ts'
+
 import type { Finding } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { headGroups } from '../convergence.ts'
+import type { StatusDigest } from '../record.ts'
 import { type Observations, partitions, type RunRound } from './observations.ts'
 import { finding } from './wording.ts'
 

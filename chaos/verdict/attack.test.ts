@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import type { AttackAction } from '../../api/fault-actions.ts'
-import type { RunRecord } from '../../api/run.ts'
 import type { FindingId } from '../../api/verdict.ts'
 import { anotherFault, light } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, healthySample, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import type { AttackAction } from '../faults/table.ts'
+import type { RunRecord } from '../record.ts'
 import { judge } from './judge.ts'
 
 type Change = (run: RunRecord) => unknown

@@ -1,9 +1,9 @@
 // The attack of a run, whether it took effect, and what it cost.
 import type { AttackTally } from '../../api/attack.ts'
-import type { AttackAction } from '../../api/fault-actions.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { byteText, plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
+import type { AttackAction } from '../faults/table.ts'
 import type { FaultEffect } from './effect-seen.ts'
 import type { Observations, Window } from './observations.ts'
 import { finding } from './wording.ts'

@@ -1,8 +1,8 @@
 // The blocks of a run: when and by which node each was made, when each node received it, and its parent. All times are when
 // something happened, not when a node reported it.
 import type { BlockRef } from '../../api/observation.ts'
-import type { RunNode } from '../../api/run.ts'
 import type { NodeChain } from '../convergence.ts'
+import type { RunNode } from '../record.ts'
 import type { EventOf, RunRound } from './rounds.ts'
 
 interface Arrival {

@@ -1,9 +1,9 @@
 // Finding 7: the fate of canary transactions that were submitted to every side during the faults, and after the heal.
 
-import type { Canary } from '../../api/run.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
+import type { Canary } from '../record.ts'
 import { heightAt } from './healing.ts'
 import { type Observations, replacementsOf, wasEndedSince } from './observations.ts'
 import { finding, shortHash } from './wording.ts'

@@ -1,9 +1,9 @@
 // Findings: one for each step and each check of the user. Only the exit code of a check can fail a run.
 import type { CommandRun, UserCommand } from '../../api/commands.ts'
-import { writtenName } from '../../api/experiment-values.ts'
-import type { RunRecord } from '../../api/run.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
+import { writtenName } from '../experiment/values.ts'
+import type { RunRecord } from '../record.ts'
 import type { FaultEffect } from './effect-seen.ts'
 import { type Observations, observe, type Window } from './observations.ts'
 import { checkOneHead } from './one-head.ts'

@@ -1,9 +1,10 @@
 // Finding: the run can be judged, because the machine was not overloaded and the testnet was not changed.
-import type { TestnetChange } from '../../api/run.ts'
+
 import type { Finding } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { median, quantile } from '../../foundation/statistics.ts'
+import type { TestnetChange } from '../record.ts'
 import { SAMPLE_MS, sampleIntervalMs } from '../run-length.ts'
 import type { Observations } from './observations.ts'
 import { leniencyOf, whyTooSlow } from './time-lapse.ts'

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest'
-import type { RunRecord } from '../../api/run.ts'
 import {
   action,
   all,
@@ -16,6 +15,7 @@ import {
   withoutEvents,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import type { RunRecord } from '../record.ts'
 import { poissonFloor } from './poisson.ts'
 
 describe('reorg depth', () => {

@@ -1,11 +1,12 @@
 // Finding: the limits that the experiment sets for figures during and after its faults.
-import { writtenName } from '../../api/experiment-values.ts'
+
 import type { PhaseLimits } from '../../api/phase-limits.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Finding, PhaseFigures } from '../../api/verdict.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { Reachability, TimeSpan } from '../connectivity.ts'
 import { blocksToFinalize, highestHead } from '../convergence.ts'
+import { writtenName } from '../experiment/values.ts'
 import type { CompiledFault } from '../link-rules.ts'
 import { votingPower } from '../quorum.ts'
 import { finalityReports } from './finality.ts'

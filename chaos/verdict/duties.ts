@@ -1,8 +1,8 @@
 // With `blocks: duties`: whether each validator fills its slots and votes again. Proposers are drawn by chance, so only the clients
 // know whose slot it was.
 import type { Participation } from '../../api/observation.ts'
-import type { RunNode } from '../../api/run.ts'
 import { percentText, plural } from '../../foundation/format.ts'
+import type { RunNode } from '../record.ts'
 import type { Observations } from './observations.ts'
 import { LEFT_OUT_TURNS, MISSED_TURNS } from './producers.ts'
 import { emptySlots, whoMissed } from './slots.ts'

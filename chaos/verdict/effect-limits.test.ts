@@ -1,7 +1,5 @@
 // What the record must show of a fault, and what other faults at the same time do not change about that.
 import { describe, expect, test } from 'vitest'
-import type { ExperimentFault } from '../../api/experiment-values.ts'
-import type { FaultWindow } from '../../api/run.ts'
 import {
   action,
   all,
@@ -21,6 +19,8 @@ import {
   withoutEvents,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import type { ExperimentFault } from '../experiment/values.ts'
+import type { FaultWindow } from '../record.ts'
 
 const testEffects = (cases: readonly (readonly [string, boolean | null, string, RecordChange])[]): void =>
   test.each(cases)('%s', (_, passed, value, change) =>

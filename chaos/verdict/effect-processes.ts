@@ -1,10 +1,11 @@
 // Kill, pause and restart took effect when the supervisor ended or stopped a process of each target. Where the record does not name
 // the process, the samples decide: no answers while it was down, another process afterwards.
-import type { ProcessAction } from '../../api/fault-actions.ts'
-import type { NodeExit } from '../../api/run.ts'
+
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
+import type { ProcessAction } from '../faults/table.ts'
 import { staggerOf } from '../link-rules.ts'
+import type { NodeExit } from '../record.ts'
 import { withLostData } from './effect-data.ts'
 import { haltText, withoutAnswer } from './effect-replace.ts'
 import { both, type FaultEffect } from './effect-seen.ts'

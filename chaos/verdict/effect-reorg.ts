@@ -1,7 +1,8 @@
 // Whether the selected nodes were given exactly the reorg that the experiment asks for.
-import type { ReorgSize } from '../../api/fault-actions.ts'
+
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
+import type { ReorgSize } from '../faults/table.ts'
 import { partitionEffect } from './effect-partition.ts'
 import type { FaultEffect } from './effect-seen.ts'
 import { chainContains } from './main-chain.ts'

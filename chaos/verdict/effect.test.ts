@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { actionKinds } from '../../api/fault-actions.ts'
 import {
   action,
   all,
@@ -17,6 +16,7 @@ import {
   silent,
   staggered,
 } from '../../test/fixtures/chaos/record-changes.ts'
+import { actionKinds } from '../faults/table.ts'
 
 /** The supervisor's report about its action on b. */
 const hit =

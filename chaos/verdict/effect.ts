@@ -1,7 +1,8 @@
 // Finding 1: each fault took effect, shown by the counters of this fault. Without that the other findings prove nothing.
-import { writtenName } from '../../api/experiment-values.ts'
-import type { ActionKind } from '../../api/fault-actions.ts'
+
 import type { Finding } from '../../api/verdict.ts'
+import { writtenName } from '../experiment/values.ts'
+import type { ActionKind } from '../faults/table.ts'
 import { isLasting, stopsForGood } from '../link-rules.ts'
 import { reorgOf } from '../reorg.ts'
 import { ALLOWANCE_MS } from '../run-length.ts'

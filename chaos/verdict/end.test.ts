@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest'
-import type { RunRecord } from '../../api/run.ts'
 import {
   action,
   all,
@@ -14,6 +13,7 @@ import {
   silent,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import type { RunRecord } from '../record.ts'
 
 /** Removes all samples and events of the nodes from a time on. */
 const unrecorded =

@@ -1,6 +1,5 @@
 // Upgrades, and processes that end by themselves.
 import { expect, test } from 'vitest'
-import { type NodeExit, parseRunRecord } from '../../api/run.ts'
 import {
   action,
   all,
@@ -11,6 +10,7 @@ import {
   silent,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { type NodeExit, parseRunRecord } from '../record.ts'
 
 const HALT = 19
 const HALTED_AT = 19_600

@@ -1,10 +1,10 @@
 // Processes that ended by themselves: at the halt height of an upgrade, which is planned, or for any other reason.
 import { CONSENSUS_FAILURE } from '../../api/observation.ts'
-import type { NodeExit, RunNode } from '../../api/run.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { highestHead } from '../convergence.ts'
 import type { CompiledFault } from '../link-rules.ts'
+import type { NodeExit, RunNode } from '../record.ts'
 import { isInSpans } from './impairments.ts'
 import type { Observations, RunRound, Window } from './observations.ts'
 import { moment } from './wording.ts'

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest'
-import type { RunRecord } from '../../api/run.ts'
 import {
   action,
   all,
@@ -10,6 +9,7 @@ import {
   shaping,
   withoutEvents,
 } from '../../test/fixtures/chaos/record-changes.ts'
+import type { RunRecord } from '../record.ts'
 
 describe('finality', () => {
   const finalize =

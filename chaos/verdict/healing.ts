@@ -1,8 +1,8 @@
 // When the network healed after the last fault, and how long each step took.
 
-import type { TestnetFacts } from '../../api/run.ts'
 import { cutUnder } from '../connectivity.ts'
 import { firstStable, highestHead, isOneHead, type SampleRound } from '../convergence.ts'
+import type { TestnetFacts } from '../record.ts'
 import { type Observations, partitions, type RunRound } from './observations.ts'
 import type { EventOf } from './rounds.ts'
 import { distance } from './slots.ts'

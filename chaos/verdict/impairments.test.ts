@@ -1,6 +1,5 @@
 // Power losses, damaged files, and faults of disks and CPUs.
 import { expect, test } from 'vitest'
-import type { FaultAction } from '../../api/fault-actions.ts'
 import type { HostCounters } from '../../api/host-faults.ts'
 import { noCounters } from '../../runtime/host/host.ts'
 import {
@@ -14,6 +13,7 @@ import {
   silent,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { names } from '../../test/fixtures/chaos/recorded-runs.ts'
+import type { FaultAction } from '../faults/table.ts'
 
 const END = 1e9
 const disk = { kind: 'disk', full: false, delayMs: 0, errors: 0 } as const

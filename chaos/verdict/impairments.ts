@@ -1,7 +1,8 @@
 // What faults of a node's machine excuse: late timers, the end of a process that cannot use its data, and lost writes.
-import { failsWrites, impairsNodes } from '../../api/fault-actions.ts'
-import type { NodeExit, RunRecord } from '../../api/run.ts'
+
 import type { TimeSpan } from '../connectivity.ts'
+import { failsWrites, impairsNodes } from '../faults/table.ts'
+import type { NodeExit, RunRecord } from '../record.ts'
 
 export interface NodeSpan extends TimeSpan {
   readonly node: string

@@ -1,7 +1,6 @@
 // The constructed run with a fifth node that joins during the cut, on the side of a and c.
 
 import { expect, test } from 'vitest'
-import type { RunNode, StatusDigest } from '../../api/run.ts'
 import {
   all,
   finding,
@@ -12,6 +11,7 @@ import {
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { Newcomers } from '../newcomers.ts'
+import type { RunNode, StatusDigest } from '../record.ts'
 
 interface Joining {
   /** When it starts; never when undefined. */

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest'
-import { MAX_RUN_BYTES, parseRunRecord } from '../../api/run.ts'
 import {
   all,
   counters,
@@ -12,6 +11,7 @@ import {
   withoutBlocks,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, names } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { MAX_RUN_BYTES, parseRunRecord } from '../record.ts'
 import { judge } from './judge.ts'
 
 test('a run that healed passes with all findings measured', () => {

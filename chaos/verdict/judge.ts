@@ -1,6 +1,7 @@
 // The verdict: a pure function of the recorded run. docs/verdict.md defines what it means.
-import type { RunRecord } from '../../api/run.ts'
+
 import type { Finding, FindingId, Result, Verdict } from '../../api/verdict.ts'
+import type { RunRecord } from '../record.ts'
 import { checkApart } from './apart.ts'
 import { checkAttackCost } from './attack.ts'
 import { checkBans } from './bans.ts'

@@ -1,7 +1,7 @@
 // Chains that reach further back than the 64 blocks of a sample, from all parents that the record contains.
 import type { BlockRef } from '../../api/observation.ts'
-import type { StatusDigest } from '../../api/run.ts'
 import { type HeadGroup, headGroups, type NodeChain, type SampleRound } from '../convergence.ts'
+import type { StatusDigest } from '../record.ts'
 import { ancestry, headOfChain } from './block-history.ts'
 import type { Observations } from './observations.ts'
 

@@ -1,11 +1,12 @@
 // The record in the form that findings need, built once. Contains no judgement.
-import { endsProcesses, keepsNodesDown } from '../../api/fault-actions.ts'
+
 import { type NodeEvent, type NodeEventKind, UNSEEN } from '../../api/observation.ts'
-import type { FaultWindow, RunNode, RunRecord, StatusDigest, TestnetFacts } from '../../api/run.ts'
 import { Connectivity, type TimeSpan } from '../connectivity.ts'
 import { checkpointBlocks, withoutNodes } from '../convergence.ts'
+import { endsProcesses, keepsNodesDown } from '../faults/table.ts'
 import { actsOnLinks, actsOnProcesses, type CompiledFault, compile, isLasting, staggerOf } from '../link-rules.ts'
 import { type Newcomer, Newcomers } from '../newcomers.ts'
+import type { FaultWindow, RunNode, RunRecord, StatusDigest, TestnetFacts } from '../record.ts'
 import { type BlockHistory, blockHistory, lastChain } from './block-history.ts'
 import { exitsIn, failStopSpans, impairedSpans, type NodeSpan } from './impairments.ts'
 import type { EventOf, RunRound } from './rounds.ts'

@@ -1,9 +1,9 @@
 // Validators that made no block since the faults, or none that the chain kept, and whether that can be chance.
 import type { BlockRef } from '../../api/observation.ts'
 import { hasRotation } from '../../api/promises.ts'
-import type { RunNode } from '../../api/run.ts'
 import { isLasting } from '../link-rules.ts'
 import { sumOfWeights } from '../quorum.ts'
+import type { RunNode } from '../record.ts'
 import type { Observations } from './observations.ts'
 
 export interface IdleProducers {

@@ -2,7 +2,6 @@
 import { describe, expect, test } from 'vitest'
 import type { PhaseLimits } from '../../api/phase-limits.ts'
 import type { ChainPromises } from '../../api/promises.ts'
-import type { Canary, StatusDigest } from '../../api/run.ts'
 import {
   action,
   all,
@@ -16,6 +15,7 @@ import {
   silent as unanswered,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, healthySample, names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import type { Canary, StatusDigest } from '../record.ts'
 import { areCanariesSettled } from './canaries.ts'
 import { observe } from './observations.ts'
 import { isSettled } from './settled.ts'

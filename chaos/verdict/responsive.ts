@@ -1,8 +1,9 @@
 // Finding: no node hangs after the faults, even if it recovers.
-import type { RunRecord } from '../../api/run.ts'
+
 import type { Finding } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { nodesBehind } from '../convergence.ts'
+import type { RunRecord } from '../record.ts'
 import { healedRounds, relapseMs } from './healing.ts'
 import { earliestFirst, type Violation } from './invariants/violation.ts'
 import type { Observations, RunRound } from './observations.ts'

@@ -1,7 +1,7 @@
 // Types of the record's contents as findings use them.
 import type { NodeEvent, NodeEventKind } from '../../api/observation.ts'
-import type { StatusDigest } from '../../api/run.ts'
 import type { SampleRound } from '../convergence.ts'
+import type { StatusDigest } from '../record.ts'
 
 export type EventOf<K extends NodeEventKind> = Extract<NodeEvent, { kind: K }>
 

@@ -1,8 +1,8 @@
 // Dates the blocks of clients by the true clock. A sidecar knows when a block was made only from its timestamp, and under a clock fault
 // that may be from a skewed clock: its producer's, or a median of several, or that of its parent where times must not go back.
 import { UNKNOWN_SENDER, UNSEEN } from '../../api/observation.ts'
-import type { FaultWindow, RunNode } from '../../api/run.ts'
 import type { CompiledFault } from '../link-rules.ts'
+import type { FaultWindow, RunNode } from '../record.ts'
 import type { EventOf, RunRound } from './rounds.ts'
 
 interface Window {

@@ -1,8 +1,8 @@
 // Chains with slots: which ones stayed empty, and distances that count those too.
 import type { BlockRef } from '../../api/observation.ts'
 import { hasSlots } from '../../api/promises.ts'
-import type { TestnetFacts } from '../../api/run.ts'
 import { plural } from '../../foundation/format.ts'
+import type { TestnetFacts } from '../record.ts'
 import { REPORTED_MS } from './block-history.ts'
 import type { Observations } from './observations.ts'
 

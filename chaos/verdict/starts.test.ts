@@ -1,6 +1,5 @@
 // The verdict on faults that repeat, or whose event never came.
 import { expect, test } from 'vitest'
-import type { Trigger } from '../../api/experiment-values.ts'
 import {
   all,
   counters,
@@ -10,6 +9,7 @@ import {
   silent,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import type { Trigger } from '../experiment/values.ts'
 
 /** Makes repetitions of the cut, each with the counters that its change gives it. */
 const repeated =

@@ -1,9 +1,10 @@
 // How faults began that waited for something or picked their targets, and whether a picked proposer was hit in time.
-import type { ExperimentFault } from '../../api/experiment-values.ts'
-import { endsProcesses, stopsNodes } from '../../api/fault-actions.ts'
-import type { FaultStart, RunRecord } from '../../api/run.ts'
+
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
+import type { ExperimentFault } from '../experiment/values.ts'
+import { endsProcesses, stopsNodes } from '../faults/table.ts'
+import type { FaultStart, RunRecord } from '../record.ts'
 import { eventTypes } from '../triggers.ts'
 import type { Observations, Window } from './observations.ts'
 

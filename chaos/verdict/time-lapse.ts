@@ -1,11 +1,12 @@
 // What a time lapse changes for the judge. It makes waits shorter, but not work, so the nodes seem to run on a slower machine.
-import { endsProcesses } from '../../api/fault-actions.ts'
+
 import { hasRotation } from '../../api/promises.ts'
-import type { RunRecord } from '../../api/run.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { median } from '../../foundation/statistics.ts'
 import { highestHead } from '../convergence.ts'
+import { endsProcesses } from '../faults/table.ts'
+import type { RunRecord } from '../record.ts'
 import type { Observations } from './observations.ts'
 
 /**

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import type { NodeEvent } from '../../api/observation.ts'
-import { parseRunRecord, type RunRecord } from '../../api/run.ts'
+import { parseRunRecord, type RunRecord } from '../record.ts'
 import { judge } from './judge.ts'
 
 const file = new URL('../../test/mutants/records/sound-turns.twins.json.gz', import.meta.url)

@@ -1,11 +1,12 @@
 // Finding: every validator signs and proposes again, and the validator set changed only as the experiment allows.
-import type { Experiment } from '../../api/experiment-values.ts'
+
 import { hasRotation } from '../../api/promises.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { median } from '../../foundation/statistics.ts'
 import { highestHead } from '../convergence.ts'
+import type { Experiment } from '../experiment/values.ts'
 import { sumOfWeights } from '../quorum.ts'
 import { settleMs } from '../run-length.ts'
 import { type BlockFacts, REPORTED_MS } from './block-history.ts'

@@ -1,5 +1,5 @@
 // trellis chaos run on this machine, on a running testnet or on one that is started for the run.
-import type { ChaosExperiment } from '../../api/experiment.ts'
+import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
 import type { LocalTestnet } from '../../local/testnets.ts'
 import { readExperiment } from '../../sdk/documents.ts'

@@ -1,5 +1,5 @@
 // trellis chaos run|abort in a cluster: the operator runs the experiment, and we follow it and judge its record again.
-import { isSeries } from '../../api/experiment.ts'
+import { isSeries } from '../../chaos/experiment/schema.ts'
 import { isOver } from '../../operator/chaos/run.ts'
 import { applyExperiment, chooseExperiment, findExperiment } from '../../sdk/cluster/chaos-experiments.ts'
 import { awaitAborted, followExperiment } from '../../sdk/cluster/chaos-follow.ts'

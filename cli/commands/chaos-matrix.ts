@@ -1,9 +1,9 @@
 // The runs of a matrix, one after the other. A run that cannot be carried out is inconclusive, and the others go on.
 import { join, parse } from 'node:path'
-import type { ChaosExperiment } from '../../api/experiment.ts'
 import { valuesOf } from '../../api/experiment-matrix.ts'
-import type { RunRecord } from '../../api/run.ts'
 import type { ComparedRun, Comparison } from '../../api/verdict.ts'
+import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { compare, valuesText } from '../../chaos/report/comparison.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import { resultWords } from '../../chaos/verdict/wording.ts'

@@ -1,10 +1,11 @@
 // How a run in a cluster ended: the verdict on its recorded run or, without a record, the result in its status.
-import { runsOf } from '../../api/check/experiment.ts'
-import { type ChaosExperiment, isSeries } from '../../api/experiment.ts'
+
 import { valuesOf } from '../../api/experiment-matrix.ts'
-import type { RunRecord } from '../../api/run.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { type ComparedRun, type Comparison, exitCodes, type Result, type Verdict, worst } from '../../api/verdict.ts'
+import { runsOf } from '../../chaos/experiment/document.ts'
+import { type ChaosExperiment, isSeries } from '../../chaos/experiment/schema.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { compare } from '../../chaos/report/comparison.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import { judge } from '../../chaos/verdict/judge.ts'

@@ -1,8 +1,8 @@
 // The output of `chaos run`, `judge` and `report`: the verdict on stdout, reports in files, and the exit code.
 import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import type { Command } from 'commander'
-import type { ChaosExperiment } from '../../api/experiment.ts'
 import { type Comparison, exitCodes, type Verdict } from '../../api/verdict.ts'
+import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { comparisonText } from '../../chaos/report/comparison-text.ts'
 import { comparisonHtml } from '../../chaos/report/html/comparison-page.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'

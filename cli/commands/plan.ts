@@ -2,8 +2,8 @@
 // faults hit, which sides they leave, and what is wrong with it.
 import type { Command } from 'commander'
 import { valuesOf } from '../../api/experiment-matrix.ts'
-import type { Resource } from '../../api/kinds.ts'
 import type { ParsedDocument } from '../../api/parse.ts'
+import type { Resource } from '../../chaos/resources.ts'
 import { planAddresses } from '../../local/addresses.ts'
 import { usedHosts } from '../../local/provision.ts'
 import { rootOfStateFolders, testnetFolder } from '../../local/state-folder.ts'

@@ -1,6 +1,6 @@
 // The argument of `chaos report`, `judge` and `replay`: the file of a recorded run, or the name of an experiment in a cluster.
 import { statSync } from 'node:fs'
-import type { RunRecord } from '../../api/run.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { cutNote } from '../../operator/runner/cut-record.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'

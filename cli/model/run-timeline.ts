@@ -1,7 +1,7 @@
 // What happened in a recorded run, in order: phases, faults, and what each node reported. Pure.
 import type { LogLine } from '../../api/log-line.ts'
 import { type NodeEvent, UNSEEN } from '../../api/observation.ts'
-import type { RunRecord } from '../../api/run.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { changesText } from '../../chaos/verdict/conditions.ts'
 import { shortHash } from '../../chaos/verdict/wording.ts'
 import { plural, span } from '../../foundation/format.ts'

@@ -2,7 +2,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { parseResources } from '../../api/kinds.ts'
+import { parseResources } from '../../chaos/resources.ts'
 import { readExperiment } from '../../sdk/documents.ts'
 import type { ExperimentControl } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'

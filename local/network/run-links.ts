@@ -1,10 +1,11 @@
 // The link rows of a run on a testnet with namespaces. The supervisor passes them to the network process.
-import type { Experiment } from '../../api/experiment-values.ts'
+
 import type { LinkRow } from '../../api/link.ts'
-import type { TestnetFacts } from '../../api/run.ts'
 import { primitivesFor } from '../../chaos/agent/preflight.ts'
+import type { Experiment } from '../../chaos/experiment/values.ts'
 import { CommonStart } from '../../chaos/injector/common-start.ts'
 import { chooseInjector, rowsNeeded } from '../../chaos/injector/injector.ts'
+import type { TestnetFacts } from '../../chaos/record.ts'
 import { reasonOf } from '../../chaos/runner/node-client.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import type { FaultStore } from '../../chaos/runner/target.ts'

@@ -1,6 +1,6 @@
 // Whether the author of an experiment was allowed to run its steps and checks as pods. Only the API server knows the author, and
 // checks that by the chart's admission policy. So the operator accepts only experiments that are younger than the policy (ADR 52).
-import { hasCommands } from '../../api/experiment.ts'
+import { hasCommands } from '../../chaos/experiment/schema.ts'
 import type { Api } from '../runtime/api.ts'
 import { ApiError } from '../runtime/api-error.ts'
 import { type KubeObject, resource } from '../runtime/resource.ts'

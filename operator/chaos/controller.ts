@@ -1,6 +1,6 @@
 // The ChaosExperiment controller. A key is a testnet: all experiments on it are reconciled together.
 
-import { hasCommands } from '../../api/experiment.ts'
+import { hasCommands } from '../../chaos/experiment/schema.ts'
 import type { RunOutcome } from '../../testnet/outside-metrics.ts'
 import { OWN_IMAGE_ANNOTATION } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'

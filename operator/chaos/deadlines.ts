@@ -1,6 +1,7 @@
 // The longest time a run may take. Pure.
-import { type Experiment, resolveExperiment } from '../../api/experiment-values.ts'
+
 import { milliseconds } from '../../api/units.ts'
+import { type Experiment, resolveExperiment } from '../../chaos/experiment/values.ts'
 import type { CompiledFault } from '../../chaos/link-rules.ts'
 import { checksMs, type Pace, runLength, settleMs } from '../../chaos/run-length.ts'
 import { checkStoredExperiment, documentOf, type StoredExperiment } from './stored-experiment.ts'

@@ -1,5 +1,5 @@
 // Plans the writes for the experiments of a testnet. Pure: the same world gives the same plan.
-import { isSeries } from '../../api/experiment.ts'
+import { isSeries } from '../../chaos/experiment/schema.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { Pod } from '../runtime/resource.ts'
 import { whyNoCommands } from './command-policy.ts'

@@ -1,8 +1,8 @@
 // The objects of a run, in the order in which they are created: the rights before the runner. Pure.
 
-import { hasCommands } from '../../api/experiment.ts'
 import type { PodOptions } from '../../api/pod-options.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
+import { hasCommands } from '../../chaos/experiment/schema.ts'
 import { scrapeAnnotations, testnetObject } from '../build/names.ts'
 import { placement } from '../build/pod-options.ts'
 import { withoutRights } from '../build/security.ts'

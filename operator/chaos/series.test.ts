@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { ChaosExperiment } from '../../api/experiment.ts'
 import type { EndPhase } from '../../api/status.ts'
+import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { experiment, iso, planAt, T0, written } from '../../test/fixtures/operator/chaos-worlds.ts'
 import { isOver } from './run.ts'
 import type { StoredExperiment } from './stored-experiment.ts'

@@ -1,9 +1,10 @@
 // A series (a schedule, repeats or a matrix): creates its runs, counts their results and deletes the oldest. Pure.
-import { runsOf } from '../../api/check/experiment.ts'
+
 import { lastTime, nextTime } from '../../api/cron.ts'
-import { runName, runNumber } from '../../api/experiment.ts'
 import { assignmentsText, countCombinations } from '../../api/experiment-matrix.ts'
 import type { ExperimentPhase, ExperimentStatus } from '../../api/status.ts'
+import { runsOf } from '../../chaos/experiment/document.ts'
+import { runName, runNumber } from '../../chaos/experiment/schema.ts'
 import { plural } from '../../foundation/format.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import { digest } from '../runtime/drift.ts'

@@ -1,8 +1,9 @@
 // The ChaosExperiment as the API server returns it, and whether this operator understands it.
-import { experimentKind } from '../../api/check/experiment.ts'
-import type { ChaosExperiment } from '../../api/experiment.ts'
+
 import { API_VERSION } from '../../api/metadata.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
+import { experimentKind } from '../../chaos/experiment/document.ts'
+import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { resource } from '../runtime/resource.ts'
 import { type CheckedObject, checkStoredObject, type StoredObject } from '../stored-document.ts'
 

@@ -1,12 +1,13 @@
 // Whether an experiment can run on its testnet, and the plan of its run when it can. Pure.
-import { checkShared } from '../../api/check/experiment.ts'
-import { hasCommands, VERSION_ANNOTATION } from '../../api/experiment.ts'
-import { healWithinMs, writtenName } from '../../api/experiment-values.ts'
-import { nameOfAction } from '../../api/fault-actions.ts'
+
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../api/status.ts'
 import { testnetDocument } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { checkAgainst, checkNodeCount } from '../../chaos/check.ts'
+import { checkShared } from '../../chaos/experiment/document.ts'
+import { hasCommands, VERSION_ANNOTATION } from '../../chaos/experiment/schema.ts'
+import { healWithinMs, writtenName } from '../../chaos/experiment/values.ts'
+import { nameOfAction } from '../../chaos/faults/table.ts'
 import { compile, isLasting, lengthOf } from '../../chaos/link-rules.ts'
 import { latestStarts, runLength } from '../../chaos/run-length.ts'
 import { secondsText } from '../../foundation/format.ts'

@@ -1,6 +1,5 @@
 // The chaos runner's ChaosTarget for a testnet of pods.
 import type { LinkRow } from '../../api/link.ts'
-import type { TestnetFacts } from '../../api/run.ts'
 import { AgentClient } from '../../chaos/injector/agent-client.ts'
 import { agentExperiment, agentLinks } from '../../chaos/injector/agent-links.ts'
 import { CommonStart } from '../../chaos/injector/common-start.ts'
@@ -12,6 +11,7 @@ import {
   rowsNeeded,
 } from '../../chaos/injector/injector.ts'
 import { rowId } from '../../chaos/link-rules.ts'
+import type { TestnetFacts } from '../../chaos/record.ts'
 import type { NodeEndpoint } from '../../chaos/runner/node-client.ts'
 import { reasonOf } from '../../chaos/runner/node-client.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'

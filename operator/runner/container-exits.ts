@@ -1,6 +1,6 @@
 // Collects the ends of the nodes' containers that the runner did not cause. Pure: pods and times are arguments.
 import { explainExit } from '../../api/node-exit.ts'
-import type { NodeExit } from '../../api/run.ts'
+import type { NodeExit } from '../../chaos/record.ts'
 import type { Pod } from '../runtime/resource.ts'
 import { isTerminating, nodeContainer } from '../testnet/pods.ts'
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { type RunRecord, runRecordSchema, type Sample } from '../../api/run.ts'
+import { type RunRecord, runRecordSchema, type Sample } from '../../chaos/record.ts'
 import { recordOf } from '../../test/fixtures/operator/run-record.ts'
 import { cutRecord, withoutMiddle } from './cut-record.ts'
 

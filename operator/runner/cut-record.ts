@@ -1,6 +1,6 @@
 // Cuts the middle out of a recorded run that is too large to be stored, because its beginning and the heal matter most.
 // Pure, except for the given `pack`.
-import type { RunRecord, Sample, StatusDigest } from '../../api/run.ts'
+import type { RunRecord, Sample, StatusDigest } from '../../chaos/record.ts'
 
 /** Share of the remaining samples that each attempt keeps. */
 const KEEP = 0.7

@@ -1,11 +1,11 @@
 // The runner's part of the experiment's status. Pure. Every write contains all of it, because omitted fields are removed.
 
 import { MAX_CONDITION_MESSAGE_CHARS } from '../../api/conditions.ts'
-import { writtenName } from '../../api/experiment-values.ts'
-import type { RunRecord } from '../../api/run.ts'
 import type { ExperimentPhase, ExperimentStatus } from '../../api/status.ts'
 import { MAX_LISTED_PICKS } from '../../api/status.ts'
 import type { Finding, Verdict } from '../../api/verdict.ts'
+import { writtenName } from '../../chaos/experiment/values.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { attackFiguresOf } from '../../chaos/report/attack-figures.ts'
 import { findingOutcome, headlineOf } from '../../chaos/report/outcome.ts'
 import type { RunProgress } from '../../chaos/runner/progress.ts'

@@ -1,8 +1,8 @@
 // One run in a cluster, from reading the stored experiment to writing its final status.
 
-import { commandsOf, writtenName } from '../../api/experiment-values.ts'
-import { nameOfAction } from '../../api/fault-actions.ts'
 import { endPhases } from '../../api/status.ts'
+import { commandsOf, writtenName } from '../../chaos/experiment/values.ts'
+import { nameOfAction } from '../../chaos/faults/table.ts'
 import { whyUnsupported } from '../../chaos/injector/injector.ts'
 import { rowId } from '../../chaos/link-rules.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'

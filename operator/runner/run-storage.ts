@@ -2,7 +2,7 @@
 // successor, the record for people and for `trellis chaos judge`.
 import { promisify } from 'node:util'
 import { gunzip, gzip } from 'node:zlib'
-import type { RunRecord } from '../../api/run.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { type ResumeState, resumeStateSchema } from '../../chaos/runner/resume-state.ts'
 import { MAX_DATA_BYTES } from '../build/configuration.ts'
 import { recordObject, resumeStateObject, runnerLabels } from '../chaos/names.ts'

@@ -1,5 +1,5 @@
 // The script of an experiment in a cluster, which its program publishes in an annotation.
-import { SCRIPT_ANNOTATION, type ScriptState, scriptStateSchema } from '../../api/script.ts'
+import { SCRIPT_ANNOTATION, type ScriptState, scriptStateSchema } from '../../chaos/experiment/script.ts'
 import type { ScriptSource } from '../../chaos/runner/script.ts'
 import { experiments, type StoredExperiment } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'

@@ -1,11 +1,11 @@
 // Reads the runner's input: the experiment with the operator's plan, its testnet, and the secrets of the nodes.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { FaultSpec } from '../../api/experiment.ts'
-import type { Experiment } from '../../api/experiment-values.ts'
 import { genesisSchema } from '../../api/node-config.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { type Testnet, testnetDocument } from '../../api/testnet.ts'
+import type { FaultSpec } from '../../chaos/experiment/schema.ts'
+import type { Experiment } from '../../chaos/experiment/values.ts'
 import { expand } from '../../testnet/expand.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'

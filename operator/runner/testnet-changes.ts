@@ -1,8 +1,8 @@
 // Detects changes to the Testnet during an experiment. Pure.
 
-import type { TestnetChange } from '../../api/run.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import { testnetDocument } from '../../api/testnet.ts'
+import type { TestnetChange } from '../../chaos/record.ts'
 import { placements } from '../../testnet/expand.ts'
 import { EXPERIMENT_RUNNING } from '../testnet/experiment-hold.ts'
 import { checkStored } from '../testnet/stored-testnet.ts'

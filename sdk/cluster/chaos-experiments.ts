@@ -1,9 +1,9 @@
 // Applies, finds, aborts and replaces the ChaosExperiments of a cluster.
 
 import { setTimeout as delay } from 'node:timers/promises'
-import { runNumber } from '../../api/experiment.ts'
 import { nearestOf } from '../../api/explain.ts'
 import { API_VERSION } from '../../api/metadata.ts'
+import { runNumber } from '../../chaos/experiment/schema.ts'
 import { SERIES_LABEL } from '../../operator/chaos/names.ts'
 import { isOver, isRunning } from '../../operator/chaos/run.ts'
 import { experiments, type StoredExperiment, testnetOf } from '../../operator/chaos/stored-experiment.ts'

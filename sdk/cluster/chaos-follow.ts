@@ -1,7 +1,7 @@
 // Follows an experiment in a cluster to its end. On request aborts it and waits until its faults are lifted.
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ChaosExperiment } from '../../api/experiment.ts'
-import { healWithinMs } from '../../api/experiment-values.ts'
+import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
+import { healWithinMs } from '../../chaos/experiment/values.ts'
 import type { RunProgress } from '../../chaos/runner/progress.ts'
 import type { SelectableNode } from '../../chaos/select.ts'
 import { isOver } from '../../operator/chaos/run.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { type ChaosExperiment, experimentSchema } from '../../api/experiment.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
+import { type ChaosExperiment, experimentSchema } from '../../chaos/experiment/schema.ts'
 import { progressOf, targetsOf } from './chaos-progress.ts'
 
 const experiment: ChaosExperiment = experimentSchema.parse({

@@ -1,11 +1,11 @@
 // Derives a runner's progress from the status of an experiment in a cluster and from the operator's view. Pure.
 import type { Branch } from '../../api/branch.ts'
-import type { ChaosExperiment } from '../../api/experiment.ts'
-import { type ExperimentFault, resolveExperiment, writtenName } from '../../api/experiment-values.ts'
 import type { NodeView } from '../../api/read-api.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
 import { Reachability } from '../../chaos/connectivity.ts'
+import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
+import { type ExperimentFault, resolveExperiment, writtenName } from '../../chaos/experiment/values.ts'
 import { compile } from '../../chaos/link-rules.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
 import type { SelectableNode } from '../../chaos/select.ts'

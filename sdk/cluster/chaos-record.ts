@@ -1,7 +1,7 @@
 // Reads the recorded run of an experiment from its ConfigMap.
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
-import { MAX_RUN_BYTES, parseRunRecord, type RunRecord } from '../../api/run.ts'
+import { MAX_RUN_BYTES, parseRunRecord, type RunRecord } from '../../chaos/record.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { RECORD_KEY } from '../../operator/runner/run-storage.ts'
 import { ApiError } from '../../operator/runtime/api-error.ts'

@@ -1,6 +1,6 @@
 // Finds the result of an experiment in a cluster by its name. It needs only what the role `view` allows in the namespace.
-import { type ChaosExperiment, isSeries } from '../../api/experiment.ts'
-import type { RunRecord } from '../../api/run.ts'
+import { type ChaosExperiment, isSeries } from '../../chaos/experiment/schema.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { SERIES_LABEL } from '../../operator/chaos/names.ts'
 import { isOver } from '../../operator/chaos/run.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'

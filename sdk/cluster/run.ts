@@ -1,7 +1,7 @@
 // Lets the operator run one experiment, and judges its record again.
 import { randomBytes } from 'node:crypto'
-import { MAX_SERIES_NAME } from '../../api/experiment.ts'
-import { SCRIPT_ANNOTATION, type ScriptState } from '../../api/script.ts'
+import { MAX_SERIES_NAME } from '../../chaos/experiment/schema.ts'
+import { SCRIPT_ANNOTATION, type ScriptState } from '../../chaos/experiment/script.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { pause } from '../../foundation/pause.ts'

@@ -1,8 +1,9 @@
 // An experiment in a cluster for the dashboard, derived from its status. Pure.
-import type { ChaosExperiment } from '../../api/experiment.ts'
-import { healWithinMs } from '../../api/experiment-values.ts'
+
 import { type ExperimentStatus, endPhases } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
+import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
+import { healWithinMs } from '../../chaos/experiment/values.ts'
 import type { SelectableNode } from '../../chaos/select.ts'
 import { checkStoredExperiment, type StoredExperiment, testnetOf } from '../../operator/chaos/stored-experiment.ts'
 import type { TimelineEntry, WatchedExperiment } from '../watch/picture.ts'

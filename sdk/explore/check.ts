@@ -1,15 +1,15 @@
 // Checks a candidate as `trellis plan` would, and gives a drawn one the time limits that its faults call for.
-import { experimentKind } from '../../api/check/experiment.ts'
+
 import { testnetKind } from '../../api/check/testnet.ts'
 import type { RuleViolation } from '../../api/errors.ts'
-import { type ChaosExperiment, USUAL_HEAL_MS } from '../../api/experiment.ts'
 import { checkPlain } from '../../api/parse.ts'
-import type { TestnetFacts } from '../../api/run.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { expectedPeers, MISSING_PEERS_MS } from '../../api/wipe.ts'
 import { checkAgainst, checkForMachine, checkWithoutKernel } from '../../chaos/check.ts'
 import { checkpointBlocks } from '../../chaos/convergence.ts'
+import { experimentKind } from '../../chaos/experiment/document.ts'
+import { type ChaosExperiment, USUAL_HEAL_MS } from '../../chaos/experiment/schema.ts'
 import {
   type Candidate,
   type CheckedCandidate,
@@ -20,6 +20,7 @@ import {
 import { type StoragePromises, whyBeyondFaultModel } from '../../chaos/explore/fault-model.ts'
 import { compile, endOf, whyOnlyKernel } from '../../chaos/link-rules.ts'
 import { planExperiment, type Warning } from '../../chaos/plan.ts'
+import type { TestnetFacts } from '../../chaos/record.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { unsupportedHere } from '../../local/program.ts'
 import { expand, placements } from '../../testnet/expand.ts'

@@ -1,10 +1,10 @@
 // The limits and checks that the user sets for every run of a search.
 import { dirname } from 'node:path'
-import { experimentKind } from '../../api/check/experiment.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
-import { type ChaosExperiment, experimentSchema, experimentSpecSchema } from '../../api/experiment.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { type Kind, type ParsedDocument, parseDocuments } from '../../api/parse.ts'
+import { experimentKind } from '../../chaos/experiment/document.ts'
+import { type ChaosExperiment, experimentSchema, experimentSpecSchema } from '../../chaos/experiment/schema.ts'
 import type { WrittenExperiment } from '../../chaos/explore/candidate.ts'
 import { refuse } from '../documents.ts'
 import { UsageError } from '../errors.ts'

@@ -1,10 +1,10 @@
 // Runs one candidate on a testnet of its own: in a simulator, or through the library on this machine or in a cluster.
 
-import { needsTrueTime } from '../../api/fault-actions.ts'
 import { seedOf } from '../../api/testnet.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
+import { needsTrueTime } from '../../chaos/faults/table.ts'
 import { NOT_FOLLOWING } from '../../chaos/runner/preflight.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { truncated } from '../../foundation/truncated.ts'

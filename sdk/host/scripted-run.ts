@@ -1,9 +1,10 @@
 // One scripted experiment: checks each fault like one of a file, passes it to the runner, and at the end writes down what happened.
 import { z } from 'zod'
-import { type FaultSpec, MAX_FAULTS } from '../../api/experiment.ts'
-import { kindsIn } from '../../api/fault-actions.ts'
-import type { RunRecord } from '../../api/run.ts'
+import { MAX_FAULTS } from '../../api/status.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import type { FaultSpec } from '../../chaos/experiment/schema.ts'
+import { kindsIn } from '../../chaos/faults/table.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import type { RunResult } from '../../chaos/runner/run.ts'
 import { asDuration } from '../../chaos/runner/script.ts'
 import { expand } from '../../testnet/expand.ts'

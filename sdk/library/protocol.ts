@@ -1,7 +1,8 @@
 // The calls of the library to its host process (sdk/host), and the JSON messages that carry them.
-import type { RunRecord } from '../../api/run.ts'
+
 import type { SearchReport } from '../../api/search.ts'
 import type { Finding, Verdict } from '../../api/verdict.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import type { ErrorCode } from './error.ts'
 import type {
   ExploreOptions,

@@ -1,8 +1,8 @@
 // Adds the user's checks to a verdict, and makes the object that the user gets.
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import type { RunRecord } from '../../api/run.ts'
 import { type Finding, MAX_EVIDENCE } from '../../api/verdict.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { TrellisError } from './error.ts'
 import { type HostProcess, withHost } from './host-process.ts'
 import type { JudgedRun } from './protocol.ts'

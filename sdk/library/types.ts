@@ -1,8 +1,8 @@
 // The public types of the library.
 import type { ApplicationAccount, ChainParameters } from '../../api/access.ts'
-import type { RunRecord } from '../../api/run.ts'
 import type { SearchKind } from '../../api/search.ts'
 import type { Verdict } from '../../api/verdict.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import type { ExperimentDocument, TestnetDocument } from './spec.ts'
 
 type Head = 'apiVersion' | 'kind'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { ChaosExperiment } from '../../api/experiment.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { withPrograms } from './programs.ts'
 
 function argumentsFor(protocol: string, args: string[]): readonly string[] | undefined {

@@ -1,8 +1,9 @@
 // Runs an experiment on a testnet of this machine.
-import type { ChaosExperiment, FaultSpec } from '../../api/experiment.ts'
+
 import type { ParsedDocument } from '../../api/parse.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { checkForMachine, checkWithoutKernel } from '../../chaos/check.ts'
+import type { ChaosExperiment, FaultSpec } from '../../chaos/experiment/schema.ts'
 import { compile } from '../../chaos/link-rules.ts'
 import { runLength } from '../../chaos/run-length.ts'
 import { onOtherClock } from '../../chaos/runner/progress.ts'

@@ -1,8 +1,9 @@
 // Testnets in virtual time. Each run starts its testnet anew, so the same seed gives the same run.
-import { type ChaosExperiment, hasCommands } from '../../api/experiment.ts'
+
 import type { ParsedDocument } from '../../api/parse.ts'
 import { protocolOf, seedOf, type Testnet } from '../../api/testnet.ts'
 import { checkWithoutKernel } from '../../chaos/check.ts'
+import { type ChaosExperiment, hasCommands } from '../../chaos/experiment/schema.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { assertNoNamespace, refuse } from '../documents.ts'
 import type { RunDriver } from '../driver.ts'

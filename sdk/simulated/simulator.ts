@@ -1,7 +1,7 @@
 // Runs simulations in a process of its own, because they replace Node's clock.
 import { type ChildProcess, fork } from 'node:child_process'
 import { on } from 'node:events'
-import { parseRunRecord, type RunRecord } from '../../api/run.ts'
+import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { onOtherClock, type RunProgress } from '../../chaos/runner/progress.ts'
 import type { SimulationJob } from '../../chaos/runner/simulation-job.ts'

@@ -1,6 +1,7 @@
 // Whether a fault took effect in the sense of docs/verdict.md, according to the simulated injector.
-import type { FaultWindow } from '../../api/run.ts'
+
 import { type CompiledFault, linkUnder } from '../../chaos/link-rules.ts'
+import type { FaultWindow } from '../../chaos/record.ts'
 import type { SimulatedNetwork } from './network.ts'
 import { hasLightRole, type SimulatedNode } from './node.ts'
 import type { Simulation, TrueFinding } from './simulation.ts'

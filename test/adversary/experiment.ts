@@ -1,7 +1,7 @@
 // Draws an experiment for a testnet: one to three faults that may overlap, and what must hold afterwards.
-import type { Experiment, ExperimentFault, Select } from '../../api/experiment-values.ts'
-import type { ActionKind, FaultAction, ProcessAction, Shape } from '../../api/fault-actions.ts'
-import type { RunNode, TestnetFacts } from '../../api/run.ts'
+import type { Experiment, ExperimentFault, Select } from '../../chaos/experiment/values.ts'
+import type { ActionKind, FaultAction, ProcessAction, Shape } from '../../chaos/faults/table.ts'
+import type { RunNode, TestnetFacts } from '../../chaos/record.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { enoughForFinality } from './testnet.ts'
 

@@ -1,8 +1,9 @@
 // Injects the faults of an experiment into the simulated network, and records their windows as the runner does.
-import type { ProcessAction } from '../../api/fault-actions.ts'
+
 import { isOpen } from '../../api/link.ts'
-import type { FaultWindow, RunRecord } from '../../api/run.ts'
+import type { ProcessAction } from '../../chaos/faults/table.ts'
 import { actsOnProcesses, type CompiledFault, linkUnder, staggerOf } from '../../chaos/link-rules.ts'
+import type { FaultWindow, RunRecord } from '../../chaos/record.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
 import type { SimulatedNetwork } from './network.ts'

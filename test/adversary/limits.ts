@@ -1,6 +1,7 @@
 // Adds a limit to an experiment after its run, for which the simulator knows whether it was kept.
-import type { Experiment } from '../../api/experiment-values.ts'
+
 import type { PhaseLimits } from '../../api/phase-limits.ts'
+import type { Experiment } from '../../chaos/experiment/values.ts'
 import { shuffled } from '../../foundation/random.ts'
 import { includedAt } from './canaries.ts'
 import { phaseLimitDraws, type SimulatedPhase } from './phase-limits.ts'

@@ -1,6 +1,6 @@
 // Disturbances that occur on every machine and are not problems of the network: missing answers, interrupted streams, slow imports
 // and records without their optional fields.
-import type { RunRecord } from '../../api/run.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { IMPORT_MS } from './network.ts'
 import type { Simulation } from './simulation.ts'
 

@@ -1,6 +1,7 @@
 // The parts from which stories are made: a testnet with an experiment, a moment, a node.
-import { isProcessAction } from '../../api/fault-actions.ts'
+
 import type { ChainPromises } from '../../api/promises.ts'
+import { isProcessAction } from '../../chaos/faults/table.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import { drawExperiment, type FaultKind } from './experiment.ts'
 import type { SimulatedNode } from './node.ts'

@@ -1,6 +1,6 @@
 // Processes of the simulated nodes. Faults can overlap: a node is down during any kill, and frozen during any pause otherwise.
 // Nodes can also crash.
-import type { ProcessAction } from '../../api/fault-actions.ts'
+import type { ProcessAction } from '../../chaos/faults/table.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
 import { ancestorAt } from './ledger.ts'

@@ -1,8 +1,8 @@
 // Plays one run of a simulated testnet with given faults.
 
-import type { Experiment, ExperimentFault } from '../../api/experiment-values.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
-import type { TestnetFacts } from '../../api/run.ts'
+import type { Experiment, ExperimentFault } from '../../chaos/experiment/values.ts'
+import type { TestnetFacts } from '../../chaos/record.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { SimulatedRun } from './run.ts'
 import type { Story } from './simulation.ts'

@@ -1,8 +1,9 @@
 // The parts of a simulated run that stories and the truth about them use.
-import type { Experiment } from '../../api/experiment-values.ts'
+
 import type { ChainPromises } from '../../api/promises.ts'
-import type { PhaseName, RunRecord } from '../../api/run.ts'
+import type { Experiment } from '../../chaos/experiment/values.ts'
 import type { CompiledFault } from '../../chaos/link-rules.ts'
+import type { PhaseName, RunRecord } from '../../chaos/record.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
 import type { Health } from './health.ts'

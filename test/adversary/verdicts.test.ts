@@ -1,7 +1,7 @@
 // Verdicts on simulated runs of chosen kinds, which are rare among the adversary's own stories.
 // @module-tag untimed
 import { describe, expect, test } from 'vitest'
-import type { RunRecord } from '../../api/run.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { type Play, play } from './simulate.ts'
 

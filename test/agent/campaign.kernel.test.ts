@@ -4,7 +4,7 @@
 // @module-tag full
 import { setTimeout as delay } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
-import type { FaultAction } from '../../api/fault-actions.ts'
+import type { FaultAction } from '../../chaos/faults/table.ts'
 import { ALLOWANCE_MS } from '../../chaos/run-length.ts'
 import { seededRng } from '../../foundation/random.ts'
 import { until } from '../cluster/until.ts'

@@ -2,13 +2,13 @@
 // kill. Reads one line of JSON from stdin; prints `injecting`, `active`, `lifting` and `over`.
 
 import { createInterface } from 'node:readline'
-import type { ExperimentFault } from '../../api/experiment-values.ts'
 import type { LinkRow } from '../../api/link.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
-import type { FaultWindow } from '../../api/run.ts'
+import type { ExperimentFault } from '../../chaos/experiment/values.ts'
 import { AgentClient } from '../../chaos/injector/agent-client.ts'
 import { agentLinks } from '../../chaos/injector/agent-links.ts'
 import { compile, lengthOf } from '../../chaos/link-rules.ts'
+import type { FaultWindow } from '../../chaos/record.ts'
 import { type LeaseTiming, runFault } from '../../chaos/runner/fault.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import { Processes } from '../../chaos/runner/processes.ts'

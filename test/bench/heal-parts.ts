@@ -1,5 +1,5 @@
 // Where the time goes from the end of a cut to one head everywhere, by the recorded run of an experiment.
-import type { RunRecord } from '../../api/run.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { healedRound } from '../../chaos/verdict/healing.ts'
 import { type Observations, observe } from '../../chaos/verdict/observations.ts'
 

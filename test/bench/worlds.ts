@@ -2,7 +2,7 @@
 // where the operator must be installed.
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { parseRunRecord, type RunRecord } from '../../api/run.ts'
+import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
 import { figureOf } from '../../chaos/report/comparison.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'

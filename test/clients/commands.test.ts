@@ -3,7 +3,7 @@
 // @module-tag alone
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { parseRunRecord } from '../../api/run.ts'
+import { parseRunRecord } from '../../chaos/record.ts'
 import { commandLine } from '../local/command-line.ts'
 import { clientYaml, hasClient } from './testnet.ts'
 

@@ -3,8 +3,8 @@
 // btcd exits on a full disk, and must start again within seconds to report its counters.
 // @module-tag alone
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import type { RunRecord } from '../../api/run.ts'
 import type { Verdict } from '../../api/verdict.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { buildNativeTracer } from '../../foundation/native-build.ts'
 import { type CommandLine, commandLine, experimentYaml, realNodes, testnetYaml } from '../local/command-line.ts'
 import { ordinaryUser } from './ordinary-user.ts'

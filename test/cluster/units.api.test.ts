@@ -1,11 +1,11 @@
 // Units are text, and their ranges are CEL on the server and code in the parser: whatever is written, both agree.
 import fc from 'fast-check'
 import { beforeAll, describe, expect, inject, test } from 'vitest'
-import { checkExperiment } from '../../api/check/experiment.ts'
 import { checkTestnet } from '../../api/check/testnet.ts'
-import { experimentSchema } from '../../api/experiment.ts'
 import { canonicalCpu, canonicalMemory } from '../../api/quantity.ts'
 import { testnetSchema } from '../../api/testnet.ts'
+import { checkExperiment } from '../../chaos/experiment/document.ts'
+import { experimentSchema } from '../../chaos/experiment/schema.ts'
 import { testnetText } from '../fixtures/api/testnet-cases.ts'
 import { askApi } from './api-request.ts'
 import { installDefinitions } from './definitions.ts'

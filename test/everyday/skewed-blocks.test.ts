@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { parseRunRecord } from '../../api/run.ts'
+import { parseRunRecord } from '../../chaos/record.ts'
 import { observe } from '../../chaos/verdict/observations.ts'
 
 const text = gunzipSync(

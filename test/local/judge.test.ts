@@ -4,7 +4,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { promisesOfProtocol } from '../../api/promises.ts'
-import { RUN_VERSION, type RunRecord } from '../../api/run.ts'
+import { RUN_VERSION, type RunRecord } from '../../chaos/record.ts'
 import { type CommandLine, commandLine } from './command-line.ts'
 
 const names = ['miner-0', 'miner-1']

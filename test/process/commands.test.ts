@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
-import { parseRunRecord } from '../../api/run.ts'
+import { parseRunRecord } from '../../chaos/record.ts'
 import { overload } from '../../chaos/verdict/conditions.ts'
 import { observe } from '../../chaos/verdict/observations.ts'
 import { attach } from '../../sdk/library/index.ts'

@@ -2,9 +2,9 @@
 // @module-tag untimed
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { experimentKind } from '../../api/check/experiment.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { stacks } from '../../api/stacks.ts'
+import { experimentKind } from '../../chaos/experiment/document.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { fastRng } from '../../foundation/random.ts'
 import { Simulator } from '../../sdk/simulated/simulator.ts'

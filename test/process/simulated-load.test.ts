@@ -1,8 +1,8 @@
 // @module-tag full
 // @module-tag untimed
 import { afterAll, expect, test } from 'vitest'
-import type { RunRecord } from '../../api/run.ts'
 import { stacks } from '../../api/stacks.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { commandLine } from '../local/command-line.ts'
 
 const RATE = 30

@@ -2,7 +2,7 @@
 // @module-tag full
 // @module-tag untimed
 import { afterAll, describe, expect, test } from 'vitest'
-import type { RunRecord } from '../../api/run.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { commandLine, experimentYaml } from '../local/command-line.ts'
 import { passingRun } from '../support/simulated-run.ts'

@@ -2,8 +2,8 @@
 // @module-tag full
 // @module-tag untimed
 import { afterAll, expect, test } from 'vitest'
-import { parseRunRecord } from '../../api/run.ts'
 import { stacks } from '../../api/stacks.ts'
+import { parseRunRecord } from '../../chaos/record.ts'
 import { commandLine, experimentYaml } from '../local/command-line.ts'
 import { passingRun } from '../support/simulated-run.ts'
 

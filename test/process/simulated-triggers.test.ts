@@ -2,7 +2,7 @@
 // @module-tag full
 // @module-tag untimed
 import { afterAll, expect, test } from 'vitest'
-import { parseRunRecord, type RunRecord } from '../../api/run.ts'
+import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
 import { momentsOf } from '../../chaos/report/html/timeline.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import { observe } from '../../chaos/verdict/observations.ts'

@@ -5,7 +5,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { multiaddrConnectionPair } from '@libp2p/utils'
 import { afterEach, expect, test } from 'vitest'
-import type { FaultAction } from '../../api/fault-actions.ts'
+import type { FaultAction } from '../../chaos/faults/table.ts'
 import { ALLOWANCE_MS } from '../../chaos/run-length.ts'
 import type { RunningServer } from '../../foundation/http-listener.ts'
 import { seededRng } from '../../foundation/random.ts'

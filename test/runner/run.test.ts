@@ -2,9 +2,9 @@
 // @module-tag judging
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
-import type { Experiment, ExperimentFault } from '../../api/experiment-values.ts'
-import { parseRunRecord } from '../../api/run.ts'
 import type { FindingId, Verdict } from '../../api/verdict.ts'
+import type { Experiment, ExperimentFault } from '../../chaos/experiment/values.ts'
+import { parseRunRecord } from '../../chaos/record.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import { LEASE_MS } from '../../chaos/runner/fault.ts'

@@ -1,8 +1,8 @@
 // Simulates an experiment that a test expects to pass.
 import { expect } from 'vitest'
 import { type Kind, parseDocuments } from '../../api/parse.ts'
-import { parseRunRecord, type RunRecord } from '../../api/run.ts'
 import type { Verdict } from '../../api/verdict.ts'
+import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
 import type { CommandLine } from '../local/command-line.ts'
 
 /** `experiment` and `testnet` are YAML. Fails the test unless the run passes. The record stays in run.json. */

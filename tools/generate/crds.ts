@@ -1,12 +1,12 @@
 // Generates the custom resource definitions in charts/trellis/templates/crds/ from the schemas that parse files.
 import { stringify } from 'yaml'
 import type { z } from 'zod'
-import { experimentRules } from '../../api/check/experiment-rules.ts'
 import type { KindRules } from '../../api/check/rules.ts'
 import { testnetRules } from '../../api/check/testnet-rules.ts'
-import { experimentSchema } from '../../api/experiment.ts'
 import { experimentStatusSchema, testnetStatusSchema } from '../../api/status.ts'
 import { testnetSchema } from '../../api/testnet.ts'
+import { experimentSchema } from '../../chaos/experiment/schema.ts'
+import { experimentRules } from '../../chaos/experiment/server-rules.ts'
 import { type Schema, structural } from './crd/structural.ts'
 import { toDocumentedSchema } from './documented.ts'
 

@@ -1,9 +1,9 @@
 import { expect, expectTypeOf, test } from 'vitest'
 import { z } from 'zod'
-import type { experimentSchema } from '../../api/experiment.ts'
 import type { ClientName, ClientSettings } from '../../api/protocols.ts'
 import type { testnetSchema } from '../../api/testnet.ts'
 import { bytes, duration } from '../../api/units.ts'
+import type { experimentSchema } from '../../chaos/experiment/schema.ts'
 import type { ExperimentDocument, TestnetDocument } from '../../sdk/library/spec.ts'
 import { toDocumentedSchema } from './documented.ts'
 

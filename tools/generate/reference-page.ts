@@ -1,10 +1,10 @@
 import type { z } from 'zod'
 import { unchangeableFields } from '../../api/check/unchangeable.ts'
-import { experimentSchema } from '../../api/experiment.ts'
 import { ANY_VALUE } from '../../api/protocols.ts'
 import { experimentStatusSchema, testnetStatusSchema } from '../../api/status.ts'
 import { testnetSchema } from '../../api/testnet.ts'
 import { RANGE } from '../../api/units.ts'
+import { experimentSchema } from '../../chaos/experiment/schema.ts'
 import { asCode, type FieldSchema, toDocumentedSchema } from './documented.ts'
 
 /** docs/reference.md: every field of every kind, generated from the schemas. */

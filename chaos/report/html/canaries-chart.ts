@@ -1,5 +1,5 @@
 // The canary transactions: when and to which side each was submitted, and its fate.
-import type { Canary } from '../../../api/run.ts'
+import type { Canary } from '../../record.ts'
 import type { Observations } from '../../verdict/observations.ts'
 import { shortHash } from '../../verdict/wording.ts'
 import { bands, chart, offset, rowLabel, type TimeAxis, timeTicks } from './axes.ts'

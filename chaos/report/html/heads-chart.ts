@@ -1,10 +1,10 @@
 // Heads by node over time, coloured and named by branch, with the faults above.
 
-import { nameOfAction } from '../../../api/fault-actions.ts'
-import type { FaultWindow } from '../../../api/run.ts'
 import { plural } from '../../../foundation/format.ts'
 import type { BranchHistory } from '../../branch-history.ts'
+import { nameOfAction } from '../../faults/table.ts'
 import { staggerOf } from '../../link-rules.ts'
+import type { FaultWindow } from '../../record.ts'
 import type { Observations } from '../../verdict/observations.ts'
 import { bands, chart, offset, rowLabel, type TimeAxis, timeTicks, WIDTH } from './axes.ts'
 import { ROW, runMark } from './head-run.ts'

@@ -1,7 +1,8 @@
 // The report of a run as one HTML file.
-import type { RunRecord } from '../../../api/run.ts'
+
 import type { Finding, Verdict } from '../../../api/verdict.ts'
 import { byteText, plural, span } from '../../../foundation/format.ts'
+import type { RunRecord } from '../../record.ts'
 import { type Observations, observe } from '../../verdict/observations.ts'
 import { fidelityDetails, resultWords } from '../../verdict/wording.ts'
 import { attackFiguresOf } from '../attack-figures.ts'

@@ -1,7 +1,8 @@
 // Invariant: old blocks, read again after the faults, are those of the chain, and the same on all nodes.
-import type { OldBlock, RunRecord } from '../../../api/run.ts'
+
 import type { Finding } from '../../../api/verdict.ts'
 import { plural } from '../../../foundation/format.ts'
+import type { OldBlock, RunRecord } from '../../record.ts'
 import { chainContains } from '../main-chain.ts'
 import type { Observations } from '../observations.ts'
 import { finding, shortHash } from '../wording.ts'

@@ -1,7 +1,6 @@
 // Each invariant on the constructed run, with one thing changed.
 import { describe, expect, test } from 'vitest'
 import type { ChainPromises } from '../../../api/promises.ts'
-import type { OldBlock, StatusDigest } from '../../../api/run.ts'
 import {
   all,
   anotherFault,
@@ -12,6 +11,7 @@ import {
   silent,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names } from '../../../test/fixtures/chaos/recorded-runs.ts'
+import type { OldBlock, StatusDigest } from '../../record.ts'
 
 type Case = readonly [name: string, passed: boolean | null, value: string, change: RecordChange]
 

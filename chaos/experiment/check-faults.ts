@@ -1,11 +1,12 @@
 // Rules between the fields of a fault. Rules about the testnet's nodes are in chaos/check.ts.
+
+import { strategyOfTactic } from '../../api/attack.ts'
+import type { Path, RuleViolation } from '../../api/errors.ts'
+import { milliseconds } from '../../api/units.ts'
 import { secondsText } from '../../foundation/format.ts'
-import { strategyOfTactic } from '../attack.ts'
-import type { Path, RuleViolation } from '../errors.ts'
-import { type ChaosExperiment, durationOf, type FaultSpec, MAX_FAULT_MS } from '../experiment.ts'
-import { actionKinds, kindsIn, type Shape } from '../fault-actions.ts'
-import { milliseconds } from '../units.ts'
-import { checkFaultTimes } from './fault-times.ts'
+import { actionKinds, kindsIn, type Shape } from '../faults/table.ts'
+import { checkFaultTimes } from './check-times.ts'
+import { type ChaosExperiment, durationOf, type FaultSpec, MAX_FAULT_MS } from './schema.ts'
 
 /** Shapes without two sides, for which a direction has no meaning. */
 const undirected: readonly Shape[] = ['bridge', 'majorities-ring']

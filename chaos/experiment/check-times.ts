@@ -1,9 +1,9 @@
 // Rules for when a fault begins, how it repeats, and targets that are picked while the run goes on.
-import type { Path, RuleViolation } from '../errors.ts'
-import { durationOf, type FaultSpec, MAX_FAULT_NAME, MAX_RUN_FAULTS } from '../experiment.ts'
-import { repetitionName } from '../experiment-values.ts'
-import { didYouMean } from '../explain.ts'
-import { milliseconds } from '../units.ts'
+import type { Path, RuleViolation } from '../../api/errors.ts'
+import { didYouMean } from '../../api/explain.ts'
+import { milliseconds } from '../../api/units.ts'
+import { durationOf, type FaultSpec, MAX_FAULT_NAME, MAX_RUN_FAULTS } from './schema.ts'
+import { repetitionName } from './values.ts'
 
 /** Whether the rule is broken, the field of the fault, what is wrong, and the fix. */
 type FaultRule = readonly [isBroken: unknown, field: string, message: string, fix: string]

@@ -1,12 +1,12 @@
 // The rules of a ChaosExperiment for the API server. Only the operator checks shapes against the testnet's groups, time zones, and
 // whether a schedule has a date that exists.
 
-import { strategyOfTactic } from '../attack.ts'
-import { CRON_PATTERN } from '../cron.ts'
-import { experimentSpecSchema, MAX_SERIES_NAME } from '../experiment.ts'
-import { onlyOwnTestnets, TESTNET } from '../experiment-matrix.ts'
-import { actionKinds } from '../fault-actions.ts'
-import type { KindRules, Rule } from './rules.ts'
+import { strategyOfTactic } from '../../api/attack.ts'
+import type { KindRules, Rule } from '../../api/check/rules.ts'
+import { CRON_PATTERN } from '../../api/cron.ts'
+import { onlyOwnTestnets, TESTNET } from '../../api/experiment-matrix.ts'
+import { actionKinds } from '../faults/table.ts'
+import { experimentSpecSchema, MAX_SERIES_NAME } from './schema.ts'
 
 const FAULT = 'spec.faults[]'
 const given = actionKinds.map(kind => `has(self.${kind})`)

@@ -8,22 +8,19 @@ import {
   strategyOfTactic,
   type Tactic,
   tacticSchema,
-} from './attack.ts'
-import { commandFields, resolveCommand, type UserCommand } from './commands.ts'
-import type { DataLoss, HostAbility, HostAction } from './host-faults.ts'
-import { RATE_MEANING } from './link.ts'
-import { image } from './pod-settings.ts'
-import { cpu, milliCores } from './quantity.ts'
-import { bytesPerSecond, duration, milliseconds, percent, percentage, rate } from './units.ts'
+} from '../../api/attack.ts'
+import { commandFields, resolveCommand, type UserCommand } from '../../api/commands.ts'
+import { namesSchema } from '../../api/criteria.ts'
+import type { DataLoss, HostAbility, HostAction } from '../../api/host-faults.ts'
+import { RATE_MEANING } from '../../api/link.ts'
+import { image } from '../../api/pod-settings.ts'
+import { cpu, milliCores } from '../../api/quantity.ts'
+import { bytesPerSecond, duration, milliseconds, percent, percentage, rate } from '../../api/units.ts'
 
-const MAX_NAMES = 1_024
 const MAX_GROUP_LISTS = 16
 const MAX_REORG_BLOCKS = 100
 /** A relative path with `*` and `?`, no part of which begins with two dots: it cannot leave its folder. */
 const GLOB_PATTERN = /^\.?[\w*?-][\w*?.-]*(\/\.?[\w*?-][\w*?.-]*)*$/
-
-/** Names of nodes, groups, roles or regions. */
-export const namesSchema = z.array(z.string().min(1).max(253)).min(1).max(MAX_NAMES)
 
 export const shapes = [
   'halves',

@@ -1,7 +1,7 @@
 // The faults of a scripted experiment, which a program injects and lifts while the run goes on (ADR 37). The program publishes
 // the whole state after each change, so a runner that misses one still does the right thing.
 import { z } from 'zod'
-import { experimentSpecSchema } from './experiment.ts'
+import { experimentSpecSchema } from './schema.ts'
 
 /** Makes an experiment in a cluster a scripted one, and holds its state as JSON. */
 export const SCRIPT_ANNOTATION = 'trellis.dev/script'

@@ -1,6 +1,7 @@
 // The kind ChaosExperiment for the parser, and the runs of its matrix.
-import { formatPath, type RuleViolation } from '../errors.ts'
-import { type ChaosExperiment, experimentSchema, runName } from '../experiment.ts'
+
+import { testnetKind } from '../../api/check/testnet.ts'
+import { formatPath, type RuleViolation } from '../../api/errors.ts'
 import {
   type Assignment,
   assignmentsText,
@@ -11,13 +12,13 @@ import {
   type Matrix,
   onlyOwnTestnets,
   TESTNET,
-} from '../experiment-matrix.ts'
-import type { Kind } from '../parse.ts'
-import type { Testnet } from '../testnet.ts'
-import { atItsValue, type Variation, vary } from '../vary.ts'
-import { checkFaults } from './faults.ts'
-import { checkSeries } from './series.ts'
-import { testnetKind } from './testnet.ts'
+} from '../../api/experiment-matrix.ts'
+import type { Kind } from '../../api/parse.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { atItsValue, type Variation, vary } from '../../api/vary.ts'
+import { checkFaults } from './check-faults.ts'
+import { checkSeries } from './check-series.ts'
+import { type ChaosExperiment, experimentSchema, runName } from './schema.ts'
 
 /** One run of an experiment. */
 export interface MatrixRun {

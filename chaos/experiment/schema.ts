@@ -1,15 +1,15 @@
 // The ChaosExperiment kind: the faults of a testnet, their times, and the conditions for passing.
 // The schema keeps units as text; `resolveExperiment` (experiment-values.ts) turns a checked document into values.
 import { z } from 'zod'
-import { commandFields, MAX_CHECKS } from './commands.ts'
-import { criteriaFields } from './criteria.ts'
-import { matrixSchema } from './experiment-matrix.ts'
-import { actionFields, actionKinds } from './fault-actions.ts'
-import { documentHeader } from './metadata.ts'
-import { phaseLimitFields } from './phase-limits.ts'
-import { duration, percent } from './units.ts'
+import { commandFields, MAX_CHECKS } from '../../api/commands.ts'
+import { criteriaFields } from '../../api/criteria.ts'
+import { matrixSchema } from '../../api/experiment-matrix.ts'
+import { documentHeader } from '../../api/metadata.ts'
+import { phaseLimitFields } from '../../api/phase-limits.ts'
+import { MAX_FAULTS } from '../../api/status.ts'
+import { duration, percent } from '../../api/units.ts'
+import { actionFields, actionKinds } from '../faults/table.ts'
 
-export const MAX_FAULTS = 64
 /** With their repetitions. Each has a window in the record, and in the checkpoint of a runner. */
 export const MAX_RUN_FAULTS = 256
 export const MAX_FAULT_NAME = 63

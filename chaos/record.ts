@@ -1,17 +1,13 @@
 // The record of a run: one JSON file with everything that the verdict needs, so that a run can be judged again later.
 import { z } from 'zod'
-import { truncated } from '../foundation/truncated.ts'
-import { attackReportSchema } from './attack.ts'
-import { commandRunSchema, MAX_CHECKS } from './commands.ts'
-import { MAX_RUN_FAULTS } from './experiment.ts'
-import type { Experiment, ExperimentFault } from './experiment-values.ts'
-import { actionKinds } from './fault-actions.ts'
-import { hostFaultStatusSchema, lostDataSchema } from './host-faults.ts'
-import { joinTimeSchema } from './join-time.ts'
-import { exitSchema } from './node-exit.ts'
-import type { NodeEvent } from './observation.ts'
-import { finalities } from './phase-limits.ts'
-import { promiseFields } from './promises.ts'
+import { attackReportSchema } from '../api/attack.ts'
+import { commandRunSchema, MAX_CHECKS } from '../api/commands.ts'
+import { hostFaultStatusSchema, lostDataSchema } from '../api/host-faults.ts'
+import { joinTimeSchema } from '../api/join-time.ts'
+import { exitSchema } from '../api/node-exit.ts'
+import type { NodeEvent } from '../api/observation.ts'
+import { finalities } from '../api/phase-limits.ts'
+import { promiseFields } from '../api/promises.ts'
 import {
   isNodeEvent,
   linkCountersSchema,
@@ -19,7 +15,11 @@ import {
   timestampCountsSchema,
   usageSchema,
   validatorSetSchema,
-} from './read-node.ts'
+} from '../api/read-node.ts'
+import { truncated } from '../foundation/truncated.ts'
+import { MAX_RUN_FAULTS } from './experiment/schema.ts'
+import type { Experiment, ExperimentFault } from './experiment/values.ts'
+import { actionKinds } from './faults/table.ts'
 
 export const RUN_VERSION = 1
 export const MAX_RUN_NODES = 1_000

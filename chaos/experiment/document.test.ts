@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { InputError } from '../errors.ts'
-import type { ChaosExperiment } from '../experiment.ts'
-import { parseResources } from '../kinds.ts'
-import type { Testnet } from '../testnet.ts'
-import { runsOf, testnetOfRun, violationsInRuns } from './experiment.ts'
+import { InputError } from '../../api/errors.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { parseResources } from '../resources.ts'
+import { runsOf, testnetOfRun, violationsInRuns } from './document.ts'
+import type { ChaosExperiment } from './schema.ts'
 
 const document = (matrix: string, more = ''): string => `apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment

@@ -1,7 +1,10 @@
 // An experiment as values, for the runner and the verdict.
 
-import { resolveCommand, type UserCommand } from './commands.ts'
-import type { Criteria } from './criteria.ts'
+import { resolveCommand, type UserCommand } from '../../api/commands.ts'
+import type { Criteria } from '../../api/criteria.ts'
+import { type PhaseLimits, resolvePhaseLimits } from '../../api/phase-limits.ts'
+import { milliseconds, percentage } from '../../api/units.ts'
+import { type FaultAction, resolveAction } from '../faults/table.ts'
 import {
   type ChaosExperiment,
   durationOf,
@@ -9,10 +12,7 @@ import {
   type TargetPick,
   type TriggerEvent,
   USUAL_HEAL_MS,
-} from './experiment.ts'
-import { type FaultAction, resolveAction } from './fault-actions.ts'
-import { type PhaseLimits, resolvePhaseLimits } from './phase-limits.ts'
-import { milliseconds, percentage } from './units.ts'
+} from './schema.ts'
 
 export interface Select extends Criteria {
   /** 0..1 */

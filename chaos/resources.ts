@@ -1,9 +1,10 @@
 // The kinds of documents that a file can contain.
-import { experimentKind } from './check/experiment.ts'
-import { testnetKind } from './check/testnet.ts'
-import type { ChaosExperiment } from './experiment.ts'
-import { type Kind, type ParsedDocument, parseDocuments } from './parse.ts'
-import type { Testnet } from './testnet.ts'
+
+import { testnetKind } from '../api/check/testnet.ts'
+import { type Kind, type ParsedDocument, parseDocuments } from '../api/parse.ts'
+import type { Testnet } from '../api/testnet.ts'
+import { experimentKind } from './experiment/document.ts'
+import type { ChaosExperiment } from './experiment/schema.ts'
 
 export type Resource = Testnet | ChaosExperiment
 
