@@ -3,6 +3,7 @@ import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config
 import { cacheFolder } from './foundation/cache-folder.ts'
 import { inOrder } from './test/in-order.ts'
 import SlowestFiles from './test/slowest-files.ts'
+import { retryOnOverload } from './tools/ci/repeats.ts'
 import { findTestFiles, type TestProjectName, testTags } from './tools/ci/test-files.ts'
 
 // As bin/trellis has it, for the processes that tests start themselves.
@@ -41,6 +42,7 @@ export default defineConfig({
         tags: testTags,
         setupFiles: ['test/property-seed.ts'],
         sequence: { groupOrder },
+        retry: retryOnOverload,
         // The default of 1 s would test the speed of the machine.
         expect: { poll: { timeout: 30_000 } },
         ...limits(360_000),

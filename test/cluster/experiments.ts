@@ -6,10 +6,12 @@ import { gunzip } from 'node:zlib'
 import { parse } from 'yaml'
 import { type ExperimentStatus, endPhases } from '../../api/status.ts'
 import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
 import { EXPERIMENT_LABEL, recordObject } from '../../operator/chaos/names.ts'
 import { experiments, type StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { RECORD_KEY } from '../../operator/runner/run-storage.ts'
 import { type Pod, resources } from '../../operator/runtime/resource.ts'
+import { throwIfOverloaded } from '../support/overload.ts'
 import { type Changes, change, create, get, list, remove } from './cluster-api.ts'
 import type { RunningTestnet } from './testnets.ts'
 
@@ -58,11 +60,14 @@ export class Experiments {
     })
   }
 
+  /** @throws Error after which the test is repeated, if only an overloaded machine made the run inconclusive */
   async untilOver(name: string, withinMs = 180_000): Promise<ExperimentStatus> {
-    return await this.#testnet.until(`${name} is over`, withinMs, async () => {
+    const over = await this.#testnet.until(`${name} is over`, withinMs, async () => {
       const now = await this.status(name)
       return isOver(now) && now
     })
+    if (over.phase === 'Inconclusive' && over.record) throwIfOverloaded(judge(await this.record(name)))
+    return over
   }
 
   /** The recorded run that its runner kept. @throws Error when there is none */

@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config'
+import { retryOnOverload } from '../../tools/ci/repeats.ts'
 import { testTags } from '../../tools/ci/test-files.ts'
 import { inOrder } from '../in-order.ts'
 
@@ -46,6 +47,7 @@ export default defineConfig({
         pool: 'forks' as const,
         // Of order 0, what has one worker would run after all others.
         sequence: { groupOrder: index + 1 },
+        retry: retryOnOverload,
         testTimeout: 600_000,
         hookTimeout: 600_000,
       },

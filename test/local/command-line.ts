@@ -2,6 +2,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
+import { type Comparison, exitCodes, type Verdict } from '../../api/verdict.ts'
+import { throwIfOverloaded } from '../support/overload.ts'
 import { stub, temporaryRoot } from './testnet-folder.ts'
 
 const trellis = resolve(import.meta.dirname, '../../bin/trellis')
@@ -34,6 +36,7 @@ export interface CommandLine {
   start(args: readonly string[], more?: NodeJS.ProcessEnv): Started
   /** In its own process group, as in a terminal: `process.kill(-pid)` reaches all of the command. */
   startAlone(args: readonly string[]): Started
+  /** @throws Error after which the test is repeated, if the command prints the verdict of an overloaded run as JSON */
   run(...args: string[]): Promise<Outcome>
   /** Starts the testnet of this YAML in the background. @throws Error with what the command wrote when it fails */
   up(yaml: string): Promise<void>
@@ -70,7 +73,14 @@ export function commandLine(env: NodeJS.ProcessEnv = {}, launcher = trellis): Co
     })
     return { child, ended, output: () => ({ code: child.exitCode, stdout, stderr }) }
   }
-  const run = (...args: string[]): Promise<Outcome> => start(args).ended
+  const run = async (...args: string[]): Promise<Outcome> => {
+    const outcome = await start(args).ended
+    if (outcome.code === exitCodes.inconclusive && args.includes('json')) {
+      const printed = JSON.parse(outcome.stdout || '{}') as Verdict | Comparison
+      if ('findings' in printed) throwIfOverloaded(printed)
+    }
+    return outcome
+  }
   const file = (name: string, text: string | Uint8Array): string => {
     writeFileSync(join(folder, name), text)
     return name

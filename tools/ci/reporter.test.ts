@@ -4,10 +4,19 @@ import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
+import { OVERLOADED_RUN } from './repeats.ts'
 import type { TestReport } from './reporter.ts'
 import { summarizeTally, type TallyRules, tallyReport } from './tally.ts'
 
+const overloaded = `throw new Error('${OVERLOADED_RUN}: late')`
 const files = {
+  overload: `let tries = 0; test('one', () => { if (++tries < 2) ${overloaded} })`,
+  'overload-in-setup': `import { beforeAllLive } from '${join(process.cwd(), 'test/support/before-all-live.ts')}'
+    let tries = 0; beforeAllLive(async () => { if (++tries < 2) ${overloaded} }); test('one', () => {})`,
+  'overload-twice': `let tries = 0; test('one', () => { if (++tries < 3) ${overloaded} })`,
+  flaky: `let tries = 0; test('one', () => expect(++tries).toBe(2))`,
+  'flaky-setup': `import { beforeAllLive } from '${join(process.cwd(), 'test/support/before-all-live.ts')}'
+    let tries = 0; beforeAllLive(async () => expect(++tries).toBe(2)); test('one', () => {})`,
   mixed: `test('good', () => {})
     test('bad', () => expect(1, 'one is not two').toBe(2))
     test('long', () => expect('late', 'line\\n'.repeat(99)).toBe('early'))
@@ -33,7 +42,9 @@ beforeAll(async () => {
   const directory = await mkdtemp(join(tmpdir(), 'trellis-test-report-'))
   try {
     await symlink(join(process.cwd(), 'node_modules'), join(directory, 'node_modules'))
-    await writeFile(join(directory, 'vitest.config.mjs'), "export default { test: { tags: [{ name: 'full' }] } }")
+    const config = `import { retryOnOverload as retry } from '${join(import.meta.dirname, 'repeats.ts')}'
+      export default { test: { tags: [{ name: 'full' }], retry, isolate: false, maxWorkers: 1 } }`
+    await writeFile(join(directory, 'vitest.config.mjs'), config)
     for (const [name, text] of Object.entries(files))
       await writeFile(
         join(directory, `${name}.test.ts`),
@@ -76,10 +87,26 @@ test.each([
   ['only', /skipped 1 of its tests.*\n +other$/],
   ['fails', /marked as failing/],
   ['retry', /passed on a retry/],
+  ['overload-twice', /overloaded machine/],
+  ['flaky', /expected 1 to be 2/],
+  ['flaky-setup', /expected 1 to be 2/],
   ['all-tagged', /ran no test/],
   ['absent', /did not run/],
 ])('fails the file %s', (name, failure) => {
   expect(tallyOf([name]).failures).toEqual([expect.stringMatching(failure)])
+})
+
+test('repeats a test or a setup once after an overloaded run, and names and counts these', () => {
+  expect(
+    summarizeTally(tallyOf(['overload', 'overload-in-setup']))
+      .split('\n')
+      .toSorted(),
+  ).toEqual([
+    '2 passed, 0 failed',
+    'live runs repeated because the machine was overloaded: 2',
+    `repeated: overload-in-setup.test.ts: ${OVERLOADED_RUN}: late`,
+    `repeated: overload.test.ts: one: ${OVERLOADED_RUN}: late`,
+  ])
 })
 
 test('lets only the listed test skip, and gives its reason', () => {
@@ -91,6 +118,6 @@ test('lets only the listed test skip, and gives its reason', () => {
 })
 
 test('does not count the tests of the full tier in the gate, and demands them in the full tier', () => {
-  expect(tallyOf(['tagged'])).toEqual({ passed: 1, failures: [], skips: [] })
+  expect(tallyOf(['tagged'])).toEqual({ passed: 1, failures: [], skips: [], repeats: [] })
   expect(tallyOf(['tagged'], { isGate: false }).failures).toEqual([expect.stringMatching(/skipped 1 .*\n +slow$/)])
 })

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import type { Reporter, SerializedError, TestModule } from 'vitest/node'
+import { retryOnOverload } from './repeats.ts'
 
 export interface SkippedTest {
   readonly name: string
@@ -18,6 +19,8 @@ export interface FileReport {
   /** A paragraph for each test that failed, and for the file or a group if its setup failed. */
   readonly failures: readonly string[]
   readonly skipped: readonly SkippedTest[]
+  /** A line for each test or setup that was repeated after an overloaded run. */
+  readonly repeats: readonly string[]
 }
 
 export interface TestReport {
@@ -41,24 +44,31 @@ export default class TestReporter implements Reporter {
 
 function reportFile(module: TestModule): FileReport {
   const path = relative(process.cwd(), module.moduleId)
-  const groups = [...module.children.allSuites()].map(suite => [`${path}: ${suite.fullName}`, suite.errors()] as const)
-  const failures = [[path, module.errors()] as const, ...groups]
-    .filter(([, errors]) => errors.length > 0)
-    .map(([name, errors]) => paragraph(`failed: ${name}`, errors))
+  const suites = [...module.children.allSuites()].map(suite => [`${path}: ${suite.fullName}`, suite] as const)
+  const failures: string[] = []
+  const repeats: string[] = []
+  for (const [name, group] of [[path, module] as const, ...suites]) {
+    if (group.errors().length > 0) failures.push(paragraph(`failed: ${name}`, group.errors()))
+    const { repeatedAfter } = group.meta()
+    if (repeatedAfter) repeats.push(`repeated: ${name}: ${repeatedAfter}`)
+  }
   const skipped: SkippedTest[] = []
   let passed = 0
   for (const test of module.children.allTests()) {
     const result = test.result()
     const title = `failed: ${path}: ${test.fullName}`
-    if (result.state === 'failed') failures.push(paragraph(title, result.errors))
+    const [first, ...later] = result.errors ?? []
+    const retries = test.diagnostic()?.retryCount ?? 0
+    const isRepeat = retries === 1 && retryOnOverload.condition.test(first?.message ?? '')
+    if (isRepeat) repeats.push(`repeated: ${path}: ${test.fullName}: ${first!.message}`)
+    if (result.state === 'failed') failures.push(paragraph(title, isRepeat ? later : result.errors))
     else if (result.state !== 'passed')
       skipped.push({ name: test.fullName, tags: test.tags, ...(result.state === 'skipped' && { note: result.note }) })
     else if (test.options.fails) failures.push(`${title} (it is marked as failing)`)
-    else if (test.diagnostic()?.retryCount)
-      failures.push(paragraph(`${title} (passed on a retry)`, result.errors ?? []))
+    else if (retries > 0 && !isRepeat) failures.push(paragraph(`${title} (passed on a retry)`, result.errors ?? []))
     else passed++
   }
-  return { path, passed, failures, skipped }
+  return { path, passed, failures, skipped, repeats }
 }
 
 function paragraph(title: string, [error]: readonly SerializedError[]): string {

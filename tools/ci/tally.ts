@@ -28,6 +28,8 @@ export interface TestTally {
   readonly failures: readonly string[]
   /** A line for each test that was allowed to skip. */
   readonly skips: readonly string[]
+  /** A line for each live run that was repeated because the machine was overloaded. */
+  readonly repeats: readonly string[]
 }
 
 export interface TallyRules {
@@ -41,13 +43,14 @@ export interface TallyRules {
 
 const SHOWN_SKIPS = 10
 
-export const emptyTally: TestTally = { passed: 0, failures: [], skips: [] }
+export const emptyTally: TestTally = { passed: 0, failures: [], skips: [], repeats: [] }
 export const failedTally = (what: string): TestTally => ({ ...emptyTally, failures: [`failed: ${what}`] })
 
 export const addTallies = (tallies: readonly TestTally[]): TestTally => ({
   passed: tallies.reduce((sum, { passed }) => sum + passed, 0),
   failures: tallies.flatMap(({ failures }) => failures),
   skips: tallies.flatMap(({ skips }) => skips),
+  repeats: tallies.flatMap(({ repeats }) => repeats),
 })
 
 /** Counts a report. Each file that is missing from it, ran no test or skipped one without permission adds a failure. */
@@ -55,14 +58,14 @@ export function tallyReport({ files, failures }: TestReport, rules: TallyRules):
   const missing = rules.expected.filter(path => !files.some(file => file.path === path))
   return addTallies([
     { ...emptyTally, failures },
-    ...files.map(file => tallyFileReport(file, rules)),
+    ...files.map(file => ({ ...tallyFileReport(file, rules), repeats: file.repeats })),
     ...missing.map(path => failedTally(`${path} did not run`)),
   ])
 }
 
 function tallyFileReport({ path, passed, failures, skipped }: FileReport, { isGate, allowed }: TallyRules): TestTally {
   // A failed setup skips the tests after it. The failure is the news.
-  if (failures.length > 0) return { passed, failures, skips: [] }
+  if (failures.length > 0) return { ...emptyTally, passed, failures }
   const excuse = ({ name, note }: SkippedTest): string | undefined =>
     allowed === 'any'
       ? (note ?? 'the output above says why')
@@ -75,12 +78,14 @@ function tallyFileReport({ path, passed, failures, skipped }: FileReport, { isGa
     return { ...failedTally(`${path} skipped ${unexcused.length} of its tests; ${advice}${names.join('')}`), passed }
   }
   if (passed + due.length === 0) return failedTally(`${path} ran no test`)
-  return { passed, failures, skips: due.map(test => `skipped: ${path}: ${test.name}: ${excuse(test)}`) }
+  return { ...emptyTally, passed, skips: due.map(test => `skipped: ${path}: ${test.name}: ${excuse(test)}`) }
 }
 
 /** Returns the end of the log: what is known of each failure, all of them again in a few lines, and the counts. */
-export function summarizeTally({ passed, failures, skips }: TestTally): string {
+export function summarizeTally({ passed, failures, skips, repeats }: TestTally): string {
   const briefly = failures.length > 1 ? failures.map(failure => failure.split('\n', 2).join('\n')) : []
   const counts = `${passed} passed, ${failures.length} failed${skips.length > 0 ? `, ${skips.length} skipped` : ''}`
-  return [...skips, ...failures, ...briefly, counts].join('\n')
+  const repeated =
+    repeats.length > 0 ? [`live runs repeated because the machine was overloaded: ${repeats.length}`] : []
+  return [...skips, ...repeats, ...failures, ...briefly, ...repeated, counts].join('\n')
 }

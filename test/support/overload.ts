@@ -1,0 +1,35 @@
+// Repeats a live run once if an overloaded machine kept it from a verdict. Nothing else is repeated (test/README.md).
+import type { Verdict } from '../../api/verdict.ts'
+import { overloadOf } from '../../chaos/report/outcome.ts'
+import { OVERLOADED_RUN } from '../../tools/ci/repeats.ts'
+
+type Judged = Pick<Verdict, 'result' | 'reason' | 'findings'>
+
+/** Whether the run is inconclusive because the machine was overloaded, and for no other reason. */
+export function isOnlyOverloaded(verdict: Judged): boolean {
+  const { result, findings } = verdict
+  const overload = overloadOf(verdict)
+  if (result !== 'inconclusive' || overload === undefined) return false
+  const ranAsPlanned = findings.every(({ id, passed }) => passed || !(id === 'effect' || id.startsWith('step-')))
+  // Otherwise the overload is only a warning, and something else was not measured.
+  return ranAsPlanned && (overload.needed || findings.some(({ passed }) => passed === false))
+}
+
+/** Throws the one error after which Vitest repeats a test, if only an overloaded machine made the run inconclusive. */
+export function throwIfOverloaded(verdict: Judged): void {
+  if (isOnlyOverloaded(verdict)) throw new Error(`${OVERLOADED_RUN}: ${verdict.reason}`)
+}
+
+/** Asserts the result of a live run, and otherwise shows its reason and the findings that did not pass. */
+export function expectResult(verdict: Judged, expected: 'passed' | 'failed'): void {
+  if (verdict.result === expected) return
+  throwIfOverloaded(verdict)
+  const open = verdict.findings.filter(({ passed, needed }) => passed === false || (needed && passed === null))
+  const lines = open.flatMap(({ title, value, evidence }) => [
+    `${title}: ${value}`,
+    ...evidence.map(line => `  ${line}`),
+  ])
+  throw new Error(
+    [`expected the verdict ${expected}, but it is ${verdict.result}: ${verdict.reason}`, ...lines].join('\n'),
+  )
+}
