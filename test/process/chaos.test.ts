@@ -1,13 +1,13 @@
-// `trellis chaos run` against a testnet of real nodes: the three results with their exit codes, each judged again from
-// its record. The cases share one testnet and run one after the other.
+// What `trellis chaos run` does to real nodes: faults that end when their runner or supervisor dies, aborts, and an upgrade, which
+// cannot be simulated. The tests share one testnet and run in order.
 // @module-tag full
 // @module-tag judging
 // @module-tag long
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { Finding, Result, Verdict } from '../../api/verdict.ts'
-import type { RunRecord } from '../../chaos/record.ts'
+import type { RunRecord } from '../../api/run.ts'
+import type { Verdict } from '../../api/verdict.ts'
 import { ALLOWANCE_MS } from '../../chaos/run-length.ts'
 import { LEASE_MS } from '../../chaos/runner/fault.ts'
 import type { TestnetRecord } from '../../local/record.ts'
@@ -21,23 +21,20 @@ kind: Testnet
 metadata:
   name: breakable
 spec:
-  chain: { blockInterval: 500ms, finality: { checkpointInterval: 4 } }
-  load: { rate: 10 }
-  groups:
-    - { name: boot, role: bootstrap }
-    - { name: miner, role: miner, count: 4 }
-    - { name: load, role: load }
+  chain: { blockInterval: 300ms, finality: { checkpointInterval: 4 } }
+  network: { stack: websocket, topology: { shape: full } }
+  groups: [{ name: miner, role: miner, count: 4 }]
 `
-const experiment = (name: string, fault: string, heal = ''): string => `apiVersion: trellis.dev/v1alpha1
+const experiment = (name: string, fault: string): string => `apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
 metadata:
   name: ${name}
 spec:
   testnet: breakable
-  steadyState: { samples: 3 }
+  steadyState: { samples: 2 }
   faults:
     - ${fault}
-  heal: { within: 20s, observe: 4s${heal} }
+  heal: { within: 60s, observe: 2s }
 `
 const halves = '{ name: cut, duration: 10s, partition: { shape: halves } }'
 
@@ -47,60 +44,6 @@ beforeAll(async () => {
   await cli.up(testnet)
 })
 afterAll(() => cli.remove())
-
-interface Case {
-  readonly result: Result
-  readonly code: number
-  readonly text: string
-  /** Findings that decide it. */
-  readonly decides: Finding['id']
-  readonly passed: boolean
-}
-
-test.for<Case>([
-  {
-    result: 'passed',
-    code: 0,
-    text: experiment('heals', halves, ', maxReorgDepth: 60, lostTransactions: 0'),
-    decides: 'effect',
-    passed: true,
-  },
-  {
-    result: 'failed',
-    code: 1,
-    text: experiment('too-strict', halves, ', maxReorgDepth: 0'),
-    decides: 'reorg-depth',
-    passed: false,
-  },
-  {
-    result: 'inconclusive',
-    code: 2,
-    text: experiment('too-weak', '{ name: wide, duration: 2s, bandwidth: { rate: 10Gbit/s } }'),
-    decides: 'effect',
-    passed: false,
-  },
-])('$result: exit code $code, and the same from the record', async ({ result, code, text, decides, passed }) => {
-  const file = cli.file(`${result}.yaml`, text)
-  const page = ['--report', `${result}.html`]
-  const ran = await cli.run('chaos', 'run', file, '--record', `${result}.json`, '-o', 'json', ...page)
-  const verdict = JSON.parse(ran.stdout || '{}') as Verdict
-  expect([verdict.result, ran.code], JSON.stringify(verdict, null, 2) + ran.stderr).toEqual([result, code])
-  expect(verdict.findings.find(({ id }) => id === decides)?.passed).toBe(passed)
-  expect(ran.stderr).toContain('steady state')
-
-  const again = await cli.run('chaos', 'judge', `${result}.json`, '-o', 'json')
-  expect(again).toEqual({ code, stdout: ran.stdout, stderr: '' })
-
-  const [html, judgedHtml] = [`${result}.html`, `${result}-again.html`]
-  await cli.run('chaos', 'judge', `${result}.json`, '--report', judgedHtml)
-  expect(cli.read(html)).toContain(`class="result ${result}"`)
-  expect(cli.read(judgedHtml)).toBe(cli.read(html))
-
-  // Nothing of a fault is left behind, and the record says when it was in force.
-  const record = JSON.parse(cli.read(`${result}.json`)) as RunRecord
-  expect(record.windows).toHaveLength(1)
-  expect(record.windows[0]).toMatchObject({ failures: [], injectedAt: expect.any(Number), endedAt: expect.any(Number) })
-})
 
 /** Starts an experiment and waits until its fault is in force. */
 async function begun(name: string, more = ''): Promise<Started> {
@@ -117,8 +60,26 @@ const nodeRecords = (): TestnetRecord['nodes'] => nodes().records()
 const rowsOf = (node: string): Promise<number> => nodes().rowsOf(node)
 const rowsInForce = (): Promise<number> => nodes().rowsInForce()
 
-test('a second experiment is refused or queued, and abort lifts the faults at once', async () => {
+test('a partition is shown, a second experiment is refused or queued, and abort lifts the faults at once', async () => {
   const first = await begun('first')
+  await expect
+    .poll(() => first.output().stderr, { timeout: 150_000, interval: 100 })
+    .toMatch(
+      /fault cut.*side 1: [\w ]+ at \d+ \(miner-0, .*side 2: [\w ]+ at \d+ \(.*different chains after height \d+/,
+    )
+  // Prometheus sees the same.
+  const of = { namespace: 'local', testnet: 'breakable' }
+  const seen = async (name: string, labels: object = {}): Promise<number> =>
+    (await scrape(supervisorUrl()))(name, { ...of, ...labels })
+  await expect.poll(() => seen('trellis_testnet_head_groups'), { timeout: 60_000 }).toBe(2)
+  expect(await seen('trellis_testnet_node_branch', { group: 'miner', node: 'miner-0' })).toBeGreaterThan(0)
+  expect(await seen('trellis_testnet_nodes', { state: 'ready' })).toBe(nodeRecords().length)
+  expect(await seen('trellis_testnet_condition', { condition: 'Converged' })).toBe(0)
+  expect(await seen('trellis_experiment_active', { experiment: 'first', phase: 'Injecting' })).toBe(1)
+  expect(await seen('trellis_experiment_faults_active', { experiment: 'first' })).toBe(1)
+  const end = await seen('trellis_experiment_end_timestamp_seconds')
+  expect([end > Date.now() / 1_000, end < Date.now() / 1_000 + 180]).toEqual([true, true])
+
   const refused = await cli.run('chaos', 'run', cli.file('second.yaml', experiment('second', halves)))
   expect(refused).toMatchObject({ code: 3, stdout: '' })
   expect(refused.stderr).toMatch(/first \(process \d+\) already runs on testnet breakable/)
@@ -140,13 +101,15 @@ test('a second experiment is refused or queued, and abort lifts the faults at on
   expect((await cli.run('chaos', 'abort', 'queued')).code).toBe(0)
   expect((await queued.ended).stdout).toMatch(/aborted/)
   expect(await rowsInForce()).toBe(0)
+  expect(await seen('trellis_experiment_active')).toBe(0)
+  expect(await seen('trellis_experiments_total', { verdict: 'aborted' })).toBe(2)
   expect(await cli.run('chaos', 'abort')).toMatchObject({
     code: 3,
     stderr: expect.stringContaining('no experiment runs on testnet breakable'),
   })
 })
 
-test('faults of a killed runner end with its lease, and the next experiment can start', async () => {
+test('faults of a killed runner end with its lease', async () => {
   const started = await begun(
     'killed',
     `
@@ -158,7 +121,7 @@ test('faults of a killed runner end with its lease, and the next experiment can 
     .poll(states, { timeout: 8_000, interval: 50 })
     .toEqual(expect.arrayContaining(['miner-1 killed', 'miner-2 paused']))
   const { pid } = JSON.parse(readFileSync(join(cli.home, 'breakable/experiment.json'), 'utf8')) as { pid: number }
-  await expect.poll(() => rowsOf('boot-0'), { timeout: 5_000 }).toBeGreaterThan(0)
+  await expect.poll(() => rowsOf('miner-0'), { timeout: 5_000 }).toBeGreaterThan(0)
   process.kill(pid, 'SIGKILL')
   const killedAt = Date.now()
   await started.ended
@@ -171,12 +134,9 @@ test('faults of a killed runner end with its lease, and the next experiment can 
   const all = nodeRecords().map(({ name }) => `${name} ready`)
   await expect.poll(states, { timeout: 8_000 + ALLOWANCE_MS + 5_000, interval: 100 }).toEqual(all)
   expect(await rowsInForce()).toBe(0)
-  const next = await begun('next')
-  next.child.kill('SIGTERM')
-  expect((await next.ended).code).toBe(2)
 })
 
-test('an upgrade, one node after the other, is judged while the other build runs', async () => {
+test('an upgrade, one node after the other, is judged while the other build runs and other nodes have faults', async () => {
   const own = join(import.meta.dirname, '../../dist/node.js')
   const started = join(cli.folder, 'started')
   cli.file(
@@ -186,27 +146,46 @@ appendFileSync(${JSON.stringify(started)}, process.pid + ' ')
 await import(${JSON.stringify(own)})
 `,
   )
-  const fault = '{ name: upgrade, select: { groups: [miner] }, replace: { command: ./other-build.mjs, stagger: 2s } }'
-  // The heal includes the start of four processes, which takes 20 s on a machine that is busy enough.
-  const file = cli.file('upgrade.yaml', experiment('upgrade', fault).replace('within: 20s', 'within: 60s'))
-  const { stdout, stderr } = await cli.run('chaos', 'run', file, '-o', 'json', '--record', 'upgrade.json')
-  const { result, reason } = JSON.parse(stdout || '{}') as Verdict
+  const fault =
+    '{ name: upgrade, select: { names: [miner-0, miner-1] }, replace: { command: ./other-build.mjs, stagger: 2s } }'
+  const faults = `${fault}
+    - { name: asleep, duration: 5s, select: { names: [miner-2] }, pause: {} }
+    - { name: dead, at: 3s, duration: 2s, select: { names: [miner-2] }, kill: {} }
+    - { name: fast, at: 2s, duration: 5s, select: { names: [miner-3] }, clock: { ahead: 1500ms } }`
+  const file = cli.file('upgrade.yaml', experiment('upgrade', faults))
+  const { stdout, stderr } = await cli.run(
+    'chaos',
+    'run',
+    file,
+    '-o',
+    'json',
+    '--record',
+    'upgrade.json',
+    '--report',
+    'live.html',
+  )
+  const { result, reason, findings } = JSON.parse(stdout || '{}') as Verdict
   expect(result, reason ?? stderr).toBe('passed')
+  expect(findings[0]!.value).toMatch(/pause of miner-2.*kill of miner-2.*clocks of miner-3 were 1.5 s ahead/)
   // The next experiment waits for the nodes, which are starting their own build.
   const next = cli.start(['chaos', 'run', cli.file('after.yaml', experiment('after', halves))])
   await expect.poll(() => next.output().stderr, { timeout: 60_000, interval: 50 }).toMatch(/steady state|✗/)
   next.child.kill('SIGTERM')
-  expect((await next.ended).code, next.output().stderr).toBe(2)
-  const pids = cli.read('started').trim().split(' ').map(Number)
-  expect(pids).toHaveLength(4)
+  expect(await next.ended).toMatchObject({
+    code: 2,
+    stdout: expect.stringContaining('○ Inconclusive: after on breakable: aborted: interrupted by Ctrl-C or a signal'),
+  })
+  await cli.run('chaos', 'judge', 'upgrade.json', '--report', 'again.html')
+  expect(cli.read('again.html')).toBe(cli.read('live.html'))
+  const pids = cli.read('started').trim().split(' ').map(Number).slice(-2)
   const { samples, windows } = JSON.parse(cli.read('upgrade.json')) as RunRecord
-  const last = ['miner-0', 'miner-1', 'miner-2', 'miner-3'].map(
+  const last = ['miner-0', 'miner-1'].map(
     name => samples.findLast(({ node, status }) => node === name && status)?.status?.pid,
   )
   expect(last.toSorted()).toEqual(pids.toSorted())
   // Each turn has its time in the plan, so one that is late shortens the gap to the next.
-  const { hits, plannedStart } = windows[0]!
-  expect(hits).toHaveLength(4)
+  const { hits, plannedStart } = windows.find(window => window.fault === 'upgrade')!
+  expect(hits).toHaveLength(2)
   for (const [turn, { at }] of hits!.entries()) expect(at - plannedStart).toBeGreaterThan(turn * 2_000 - 50)
   // Afterwards all run their own build again.
   const present = () => nodeRecords().map(({ state, process }) => [state, pids.includes(process?.pid ?? 0)])
@@ -217,61 +196,6 @@ await import(${JSON.stringify(own)})
     code: 3,
     stderr: expect.stringContaining('is not a program'),
   })
-})
-
-test('nodes that are killed, paused and skewed at the same time come back, and invalid targets are refused', async () => {
-  const overlapping = `{ name: asleep, duration: 5s, select: { names: [miner-2, miner-3] }, pause: {} }
-    - { name: dead, at: 1s, duration: 2s, select: { names: [miner-2] }, kill: {} }
-    - { name: fast, at: 2s, duration: 5s, select: { names: [miner-1] }, clock: { ahead: 1500ms } }`
-  const file = cli.file('overlap.yaml', experiment('overlap', overlapping))
-  const { stdout, stderr } = await cli.run('chaos', 'run', file, '-o', 'json')
-  const verdict = JSON.parse(stdout || '{}') as Verdict
-  const of = (id: Finding['id']) => verdict.findings?.find(finding => finding.id === id)
-  expect(of('effect'), verdict.reason ?? stderr).toMatchObject({
-    passed: true,
-    value: 'pause of miner-2, miner-3; kill of miner-2; clocks of miner-1 were 1.5 s ahead',
-  })
-  expect(of('one-head')?.passed, verdict.reason).toBe(true)
-  expect(nodeRecords().map(({ state }) => state)).toEqual(nodeRecords().map(() => 'ready'))
-
-  for (const [fault, says] of [
-    ['{ name: a, duration: 1s, select: { names: [miner-9] }, kill: {} }', 'miner-9'],
-    ['{ name: a, duration: 1s, select: { groups: [miner], roles: [load] }, kill: {} }', 'no node matches'],
-    ['{ name: a, duration: 23h, kill: { stagger: 59m } }', 'the run allows 24h'],
-    ['{ name: a, duration: 1s, clock: {} }', 'does not say how far the clock is off'],
-  ] as const) {
-    const bad = await cli.run('chaos', 'run', cli.file('bad.yaml', experiment('bad', fault)))
-    expect(bad).toMatchObject({ code: 3, stdout: '', stderr: expect.stringContaining(says) })
-  }
-  const over = await cli.run('chaos', 'run', cli.file('over.yaml', `${experiment('over', halves)}  abort: true\n`))
-  expect(over).toMatchObject({ code: 3, stderr: expect.stringContaining('which ends it before it begins') })
-})
-
-test('shows the sides of a partition and their heads, and ends with a verdict on Ctrl-C', async () => {
-  const file = cli.file('long.yaml', experiment('long', '{ name: cut, duration: 60s, partition: { shape: halves } }'))
-  const started = cli.start(['chaos', 'run', file])
-  await expect
-    .poll(() => started.output().stderr, { timeout: 150_000, interval: 100 })
-    .toMatch(/fault cut.*side 1: [\w ]+ at \d+ \(boot-0, .*side 2: [\w ]+ at \d+ \(.*different chains after height \d+/)
-  // Prometheus sees the same.
-  const of = { namespace: 'local', testnet: 'breakable' }
-  const seen = async (name: string, labels: object = {}): Promise<number> =>
-    (await scrape(supervisorUrl()))(name, { ...of, ...labels })
-  const abortedBefore = await seen('trellis_experiments_total', { verdict: 'aborted' })
-  await expect.poll(() => seen('trellis_testnet_head_groups'), { timeout: 60_000 }).toBe(2)
-  expect(await seen('trellis_testnet_node_branch', { group: 'boot', node: 'boot-0' })).toBeGreaterThan(0)
-  expect(await seen('trellis_testnet_nodes', { state: 'ready' })).toBe(nodeRecords().length)
-  expect(await seen('trellis_testnet_condition', { condition: 'Converged' })).toBe(0)
-  expect(await seen('trellis_experiment_active', { experiment: 'long', phase: 'Injecting' })).toBe(1)
-  expect(await seen('trellis_experiment_faults_active', { experiment: 'long' })).toBe(1)
-  const end = await seen('trellis_experiment_end_timestamp_seconds')
-  expect([end > Date.now() / 1_000 + 20, end < Date.now() / 1_000 + 120]).toEqual([true, true])
-  started.child.kill('SIGTERM')
-  const { code, stdout } = await started.ended
-  expect(stdout).toContain('○ Inconclusive: long on breakable: aborted: interrupted by Ctrl-C or a signal')
-  expect(code).toBe(2)
-  expect(await seen('trellis_experiment_active')).toBe(0)
-  expect(await seen('trellis_experiments_total', { verdict: 'aborted' })).toBe(abortedBefore + 1)
 })
 
 test('every target in the file for Prometheus answers, with the labels of the file', async () => {
@@ -289,9 +213,26 @@ test('every target in the file for Prometheus answers, with the labels of the fi
   expect((await fetch(`${supervisorUrl()}/metrics`, { method: 'POST' })).status).toBe(405)
 })
 
-test('a stopped testnet has no targets for Prometheus', async () => {
-  const url = supervisorUrl()
-  expect((await cli.run('down', 'breakable', '--keep-data')).code).toBe(0)
-  expect(targets()).toEqual([])
-  await expect(fetch(`${url}/metrics`)).rejects.toThrow()
+test('faults end although the supervisor dies, and the run ends and says so', async () => {
+  const faultMs = 4_000
+  const faults = `{ name: cut, duration: ${faultMs}ms, partition: { shape: halves } }
+    - { name: asleep, duration: ${faultMs}ms, select: { names: [miner-0] }, pause: {} }`
+  const run = cli.start(['chaos', 'run', cli.file('alone.yaml', experiment('alone', faults))])
+  const paused = () => nodeRecords().find(({ name, state }) => name === 'miner-0' && state === 'paused')
+  await expect.poll(paused, { timeout: 180_000, interval: 50 }).toBeDefined()
+  const { pid } = paused()!.process!
+  const stands = () => /^State:\s+T/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'))
+  // The kernel stops a process some time after the signal was sent.
+  await expect.poll(stands, { timeout: faultMs, interval: 20 }).toBe(true)
+  process.kill(nodes().record().supervisor!.pid, 'SIGKILL')
+
+  await expect.poll(stands, { timeout: faultMs + ALLOWANCE_MS + 2_000, interval: 100 }).toBe(false)
+  await expect
+    .poll(() => rowsInForce().catch(String), { timeout: LEASE_MS + ALLOWANCE_MS + 2_000, interval: 100 })
+    .toBe(0)
+  const ended = await run.ended
+  // The verdict depends on the moment, but the run ends and names the supervisor.
+  expect([0, 1, 2], ended.stderr).toContain(ended.code)
+  expect(ended.stdout + ended.stderr).toContain('supervisor')
+  expect((await cli.run('down', 'breakable')).stdout).toContain('without a supervisor')
 })

@@ -1,6 +1,6 @@
 // A plain libp2p host joins a testnet with nothing but what docs/writing-a-peer.md describes.
 // @module-tag full
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { decodeBlock } from '../../node/chain/index.ts'
 import { decodeStatus, encodeStatus, type Status, SYNC_PROTOCOL_VERSION } from '../../node/sync/messages.ts'
 import { ForeignClient } from '../fixtures/node/gossipsub-peers.ts'
@@ -14,19 +14,22 @@ spec:
   network: { topology: { shape: full } }
   chain: { blockInterval: 300ms }
   groups:
-    - { name: miner, role: miner, count: 2 }
+    - { name: miner, role: miner }
 `
 let network: Network
-let client: ForeignClient
+const clients: ForeignClient[] = []
 beforeAll(async () => {
   network = await Network.create(testnet)
   await network.start()
 })
-afterEach(() => client?.stop())
-afterAll(() => network?.stop())
+afterAll(async () => {
+  await Promise.all(clients.map(client => client.stop()))
+  await network?.stop()
+})
 
 async function join() {
-  client = await ForeignClient.create()
+  const client = await ForeignClient.create()
+  clients.push(client)
   const { config, peer } = network.node('miner-0')
   const { genesis, head, justified, finalized } = await network.status('miner-0')
   const address = `/ip4/${config.listen.host}/tcp/${config.listen.p2p}/p2p/${peer.peerId}`
@@ -40,11 +43,16 @@ async function join() {
     name: 'somebody',
     capabilities: [],
   }
-  return { connection: await client.dial({ addresses: [address] }), status, prefix: `/trellis/${genesis.slice(0, 16)}` }
+  return {
+    client,
+    connection: await client.dial({ addresses: [address] }),
+    status,
+    prefix: `/trellis/${genesis.slice(0, 16)}`,
+  }
 }
 
-it('receives blocks after the status handshake', async () => {
-  const { connection, status, prefix } = await join()
+it.concurrent('receives blocks after the status handshake', async () => {
+  const { client, connection, status, prefix } = await join()
   const [answer] = await client.ask(connection, `${prefix}/status/1`, encodeStatus(status))
   expect(decodeStatus(answer!.payload)).toMatchObject({ chainId: 'foreign', name: 'miner-0' })
   await client.send(connection, { subscriptions: [{ subscribe: true, topic: `${prefix}/gossip/block/1` }] })
@@ -57,7 +65,7 @@ it('receives blocks after the status handshake', async () => {
   expect(Math.max(...heights())).toBeGreaterThan(status.head.height + 20)
 })
 
-it('is disconnected after five seconds without a status', async () => {
+it.concurrent('is disconnected after five seconds without a status', async () => {
   const { connection } = await join()
   const from = Date.now()
   await until('the end', 10_000, () => connection.status !== 'open')

@@ -31,7 +31,6 @@ spec:
   chain: { blockInterval: 300ms, finality: { checkpointInterval: 4 } }
   groups:
     - { name: miner, role: miner, count: 2 }
-    - { name: full, role: full }
 `
 const victim = 'miner-0'
 /** What all attacks together may add to the victim's resident memory. */
@@ -91,18 +90,13 @@ afterEach(async () => {
     20_000,
     async () => {
       const statuses = await network.statuses()
-      return statuses.length === 3 && agree(statuses) && statuses.every(s => s.head.height >= head.height + 2)
+      return statuses.length === 2 && agree(statuses) && statuses.every(s => s.head.height >= head.height + 2)
     },
     50,
     async () => describeStatuses(await network.statuses()),
   )
   const honest = await peers()
-  expect(honest.map(({ name, score }) => [name, score])).toEqual(
-    expect.arrayContaining([
-      ['miner-1', 0],
-      ['full-0', 0],
-    ]),
-  )
+  expect(honest.map(({ name, score }) => [name, score])).toEqual(expect.arrayContaining([['miner-1', 0]]))
   expect((await memory()) - baseline).toBeLessThan(maxGrowthBytes)
 })
 

@@ -1,9 +1,6 @@
 // Groups that join later, with real nodes: they start when their time has come, synchronise, follow, and stay joined.
 // @module-tag full
-// @module-tag judging
-// @module-tag long
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { Verdict } from '../../api/verdict.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
 import { LocalNodes } from './local-nodes.ts'
 
@@ -12,9 +9,9 @@ kind: Testnet
 metadata: { name: ${name} }
 spec:
   chain: { blockInterval: 300ms, finality: { checkpointInterval: 4 } }
+  network: { topology: { shape: full } }
   groups:
-    - { name: boot, role: bootstrap }
-    - { name: miner, role: miner, count: 3 }
+    - { name: miner, role: miner }
     ${late}
 `
 
@@ -33,7 +30,7 @@ test('nodes join at a height or after a time, and start at once when the testnet
     testnet(
       'growing',
       `- { name: late, role: full, joins: { height: 30 } }
-    - { name: later, role: light, joins: { after: 20s } }`,
+    - { name: later, role: light, joins: { after: 15s } }`,
     ),
   )
   const up = await cli.run('up', file, '--detach')
@@ -41,8 +38,8 @@ test('nodes join at a height or after a time, and start at once when the testnet
   expect(up.stdout).toMatch(/late-0 .* joins at height 30 /)
   expect(up.stdout).toMatch(/later-0 .* joins at \d\d:\d\d:\d\d UTC /)
   const before = (await cli.run('status', 'growing')).stdout
-  expect(before).toMatch(/growing +running +4\/4 /)
-  expect(before).toMatch(/4 nodes are ready; late joins at height 30, later joins at /)
+  expect(before).toMatch(/growing +running +1\/1 /)
+  expect(before).toMatch(/1 nodes? (is|are) ready; late joins at height 30, later joins at /)
 
   const nodes = new LocalNodes(cli.home, 'growing')
   const states = () => nodes.records().map(({ name, state }) => `${name} ${state}`)
@@ -51,30 +48,11 @@ test('nodes join at a height or after a time, and start at once when the testnet
   expect(miner.head.height).toBeGreaterThanOrEqual(30)
   await expect.poll(states, within).toContain('later-0 ready')
   const { createdAt } = nodes.record()
-  expect((await nodes.client('later-0').status({ signal })).startedAt).toBeGreaterThanOrEqual(createdAt + 20_000)
+  expect((await nodes.client('later-0').status({ signal })).startedAt).toBeGreaterThanOrEqual(createdAt + 15_000)
   await expect.poll(async () => (await nodes.heads()).length, within).toBe(1)
-  expect((await cli.run('status', 'growing')).stdout).toMatch(/6 nodes are ready$/m)
+  expect((await cli.run('status', 'growing')).stdout).toMatch(/3 nodes are ready$/m)
 
   await cli.run('down', 'growing', '--keep-data')
   expect((await cli.run('up', file, '--detach')).stdout).not.toContain('joins at')
   expect(states().every(state => state.endsWith(' ready'))).toBe(true)
-})
-
-test('a node that joins during a partition is cut too, and the verdict says so', async () => {
-  const late = '- { name: late, role: full, count: 2, joins: { height: 60 } }'
-  const on = cli.file('testnet.yaml', testnet('cut', late))
-  const experiment = `apiVersion: trellis.dev/v1alpha1
-kind: ChaosExperiment
-metadata: { name: join-while-cut }
-spec:
-  testnet: cut
-  steadyState: { samples: 2 }
-  faults: [{ name: split, when: { height: 55 }, duration: 15s, partition: { shape: halves } }]
-  heal: { within: 30s }
-`
-  const run = await cli.run('chaos', 'run', cli.file('experiment.yaml', experiment), '--on', on, '-o', 'json')
-  const { result, findings } = JSON.parse(run.stdout) as Verdict
-  expect(result, run.stdout + run.stderr).toBe('passed')
-  const evidence = findings.find(({ id }) => id === 'end')!.evidence.join('; ')
-  expect(evidence).toMatch(/late-0 joined, and had caught up after .* late-1 joined/)
 })

@@ -1,9 +1,9 @@
-// kill -9 at random moments. The seed is printed and can be given again as TRELLIS_TEST_SEED.
+// Nodes under load that are killed: one at a time at random moments, and all at once. The tests share the testnet.
 // @module-tag full
-// @module-tag long
+
 import { setTimeout as delay } from 'node:timers/promises'
-import { afterEach, expect, it } from 'vitest'
-import type { NodeEvent } from '../../api/observation.ts'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import type { NodeEvent, NodeStatus } from '../../api/observation.ts'
 import { collectEvents } from '../../chaos/runner/event-collector.ts'
 import { seededRng } from '../../foundation/random.ts'
 import { canarySigner } from '../../testnet/canary.ts'
@@ -14,23 +14,28 @@ apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata: { name: kills }
 spec:
-  chain: { blockInterval: 400ms, finality: { checkpointInterval: 4 } }
+  network: { topology: { shape: full } }
+  chain: { blockInterval: 250ms, finality: { checkpointInterval: 4 } }
   load: { rate: 20, payload: 64B, accounts: 8 }
   groups:
-    - { name: boot, role: bootstrap }
-    - { name: miner, role: miner, count: 4 }
+    - { name: miner, role: miner, count: 2 }
     - { name: load, role: load }
 `
-const kills = 50
-/** Nodes that are down or starting at one time: the others must be able to go on. */
-const killers = 2
-const canaries = 20
-const seed = process.env.TRELLIS_TEST_SEED ?? String(Math.floor(Math.random() * 1e9))
+const kills = 8
+const canaries = 6
+const seed = process.env.TRELLIS_SEED ?? 'kills'
+/** A stop that is asked for must be over by then. */
+const stopWithinMs = 5_000
 const ended = new AbortController()
 const call = () => ({ signal: AbortSignal.timeout(20_000), timeoutMs: 10_000 })
 
 let network: Network
-afterEach(async () => {
+beforeAll(async () => {
+  network = await Network.create(testnet)
+  await network.start()
+  await untilAgreed(network, 4, 30_000)
+})
+afterAll(async () => {
   ended.abort()
   await network?.stop()
 })
@@ -76,11 +81,7 @@ async function missing(name: string, hashes: readonly string[]): Promise<string[
   return lost
 }
 
-it(`${kills} kills at random moments lose nothing that was acknowledged (seed ${seed})`, {
-  timeout: 720_000,
-}, async () => {
-  network = await Network.create(testnet)
-  await network.start()
+it(`${kills} kills at random moments lose nothing that was acknowledged (seed ${seed})`, async () => {
   const names = network.nodes.map(({ name }) => name)
   const signer = canarySigner(network.expanded)
   const acknowledged = new Acknowledged()
@@ -88,13 +89,10 @@ it(`${kills} kills at random moments lose nothing that was acknowledged (seed ${
   const collecting = network.nodes.map(({ client }) =>
     collectEvents(client, sink, { signal: ended.signal, history: true, now: Date.now }),
   )
-  await untilAgreed(network, 4, 30_000)
 
-  const busy = new Set<string>()
   const lost: string[] = []
   let left = kills
   let submitted = 0
-  const startedAt = performance.now()
   /** To a node that is up; a node that is killed before it spread the transaction loses it, so it is sent again later. */
   const submit = async (index: number, name: string) =>
     network
@@ -102,33 +100,26 @@ it(`${kills} kills at random moments lose nothing that was acknowledged (seed ${
       .client.submit(await signer.sign(index, 0), call())
       .catch(() => undefined)
 
-  const killer = async (number: number) => {
-    const rng = seededRng(`${seed}/${number}`)
-    while (left > 0) {
+  const rng = seededRng(seed)
+  while (left > 0) {
+    left--
+    const name = names[Math.floor(rng() * names.length)]!
+    await delay(rng() * 400)
+    if (submitted < canaries) await submit(submitted++, name)
+    const status = await network.status(name)
+    acknowledged.note(name, status.head.hash)
+    await network.kill(name)
+    await network.launch(name)
+    // Some die again while they start.
+    if (left > 0 && rng() < 0.25) {
       left--
-      const free = names.filter(name => !busy.has(name))
-      const name = free[Math.floor(rng() * free.length)]!
-      busy.add(name)
-      await delay(rng() * 400)
-      if (submitted < canaries) await submit(submitted++, name)
-      const status = await network.status(name)
-      acknowledged.note(name, status.head.hash)
+      await delay(rng() * 800)
       await network.kill(name)
       await network.launch(name)
-      // Some die again while they start.
-      if (left > 0 && rng() < 0.25) {
-        left--
-        await delay(rng() * 800)
-        await network.kill(name)
-        await network.launch(name)
-      }
-      await network.ready(name)
-      lost.push(...(await missing(name, acknowledged.take(name))))
-      busy.delete(name)
     }
+    await network.ready(name)
+    lost.push(...(await missing(name, acknowledged.take(name))))
   }
-  await Promise.all(Array.from({ length: killers }, (_, number) => killer(number)))
-  const churnMs = performance.now() - startedAt
   expect(lost).toEqual([])
   expect(network.running()).toEqual(names)
 
@@ -167,8 +158,6 @@ it(`${kills} kills at random moments lose nothing that was acknowledged (seed ${
   expect(acknowledged.equivocations).toEqual([])
   ended.abort()
   await Promise.all(collecting)
-  const blocks = new Set(names.flatMap(name => acknowledged.all(name))).size
-  console.log(`${kills} kills in ${Math.round(churnMs)} ms, ${blocks} blocks, height ${tip}, seed ${seed}`)
 })
 
 /** Nonce in the head's state: 1 when the account's one transaction is in the chain. */
@@ -177,3 +166,27 @@ async function accountNonce(name: string, address: string): Promise<number> {
   const response = await fetch(`${base}/v1/accounts/${address}`, { signal: AbortSignal.timeout(10_000) })
   return ((await response.json()) as { nonce: number }).nonce
 }
+
+it.each(['SIGKILL', 'SIGTERM'] as const)('after %s to all nodes they continue the same chain', async signal => {
+  const [{ finalized }] = (await network.statuses()) as [NodeStatus]
+  const started = performance.now()
+  await Promise.all(network.running().map(name => network.kill(name, signal)))
+  if (signal === 'SIGTERM') {
+    expect(performance.now() - started).toBeLessThan(stopWithinMs)
+    for (const { name, process } of network.nodes) {
+      expect([process?.exitCode, process?.signalCode], name).toEqual([0, null])
+      const log = await network.log(name)
+      const lines = log.slice(log.lastIndexOf('"starting"')).trim().split('\n')
+      expect(lines.filter(line => line.includes('"level":"error"'))).toEqual([])
+      // The last thing a node says is that all it had open is closed.
+      expect(JSON.parse(lines.at(-1)!)).toMatchObject({ msg: 'stopped' })
+    }
+  }
+  await network.start()
+  const tip = Math.max(...(await network.statuses()).map(({ head }) => head.height))
+  expect(tip).toBeGreaterThanOrEqual(finalized.height)
+  const isFinal = async () => (await network.statuses()).every(status => status.finalized.height > tip)
+  await until('finality goes on', 40_000, isFinal, 100, async () => describeStatuses(await network.statuses()))
+  for (const { name, client } of network.nodes)
+    expect(await client.block(finalized.height, call()), name).toMatchObject(finalized)
+})

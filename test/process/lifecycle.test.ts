@@ -138,10 +138,9 @@ afterEach(async () => {
   for (const stop of stops.splice(0).reverse()) await stop()
 })
 
-describe.each([
-  { where: 'on this machine', prefix: [] as string[], skip: false },
-  { where: 'in a process namespace of its own', prefix: ownNamespace, skip: process.getuid?.() !== 0 },
-])('a node $where', ({ prefix, skip }) => {
+describe('a node', () => {
+  /** Root gives it a process namespace of its own, as in a pod. The tests below this group have none. */
+  const prefix = process.getuid?.() === 0 ? ownNamespace : []
   const start = async (): Promise<Pod> => {
     const folder = await mkdtemp(join(tmpdir(), 'trellis-lifecycle-'))
     stops.push(() => rm(folder, { recursive: true, force: true }))
@@ -150,7 +149,7 @@ describe.each([
     return pod
   }
 
-  test.skipIf(skip)('pauses until it is resumed, and stays live while it is paused', async () => {
+  test('pauses until it is resumed, and stays live while it is paused', async () => {
     const pod = await start()
     const before = await pod.untilAnswers()
     // The end may be far in the future.
@@ -166,7 +165,7 @@ describe.each([
     expect(pod.ends).toEqual([])
   })
 
-  test.skipIf(skip)('resumes by itself at the end of a pause, and can be paused again', async () => {
+  test('resumes by itself at the end of a pause, and can be paused again', async () => {
     const pod = await start()
     const { startedAt } = await pod.untilAnswers()
     for (let turn = 0; turn < 2; turn++) {
@@ -182,7 +181,7 @@ describe.each([
     }
   })
 
-  test.skipIf(skip)('stays down after a kill until the kill is lifted', async () => {
+  test('stays down after a kill until the kill is lifted', async () => {
     const pod = await start()
     const before = await pod.untilAnswers()
     const until = Date.now() + 400 * 24 * 3_600_000
@@ -200,7 +199,7 @@ describe.each([
     expect(pod.ends).toHaveLength(1)
   })
 
-  test.skipIf(skip)('starts by itself at the end of a kill, even if it was paused before', async () => {
+  test('starts by itself at the end of a kill, even if it was paused before', async () => {
     const pod = await start()
     const { startedAt } = await pod.untilAnswers()
     await lifecycle('PUT', '/pause', Date.now() + 60_000)
@@ -213,7 +212,7 @@ describe.each([
     expect(after.startedAt).toBeGreaterThan(startedAt)
   })
 
-  test.skipIf(skip)('comes back from a kill with wipe without its chain, but with its keys', async () => {
+  test('comes back from a kill with wipe without its chain, but with its keys', async () => {
     const pod = await start()
     const before = await pod.until('a few blocks', async () => {
       const status = await pod.untilAnswers()
@@ -228,7 +227,7 @@ describe.each([
     expect((await ask('GET', ports.http, `/v1/blocks/${before.head.hash}`)).status).toBe(404)
   })
 
-  test.skipIf(skip)('exits with code 0 for a restart, paused or not', async () => {
+  test('exits with code 0 for a restart, paused or not', async () => {
     const pod = await start()
     const { pid } = await pod.untilAnswers()
     expect((await acted('POST', '/restart')).pid).toBe(pid)

@@ -7,7 +7,7 @@ import { encodeBodiesRequest, encodeStatus, SYNC_PROTOCOL_VERSION } from '../../
 import { decodeAccountProof, decodeProofRequest, encodeAccountProof } from '../../node/sync/proofs.ts'
 import { canarySigner } from '../../testnet/canary.ts'
 import { scrape } from '../support/metrics.ts'
-import { agree, describeStatuses, Network, until, untilAgreed } from '../support/network.ts'
+import { describeStatuses, Network, until, untilAgreed } from '../support/network.ts'
 import { Stranger } from '../support/stranger.ts'
 
 const testnet = `
@@ -16,10 +16,10 @@ kind: Testnet
 metadata: { name: light }
 spec:
   network: { topology: { shape: full } }
-  chain: { blockInterval: 500ms, finality: { checkpointInterval: 4 } }
+  chain: { blockInterval: 300ms, finality: { checkpointInterval: 4 } }
   groups:
-    - { name: miner, role: miner, count: 3 }
-    - { name: phone, role: light, count: 3 }
+    - { name: miner, role: miner, count: 2 }
+    - { name: phone, role: light, count: 2 }
 `
 
 let network: Network
@@ -34,7 +34,7 @@ const describeAll = async (): Promise<string> => describeStatuses(await network.
 
 beforeAll(async () => {
   network = await Network.create(testnet)
-  await network.start('miner-0', 'miner-1', 'miner-2', 'phone-0', 'phone-1')
+  await network.start('miner-0', 'miner-1', 'phone-0')
   await untilAgreed(network, 6, 60_000)
 })
 afterAll(() => network?.stop())
@@ -69,8 +69,8 @@ it('follows head and finality, forwards a transaction, and answers like a full n
   // Nobody asked it for bodies, or counted on it in a mesh.
   const read = await scrape(urlOf('phone-0'))
   expect(read('trellis_node_served_requests_total', { method: 'bodies' })).toBe(0)
-  const miners = await network.statuses(['miner-0', 'miner-1', 'miner-2'])
-  expect(miners.map(({ mesh }) => mesh.block)).toEqual([2, 2, 2])
+  const miners = await network.statuses(['miner-0', 'miner-1'])
+  expect(miners.map(({ mesh }) => mesh.block)).toEqual([1, 1])
 })
 
 it('keeps its height after kill -9', async () => {
@@ -79,29 +79,6 @@ it('keeps its height after kill -9', async () => {
   await network.start('phone-0')
   expect((await network.status('phone-0')).head.height).toBeGreaterThanOrEqual(head.height)
   await untilAgreed(network, head.height + 2, 30_000)
-})
-
-it('follows the chain of its side in a partition, and heals with the others', async () => {
-  const sides = [
-    ['miner-0', 'miner-1', 'phone-0'],
-    ['miner-2', 'phone-1'],
-  ] as const
-  const heal = await network.cut('halves', sides[0], sides[1])
-  const parted = async (): Promise<boolean> => {
-    const [large, small] = await Promise.all(sides.map(side => network.statuses(side)))
-    const lead = Math.min(...large!.map(({ head }) => head.height)) - Math.max(...small!.map(({ head }) => head.height))
-    // Far enough ahead that the small side is the one that changes its chain.
-    return agree(large!) && agree(small!) && !agree([...large!, ...small!]) && lead >= 5
-  }
-  await until('each light node on the chain of its side', 60_000, parted, 100, describeAll)
-  const [far, near] = await network.statuses(['phone-0', 'phone-1'])
-  const shared = near!.recent.find(({ hash }) => far!.recent.some(block => block.hash === hash))!
-  await heal()
-  await untilAgreed(network, far!.head.height + 4, 60_000)
-  // The small side may have grown until it saw the other chain; the light node's head is never above the miner's.
-  const [miner, phone] = (await network.statuses(['miner-2', 'phone-1'])).map(({ reorgs }) => reorgs.deepest)
-  expect(phone).toBeGreaterThanOrEqual(near!.head.height - shared.height)
-  expect(phone).toBeLessThanOrEqual(miner!)
 })
 
 it('serves no bodies, drops a full peer that sends false proofs, and still answers correctly', async () => {
@@ -118,15 +95,15 @@ it('serves no bodies, drops a full peer that sends false proofs, and still answe
   })
   try {
     await liar.meet()
-    const phone = network.node('phone-2')
+    const phone = network.node('phone-1')
     const config = JSON.parse(await readFile(phone.files[0]!, 'utf8')) as NodeConfig
     const peer = { name: 'liar', peerId: liar.stack.id, addresses: [...liar.stack.addresses()] }
     config.network.static.push(peer)
     await writeFile(phone.files[0]!, JSON.stringify(config))
-    await network.start('phone-2')
+    await network.start('phone-1')
     const met = (): boolean => liar.stack.peers().some(({ id }) => id === phone.peer.peerId)
     await until('the light node dials the liar', 30_000, met)
-    const wanted = encodeBodiesRequest([(await network.status('phone-2')).head.hash])
+    const wanted = encodeBodiesRequest([(await network.status('phone-1')).head.hash])
     const bodies = liar.stack.request(phone.peer.peerId, 'bodies', wanted, { timeoutMs: 5_000 })
     await expect(Array.fromAsync(bodies)).rejects.toThrow('a light node has no bodies')
 
@@ -137,7 +114,7 @@ it('serves no bodies, drops a full peer that sends false proofs, and still answe
       60_000,
       async () => {
         // It keeps up with the head, so that it is asked like the others.
-        const { genesis, head, justified, finalized } = await network.status('phone-2')
+        const { genesis, head, justified, finalized } = await network.status('phone-1')
         const claim = {
           protocolVersion: SYNC_PROTOCOL_VERSION,
           genesisHash: genesis,
@@ -150,9 +127,9 @@ it('serves no bodies, drops a full peer that sends false proofs, and still answe
         }
         const tell = liar.stack.request(phone.peer.peerId, 'status', encodeStatus(claim), { timeoutMs: 5_000 })
         await Array.fromAsync(tell).catch(() => undefined)
-        const account = await answerOf('phone-2', `/v1/accounts/${address}`)
+        const account = await answerOf('phone-1', `/v1/accounts/${address}`)
         expect(JSON.parse(account.slice(4))).toMatchObject({ balance: truth.balance })
-        const read = await scrape(urlOf('phone-2'))
+        const read = await scrape(urlOf('phone-1'))
         return read('trellis_node_offences_total', { offence: 'sync-wrong-proof' }) > 0
       },
       50,

@@ -1,19 +1,19 @@
+// What only the nodes' own metrics show of a partition. The heal is tested in virtual time, and by everyday/story.test.ts.
 // @module-tag full
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, expect, it } from 'vitest'
 import { nodeMetrics } from '../../api/metrics/node.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import type { MetricDefinition } from '../../foundation/metric-definition.ts'
 import { knownSeries } from '../../foundation/metrics-registry.ts'
 import { scrape, series } from '../support/metrics.ts'
-import { agree, describeStatuses, Network, until, untilAgreed } from '../support/network.ts'
+import { agree, Network, until, untilAgreed } from '../support/network.ts'
 
-const checkpointInterval = 4
 const testnet = `
 apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata: { name: partition }
 spec:
-  chain: { blockInterval: 400ms, finality: { checkpointInterval: ${checkpointInterval} } }
+  chain: { blockInterval: 400ms, finality: { checkpointInterval: 4 } }
   groups:
     - { name: boot, role: bootstrap }
     - { name: miner, role: miner, count: 4 }
@@ -34,16 +34,6 @@ const maxSeries = 400
 
 let network: Network
 afterEach(() => network?.stop())
-
-async function running(): Promise<string[]> {
-  network = await Network.create(testnet)
-  await network.start()
-  await untilAgreed(network, 5, 30_000)
-  await until('something finalized', 30_000, async () => (await network.statuses()).every(s => s.finalized.height > 0))
-  return network.running()
-}
-
-const heights = async (names: readonly string[]) => (await network.statuses(names)).map(({ head }) => head.height)
 
 /** The isolated miner suspects a partition or not, and the majority does not. */
 async function untilSuspected(expected: boolean): Promise<void> {
@@ -85,64 +75,15 @@ async function checkSeries(): Promise<void> {
   expect(missing).toEqual([])
 }
 
-describe('partition and heal with real processes', () => {
-  it('halves diverge, finalize nothing, and agree again', async () => {
-    await running()
-    const [left, right] = [
-      ['boot-0', 'miner-0', 'miner-1'],
-      ['miner-2', 'miner-3'],
-    ] as const
-    // Votes on their way when the cut comes may still finalize a checkpoint of before.
-    const heal = await network.cut('halves', left, right)
-    const tip = Math.max(...(await heights(network.running())))
-    await until(
-      'two chains, each long enough for two checkpoints',
-      60_000,
-      async () => {
-        const statuses = await network.statuses()
-        expect(Math.max(...statuses.map(({ finalized }) => finalized.height))).toBeLessThanOrEqual(tip)
-        return !agree(statuses) && statuses.every(({ head }) => head.height > tip + 2 * checkpointInterval)
-      },
-      100,
-      async () => describeStatuses(await network.statuses()),
-    )
-    const highest = Math.max(...(await heights(network.running())))
-    await heal()
-    await untilAgreed(network, highest + 2, 15_000)
-    const { reorgs } = (await network.statuses()).reduce((a, b) => (a.reorgs.deepest > b.reorgs.deepest ? a : b))
-    expect(reorgs.deepest).toBeGreaterThan(0)
-    await until('finality goes on', 30_000, async () =>
-      (await network.statuses()).every(({ finalized }) => finalized.height > tip),
-    )
-    await checkSeries()
-  })
-
-  it('an isolated miner returns to the majority, which kept finalizing', async () => {
-    await running()
-    const rest = ['boot-0', 'miner-1', 'miner-2', 'miner-3']
-    const heal = await network.cut('isolate', ['miner-0'], rest)
-    const start = Math.max(...(await network.statuses(rest)).map(({ finalized }) => finalized.height))
-    await until(
-      'the majority finalizes during the cut',
-      suspectWithinMs,
-      async () => (await network.statuses(rest)).every(({ finalized }) => finalized.height > start),
-      100,
-      async () => describeStatuses(await network.statuses()),
-    )
-    await untilSuspected(true)
-    await heal()
-    const target = Math.max(...(await heights(rest))) + 5
-    await untilAgreed(network, target, 30_000)
-    await untilSuspected(false)
-  })
-
-  it('a one-way cut ends in one chain', async () => {
-    await running()
-    await network.cut('one-way', ['miner-0'], ['miner-1', 'miner-2', 'miner-3', 'boot-0'], {
-      forMs: 6_000,
-      oneWay: true,
-    })
-    const target = Math.max(...(await heights(network.running()))) + 20
-    await untilAgreed(network, target, 40_000)
-  })
+it('an isolated miner suspects a partition until it is over, and every metric has its series', async () => {
+  network = await Network.create(testnet)
+  await network.start()
+  await until('something finalized', 60_000, async () => (await network.statuses()).every(s => s.finalized.height > 0))
+  const heal = await network.cut('isolate', ['miner-0'], ['boot-0', 'miner-1', 'miner-2', 'miner-3'])
+  await untilSuspected(true)
+  await until('two chains', 60_000, async () => !agree(await network.statuses()))
+  await heal()
+  await untilAgreed(network, (await network.status('miner-1')).head.height + 2, 30_000)
+  await untilSuspected(false)
+  await checkSeries()
 })

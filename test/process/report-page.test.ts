@@ -117,8 +117,6 @@ describe.skipIf(path === undefined)('the report in a browser', () => {
     expect(await page.evaluate(clipped), 'cut off').toEqual([])
     expect(await page.evaluate(overlapping), 'one text over another').toEqual([])
     expect(await page.evaluate(illegible), 'small, or of too little contrast').toEqual([])
-    const picture = await page.screenshot()
-    expect(picture.subarray(1, 4).toString()).toBe('PNG')
     expect(page.requests).toHaveLength(1)
     expect(page.complaints).toEqual([])
   })

@@ -4,7 +4,7 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, it } from 'vitest'
 import type { NodeConfig } from '../../api/node-config.ts'
 import type { PeerStatus } from '../../api/observation.ts'
-import { Network, until } from '../support/network.ts'
+import { Network, until, untilAgreed } from '../support/network.ts'
 
 const oneWayMs = 150
 const testnet = `
@@ -19,7 +19,7 @@ spec:
     links: [{ from: east, to: west, delay: ${oneWayMs}ms }]
   groups:
     - { name: miner, role: miner, region: east }
-    - { name: late, role: full, region: west }
+    - { name: late, role: miner, region: west }
 `
 /** More than one end alone imposes. The reported round trip lags behind the measured one. */
 const bothWaysMs = 1.5 * oneWayMs
@@ -29,10 +29,11 @@ const withinMs = 45_000
 let network: Network
 afterEach(() => network?.stop())
 
-it('a running node applies a changed roster and ignores an invalid one', async () => {
-  // As if the second node had come later: it knows the first, which does not know it.
+it('a running node applies a changed roster and ignores an invalid one, and a new miner follows its chain', async () => {
+  // As if the second node had come later: it knows the first, which does not know it, and it is not in the genesis.
   const alone = (config: NodeConfig): NodeConfig => ({
     ...config,
+    genesis: { ...config.genesis, validators: config.genesis.validators.slice(0, 1) },
     roster: config.roster.filter(({ name }) => name === 'miner-0'),
   })
   network = await Network.create(testnet, { layered: true, configure: alone })
@@ -68,4 +69,6 @@ it('a running node applies a changed roster and ignores an invalid one', async (
   )
   expect(await log()).toContain('is not JSON')
   expect(await roundTrip()).toBeGreaterThanOrEqual(bothWaysMs)
+  await untilAgreed(network, 10, withinMs)
+  expect((await network.status('late-0')).finalized.height).toBeGreaterThan(0)
 })

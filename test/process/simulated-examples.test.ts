@@ -44,3 +44,8 @@ test('other seeds cut other random halves', async () => {
   const { runs } = JSON.parse(stdout || '{"runs":[]}') as { runs: { verdict: Verdict }[] }
   expect(new Set(runs.map(({ verdict }) => JSON.stringify(verdict.targets))).size, stderr).toBeGreaterThan(1)
 })
+
+test('the README of the library lists its experiments', () => {
+  const listed = readFileSync('examples/chaos/README.md', 'utf8').matchAll(/^\| \[[\w-]+\]\((.+?)\)/gm)
+  expect(Array.from(listed, ([, file]) => `examples/chaos/${file}`)).toEqual(globSync('examples/chaos/*.yaml').sort())
+})

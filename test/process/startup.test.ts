@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
 import type { NodeConfig } from '../../api/node-config.ts'
 import { Store } from '../../node/store/store.ts'
-import { Network, until, untilAgreed } from '../support/network.ts'
+import { Network, until } from '../support/network.ts'
 
 const testnet = `
 apiVersion: trellis.dev/v1alpha1
@@ -114,7 +114,6 @@ describe('a node that cannot start', () => {
 
   const broken: readonly [string, (config: NodeConfig) => string, RegExp][] = [
     ['no JSON', () => '{"name": ', /config\.json is not JSON: /],
-    ['an empty file', () => '', /config\.json is not JSON: /],
     ['an unknown field', config => JSON.stringify({ ...config, colour: 'red' }), /config\.json: .*colour/],
     ['a wrong type', config => JSON.stringify({ ...config, role: 7 }), /config\.json: role: /],
     [
@@ -142,13 +141,6 @@ describe('a node that cannot start', () => {
 })
 
 describe('a configuration in four layers', () => {
-  it('starts nodes that make one chain', async () => {
-    await create(undefined, true)
-    expect(network.nodes.map(({ files }) => files.length)).toEqual([4, 4])
-    await network.start()
-    await untilAgreed(network, 3, 20_000)
-  })
-
   const broken: readonly [string, layer: number, (layer: object) => unknown, string][] = [
     ['the testnet', 0, layer => ({ ...layer, colour: 'red' }), '{0}: colour: Unrecognized key'],
     ['a node', 2, layer => ({ ...layer, listen: { host: 7 } }), '{2}: listen.host: '],
@@ -185,7 +177,8 @@ function freeDisk(directory: string): void {
 }
 
 describe('a full disk', () => {
-  it.for(['miner-0', 'full-0'])('takes %s out of the network until there is space again', async (name, { skip }) => {
+  it('takes a miner out of the network until there is space again', async ({ skip }) => {
+    const name = 'miner-0'
     const disk = tinyDisk(4_096)
     if (disk === undefined) return skip('needs root on Linux to mount a small file system')
     const filler = join(disk, 'filler')

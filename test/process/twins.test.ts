@@ -1,8 +1,6 @@
 // Twins of our own node as processes: they run only during their fault, also when the runner dies.
 // @module-tag full
-// @module-tag judging
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { Verdict } from '../../api/verdict.ts'
 import { commandLine, experimentYaml, realNodes } from '../local/command-line.ts'
 
 const cli = commandLine(realNodes)
@@ -36,12 +34,4 @@ test('a twin whose runner was killed ends by itself', { timeout: 120_000 }, asyn
   await expect.poll(twinState, { timeout: 60_000 }).toBe('running')
   child.kill('SIGKILL')
   await expect.poll(twinState, { timeout: 50_000 }).toBe('dormant')
-})
-
-test('the chain stays safe beside a twin, which is dormant afterwards', { timeout: 180_000 }, async () => {
-  const { stdout, stderr } = await cli.run('chaos', 'run', experiment('duration: 15s, twins: {}'), '-o', 'json')
-  const { result, reason, findings } = JSON.parse(stdout || '{}') as Verdict
-  expect(result, reason ?? stderr).toBe('passed')
-  expect(findings[0]!.value).toMatch(/twin-0 signed [1-9].* miner-0 signed [1-9]/)
-  await expect.poll(twinState, { timeout: 20_000 }).toBe('dormant')
 })

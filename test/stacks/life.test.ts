@@ -1,13 +1,11 @@
-// What every network stack must survive, from one table: each runs the same small testnet through a partition,
-// kills, a late join and a hostile peer.
+// What every network stack must do over real sockets. Partitions and late joins run on every stack in virtual time.
 // @module-tag full
-// @module-tag judging
-// @module-tag long
+
 import { randomBytes } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { stacks } from '../../api/stacks.ts'
-import { seededRng } from '../../foundation/random.ts'
 import { encodeBlock, fromHex } from '../../node/chain/index.ts'
+import { scrape } from '../support/metrics.ts'
 import { agree, describeStatuses, Network, until, untilAgreed } from '../support/network.ts'
 import { NodeEvents } from '../support/node-events.ts'
 import { Stranger } from '../support/stranger.ts'
@@ -18,18 +16,14 @@ kind: Testnet
 metadata: { name: ${stack} }
 spec:
   network: { stack: ${stack} }
-  chain: { blockInterval: 800ms, finality: { checkpointInterval: ${checkpointInterval} } }
-  load: { rate: 10, payload: 64B, accounts: 4 }
+  chain: { blockInterval: 300ms, finality: { checkpointInterval: 4 } }
+  load: { rate: 5, payload: 64B, accounts: 4 }
   groups:
     - { name: boot, role: bootstrap }
-    - { name: miner, role: miner, count: 4 }
+    - { name: miner, role: miner, count: 2 }
     - { name: load, role: load }
-    - { name: late, role: full }
 `
-const first = ['boot-0', 'miner-0', 'miner-1', 'miner-2', 'miner-3', 'load-0']
-const checkpointInterval = 4
-const kills = 4
-const delivered = 8
+const delivered = 6
 
 describe.each(stacks)('a testnet on the stack %s', stack => {
   let network: Network
@@ -45,7 +39,7 @@ describe.each(stacks)('a testnet on the stack %s', stack => {
 
   beforeAll(async () => {
     network = await Network.create(testnet(stack))
-    await network.start(...first)
+    await network.start()
     await healthy()
   })
   afterAll(() => network?.stop())
@@ -59,7 +53,7 @@ describe.each(stacks)('a testnet on the stack %s', stack => {
       await until('blocks are made', 30_000, () => made().length >= delivered)
       const watched = made().map(({ hash }) => hash)
       const missing = () =>
-        watched.map(hash => first.length - blocks().filter(block => block.hash === hash).length).filter(Boolean)
+        watched.map(hash => network.nodes.length - blocks().filter(block => block.hash === hash).length).filter(Boolean)
       await until(
         'all have them',
         15_000,
@@ -72,43 +66,29 @@ describe.each(stacks)('a testnet on the stack %s', stack => {
     }
   })
 
-  it('has two chains without finality during a partition, and one after it', async () => {
-    const [left, right] = [
-      ['boot-0', 'miner-0', 'miner-1'],
-      ['miner-2', 'miner-3', 'load-0'],
-    ] as const
-    const heal = await network.cut('halves', left, right)
-    const cutAt = await highest()
-    const state = async () => describeStatuses(await network.statuses())
-    const apart = async (): Promise<boolean> => {
-      const statuses = await network.statuses()
-      // Votes that were on their way at the beginning of the cut may still finalize an earlier checkpoint.
-      expect(Math.max(...statuses.map(status => status.finalized.height))).toBeLessThanOrEqual(cutAt + 1)
-      return !agree(statuses) && statuses.every(({ head }) => head.height > cutAt + 2 * checkpointInterval)
-    }
-    await until('two chains, each long enough for two checkpoints', 60_000, apart, 100, state)
-    await heal()
-    await healthy()
-  })
+  if (stack === 'kademlia')
+    it('merges the blocks that miners propose in parallel', async () => {
+      const urlOf = (name: string) => network.node(name).client.endpoint.statusUrl
+      const heal = await network.cut('apart', ['miner-0'], ['boot-0', 'miner-1', 'load-0'])
+      await until('two chains', 60_000, async () => !agree(await network.statuses()))
+      await heal()
+      for (const { name } of network.nodes)
+        await until(
+          `${name} to merge`,
+          60_000,
+          async () => (await scrape(urlOf(name)))('trellis_node_blocks_merged_total') > 0,
+        )
+      await healthy()
+      const response = await fetch(`${urlOf('boot-0')}/v1/blocks?from=1&limit=100`)
+      const { blocks } = (await response.json()) as { blocks: { parents: string[] }[] }
+      const merged = blocks.find(({ parents }) => parents.length > 1)?.parents[1]
+      expect(await (await fetch(`${urlOf('miner-0')}/v1/blocks/${merged}`)).json()).toMatchObject({ canonical: false })
+    })
 
-  it(`goes on after ${kills} miners were killed and started again`, async () => {
-    const rng = seededRng(`kills of ${stack}`)
-    for (let count = 0; count < kills; count++) {
-      const name = `miner-${Math.floor(rng() * 4)}`
-      const { head } = await network.status(name)
-      await network.kill(name)
-      await network.start(name)
-      expect((await network.status(name)).head.height, 'the reported head is kept').toBeGreaterThanOrEqual(
-        head.height - 1,
-      )
-    }
+  it('takes back a miner that was killed', async () => {
+    await network.kill('miner-1')
+    await network.start('miner-1')
     await healthy()
-  })
-
-  it('synchronizes a node that joins late', async () => {
-    await network.start('late-0')
-    await healthy()
-    await until('it is up to date', 30_000, async () => (await network.status('late-0')).sync.state === 'idle')
   })
 
   it('drops a peer that spreads forged blocks, and no other', async () => {
@@ -122,7 +102,7 @@ describe.each(stacks)('a testnet on the stack %s', stack => {
     } finally {
       await stranger.stack.stop()
     }
-    await healthy()
+    await untilAgreed(network, (await highest()) + 2, 60_000)
   })
 })
 

@@ -42,13 +42,6 @@ export interface NetworkOptions {
   readonly execArgv?: readonly string[]
 }
 
-export interface CutOptions {
-  /** After this time it ends by itself. */
-  readonly forMs?: number
-  /** Only what the first group sends to the second is lost. */
-  readonly oneWay?: boolean
-}
-
 export class Network {
   readonly expanded: ExpandedTestnet
   readonly directory: string
@@ -176,25 +169,17 @@ export class Network {
    * Cuts the two groups off from each other. Returns what ends the cut: a test does that when it has seen what it waits for,
    * which takes longer on a busy machine.
    */
-  async cut(
-    id: string,
-    a: readonly string[],
-    b: readonly string[],
-    { forMs = 600_000, oneWay = false }: CutOptions = {},
-  ): Promise<() => Promise<void>> {
-    const endsAt = Date.now() + forMs
-    const rows = [
-      ...a.map(name => ({ name, peers: b, directions: oneWay ? ['out'] : ['out', 'in'] })),
-      ...b.map(name => ({ name, peers: a, directions: oneWay ? ['in'] : ['out', 'in'] })),
-    ]
+  async cut(id: string, a: readonly string[], b: readonly string[]): Promise<() => Promise<void>> {
+    const endsAt = Date.now() + 600_000
+    const rows = [...a.map(name => ({ name, peers: b })), ...b.map(name => ({ name, peers: a }))]
     await Promise.all(
-      rows.map(({ name, peers, directions }) =>
+      rows.map(({ name, peers }) =>
         this.node(name).client.putRow(
           {
             id,
             endsAt,
-            classes: directions.map(direction => ({
-              direction: direction as 'in' | 'out',
+            classes: (['out', 'in'] as const).map(direction => ({
+              direction,
               link: { drop: true },
               peers: peers.map(peer => this.node(peer).peer),
             })),

@@ -15,11 +15,6 @@ export const allowedSkips: readonly AllowedSkip[] = [
     name: 'a program that talks over UDP and reports no peers > the delay line counts what it drops',
     reason: 'a kernel with netem needs no delay line',
   },
-  {
-    path: 'test/process/chaos-library.test.ts',
-    name: 'the whole library passes on processes',
-    reason: 'one experiment runs here, and all are simulated; TRELLIS_CHAOS=all runs them on processes',
-  },
 ]
 
 export interface TestTally {
