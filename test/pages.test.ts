@@ -1,12 +1,15 @@
 // Checks that what the pages for newcomers refer to exists.
+
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { expect, test } from 'vitest'
-import { commandsOf, repository } from './readme-commands.ts'
+import { describe, expect, test } from 'vitest'
+import { parseResources } from '../api/kinds.ts'
+import { commandsOf, readme, readmeCommands, repository } from './readme-commands.ts'
 
 const read = (path: string): string => readFileSync(join(repository, path), 'utf8')
 
 test.each([
+  'README.md',
   'CONTRIBUTING.md',
   'SECURITY.md',
   'docs/tutorial.md',
@@ -24,4 +27,48 @@ test('every `npm run` of CONTRIBUTING.md is a script', () => {
   const names = commandsOf(read('CONTRIBUTING.md'), /^npm run /).map(({ command }) => command.split(' ')[2])
   expect(names).toContain('build')
   expect(Object.keys(JSON.parse(read('package.json')).scripts)).toEqual(expect.arrayContaining(names))
+})
+
+describe('README.md', () => {
+  const commands = readmeCommands.map(({ command }) => command)
+
+  test('the commands are found', () => {
+    expect(commands).toContain('npm run demo')
+    expect(commands).toContain('npm test')
+  })
+
+  test('a mark says which block of commands needs a cluster', () => {
+    const text =
+      '    npm test\n<!-- runs: cluster -->\n\n    helm install a b   # c\n\n    kubectl get tn\n\ntext\n\n    bin/trellis x\n'
+    expect(commandsOf(text).map(({ tier, command }) => `${tier}: ${command}`)).toEqual([
+      'machine: npm test',
+      'cluster: helm install a b',
+      'cluster: kubectl get tn',
+      'machine: bin/trellis x',
+    ])
+    expect(() => commandsOf('<!-- runs: moon -->\n')).toThrow('there is `cluster`')
+    expect(() => commandsOf('<!-- runs: cluster -->\ntext\n')).toThrow('stands before text')
+  })
+
+  test('what needs a cluster is marked', () => {
+    for (const { tier, command } of readmeCommands)
+      expect(tier, command).toBe(
+        /^(helm|kubectl|bin\/trellis install)\b|--context/.test(command) ? 'cluster' : 'machine',
+      )
+    expect(readmeCommands.filter(({ tier }) => tier === 'cluster').length).toBeGreaterThan(4)
+  })
+
+  test('every npm command is a script', () => {
+    const { scripts } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8')) as { scripts: object }
+    for (const command of commands.filter(one => one.startsWith('npm '))) {
+      const name = command.replace(/^npm (run )?/, '').split(' ')[0]!
+      expect(Object.keys(scripts), command).toContain(name)
+    }
+  })
+
+  test('its files are valid', () => {
+    const files = [...readme.matchAll(/```yaml\n([^`]*)```/g)].map(([, text]) => text!)
+    const kinds = files.flatMap((text, index) => parseResources(text, `block ${index + 1}`).map(({ kind }) => kind))
+    expect(kinds).toEqual(['Testnet', 'ChaosExperiment'])
+  })
 })

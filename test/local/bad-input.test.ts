@@ -1,9 +1,11 @@
-// Every bad input: one clear message with its place and the fix, exit code 3, nothing on stdout, nothing left behind.
+// Bad input that needs a testnet or a disk. cli/bad-input.test.ts has the rest.
 // @module-tag full
+
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { findTestnet } from '../../local/testnets.ts'
 import { type CommandLine, commandLine, experimentYaml, testnetYaml } from './command-line.ts'
 
 const good = testnetYaml('net', { good: 2 })
@@ -18,184 +20,6 @@ interface Case {
   readonly args: readonly string[]
   readonly says: RegExp
 }
-
-const cases: Case[] = [
-  { name: 'unknown command', args: ['plann', 'x'], says: /unknown command 'plann'\s+\(Did you mean plan\?\)/ },
-  {
-    name: 'unknown flag',
-    args: ['up', 'x.yaml', '--detatch'],
-    says: /unknown option '--detatch'\s+\(Did you mean --detach\?\)/,
-  },
-  { name: 'missing argument', args: ['up'], says: /missing required argument 'file'/ },
-  { name: 'unknown format', args: ['status', '-o', 'jsn'], says: /Did you mean json\?/ },
-  { name: 'unknown name of a format', args: ['nodes', '-o', 'nam'], says: /Did you mean name\?/ },
-  { name: 'unknown shell', args: ['completion', 'csh'], says: /Allowed choices are bash, zsh, fish/ },
-  { name: 'nothing to pack', args: ['dump'], says: /no testnet runs on this machine; start one/ },
-  { name: 'file that is not there', args: ['up', 'nope.yaml'], says: /nope\.yaml does not exist; check the path/ },
-  {
-    name: 'a report in a folder that does not exist',
-    args: ['plan', `${import.meta.dirname}/../../examples/partition-halves.yaml`, '--junit', 'no/such.xml'],
-    says: /no\/such\.xml cannot be written/,
-  },
-  { name: 'a folder', args: ['plan', '.'], says: /\. is a folder; name a YAML file in it/ },
-  {
-    name: 'a value of a matrix, before any testnet is started',
-    files: { 'a.yaml': good, 'c.yaml': matrix('faults.cut.select.count', '[2, 1]') },
-    args: ['chaos', 'run', 'c.yaml', '--on', 'a.yaml'],
-    says: /c\.yaml:8:\d+: spec\.faults\[0\]\.select: 1 node is too few .* \(with faults\.cut\.select\.count 1\); select more/,
-  },
-  {
-    name: 'a value of a matrix for the testnet',
-    files: { 'a.yaml': good, 'c.yaml': matrix('testnet.groups.good.count', '[2, 0]') },
-    args: ['chaos', 'run', 'c.yaml', '--on', 'a.yaml'],
-    says: /c\.yaml:9:\d+: spec\.matrix\[0\]\.values\[1\]: testnet\.groups\.good\.count: 0 is below the minimum, 1/,
-  },
-  {
-    name: 'a file of a testnet that is not there',
-    files: { 'c.yaml': halves },
-    args: ['chaos', 'run', 'c.yaml', '--on', 'nope.yaml'],
-    says: /nope\.yaml does not exist/,
-  },
-  {
-    name: 'unknown testnet',
-    args: ['down', 'nett'],
-    says: /there is no testnet nett .*; start one with `trellis up FILE`/,
-  },
-  { name: 'no testnet at all', args: ['nodes'], says: /no testnet runs on this machine; start one/ },
-  {
-    name: 'bad --name',
-    files: { 'a.yaml': good },
-    args: ['up', 'a.yaml', '--name', 'A b'],
-    says: /--name "A b" is not a valid testnet name; use at most/,
-  },
-  {
-    name: 'bad --timeout',
-    files: { 'a.yaml': good },
-    args: ['up', 'a.yaml', '--timeout', '-1'],
-    says: /Expected seconds from 1 to 3600/,
-  },
-  {
-    name: 'empty file',
-    files: { 'a.yaml': '' },
-    args: ['up', 'a.yaml'],
-    says: /a\.yaml: is empty; describe one of Testnet/,
-  },
-  {
-    name: 'not UTF-8',
-    files: { 'a.yaml': Uint8Array.of(0x6b, 0xff, 0xfe) },
-    args: ['up', 'a.yaml'],
-    says: /a\.yaml is not UTF-8 text; save it as UTF-8/,
-  },
-  { name: 'no kubeconfig', args: ['status', '--kubeconfig', 'nope'], says: /nope does not exist; check the path/ },
-  {
-    name: 'all namespaces of no cluster',
-    args: ['status', '-A'],
-    says: /--all-namespaces works only in a cluster; add --context/,
-  },
-  { name: 'lines as a namespace', args: ['logs', 'net', '-n', '50'], says: /-n 50 is a namespace, .* --tail 50/ },
-  { name: 'run that is not there', args: ['chaos', 'judge', 'nope.json'], says: /nope\.json does not exist; \S/ },
-  { name: 'run with an endless name', args: ['chaos', 'judge', 'a'.repeat(300)], says: /cannot be read: .*; \S/ },
-  {
-    name: 'YAML syntax',
-    files: { 'a.yaml': 'kind: [Testnet\n' },
-    args: ['up', 'a.yaml'],
-    says: /a\.yaml:\d+:\d+: is not valid YAML: .*; \S/,
-  },
-  {
-    name: 'wrong type',
-    files: { 'a.yaml': good.replace('count: 2', 'count: two') },
-    args: ['up', 'a.yaml'],
-    says: /a\.yaml:9:\d+: spec\.groups\[0\]\.count: .*number.*; \S/,
-  },
-  {
-    name: 'unknown field',
-    files: { 'a.yaml': good.replace('count: 2', 'cuont: 2') },
-    args: ['up', 'a.yaml'],
-    says: /a\.yaml:9:\d+: spec\.groups\[0\]\.cuont: .*; did you mean `?count/,
-  },
-  {
-    name: 'no miners',
-    files: { 'a.yaml': good.replace('count: 2', 'count: 0') },
-    args: ['up', 'a.yaml'],
-    says: /a\.yaml:9:\d+: spec\.groups\[0\]\.count: .*1.*; \S/,
-  },
-  {
-    name: 'a paused testnet',
-    files: { 'a.yaml': `${good}  suspend: true\n` },
-    args: ['up', 'a.yaml'],
-    says: /a\.yaml says `suspend: true`: no node of net would run; .*`trellis down net --keep-data`/,
-  },
-  {
-    name: 'an experiment for up',
-    files: { 'c.yaml': halves },
-    args: ['up', 'c.yaml'],
-    says: /c\.yaml contains no Testnet, only ChaosExperiment; .*`trellis chaos run`/,
-  },
-  {
-    name: 'a testnet for chaos run',
-    files: { 'a.yaml': good },
-    args: run('a.yaml'),
-    says: /a\.yaml contains no ChaosExperiment, only Testnet; .*`trellis up`/,
-  },
-  {
-    name: 'two testnets in a file',
-    files: { 'a.yaml': `${good}---\n${good}` },
-    args: ['up', 'a.yaml'],
-    says: /a\.yaml:12:\d+: kind: is the second Testnet of this file; put each/,
-  },
-  {
-    name: 'fault longer than the run',
-    files: { 'c.yaml': halves.replace('  faults:', '  duration: 1s\n  faults:') },
-    args: run('c.yaml'),
-    says: /c\.yaml:9:\d+: spec\.faults\[0\]\.duration: the fault ends 2s after the start, but the run allows 1s; \S/,
-  },
-  {
-    name: 'overlapping partition',
-    files: {
-      'c.yaml': experimentYaml(
-        'net',
-        '{ name: cut, duration: 2s, partition: { shape: groups, groups: [[a], [a, b]] } }',
-      ),
-    },
-    args: run('c.yaml'),
-    says: /c\.yaml:8:\d+: spec\.faults\[0\]\.partition\.groups\[1\]\[0\]: group `a` is already on side 1; \S/,
-  },
-  {
-    name: 'kernel faults',
-    files: { 'a.yaml': good, 'c.yaml': `${halves}  injector: kernel\n` },
-    args: [...run('c.yaml'), '--on', 'a.yaml'],
-    says: /c\.yaml:9:\d+: spec\.injector: .*; write `auto`/,
-  },
-  {
-    name: 'experiment without its testnet',
-    files: { 'c.yaml': halves },
-    args: run('c.yaml'),
-    says: /there is no testnet net on this machine.*; start one with/,
-  },
-  {
-    name: 'run that is not one',
-    files: { 'r.json': '{"version":1}' },
-    args: ['chaos', 'judge', 'r.json'],
-    says: /r\.json: .*experiment/,
-  },
-]
-
-describe('without a testnet', () => {
-  let cli: CommandLine
-  beforeAll(() => {
-    cli = commandLine()
-  })
-  afterAll(() => cli.remove())
-
-  test.for(cases)('$name', async ({ files, args, says }) => {
-    for (const [name, text] of Object.entries(files ?? {})) cli.file(name, text)
-    const { code, stdout, stderr } = await cli.run(...args)
-    expect(stderr).toMatch(says)
-    expect({ code, stdout }).toEqual({ code: 3, stdout: '' })
-    expect(stderr).not.toMatch(/\n\s+at /)
-    expect(existsSync(cli.home) ? readdirSync(cli.home) : []).toEqual([])
-  })
-})
 
 describe('with a running testnet', () => {
   let cli: CommandLine
@@ -246,7 +70,7 @@ describe('with a running testnet', () => {
     expect(stderr).toMatch(says)
     expect({ code, stdout }).toEqual({ code: 3, stdout: '' })
     expect(readdirSync(cli.home).filter(name => !name.startsWith('.'))).toEqual(['net'])
-    expect((await cli.run('status', 'net', '-o', 'json')).stdout).toContain('"state": "running"')
+    expect(findTestnet(cli.home, 'net')?.standing).toBe('running')
   })
 })
 

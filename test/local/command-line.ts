@@ -1,6 +1,6 @@
 // Runs bin/trellis as users do, with its own state folder and stub nodes.
 import { type ChildProcess, spawn } from 'node:child_process'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { type Comparison, exitCodes, type Verdict } from '../../api/verdict.ts'
 import { throwIfOverloaded } from '../support/overload.ts'
@@ -99,8 +99,8 @@ export function commandLine(env: NodeJS.ProcessEnv = {}, launcher = trellis): Co
     },
     shell: line => begin('bash', ['-c', line], { PATH: `${dirname(launcher)}:${process.env.PATH ?? ''}` }),
     remove: async () => {
-      const { stdout } = await run('status', '-o', 'json')
-      for (const { name } of JSON.parse(stdout || '[]') as { name: string }[]) await run('down', name)
+      const names = existsSync(home) ? readdirSync(home) : []
+      for (const name of names) if (!name.startsWith('.')) await run('down', name)
       remove()
     },
   }

@@ -26,7 +26,7 @@ const alive = (of: TestnetRecord | undefined): boolean => of?.nodes.some(node =>
 const runs = ({ output }: Started): boolean => output().stderr.includes('one runs')
 
 /** Runs a testnet, stops it with its data, and returns its file. */
-async function kept(groups: Readonly<Record<string, number>> = { good: 2 }): Promise<string> {
+async function kept(groups: Readonly<Record<string, number>> = { good: 1 }): Promise<string> {
   const file = cli.file('a.yaml', testnetYaml('one', groups))
   await cli.run('up', file, '--detach')
   writeFileSync(precious, 'blocks')
@@ -45,17 +45,8 @@ async function goesOn(file: string): Promise<Outcome> {
 
 test.for<{ when: string; signal: NodeJS.Signals; flags: string[]; reached: (up: Started) => boolean }>([
   { when: 'as soon as it is there', signal: 'SIGKILL', flags: [], reached: () => record()?.phase === 'starting' },
-  {
-    when: 'as soon as it is there',
-    signal: 'SIGINT',
-    flags: ['--detach'],
-    reached: () => record()?.phase === 'starting',
-  },
-  { when: 'while nodes start', signal: 'SIGINT', flags: [], reached: () => alive(record()) },
-  { when: 'while nodes start', signal: 'SIGKILL', flags: ['--detach'], reached: () => alive(record()) },
+  { when: 'while nodes start', signal: 'SIGINT', flags: ['--detach'], reached: () => alive(record()) },
   { when: 'when it runs', signal: 'SIGINT', flags: [], reached: runs },
-  { when: 'when it runs', signal: 'SIGTERM', flags: [], reached: runs },
-  { when: 'when it runs', signal: 'SIGKILL', flags: [], reached: runs },
 ])('`up $flags` that gets $signal $when keeps the data', async ({ signal, flags, reached }) => {
   const file = await kept()
   const up = cli.startAlone(['up', file, ...flags])

@@ -1,6 +1,5 @@
 // `trellis chaos judge`: exit codes and reports, from recorded runs made by hand.
 // @module-tag full
-// @module-tag judging
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { promisesOfProtocol } from '../../api/promises.ts'

@@ -1,6 +1,5 @@
 // --watch, and readers that close the pipe. The testnet is only a record, so that it changes when the test changes it.
 // @module-tag full
-// @module-tag judging
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'

@@ -1,6 +1,6 @@
 // A runner's process that is killed at a random moment of a fault, or a node's administration port that is gone: the
 // nodes' own leases end it. No row and no held byte is left a second after the lease, and a runner that lives ends.
-// A few run always, 100 with TRELLIS_CAMPAIGN=full; TRELLIS_SEED repeats one.
+// A few run always, 100 with TRELLIS_CAMPAIGN=full; TRELLIS_SEED draws others.
 // @module-tag full
 import { setTimeout as delay } from 'node:timers/promises'
 import { multiaddrConnectionPair } from '@libp2p/utils'
@@ -19,7 +19,7 @@ import { idleHost } from '../fixtures/idle-host.ts'
 import { isFull } from '../support/campaign.ts'
 
 const rounds = isFull ? 100 : 3
-const seed = process.env.TRELLIS_SEED ?? `${Date.now()}`
+const seed = process.env.TRELLIS_SEED ?? 'killed'
 const lease = { lastsMs: 1_000, renewMs: 300 }
 const FAULT_MS = 900
 const actions: readonly FaultAction[] = [

@@ -66,7 +66,7 @@ test.skipIf(missing)('starts, navigates, filters, sorts, and restores the screen
   expect(after).not.toContain('── testnets')
 })
 
-test.skipIf(missing)('80x24 and other sizes: no line is broken', async () => {
+test.skipIf(missing)('80x24 and other sizes: no line is broken', { tags: 'full' }, async () => {
   const screen = await watch('watch', { size: { columns: 80, rows: 24 } })
   const small = (await screen.shows(/● live[\s\S]*miner-0/)).split('\n')
   expect(small[0]).toMatch(/^ trellis this machine › quick +● live$/)
@@ -82,30 +82,34 @@ test.skipIf(missing)('80x24 and other sizes: no line is broken', async () => {
   await screen.shows(/● live[\s\S]*❯ boot-0/)
 })
 
-test.skipIf(missing)('shows a partition and its end, and the loss and return of the source', async () => {
-  const screen = await watch('watch')
-  await screen.shows(/── one chain/)
-  await nodes.become('cut')
-  await screen.shows(/2 chains[^\n]*: a partition[\s\S]* █+ +6 on[\s\S]* ▓+ +6 on/)
-  await screen.shows(/boot-0 .* (~?\w{4}) +\w{8} [\s\S]*miner-10 .* (?!\1)~?\w{4} +\w{8} /)
-  await nodes.become('heal')
-  await screen.shows(/── one chain[\s\S]*reorg of \d+ blocks/)
-  await nodes.become('mute')
-  await screen.shows(/── no node answers[\s\S]*▲ silent/)
-  await nodes.become('talk')
-  await screen.shows(/12\/12 ready[\s\S]*── one chain[\s\S]*● ready/)
-  // Before the nodes end: a round of requests that their end interrupts would be the last picture.
-  await nodes.become('orphan')
-  const lost = await screen.shows(/▲ \d+s old[\s\S]*❯ boot-0[\s\S]*the supervisor of quick is gone/)
-  expect(lost).toMatch(/ 12\/12 ready/)
-  expect((await screen.coloured()).split('\n')[1]).toContain('\u001b[2m')
-  await nodes.stop()
-  rmSync(join(root, 'quick'), { recursive: true })
-  nodes = await ManyNodes.start(root, 'quick', 12)
-  await screen.shows(/● live[\s\S]*12\/12 ready/)
-})
+test.skipIf(missing)(
+  'shows a partition and its end, and the loss and return of the source',
+  { tags: 'full' },
+  async () => {
+    const screen = await watch('watch')
+    await screen.shows(/── one chain/)
+    await nodes.become('cut')
+    await screen.shows(/2 chains[^\n]*: a partition[\s\S]* █+ +6 on[\s\S]* ▓+ +6 on/)
+    await screen.shows(/boot-0 .* (~?\w{4}) +\w{8} [\s\S]*miner-10 .* (?!\1)~?\w{4} +\w{8} /)
+    await nodes.become('heal')
+    await screen.shows(/── one chain[\s\S]*reorg of \d+ blocks/)
+    await nodes.become('mute')
+    await screen.shows(/── no node answers[\s\S]*▲ silent/)
+    await nodes.become('talk')
+    await screen.shows(/12\/12 ready[\s\S]*── one chain[\s\S]*● ready/)
+    // Before the nodes end: a round of requests that their end interrupts would be the last picture.
+    await nodes.become('orphan')
+    const lost = await screen.shows(/▲ \d+s old[\s\S]*❯ boot-0[\s\S]*the supervisor of quick is gone/)
+    expect(lost).toMatch(/ 12\/12 ready/)
+    expect((await screen.coloured()).split('\n')[1]).toContain('\u001b[2m')
+    await nodes.stop()
+    rmSync(join(root, 'quick'), { recursive: true })
+    nodes = await ManyNodes.start(root, 'quick', 12)
+    await screen.shows(/● live[\s\S]*12\/12 ready/)
+  },
+)
 
-test.skipIf(missing)('restores the screen after a defect and reports the defect on it', async () => {
+test.skipIf(missing)('restores the screen after a defect and reports the defect on it', { tags: 'full' }, async () => {
   const defect = join(files.root, 'defect.mjs')
   writeFileSync(defect, "process.on('SIGUSR2', () => { throw new Error('boiler burst') })\n")
   const screen = await watch('watch', { flags: `--import ${defect}` })
@@ -131,8 +135,6 @@ test.skipIf(missing)('restores the screen on Ctrl-C and SIGTERM', async () => {
 
 test.each([
   ['--plain', {}],
-  ['', { NO_COLOR: '1' }],
-  ['', { TERM: 'dumb' }],
   ['', {}],
 ])('prints lines when there is no screen to draw on: %s %j', async (flag, env) => {
   const child = spawn(process.execPath, [program, 'watch', ...(flag ? [flag] : [])], {

@@ -115,21 +115,24 @@ describe.each([
       await expect.poll(finalized, soon).toBeGreaterThan(restored)
     })
 
-    test('rejects forged headers, and names the node that sent them', async () => {
-      await visit(lyingPlace(place, node, 'headers'), transport)
-      await shows('#light', /Head 0 .* miner-0 sent invalid headers/)
-      expect(await textOf('main')).not.toContain('verified')
-    })
+    // The checks do not depend on the transport. page.test.ts has forged headers over WebSocket.
+    if (transport === 'relay')
+      test('rejects forged headers, and names the node that sent them', async () => {
+        await visit(lyingPlace(place, node, 'headers'), transport)
+        await shows('#light', /Head 0 .* miner-0 sent invalid headers/)
+        expect(await textOf('main')).not.toContain('verified')
+      })
 
-    test('rejects a forged proof, and names the node that sent it', async () => {
-      await visit(lyingPlace(place, node, 'proofs'), transport)
-      await finalized()
-      const { address } = (await genesis()).accounts[0]!
-      const isCaught = async (): Promise<boolean> => {
-        expect((await lookUp(address)).text).not.toContain('verified in this browser')
-        return (await textOf('#light')).includes('miner-0 sent a forged proof')
-      }
-      await eventually(isCaught, () => page.complaints, PAGE_WITHIN_MS)
-    })
+    if (transport === 'websocket')
+      test('rejects a forged proof, and names the node that sent it', async () => {
+        await visit(lyingPlace(place, node, 'proofs'), transport)
+        await finalized()
+        const { address } = (await genesis()).accounts[0]!
+        const isCaught = async (): Promise<boolean> => {
+          expect((await lookUp(address)).text).not.toContain('verified in this browser')
+          return (await textOf('#light')).includes('miner-0 sent a forged proof')
+        }
+        await eventually(isCaught, () => page.complaints, PAGE_WITHIN_MS)
+      })
   })
 })

@@ -85,7 +85,7 @@ describe('the server', () => {
     await expect(askPageServer(url, request)).rejects.toThrow(reason)
   })
 
-  test('with --readonly, neither starts nor aborts', async () => {
+  test('with --readonly, neither starts nor aborts', { tags: 'full' }, async () => {
     const open = cli.start(['open', '--readonly', '--no-browser'])
     onTestFinished(() => void open.child.kill())
     const address = await printedAddress(open)
@@ -165,7 +165,9 @@ describe.skipIf(path === undefined)('the page', () => {
     expect((await lookUp('miner')).text).toContain('enter a height')
   })
 
-  test('runs a file, shows the partition, aborts by keyboard, and shows the verdict and the heal', async () => {
+  test('runs a file, shows the partition, aborts by keyboard, and shows the verdict and the heal', {
+    tags: 'full',
+  }, async () => {
     const choose = (text: string) =>
       page.evaluate(`{
         const files = new DataTransfer(), input = document.querySelector('[type=file]')
@@ -195,7 +197,7 @@ describe.skipIf(path === undefined)('the page', () => {
     await shows('#chains', /branch \w{4} \(won\)/)
   })
 
-  test('starts an experiment of the library by keyboard, and aborts it by mouse', async () => {
+  test('starts an experiment of the library by keyboard, and aborts it by mouse', { tags: 'full' }, async () => {
     await shows('.primary[aria-disabled=false]', /Start/)
     await focus('#experiment select')
     await page.press('Tab')
@@ -219,7 +221,7 @@ describe.skipIf(path === undefined)('the page', () => {
     expect(errors()).toEqual([])
   })
 
-  test('follows the other nodes after it has caught a liar', async () => {
+  test('follows the other nodes after it has caught a liar', { tags: 'full' }, async () => {
     const [liar] = await nodes()
     const place = lyingPlace(localDriver({ TRELLIS_HOME: cli.home }), liar!, 'headers')
     const caught = Promise.withResolvers<void>()

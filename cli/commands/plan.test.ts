@@ -1,0 +1,63 @@
+// What `trellis plan` warns of.
+import { afterAll, expect, test } from 'vitest'
+import { callCommand } from '../../test/local/call-command.ts'
+import { commandLine } from '../../test/local/command-line.ts'
+
+const cli = commandLine()
+afterAll(() => cli.remove())
+
+const document = (kind: string, spec: string): string =>
+  `apiVersion: trellis.dev/v1alpha1\nkind: ${kind}\nmetadata: { name: small }\nspec: { ${spec} }\n`
+const testnet = (groups: string): string =>
+  `chain: { blockInterval: 1s, finality: { checkpointInterval: 4 } }, groups: [${groups}],
+    network: { topology: { shape: full } }`
+const four = '{ name: miner, role: miner, count: 4 }'
+
+const files = (experiment: string, on: string): string[] => [
+  cli.file('experiment.yaml', document('ChaosExperiment', `testnet: small, ${experiment}`)),
+  '--on',
+  cli.file('testnet.yaml', document('Testnet', on)),
+]
+
+async function warningsOf(experiment: string, on: string): Promise<string> {
+  const { stdout, stderr } = await callCommand(cli, 'plan', ...files(experiment, on))
+  expect(stdout, stderr).not.toBe('')
+  return `${stdout}${stderr}`.replaceAll(/\s+/g, ' ')
+}
+
+test('`plan` predicts the quorum from the links at the end', async () => {
+  const faults = (dead: number) => `heal: { finality: advances }, faults: [
+    { name: cut, duration: 20s, partition: { shape: halves } }, { name: gone, at: 15s, select: { count: ${dead} }, kill: {} }]`
+  expect(await warningsOf(faults(1), testnet(four))).not.toContain('nothing can be finalized')
+  expect(await warningsOf(faults(2), testnet(four))).toContain('nothing can be finalized after the faults')
+})
+
+test('`plan` sees that a quorum which is missing for a part of a fault finalizes in the rest', async () => {
+  const faults = (from: number, seconds: number) => `faults: [
+    { name: slow, duration: 30s, latency: { delay: 50ms }, during: { finality: advances } },
+    { name: asleep, at: ${from}s, duration: ${seconds}s, select: { count: 2 }, pause: {} }]`
+  expect(await warningsOf(faults(13, 4), testnet(four))).not.toContain('nothing can be finalized')
+  expect(await warningsOf(faults(0, 30), testnet(four))).toContain('nothing can be finalized')
+})
+
+test('`plan` counts the time of simultaneous faults once', async () => {
+  const pause = (node: number) => `{ name: p${node}, duration: 15s, select: { names: [miner-${node}] }, pause: {} }`
+  const both = `during: { blockRate: { atLeast: 90% } }, faults: [${pause(0)}, ${pause(1)}]`
+  expect(await warningsOf(both, testnet(four))).toContain('during.blockRate cannot fail in 15.0 s')
+})
+
+test('`plan` says when a limit cannot fail in so short a run', async () => {
+  const pause = (duration: string) =>
+    `faults: [{ name: asleep, duration: ${duration}, select: { count: 3 }, pause: {}, during: { blockRate: { atLeast: 90% } } }]`
+  expect(await warningsOf(pause('20s'), testnet(four))).toContain('during.blockRate cannot fail in 20.0 s')
+  expect(await warningsOf(pause('60s'), testnet(four))).not.toContain('cannot fail')
+})
+
+test('`plan` refuses a setting that the chain cannot obey', async () => {
+  const bitcoin = `chain: { protocol: bitcoin }, groups: [${four}]`
+  const kill = 'faults: [{ name: down, duration: 5s, select: { count: 1 }, kill: {} }]'
+  expect(await warningsOf(`steadyState: { finalizing: true }, ${kill}`, bitcoin)).toContain(
+    'remove `steadyState.finalizing`',
+  )
+  expect(await warningsOf(kill, bitcoin)).not.toContain('never final:')
+})
