@@ -184,7 +184,7 @@ const cases: Case[] = [
       ['a node that does not exist', 'duration: 1s, select: { names: [good-9] }, kill: {}', /good-9/],
       [
         'a selection of no node',
-        'duration: 1s, select: { groups: [good], roles: [load] }, kill: {}',
+        'duration: 1s, select: { groups: [good], roles: [full] }, kill: {}',
         /no node matches/,
       ],
       ['turns that take too long', 'duration: 23h, kill: { stagger: 59m }', /the run allows 24h/],
@@ -192,7 +192,10 @@ const cases: Case[] = [
     ] as const
   ).map(([name, fault, says]) => ({
     name,
-    files: { 'a.yaml': testnetYaml('net', { good: 4 }), 'c.yaml': experimentYaml('net', `{ name: a, ${fault} }`) },
+    files: {
+      'a.yaml': `${testnetYaml('net', { good: 4 })}    - { name: full, role: full }\n`,
+      'c.yaml': experimentYaml('net', `{ name: a, ${fault} }`),
+    },
     args: [...run('c.yaml'), '--on', 'a.yaml'],
     says,
   })),

@@ -1,7 +1,9 @@
-// @module-tag full
-// @module-tag judging
+// The runner's logic, in virtual time.
+// @module-tag untimed
 import { setTimeout as delay } from 'node:timers/promises'
-import { afterEach, expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import type { Experiment, ExperimentFault } from '../../api/experiment-values.ts'
+import { parseRunRecord } from '../../api/run.ts'
 import type { FindingId, Verdict } from '../../api/verdict.ts'
 import type { Experiment, ExperimentFault } from '../../chaos/experiment/values.ts'
 import { parseRunRecord } from '../../chaos/record.ts'
@@ -12,17 +14,9 @@ import type { RunProgress } from '../../chaos/runner/progress.ts'
 import { type ExperimentOptions, runExperiment } from '../../chaos/runner/run.ts'
 import type { CanarySource, ChaosTarget, Lifecycle } from '../../chaos/runner/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
-import { ToyNetwork } from './toy-network.ts'
+import { startToyNetwork, type ToyNetwork } from './toy-network.ts'
 
-const running: ToyNetwork[] = []
-afterEach(async () => {
-  await Promise.all(running.splice(0).map(network => network.stop()))
-})
-async function network(): Promise<ToyNetwork> {
-  const started = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
-  running.push(started)
-  return started
-}
+vi.mock('node:timers/promises', () => import('../../sim/stubs/timers.ts'))
 
 const halves: ExperimentFault = {
   name: 'cut',
@@ -60,7 +54,7 @@ const passed = (verdict: Verdict): Partial<Record<FindingId, boolean | null>> =>
 const rowsLeft = (toy: ToyNetwork): number => toy.nodes.reduce((sum, { rows }) => sum + rows.size, 0)
 
 test('a partition into halves heals, and its record gives the same verdict', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   const seen: RunProgress[] = []
   const { record, verdict } = await run(toy, { onProgress: progress => seen.push(progress) })
   expect(verdict.result, verdictText(verdict, { color: false, verbose: true })).toBe('passed')
@@ -116,12 +110,12 @@ test('a partition into halves heals, and its record gives the same verdict', asy
 
 test('a wrong expectation fails the run', async () => {
   const heal = { ...experiment().heal, maxReorgDepth: 0 }
-  const { verdict } = await run(await network(), { experiment: experiment({ heal }) })
+  const { verdict } = await run(startToyNetwork(), { experiment: experiment({ heal }) })
   expect(verdict).toMatchObject({ result: 'failed', reason: expect.stringContaining('Reorg depth') })
 })
 
 test('a node that refuses its row makes the run inconclusive and leaves no row behind', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   toy.node('d').refusesRows = true
   const { record, verdict } = await run(toy)
   expect(verdict).toMatchObject({ result: 'inconclusive', reason: expect.stringContaining('could not be injected') })
@@ -130,7 +124,7 @@ test('a node that refuses its row makes the run inconclusive and leaves no row b
 })
 
 test('the duration of a fault starts when its last target has it', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   const slowMs = 1_000
   const target = toy.target()
   const { put } = target.links
@@ -151,7 +145,7 @@ test('the duration of a fault starts when its last target has it', async () => {
 })
 
 test('an abort lifts the fault at once and leaves a record', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   const abort = new AbortController()
   let abortedAt = 0
   const { record, verdict } = await run(toy, {
@@ -170,7 +164,7 @@ test('an abort lifts the fault at once and leaves a record', async () => {
 })
 
 test('a steadyState.within that is too short for the baseline is reported', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   const { verdict } = await run(toy, {
     experiment: experiment({ steadyState: { withinMs: 4 * toy.facts.blockIntervalMs, samples: 2, finalizing: false } }),
   })
@@ -179,7 +173,7 @@ test('a steadyState.within that is too short for the baseline is reported', asyn
 })
 
 test('a network that is split already never gets the fault', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   const peers = toy.nodes.map(({ name, peerId }) => ({ name, peerId, host: 'x' }))
   const classes = (['in', 'out'] as const).map(direction => ({
     direction,
@@ -199,7 +193,7 @@ test('a network that is split already never gets the fault', async () => {
 })
 
 test('a paused node is silent, resumes and catches up', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   const calls: string[] = []
   const faults: ExperimentFault[] = [
     { name: 'nap', atMs: 0, durationMs: 2_000, select: { names: ['c'] }, action: { kind: 'pause' } },
@@ -214,7 +208,7 @@ test('a paused node is silent, resumes and catches up', async () => {
 })
 
 test('staggered kills go from node to node, each down for its time', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   const calls: string[] = []
   const faults: ExperimentFault[] = [
     {
@@ -237,7 +231,7 @@ test('staggered kills go from node to node, each down for its time', async () =>
 })
 
 test('a staggered fault stops at a failure and resumes the nodes it paused', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   const calls: string[] = []
   const { lifecycle } = toy.target({}, calls)
   const faults: ExperimentFault[] = [
@@ -257,7 +251,7 @@ test('a staggered fault stops at a failure and resumes the nodes it paused', asy
 })
 
 test('a node that crashes during the fault fails the run, whatever else healed', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   let crashed = false
   const faults: ExperimentFault[] = [
     { name: 'nap', atMs: 0, durationMs: 2_500, select: { names: ['c'] }, action: { kind: 'pause' } },
@@ -275,7 +269,7 @@ test('a node that crashes during the fault fails the run, whatever else healed',
 })
 
 test('after a relapse the observation begins again', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   const heal = { ...experiment().heal, withinMs: 30_000, observeMs: 9_000 }
   let relapse: Promise<number> | undefined
   const standStill = async (): Promise<number> => {
@@ -295,7 +289,7 @@ test('after a relapse the observation begins again', async () => {
 })
 
 test('a testnet that is taken down ends the run at once as inconclusive', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   const faults = [{ ...halves, durationMs: 60_000 }]
   const { record, verdict } = await run(toy, {
     experiment: experiment({ faults }),
@@ -309,7 +303,7 @@ test('a testnet that is taken down ends the run at once as inconclusive', async 
 })
 
 test('a cut reaches a node that was paused when the cut began', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   const faults: ExperimentFault[] = [
     { name: 'nap', atMs: 0, durationMs: 1_000, select: { names: ['c'] }, action: { kind: 'pause' } },
     { ...halves, atMs: 500, durationMs: 2_500 },
@@ -330,7 +324,7 @@ test('a cut reaches a node that was paused when the cut began', async () => {
 })
 
 test('a node that restarts under a cut gets its rows again, and loses them at the end', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   const node = toy.node('b')
   let renewed = false
   let restarted = false
@@ -352,7 +346,7 @@ test('a node that restarts under a cut gets its rows again, and loses them at th
 })
 
 test('preflight waits for a node that does not answer, until its time is up or the run is aborted', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   const [a, b, c, d] = toy.endpoints
   const nodes = [a!, b!, c!, { ...d!, statusUrl: 'http://127.0.0.1:9' }]
   await expect(run(toy, { nodes, now: () => 5 * Date.now() })).rejects.toMatchObject({
@@ -368,7 +362,7 @@ test('preflight waits for a node that does not answer, until its time is up or t
 })
 
 test('preflight names every node that is missing or has another name, and injects nothing', async () => {
-  const toy = await network()
+  const toy = startToyNetwork()
   const [a, b, c, d] = toy.endpoints
   const dead = { ...d!, statusUrl: 'http://127.0.0.1:9' }
   await expect(

@@ -1,20 +1,16 @@
 // A runner dies in the middle of an experiment and another goes on from its last resume state.
-// @module-tag full
+// @module-tag untimed
 import { setTimeout as delay } from 'node:timers/promises'
-import { afterEach, expect, test } from 'vitest'
-import type { Experiment, ExperimentFault } from '../../chaos/experiment/values.ts'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import type { Experiment, ExperimentFault } from '../../api/experiment-values.ts'
 import { ALLOWANCE_MS } from '../../chaos/run-length.ts'
 import { LEASE_MS, RENEW_MS } from '../../chaos/runner/fault.ts'
 import { type ResumeState, resumeStateSchema } from '../../chaos/runner/resume-state.ts'
 import { runExperiment } from '../../chaos/runner/run.ts'
 import type { ChaosTarget } from '../../chaos/runner/target.ts'
-import { runCommand } from '../../local/run-command.ts'
-import { ToyNetwork } from './toy-network.ts'
+import { startToyNetwork } from './toy-network.ts'
 
-const stops: (() => unknown)[] = []
-afterEach(async () => {
-  for (const stop of stops.splice(0)) await stop()
-})
+vi.mock('node:timers/promises', () => import('../../sim/stubs/timers.ts'))
 
 const experiment = (faults: readonly ExperimentFault[]): Experiment => ({
   name: 'test',
@@ -73,7 +69,7 @@ async function diesWhen(
 ): Promise<ResumeState> {
   const first = mortal(target)
   const end = new AbortController()
-  stops.push(() => end.abort())
+  onTestFinished(() => end.abort())
   return await new Promise((resolve, reject) => {
     let died = false
     runExperiment({
@@ -103,8 +99,7 @@ test.each<{ name: string; when: (resumeState: ResumeState) => boolean; kills: st
     kills: ['revive b'],
   },
 ])('$name', async ({ when, kills }) => {
-  const toy = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
-  stops.push(() => toy.stop())
+  const toy = startToyNetwork()
   const calls: string[] = []
   const resumeState = await diesWhen(toy.target({}, calls), [cut, kill], when)
   const before = resumeState.windows.find(({ fault }) => fault === 'cut')!
@@ -150,8 +145,7 @@ test.each([
   ['turns', [restart('all', 0, ['a', 'b', 'c'], 1_000)]],
   ['faults', [restart('first', 0, ['a']), restart('second', 1_000, ['b']), restart('third', 2_000, ['c'])]],
 ])('%s that became due while no runner was there keep their distance', async (_, faults) => {
-  const toy = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
-  stops.push(() => toy.stop())
+  const toy = startToyNetwork()
   const resumeState = await diesWhen(toy.target(), faults, ({ windows }) => windows.some(({ hits }) => hits))
   await delay(2_500)
   const resumedAt = Date.now()
@@ -165,8 +159,7 @@ test.each([
   ['during the delay after the event', ({ starts }: ResumeState) => starts?.[0]?.cause !== undefined],
   ['while the picked node is down', ({ windows }: ResumeState) => Boolean(windows[0]?.injectedAt)],
 ])('%s: the fault keeps its event and its node, and each repetition happens once', async (_, dies) => {
-  const toy = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
-  stops.push(() => toy.stop())
+  const toy = startToyNetwork()
   const when = { event: 'signed', delayMs: 300 } as const
   const first: ExperimentFault = { ...kill, name: 'kill-1', durationMs: 1_000, when, select: { pick: 'event-node' } }
   const faults = [first, { ...first, name: 'kill-2', when: { ...when, after: { fault: 'kill-1' } } }]
@@ -180,8 +173,7 @@ test.each([
 })
 
 test('rows end no later than the lease and the end of the fault', async () => {
-  const toy = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
-  stops.push(() => toy.stop())
+  const toy = startToyNetwork()
   const target = toy.target()
   const ends: { left: number; at: number; endsAt: number }[] = []
   const { record } = await runExperiment({
@@ -202,14 +194,11 @@ test('rows end no later than the lease and the end of the fault', async () => {
     expect(left).toBeLessThanOrEqual(LEASE_MS)
     expect(endsAt).toBeLessThanOrEqual(plannedEnd + ALLOWANCE_MS + 1)
   }
-  // On a busy machine the fault begins later at the last node, and needs one more renewal.
-  const renewals = Math.floor(8_500 / RENEW_MS)
-  expect(ends.length / toy.nodes.length - 1).toBeOneOf([renewals, renewals + 1])
+  expect(ends.length / toy.nodes.length - 1).toBe(Math.floor(8_500 / RENEW_MS))
 })
 
 test('a resume state that cannot be saved ends the run', async () => {
-  const toy = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
-  stops.push(() => toy.stop())
+  const toy = startToyNetwork()
   const calls: string[] = []
   const { verdict } = await runExperiment({
     experiment: experiment([kill]),
@@ -229,8 +218,7 @@ test.each([
   { name: 'has begun', isOver: false, result: 'inconclusive', abandoned: ['step-deploy'] },
   { name: 'has ended', isOver: true, result: 'passed', abandoned: [] },
 ])('a step that $name is not run again', async ({ isOver, result, abandoned }) => {
-  const toy = await new ToyNetwork(['a', 'b', 'c', 'd']).start()
-  stops.push(() => toy.stop())
+  const toy = startToyNetwork()
   const calls = { started: [] as string[], abandoned: [] as string[] }
   const target = (started: string[]): ChaosTarget => ({
     ...toy.target({}, []),
@@ -238,9 +226,11 @@ test.each([
       secrets: [],
       reaches: () => true,
       prepare: async () => {},
-      run: ({ command }, request) => {
-        started.push(request.id)
-        return runCommand(command, process.env, request)
+      run: async (_, { id, onStart }) => {
+        started.push(id)
+        onStart()
+        await delay(100)
+        return { output: '', exitCode: 0 }
       },
       abandon: async id => void calls.abandoned.push(id),
     },

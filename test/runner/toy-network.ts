@@ -1,10 +1,9 @@
-// A network in miniature for the runner's tests: real HTTP servers with the ports of a node, over a toy chain in this
-// process that obeys link rows. Longest chain wins; one block per turn; held messages arrive when the row ends.
+// A network in miniature for the runner's tests, in virtual time: the HTTP API of a node in the place of `fetch`, over a toy chain
+// that obeys link rows. Longest chain wins; one block per turn; held messages arrive when the row ends.
 
 import { createHash } from 'node:crypto'
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
+import { onTestFinished, vi } from 'vitest'
 import type { LinkRow } from '../../api/link.ts'
 import type { NodeStatus } from '../../api/observation.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
@@ -13,8 +12,9 @@ import type { NodeEndpoint } from '../../chaos/runner/node-client.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import type { ChaosTarget, ProcessAct } from '../../chaos/runner/target.ts'
 
-const TURN_MS = 30
+const TURN_MS = 100
 const CHECKPOINT = 4
+const ADMIN_PORT = '8081'
 
 interface ToyBlock {
   readonly hash: string
@@ -35,7 +35,6 @@ class ToyNode {
   readonly rows = new Map<string, { row: LinkRow; held: number }>()
   readonly blocks = new Map([[genesis.hash, genesis]])
   readonly pool = new Set<string>()
-  readonly servers: Server[] = []
   startedAt = Date.now()
   head = genesis
   finalized = genesis
@@ -44,7 +43,7 @@ class ToyNode {
   /** Answer link rows with an error: a node that cannot be injected. */
   refusesRows = false
   readonly #events: { id: number; kind: string; data: string }[] = []
-  readonly #streams = new Set<ServerResponse>()
+  readonly #streams = new Set<ReadableStreamDefaultController<Uint8Array>>()
 
   constructor(name: string) {
     this.name = name
@@ -66,11 +65,11 @@ class ToyNode {
   emit(kind: string, fields: object): void {
     const event = { id: this.#events.length + 1, kind, data: JSON.stringify({ at: Date.now(), kind, ...fields }) }
     this.#events.push(event)
-    for (const stream of this.#streams) stream.write(this.#frame(event))
+    for (const stream of this.#streams) stream.enqueue(this.#frame(event))
   }
 
-  #frame({ id, kind, data }: { id: number; kind: string; data: string }): string {
-    return `id: ${this.startedAt}-${id}\nevent: ${kind}\ndata: ${data}\n\n`
+  #frame({ id, kind, data }: { id: number; kind: string; data: string }): Uint8Array {
+    return Buffer.from(`id: ${this.startedAt}-${id}\nevent: ${kind}\ndata: ${data}\n\n`)
   }
 
   chain(from: ToyBlock = this.head): ToyBlock[] {
@@ -133,40 +132,26 @@ class ToyNode {
     }
   }
 
-  async serve(network: ToyNetwork): Promise<NodeEndpoint> {
-    const open = async (
-      handle: (request: IncomingMessage, response: ServerResponse, body: Buffer) => void,
-    ): Promise<string> => {
-      const server = createServer(async (request, response) => {
-        const chunks: Buffer[] = []
-        for await (const chunk of request) chunks.push(chunk as Buffer)
-        while (this.paused) await delay(20)
-        handle(request, response, Buffer.concat(chunks))
+  async serve(
+    network: ToyNetwork,
+    url: URL,
+    { method = 'GET', body, headers, signal }: RequestInit,
+  ): Promise<Response> {
+    do await delay(this.paused ? 20 : 1, undefined, signal ? { signal } : {})
+    while (this.paused)
+    const bytes = body ? Buffer.from(body as string) : undefined
+    if (url.port === ADMIN_PORT) return this.#admin(network, method, url.pathname, bytes)
+    if (url.pathname !== '/v1/events') return answer(this.#read(network, url, bytes))
+    const last = new Headers(headers).get('last-event-id') ?? url.searchParams.get('after') ?? this.#events.length
+    const start = (stream: ReadableStreamDefaultController<Uint8Array>): void => {
+      for (const event of this.#events.slice(Number(/\d+$/.exec(String(last))?.[0]))) stream.enqueue(this.#frame(event))
+      this.#streams.add(stream)
+      signal?.addEventListener('abort', () => {
+        this.#streams.delete(stream)
+        stream.error(signal.reason)
       })
-      this.servers.push(server)
-      await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve))
-      return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
     }
-    const statusUrl = await open((request, response, body) => this.#public(network, request, response, body))
-    return {
-      name: this.name,
-      statusUrl,
-      adminUrl: await open((request, response, body) => this.#admin(network, request, response, body)),
-    }
-  }
-
-  #public(network: ToyNetwork, request: IncomingMessage, response: ServerResponse, body: Buffer): void {
-    const url = new URL(request.url ?? '', 'http://toy')
-    const { pathname, searchParams } = url
-    if (pathname !== '/v1/events') {
-      answer(response, this.#read(network, url, request.method === 'POST' ? body : undefined))
-      return
-    }
-    const last = request.headers['last-event-id'] ?? searchParams.get('after') ?? this.#events.length
-    response.writeHead(200, { 'content-type': 'text/event-stream' })
-    for (const event of this.#events.slice(Number(/\d+$/.exec(String(last))?.[0]))) response.write(this.#frame(event))
-    this.#streams.add(response)
-    response.on('close', () => this.#streams.delete(response))
+    return new Response(new ReadableStream({ start }))
   }
 
   #read(network: ToyNetwork, { pathname, searchParams }: URL, submitted: Buffer | undefined): object | undefined {
@@ -192,27 +177,26 @@ class ToyNode {
     return this.pool.has(id) ? { state: 'pending' } : undefined
   }
 
-  #admin(network: ToyNetwork, request: IncomingMessage, response: ServerResponse, body: Buffer): void {
-    const id = decodeURIComponent(new URL(request.url ?? '', 'http://toy').pathname.split('/')[3] ?? '')
+  #admin(network: ToyNetwork, method: string, path: string, body: Buffer | undefined): Response {
+    const id = decodeURIComponent(path.split('/')[3] ?? '')
     const rowReport = ({ row, held }: { row: LinkRow; held: number }): object => ({
       id: row.id,
       endsAt: row.endsAt,
       links: [{ peer: 'all', direction: 'out', heldBytes: held, delayedBytes: 0, leakedBytes: 0 }],
     })
-    if (request.url === '/v1/host') answer(response, { faults: [], unsupported: { clock: 'a toy has no clock' } })
-    else if (request.method === 'GET') {
-      const entry = this.rows.get(id)
-      answer(response, id ? entry && rowReport(entry) : { faults: [...this.rows.values()].map(rowReport) })
-    } else if (request.method === 'DELETE') {
-      const entry = this.rows.get(id)
+    if (path === '/v1/host') return answer({ faults: [], unsupported: { clock: 'a toy has no clock' } })
+    const entry = this.rows.get(id)
+    if (method === 'GET')
+      return answer(id ? entry && rowReport(entry) : { faults: [...this.rows.values()].map(rowReport) })
+    if (method === 'DELETE') {
+      const report = entry && rowReport(entry)
       this.rows.delete(id)
-      answer(response, entry && rowReport(entry))
       network.flush()
-    } else if (this.refusesRows) answer(response, { error: { code: 'refused', message: 'no rows here' } }, 409)
-    else {
-      this.rows.set(id, { row: JSON.parse(body.toString()) as LinkRow, held: 0 })
-      answer(response, { id }, 201)
+      return answer(report)
     }
+    if (this.refusesRows) return answer({ error: { code: 'refused', message: 'no rows here' } }, 409)
+    this.rows.set(id, { row: JSON.parse(String(body)) as LinkRow, held: 0 })
+    return answer({ id }, 201)
   }
 
   status(network: ToyNetwork): NodeStatus {
@@ -243,21 +227,57 @@ class ToyNode {
   }
 }
 
-function answer(response: ServerResponse, value: object | undefined, status = 200): void {
-  response.writeHead(value ? status : 404, { 'content-type': 'application/json' })
-  response.end(JSON.stringify(value ?? { error: { code: 'not-found', message: 'not found' } }))
+const answer = (value: object | undefined, status = 200): Response =>
+  Response.json(value ?? { error: { code: 'not-found', message: 'not found' } }, { status: value ? status : 404 })
+
+/** Lets time jump to the next timer whenever nothing else is to be done, until the test ends. */
+function startVirtualTime(): void {
+  vi.useFakeTimers({
+    now: Date.UTC(2026, 0),
+    toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'Date', 'performance'],
+  })
+  vi.setTimerTickMode('nextTimerAsync')
+  const { timeout } = AbortSignal
+  AbortSignal.timeout = ms => {
+    const controller = new AbortController()
+    setTimeout(() => controller.abort(new DOMException('The operation timed out', 'TimeoutError')), ms)
+    return controller.signal
+  }
+  onTestFinished(() => {
+    AbortSignal.timeout = timeout
+    vi.setTimerTickMode('manual')
+    vi.useRealTimers()
+    vi.unstubAllGlobals()
+  })
+}
+
+/** Starts four nodes, and virtual time. The test file must put sim/stubs/timers.ts in the place of node:timers/promises. */
+export function startToyNetwork(): ToyNetwork {
+  startVirtualTime()
+  const network = new ToyNetwork(['a', 'b', 'c', 'd'])
+  vi.stubGlobal('fetch', async (url: URL, init: RequestInit) => {
+    const node = network.nodes.find(({ name }) => url.hostname === `${name}.toy`)
+    if (!node) throw new TypeError('fetch failed', { cause: new Error('connect ECONNREFUSED') })
+    return await node.serve(network, url, init)
+  })
+  return network
 }
 
 export class ToyNetwork {
   readonly nodes: ToyNode[]
   readonly facts: TestnetFacts
-  endpoints: NodeEndpoint[] = []
+  readonly endpoints: NodeEndpoint[]
   #held: { from: ToyNode; to: ToyNode; message: Message }[] = []
   #turn = 0
-  #timer: NodeJS.Timeout | undefined
 
   constructor(names: readonly string[]) {
     this.nodes = names.map(name => new ToyNode(name))
+    this.endpoints = names.map(name => ({
+      name,
+      statusUrl: `http://${name}.toy`,
+      adminUrl: `http://${name}.toy:${ADMIN_PORT}`,
+    }))
+    setInterval(() => this.#make(this.nodes[this.#turn++ % this.nodes.length]!), TURN_MS)
     this.facts = {
       name: 'toy',
       seed: 's',
@@ -275,25 +295,6 @@ export class ToyNetwork {
         peerId,
         host: '127.0.0.1',
       })),
-    }
-  }
-
-  async start(): Promise<this> {
-    this.endpoints = await Promise.all(this.nodes.map(node => node.serve(this)))
-    const begun = Date.now()
-    // By the clock: timers of a busy machine come late and are not made up for.
-    this.#timer = setInterval(() => {
-      const due = (Date.now() - begun) / TURN_MS
-      while (this.#turn < due) this.#make(this.nodes[this.#turn++ % this.nodes.length]!)
-    }, TURN_MS)
-    return this
-  }
-
-  async stop(): Promise<void> {
-    clearInterval(this.#timer)
-    for (const server of this.nodes.flatMap(({ servers }) => servers)) {
-      server.closeAllConnections()
-      await new Promise(resolve => server.close(resolve))
     }
   }
 
