@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { parseResources } from '../api/kinds.ts'
+import { parseResources } from '../chaos/resources.ts'
 import { commandsOf, readme, readmeCommands, repository } from './readme-commands.ts'
 
 const read = (path: string): string => readFileSync(join(repository, path), 'utf8')

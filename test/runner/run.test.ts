@@ -2,8 +2,6 @@
 // @module-tag untimed
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
-import type { Experiment, ExperimentFault } from '../../api/experiment-values.ts'
-import { parseRunRecord } from '../../api/run.ts'
 import type { FindingId, Verdict } from '../../api/verdict.ts'
 import type { Experiment, ExperimentFault } from '../../chaos/experiment/values.ts'
 import { parseRunRecord } from '../../chaos/record.ts'

@@ -2,7 +2,7 @@
 // @module-tag untimed
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import type { Experiment, ExperimentFault } from '../../api/experiment-values.ts'
+import type { Experiment, ExperimentFault } from '../../chaos/experiment/values.ts'
 import { ALLOWANCE_MS } from '../../chaos/run-length.ts'
 import { LEASE_MS, RENEW_MS } from '../../chaos/runner/fault.ts'
 import { type ResumeState, resumeStateSchema } from '../../chaos/runner/resume-state.ts'
