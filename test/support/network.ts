@@ -169,8 +169,13 @@ export class Network {
    * Cuts the two groups off from each other. Returns what ends the cut: a test does that when it has seen what it waits for,
    * which takes longer on a busy machine.
    */
-  async cut(id: string, a: readonly string[], b: readonly string[]): Promise<() => Promise<void>> {
-    const endsAt = Date.now() + 600_000
+  async cut(
+    id: string,
+    a: readonly string[],
+    b: readonly string[],
+    { forMs = 600_000 } = {},
+  ): Promise<() => Promise<void>> {
+    const endsAt = Date.now() + forMs
     const rows = [...a.map(name => ({ name, peers: b })), ...b.map(name => ({ name, peers: a }))]
     await Promise.all(
       rows.map(({ name, peers }) =>
