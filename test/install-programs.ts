@@ -4,7 +4,6 @@ import { spawnSync } from 'node:child_process'
 import { goClients } from '../clients/presets/index.ts'
 import { goProgram } from '../foundation/go-tool.ts'
 import { canInstall, install } from '../tools/debian-packages.ts'
-import { grafanaPackages } from '../tools/grafana-preview/bundle.ts'
 import { missingPackages } from './agent/tools.ts'
 import { lodestarProgram } from './clients/lodestar.ts'
 import { NEWEST_COMETBFT } from './clients/testnet.ts'
@@ -33,6 +32,5 @@ for (const name of Object.keys(testTools)) await testTool(name as TestToolName)
 for (const { program, module } of Object.values(goClients)) report(await goProgram(program, module, log))
 if (process.argv[2] !== 'gate') {
   report(await lodestarProgram(log))
-  report(await grafanaPackages(log))
   report(await goProgram('cometbft', { ...goClients.cometbft.module, version: NEWEST_COMETBFT }, log))
 }

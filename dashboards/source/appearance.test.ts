@@ -1,4 +1,4 @@
-// Rules for how the dashboards look, checked on their JSON. test/observability/drawn.ts has those for the drawn pages.
+// Rules for how the dashboards look, checked on their JSON.
 import type { Dashboard, Panel, RowPanel } from '@grafana/grafana-foundation-sdk/dashboard'
 import { expect, test } from 'vitest'
 import { dashboards } from './dashboards.ts'

@@ -12,8 +12,6 @@ export interface VariableValues {
   readonly operator?: string
   /** Grafana uses at least four scrape intervals, for example `20s`. */
   readonly rateInterval: string
-  /** The time between the points of a graph; the rate interval by default. */
-  readonly interval?: string
 }
 
 export interface PlainExpression {
@@ -24,10 +22,10 @@ export interface PlainExpression {
 }
 
 /** Replaces the variables of the dashboards in an expression. Throws for one that they do not have. */
-export function withVariables(expression: string, chosen: VariableValues): string {
+function withVariables(expression: string, chosen: VariableValues): string {
   const values: Record<string, string> = {
     __rate_interval: chosen.rateInterval,
-    __interval: chosen.interval ?? chosen.rateInterval,
+    __interval: chosen.rateInterval,
     namespace: chosen.namespace,
     testnet: chosen.testnet,
     group: chosen.group ?? '.*',

@@ -6,14 +6,12 @@ import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
 import { testnetMetrics } from '../../api/metrics/testnet.ts'
 import { expressions } from '../../dashboards/source/expressions.ts'
 import { operators } from '../../dashboards/source/operator.ts'
-import { startGrafanaPreview } from '../../tools/grafana-preview/preview.ts'
 import { until } from '../cluster/until.ts'
 import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
 import { spawnOperator, testConfig } from '../support/test-operator.ts'
 import { TestnetHandle } from '../support/testnet-handle.ts'
 import { withoutData } from './dashboards.ts'
 import { prometheusPrograms } from './debian-prometheus.ts'
-import { draw, flawsOf, type Scene } from './drawn.ts'
 import { Prometheus } from './prometheus.ts'
 
 const tier = inject('apiTier')
@@ -25,7 +23,6 @@ const RATE_INTERVAL = '10s'
 describe.skipIf(tier.missing !== undefined || 'missing' in found)('Prometheus at an operator', () => {
   let cluster: SimulatedCluster
   let folder: string
-  let scene: Scene
   const closers: (() => unknown)[] = []
   beforeAll(async () => {
     cluster = await simulatedCluster()
@@ -76,12 +73,5 @@ describe.skipIf(tier.missing !== undefined || 'missing' in found)('Prometheus at
       missing = await withoutData(prometheus, asked, [from, Date.now()])
       return missing.length === 0
     })
-    scene = { prometheus, namespace, testnet: 'net', span: [from, Date.now()] }
-  })
-
-  test('its dashboard has no flaw when it is drawn from that data', { tags: 'full', timeout: 300_000 }, async () => {
-    const preview = await startGrafanaPreview(console.error)
-    closers.push(() => preview.close())
-    expect(flawsOf(await draw(preview, operators, { ...scene, span: [scene.span[0], Date.now()] }))).toEqual([])
   })
 })

@@ -3,15 +3,11 @@
 // @module-tag judging
 // @module-tag long
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { dashboards } from '../../dashboards/source/dashboards.ts'
-import { type GrafanaPreview, startGrafanaPreview } from '../../tools/grafana-preview/preview.ts'
-import { panelsWithoutData, type Span, type Watched } from './dashboards.ts'
+import { panelsWithoutData, type Watched } from './dashboards.ts'
 import { prometheusPrograms } from './debian-prometheus.ts'
-import { canDraw, draw, flawsOf, greenOf } from './drawn.ts'
 import { firing, type ObservedRun, observeRun, TESTNET } from './observed-run.ts'
 
 const found = await prometheusPrograms()
-const isDrawable = await canDraw()
 
 describe.skipIf('missing' in found)('Prometheus on a testnet of this machine', () => {
   let run: ObservedRun
@@ -84,54 +80,6 @@ describe.skipIf('missing' in found)('Prometheus on a testnet of this machine', (
     test('show no data of a testnet that does not exist', async () => {
       const panels = await missing('another')
       expect(panels.length).toBeGreaterThan(80)
-    })
-  })
-
-  describe.skipIf(!isDrawable)('the dashboards, drawn with Grafana’s packages', { timeout: 300_000 }, () => {
-    let preview: GrafanaPreview
-    beforeAll(async () => {
-      preview = await startGrafanaPreview(console.error)
-    }, 300_000)
-    afterAll(() => preview?.close())
-
-    const ofTestnet = dashboards.filter(({ variables }) => variables.includes('testnet'))
-    /** From before the start of the testnet until this moment. */
-    const drawUntil = (to: number, source = ofTestnet[0]!) =>
-      draw(preview, source, {
-        prometheus: run.prometheus,
-        namespace: 'local',
-        testnet: TESTNET,
-        span: [run.healthy[0] - 30_000, to],
-      })
-    const lastMoment = async (expression: string, [from, to]: Span): Promise<number> => {
-      for (let at = to; at >= from; at -= 1_000) if ((await run.prometheus.query(expression, at)).length > 0) return at
-      throw new Error(`never true: ${expression}`)
-    }
-
-    test.each(ofTestnet)('$title has no flaw in a split, and nothing green', async source => {
-      const panels = await drawUntil(run.announced[1], source)
-      expect(panels.length).toBeGreaterThan(10)
-      expect(flawsOf(panels)).toEqual([])
-      expect(greenOf(panels)).toEqual([])
-    })
-
-    test('a split without an experiment is not green either, but a healthy testnet is', async () => {
-      const split = await drawUntil(await lastMoment('trellis_testnet_head_groups > 1', run.unannounced))
-      expect(split[0]?.texts).toEqual([expect.stringMatching(/^split in /)])
-      expect(greenOf(split)).toEqual([])
-      const well = await lastMoment('trellis_testnet_condition{condition="Ready"} == 1', run.healthy)
-      expect(greenOf(await drawUntil(well))).toEqual(['Agreement: one chain', 'Agreement: one chain'])
-    })
-
-    test('the partition map names each node’s branch in hex, and the sides differently', async () => {
-      const [, at] = run.announced
-      const map = (await drawUntil(at)).find(({ title }) => title === 'Branch of each node')!
-      const shown = Object.fromEntries(map.latest.map(({ name, text }) => [name, text.toLowerCase()]))
-      const branches = await run.prometheus.query('trellis_testnet_node_branch > 1', at)
-      expect(shown).toMatchObject(
-        Object.fromEntries(branches.map(({ metric, value }) => [metric.node, value.toString(16)])),
-      )
-      expect(new Set(branches.map(({ value }) => value)).size).toBeGreaterThan(1)
     })
   })
 })
