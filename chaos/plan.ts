@@ -383,7 +383,7 @@ function lagWarnings(compiled: CompiledFault): Warning[] {
   return [{ fatal: false, fault: name, text }]
 }
 
-/** Bytes that an empty block, its votes and its gossip use on a link. Source: `npm run bench -- stacks`. */
+/** Bytes that an empty block, its votes and its gossip use on a link. Source: the measurement of the stacks in docs/benchmarks.md. */
 const EMPTY_BLOCK_BYTES = 1_000
 
 /** Share of the transactions in blocks that are too small for compact relay. Sizes are exponential, like the times between blocks. */

@@ -3,7 +3,7 @@
 
 /** Smaller testnets are planned at once. */
 const MIN_NODES = 100
-/** About ten times what a node adds to a plan (`npm run bench -- operator`). */
+/** About ten times what a node adds to a plan (docs/benchmarks.md). */
 const MS_PER_NODE = 0.1
 const MAX_BATCH_MS = 500
 

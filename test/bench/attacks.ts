@@ -1,6 +1,6 @@
 // The table of docs/attacks.md: each experiment of examples/attacks, simulated without defences and with the default ones.
 // `--only` selects examples by name. `--only large` runs those of gossipsub-hardening with 40 honest nodes and 80 identities,
-// `--only speed` measures what defences cost real nodes, and `--long` runs the examples on all stacks.
+// and `--long` runs the examples on all stacks.
 import { readdirSync } from 'node:fs'
 import { parse } from 'yaml'
 import { stacks } from '../../api/stacks.ts'
@@ -8,7 +8,6 @@ import type { FindingId, Verdict } from '../../api/verdict.ts'
 import { figureOf } from '../../chaos/report/comparison.ts'
 import { commandLine } from '../local/command-line.ts'
 import { attackExample, noDefences, simulateAttack } from '../support/simulated-attack.ts'
-import { defenceSpeed } from './defence-speed.ts'
 import type { Bench, BenchOptions, Row } from './row.ts'
 
 const largeTestnets = {
@@ -28,7 +27,6 @@ interface Run {
 }
 
 export const attacks: Bench = async options => {
-  if (options.only.source === 'speed') return await defenceSpeed()
   const rows: Row[] = []
   for (const { title, example, testnet } of runsOf(options)) {
     const cli = commandLine()

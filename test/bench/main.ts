@@ -12,25 +12,19 @@ import { clientsBench } from './clients/index.ts'
 import { overheadBench } from './clients/overhead.ts'
 import { savedBench } from './clients/saved.ts'
 import { timeLapseBench } from './clients/time-lapse.ts'
-import { cluster } from './cluster.ts'
 import { explore } from './explore.ts'
-import { floodBench } from './flood.ts'
 import { following } from './following.ts'
 import { commit, machine } from './machine.ts'
 import { mutants } from './mutants.ts'
-import { operator } from './operator.ts'
 import { pageBench } from './page.ts'
 import { record, table } from './report.ts'
 import type { Bench } from './row.ts'
 import { simulation } from './simulation.ts'
-import { snapshotBench } from './snapshot.ts'
-import { stacks } from './stacks.ts'
 import { versus } from './versus/index.ts'
 import { worlds } from './worlds.ts'
 
 const benches: Readonly<Record<string, Bench>> = {
   versus,
-  stacks,
   clients: clientsBench,
   cosmos: cosmosRows,
   'time-lapse': timeLapseBench,
@@ -39,12 +33,8 @@ const benches: Readonly<Record<string, Bench>> = {
   validators: crowdBench,
   simulation,
   worlds,
-  snapshot: snapshotBench,
   following,
   page: pageBench,
-  flood: floodBench,
-  operator,
-  cluster,
   'chaos-cluster': chaosCluster,
   attacks,
   mutants,

@@ -74,7 +74,7 @@ afterAll(async () => {
   await network?.stop()
 })
 
-/** After every attack the victim still makes and spreads blocks with its honest peers, and answers. `npm run bench -- flood` measures how soon. */
+/** After every attack the victim still makes and spreads blocks with its honest peers, and answers. */
 afterEach(async () => {
   await Promise.all(strangers.map(({ stack }) => stack.stop()))
   strangers = []
@@ -269,7 +269,6 @@ describe('handshake', () => {
   })
 })
 
-// `npm run bench -- flood` measures what depends on the machine: how long the victim's event loop is held up, and how many messages it gets.
 describe('floods', () => {
   it(`${FLOOD_PER_SECOND} tiny messages a second: garbage ends at once`, async () => {
     const peer = await stranger()

@@ -9,7 +9,7 @@ import type { Network } from './network.ts'
 import type { Stranger } from './stranger.ts'
 
 export const FLOOD_PER_SECOND = 10_000
-export const FLOOD_MS = 4_000
+const FLOOD_MS = 4_000
 const REQUEST_FLOOD_MS = 15_000
 
 /** Each flood ends early when the peer is dropped, and returns how many messages it sent. */
