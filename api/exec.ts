@@ -4,8 +4,8 @@ import { z } from 'zod'
 import { nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
 import { duration, milliseconds } from './units.ts'
 
-/** The Beacon API of Ethereum's consensus clients, and the JSON-RPC of Substrate. */
-export const standardApis = ['beacon', 'substrate'] as const
+/** The Beacon API of Ethereum's consensus clients. */
+export const standardApis = ['beacon'] as const
 export type StandardApi = (typeof standardApis)[number]
 
 /** A client starts within seconds, on a busy machine within tens of seconds. */
@@ -128,7 +128,7 @@ export const execSettings = z.strictObject({
     .enum(standardApis)
     .optional()
     .describe(
-      "The standard API that the client serves at `{host}:{port.api}`: Ethereum's Beacon API or Substrate's JSON-RPC. Not with `status`, `watch` or `submit`.",
+      "The standard API that the client serves at `{host}:{port.api}`: `beacon` is Ethereum's Beacon API. Not with `status`, `watch` or `submit`.",
     ),
   submit: command
     .optional()

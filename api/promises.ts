@@ -74,9 +74,8 @@ export const promisesOfProtocol: Readonly<Record<Protocol | StandardApi, ChainPr
   cosmos: cometbft,
   bitcoin: { ...usual, blocks: 'lottery', finality: 'none' },
   exec: { ...usual, blocks: 'unknown', finality: 'reported' },
-  // The APIs do not say from which block a client continues after a restart.
+  // The API does not say from which block a client continues after a restart.
   beacon: { ...usual, blocks: 'duties', finality: 'checkpoints', survivesCrash: 'nothing' },
-  substrate: { ...usual, blocks: 'unknown', finality: 'reported', survivesCrash: 'nothing' },
 }
 
 /** Whether votes of the quorum make blocks final, all the time in a healthy network. */

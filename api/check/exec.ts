@@ -73,7 +73,7 @@ function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[] {
     return when(chain.protocol === 'exec', {
       path: ['exec', 'status'],
       message: 'is missing',
-      fix: 'write the command that prints the state of the client, or `watch`, `api: beacon` or `api: substrate`',
+      fix: 'write the command that prints the state of the client, or `watch` or `api: beacon`',
     })
   const [first, ...others] = exec.api ? given('api', 'status', 'watch', 'submit') : given('status', 'watch')
   return others.map(field => refused(['exec', field], first!, 'remove one of them'))

@@ -33,7 +33,7 @@ const EXEC_CLIENT = `      client:
             --listen, '{host}:{port.p2p}', --api, '{host}:{port.api}', --peers, '{peers}']
           # Write this script. It prints the head, and the main chain from height {from} on. Hashes have 64 hex digits:
           #   { "height": 12, "hash": "...", "blocks": [{ "height": 12, "hash": "...", "parent": "...", "time": 1767225600000 }] }
-          # If your program serves the Beacon API or Substrate's RPC, write \`api: beacon\` or \`api: substrate\` instead.
+          # If your program serves the Beacon API, write \`api: beacon\` instead.
           status: [./status.sh, '{host}:{port.api}', '{from}']
           # Optional: sends a transaction and prints its id, so that a verdict can tell whether any was lost.
           # submit: [./submit.sh, '{host}:{port.api}', '{transaction}']

@@ -4,13 +4,23 @@ import { z } from 'zod'
 import type { Genesis } from '../../api/node-config.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { plural } from '../../foundation/format.ts'
-import { type AskBeacon, beaconRequests, decimal, headerSchema, withData } from './beacon-requests.ts'
+import { HttpError } from '../../runtime/http/errors.ts'
+import { type AskBeacon, beaconRequests, decimal, headerSchema, prefixedHash, withData } from './beacon-requests.ts'
 import { type BeaconChain, BeaconValidators, ownersOf, type ValidatorWork } from './beacon-validators.ts'
-import type { ChainApi, ClientBlock } from './chain-api.ts'
+import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 import { askDateHeader } from './client-clock.ts'
 import { type CountedBlock, CountedBlocks, MAX_COUNTED_BLOCKS } from './counted-blocks.ts'
-import { prefixedHash, type StandardApiParts, withoutTransactions } from './standard-api.ts'
 
+export interface BeaconApiParts extends Pick<ChainApiParts, 'peerAt'> {
+  readonly config: {
+    readonly dataDir: string
+    readonly genesis: Genesis
+    readonly genesisHash: string
+    readonly client: { readonly host: string; readonly api: number }
+  }
+}
+
+const NO_TRANSACTIONS = 'Trellis does not know the transactions of this chain'
 /** Of the blocks that are new in one look, the work of the validators is read for so many. A client that syncs has thousands. */
 const EXAMINED_BLOCKS = 64
 
@@ -37,7 +47,7 @@ interface BeaconFacts extends BeaconChain {
   readonly slotMs: number
 }
 
-export function beaconApi({ config, peerAt }: StandardApiParts): ChainApi {
+export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
   const { genesis, genesisHash } = config
   const ask = beaconRequests(config.client)
   const work = new Map<string, ValidatorWork>()
@@ -85,7 +95,12 @@ export function beaconApi({ config, peerAt }: StandardApiParts): ChainApi {
   })
 
   return {
-    ...withoutTransactions,
+    reportsBlocks: false,
+    transactions: async () => [],
+    pool: async () => ({ count: 0, bytes: 0 }),
+    submit: async () => ({ kind: 'refused', reason: NO_TRANSACTIONS }),
+    transaction: () => Promise.reject(new HttpError('busy', NO_TRANSACTIONS)),
+    start: async () => {},
     time: () => askDateHeader(config.client),
     async head(onAnswer = () => {}) {
       facts ??= await readFacts(ask, genesis)

@@ -1,10 +1,18 @@
 // Requests to the Beacon API (github.com/ethereum/beacon-APIs), and the forms that several answers share.
 import { z } from 'zod'
+import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { getJson } from './json-request.ts'
-import { parseAnswer, prefixedHash, type StandardApiParts, standardLimits } from './standard-api.ts'
 
 /** A block with its transactions, or a state: with the mainnet preset that has 6 MB, and 500 bytes for each validator. */
 const MAX_ANSWER_BYTES = 32 * 1_024 * 1_024
+const ANSWER_WITHIN_MS = workLimitMs(3_000)
+const MAX_SHOWN_CHARS = 200
+
+/** 64 hex digits; the client writes `0x` before them. */
+export const prefixedHash = z
+  .string()
+  .regex(/^0x[0-9a-f]{64}$/)
+  .transform(text => text.slice(2))
 
 export const decimal = z
   .string()
@@ -31,11 +39,12 @@ export const headerSchema = withData(
 /** `path` begins after `/eth/`. @throws Error when the client does not answer, or with something else */
 export type AskBeacon = <S extends z.ZodType>(schema: S, path: string) => Promise<z.infer<S>>
 
-export const beaconRequests =
-  ({ host, api }: StandardApiParts['config']['client']): AskBeacon =>
-  async (schema, path) =>
-    parseAnswer(
-      schema,
-      path,
-      await getJson(`http://${host}:${api}/eth/${path}`, { ...standardLimits, maxBytes: MAX_ANSWER_BYTES }),
-    )
+export function beaconRequests({ host, api }: { readonly host: string; readonly api: number }): AskBeacon {
+  return async (schema, path) => {
+    const limits = { withinMs: ANSWER_WITHIN_MS, maxBytes: MAX_ANSWER_BYTES }
+    const answer = await getJson(`http://${host}:${api}/eth/${path}`, limits)
+    const { success, data } = schema.safeParse(answer)
+    if (success) return data
+    throw new Error(`unexpected answer to ${path}: ${JSON.stringify(answer).slice(0, MAX_SHOWN_CHARS)}`)
+  }
+}

@@ -4,10 +4,9 @@ import { z } from 'zod'
 import type { Genesis } from '../../api/node-config.ts'
 import type { MissedSlot, Participation } from '../../api/observation.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
-import { type AskBeacon, decimal, headerSchema, withData } from './beacon-requests.ts'
+import { type AskBeacon, decimal, headerSchema, prefixedHash, withData } from './beacon-requests.ts'
 import type { ClientBlock } from './chain-api.ts'
 import type { CountedBlock, CountedBlocks } from './counted-blocks.ts'
-import { prefixedHash } from './standard-api.ts'
 
 /** Lists of proposers that are kept: a few epochs of a few branches. */
 const MAX_DUTY_LISTS = 16

@@ -14,7 +14,6 @@ const loaders: Readonly<Record<ForeignProtocol | StandardApi, () => Promise<Chai
   bitcoin: async () => (await import('./bitcoin-api.ts')).bitcoinApi,
   exec: async () => (await import('./exec-api.ts')).execApi,
   beacon: async () => (await import('./beacon-api.ts')).beaconApi,
-  substrate: async () => (await import('./substrate-api.ts')).substrateApi,
 }
 
 /** Returns the API of the client's preset, with the parts that its file replaces. @throws ConfigError for an execution client */

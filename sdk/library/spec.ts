@@ -808,9 +808,9 @@ export interface TestnetDocument {
                */
               watch?: string[]
               /**
-               * The standard API that the client serves at `{host}:{port.api}`: Ethereum's Beacon API or Substrate's JSON-RPC. Not with `status`, `watch` or `submit`.
+               * The standard API that the client serves at `{host}:{port.api}`: `beacon` is Ethereum's Beacon API. Not with `status`, `watch` or `submit`.
                */
-              api?: 'beacon' | 'substrate'
+              api?: 'beacon'
               /**
                * The command that sends the text `{transaction}` as a transaction and prints its id. Default: the preset's transactions. Without any, verdicts do not measure transactions. From 1 to 64 items.
                *

@@ -4,14 +4,14 @@ import type { Chance } from '../../foundation/chance.ts'
 import type { Story } from './simulation.ts'
 import { validatorKeyOf } from './testnet.ts'
 
-const { trellis, bitcoin, cometbft, exec, substrate } = promisesOfProtocol
+const { trellis, bitcoin, cometbft, exec } = promisesOfProtocol
 
 /** Named after how blocks come and how they become final. */
 export const chains = {
   'lottery-checkpoints': trellis,
   'lottery-none': bitcoin,
   'slots-checkpoints': { ...trellis, blocks: 'slots' },
-  'slots-reported': { ...substrate, blocks: 'slots' },
+  'slots-reported': { ...exec, blocks: 'slots', survivesCrash: 'nothing' },
   'turns-instant': cometbft,
   'turns-none': { ...bitcoin, blocks: 'turns' },
   'unknown-reported': exec,

@@ -1,4 +1,4 @@
-// The Beacon API and Substrate's RPC, with answers that were recorded from Lodestar 1.5.1 and Chopsticks 1.5.1.
+// The Beacon API, with answers that were recorded from Lodestar 1.5.1.
 import { once } from 'node:events'
 import { appendFileSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -6,11 +6,8 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { gunzipSync } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
-import type { StandardApi } from '../../api/exec.ts'
 import type { Genesis } from '../../api/node-config.ts'
-import { beaconApi } from '../../clients/sidecar/beacon-api.ts'
-import type { StandardApiParts } from '../../clients/sidecar/standard-api.ts'
-import { substrateApi } from '../../clients/sidecar/substrate-api.ts'
+import { type BeaconApiParts, beaconApi } from '../../clients/sidecar/beacon-api.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 
 const genesisHash = 'a'.repeat(64)
@@ -22,8 +19,8 @@ const genesis = {
 } as Genesis
 
 /** `change` edits the JSON of the record, which has the answers by the body or path of their request. */
-async function replay(api: StandardApi, change = (json: string) => json): Promise<StandardApiParts> {
-  const json = gunzipSync(readFileSync(new URL(`records/${api}-answers.json.gz`, import.meta.url))).toString()
+async function replay(change = (json: string) => json): Promise<BeaconApiParts> {
+  const json = gunzipSync(readFileSync(new URL('records/beacon-answers.json.gz', import.meta.url))).toString()
   const answers = JSON.parse(change(json)) as Record<string, unknown>
   const server = createServer(async (request, response) => {
     response.end(JSON.stringify(answers[(await text(request)) || request.url!] ?? { message: 'not found' }))
@@ -33,12 +30,12 @@ async function replay(api: StandardApi, change = (json: string) => json): Promis
   const client = { host: '127.0.0.1', api: (server.address() as AddressInfo).port }
   const { root: dataDir, remove } = temporaryRoot()
   onTestFinished(remove)
-  return { config: { genesis, genesisHash, client, dataDir }, peerAt: port => `behind ${port}`, connections: () => [] }
+  return { config: { genesis, genesisHash, client, dataDir }, peerAt: port => `behind ${port}` }
 }
 
 /** The record ends at height 111 in slot 131, a minute after the node `b` was killed. */
 async function lookAtBeacon(change?: (json: string) => string, chain: Partial<Genesis> = {}) {
-  const parts = await replay('beacon', change)
+  const parts = await replay(change)
   const api = beaconApi({ ...parts, config: { ...parts.config, genesis: { ...genesis, ...chain } } })
   const head = await api.head()
   return { api, head, blocks: await api.blocks(1, head.height) }
@@ -86,7 +83,7 @@ test('no node is blamed when the weights do not add up to the validators', async
 })
 
 test('a restarted sidecar does not count the blocks again, also after a crash cut its file off', async () => {
-  const parts = await replay('beacon')
+  const parts = await replay()
   const [before, after] = [beaconApi(parts), beaconApi(parts)]
   const head = await before.head()
   appendFileSync(`${parts.config.dataDir}/counted-blocks.txt`, `\n112 132 1 ${head.hash} 12`)
@@ -119,18 +116,8 @@ test.each([
   expect(head.isCatchingUp === true).toBe(/optimistic|syncing/.test(problem))
 })
 
-test('Substrate has a head, a finalized block, and blocks with the times of their states', async () => {
-  const api = substrateApi(await replay('substrate'))
-  const { hash, height, finalized } = await api.head()
-  expect(finalized).toEqual({ hash, height: 3 })
-  expect(await api.blocks(1, height)).toMatchObject([
-    { height: 1, parent: genesisHash, timestamp: 1_798_187_445_102 },
-    { height: 2 },
-    { height: 3, hash, timestamp: 1_798_187_457_102 },
-  ])
-})
-
 test('the answer of another API is quoted', async () => {
-  const api = substrateApi(await replay('beacon'))
-  await expect(api.head()).rejects.toThrow('unexpected answer to system_version: {"message":"not found"}')
+  await expect(beaconApi(await replay(() => '{}')).head()).rejects.toThrow(
+    /^unexpected answer to .*: {"message":"not found"}$/,
+  )
 })
