@@ -10,7 +10,7 @@ export type HeadStatus = Pick<NodeStatus, 'name' | 'head' | 'recent' | 'storeFai
 export const followers = <T extends Pick<HeadStatus, 'storeFailure'>>(statuses: readonly T[]): T[] =>
   statuses.filter(({ storeFailure }) => storeFailure === undefined)
 
-export const chainView = ({ name, head, recent }: HeadStatus): NodeChain => ({
+const chainView = ({ name, head, recent }: HeadStatus): NodeChain => ({
   name,
   height: head.height,
   recent: recent[0]?.hash === head.hash ? recent.map(({ hash }) => hash) : [head.hash],

@@ -1,5 +1,5 @@
-// The metrics that clients of other projects serve themselves, as far as a dashboard shows them. test/observability/clients.test.ts
-// checks the names with the pinned versions.
+// The metrics that clients of other projects serve themselves, as far as a dashboard shows them.
+// No test checks these names, so compare them with the client's `/metrics` when you change its pinned version.
 import type { MetricDefinitions } from '../../foundation/metric-definition.ts'
 
 export const clientMetrics = {

@@ -3,7 +3,7 @@ import { createParser } from 'eventsource-parser'
 import type { NodeEvent } from '../../api/observation.ts'
 import type { Network, TestNode } from './network.ts'
 
-export interface HeardEvent {
+interface HeardEvent {
   readonly node: string
   readonly event: NodeEvent
 }
