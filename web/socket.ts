@@ -1,7 +1,8 @@
 // The connection to the command that serves the page (cli/open/session.ts).
+
+import { PendingCalls } from '../foundation/pending-calls.ts'
 import type { PageAnswers, PageGreeting, PageMessage, PageRequest } from '../sdk/watch/page-messages.ts'
 import type { FeedEvent } from '../sdk/watch/picture.ts'
-import { PendingCalls } from './pending-calls.ts'
 
 const CLOSED = 'the connection to `trellis open` has ended; reload the page, or run the command again'
 

@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { NODE_PID_VARIABLE } from '../../api/sidecar-config.ts'
 import { toolPath } from '../../chaos/agent/kernel.ts'
+import { PendingCalls } from '../../foundation/pending-calls.ts'
 import { processTree } from '../../foundation/process-usage.ts'
 import { nodeEnvironment } from '../../testnet/program.ts'
 import { LocalError } from '../errors.ts'
@@ -36,8 +37,7 @@ exit $code`
 
 export class Namespaces {
   readonly #child: ChildProcess
-  readonly #waiting = new Map<number, (answer: Omit<NetworkAnswer, 'id'>) => void>()
-  #calls = 0
+  readonly #calls = new PendingCalls<NetworkAnswer>()
   #sharesSidecars = false
   /** Resolves with the reason when the network process has ended, and all nodes with it. */
   readonly ended: Promise<string>
@@ -53,14 +53,12 @@ export class Namespaces {
       said = String(chunk).trim().slice(0, MAX_SAID_CHARS)
       warn(said)
     })
-    child.on('message', (answer: NetworkAnswer) => this.#waiting.get(answer.id)?.(answer))
+    child.on('message', (answer: NetworkAnswer) => this.#calls.take(answer.id)?.resolve(answer))
     this.ended = new Promise(resolve => {
       child.on('error', error => child.pid === undefined && resolve(error.message))
       child.once('exit', (code, signal) => resolve(signal ? `ended by ${signal}` : said || `exit code ${code}`))
     })
-    void this.ended.then(error => {
-      for (const answer of this.#waiting.values()) answer({ error })
-    })
+    void this.ended.then(reason => this.#calls.rejectAll(new Error(reason)))
   }
 
   /** Builds the network, and forwards each port of each node from its address on this machine. Throws LocalError. */
@@ -103,12 +101,13 @@ export class Namespaces {
 
   /** @throws Error with the reason that the network process gives */
   async call(call: keyof NetworkCalls, request: unknown, socket?: SendHandle): Promise<unknown> {
-    const id = this.#calls++
-    const { result, error } = await new Promise<Omit<NetworkAnswer, 'id'>>(resolve => {
-      this.#waiting.set(id, resolve)
-      this.#child.send({ id, call, request }, socket, failed => failed && this.ended.then(error => resolve({ error })))
-    })
-    this.#waiting.delete(id)
+    const { result, error } = await this.#calls.add(id =>
+      this.#child.send({ id, call, request }, socket, async failed => {
+        if (!failed) return
+        const reason = await this.ended
+        this.#calls.take(id)?.reject(new Error(reason))
+      }),
+    )
     if (error !== undefined) throw new Error(error)
     return result
   }

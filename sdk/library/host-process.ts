@@ -4,6 +4,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { createRequire } from 'node:module'
 import type { Socket } from 'node:net'
 import { fileURLToPath } from 'node:url'
+import { PendingCalls } from '../../foundation/pending-calls.ts'
 import { TrellisError } from './error.ts'
 import type { HostAnswer, HostCalls, HostRequest } from './protocol.ts'
 
@@ -14,8 +15,7 @@ const MAX_STDERR_CHARS = 4_096
 
 export class HostProcess {
   readonly #child: ChildProcess
-  readonly #pending = new Map<number, (answer: HostAnswer) => void>()
-  #nextId = 0
+  readonly #pending = new PendingCalls<HostAnswer>()
   #stderr = ''
   /** Why no further call is possible. */
   #ended: TrellisError | undefined
@@ -37,7 +37,7 @@ export class HostProcess {
       this.#stderr = (this.#stderr + text).slice(-MAX_STDERR_CHARS)
     })
     stderr.unref()
-    this.#child.on('message', (answer: HostAnswer) => this.#pending.get(answer.id)?.(answer))
+    this.#child.on('message', (answer: HostAnswer) => this.#pending.take(answer.id)?.resolve(answer))
     this.#child.on('error', error => this.#end(`cannot run: ${error.message}`))
     this.#child.on('exit', (code, signal) => this.#end(`ended with ${signal ?? `exit code ${code}`}`))
   }
@@ -50,23 +50,21 @@ export class HostProcess {
   ): Promise<ReturnType<HostCalls[Method]>> {
     signal?.throwIfAborted()
     if (this.#ended) throw this.#ended
-    const id = this.#nextId++
-    const abort = (): void => this.#send({ id, method: 'abort' })
-    signal?.addEventListener('abort', abort)
-    try {
-      const answer = await new Promise<HostAnswer>(resolve => {
-        this.#pending.set(id, resolve)
+    let abort = (): void => {}
+    const answer = await this.#pending
+      .add(id => {
+        abort = () => this.#send({ id, method: 'abort' })
+        signal?.addEventListener('abort', abort)
         this.#keepAlive()
         this.#send({ id, method, request })
       })
-      signal?.throwIfAborted()
-      if ('error' in answer) throw new TrellisError(answer.error.code, answer.error.message)
-      return answer.value as ReturnType<HostCalls[Method]>
-    } finally {
-      signal?.removeEventListener('abort', abort)
-      this.#pending.delete(id)
-      this.#keepAlive()
-    }
+      .finally(() => {
+        signal?.removeEventListener('abort', abort)
+        this.#keepAlive()
+        signal?.throwIfAborted()
+      })
+    if ('error' in answer) throw new TrellisError(answer.error.code, answer.error.message)
+    return answer.value as ReturnType<HostCalls[Method]>
   }
 
   /** Ends the host, after it has stopped its testnet. */
@@ -87,13 +85,10 @@ export class HostProcess {
   }
 
   #end(how: string): void {
-    const error = {
-      code: 'internal',
-      message:
-        `the process of Trellis ${how}; \`trellis status\` shows whether its testnet still runs\n${this.#stderr}`.trim(),
-    } as const
-    this.#ended ??= new TrellisError(error.code, error.message)
-    for (const [id, settle] of this.#pending) settle({ id, error })
+    const message = `the process of Trellis ${how}; \`trellis status\` shows whether its testnet still runs`
+    const error = new TrellisError('internal', `${message}\n${this.#stderr}`.trim())
+    this.#ended ??= error
+    this.#pending.rejectAll(error)
   }
 }
 
