@@ -1,17 +1,31 @@
-const KEPT_CHARS = 64 * 1_024
+const USUAL_MAX_CHARS = 128 * 1_024
 /** Longer than any key. */
 const EDGE_CHARS = 4 * 1_024
 
 /** Keeps the end of an output of any length. */
 export class OutputTail {
+  readonly #maxChars: number
   #text = ''
   #isCut = false
 
+  /** Whenever the text exceeds `maxChars`, only the last half of that many characters stays. */
+  constructor(maxChars = USUAL_MAX_CHARS) {
+    this.#maxChars = maxChars
+  }
+
   add(text: string): void {
     this.#text += text
-    if (this.#text.length <= 2 * KEPT_CHARS) return
-    this.#text = this.#text.slice(-KEPT_CHARS)
+    if (this.#text.length <= this.#maxChars) return
+    this.#text = this.#text.slice(-this.#maxChars / 2)
     this.#isCut = true
+  }
+
+  clear(): void {
+    this.#text = ''
+  }
+
+  get isCut(): boolean {
+    return this.#isCut
   }
 
   /** After a cut it begins with a whole line where it can, because half of a key would not be recognized as one. */

@@ -4,8 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import type { Duplex } from 'node:stream'
 import type { CommandEnd, CommandRequest } from '../chaos/runner/target.ts'
-import { OutputTail } from '../foundation/output-tail.ts'
-import { pause } from '../foundation/pause.ts'
+import { RunningCommand } from '../foundation/running-command.ts'
 
 /**
  * Starts a watchdog and then becomes the command. The watchdog waits until descriptor 3 is closed, which the kernel also does when
@@ -41,22 +40,16 @@ export async function runCommand(
     stdio: ['ignore', 'pipe', 'ignore', 'pipe'],
   })
   await once(child, 'spawn')
-  const output = new OutputTail()
-  child.stdout!.setEncoding('utf8').on('data', text => output.add(text))
+  const command = new RunningCommand(child, { leadsGroup: true })
   const lifeline = (child.stdio[3] as Duplex).on('error', () => {}).resume()
-  const closed = new AbortController()
-  child.once('close', () => closed.abort())
   onStart()
   const ended = await once(child, 'exit', { signal }).catch(() => undefined)
   lifeline.end()
-  await pause(CLOSE_MS, closed.signal)
-  if (!closed.signal.aborted) {
+  if (!(await command.within(CLOSE_MS, command.ended))) {
     // The command has stopped or killed its watchdog.
-    try {
-      process.kill(-child.pid!, 'SIGKILL')
-    } catch {}
-    for (const stream of child.stdio) stream?.destroy()
+    command.close()
+    lifeline.destroy()
   }
   const [exitCode, killedBy] = ended ?? []
-  return { output: output.text, ...(killedBy ? { problem: `was ended by ${killedBy}` } : { exitCode }) }
+  return { output: command.stdout.text, ...(killedBy ? { problem: `was ended by ${killedBy}` } : { exitCode }) }
 }

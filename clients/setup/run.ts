@@ -6,14 +6,14 @@ import { USUAL_COMMAND_TIMEOUT_MS } from '../../api/exec.ts'
 import { fill } from '../../api/placeholders.ts'
 import type { ClientConfig, SetupSteps } from '../../api/sidecar-config.ts'
 import { endText } from '../../foundation/process-end.ts'
-import { sendSignal } from '../../foundation/signals.ts'
+import { RunningCommand } from '../../foundation/running-command.ts'
 import { pack, type SetupArchive } from './archive.ts'
 import { SetupError } from './error.ts'
 import type { RecipeParts } from './recipe.ts'
 import { recipes } from './recipes.ts'
 
-/** The end of each output that is kept. */
-const MAX_OUTPUT_CHARS = 1_048_576
+/** A recipe may read a whole genesis from either output. */
+const MAX_CHARS = { stdout: 2 * 1_024 * 1_024, stderr: 2 * 1_024 * 1_024 }
 const MAX_SHOWN_CHARS = 120
 
 export interface SetupOptions extends Pick<ClientConfig, 'env' | 'commandTimeoutMs'> {
@@ -34,7 +34,7 @@ export async function runSetup({ recipe, commands, inputs }: SetupSteps, options
       writeFileSync(values[name], text)
     }
     const run: RecipeParts['run'] = (command, stdin, withinMs = USUAL_COMMAND_TIMEOUT_MS) =>
-      runCommand(command, stdin, folder, options.commandTimeoutMs ?? withinMs, options)
+      runStep(command, stdin, folder, options.commandTimeoutMs ?? withinMs, options)
     if (recipe) await (await recipes[recipe.name]!())({ folder, program: recipe.program, input: recipe.input, run })
     for (const command of commands) await run(fill(command, values))
     return pack(folder)
@@ -43,7 +43,7 @@ export async function runSetup({ recipe, commands, inputs }: SetupSteps, options
   }
 }
 
-function runCommand(
+async function runStep(
   [program = '', ...args]: readonly string[],
   stdin: string | undefined,
   cwd: string,
@@ -55,30 +55,16 @@ function runCommand(
   signal?.throwIfAborted()
   // In a process group of its own, so that what it starts ends with it.
   const child = spawn(program, args, { cwd, env: { ...process.env, ...env }, detached: true })
-  const endGroup = (): void => void (child.pid !== undefined && sendSignal(-child.pid, 'SIGKILL'))
-  const printed = { stdout: '', stderr: '' }
-  for (const stream of ['stdout', 'stderr'] as const)
-    child[stream].setEncoding('utf8').on('data', text => {
-      printed[stream] = (printed[stream] + text).slice(-MAX_OUTPUT_CHARS)
-    })
-  child.stdin.on('error', () => {}).end(stdin)
-  const { promise, resolve, reject } = Promise.withResolvers<typeof printed>()
-  const timer = setTimeout(() => {
-    const fix = 'raise `client.exec.startTimeout` if it needs more'
-    reject(new SetupError(`${name} did not end within ${withinMs / 1_000} s`, fix))
-  }, withinMs)
-  const onAbort = (): void => reject(signal!.reason)
-  signal?.addEventListener('abort', onAbort)
-  child.once('error', error => reject(new SetupError(`${name} cannot be started: ${error.message}`)))
-  child.once('exit', endGroup)
-  child.once('close', (code, by) => {
-    if (code === 0) resolve(printed)
-    else reject(new SetupError(`${name} ${endText(code, by, printed.stderr.trim() || printed.stdout)}`))
-  })
-  return promise.finally(() => {
-    clearTimeout(timer)
-    signal?.removeEventListener('abort', onAbort)
-    endGroup()
-    for (const stream of child.stdio) stream?.destroy()
-  })
+  const command = new RunningCommand(child, { leadsGroup: true, maxChars: MAX_CHARS })
+  child.once('exit', () => command.kill())
+  child.stdin.end(stdin)
+  const end = await command.within(withinMs, command.ended, signal)
+  command.close()
+  signal?.throwIfAborted()
+  const fix = 'raise `client.exec.startTimeout` if it needs more'
+  if (!end) throw new SetupError(`${name} did not end within ${withinMs / 1_000} s`, fix)
+  if (end.error) throw new SetupError(`${name} cannot be started: ${end.error.message}`)
+  const [stdout, stderr] = [command.stdout.text, command.stderr.text]
+  if (end.code !== 0) throw new SetupError(`${name} ${endText(end.code, end.signal, stderr.trim() || stdout)}`)
+  return { stdout, stderr }
 }

@@ -1,81 +1,47 @@
 // Runs the commands of the testnet's file that query a client and send it transactions.
 import { endText } from '../../foundation/process-end.ts'
+import { type CommandExit, RunningCommand } from '../../foundation/running-command.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { exemptFromFaults } from '../../runtime/host/native.ts'
-import type { NodeChild } from '../../runtime/node-process.ts'
 import type { ChainApiParts } from './chain-api.ts'
 
 const ANSWER_WITHIN_MS = workLimitMs(3_000)
 /** A command that keeps running loads its libraries first. */
 const FIRST_ANSWER_WITHIN_MS = workLimitMs(10_000)
-const MAX_ANSWER_CHARS = 16 * 1_024 * 1_024
+/** The end of its errors is enough for the reason and a stack trace below it. */
+const MAX_CHARS = { stdout: 16 * 1_024 * 1_024, stderr: 8_192 }
 export const MAX_SHOWN_CHARS = 200
-/** Of its errors: enough for the reason and a stack trace below it. */
-const MAX_ERROR_CHARS = 4_096
 
 type Place = Pick<ChainApiParts, 'node' | 'config'>
 
-interface Started {
-  readonly child: NodeChild
-  readonly name: string
-  /** Resolves with the exit code and how it ended, once the programs that it started have ended too. */
-  readonly ended: Promise<{ readonly code: number | null; readonly error: Error }>
-  /** What it has printed and nobody has taken. */
-  printed: string
-}
-
-function start(
-  { node, config: { client, dataDir } }: Place,
-  command: readonly string[],
-  onPrint = (): void => {},
-): Started {
-  const name = command.join(' ').slice(0, MAX_SHOWN_CHARS)
-  const child = node.spawn(command, { cwd: dataDir, env: { ...client.env, ...exemptFromFaults }, hasInput: true })
-  const { promise: ended, resolve } = Promise.withResolvers<Awaited<Started['ended']>>()
-  const started = { child, name, ended, printed: '' }
-  let errors = ''
-  child.stdin!.on('error', () => {})
-  child.stdout.setEncoding('utf8').on('data', text => {
-    started.printed += text
-    if (started.printed.length <= MAX_ANSWER_CHARS) return onPrint()
-    child.kill('SIGKILL')
-    child.stdout.destroy()
-    resolve({ code: null, error: new Error(`${name} printed more than ${MAX_ANSWER_CHARS} characters`) })
-  })
-  child.stderr.setEncoding('utf8').on('data', text => {
-    errors = (errors + text).slice(-MAX_ERROR_CHARS)
-  })
-  child.once('error', error => resolve({ code: null, error }))
-  child.once('close', (code, signal) => resolve({ code, error: new Error(`${name} ${endText(code, signal, errors)}`) }))
-  return started
-}
-
-/** Rejects with the text, and kills the command, when the answer does not come in time. */
-async function within<T>(ms: number, { child }: Started, answer: Promise<T>, late: () => string): Promise<T> {
-  const timeout = Promise.withResolvers<never>()
-  const timer = setTimeout(() => {
-    child.kill('SIGKILL')
-    timeout.reject(new Error(late()))
-  }, ms)
-  return await Promise.race([answer, timeout.promise]).finally(() => clearTimeout(timer))
+/** Starts a command in the node's process group, so that it pauses and ends with the node. */
+function start({ node, config: { client, dataDir } }: Place, words: readonly string[], onPrint = (): void => {}) {
+  const name = words.join(' ').slice(0, MAX_SHOWN_CHARS)
+  const child = node.spawn(words, { cwd: dataDir, env: { ...client.env, ...exemptFromFaults }, hasInput: true })
+  const command = new RunningCommand(child, { maxChars: MAX_CHARS })
+  child.stdout.on('data', () => (command.stdout.isCut ? command.close() : onPrint()))
+  const failure = ({ code, signal, error }: CommandExit): Error =>
+    command.stdout.isCut
+      ? new Error(`${name} printed more than ${MAX_CHARS.stdout} characters`)
+      : (error ?? new Error(`${name} ${endText(code, signal, command.stderr.text)}`))
+  return { name, command, input: child.stdin!, failure }
 }
 
 /** Returns a function that runs a command and resolves with what it prints. One that takes too long must end before the next starts. */
-export function commandRunner(place: Place): (command: readonly string[]) => Promise<string> {
+export function commandRunner(place: Place): (words: readonly string[]) => Promise<string> {
   let late: string | undefined
-  return async command => {
+  return async words => {
     if (late) throw new Error(`${late}, and still runs`)
-    const started = start(place, command)
-    started.child.stdin!.end()
-    const { code, error } = await within(ANSWER_WITHIN_MS, started, started.ended, () => {
-      late = `${started.name} did not end within ${ANSWER_WITHIN_MS / 1_000} s`
-      void started.ended.then(() => {
-        late = undefined
-      })
-      return late
+    const { name, command, input, failure } = start(place, words)
+    input.end()
+    const end = await command.within(ANSWER_WITHIN_MS, command.ended)
+    if (end?.code === 0 && !command.stdout.isCut) return command.stdout.text
+    if (end) throw failure(end)
+    late = `${name} did not end within ${ANSWER_WITHIN_MS / 1_000} s`
+    void command.ended.then(() => {
+      late = undefined
     })
-    if (code !== 0) throw error
-    return started.printed
+    throw new Error(late)
   }
 }
 
@@ -83,21 +49,22 @@ export function commandRunner(place: Place): (command: readonly string[]) => Pro
  * Returns a function that writes a line to a command that keeps running, and resolves with the line that it prints. A command that
  * has ended, or was too slow, is started again for the next line, so that no answer is taken for that of another question.
  */
-export function lineRunner(place: Place, command: readonly string[]): (line: string) => Promise<string> {
-  let running: Started | undefined
-  /** Of the last line. */
+export function lineRunner(place: Place, words: readonly string[]): (line: string) => Promise<string> {
+  let running: ReturnType<typeof start> | undefined
+  /** The answer to the last line. */
   let answer = Promise.withResolvers<string>()
   let queue: Promise<unknown> = Promise.resolve()
 
-  function launch(): Started {
-    const started = start(place, command, () => {
-      const end = started.printed.indexOf('\n')
-      if (running === started && end >= 0) answer.resolve(started.printed.slice(0, end))
+  function launch(): ReturnType<typeof start> {
+    const started = start(place, words, () => {
+      const { text } = started.command.stdout
+      const end = text.indexOf('\n')
+      if (running === started && end >= 0) answer.resolve(text.slice(0, end))
     })
-    void started.ended.then(({ error }) => {
+    void started.command.ended.then(end => {
       if (running !== started) return
       running = undefined
-      answer.reject(error)
+      answer.reject(started.failure(end))
     })
     return started
   }
@@ -106,18 +73,19 @@ export function lineRunner(place: Place, command: readonly string[]): (line: str
     const ms = running ? ANSWER_WITHIN_MS : FIRST_ANSWER_WITHIN_MS
     answer = Promise.withResolvers()
     running ??= launch()
-    const started = running
+    const { name, command, input } = running
     try {
-      if (started.printed.slice(started.printed.indexOf('\n') + 1).trim() !== '')
-        throw new Error(`${started.name} printed more than one line for a height; write other output to standard error`)
-      started.printed = ''
-      started.child.stdin!.write(`${line}\n`)
-      const late = `${started.name} printed no line within ${ms / 1_000} s; it must flush its output after each`
-      return await within(ms, started, answer.promise, () => late)
+      const { text } = command.stdout
+      if (text.slice(text.indexOf('\n') + 1).trim() !== '')
+        throw new Error(`${name} printed more than one line for a height; write other output to standard error`)
+      command.stdout.clear()
+      input.write(`${line}\n`)
+      const printed = await command.within(ms, answer.promise)
+      if (printed !== undefined) return printed
+      throw new Error(`${name} printed no line within ${ms / 1_000} s; it must flush its output after each`)
     } catch (error) {
       running = undefined
-      started.child.kill('SIGKILL')
-      started.child.stdin!.destroy()
+      command.close()
       throw error
     }
   }
