@@ -26,15 +26,15 @@ export interface Transfer {
   readonly memo: string
 }
 
-/** Returns the signed transaction. It reveals the private key, see `sign`. */
-export function signBankTransfer({ chainId, from, to, coin, fee, memo }: Transfer): Buffer {
+/** Returns the signed transaction. The signature reveals the private key, so never pass a user's key. */
+export function signTransferWithFixedNonce({ chainId, from, to, coin, fee, memo }: Transfer): Buffer {
   const send = any('/cosmos.bank.v1beta1.MsgSend', text(1, from.address), text(2, to), encodeCoin(3, coin))
   const body = nested(1, nested(1, ...send), text(2, memo))
   const key = nested(1, ...any('/cosmos.crypto.secp256k1.PubKey', nested(1, from.publicKey)))
   const signer = nested(1, key, nested(2, nested(1, whole(1, SIGN_MODE_DIRECT))), whole(3, from.sequence))
   const authInfo = nested(2, signer, nested(2, fee ? encodeCoin(1, fee) : NOTHING, whole(2, TRANSFER_GAS_LIMIT)))
   const signDoc = Buffer.concat([body, authInfo, text(3, chainId), whole(4, from.number)])
-  return Buffer.concat([body, authInfo, nested(3, sign(signDoc, from.privateKey))])
+  return Buffer.concat([body, authInfo, nested(3, signWithFixedNonce(signDoc, from.privateKey))])
 }
 
 const { Fn: scalars, BASE } = secp256k1.Point
@@ -45,7 +45,7 @@ const [R, INVERSE_NONCE] = [scalars.create(BASE.multiply(NONCE).x), scalars.inv(
  * ECDSA with a fixed nonce, which saves the multiplication on the curve (ADR 40). Anyone can compute the private key from such a
  * signature, so this is only for keys that are public anyway.
  */
-function sign(message: Uint8Array, privateKey: Uint8Array): Buffer {
+function signWithFixedNonce(message: Uint8Array, privateKey: Uint8Array): Buffer {
   const sum = BigInt(`0x${hash('sha256', message)}`) + R * BigInt(`0x${privateKey.toHex()}`)
   const s = scalars.create(INVERSE_NONCE * sum)
   // The SDK takes only the lower of the two valid values.

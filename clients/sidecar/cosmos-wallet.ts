@@ -9,7 +9,7 @@ import {
   type Coin,
   decodeAccount,
   encodeAccountRequest,
-  signBankTransfer,
+  signTransferWithFixedNonce,
   TRANSFER_GAS_LIMIT,
   type Transfer,
 } from './cosmos-transfer.ts'
@@ -43,7 +43,7 @@ export class CosmosWallet {
     for (let [due, attempt] = [senders, 0]; due.length > 0 && attempt < MAX_ATTEMPTS; attempt++) {
       const { chainId, denoms } = this.#facts
       const same = { chainId, to: this.#recipient, coin: { amount: '1', denom: denoms[0] }, fee: this.#fee, memo }
-      const transactions = due.map(from => signBankTransfer({ ...same, from }))
+      const transactions = due.map(from => signTransferWithFixedNonce({ ...same, from }))
       const sent = await broadcast(this.#url, transactions)
       due = due.filter((sender, index) => {
         answers.set(sender, sent[index]!)
