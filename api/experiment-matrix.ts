@@ -19,7 +19,7 @@ export const matrixSchema = z
         .regex(/^[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)*$/, 'expected names separated by dots')
         .meta({ title: 'a path', examples: ['faults.far.duration', 'testnet.network.stack'] })
         .describe(
-          'The field to vary, below `spec`; list items are addressed by their name. The prefix `testnet.` addresses the spec of the Testnet: each run then gets its own testnet, which needs `trellis chaos run --on FILE` on one machine.',
+          'The field to vary, below `spec`; list items are addressed by their name, and limits without one by their figure. The prefix `testnet.` addresses the spec of the Testnet: each run then gets its own testnet, which needs `trellis chaos run --on FILE` on one machine.',
         ),
       values: z
         .array(value)

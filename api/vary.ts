@@ -73,6 +73,11 @@ function locate({ schema }: Kind<unknown>, document: unknown, field: string): { 
         const names = items.flatMap(item => nameOf(item) ?? [])
         return missing(`\`${here}\` has no item named \`${part}\``, part, names)
       }
+      if (items.findLastIndex(item => nameOf(item) === part) > index)
+        return {
+          message: `\`${here}\` has several items named \`${part}\``,
+          fix: 'give one a `name`, and write that here',
+        }
       at = [...at, index]
     } else {
       const fields = fieldsAt(schema, at)
@@ -96,8 +101,9 @@ const missing = (message: string, name: string, names: readonly string[]): Missi
 const listed = (names: readonly string[]): string =>
   `${names.slice(0, MAX_LISTED).join(', ')}${names.length > MAX_LISTED ? ', ...' : ''}`
 
-const nameOf = (item: unknown): string | undefined => {
-  const name = (item as { name?: unknown } | null | undefined)?.name
+/** A limit without a name goes by its figure. */
+function nameOf(item: unknown): string | undefined {
+  const { figure, name = figure } = (item ?? {}) as { figure?: unknown; name?: unknown }
   return typeof name === 'string' ? name : undefined
 }
 

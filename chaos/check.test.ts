@@ -109,8 +109,6 @@ test.each([
   ['{name: a, run: {command: [curl, "{miner-0.api}"]}}', 'run.command[1]: `{miner-0.api}` would not be replaced'],
   ['{name: a, run: {command: [echo hi]}}', 'or `[sh, -c, "echo hi"]`'],
   ['{name: a, duration: 1s, cpu: {limit: 50}}', '50 must be at most 8; write `50m`'],
-  ['{name: a, duration: 1s, kill: {}, during: {memory: {atMost: 300}}}', 'no node is so small; write `300MiB`'],
-  ['{name: a, duration: 1s, kill: {}, during: {lag: {atLeast: 5, atMost: 2}}}', 'lag: no run could pass'],
   ['{name: a, duration: 1s, powerLoss: }', 'got nothing; write `powerLoss: {}`'],
   ['{name: a, duration: 1s, kill: {}, select: {pick: leader}}', '`; choose one of them'],
   ['{name: a, powerLoss: {}}', 'needs a duration'],
@@ -156,15 +154,29 @@ test('refuses a testnet with more nodes than a record holds, before the run', ()
 })
 
 test.each([
-  ['during: {memory: {}}', 'spec.during.memory: '],
-  ['during: {longestPause: {atLeast: 1m, atMost: 30s}}', 'because `atLeast` is above `atMost`'],
+  ['figure: lags, during: a, atMost: 1', 'did you mean `lag`?'],
+  ['figure: lag, atMost: 1', 'spec.limits[0].during: is missing; write for example `faults`'],
+  ['figure: lag, during: recover, atMost: 1', 'has no fault `recover`; did you mean `recovery`?'],
   [
-    'heal: {nodes: [{select: {groups: [minr]}, lag: {atMost: 1}}]}',
-    'spec.heal.nodes[0].select.groups[0]: the testnet has no group',
+    'figure: memory, during: a',
+    'spec.limits[0]: the limit on `memory` has no bound; write for example `atMost: 300MiB`',
   ],
-  ['during: {nodes: [{select: {groups: [load], roles: [miner]}, lag: {atMost: 1}}]}', 'no node matches'],
+  ['figure: memory, during: a, atLeast: 1GiB', 'spec.limits[0].atLeast: does not apply to `memory`'],
+  ['figure: memory, during: a, atMost: 300', 'no node is so small; write `300MiB`'],
+  ['figure: finality, during: a, atLeast: 1', 'write for example `is: advances`'],
+  ['figure: longestPause, during: a, atMost: 5', 'atMost: expected a duration, got 5; write `5s` for seconds'],
+  ['figure: lag, during: a, atMost: 5s', 'spec.limits[0].atMost: expected a number, got "5s"'],
+  ['figure: transactionRate, during: a, atLeast: 0.5', 'or a decimal in quotes, got 0.5'],
+  ['figure: longestPause, during: a, atLeast: 1m, atMost: 30s', 'because `atLeast` is above `atMost`'],
+  ['figure: blockRate, during: a, select: {groups: [miner]}, atLeast: 5%', 'is a figure of the whole chain'],
+  ['figure: lag, during: a, atMost: 1}, {figure: lag, during: a, atMost: 2', '`spec.limits[0]` already limits it'],
+  [
+    'figure: lag, during: a, select: {groups: [minr]}, atMost: 1',
+    'spec.limits[0].select.groups[0]: the testnet has no group',
+  ],
+  ['figure: lag, during: a, select: {groups: [load], roles: [miner]}, atMost: 1', 'no node matches'],
 ])('refuses the limit %s', (limit, problem) =>
-  expect(problemsOf(document('{name: a, duration: 20s, kill: {}}', `  ${limit}`))).toEqual([
+  expect(problemsOf(document('{name: a, duration: 20s, kill: {}}', `  limits: [{${limit}}]`))).toEqual([
     expect.stringContaining(problem),
   ]),
 )

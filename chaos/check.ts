@@ -68,7 +68,9 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
           : unknown([...path, criterion, position], criterion.slice(0, -1), value, known[criterion]),
       ),
     )
-  for (const { path, select } of nodeLimitsOf(experiment)) {
+  for (const [index, { select }] of (spec.limits ?? []).entries()) {
+    if (!select) continue
+    const path = ['spec', 'limits', index]
     const wrong = unknownIn(select, [...path, 'select'])
     const isEmpty = wrong.length === 0 && matchingNodes(selectable.filter(isHonest), select).length === 0
     violations.push(...wrong, ...(isEmpty ? [noMatch(path)] : []))
@@ -147,18 +149,6 @@ const noMatch = (path: Path): RuleViolation => ({
   message: 'no node matches all its criteria',
   fix: 'remove one of them',
 })
-
-/** Returns the place and the selection of every limit for single nodes. */
-function nodeLimitsOf({ spec }: ChaosExperiment): { readonly path: Path; readonly select: Criteria }[] {
-  const phases = [
-    { path: ['during'], limits: spec.during },
-    { path: ['heal'], limits: spec.heal },
-    ...spec.faults.map(({ during }, index) => ({ path: ['faults', index, 'during'], limits: during })),
-  ]
-  return phases.flatMap(({ path, limits }) =>
-    (limits?.nodes ?? []).map(({ select }, index) => ({ path: ['spec', ...path, 'nodes', index], select })),
-  )
-}
 
 /**
  * Faults that cannot act on a node while another one changes its build: a second build, a pause in which the build would have to

@@ -3,13 +3,13 @@
 
 import type { UnsupportedFaults } from '../api/host-faults.ts'
 import { isOpen } from '../api/link.ts'
-import type { PhaseLimits } from '../api/phase-limits.ts'
 import { hasRotation, hasSlots, isFinalByVotes } from '../api/promises.ts'
 import { MIN_COMPACT_BLOCK_BYTES } from '../api/stacks.ts'
 import { plural, span } from '../foundation/format.ts'
 import { listed } from '../foundation/listed.ts'
 import { twinWarnings } from './check-twins.ts'
 import type { Reachability } from './connectivity.ts'
+import { type Figure, findLimit } from './experiment/limits.ts'
 import type { TargetPick } from './experiment/schema.ts'
 import { type Experiment, writtenName } from './experiment/values.ts'
 import {
@@ -123,7 +123,7 @@ export function planExperiment(
         ...twinWarnings(fault, testnet).map(text => ({ fatal: false, fault: fault.fault.name, text })),
         ...briefWarnings(fault, testnet),
         ...idleWarnings(fault, onSameClock(fault, compiled), testnet),
-        ...lagWarnings(fault),
+        ...lagWarnings(fault, experiment),
         ...lateStepWarnings(fault, compiled),
         ...rateWarnings(fault, testnet, around),
       ]),
@@ -376,10 +376,11 @@ function lateStepWarnings(step: CompiledFault, all: readonly CompiledFault[]): W
 }
 
 /** The lag of a fault is that of its targets, which have to answer for it. */
-function lagWarnings(compiled: CompiledFault): Warning[] {
-  const { action, name, during } = compiled.fault
-  if (!during?.lag || !keepsNodesDown(action) || staggerOf(compiled) > 0) return []
-  const text = 'during.lag: stopped nodes report no height; limit the lag of the others with spec.during.lag'
+function lagWarnings(compiled: CompiledFault, experiment: Experiment): Warning[] {
+  const { action, name } = compiled.fault
+  if (!findLimit(experiment, 'lag', writtenName(compiled.fault)) || !keepsNodesDown(action) || staggerOf(compiled) > 0)
+    return []
+  const text = 'limit on lag: stopped nodes report no height; limit the lag of the others with `during: faults`'
   return [{ fatal: false, fault: name, text }]
 }
 
@@ -420,19 +421,20 @@ function finalityWarnings(
   compiled: readonly CompiledFault[],
   testnet: TestnetFacts,
 ): Warning[] {
-  const wanted = experiment.during?.finality
+  const expected = (during: string) => findLimit(experiment, 'finality', during)?.is
+  const wanted = expected('faults')
   if (testnet.finality === 'none') return []
   const warnings: Warning[] = []
   const warn = (text: string, fault?: string): void => void warnings.push({ fatal: false, fault, text })
   const quorum = (fault: PlannedFault): boolean => fault.sides.some(({ hasQuorum }) => hasQuorum)
   if (isFinalByVotes(testnet.finality)) {
     for (const [index, fault] of faults.entries()) {
-      const own = experiment.faults.find(({ name }) => name === fault.name)?.during?.finality
+      const own = expected(writtenName(compiled[index]!.fault))
       if ((own ?? wanted) === 'stalls' && fault.sides.some(side => side.hasQuorum && !side.needsImpaired))
-        warn('during.finality: a side keeps the quorum, so it will continue to finalize', fault.name)
+        warn('limit on finality: a side keeps the quorum, so it will continue to finalize', fault.name)
       const isStalled = wanted === 'advances' && !faults.some(other => mayOutlast(other, fault) && quorum(other))
       if ((isStalled || own === 'advances') && !everHasQuorum(compiled[index]!, compiled, testnet))
-        warn('during.finality: nothing can be finalized, because no side has the quorum', fault.name)
+        warn('limit on finality: nothing can be finalized, because no side has the quorum', fault.name)
     }
     const divides = faults.find(({ sides }) => sides.filter(({ hasQuorum }) => hasQuorum).length > 1)
     if (divides && experiment.expect !== 'apart')
@@ -444,28 +446,25 @@ function finalityWarnings(
       warn(
         'expect: no fault leaves two sides with the quorum, so they will not stay apart: lower the quorum of the testnet',
       )
-    const later = experiment.heal.phase?.finality
+    const later = expected('recovery')
     const isWeak = !hasQuorumAtEnd(compiled, testnet)
     if (later === 'stalls' && !isWeak)
-      warn('heal.finality: a side has the quorum after the faults, so it will finalize')
+      warn('limit on finality: a side has the quorum after the faults, so it will finalize')
     if (later === 'advances' && isWeak)
-      warn('heal.finality: nothing can be finalized after the faults, because no side has the quorum')
+      warn('limit on finality: nothing can be finalized after the faults, because no side has the quorum')
     if (later === undefined && isWeak && experiment.steadyState.finalizing)
-      warn('no side has the quorum at the end, so the run will fail: set `heal.finality: stalls` if you expect that')
+      warn(
+        'no side has the quorum at the end, so the run will fail: if you expect that, add the limit `{ figure: finality, during: recovery, is: stalls }`',
+      )
   }
   const shortest = inFlightMs(testnet.blockIntervalMs) + 2 * SAMPLE_MS
-  for (const { name, durationMs, during } of experiment.faults)
-    if ((during?.finality ?? wanted) !== undefined && durationMs !== null && durationMs < shortest)
-      warnings.push({
-        fatal: false,
-        fault: name,
-        text: `finality cannot be judged within ${span(durationMs)}: choose at least ${span(shortest)}`,
-      })
+  for (const fault of experiment.faults) {
+    const { name, durationMs } = fault
+    if ((expected(writtenName(fault)) ?? wanted) !== undefined && durationMs !== null && durationMs < shortest)
+      warn(`finality cannot be judged within ${span(durationMs)}: choose at least ${span(shortest)}`, name)
+  }
   return warnings
 }
-
-const allLimits = ({ during, heal, faults }: Experiment): PhaseLimits[] =>
-  [during, heal.phase, ...faults.map(fault => fault.during)].filter(limits => limits !== undefined)
 
 /** Whether a side has the quorum once only the faults are left that last until the end. */
 function hasQuorumAtEnd(all: readonly CompiledFault[], testnet: TestnetFacts): boolean {
@@ -486,10 +485,7 @@ const anySideHasQuorum = (network: Reachability, testnet: TestnetFacts): boolean
 
 /** Settings that ask for what the chain does not promise. They are refused, not ignored. */
 function promiseWarnings(experiment: Experiment, { finality, blocks, validators }: TestnetFacts): Warning[] {
-  const has = (name: keyof PhaseLimits): boolean =>
-    allLimits(experiment).some(
-      limits => limits[name] !== undefined || limits.nodes?.some(({ figure }) => figure === name),
-    )
+  const has = (name: Figure): boolean => (experiment.limits ?? []).some(({ figure }) => figure === name)
   const NEVER_FINAL = 'blocks of this testnet are never final'
   const refusals = [
     [finality === 'none' && has('finality'), `${NEVER_FINAL}: remove the limit on \`finality\``],
@@ -511,18 +507,18 @@ function promiseWarnings(experiment: Experiment, { finality, blocks, validators 
 function chanceWarnings(experiment: Experiment, faults: readonly PlannedFault[], testnet: TestnetFacts): Warning[] {
   if (hasRotation(testnet)) return []
   const phases = [
-    { fault: undefined, limits: experiment.during, ms: coveredMs(faults) },
+    { fault: undefined, during: 'faults', ms: coveredMs(faults) },
     ...faults.map((fault, index) => ({
       fault: fault.name,
-      limits: experiment.faults[index]!.during,
+      during: writtenName(experiment.faults[index]!),
       ms: coveredMs([fault]),
     })),
   ]
-  return phases.flatMap(({ fault, limits, ms }) => {
-    const least = limits?.blockRate?.atLeast ?? 0
+  return phases.flatMap(({ fault, during, ms }) => {
+    const least = findLimit(experiment, 'blockRate', during)?.atLeast ?? 0
     const neededMs = (-Math.log(IMPOSSIBLE) * testnet.blockIntervalMs) / least
     if (least === 0 || ms > neededMs) return []
-    const text = `during.blockRate cannot fail in ${span(ms)}, because chance explains even no block at all: choose more than ${span(neededMs)}`
+    const text = `the limit on blockRate cannot fail in ${span(ms)}, because chance explains even no block at all: choose more than ${span(neededMs)}`
     return [{ fatal: false, fault, text }]
   })
 }
@@ -543,12 +539,15 @@ const mayOutlast = (a: PlannedFault, b: PlannedFault): boolean =>
   a.fromMs === null || b.fromMs === null || (b.toMs !== null && a.fromMs <= b.toMs && b.toMs < (a.toMs ?? Infinity))
 
 /** Limits on the number of producers that the testnet cannot reach. */
-function producerWarnings(experiment: Experiment, { nodes }: TestnetFacts): Warning[] {
+function producerWarnings({ limits = [] }: Experiment, { nodes }: TestnetFacts): Warning[] {
   const validators = nodes.filter(({ weight }) => weight > 0).length
-  const wanted = Math.max(0, ...allLimits(experiment).map(phase => phase.producers?.atLeast ?? 0))
+  const wanted = Math.max(0, ...limits.map(({ figure, atLeast = 0 }) => (figure === 'producers' ? atLeast : 0)))
   if (wanted <= validators) return []
   return [
-    { fatal: true, text: `producers.atLeast is ${wanted}, but the testnet has ${plural(validators, 'validator')}` },
+    {
+      fatal: true,
+      text: `a limit asks for ${wanted} producers, but the testnet has ${plural(validators, 'validator')}`,
+    },
   ]
 }
 

@@ -6,7 +6,6 @@ import { hostFaultStatusSchema, lostDataSchema } from '../api/host-faults.ts'
 import { joinTimeSchema } from '../api/join-time.ts'
 import { exitSchema } from '../api/node-exit.ts'
 import type { NodeEvent } from '../api/observation.ts'
-import { finalities } from '../api/phase-limits.ts'
 import { promiseFields } from '../api/promises.ts'
 import {
   isNodeEvent,
@@ -17,6 +16,7 @@ import {
   validatorSetSchema,
 } from '../api/read-node.ts'
 import { truncated } from '../foundation/truncated.ts'
+import { figureNames } from './experiment/limits.ts'
 import { MAX_RUN_FAULTS } from './experiment/schema.ts'
 import type { Experiment, ExperimentFault } from './experiment/values.ts'
 import { actionKinds } from './faults/table.ts'
@@ -318,7 +318,7 @@ const experimentShape = z.object({
       }),
     )
     .max(MAX_RUN_FAULTS),
-  during: z.looseObject({ finality: z.enum(finalities).optional() }).optional(),
+  limits: z.array(z.looseObject({ figure: z.enum(figureNames), during: text })).optional(),
   heal: z.object({ withinMs: millis, samples: z.int().min(1), lostBlocks: z.int().min(0) }).loose(),
   injector: text,
 })

@@ -14,8 +14,9 @@ spec:
       duration: 20s
       partition:
         shape: halves
+  limits:
+    # Twice the number of blocks that one half can produce in twenty seconds.
+    - { figure: reorgDepth, during: recovery, atMost: 40 }
   heal:
     within: 20s
-    # Twice the number of blocks that one half can produce in twenty seconds.
-    maxReorgDepth: 40
     lostTransactions: 0

@@ -12,8 +12,8 @@ export class Script {
   readonly picked = new Map<string, string[]>()
   readonly #reports = new EventEmitter().setMaxListeners(0)
 
-  constructor(first: FaultSpec) {
-    this.#state = { faults: [first], lifted: [], isComplete: false }
+  constructor(first: FaultSpec, limits?: ScriptState['limits']) {
+    this.#state = { faults: [first], limits, lifted: [], isComplete: false }
   }
 
   /** A new object after each change. */
@@ -21,8 +21,8 @@ export class Script {
     return this.#state
   }
 
-  add(fault: FaultSpec): void {
-    this.#state = { ...this.#state, faults: [...this.#state.faults, fault] }
+  add(fault: FaultSpec, limits?: ScriptState['limits']): void {
+    this.#state = { ...this.#state, faults: [...this.#state.faults, fault], limits }
   }
 
   lift(name: string): void {

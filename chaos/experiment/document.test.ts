@@ -4,6 +4,7 @@ import type { Testnet } from '../../api/testnet.ts'
 import { parseResources } from '../resources.ts'
 import { runsOf, testnetOfRun, violationsInRuns } from './document.ts'
 import type { ChaosExperiment } from './schema.ts'
+import { resolveExperiment } from './values.ts'
 
 const document = (matrix: string, more = ''): string => `apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment
@@ -49,19 +50,46 @@ function problemsOf(text: string): string[] {
   return []
 }
 
+test('the bounds of a limit are read in the unit of its figure', () => {
+  const limits = `  limits:
+    - { figure: cpu, during: faults, atMost: 150% }
+    - { figure: transactionRate, during: far, atLeast: '0.5', atMost: 20 }
+    - { figure: longestPause, during: recovery, atMost: 1m }
+    - { figure: memory, during: faults, atMost: 1GiB }`
+  expect(resolveExperiment(experiment('{ field: seed, values: [a] }', limits)).limits).toMatchObject([
+    { atMost: 1.5 },
+    { atLeast: 0.5, atMost: 20 },
+    { atMost: 60_000 },
+    { atMost: 2 ** 30 },
+  ])
+})
+
 describe('the runs of a matrix', () => {
+  test('address a limit by its name, or by its figure if only one has that', () => {
+    const limits = (name: string) => `  limits:
+    - { figure: lag, during: faults, atMost: 1 }
+    - { figure: lag, during: recovery, atMost: 1${name} }`
+    const matrix = '{ field: limits.lag.atMost, values: [3] }'
+    const [run] = runsOf(experiment(`${matrix}\n{ field: limits.late.atMost, values: [4] }`, limits(', name: late')))
+    expect(run!.experiment.spec.limits).toMatchObject([{ atMost: 3 }, { atMost: 4 }])
+    expect(problemsOf(document(matrix, limits('')))).toEqual([expect.stringContaining('several items named `lag`')])
+    expect(problemsOf(document(matrix.replace('3', '3s'), limits(', name: late')))).toEqual([
+      expect.stringContaining('spec.matrix[0].values[0]: limits.lag.atMost: expected a number'),
+    ])
+  })
+
   test('are all combinations, the last entry changing fastest, each as it would be written by hand', () => {
     const runs = runsOf(
       experiment(`{ field: faults.far.select.percent, values: [20%, 34%] }
         { field: faults.gone.kill.wipe, values: ["true", "false"] }
-        { field: heal.maxReorgDepth, values: [3] }`),
+        { field: heal.lostBlocks, values: [3] }`),
     )
     expect(
       runs.map(({ experiment: { metadata, spec } }) => [
         metadata.name,
         spec.faults[0]!.select,
         spec.faults[1]!.kill!.wipe,
-        spec.heal.maxReorgDepth,
+        spec.heal.lostBlocks,
       ]),
     ).toEqual([
       ['sizes-1', { groups: ['miner'], percent: '20%' }, true, 3],
@@ -138,7 +166,7 @@ test.each<[string, string, string, string?]>([
   [
     'what is of the whole series',
     '{ field: testnet, values: [quick] }',
-    '7: spec.matrix[0].field: `testnet` cannot vary between runs; vary a field of the faults, of `during` or of `heal`, or of the Testnet, as `testnet.network.stack`',
+    '7: spec.matrix[0].field: `testnet` cannot vary between runs; vary a field of the faults, of `limits` or of `heal`, or of the Testnet, as `testnet.network.stack`',
   ],
   [
     'a field with two entries',

@@ -17,6 +17,7 @@ import type { Kind } from '../../api/parse.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { atItsValue, type Variation, vary } from '../../api/vary.ts'
 import { checkFaults } from './check-faults.ts'
+import { checkLimits } from './check-limits.ts'
 import { checkSeries } from './check-series.ts'
 import { type ChaosExperiment, experimentSchema, runName } from './schema.ts'
 
@@ -32,6 +33,7 @@ export interface MatrixRun {
 export const checkExperiment = (experiment: ChaosExperiment): RuleViolation[] => [
   ...checkSeries(experiment),
   ...checkFaults(experiment),
+  ...checkLimits(experiment.spec),
   ...checkApart(experiment),
   ...checkNamesOfChecks(experiment),
   ...checkCommandWords(experiment),
@@ -168,7 +170,7 @@ const fixedFields = [
 ]
 
 function checkMatrix(experiment: ChaosExperiment, matrix: Matrix): RuleViolation[] {
-  const violations = checkSeries(experiment)
+  const violations = [...checkSeries(experiment), ...checkLimits(experiment.spec)]
   const count = countCombinations(matrix)
   if (count > MAX_COMBINATIONS)
     violations.push({
@@ -183,7 +185,7 @@ function checkMatrix(experiment: ChaosExperiment, matrix: Matrix): RuleViolation
       violations.push({
         path,
         message: `\`${field}\` cannot vary between runs`,
-        fix: 'vary a field of the faults, of `during` or of `heal`, or of the Testnet, as `testnet.network.stack`',
+        fix: 'vary a field of the faults, of `limits` or of `heal`, or of the Testnet, as `testnet.network.stack`',
       })
     else if (matrix.findIndex(other => other.field === field) < entry)
       violations.push({

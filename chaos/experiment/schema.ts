@@ -5,10 +5,10 @@ import { commandFields, MAX_CHECKS } from '../../api/commands.ts'
 import { criteriaFields } from '../../api/criteria.ts'
 import { matrixSchema } from '../../api/experiment-matrix.ts'
 import { documentHeader } from '../../api/metadata.ts'
-import { phaseLimitFields } from '../../api/phase-limits.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { duration, percent } from '../../api/units.ts'
 import { actionFields, actionKinds } from '../faults/table.ts'
+import { limitsSchema } from './limits.ts'
 
 /** With their repetitions. Each has a window in the record, and in the checkpoint of a runner. */
 export const MAX_RUN_FAULTS = 256
@@ -130,12 +130,6 @@ const fault = z.strictObject({
       'The nodes that the fault targets: those that match all criteria. Attackers are never selected. Default: all nodes.',
     ),
   ...actionFields,
-  during: z
-    .strictObject(phaseLimitFields)
-    .optional()
-    .describe(
-      'Limits that must hold while this fault is in force, over all its repetitions. Its `lag` applies to its targets only.',
-    ),
 })
 
 const limit = z.int().min(0).max(1_000_000)
@@ -199,10 +193,7 @@ export const experimentSpecSchema = z.strictObject({
     .describe(
       `What to break, and when. Faults may overlap. Each has exactly one of ${actionKinds.map(kind => `\`${kind}\``).join(', ')}.`,
     ),
-  during: z
-    .strictObject(phaseLimitFields)
-    .prefault({})
-    .describe('Limits that must hold while any fault is in force (docs/verdict.md).'),
+  limits: limitsSchema,
   expect: z
     .enum(expectations)
     .default('healed')
@@ -222,11 +213,6 @@ export const experimentSpecSchema = z.strictObject({
         .max(100)
         .default(4)
         .describe('Number of consecutive samples in which all nodes must agree before the network counts as healed.'),
-      maxReorgDepth: limit
-        .optional()
-        .describe(
-          'Maximum number of blocks that a node may revert in one reorg, from the first fault on. Default: no limit.',
-        ),
       lostTransactions: limit
         .optional()
         .describe(
@@ -262,7 +248,6 @@ export const experimentSpecSchema = z.strictObject({
         .describe(
           'Your own commands, which run one after the other at the end (docs/commands.md). An exit code from 1 to 124 fails the run.',
         ),
-      ...phaseLimitFields,
     })
     .prefault({})
     .describe('What must hold after the faults (docs/verdict.md).'),

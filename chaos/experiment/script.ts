@@ -9,6 +9,8 @@ export const SCRIPT_ANNOTATION = 'trellis.dev/script'
 export const scriptStateSchema = z.object({
   /** In the order of their injection. One without a duration lasts until it is lifted. */
   faults: experimentSpecSchema.shape.faults,
+  /** The limits of the run, without those that name a fault which is still to come. */
+  limits: experimentSpecSchema.shape.limits,
   /** Names of the faults that are to end now. */
   lifted: z.array(z.string()),
   /** True when no further fault will come. */

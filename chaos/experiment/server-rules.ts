@@ -1,17 +1,19 @@
-// The rules of a ChaosExperiment for the API server. Only the operator checks shapes against the testnet's groups, time zones, and
-// whether a schedule has a date that exists.
+// The rules of a ChaosExperiment for the API server. Only the operator checks shapes against the testnet's groups, time zones, the
+// units and fault names of limits, and whether a schedule has a date that exists.
 
 import { strategyOfTactic } from '../../api/attack.ts'
 import type { KindRules, Rule } from '../../api/check/rules.ts'
 import { CRON_PATTERN } from '../../api/cron.ts'
 import { onlyOwnTestnets, TESTNET } from '../../api/experiment-matrix.ts'
 import { actionKinds } from '../faults/table.ts'
+import { boundNames, type Figure, figureNames, figures } from './limits.ts'
 import { experimentSpecSchema, MAX_SERIES_NAME } from './schema.ts'
 
 const FAULT = 'spec.faults[]'
+const LIMIT = 'spec.limits[]'
 const given = actionKinds.map(kind => `has(self.${kind})`)
 
-const optional = ['testnetVersion', 'duration', 'seed', 'schedule', 'repeat', 'matrix']
+const optional = ['testnetVersion', 'duration', 'seed', 'limits', 'schedule', 'repeat', 'matrix']
 const fixed = Object.keys(experimentSpecSchema.shape)
   .filter(name => name !== 'abort' && name !== 'suspend')
   .map(name =>
@@ -23,7 +25,25 @@ const fixed = Object.keys(experimentSpecSchema.shape)
 /** Of each side. Comparing all names would cost an API server too much; the operator does. */
 const COMPARED_NAMES = '[0, 1]'
 
+/** Returns the rule that a limit has the field only with the figures for which it makes sense. */
+function onlyForFigures(field: string, applies: (figure: Figure) => boolean): Rule {
+  const names = figureNames.filter(applies)
+  return {
+    path: LIMIT,
+    rule: `!has(self.${field}) || self.figure in ${JSON.stringify(names)}`,
+    message: `applies only to ${names.join(', ')}`,
+    fieldPath: `.${field}`,
+  }
+}
+
 const rules: readonly Rule[] = [
+  ...boundNames.map(bound => onlyForFigures(bound, figure => figures[figure].bounds.includes(bound))),
+  onlyForFigures('select', figure => figures[figure].isPerNode),
+  {
+    path: LIMIT,
+    rule: boundNames.map(bound => `has(self.${bound})`).join(' || '),
+    message: `a limit needs a bound: give one of ${boundNames.join(', ')}`,
+  },
   {
     path: FAULT,
     rule: `[${given.join(', ')}].filter(given, given).size() == 1`,

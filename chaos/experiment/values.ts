@@ -2,9 +2,9 @@
 
 import { resolveCommand, type UserCommand } from '../../api/commands.ts'
 import type { Criteria } from '../../api/criteria.ts'
-import { type PhaseLimits, resolvePhaseLimits } from '../../api/phase-limits.ts'
 import { milliseconds, percentage } from '../../api/units.ts'
 import { type FaultAction, resolveAction } from '../faults/table.ts'
+import { type Limit, resolveLimit } from './limits.ts'
 import {
   type ChaosExperiment,
   durationOf,
@@ -56,7 +56,6 @@ export interface ExperimentFault {
   readonly durationMs: number | null
   readonly select: Select
   readonly action: FaultAction
-  readonly during?: PhaseLimits | undefined
 }
 
 /** Plain JSON: it is stored in the record of a run. */
@@ -67,15 +66,12 @@ export interface Experiment {
   readonly steadyState: { readonly withinMs: number; readonly samples: number; readonly finalizing: boolean }
   /** Each repetition is a fault of its own. */
   readonly faults: readonly ExperimentFault[]
-  readonly during?: PhaseLimits | undefined
+  readonly limits?: readonly Limit[] | undefined
   /** Absent when the network is expected to heal. */
   readonly expect?: 'apart' | undefined
   readonly heal: {
-    /** Limits on the figures after the faults. */
-    readonly phase?: PhaseLimits | undefined
     readonly withinMs: number
     readonly samples: number
-    readonly maxReorgDepth?: number | undefined
     readonly lostTransactions?: number | undefined
     readonly lostBlocks: number
     readonly includedWithinMs?: number | undefined
@@ -95,24 +91,21 @@ export const healWithinMs = ({ heal }: Pick<ChaosExperiment['spec'], 'heal'>): n
  */
 export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes = true): Experiment {
   const { within: steadyWithin, samples: steadySamples, finalizing = finalizes, ...unreadSteady } = spec.steadyState
-  const { within: _, samples, lostBlocks, maxReorgDepth, lostTransactions, observe, ...more } = spec.heal
-  const { includedWithin, validators, checks, ...phase } = more
-  unreadSteady satisfies Record<string, never>
-  const [during, healed] = [resolvePhaseLimits(spec.during), resolvePhaseLimits(phase)]
+  const { within: _, samples, lostBlocks, lostTransactions, observe, ...more } = spec.heal
+  const { includedWithin, validators, checks, ...unreadHeal } = more
+  void ([unreadSteady, unreadHeal] satisfies Record<string, never>[])
   return {
     name: metadata.name,
     testnet: spec.testnet,
     seed: spec.seed ?? metadata.name,
     steadyState: { withinMs: milliseconds(steadyWithin), samples: steadySamples, finalizing },
     faults: withEarliestStarts(spec.faults.flatMap(fault => repetitionsOf(fault, spec.faults))),
-    ...(during && { during }),
+    ...(spec.limits && { limits: spec.limits.map(resolveLimit) }),
     ...(spec.expect === 'apart' && { expect: spec.expect }),
     heal: {
       withinMs: healWithinMs(spec),
       samples,
       lostBlocks,
-      ...(healed && { phase: healed }),
-      ...(maxReorgDepth !== undefined && { maxReorgDepth }),
       ...(lostTransactions !== undefined && { lostTransactions }),
       ...(includedWithin !== undefined && { includedWithinMs: milliseconds(includedWithin) }),
       ...(validators && { validators }),
@@ -178,7 +171,6 @@ function resolveTrigger(spec: NonNullable<FaultSpec['when']>, all: readonly Faul
 
 function resolveFault(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFault {
   const { percent: share, ...criteria } = spec.select ?? {}
-  const during = spec.during && resolvePhaseLimits(spec.during)
   const duration = durationOf(spec)
   return {
     name: spec.name,
@@ -187,6 +179,5 @@ function resolveFault(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFau
     durationMs: duration === undefined ? null : milliseconds(duration),
     select: { ...criteria, ...(share !== undefined && { share: percentage(share) }) },
     action: resolveAction(spec),
-    ...(during && { during }),
   }
 }

@@ -3,6 +3,7 @@ import type { z } from 'zod'
 import type { SearchKind } from '../../api/search.ts'
 import type { testnetSchema } from '../../api/testnet.ts'
 import { secondsText } from '../../foundation/format.ts'
+import { limitsFor } from '../experiment/limits.ts'
 import type { experimentSchema } from '../experiment/schema.ts'
 import { type FaultAction, nameOfAction } from '../faults/table.ts'
 import type { CompiledFault } from '../link-rules.ts'
@@ -29,10 +30,12 @@ export interface CheckedCandidate {
 /** Checks a candidate, and may adjust its limits to its faults. Returns the reason when it must not run. */
 export type CandidateCheck = (candidate: Candidate) => CheckedCandidate | string
 
-export const withFaults = ({ testnet, experiment }: Candidate, faults: readonly WrittenFault[]): Candidate => ({
-  testnet,
-  experiment: { ...experiment, spec: { ...experiment.spec, faults: [...faults] } },
-})
+/** Replaces the faults. The limits on a fault that is gone go with it. */
+export function withFaults({ testnet, experiment }: Candidate, faults: readonly WrittenFault[]): Candidate {
+  const { spec } = experiment
+  const limits = spec.limits && { limits: limitsFor(spec.limits, faults) }
+  return { testnet, experiment: { ...experiment, spec: { ...spec, faults: [...faults], ...limits } } }
+}
 
 /** In a simulated run every random choice follows from the seed of the testnet. */
 export const withSeed = ({ testnet, experiment }: Candidate, seed: string): Candidate => ({

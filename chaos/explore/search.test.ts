@@ -5,6 +5,7 @@ import { planCandidate } from '../../sdk/explore/check.ts'
 import { miners, searchOf } from '../../test/fixtures/search.ts'
 import { type CheckedCandidate, kindOf, kindsOf } from './candidate.ts'
 import { search } from './search.ts'
+import { simplifications } from './simplify.ts'
 import type { SearchState } from './state.ts'
 import { reportOf } from './summary.ts'
 import type { SearchExecutor } from './trial.ts'
@@ -70,6 +71,20 @@ async function explore(
 const longCut: Bug = ({ faults }) =>
   faults.some(({ fault }) => kindOf(fault.action) === 'partition' && fault.durationMs! >= 9_000) && 'state'
 const anyCrash: Bug = ({ faults }) => faults.some(({ fault }) => fault.action.kind === 'kill') && 'durability'
+
+test('a limit goes with its fault, and follows it to a new name', () => {
+  const { testnet, experiment } = searchOf(miners(4)).candidateWith([
+    { name: 'restart-1', duration: '5s', select: { count: 1 }, restart: {} },
+    { name: 'pause-2', at: '20s', duration: '5s', select: { count: 1 }, pause: {} },
+  ])
+  const limits = ['restart-1', 'recovery'].map(during => ({ figure: 'producers' as const, during, atLeast: 2 }))
+  const candidate = { testnet, experiment: { ...experiment, spec: { ...experiment.spec, limits } } }
+  const steps = [...simplifications(planCandidate(candidate, { cluster: true }) as CheckedCandidate)]
+  const phasesAfter = (name: string) =>
+    steps.find(({ step }) => step === name)!.candidate.experiment.spec.limits!.map(({ during }) => during)
+  expect(phasesAfter('only pause-2')).toEqual(['recovery'])
+  expect(phasesAfter('restart-1: kill')).toEqual(['kill-1', 'recovery'])
+})
 
 test('a failure shrinks to one fault on one node of a smaller testnet, with a round time', async () => {
   const { result, finds, state } = await explore(longCut)

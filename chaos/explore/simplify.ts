@@ -39,7 +39,7 @@ export function* simplifications(checked: CheckedCandidate): Generator<Simplific
       for (const [step, simpler] of changes(fault, compiled[index]!))
         yield {
           step: `${fault.name}: ${step}`,
-          candidate: withFaults(candidate, replaced(faults, index, simpler)),
+          candidate: replaced(candidate, fault.name, simpler),
           isOfTime,
         }
   }
@@ -83,14 +83,16 @@ const startingAt = ({ name, at: _at, when: _when, ...rest }: WrittenFault, ms: n
   ...rest,
 })
 
-/** Replaces one fault, and follows a change of its name. */
-function replaced(faults: readonly WrittenFault[], index: number, simpler: WrittenFault): WrittenFault[] {
-  return faults.map((fault, position) => {
-    if (position === index) return simpler
-    return fault.when?.after === faults[index]!.name
-      ? { ...fault, when: { ...fault.when, after: simpler.name } }
-      : fault
+/** Replaces one fault. Other faults and limits follow a change of its name. */
+function replaced({ testnet, experiment }: Candidate, name: string, simpler: WrittenFault): Candidate {
+  const faults = experiment.spec.faults.map(fault => {
+    if (fault.name === name) return simpler
+    return fault.when?.after === name ? { ...fault, when: { ...fault.when, after: simpler.name } } : fault
   })
+  const limits = experiment.spec.limits?.map(limit =>
+    limit.during === name ? { ...limit, during: simpler.name } : limit,
+  )
+  return { testnet, experiment: { ...experiment, spec: { ...experiment.spec, faults, ...(limits && { limits }) } } }
 }
 
 function without<T extends object>(fields: T, ...names: readonly string[]): T {

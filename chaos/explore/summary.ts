@@ -12,7 +12,7 @@ const LISTED_REASONS = 3
 export type PlaceOfFailure = (name: string) => Pick<ReportedFailure, 'folder' | 'command'>
 
 /** Returns `pause-2: on miner-0 for 5s at 3s`, or the like. */
-function faultText({ name, at, when, duration, repeat, select, during: _during, ...action }: WrittenFault): string {
+function faultText({ name, at, when, duration, repeat, select, ...action }: WrittenFault): string {
   const inline = (value: unknown): string => stringify(value, { collectionStyle: 'flow', lineWidth: 0 }).trim()
   const [[kind, fields] = []] = Object.entries(action)
   return [

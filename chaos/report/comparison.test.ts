@@ -8,13 +8,17 @@ import { comparisonHtml } from './html/comparison-page.ts'
 import { runsJunit } from './junit.ts'
 
 /** Passes with a limit of 40 blocks, fails with 2, and is inconclusive without counters. */
-function run(number: number, maxReorgDepth: number, counted = true): ComparedRun {
+function run(number: number, atMost: number, counted = true): ComparedRun {
   const record = healthyRun()
   const { experiment } = record
-  record.experiment = { ...experiment, name: `sizes-${number}`, heal: { ...experiment.heal, maxReorgDepth } }
+  record.experiment = {
+    ...experiment,
+    name: `sizes-${number}`,
+    limits: [{ figure: 'reorgDepth', during: 'recovery', atMost }],
+  }
   if (!counted) record.windows[0]!.counters = []
   return {
-    values: { 'heal.maxReorgDepth': maxReorgDepth, 'faults.cut.duration': '20s' },
+    values: { 'limits.reorgDepth.atMost': atMost, 'faults.cut.duration': '20s' },
     seconds: 60,
     verdict: judge(record),
   }
@@ -34,7 +38,7 @@ test.each<[string, number, ComparedRun[], Result]>([
 
 test('a row has the values, the result and the figures', () => {
   expect(comparisonTable(all)).toEqual([
-    ['run', 'maxReorgDepth', 'duration', 'result', 'healed', 'reorg', 'block rate', 'lag'],
+    ['run', 'reorgDepth.atMost', 'duration', 'result', 'healed', 'reorg', 'block rate', 'lag'],
     ['1', '40', '20s', '✔ Passed', '850 ms', '5', '46 %', '5'],
     ['2', '2', '20s', '✘ Failed', '850 ms', '5', '46 %', '5'],
     ['3', '40', '20s', '○ Inconclusive', '850 ms', '5', '46 %', '5'],
@@ -64,11 +68,11 @@ test.each([
 
 test('the text has a reason below each run that did not pass, and keeps to the width', () => {
   const text = comparisonText(all, { color: false, width: 100 })
-  expect(text).toMatch(/^run {2}maxReorgDepth {2}duration/)
+  expect(text).toMatch(/^run {2}reorgDepth.atMost {2}duration/)
   expect(text).toMatch(/\n2 .*✘ Failed.*\n {5}Reorg depth: 5 blocks/)
   expect(text).toMatch(/\n✘ Failed: sizes on quick: 1 of 3 runs passed, 1 failed, 1 inconclusive\n$/)
   const narrow = comparisonText(all, { color: false, width: 60 })
-  expect(narrow).toContain('run 1, maxReorgDepth 40, duration 20s, result ✔ Passed')
+  expect(narrow).toContain('run 1, reorgDepth.atMost 40, duration 20s, result ✔ Passed')
   for (const line of narrow.split('\n')) expect(line.length).toBeLessThanOrEqual(60)
   expect(comparisonText(compare(about, [run(1, 40)]), { color: false })).toContain('1 of 3 runs passed, 2 not run')
 })
@@ -93,5 +97,5 @@ test('JUnit has a suite for each run, and its values', () => {
     'quick/sizes-2',
     'quick/sizes-3',
   ])
-  expect(junit).toContain('<property name="heal.maxReorgDepth" value="2"/>')
+  expect(junit).toContain('<property name="limits.reorgDepth.atMost" value="2"/>')
 })

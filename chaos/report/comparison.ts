@@ -71,7 +71,8 @@ function figuresOf({ verdict }: ComparedRun): string[] {
 export function shortNames(fields: readonly string[]): string[] {
   const end = (field: string, parts: number): string => field.split('.').slice(-parts).join('.')
   return fields.map(field => {
-    let parts = 1
+    // A bound says nothing without its figure.
+    let parts = field.startsWith('limits.') ? 2 : 1
     while (fields.some(other => other !== field && end(other, parts) === end(field, parts))) parts++
     return end(field, parts)
   })

@@ -1,7 +1,9 @@
 // The figures before, during and after the faults and the targets of each fault, as texts for all reports.
+
 import type { FaultTargets, PhaseFigures, Verdict } from '../../api/verdict.ts'
-import { byteText, percentText, plural, span } from '../../foundation/format.ts'
+import { percentText, plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
+import { figures } from '../experiment/limits.ts'
 import { type UsageFigure, usersOf } from '../verdict/phase-figures.ts'
 
 /** Nodes that are named of one fault, or of one side. */
@@ -21,11 +23,11 @@ export function phaseTable({ phases }: Pick<Verdict, 'phases'>, each: boolean): 
     phases.some(phase => (value(phase) ?? null) !== null)
       ? [row(title, phase => unless(value(phase) ?? null, text))]
       : []
-  const most = (title: string, figure: UsageFigure, text: (value: number) => string) =>
+  const most = (figure: UsageFigure) =>
     optional(
-      title,
+      `most ${figures[figure].title}`,
       phase => usersOf(phase, figure)[0],
-      ({ node, value }) => `${node} ${text(value)}`,
+      ({ node, value }) => `${node} ${figures[figure].unit.format(value)}`,
     )
   return [
     row('', ({ name }) => name),
@@ -54,9 +56,7 @@ export function phaseTable({ phases }: Pick<Verdict, 'phases'>, each: boolean): 
       ({ inclusion }) => inclusion,
       ({ medianMs, p99Ms }) => `${span(medianMs)}, p99 ${span(p99Ms)}`,
     ),
-    ...most('most memory', 'memoryBytes', byteText),
-    ...most('most CPU time', 'cpuShare', percentText),
-    ...most('most disk space', 'diskBytes', byteText),
+    ...(['memory', 'cpu', 'disk'] as const).flatMap(most),
     ...(each ? producersOf(phases) : []).map(node =>
       row(`blocks of ${node}`, ({ producers }) => String(producers?.find(other => other.node === node)?.blocks ?? '')),
     ),

@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util'
 import { expect, test } from 'vitest'
+import { reorgsUpTo } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { parseRunRecord, type RunRecord } from '../record.ts'
 import { judge } from '../verdict/judge.ts'
@@ -12,10 +13,7 @@ const judged = (change: (run: RunRecord) => void = () => {}) => {
   change(run)
   return judge(run)
 }
-const failing = () =>
-  judged(run => {
-    run.experiment = { ...run.experiment, heal: { ...run.experiment.heal, maxReorgDepth: 0 } }
-  })
+const failing = () => judged(reorgsUpTo(0))
 const open = () =>
   judged(run => {
     run.windows[0]!.counters = []
@@ -30,9 +28,7 @@ test('the text has the value, the limit and the outcome of each finding', () => 
   expect(text.replaceAll(/\s+/g, ' ')).toContain('(limit: at most 0 blocks)')
   expect(text).toMatch(/\nfidelity: userspace \(.*\)\n✘ Failed: .*\n.*blocks\)\n$/)
   expect(verdictText(open(), { color: false })).toMatch(/○ The faults took effect +not measured: /)
-  const unlimited = judged(run => {
-    run.experiment = { ...run.experiment, heal: { ...run.experiment.heal, maxReorgDepth: undefined } }
-  })
+  const unlimited = judged(reorgsUpTo(undefined))
   expect(verdictText(unlimited, { color: false })).toMatch(/○ Reorg depth +5 blocks at the deepest/)
   expect(verdictText(judged(), { color: false })).not.toContain('- a grafted')
   expect(verdictText(judged(), { color: false, verbose: true })).toContain('a grafted b')

@@ -3,6 +3,7 @@
 
 import { span } from '../../foundation/format.ts'
 import { pause } from '../../foundation/pause.ts'
+import { type Limit, resolveLimit } from '../experiment/limits.ts'
 import { durationOf, type FaultSpec } from '../experiment/schema.ts'
 import type { ScriptState } from '../experiment/script.ts'
 import type { Experiment } from '../experiment/values.ts'
@@ -49,7 +50,9 @@ export async function injectScript(
   session.recorder.record.sampleMs = session.sampler.intervalMs
   const steps = new Map<string, Step>()
   const running: Promise<void>[] = []
-  const revise = (): void => session.revise(script.resolve([...steps.values()].map(({ spec }) => spec)))
+  let limits: Limit[] | undefined
+  const revise = (): void =>
+    session.revise({ ...script.resolve([...steps.values()].map(({ spec }) => spec)), ...(limits && { limits }) })
   const compiledOf = (name: string) => session.compiled.find(({ fault }) => fault.name === name)!
   const windowOf = (name: string) => session.record.windows.find(({ fault }) => fault === name)
 
@@ -86,7 +89,8 @@ export async function injectScript(
 
   await whileInjecting(session, 'the end of the script', startedAt + limitMs, async () => {
     while (!signal.aborted) {
-      const { faults, lifted, isComplete } = await script.read(signal)
+      const { faults, lifted, isComplete, limits: written } = await script.read(signal)
+      limits = written?.map(resolveLimit)
       for (const fault of faults) {
         if (!steps.has(fault.name)) running.push(play(fault))
         // The targets of a staggered fault have their own times.

@@ -8,6 +8,7 @@ import {
   heal,
   idle,
   killedForGood,
+  limited,
   type RecordChange,
   samplesOf,
   standsStillUntil,
@@ -116,8 +117,12 @@ test.each<[string, boolean, RecordChange]>([
   ['nothing new is final yet', false, endsAt(50_000)],
   ['a quarter of the weight has produced no block', false, idle(times.gone, ['d'])],
   ['validators may have stopped lately', false, idle(44_500, ['b', 'c', 'd'])],
-  ['a limit after the faults is open', false, heal({ phase: { lag: { atMost: 9 }, blockRate: { atMost: 0.9 } } })],
-  ['such a limit is broken', true, heal({ phase: { lag: { atLeast: 9 } } })],
+  [
+    'a limit after the faults is open',
+    false,
+    limited({ figure: 'lag', during: 'recovery', atMost: 9 }, { figure: 'blockRate', during: 'recovery', atMost: 0.9 }),
+  ],
+  ['such a limit is broken', true, limited({ figure: 'lag', during: 'recovery', atLeast: 9 })],
   ['the clients have not reported their validators', false, testnet({ validators: 'changing' })],
   ['the mesh and the heal came too late', false, heal({ withinMs: 600 })],
 ])('when %s, the runner can stop observing: %s', (_, settled, change) => {

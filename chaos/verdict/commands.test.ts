@@ -58,7 +58,7 @@ test('a step that outlasts the faults does not hide a slow heal', () => {
   })
 })
 
-test('the limits of `spec.during` apply while a fault is in force, not while only a step runs', () => {
+test('limits with `during: faults` apply while a fault is in force, not while only a step runs', () => {
   const record = healthyRun()
   const before = inForce(observe(record).windows)
   step({ exitCode: 0 })(record)

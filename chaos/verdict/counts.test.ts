@@ -9,6 +9,7 @@ import {
   lastingDelay,
   light,
   type RecordChange,
+  reorgsUpTo,
   samplesOf,
   silent,
   withoutBlocks,
@@ -40,13 +41,13 @@ describe('reorg depth', () => {
   })
   test.each<[string, boolean | null, string, RecordChange]>([
     ['within', true, '5 blocks at the deepest; at most 2 transactions left the chain of a node', () => {}],
-    ['nothing allowed', false, '5 blocks', heal({ maxReorgDepth: 0 })],
-    ['exactly at the limit', true, '5 blocks', heal({ maxReorgDepth: 5 })],
+    ['nothing allowed', false, '5 blocks', reorgsUpTo(0)],
+    ['exactly at the limit', true, '5 blocks', reorgsUpTo(5)],
     ['an event may show more than the samples', false, '9 blocks', reorgOfA(45_000, 9)],
     ['one before the faults does not count', true, '5 blocks', reorgOfA(10_000, 9)],
     ['nor do samples from before them', true, '0 blocks', all(withoutEvents('reorg'), faultsFrom(45_000))],
     ['a new process reverts nothing', true, '0 blocks', all(withoutEvents('reorg'), restartedAtMerge)],
-    ['no limit', null, '5 blocks', heal({ maxReorgDepth: undefined })],
+    ['no limit', null, '5 blocks', reorgsUpTo(undefined)],
     ['a gap in the events', true, '5 blocks', gap],
     ['events missing, the samples show it', true, '5 blocks', withoutEvents('reorg')],
     ['the same from clients that list only their last block', true, '5 blocks', all(withoutEvents('reorg'), pruned)],
@@ -59,7 +60,7 @@ describe('reorg depth', () => {
   test('a node without events and samples matters only with a limit', () => {
     const blind = all(gap, silent(times.gone, Infinity, ['b']))
     expect(finding('reorg-depth', blind).needed).toBe(true)
-    expect(finding('reorg-depth', all(blind, heal({ maxReorgDepth: undefined }))).needed).toBe(false)
+    expect(finding('reorg-depth', all(blind, reorgsUpTo(undefined))).needed).toBe(false)
   })
 })
 

@@ -1,15 +1,16 @@
 import { expect, test } from 'vitest'
-import type { PhaseLimits } from '../../api/phase-limits.ts'
 import {
   action,
   all,
   during,
   finding,
+  limited,
   type RecordChange,
   shaping,
   silent,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import type { Limit } from '../experiment/limits.ts'
 
 /** A second fault after the first, during which blocks are finalized. */
 const harmless: RecordChange = run => {
@@ -34,15 +35,19 @@ test.each<[string, boolean, string, RecordChange]>([
 )
 
 /** The fault acts on d, which produces no blocks and answers only once more. */
-const withoutD = (kind: 'kill' | 'pause' | 'restart', limits: PhaseLimits): RecordChange =>
-  all(action(kind, ['d']), silent(times.injected + 500, times.gone, ['d']), run => {
-    run.experiment = { ...run.experiment, faults: [{ ...run.experiment.faults[0]!, during: limits }] }
-    run.windows[0]!.targets = ['d']
-    run.events = run.events.filter(({ event }) => event.kind !== 'block' || event.producer !== 'd')
-  })
+const withoutD = (kind: 'kill' | 'pause' | 'restart', limit: Omit<Limit, 'during'>): RecordChange =>
+  all(
+    action(kind, ['d']),
+    limited({ ...limit, during: 'cut' }),
+    silent(times.injected + 500, times.gone, ['d']),
+    run => {
+      run.windows[0]!.targets = ['d']
+      run.events = run.events.filter(({ event }) => event.kind !== 'block' || event.producer !== 'd')
+    },
+  )
 
 test.each([{ atMost: 1 }, { atLeast: 5 }])('a lag of %o cannot be judged for a node that does not answer', lag =>
-  expect(finding('during', withoutD('pause', { lag }))).toMatchObject({
+  expect(finding('during', withoutD('pause', { figure: 'lag', ...lag }))).toMatchObject({
     passed: null,
     value: 'cut: largest lag: not measured',
   }),
@@ -53,7 +58,7 @@ test.each([
   ['pause', false],
   ['restart', null],
 ] as const)('only a running validator can be without a block by chance: %s', (kind, passed) =>
-  expect(finding('during', withoutD(kind, { producers: { atLeast: 4 } })).passed).toBe(passed),
+  expect(finding('during', withoutD(kind, { figure: 'producers', atLeast: 4 })).passed).toBe(passed),
 )
 
 test.each([
@@ -67,18 +72,12 @@ test.each([
   expect([result, evidence[0]]).toEqual([passed, expect.stringContaining('heights finalized')])
 })
 
-const limited =
-  (limits: PhaseLimits): RecordChange =>
-  run => {
-    run.experiment = { ...run.experiment, during: limits }
-  }
-
-test.each<[PhaseLimits, boolean, boolean | null]>([
-  [{ finality: 'stalls' }, true, null],
-  [{ lag: { atMost: 50 } }, true, null],
-  [{ lag: { atLeast: 50 } }, false, null],
-  [{ blockRate: { atMost: 2 } }, true, null],
-  [{ blockRate: { atLeast: 0.1 } }, true, true],
+test.each<[Omit<Limit, 'during'>, boolean, boolean | null]>([
+  [{ figure: 'finality', is: 'stalls' }, true, null],
+  [{ figure: 'lag', atMost: 50 }, true, null],
+  [{ figure: 'lag', atLeast: 50 }, false, null],
+  [{ figure: 'blockRate', atMost: 2 }, true, null],
+  [{ figure: 'blockRate', atLeast: 0.1 }, true, true],
 ])('%j holds: %s; without the samples of a running node: %s', (limits, intact, damaged) => {
   const gap = silent(times.injected + 2_000, times.gone, ['d'])
   expect(finding('during', limited(limits)).passed).toBe(intact)
@@ -99,25 +98,28 @@ test.each([
 ])('the lag of `isolate` is that of the isolated node: %s', (node, passed) => {
   const isolating: RecordChange = run => {
     const action = { kind: 'partition', shape: 'isolate', direction: 'both' } as const
-    const fault = { ...run.experiment.faults[0]!, select: { names: [node] }, action, during: { lag: { atLeast: 15 } } }
+    const fault = { ...run.experiment.faults[0]!, select: { names: [node] }, action }
     run.experiment = { ...run.experiment, faults: [fault] }
   }
-  expect(finding('during', all(isolating, behind(times.injected, times.lifted))).passed).toBe(passed)
+  expect(
+    finding(
+      'during',
+      all(isolating, limited({ figure: 'lag', during: 'cut', atLeast: 15 }), behind(times.injected, times.lifted)),
+    ).passed,
+  ).toBe(passed)
 })
 
 test.each([
   [times.lifted, true],
   [times.done - 5_000, false],
 ])('the lag after the faults counts from the heal: behind at %d ms', (from, passed) => {
-  const limit: RecordChange = run => {
-    run.experiment = { ...run.experiment, heal: { ...run.experiment.heal, phase: { lag: { atMost: 3 } } } }
-  }
+  const limit = limited({ figure: 'lag', during: 'recovery', atMost: 3 })
   expect(finding('during', all(limit, behind(from, from + 2_000))).passed).toBe(passed)
 })
 
 test('a kill does not explain a silence that began long before it', () => {
   const killed = (at: number): RecordChange =>
-    all(action('kill', ['d']), limited({ lag: { atMost: 50 } }), silent(at, times.gone, ['d']))
+    all(action('kill', ['d']), limited({ figure: 'lag', atMost: 50 }), silent(at, times.gone, ['d']))
   expect(finding('during', killed(times.injected)).passed).toBe(true)
   expect(finding('during', killed(times.injected - 8_000)).passed).toBe(null)
 })
@@ -145,9 +147,7 @@ test('a limit is open when no fault was injected', () =>
   ).toMatchObject({ passed: null, needed: true }))
 
 test('the lag of a fault that isolates no node is that of all its targets', () => {
-  const ownLimit: RecordChange = run => {
-    run.experiment = { ...run.experiment, faults: [{ ...run.experiment.faults[0]!, during: { lag: { atMost: 3 } } }] }
-  }
+  const ownLimit = limited({ figure: 'lag', during: 'cut', atMost: 3 })
   expect(finding('during', ownLimit)).toMatchObject({ passed: false, value: expect.stringContaining('lag: 5 blocks') })
 })
 

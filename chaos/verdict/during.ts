@@ -1,19 +1,20 @@
 // Finding: the limits that the experiment sets for figures during and after its faults.
 
-import type { PhaseLimits } from '../../api/phase-limits.ts'
 import { isFinalByVotes } from '../../api/promises.ts'
-import type { Finding, PhaseFigures } from '../../api/verdict.ts'
+import type { Finding } from '../../api/verdict.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { Reachability, TimeSpan } from '../connectivity.ts'
 import { blocksToFinalize, highestHead } from '../convergence.ts'
-import { writtenName } from '../experiment/values.ts'
+import type { Limit } from '../experiment/limits.ts'
+import { type Experiment, writtenName } from '../experiment/values.ts'
 import type { CompiledFault } from '../link-rules.ts'
 import { votingPower } from '../quorum.ts'
 import { finalityReports } from './finality.ts'
 import { healedRounds } from './healing.ts'
-import { checkLimits, holdsThroughout, type LimitAnswer, wasDown } from './limits.ts'
+import { holdsThroughout, type JudgedPhase, judgeLimit, type LimitAnswer, wasDown } from './limits.ts'
 import type { Observations } from './observations.ts'
 import { heldByAll, inFlightMs, inForce, isOneEarlierCheckpoint, phaseOf } from './phases.ts'
+import { reorgLimit } from './reorg-depth.ts'
 import { finding } from './wording.ts'
 
 const { measured, unmeasured } = finding('during', 'Phase limits')
@@ -21,59 +22,21 @@ const { measured, unmeasured } = finding('during', 'Phase limits')
 /** A chain that grew by so many checkpoints, none of them final, has stalled. */
 const STALLED_CHECKPOINTS = 4
 
-/** undefined when the experiment sets no limit. */
+/** Returns undefined when the experiment sets no limit. */
 export function checkDuringFaults(observations: Observations): Finding | undefined {
-  const { record, windows, faults } = observations
-  const { experiment } = record
-  const answers: LimitAnswer[] = []
-  const ask = (measured: PhaseFigures, limits: PhaseLimits | undefined, over: readonly TimeSpan[]): void => {
-    if (!limits) return
-    const unclear = whyFinalityUnclear(observations, over, measured.finalized, limits.finality)
-    const found = checkLimits(measured, unclear ? { ...limits, finality: undefined } : limits, observations, over)
-    if (unclear && limits.finality === 'stalls' && over.every(span => comesToAStand(observations, span)))
-      found.unshift({ holds: true, text: 'nothing finalized but one checkpoint, by votes from before this phase' })
-    else if (unclear) found.unshift({ holds: null, text: `${unclear}, expected "${limits.finality}"` })
-    answers.push(...found.map(({ holds, text }) => ({ holds, text: `${measured.name}: ${text}` })))
-  }
-  const limited = [experiment.during, experiment.heal.phase, ...experiment.faults.map(fault => fault.during)]
-  if (limited.every(limits => limits === undefined)) return undefined
-  if (!faults) return unmeasured('no fault was injected')
-  // `stalls` must hold in each stretch of faults by itself, the other limits over all of them together.
-  const askStretches = (name: string, limits: PhaseLimits | undefined, over: readonly TimeSpan[], nodes?: string[]) => {
-    const isEach = limits?.finality === 'stalls' && over.length > 1
-    if (isEach) for (const span of over) ask(phaseOf(observations, name, [span]), { finality: 'stalls' }, [span])
-    ask(phaseOf(observations, name, over, nodes), isEach ? { ...limits, finality: undefined } : limits, over)
-  }
-  const spans = inForce(windows)
-  askStretches('during', experiment.during, spans)
-  // A short stretch may finalize nothing by chance, but one in which finality stood still is not made up for by the others.
-  const askRests = (limits: PhaseLimits | undefined, over: readonly TimeSpan[]): void => {
-    if (limits?.finality !== 'advances' || phaseOf(observations, 'during', over).finalized === 0) return
-    for (const span of restsOf(over, windows.map(heldByAll))) {
-      if (!isLong(observations, span) && !lacksQuorum(observations, span)) continue
-      const own = windows.filter(window => heldByAll(window).from < span.to && heldByAll(window).to > span.from)
-      const phase = phaseOf(observations, `during ${listed(own.map(({ record }) => record.fault))}`, [span])
-      if (phase.finalized === 0) ask(phase, { finality: 'advances' }, [span])
-    }
-  }
-  askRests(experiment.during, spans)
-  for (const [name, own] of Map.groupBy(windows, ({ compiled }) => writtenName(compiled.fault))) {
-    const { during } = own[0]!.compiled.fault
-    if (!during) continue
-    const times = own.map(heldByAll)
-    // A last answer at the moment a node was stopped says nothing about its lag.
-    const running = own.map((window, index) =>
-      aimedAt(window.compiled).filter(node => !wasDown(observations, node, [times[index]!])),
+  const limits = ownLimits(observations.record.experiment)
+  if (limits.length === 0) return undefined
+  if (!observations.faults) return unmeasured('no fault was injected')
+  const answers = limits.flatMap((limit): LimitAnswer[] => {
+    const phases = phasesFor(limit, observations)
+    if (phases.length === 0) return [{ holds: null, text: `${limit.during}: the fault was not injected` }]
+    return phases.flatMap(judged =>
+      (limit.is ? judgeFinality(limit, judged) : judgeLimit(limit, judged)).map(({ holds, text }) => ({
+        holds,
+        text: `${judged.phase.name}: ${text}`,
+      })),
     )
-    // The lag is that of the targets, which differ between repetitions.
-    const lag = own.length > 1 ? during.lag : undefined
-    askStretches(name, lag ? { ...during, lag: undefined } : during, times, [...new Set(running.flat())])
-    if (lag)
-      for (const [index, time] of times.entries())
-        ask(phaseOf(observations, own[index]!.record.fault, [time], running[index]), { lag }, [time])
-    askRests(during, times)
-  }
-  for (const [limits, time] of limitsAfter(observations)) ask(phaseOf(observations, 'after', time), limits, time)
+  })
   const textsOf = (some: readonly LimitAnswer[]): string[] => [...new Set(some.map(({ text }) => text))]
   const evidence = textsOf(answers)
   const broken = textsOf(answers.filter(({ holds }) => holds === false))
@@ -82,6 +45,67 @@ export function checkDuringFaults(observations: Observations): Finding | undefin
   if (broken.length > 0) return measured(false, { value: joined(broken), limit, evidence })
   if (open.length > 0) return unmeasured(joined(open), { limit, evidence })
   return measured(true, { value: joined(evidence), limit, evidence })
+}
+
+/** Returns the limits of the experiment, without the bound that the finding on reorgs judges. */
+const ownLimits = (experiment: Experiment): Limit[] =>
+  (experiment.limits ?? []).flatMap(limit => {
+    if (limit !== reorgLimit(experiment)) return limit
+    return limit.atLeast === undefined ? [] : { ...limit, atMost: undefined }
+  })
+
+/** Returns the phases in each of which the limit must hold; none if it names a fault that was not injected. */
+function phasesFor(limit: Limit, observations: Observations): JudgedPhase[] {
+  const { figure, during, select, is } = limit
+  const { windows, ended } = observations
+  const measure = (name: string, spans: readonly TimeSpan[], nodes?: readonly string[]): JudgedPhase => ({
+    phase: phaseOf(observations, name, spans, nodes),
+    observations,
+    spans,
+  })
+  if (during === 'recovery') return [measure('after', [{ from: recoveryStart(limit, observations), to: ended }])]
+  const own = windows.filter(({ compiled }) => writtenName(compiled.fault) === during)
+  if (during !== 'faults' && own.length === 0) return []
+  const [name, spans] = during === 'faults' ? ['during', inForce(windows)] : [during, own.map(heldByAll)]
+  // `stalls` must hold in each stretch of faults by itself, the other limits over all of them together.
+  if (is === 'stalls' && spans.length > 1) return spans.map(span => measure(name, [span]))
+  // The lag of a fault is that of its targets, which differ between repetitions.
+  if (figure === 'lag' && during !== 'faults' && !select)
+    return own.map(window => {
+      const time = [heldByAll(window)]
+      // A last answer at the moment a node was stopped says nothing about its lag.
+      const running = aimedAt(window.compiled).filter(node => !wasDown(observations, node, time))
+      return measure(own.length > 1 ? window.record.fault : name, time, running)
+    })
+  const whole = measure(name, spans)
+  if (is !== 'advances' || whole.phase.finalized === 0) return [whole]
+  // A short stretch may finalize nothing by chance, but one in which finality stood still is not made up for by the others.
+  const rests = restsOf(spans, windows.map(heldByAll))
+    .filter(span => isLong(observations, span) || lacksQuorum(observations, span))
+    .map(span => {
+      const inside = windows.filter(window => heldByAll(window).from < span.to && heldByAll(window).to > span.from)
+      return measure(`during ${listed(inside.map(({ record }) => record.fault))}`, [span])
+    })
+  return [whole, ...rests.filter(({ phase }) => phase.finalized === 0)]
+}
+
+/**
+ * Returns the time from which a limit on the recovery counts. The lag counts from the first stable head, because nodes catch up until
+ * then. Reorgs count from the first fault, because the first of them come while the last fault is being lifted.
+ */
+function recoveryStart({ figure }: Limit, observations: Observations): number {
+  const { from, to } = observations.faults!
+  if (figure === 'lag') return healedRounds(observations)[0]?.at ?? to
+  return figure === 'reorgDepth' ? from : to
+}
+
+function judgeFinality(limit: Limit, judged: JudgedPhase): LimitAnswer[] {
+  const { observations, spans, phase } = judged
+  const unclear = whyFinalityUnclear(observations, spans, phase.finalized, limit.is)
+  if (!unclear) return judgeLimit(limit, judged)
+  return limit.is === 'stalls' && spans.every(span => comesToAStand(observations, span))
+    ? [{ holds: true, text: 'nothing finalized but one checkpoint, by votes from before this phase' }]
+    : [{ holds: null, text: `${unclear}, expected "${limit.is}"` }]
 }
 
 /** Some limits have an answer for each repetition of a fault. */
@@ -99,7 +123,7 @@ function whyFinalityUnclear(
   observations: Observations,
   spans: readonly TimeSpan[],
   heights: number | null,
-  limit: PhaseLimits['finality'],
+  limit: Limit['is'],
 ): string | undefined {
   if (limit === 'stalls')
     return heights && isOneEarlierCheckpoint(observations, spans, heights) ? EARLIER_VOTES : undefined
@@ -130,25 +154,6 @@ function aimedAt({ fault: { action }, targets, sides }: CompiledFault): readonly
   const isolates = action.kind === 'partition' && action.shape === 'isolate'
   // The rest is the last side.
   return isolates && sides ? sides.slice(0, -1).flat() : targets
-}
-
-/**
- * The limits of `heal`, each with its time. The lag counts from the first stable head, because nodes catch up until then. Reorgs count
- * from the first fault, because the first of them come while the last fault is being lifted.
- */
-function limitsAfter(observations: Observations): (readonly [PhaseLimits, readonly TimeSpan[]])[] {
-  const { record, faults, ended } = observations
-  if (!record.experiment.heal.phase || !faults) return []
-  const { lag, nodes = [], ...others } = record.experiment.heal.phase
-  const ofNodes = Object.groupBy(nodes, ({ figure }) =>
-    figure === 'lag' || figure === 'reorgDepth' ? figure : 'others',
-  )
-  const since = (from: number, limits: PhaseLimits) => [[limits, [{ from, to: ended }]] as const]
-  return [
-    ...since(faults.to, { ...others, nodes: ofNodes.others }),
-    ...(lag || ofNodes.lag ? since(healedRounds(observations)[0]?.at ?? faults.to, { lag, nodes: ofNodes.lag }) : []),
-    ...(ofNodes.reorgDepth ? since(faults.from, { nodes: ofNodes.reorgDepth }) : []),
-  ]
 }
 
 /**
@@ -183,7 +188,8 @@ function lacksQuorum(observations: Observations, span: TimeSpan): boolean {
 
 /** Whether the limits on the time after the faults are decided. A longer observation can do that. */
 export function areHealLimitsDecided(observations: Observations): boolean {
-  return limitsAfter(observations)
-    .flatMap(([limits, time]) => checkLimits(phaseOf(observations, 'after', time), limits, observations, time))
+  return ownLimits(observations.record.experiment)
+    .filter(({ during }) => during === 'recovery' && observations.faults)
+    .flatMap(limit => phasesFor(limit, observations).flatMap(judged => judgeLimit(limit, judged)))
     .every(({ holds }) => holds !== null)
 }

@@ -8,6 +8,7 @@ import {
   finding,
   heal,
   judgeWith,
+  limited,
   type RecordChange,
   samplesOf,
   silent,
@@ -227,11 +228,6 @@ describe('valid test conditions', () => {
 })
 
 describe('phase limits', () => {
-  const limits =
-    (fields: object): RecordChange =>
-    run => {
-      run.experiment = { ...run.experiment, during: fields }
-    }
   const oldVotesAt = (time: number): RecordChange =>
     samplesOf(time, 50_000, names, status => {
       status.finalized = { hash: 'm16', height: 16 }
@@ -259,18 +255,33 @@ describe('phase limits', () => {
     ['only old votes, long ago', false, 'nothing finalized', all(during('advances'), finalizesEarly(2))],
     ['one slow checkpoint where it should go on', true, '4 heights finalized', all(during('advances'), finalizes(1))],
     ['no sample of it', null, 'finality was not measured', all(during('advances'), silent(20_000, 40_200, names))],
-    ['as far behind as expected', true, 'largest lag: 5 blocks', limits({ lag: { atLeast: 4, atMost: 6 } })],
-    ['not as far behind as expected', false, 'expected at least 8 blocks', limits({ lag: { atLeast: 8 } })],
-    ['half of the blocks', true, 'block rate: 46 %', limits({ blockRate: { atLeast: 0.4, atMost: 0.6 } })],
-    ['too few blocks, perhaps by chance', null, 'expected at least 90 %', limits({ blockRate: { atLeast: 0.9 } })],
-    ['producers of both sides', true, 'producers: 4', limits({ producers: { atLeast: 4, share: { atMost: 0.5 } } })],
+    ['as far behind as expected', true, 'largest lag: 5 blocks', limited({ figure: 'lag', atLeast: 4, atMost: 6 })],
+    ['not as far behind as expected', false, 'expected at least 8 blocks', limited({ figure: 'lag', atLeast: 8 })],
+    ['half of the blocks', true, 'block rate: 46 %', limited({ figure: 'blockRate', atLeast: 0.4, atMost: 0.6 })],
+    [
+      'too few blocks, perhaps by chance',
+      null,
+      'expected at least 90 %',
+      limited({ figure: 'blockRate', atLeast: 0.9 }),
+    ],
+    [
+      'producers of both sides',
+      true,
+      'producers: 4',
+      limited({ figure: 'producers', atLeast: 4 }, { figure: 'blockShare', atMost: 0.5 }),
+    ],
     [
       'a producer with too much, perhaps by chance',
       null,
-      'largest share of a producer',
-      limits({ producers: { share: { atMost: 0.1 } } }),
+      'share of the blocks of a',
+      limited({ figure: 'blockShare', atMost: 0.1 }),
     ],
-    ['limits after the faults', false, 'after: largest lag', heal({ phase: { lag: { atLeast: 1 } } })],
+    [
+      'limits after the faults',
+      false,
+      'after: largest lag',
+      limited({ figure: 'lag', during: 'recovery', atLeast: 1 }),
+    ],
   ])('%s', (_, passed, value, change) => {
     const result = finding('during', change)
     expect([result.passed, result.value]).toEqual([passed, expect.stringContaining(value)])
@@ -281,7 +292,7 @@ describe('phase limits', () => {
       const [window] = run.windows
       run.experiment = {
         ...run.experiment,
-        during: { finality: 'stalls' },
+        limits: [{ figure: 'finality', during: 'faults', is: 'stalls' }],
         faults: [fault!, { ...fault!, name: 'again', atMs: 32_000 }],
       }
       run.windows.push({ ...window!, fault: 'again', injectedAt: 52_000, liftedAt: 57_000, endedAt: 57_000 })

@@ -1,9 +1,11 @@
 // Finding: the network was healthy at the end of the run, and not only for a moment after the heal.
+
 import { joinText } from '../../api/join-time.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { blocksToFinalize, highestHead, isOneHead, MAX_LAG_BLOCKS, nodesBehind, withoutNodes } from '../convergence.ts'
+import { findLimit } from '../experiment/limits.ts'
 import { JOIN_MS } from '../newcomers.ts'
 import { intervalWith, sumOfWeights } from '../quorum.ts'
 import { settledChains } from './apart.ts'
@@ -78,7 +80,9 @@ export function checkEnd(observations: Observations): Finding {
 /** Clients that have reported a final block have shown that their chain finalizes, whatever the steady state waited for. */
 function owesFinality({ record: { experiment, testnet }, rounds }: Observations): boolean {
   const hasShown = testnet.finality === 'reported' && highestFinalized(rounds) > 0
-  return (experiment.steadyState.finalizing || hasShown) && experiment.heal.phase?.finality !== 'stalls'
+  return (
+    (experiment.steadyState.finalizing || hasShown) && findLimit(experiment, 'finality', 'recovery')?.is !== 'stalls'
+  )
 }
 
 function oneChain(observations: Observations, last: RunRound, finalizing: boolean): Answer[] {

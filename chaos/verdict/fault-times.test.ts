@@ -6,6 +6,7 @@ import {
   heal,
   judgeWith,
   type RecordChange,
+  reorgsUpTo,
   samplesOf,
   silent,
 } from '../../test/fixtures/chaos/record-changes.ts'
@@ -25,7 +26,7 @@ const upgrade: RecordChange = run => {
 describe('an upgrade that lasts until the end', () => {
   test('counts a reorg between its first turn and its last', () => {
     const hidden = samplesOf(0, times.done, names, status => Object.assign(status.reorgs, { deepest: 0 }))
-    expect(finding('reorg-depth', all(upgrade, hidden, heal({ maxReorgDepth: 2 })))).toMatchObject({
+    expect(finding('reorg-depth', all(upgrade, hidden, reorgsUpTo(2)))).toMatchObject({
       passed: false,
       figures: { deepestBlocks: 5 },
     })

@@ -4,9 +4,9 @@ import { expect, test } from 'vitest'
 import {
   all,
   finding,
-  heal,
   judgeWith,
   type RecordChange,
+  reorgsUpTo,
   samplesOf,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { times } from '../../test/fixtures/chaos/recorded-runs.ts'
@@ -59,7 +59,7 @@ test.each<[string, string, string, RecordChange]>([
     'one head on all nodes after 850 ms',
     joining({ at: 44_000, syncMs: 9_000, joins: { at: 43_000 } }),
   ],
-  ['is not due yet', 'passed', 'one head', all(joining({ joins: { height: 1_000 } }), heal({ maxReorgDepth: 9 }))],
+  ['is not due yet', 'passed', 'one head', all(joining({ joins: { height: 1_000 } }), reorgsUpTo(9))],
   [
     'was due just before the end',
     'inconclusive',

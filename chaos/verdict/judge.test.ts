@@ -3,9 +3,9 @@ import {
   all,
   counters,
   finding,
-  heal,
   judgeWith,
   type RecordChange,
+  reorgsUpTo,
   samplesOf,
   silent,
   withoutBlocks,
@@ -64,12 +64,12 @@ describe('the result', () => {
   })
   const changed: RecordChange = run => run.changes.push({ at: 55_000, node: 'b', change: 'restarted' })
   test.each<[string, string, string, RecordChange]>([
-    ['one failed finding', 'failed', 'Reorg depth: 5 blocks', heal({ maxReorgDepth: 0 })],
+    ['one failed finding', 'failed', 'Reorg depth: 5 blocks', reorgsUpTo(0)],
     [
       'failed findings of a fault without effect',
       'inconclusive',
       'no proof',
-      all(heal({ maxReorgDepth: 0 }), counters({ heldBytes: 0 })),
+      all(reorgsUpTo(0), counters({ heldBytes: 0 })),
     ],
     [
       'conflicting finality, regardless of other findings',
@@ -98,7 +98,7 @@ describe('the result', () => {
       },
     ],
     ['a needed finding not measured', 'inconclusive', 'Blocks delivered: events are missing', withoutBlocks('d')],
-    ['a failed finding under overload', 'inconclusive', 'overloaded', all(heal({ maxReorgDepth: 0 }), overloaded)],
+    ['a failed finding under overload', 'inconclusive', 'overloaded', all(reorgsUpTo(0), overloaded)],
     ['overload alone', 'passed', 'the machine was overloaded, so times may be too long', overloaded],
     ['a changed testnet', 'inconclusive', 'testnet changed', changed],
     ['a change from outside may have deleted final blocks', 'inconclusive', 'testnet changed', all(goesBack, changed)],
@@ -107,7 +107,7 @@ describe('the result', () => {
   )
 
   test('an unhealthy end comes first in the reason, and only once', () => {
-    const dead = all(silent(45_000, Infinity, ['b']), heal({ maxReorgDepth: 0 }))
+    const dead = all(silent(45_000, Infinity, ['b']), reorgsUpTo(0))
     const [before, after, ...more] = judgeWith(dead).reason.split(finding('end', dead).value)
     expect([before, after, more]).toEqual(['', expect.stringMatching(/^; .*Reorg depth/), []])
   })

@@ -1,16 +1,16 @@
 // The figures of a phase, and when chance or missing samples leave a limit on them open.
 import { expect, test } from 'vitest'
-import type { NodeLimit, PhaseLimits } from '../../api/phase-limits.ts'
 import {
   all,
   anotherFault,
   finalizes,
   finding,
   gaps,
-  heal,
   idle,
   judgeWith,
+  limited,
   type RecordChange,
+  reorgsUpTo,
   samplesOf,
   silent,
   slightDelay,
@@ -19,6 +19,7 @@ import {
   withoutEvents,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthySample, names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import type { Figure, Limit } from '../experiment/limits.ts'
 
 const nothing: RecordChange = () => {}
 const turns = testnet({ blocks: 'turns' })
@@ -31,9 +32,7 @@ const killedD = all(
 )
 const upgrade = anotherFault({ kind: 'replace', command: 'other' }, ['d'], 22_000, 34_000)
 const lightweightD: RecordChange = run => void Object.assign(run.testnet.nodes[3]!, { weight: 0.5 })
-const ofNodes = (names: string[], figure: NodeLimit['figure'], range: object): PhaseLimits => ({
-  nodes: [{ select: { names }, figure, ...range }],
-})
+const ofNodes = (names: string[], figure: Figure, range: object) => ({ select: { names }, figure, ...range })
 /** During the cut the answers of c, which always has the highest head, have the age that `ageAt` returns. */
 const oldAnswers =
   (ageAt: (at: number) => number): RecordChange =>
@@ -45,49 +44,59 @@ const oldAnswers =
   }
 const polledC = oldAnswers(() => 2_500)
 const frozenC = oldAnswers(at => at - 25_000)
-const anyLag = { lag: { atMost: 50 } }
+const anyLag = { figure: 'lag', atMost: 50 } as const
 
 // During the cut the chain grows at 46 % of its rate, and a, b, c and d produce 5, 3, 5 and 2 blocks.
-test.each<[PhaseLimits, string, boolean | null, RecordChange]>([
-  [{ blockRate: { atLeast: 0.9 } }, 'turns leave nothing to chance', false, turns],
-  [{ blockRate: { atLeast: 0.9 } }, '9 of 80 blocks come', false, testnet({ blockIntervalMs: 250 })],
-  [{ blockRate: { atMost: 0.4 } }, 'a few more blocks come', null, nothing],
-  [{ blockRate: { atMost: 0.01 } }, 'far more blocks come', false, nothing],
-  [{ producers: { atLeast: 4 } }, 'one validator of a lottery has no block', null, idleD],
-  [{ producers: { atLeast: 5 } }, 'even luck would not give that many', false, idleD],
-  [{ producers: { atLeast: 3 } }, 'enough others have one', true, idleD],
-  [{ producers: { atLeast: 4 } }, 'one validator missed three turns', false, all(turns, idleD)],
-  [{ producers: { atLeast: 4 } }, 'one has too little weight for three turns', null, all(turns, idleD, lightweightD)],
-  [{ finality: 'advances' }, 'the remaining samples meet it', true, all(finalizes(2), silentD(25_000, times.gone))],
+test.each<[Omit<Limit, 'during'>, string, boolean | null, RecordChange]>([
+  [{ figure: 'blockRate', atLeast: 0.9 }, 'turns leave nothing to chance', false, turns],
+  [{ figure: 'blockRate', atLeast: 0.9 }, '9 of 80 blocks come', false, testnet({ blockIntervalMs: 250 })],
+  [{ figure: 'blockRate', atMost: 0.4 }, 'a few more blocks come', null, nothing],
+  [{ figure: 'blockRate', atMost: 0.01 }, 'far more blocks come', false, nothing],
+  [{ figure: 'producers', atLeast: 4 }, 'one validator of a lottery has no block', null, idleD],
+  [{ figure: 'producers', atLeast: 5 }, 'even luck would not give that many', false, idleD],
+  [{ figure: 'producers', atLeast: 3 }, 'enough others have one', true, idleD],
+  [{ figure: 'producers', atLeast: 4 }, 'one validator missed three turns', false, all(turns, idleD)],
   [
-    { finality: 'advances' },
+    { figure: 'producers', atLeast: 4 },
+    'one has too little weight for three turns',
+    null,
+    all(turns, idleD, lightweightD),
+  ],
+  [
+    { figure: 'finality', is: 'advances' },
+    'the remaining samples meet it',
+    true,
+    all(finalizes(2), silentD(25_000, times.gone)),
+  ],
+  [
+    { figure: 'finality', is: 'advances' },
     'clients that have finalized before do not',
     false,
     testnet({ finality: 'reported', checkpointInterval: 1, finalityDistance: 2 }),
   ],
-  [{ blockRate: { atLeast: 0.6 } }, '9 of 40 blocks come', null, testnet({ blockIntervalMs: 500 })],
-  [{ producers: { atLeast: 1 } }, 'no block is recorded', null, withoutEvents('block')],
-  [{ producers: { share: { atLeast: 0.13, atMost: 0.34 } } }, 'all shares are in range', true, nothing],
-  [{ producers: { share: { atLeast: 0.14 } } }, 'the smallest is a little below', null, nothing],
-  [{ producers: { share: { atLeast: 0.1 } } }, 'one validator has no block', null, idleD],
-  [{ producers: { share: { atMost: 0.05 } } }, 'one validator has all blocks', false, idle(0, ['b', 'c', 'd'])],
-  [{ longestPauseMs: { atMost: 1_000 } }, 'all nodes lost events', null, gaps(25_000, 30_000, names)],
-  [{ longestPauseMs: { atMost: 1_000 } }, 'one node lost none', false, gaps(25_000, 30_000, ['a', 'b', 'c'])],
-  [{ longestPauseMs: { atMost: 1_000 } }, 'all lost events earlier', false, gaps(5_000, 10_000, names)],
-  [{ longestPauseMs: { atMost: 1_000 } }, 'all lost events later', false, gaps(45_000, 50_000, names)],
-  [{ longestPauseMs: { atMost: 2_000 } }, 'the remaining events meet it', true, gaps(25_000, 30_000, names)],
-  [{ longestPauseMs: { atMost: 60_000 } }, 'no block is recorded', null, withoutEvents('block')],
-  [{ missedSlots: { atMost: 99 } }, 'the chain has no slots', null, nothing],
-  [{ transactionsPerSecond: { atMost: 99 } }, 'no block has a transaction', null, nothing],
-  [{ finality: 'stalls' }, 'the chain has no finality', null, testnet({ finality: 'none' })],
-  [{ finality: 'stalls' }, 'a silent node answers again in time', true, silentD(25_000, 30_000)],
-  [{ finalityLag: { atMost: 50 } }, 'a node is silent', null, silentD(25_000, 30_000)],
-  [{ finalityLag: { atMost: 5 } }, 'the remaining samples break it', false, silentD(25_000, 30_000)],
-  [{ lag: { atLeast: 5 } }, 'the remaining samples just meet it', true, silentD(25_000, 30_000)],
-  [{ lag: { atMost: 5 } }, 'the missing samples could break it', null, silentD(25_000, 30_000)],
-  [{ longestPauseMs: { atLeast: 1_500 } }, 'blocks come every two seconds', true, nothing],
-  [{ longestPauseMs: { atLeast: 1_500 } }, 'unseen blocks could shorten it', null, gaps(25_000, 30_000, names)],
-  [{ longestPauseMs: { atLeast: 9_000 } }, 'the remaining events break it', false, gaps(25_000, 30_000, names)],
+  [{ figure: 'blockRate', atLeast: 0.6 }, '9 of 40 blocks come', null, testnet({ blockIntervalMs: 500 })],
+  [{ figure: 'producers', atLeast: 1 }, 'no block is recorded', null, withoutEvents('block')],
+  [{ figure: 'blockShare', atLeast: 0.13, atMost: 0.34 }, 'all shares are in range', true, nothing],
+  [{ figure: 'blockShare', atLeast: 0.14 }, 'the smallest is a little below', null, nothing],
+  [{ figure: 'blockShare', atLeast: 0.1 }, 'one validator has no block', null, idleD],
+  [{ figure: 'blockShare', atMost: 0.05 }, 'one validator has all blocks', false, idle(0, ['b', 'c', 'd'])],
+  [{ figure: 'longestPause', atMost: 1_000 }, 'all nodes lost events', null, gaps(25_000, 30_000, names)],
+  [{ figure: 'longestPause', atMost: 1_000 }, 'one node lost none', false, gaps(25_000, 30_000, ['a', 'b', 'c'])],
+  [{ figure: 'longestPause', atMost: 1_000 }, 'all lost events earlier', false, gaps(5_000, 10_000, names)],
+  [{ figure: 'longestPause', atMost: 1_000 }, 'all lost events later', false, gaps(45_000, 50_000, names)],
+  [{ figure: 'longestPause', atMost: 2_000 }, 'the remaining events meet it', true, gaps(25_000, 30_000, names)],
+  [{ figure: 'longestPause', atMost: 60_000 }, 'no block is recorded', null, withoutEvents('block')],
+  [{ figure: 'missedSlots', atMost: 99 }, 'the chain has no slots', null, nothing],
+  [{ figure: 'transactionRate', atMost: 99 }, 'no block has a transaction', null, nothing],
+  [{ figure: 'finality', is: 'stalls' }, 'the chain has no finality', null, testnet({ finality: 'none' })],
+  [{ figure: 'finality', is: 'stalls' }, 'a silent node answers again in time', true, silentD(25_000, 30_000)],
+  [{ figure: 'finalityLag', atMost: 50 }, 'a node is silent', null, silentD(25_000, 30_000)],
+  [{ figure: 'finalityLag', atMost: 5 }, 'the remaining samples break it', false, silentD(25_000, 30_000)],
+  [{ figure: 'lag', atLeast: 5 }, 'the remaining samples just meet it', true, silentD(25_000, 30_000)],
+  [{ figure: 'lag', atMost: 5 }, 'the missing samples could break it', null, silentD(25_000, 30_000)],
+  [{ figure: 'longestPause', atLeast: 1_500 }, 'blocks come every two seconds', true, nothing],
+  [{ figure: 'longestPause', atLeast: 1_500 }, 'unseen blocks could shorten it', null, gaps(25_000, 30_000, names)],
+  [{ figure: 'longestPause', atLeast: 9_000 }, 'the remaining events break it', false, gaps(25_000, 30_000, names)],
   [ofNodes(['a', 'c'], 'lag', { atMost: 0 }), 'these nodes lead', true, nothing],
   [ofNodes(['a', 'c'], 'lag', { atMost: 0 }), 'another node is silent', true, silentD(25_000, 30_000)],
   [ofNodes(['a', 'd'], 'lag', { atMost: 0 }), 'one of them lags', false, nothing],
@@ -100,8 +109,8 @@ test.each<[PhaseLimits, string, boolean | null, RecordChange]>([
   [ofNodes(['c'], 'lag', { atLeast: 1 }), 'only its answers are old', null, polledC],
   [ofNodes(['c'], 'lag', { atLeast: 4 }), 'old answers cannot hide that much', false, polledC],
   [ofNodes(['c'], 'lag', { atMost: 0 }), 'its sidecar repeats one answer', null, frozenC],
-  [{ lag: { atLeast: 6 } }, 'all answers are of one moment', false, nothing],
-  [{ lag: { atLeast: 6 } }, 'an old answer may hide one block', null, polledC],
+  [{ figure: 'lag', atLeast: 6 }, 'all answers are of one moment', false, nothing],
+  [{ figure: 'lag', atLeast: 6 }, 'an old answer may hide one block', null, polledC],
   [ofNodes(['twin-0'], 'lag', { atMost: 0 }), 'it selects no node', null, nothing],
   [ofNodes(['d'], 'finalityLag', { atLeast: 3 }), 'nothing is finalized', true, nothing],
   [ofNodes(['d'], 'finalityLag', { atMost: 3 }), 'nothing is finalized', false, nothing],
@@ -109,7 +118,7 @@ test.each<[PhaseLimits, string, boolean | null, RecordChange]>([
   [ofNodes(['a'], 'blockShare', { atLeast: 0.3 }), 'it has a third', true, nothing],
   [ofNodes(['d'], 'blockShare', { atLeast: 0.3 }), 'chance explains its share', null, nothing],
   [ofNodes(['a'], 'blockShare', { atMost: 0.05 }), 'it has all blocks', false, idle(0, ['b', 'c', 'd'])],
-  [ofNodes(['a'], 'memoryBytes', { atMost: 1 }), 'no node reports memory', null, nothing],
+  [ofNodes(['a'], 'memory', { atMost: 1 }), 'no node reports memory', null, nothing],
   [anyLag, 'a node is silent for 3 s', null, silentD(25_000, 28_500)],
   [anyLag, 'a node is twice silent for less', true, all(silentD(25_000, 28_000), silentD(29_000, 32_000))],
   [anyLag, 'a node is silent before and after', true, all(silentD(5_000, 21_000), silentD(39_000, 50_000))],
@@ -118,15 +127,12 @@ test.each<[PhaseLimits, string, boolean | null, RecordChange]>([
   [anyLag, 'the kill hit another node', null, all(kill('c'), silentD(22_000, 30_000))],
   [anyLag, 'a node is silent at each swap', true, all(upgrade, silentD(22_000, 26_000), silentD(34_000, 38_000))],
   [anyLag, 'it is silent between the swaps', null, all(upgrade, silentD(26_000, 30_000))],
-])('the limit %j, when %s, holds: %s', (during, _, passed, change) => {
-  const limited: RecordChange = run => {
-    run.experiment = { ...run.experiment, during }
-  }
-  expect(finding('during', all(limited, change)).passed).toBe(passed)
-})
+])('the limit %j, when %s, holds: %s', (limit, _, passed, change) =>
+  expect(finding('during', all(limited(limit), change)).passed).toBe(passed),
+)
 
 test('a limit after the faults applies without one on the lag', () =>
-  expect(finding('during', heal({ phase: { longestPauseMs: { atMost: 500 } } })).passed).toBe(false))
+  expect(finding('during', limited({ figure: 'longestPause', during: 'recovery', atMost: 500 })).passed).toBe(false))
 
 test.each([
   [
@@ -137,8 +143,23 @@ test.each([
   ],
   [['a', 'b'], { atLeast: 1 }, false, 'after: deepest reorg of a: 0 blocks, expected at least 1 block'],
 ])('the reorgs of %j within %j: %s', (nodes, range, passed, value) =>
-  expect(finding('during', heal({ phase: ofNodes(nodes, 'reorgDepth', range) }))).toMatchObject({ passed, value }),
+  expect(finding('during', limited({ ...ofNodes(nodes, 'reorgDepth', range), during: 'recovery' }))).toMatchObject({
+    passed,
+    value,
+  }),
 )
+
+test.each([
+  [{ atLeast: 5, atMost: 5 }, true, true],
+  [{ atLeast: 6, atMost: 9 }, false, true],
+  [{ atLeast: 1, atMost: 4 }, true, false],
+])('each bound on the reorgs of all nodes is judged by one finding: %j', (bounds, lower, upper) => {
+  const change = all(reorgsUpTo(undefined), limited({ figure: 'reorgDepth', during: 'recovery', ...bounds }))
+  expect([finding('during', change).passed, finding('reorg-depth', change).passed]).toEqual([lower, upper])
+})
+
+test('a limit on a fault that was not injected is open', () =>
+  expect(finding('during', limited({ ...anyLag, during: 'later' }))).toMatchObject({ passed: null, needed: true }))
 
 const phaseWith = (name: string, change: RecordChange) => judgeWith(change).phases.find(phase => phase.name === name)!
 

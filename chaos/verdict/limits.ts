@@ -1,17 +1,18 @@
-// Compares the figures of a phase with the limits of the experiment. A limit without a check in `limitChecks` does not compile.
-import type { NodeLimit, PhaseLimits } from '../../api/phase-limits.ts'
+// Compares a figure of a phase with a limit of the experiment. A figure without an entry in `checks` does not compile.
+
 import { hasRotation } from '../../api/promises.ts'
 import type { PhaseFigures } from '../../api/verdict.ts'
-import { percentText, plural, span } from '../../foundation/format.ts'
+import { plural } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { Reachability, TimeSpan } from '../connectivity.ts'
+import { type Figure, figures, type Limit } from '../experiment/limits.ts'
 import { matchingNodes } from '../select.ts'
-import { hiddenLagIn, staleAnswersIn } from './lag.ts'
-import { blocksIn, nodeFigures } from './node-figures.ts'
+import { hiddenLagIn, lagIn, staleAnswersIn } from './lag.ts'
 import type { Observations } from './observations.ts'
-import { emptySlotsIn, type UsageFigure, usersOf } from './phase-figures.ts'
+import { emptySlotsIn, finalityLagIn, type UsageFigure, usersOf } from './phase-figures.ts'
 import { poissonCeiling, poissonFloor } from './poisson.ts'
 import { MISSED_TURNS } from './producers.ts'
+import { deepestReorgs } from './reorg-depth.ts'
 import { type Silence, silencesIn } from './silences.ts'
 import { whoMissed } from './slots.ts'
 import { IMPOSSIBLE } from './wording.ts'
@@ -19,234 +20,202 @@ import { IMPOSSIBLE } from './wording.ts'
 /** So close to the start or end of a fault it is not known whether its targets ran. */
 const EDGE_MS = 500
 
-interface Bounds {
-  readonly atLeast?: number | undefined
-  readonly atMost?: number | undefined
-}
-
 export interface LimitAnswer {
   /** null when the record does not show it. */
   readonly holds: boolean | null
   readonly text: string
+  /** The measured figure, where it is a number, and how the text writes it. */
+  readonly value?: number
+  readonly format?: (value: number) => string
 }
 
-interface JudgedPhase {
+export interface JudgedPhase {
   readonly phase: PhaseFigures
   readonly observations: Observations
   readonly spans: readonly TimeSpan[]
-  readonly silences: readonly Silence[]
-  /** Those that reach the end of the phase. Heights only grow, so a later sample makes up for the others. */
-  readonly lasting: readonly Silence[]
 }
 
-type Limits = { [Name in keyof PhaseLimits]-?: NonNullable<PhaseLimits[Name]> }
-const blockText = (blocks: number): string => plural(blocks, 'block')
+/** Judges the figure of one node, or without `node` that of the whole phase. */
+type Check = (limit: Limit, judged: JudgedPhase, node?: string) => LimitAnswer
 
-const limitChecks: { readonly [Name in keyof Limits]: (limit: Limits[Name], judged: JudgedPhase) => LimitAnswer[] } = {
-  finality: (limit, { phase: { finalized }, lasting }) => {
-    if (finalized === null) return [{ holds: null, text: `finality was not measured, expected "${limit}"` }]
-    const text = `${finalized > 0 ? `${plural(finalized, 'height')} finalized` : 'nothing finalized'}, expected "${limit}"`
-    return [doubted({ holds: finalized > 0 === (limit === 'advances'), text }, finalized === 0 ? lasting : [])]
+const checks: Readonly<Record<Figure, Check>> = {
+  finality: ({ is }, judged) => {
+    const { finalized } = judged.phase
+    if (finalized === null) return { holds: null, text: `finality was not measured, expected "${is}"` }
+    const text = `${finalized > 0 ? `${plural(finalized, 'height')} finalized` : 'nothing finalized'}, expected "${is}"`
+    return doubted({ holds: finalized > 0 === (is === 'advances'), text }, finalized === 0 ? lasting(judged) : [])
   },
-  lag: (limit, { phase: { lag }, observations, spans, silences }) => {
-    const answer = unlessHidden(
-      inRange(lag, limit, 'largest lag', blockText),
-      lag,
-      limit,
-      hiddenLagIn(observations, spans),
-    )
-    return [doubted(answer, dependsOnMore(lag, limit) ? [...silences, ...staleAnswersIn(observations, spans)] : [])]
+  lag: (limit, judged, node) => {
+    const { phase, observations, spans } = judged
+    const lag = node ? lagIn(observations, spans, [node]) : phase.lag
+    const answer = unlessHidden(compare(lag, limit, { node }), limit, hiddenLagIn(observations, spans))
+    return sampled(answer, limit, [...silences(judged), ...staleAnswersIn(observations, spans)], node)
   },
-  blockRate: (limit, { phase: { blockRate, ms }, observations: { record }, lasting }) => {
-    const blocks = hasRotation(record.testnet) ? undefined : ms / record.testnet.blockIntervalMs
-    return [
-      doubted(
-        inRange(blockRate, limit, 'block rate', percentText, blocks),
-        dependsOnMore(blockRate, limit) ? lasting : [],
-      ),
-    ]
+  finalityLag: (limit, judged, node) => {
+    const { phase, observations, spans } = judged
+    const lag = node && phase.finalityLag !== null ? finalityLagIn(observations, spans, node) : phase.finalityLag
+    const format = (value: number): string => plural(value, phase.finalityLagUnit ?? 'block')
+    return sampled(compare(lag, limit, { node, format }), limit, silences(judged), node)
   },
-  producers: checkProducers,
-  longestPauseMs: (limit, { phase, observations, spans }) => {
-    const answer = inRange(phase.longestPauseMs, limit, 'longest pause', span)
+  reorgDepth: (limit, judged, node) => {
+    const deepest = judged.spans.flatMap(span => [...deepestReorgs(judged.observations, span)])
+    const depth = Math.max(0, ...deepest.map(([name, blocks]) => (name === (node ?? name) ? blocks : 0)))
+    return sampled(compare(depth, limit, { node }), limit, silences(judged), node)
+  },
+  blockRate: (limit, judged) => {
+    const { testnet } = judged.observations.record
+    const total = hasRotation(testnet) ? undefined : judged.phase.ms / testnet.blockIntervalMs
+    return sampled(compare(judged.phase.blockRate, limit, { total }), limit, lasting(judged))
+  },
+  longestPause: (limit, { phase, observations, spans }) => {
+    const answer = compare(phase.longestPauseMs, limit)
     const isBlind = observations.expected.every(node =>
       spans.some(({ from, to }) => observations.hasGap(node, from, to)),
     )
     // Unseen blocks would make the pause shorter.
     const { atLeast = 0, atMost = Number.POSITIVE_INFINITY } = limit
     const dependsOnLess = answer.holds ? atLeast > 0 : (phase.longestPauseMs ?? 0) > atMost
-    return [isBlind && dependsOnLess ? { holds: null, text: `${answer.text}, but events are missing` } : answer]
+    return isBlind && dependsOnLess ? { holds: null, text: `${answer.text}, but events are missing` } : answer
   },
-  finalityLag: (limit, { phase: { finalityLag, finalityLagUnit = 'block' }, silences }) => [
-    doubted(
-      inRange(finalityLag, limit, 'finality lag', lag => plural(lag, finalityLagUnit)),
-      dependsOnMore(finalityLag, limit) ? silences : [],
-    ),
-  ],
   missedSlots: (limit, { phase, observations, spans }) => {
-    const { holds, text } = inRange(phase.missedSlots, limit, 'missed slots', String)
+    const { holds, text } = compare(phase.missedSlots, limit)
     const who = whoMissed(emptySlotsIn(observations, spans) ?? [])
-    return [{ holds, text: `${text}${who && ` (${who})`}` }]
+    return { holds, text: `${text}${who && ` (${who})`}` }
   },
-  transactionsPerSecond: (limit, { phase }) => [
-    inRange(phase.transactionsPerSecond, limit, 'transactions a second', rate => String(Number(rate.toFixed(1)))),
-  ],
-  medianInclusionMs: (limit, { phase }) => [
-    inRange(phase.inclusion?.medianMs ?? null, limit, 'median time to inclusion', span),
-  ],
-  p99InclusionMs: (limit, { phase }) => [inRange(phase.inclusion?.p99Ms ?? null, limit, 'p99 time to inclusion', span)],
-  memoryBytes: usageCheck('memoryBytes'),
-  cpuShare: usageCheck('cpuShare'),
-  diskBytes: usageCheck('diskBytes'),
-  nodes: (limits, judged) => limits.flatMap(limit => checkNodes(limit, judged)),
+  producers: (limit, judged) => {
+    const count = judged.phase.producers?.filter(({ blocks }) => blocks > 0).length ?? null
+    const answer = compare(count, limit)
+    const unlucky = unluckyProducers(judged)
+    const isChance = answer.holds === false && count! + unlucky.length >= limit.atLeast!
+    return isChance ? { holds: null, text: `${answer.text}; ${byChance(unlucky, judged.phase)}` } : answer
+  },
+  blockShare: (limit, { phase }, node) => {
+    const total = blocksIn(phase)
+    const blocks = phase.producers?.find(producer => producer.node === node)?.blocks ?? 0
+    return compare(total > 0 ? blocks / total : null, limit, { node, total })
+  },
+  transactionRate: (limit, { phase }) => compare(phase.transactionsPerSecond, limit),
+  medianInclusion: (limit, { phase }) => compare(phase.inclusion?.medianMs ?? null, limit),
+  p99Inclusion: (limit, { phase }) => compare(phase.inclusion?.p99Ms ?? null, limit),
+  memory: usageCheck('memory'),
+  cpu: usageCheck('cpu'),
+  disk: usageCheck('disk'),
 }
 
-/** Returns one answer or more for each limit that is set. */
-export function checkLimits(
-  phase: PhaseFigures,
-  limits: PhaseLimits,
-  observations: Observations,
-  spans: readonly TimeSpan[],
-): LimitAnswer[] {
-  const silences = spans.flatMap(span => silencesIn(observations, span))
-  const judged = { phase, observations, spans, silences, lasting: silences.filter(({ isOpen }) => isOpen) }
-  const check = <Name extends keyof Limits>(name: Name): LimitAnswer[] => {
-    const limit = (limits as Partial<Limits>)[name]
-    return limit === undefined ? [] : limitChecks[name](limit, judged)
+/** Returns one answer, or one for each node that does not keep the limit. */
+export function judgeLimit(limit: Limit, judged: JudgedPhase): LimitAnswer[] {
+  const { observations, spans, phase } = judged
+  if (limit.select) {
+    const selected = matchingNodes(observations.nodes, limit.select).map(({ name }) => name)
+    if (selected.length === 0)
+      return [{ holds: null, text: `${figures[limit.figure].title}: the limit selects no node that is judged` }]
+    // A selection cannot leave out the nodes that the seed chose for a kill.
+    const running = selected.filter(node => !wasDown(observations, node, spans))
+    return judgeEach(limit, judged, running.length > 0 ? running : selected)
   }
-  return (Object.keys(limitChecks) as (keyof Limits)[]).flatMap(check)
+  if (limit.figure !== 'blockShare' || !phase.producers?.length) return [checks[limit.figure](limit, judged)]
+  const unlucky = (limit.atLeast ?? 0) > 0 ? unluckyProducers(judged) : []
+  const others = phase.producers.map(({ node }) => node).filter(node => !unlucky.includes(node))
+  const doubts = unlucky.length > 0 ? [{ holds: null, text: byChance(unlucky, phase) }] : []
+  return [...doubts, ...judgeEach(limit, judged, others)]
 }
 
-/** `total`: for shares of so many blocks, which vary by chance. */
-function inRange(
-  value: number | null,
-  { atLeast, atMost }: Bounds,
-  what: string,
-  text: (value: number) => string,
-  total?: number,
-): LimitAnswer {
-  if (value === null) return { holds: null, text: `${what}: not measured` }
+function judgeEach(limit: Limit, judged: JudgedPhase, nodes: readonly string[]): LimitAnswer[] {
+  const answers = nodes.map(node => checks[limit.figure](limit, judged, node))
+  const others = answers.filter(({ holds }) => holds !== true)
+  if (others.length > 0) return others
+  if (nodes.length <= 1) return answers
+  const values = answers.map(({ value }) => value!)
+  const { format = figures[limit.figure].unit.format } = answers[0]!
+  const range = [...new Set([Math.min(...values), Math.max(...values)].map(format))].join(' to ')
+  return [{ holds: true, text: describe(limit, listed(nodes), range, format) }]
+}
+
+interface Comparing {
+  readonly node?: string | undefined
+  readonly format?: (value: number) => string
+  /** The number of blocks of which the figure is a share, if it varies by chance. */
+  readonly total?: number | undefined
+}
+
+function compare(value: number | null, limit: Limit, how: Comparing = {}): LimitAnswer {
+  const { node, total, format = figures[limit.figure].unit.format } = how
+  if (value === null) return { holds: null, text: `${subject(limit, node)}: not measured` }
+  const { atLeast, atMost } = limit
   const holds = value >= (atLeast ?? Number.NEGATIVE_INFINITY) && value <= (atMost ?? Number.POSITIVE_INFINITY)
-  const says = `${what}: ${text(value)}, expected ${boundsText({ atLeast, atMost }, text)}`
+  const text = describe(limit, node, format(value), format)
   const isChance =
     total !== undefined &&
     (atLeast === undefined || value * total >= poissonFloor(atLeast * total, IMPOSSIBLE)) &&
     (atMost === undefined || value * total <= poissonCeiling(atMost * total, IMPOSSIBLE))
   return holds || !isChance
-    ? { holds, text: says }
-    : { holds: null, text: `${says}; in so short a time that may be chance` }
+    ? { holds, text, value, format }
+    : { holds: null, text: `${text}; in so short a time that may be chance`, value }
 }
 
-const boundsText = ({ atLeast, atMost }: Bounds, text: (value: number) => string): string =>
-  [atLeast !== undefined && `at least ${text(atLeast)}`, atMost !== undefined && `at most ${text(atMost)}`]
-    .filter(Boolean)
-    .join(' and ')
+const subject = ({ figure }: Limit, nodes?: string): string => `${figures[figure].title}${nodes ? ` of ${nodes}` : ''}`
 
-/** The figure may be higher than the samples show, if nodes gave none. */
+function describe(limit: Limit, nodes: string | undefined, value: string, format: (value: number) => string): string {
+  const { atLeast, atMost } = limit
+  const bounds = [
+    atLeast !== undefined && `at least ${format(atLeast)}`,
+    atMost !== undefined && `at most ${format(atMost)}`,
+  ]
+  return `${subject(limit, nodes)}: ${value}, expected ${bounds.filter(Boolean).join(' and ')}`
+}
+
+const silences = ({ observations, spans }: JudgedPhase): Silence[] =>
+  spans.flatMap(span => silencesIn(observations, span))
+
+/** Returns the silences that reach the end of the phase. Heights only grow, so a later sample makes up for the others. */
+const lasting = (judged: JudgedPhase): Silence[] => silences(judged).filter(({ isOpen }) => isOpen)
+
+/** Leaves the answer open if nodes gave no samples. */
 function doubted(answer: LimitAnswer, gaps: readonly Silence[]): LimitAnswer {
   const nodes = [...new Set(gaps.map(({ node }) => node))]
   return nodes.length > 0 ? { holds: null, text: `${answer.text}, but ${listed(nodes)} did not answer` } : answer
 }
 
+/** A figure may be higher than the samples show. Leaves the answer open if samples are missing and a higher value could change it. */
+function sampled(answer: LimitAnswer, { atLeast = 0, atMost }: Limit, gaps: readonly Silence[], node?: string) {
+  const { value } = answer
+  const dependsOnMore = value !== undefined && (value < atLeast || (atMost !== undefined && value <= atMost))
+  return doubted(answer, dependsOnMore ? gaps.filter(gap => gap.node === (node ?? gap.node)) : [])
+}
+
 /** A lag below its lower limit does not fail if `hidden` more blocks would reach that. */
-const unlessHidden = (answer: LimitAnswer, lag: number | null, { atLeast = 0 }: Bounds, hidden: number): LimitAnswer =>
-  lag !== null && lag < atLeast && lag + hidden >= atLeast
-    ? { holds: null, text: `${answer.text}; it may have been ${lag + hidden} between two answers` }
+function unlessHidden(answer: LimitAnswer, { atLeast = 0 }: Limit, hidden: number): LimitAnswer {
+  const { value, text } = answer
+  return value !== undefined && value < atLeast && value + hidden >= atLeast
+    ? { holds: null, text: `${text}; it may have been ${value + hidden} between two answers`, value }
     : answer
+}
 
-/** Whether a higher value could give another answer. */
-const dependsOnMore = (value: number | null, { atLeast = 0, atMost }: Bounds): boolean =>
-  value !== null && (value < atLeast || (atMost !== undefined && value <= atMost))
-
-/** An upper limit is decided by the node that uses the most, a lower limit by the one that uses the least. */
-function usageCheck(figure: UsageFigure) {
-  const { what, text } = nodeFigures[figure]
-  return ({ atLeast, atMost }: Bounds, { phase }: JudgedPhase): LimitAnswer[] => {
-    const users = usersOf(phase, figure)
-    const check = (user: (typeof users)[number] | undefined, limit: Bounds): LimitAnswer =>
-      inRange(user?.value ?? null, limit, user ? `${what} of ${user.node}` : what, text)
-    return [
-      ...(atLeast === undefined ? [] : [check(users.at(-1), { atLeast })]),
-      ...(atMost === undefined ? [] : [check(users[0], { atMost })]),
-    ]
+/** Without a node, the one that uses the most decides. */
+function usageCheck(figure: UsageFigure): Check {
+  return (limit, { phase }, node) => {
+    const user = usersOf(phase, figure).find(user => user.node === (node ?? user.node))
+    return compare(user?.value ?? null, limit, { node: node ?? user?.node })
   }
 }
 
-/** Returns the answer for each selected node that does not keep the limit, or one answer for all. */
-function checkNodes(limit: NodeLimit, { phase, observations, spans, silences }: JudgedPhase): LimitAnswer[] {
-  const { what, text, measure, isSampled } = nodeFigures[limit.figure]
-  const values = measure(observations, spans, phase)
-  // Shares of so many blocks vary by chance.
-  const total = limit.figure === 'blockShare' ? blocksIn(phase) : undefined
-  const selected = matchingNodes(observations.nodes, limit.select).map(({ name }) => name)
-  if (selected.length === 0) return [{ holds: null, text: `${what}: the limit selects no node that is judged` }]
-  // A selection cannot leave out the nodes that the seed chose for a kill.
-  const running = selected.filter(node => !wasDown(observations, node, spans))
-  const names = running.length > 0 ? running : selected
-  const isLag = limit.figure === 'lag'
-  const hidden = isLag ? hiddenLagIn(observations, spans) : 0
-  const gaps = isLag ? [...silences, ...staleAnswersIn(observations, spans)] : silences
-  const answers = names.map(node => {
-    const value = values(node)
-    const missing = isSampled && dependsOnMore(value, limit) ? gaps.filter(gap => gap.node === node) : []
-    const answer = inRange(value, limit, `${what} of ${node}`, text, total)
-    return doubted(unlessHidden(answer, value, limit, hidden), missing)
-  })
-  const others = answers.filter(({ holds }) => holds !== true)
-  if (others.length > 0 || names.length === 1) return others.length > 0 ? others : answers
-  const all = names.map(node => values(node)!)
-  const range = [...new Set([Math.min(...all), Math.max(...all)].map(text))].join(' to ')
-  return [{ holds: true, text: `${what} of ${listed(names)}: ${range}, expected ${boundsText(limit, text)}` }]
-}
+const blocksIn = ({ producers }: PhaseFigures): number => (producers ?? []).reduce((sum, { blocks }) => sum + blocks, 0)
 
-function checkProducers(
-  { atLeast, share }: Limits['producers'],
-  { phase, observations, spans }: JudgedPhase,
-): LimitAnswer[] {
-  const made = phase.producers?.map(({ blocks }) => blocks) ?? null
-  const total = made?.reduce((a, b) => a + b, 0) ?? 0
-  const unlucky = unluckyProducers(phase, observations).filter(node => !wasDown(observations, node, spans))
-  const byChance = `${listed(unlucky)} may have produced none of ${plural(total, 'block')} by chance`
-  const answers: LimitAnswer[] = []
-  if (atLeast !== undefined) {
-    const count = made?.filter(blocks => blocks > 0).length ?? null
-    const answer = inRange(count, { atLeast }, 'producers', String)
-    const isChance = count !== null && count < atLeast && count + unlucky.length >= atLeast
-    answers.push(isChance ? { holds: null, text: `${answer.text}; ${byChance}` } : answer)
-  }
-  const shares = made && total > 0 ? made.map(blocks => blocks / total) : null
-  const { atLeast: least, atMost: most } = share ?? {}
-  if (least !== undefined) {
-    const isExcused = ({ node, blocks }: { node: string; blocks: number }) =>
-      blocks / total >= least || unlucky.includes(node)
-    const smallest = inRange(
-      shares && Math.min(...shares),
-      { atLeast: least },
-      'smallest share of a producer',
-      percentText,
-      total,
-    )
-    answers.push(
-      unlucky.length > 0 && (phase.producers ?? []).every(isExcused) ? { holds: null, text: byChance } : smallest,
-    )
-  }
-  if (most !== undefined)
-    answers.push(
-      inRange(shares && Math.max(...shares), { atMost: most }, 'largest share of a producer', percentText, total),
-    )
-  return answers
-}
+const byChance = (unlucky: readonly string[], phase: PhaseFigures): string =>
+  `${listed(unlucky)} may have produced none of ${plural(blocksIn(phase), 'block')} by chance`
 
-/** Validators without a block in the phase, of which healthy ones can have none in more than one of a billion runs. */
-function unluckyProducers({ producers }: PhaseFigures, { nodes, record }: Observations): string[] {
+/** Returns the running validators that have no block in the phase, if that happens to healthy ones in more than one of a billion runs. */
+function unluckyProducers({ phase, observations, spans }: JudgedPhase): string[] {
+  const { nodes, record } = observations
   const weightOf = (name: string): number => nodes.find(node => node.name === name)?.weight ?? 0
-  const all = producers ?? []
+  const all = phase.producers ?? []
   const weight = all.reduce((sum, { node }) => sum + weightOf(node), 0)
-  const total = all.reduce((sum, { blocks }) => sum + blocks, 0)
   const mayHaveNone = (turns: number): boolean =>
     hasRotation(record.testnet) ? turns < MISSED_TURNS : Math.exp(-turns) > IMPOSSIBLE
   return all.flatMap(({ node, blocks }) =>
-    blocks === 0 && mayHaveNone((total * weightOf(node)) / weight) ? [node] : [],
+    blocks === 0 && mayHaveNone((blocksIn(phase) * weightOf(node)) / weight) && !wasDown(observations, node, spans)
+      ? [node]
+      : [],
   )
 }
 

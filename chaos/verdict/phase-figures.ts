@@ -86,13 +86,14 @@ export function usageIn({ record }: Observations, spans: readonly TimeSpan[]): N
   })
 }
 
-export type UsageFigure = Exclude<keyof NodeUsageFigures, 'node'>
+const usageFields = { memory: 'memoryBytes', cpu: 'cpuShare', disk: 'diskBytes' } as const
+export type UsageFigure = keyof typeof usageFields
 
 /** Returns the nodes that reported the figure, the one with the highest value first. */
 export function usersOf(
   { usage }: Pick<PhaseFigures, 'usage'>,
   figure: UsageFigure,
 ): { readonly node: string; readonly value: number }[] {
-  const values = usage.flatMap(({ node, [figure]: value }) => (value === null ? [] : [{ node, value }]))
+  const values = usage.flatMap(({ node, [usageFields[figure]]: value }) => (value === null ? [] : [{ node, value }]))
   return values.sort((a, b) => b.value - a.value)
 }

@@ -1,6 +1,5 @@
 // What a chain owes after the last fault, by what it promises: validators, answers, inclusion, finality, and the figures of its phases.
 import { describe, expect, test } from 'vitest'
-import type { PhaseLimits } from '../../api/phase-limits.ts'
 import type { ChainPromises } from '../../api/promises.ts'
 import {
   action,
@@ -9,12 +8,14 @@ import {
   gaps,
   heal,
   judgeWith,
+  limited,
   type RecordChange,
   samplesOf,
   standsStillUntil,
   silent as unanswered,
 } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, healthySample, names, times } from '../../test/fixtures/chaos/recorded-runs.ts'
+import type { Figure, Limit } from '../experiment/limits.ts'
 import type { Canary, StatusDigest } from '../record.ts'
 import { areCanariesSettled } from './canaries.ts'
 import { observe } from './observations.ts'
@@ -656,40 +657,38 @@ describe('limits on the figures of a phase', () => {
       for (const node of ['a', 'b'])
         run.usage.push({ at, node, memoryBytes: node === 'b' ? at * 10 : 1, cpuMs: at / 4, diskBytes: 5_000 })
   }
-  const during = (limits: PhaseLimits): RecordChange =>
-    all(measured, run => {
-      run.experiment = { ...run.experiment, during: limits }
-    })
+  const during = (limit: Omit<Limit, 'during'>): RecordChange => all(measured, limited(limit))
 
   /** The value in the constructed run, and how the finding names it. A new limit does not compile without its line. */
   const figures = {
     lag: [5, 'largest lag: 5 blocks'],
-    longestPauseMs: [2_000, 'longest pause: 2.0 s'],
+    longestPause: [2_000, 'longest pause: 2.0 s'],
     finalityLag: [17, 'finality lag: 17 blocks'],
     missedSlots: [10, 'missed slots: 10'],
-    transactionsPerSecond: [5, 'transactions a second: 5'],
-    medianInclusionMs: [25_000, 'median time to inclusion: 25.0 s'],
-    p99InclusionMs: [25_000, 'p99 time to inclusion: 25.0 s'],
-    memoryBytes: [320_000, 'memory of b: 320 kB'],
-    cpuShare: [0.25, 'CPU time of a: 25 %'],
-    diskBytes: [5_000, 'disk space of a: 5.0 kB'],
-  } satisfies Record<Exclude<keyof PhaseLimits, 'finality' | 'blockRate' | 'producers' | 'nodes'>, [number, string]>
+    transactionRate: [5, 'transactions a second: 5'],
+    medianInclusion: [25_000, 'median time to inclusion: 25.0 s'],
+    p99Inclusion: [25_000, 'p99 time to inclusion: 25.0 s'],
+    memory: [320_000, 'memory of b: 320 kB'],
+    cpu: [0.25, 'CPU time of a: 25 %'],
+    disk: [5_000, 'disk space of a: 5.0 kB'],
+  } satisfies Record<
+    Exclude<Figure, 'finality' | 'blockRate' | 'producers' | 'blockShare' | 'reorgDepth'>,
+    [number, string]
+  >
 
   test.each(Object.entries(figures))('%s', (name, [value, text]) => {
-    const at = (atMost: number) => finding('during', during({ [name]: { atMost } }))
+    const at = (atMost: number) => finding('during', during({ figure: name as Figure, atMost }))
     expect(at(value)).toMatchObject({ passed: true, value: expect.stringContaining(text) })
     expect(at(value * 0.99)).toMatchObject({ passed: false })
   })
 
-  test('a lower limit on memory holds for each node, and a limit on one node ignores the others', () => {
-    const memory = (limits: PhaseLimits) => finding('during', during(limits)).passed
-    expect(memory({ memoryBytes: { atLeast: 320_000 } })).toBe(false)
-    expect(memory({ nodes: [{ select: { names: ['b'] }, figure: 'memoryBytes', atLeast: 320_000 }] })).toBe(true)
-    expect(memory({ nodes: [{ select: { names: ['a'] }, figure: 'memoryBytes', atMost: 319_000 }] })).toBe(true)
+  test('a limit on the memory of one node ignores the others', () => {
+    const memoryOf = (node: string) => during({ figure: 'memory', select: { names: [node] }, atMost: 319_000 })
+    expect(['a', 'b'].map(node => finding('during', memoryOf(node)).passed)).toEqual([true, false])
   })
 
   test('a limit on what no node reported leaves the run inconclusive', () => {
-    const verdict = judgeWith(all(during({ memoryBytes: { atMost: 1e9 } }), run => void run.usage.splice(0)))
+    const verdict = judgeWith(all(during({ figure: 'memory', atMost: 1e9 }), run => void run.usage.splice(0)))
     expect(verdict).toMatchObject({ result: 'inconclusive', reason: expect.stringContaining('memory: not measured') })
   })
 

@@ -1,8 +1,11 @@
 // Finding 5: how deep the reorgs went, per node.
+
 import type { Finding } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import type { NodeChain } from '../convergence.ts'
+import { findLimit, type Limit } from '../experiment/limits.ts'
+import type { Experiment } from '../experiment/values.ts'
 import { lostStretches } from './invariants/durability.ts'
 import { chainContains } from './main-chain.ts'
 import type { Observations } from './observations.ts'
@@ -10,9 +13,12 @@ import { finding } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('reorg-depth', 'Reorg depth')
 
+/** Returns the limit whose `atMost` this finding judges. It also counts the blocks that all nodes lost, which no node reports as a reorg. */
+export const reorgLimit = (experiment: Experiment): Limit | undefined => findLimit(experiment, 'reorgDepth', 'recovery')
+
 export function checkReorgDepth(observations: Observations): Finding {
   const { faults, record, names, events, ended } = observations
-  const max = record.experiment.heal.maxReorgDepth
+  const max = reorgLimit(record.experiment)?.atMost
   const limit = max === undefined ? 'none set' : `at most ${plural(max, 'block')}`
   if (!faults) return unknown('no fault was injected', { limit })
   const reorgs = events('reorg').filter(({ event }) => event.at >= faults.from)

@@ -26,15 +26,16 @@ async function warningsOf(experiment: string, on: string): Promise<string> {
 }
 
 test('`plan` predicts the quorum from the links at the end', async () => {
-  const faults = (dead: number) => `heal: { finality: advances }, faults: [
+  const faults = (dead: number) => `limits: [{ figure: finality, during: recovery, is: advances }], faults: [
     { name: cut, duration: 20s, partition: { shape: halves } }, { name: gone, at: 15s, select: { count: ${dead} }, kill: {} }]`
   expect(await warningsOf(faults(1), testnet(four))).not.toContain('nothing can be finalized')
   expect(await warningsOf(faults(2), testnet(four))).toContain('nothing can be finalized after the faults')
 })
 
 test('`plan` sees that a quorum which is missing for a part of a fault finalizes in the rest', async () => {
-  const faults = (from: number, seconds: number) => `faults: [
-    { name: slow, duration: 30s, latency: { delay: 50ms }, during: { finality: advances } },
+  const faults = (from: number, seconds: number) => `
+    limits: [{ figure: finality, during: slow, is: advances }], faults: [
+    { name: slow, duration: 30s, latency: { delay: 50ms } },
     { name: asleep, at: ${from}s, duration: ${seconds}s, select: { count: 2 }, pause: {} }]`
   expect(await warningsOf(faults(13, 4), testnet(four))).not.toContain('nothing can be finalized')
   expect(await warningsOf(faults(0, 30), testnet(four))).toContain('nothing can be finalized')
@@ -42,14 +43,14 @@ test('`plan` sees that a quorum which is missing for a part of a fault finalizes
 
 test('`plan` counts the time of simultaneous faults once', async () => {
   const pause = (node: number) => `{ name: p${node}, duration: 15s, select: { names: [miner-${node}] }, pause: {} }`
-  const both = `during: { blockRate: { atLeast: 90% } }, faults: [${pause(0)}, ${pause(1)}]`
-  expect(await warningsOf(both, testnet(four))).toContain('during.blockRate cannot fail in 15.0 s')
+  const both = `limits: [{ figure: blockRate, during: faults, atLeast: 90% }], faults: [${pause(0)}, ${pause(1)}]`
+  expect(await warningsOf(both, testnet(four))).toContain('the limit on blockRate cannot fail in 15.0 s')
 })
 
 test('`plan` says when a limit cannot fail in so short a run', async () => {
   const pause = (duration: string) =>
-    `faults: [{ name: asleep, duration: ${duration}, select: { count: 3 }, pause: {}, during: { blockRate: { atLeast: 90% } } }]`
-  expect(await warningsOf(pause('20s'), testnet(four))).toContain('during.blockRate cannot fail in 20.0 s')
+    `faults: [{ name: asleep, duration: ${duration}, select: { count: 3 }, pause: {} }], limits: [{ figure: blockRate, during: asleep, atLeast: 90% }]`
+  expect(await warningsOf(pause('20s'), testnet(four))).toContain('the limit on blockRate cannot fail in 20.0 s')
   expect(await warningsOf(pause('60s'), testnet(four))).not.toContain('cannot fail')
 })
 

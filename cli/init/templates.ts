@@ -100,12 +100,13 @@ spec:
     #   duration: 10s
     #   select: { roles: [validator], count: 1 }
     #   kill: {}
+  limits:
+    # No node reverts more blocks than this.
+    - { figure: reorgDepth, during: recovery, atMost: 40 }
   # The run fails unless all of this holds after the last fault.
   heal:
     # All nodes have the same head again within this time.
     within: 60s
-    # No node reverts more blocks than this.
-    maxReorgDepth: 40
     # Trellis sends test transactions during the run. ${lostTransactions}lostTransactions: 0
 `
 }

@@ -80,7 +80,7 @@ spec:
 }
 const halves = 'partition: { shape: halves }'
 const kill = (nodes: string): string => `select: { names: [${nodes}] }, kill: {}`
-const advances = 'during: { finality: advances }'
+const advances = 'limits: [{ figure: finality, during: faults, is: advances }]'
 
 test('names the sides, and says which of them keeps finalizing', () => {
   const text = planText(['duration: 10s, select: { names: [miner-3] }, partition: { shape: isolate }'])
@@ -127,8 +127,16 @@ test.each<[RegExp, string[], string?]>([
     ['duration: 9s, loss: { percent: 9% }', 'duration: 9s, select: { groups: [miner] }, kill: {}'],
   ],
   [/they will not stay apart/, [`duration: 20s, ${halves}`], 'expect: apart'],
-  [/f0: .* a side keeps the quorum/, [`duration: 20s, ${kill('miner-0')}`], 'during: { finality: stalls }'],
-  [/f0: .* stopped nodes report no height/, [`duration: 20s, ${kill('miner-0')}, during: { lag: { atMost: 1 } }`]],
+  [
+    /f0: .* a side keeps the quorum/,
+    [`duration: 20s, ${kill('miner-0')}`],
+    'limits: [{ figure: finality, during: faults, is: stalls }]',
+  ],
+  [
+    /f0: .* stopped nodes report no height/,
+    [`duration: 20s, ${kill('miner-0')}`],
+    'limits: [{ figure: lag, during: f0, atMost: 1 }]',
+  ],
   [/no side has the quorum at the end/, [kill('miner-0, miner-1')]],
   [/no side has the quorum at the end/, [kill('miner-0'), `when: { height: 90 }, ${kill('miner-1')}`]],
 ])('warns: %s', (warning, faults, rest) => expect(planText(faults, rest)).toMatch(warning))
@@ -137,7 +145,7 @@ test.each<[string, string[], string]>([
   [
     'finality stalls while half of the validators cannot write',
     ['duration: 20s, select: { names: [miner-0, miner-1] }, disk: { full: true }'],
-    'during: { finality: stalls }',
+    'limits: [{ figure: finality, during: faults, is: stalls }]',
   ],
   [
     'a fault at a height beside one at a time',
@@ -149,7 +157,11 @@ test.each<[string, string[], string]>([
     [`duration: 20s, ${kill('miner-0')}`, `duration: 60s, ${kill('miner-1')}`],
     advances,
   ],
-  ['finality that is expected to stop', [kill('miner-0, miner-1')], 'heal: { finality: stalls }'],
+  [
+    'finality that is expected to stop',
+    [kill('miner-0, miner-1')],
+    'limits: [{ figure: finality, during: recovery, is: stalls }]',
+  ],
 ])('does not warn about %s', (_, faults, rest) => expect(planText(faults, rest)).not.toMatch(/warning|error/))
 
 test.each([

@@ -10,5 +10,5 @@ spec:
     - name: withhold
       duration: 20s
       attack: { strategy: withhold }
-  heal:
-    maxReorgDepth: 2
+  limits:
+    - { figure: reorgDepth, during: recovery, atMost: 2 }

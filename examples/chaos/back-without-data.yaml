@@ -11,7 +11,8 @@ spec:
       duration: 10s
       select: { names: [miner-1] }
       kill: { wipe: true }
-      # The others have the quorum.
-      during: { producers: { atLeast: 2 } }
+  limits:
+    # The others have the quorum.
+    - { figure: producers, during: lost, atLeast: 2 }
   heal:
     within: 20s

@@ -12,8 +12,8 @@ spec:
       select:
         roles: [bootstrap]
       kill: {}
-  during:
-    finality: advances
+  limits:
+    - { figure: finality, during: faults, is: advances }
   heal:
     within: 30s
     lostTransactions: 0

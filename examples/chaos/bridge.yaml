@@ -11,8 +11,8 @@ spec:
     - name: bridge
       duration: 20s
       partition: { shape: bridge }
-  during:
-    finality: advances
+  limits:
+    - { figure: finality, during: faults, is: advances }
   heal:
     within: 20s
     lostTransactions: 0

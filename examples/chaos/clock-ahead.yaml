@@ -13,9 +13,9 @@ spec:
       select:
         names: [miner-1]
       clock: { ahead: 3s }
-  during:
-    finality: advances
+  limits:
+    - { figure: finality, during: faults, is: advances }
+    - { figure: reorgDepth, during: recovery, atMost: 20 }
   heal:
     within: 20s
-    maxReorgDepth: 20
     lostTransactions: 0

@@ -17,9 +17,9 @@ spec:
       duration: 10s
       select: *one
       partition: { shape: isolate }
-  during:
-    finality: advances
+  limits:
+    - { figure: finality, during: faults, is: advances }
+    - { figure: reorgDepth, during: recovery, atMost: 30 }
   heal:
     within: 30s
-    maxReorgDepth: 30
     lostTransactions: 0

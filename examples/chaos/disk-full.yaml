@@ -12,7 +12,7 @@ spec:
       select:
         names: [miner-1]
       disk: { full: true }
-  during:
-    finality: advances
+  limits:
+    - { figure: finality, during: faults, is: advances }
   heal:
     within: 30s

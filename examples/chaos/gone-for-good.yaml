@@ -15,6 +15,7 @@ spec:
       at: 5s
       duration: 15s
       partition: { shape: halves }
+  limits:
+    - { figure: finality, during: recovery, is: advances }
   heal:
     within: 20s
-    finality: advances

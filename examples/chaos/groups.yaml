@@ -13,8 +13,8 @@ spec:
       partition:
         shape: groups
         groups: [[miner], [boot, load]]
-  during:
-    finality: advances
+  limits:
+    - { figure: finality, during: faults, is: advances }
   heal:
     within: 20s
     lostTransactions: 0

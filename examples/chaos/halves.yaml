@@ -11,9 +11,9 @@ spec:
     - name: halves
       duration: 20s
       partition: { shape: halves }
-  during:
-    finality: stalls
+  limits:
+    - { figure: finality, during: faults, is: stalls }
+    - { figure: reorgDepth, during: recovery, atMost: 40 }
   heal:
     within: 20s
-    maxReorgDepth: 40
     lostTransactions: 0

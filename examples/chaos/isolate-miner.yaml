@@ -12,9 +12,9 @@ spec:
       select:
         names: [miner-2]
       partition: { shape: isolate }
-  during:
-    finality: advances
+  limits:
+    - { figure: finality, during: faults, is: advances }
+    - { figure: reorgDepth, during: recovery, atMost: 30 }
   heal:
     within: 20s
-    maxReorgDepth: 30
     lostTransactions: 0

@@ -10,8 +10,8 @@ spec:
     - name: ring
       duration: 20s
       partition: { shape: majorities-ring }
-  during:
-    finality: advances
+  limits:
+    - { figure: finality, during: faults, is: advances }
   heal:
     within: 20s
     lostTransactions: 0

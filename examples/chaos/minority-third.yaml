@@ -12,9 +12,9 @@ spec:
       select:
         groups: [miner]
       partition: { shape: minority-third }
-  during:
-    finality: advances
+  limits:
+    - { figure: finality, during: faults, is: advances }
+    - { figure: reorgDepth, during: recovery, atMost: 30 }
   heal:
     within: 20s
-    maxReorgDepth: 30
     lostTransactions: 0

@@ -11,8 +11,8 @@ spec:
       duration: 20s
       # Each side is one named node.
       partition: { shape: groups, groups: [[miner-0], [miner-1]] }
-  during:
-    finality: advances
-    lag: { atMost: 10 }
+  limits:
+    - { figure: finality, during: faults, is: advances }
+    - { figure: lag, during: faults, atMost: 10 }
   heal:
     within: 20s

@@ -16,7 +16,8 @@ spec:
       partition:
         shape: isolate
         direction: in
+  limits:
+    - { figure: reorgDepth, during: recovery, atMost: 40 }
   heal:
     within: 20s
-    maxReorgDepth: 40
     lostTransactions: 0

@@ -13,9 +13,9 @@ spec:
         groups: [miner]
         percent: 50%
       pause: {}
-  during:
-    finality: stalls
+  limits:
+    - { figure: finality, during: faults, is: stalls }
+    - { figure: reorgDepth, during: recovery, atMost: 30 }
   heal:
     within: 30s
-    maxReorgDepth: 30
     lostTransactions: 0

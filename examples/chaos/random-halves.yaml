@@ -11,7 +11,8 @@ spec:
     - name: random
       duration: 20s
       partition: { shape: random-halves }
+  limits:
+    - { figure: reorgDepth, during: recovery, atMost: 40 }
   heal:
     within: 20s
-    maxReorgDepth: 40
     lostTransactions: 0

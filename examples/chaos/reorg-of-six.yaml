@@ -12,9 +12,8 @@ spec:
         names: [miner-0]
       reorg:
         depth: 6
+  limits:
+    - { figure: reorgDepth, during: recovery, select: { names: [miner-0] }, atLeast: 6, atMost: 6 }
   heal:
     within: 30s
     lostTransactions: 0
-    nodes:
-      - select: { names: [miner-0] }
-        reorgDepth: { atLeast: 6, atMost: 6 }

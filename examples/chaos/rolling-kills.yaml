@@ -12,9 +12,9 @@ spec:
       select:
         groups: [miner]
       kill: { stagger: 6s }
-  during:
-    finality: advances
+  limits:
+    - { figure: finality, during: faults, is: advances }
+    - { figure: reorgDepth, during: recovery, atMost: 20 }
   heal:
     within: 30s
-    maxReorgDepth: 20
     lostTransactions: 0

@@ -16,8 +16,8 @@ spec:
       duration: 30s
       select: { pick: most-weight }
       bandwidth: { rate: 64kbit/s }
-  during:
-    finality: advances
+  limits:
+    - { figure: finality, during: faults, is: advances }
+    - { figure: reorgDepth, during: recovery, atMost: 20 }
   heal:
     within: 20s
-    maxReorgDepth: 20

@@ -12,7 +12,7 @@ spec:
       select:
         names: [miner-1, miner-2]
       cpu: { limit: 50m }
-  during:
-    finality: advances
+  limits:
+    - { figure: finality, during: faults, is: advances }
   heal:
     within: 30s

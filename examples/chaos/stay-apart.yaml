@@ -12,7 +12,7 @@ spec:
     - name: long
       duration: 30s
       partition: { shape: halves }
-  during:
-    finality: advances
+  limits:
+    - { figure: finality, during: faults, is: advances }
   heal:
     within: 10s

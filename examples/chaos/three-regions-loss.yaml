@@ -15,8 +15,8 @@ spec:
       select:
         regions: [reykjavik, virginia]
       loss: { percent: 2% }
-  during:
-    finality: advances
+  limits:
+    - { figure: finality, during: faults, is: advances }
   heal:
     within: 40s
     lostTransactions: 0

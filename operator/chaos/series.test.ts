@@ -146,7 +146,7 @@ describe('repeats', () => {
 describe('a matrix', () => {
   const matrix = [
     { field: 'faults.cut.duration', values: ['10s', '20s'] },
-    { field: 'heal.maxReorgDepth', values: [3] },
+    { field: 'heal.lostBlocks', values: [3] },
   ]
   const all = (lab: Lab, runs: number): void => {
     for (let run = 0; run < runs; run++) {
@@ -163,12 +163,12 @@ describe('a matrix', () => {
     expect(lab.runs).toEqual(['nightly-1', 'nightly-2'])
     expect(lab.seeds).toEqual(['nightly', 'nightly'])
     expect(specs(lab)).toMatchObject([
-      { faults: [{ duration: '10s' }], heal: { maxReorgDepth: 3 } },
-      { faults: [{ duration: '20s' }], heal: { maxReorgDepth: 3 } },
+      { faults: [{ duration: '10s' }], heal: { lostBlocks: 3 } },
+      { faults: [{ duration: '20s' }], heal: { lostBlocks: 3 } },
     ])
     expect(specs(lab).some(spec => 'matrix' in spec)).toBe(false)
     expect(lab.experiments[2]?.metadata.annotations).toEqual({
-      'trellis.dev/values': 'faults.cut.duration 20s, heal.maxReorgDepth 3',
+      'trellis.dev/values': 'faults.cut.duration 20s, heal.lostBlocks 3',
     })
     expect(lab.series.status).toMatchObject({ phase: 'Passed', runs: { made: 2, passed: 2 } })
   })
@@ -304,7 +304,7 @@ describe('a schedule that is changed', () => {
     ['Suspended', { suspend: true }, { suspend: false }],
     ['Invalid', { schedule: { ...daily.schedule, timeZone: 'Europe/Berlim' } }, daily],
   ])('starts no run while it is %s, and makes up for none afterwards', (reason, stop, resume) => {
-    const lab = new Lab({ ...daily, whenBusy: 'queue', matrix: [{ field: 'heal.maxReorgDepth', values: [3] }] })
+    const lab = new Lab({ ...daily, whenBusy: 'queue', matrix: [{ field: 'heal.lostBlocks', values: [3] }] })
     lab.at(30)
     lab.edit(stop)
     expect(lab.experiments.filter(isOver)).toEqual([])

@@ -91,7 +91,11 @@ test('a deck has a crash on a slow disk, a return behind a cut, and a quorum tha
 test.each<[string, Parameters<typeof searchOf>[1], string[]]>([
   ['four of five simulated runs are small', { simulated: true }, ['11 50', '5 2', '5 2', '5 2', '5 2']],
   ['a varied field is not reduced', { simulated: true, vary: { 'load.rate': [50] } }, ['11 50', '5 50']],
-  ['limits keep the testnet whole', { simulated: true, limits: { heal: { maxReorgDepth: 9 } } }, ['11 50', '11 50']],
+  [
+    'limits keep the testnet whole',
+    { simulated: true, limits: { limits: [{ figure: 'reorgDepth', during: 'recovery', atMost: 9 }] } },
+    ['11 50', '11 50'],
+  ],
   ['real runs have the whole testnet', {}, ['11 50', '11 50']],
 ])('%s', (_, options, sizes) => {
   const groups = [...miners(9).groups, { name: 'load', role: 'load', count: 2 }]
@@ -104,7 +108,7 @@ test.each<[string, Parameters<typeof searchOf>[1], string[]]>([
 })
 
 test("the user's limits win over those that follow from the faults", () => {
-  const limits = { heal: { within: '7s', maxReorgDepth: 3 } }
+  const limits = { heal: { within: '7s', lostBlocks: 3 } }
   const { spec } = searchOf(miners(4), { limits }).plan.draw(0)!.candidate.experiment
   expect(spec.heal).toEqual(limits.heal)
 })

@@ -3,7 +3,9 @@ import { dirname } from 'node:path'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { API_VERSION } from '../../api/metadata.ts'
 import { type Kind, type ParsedDocument, parseDocuments } from '../../api/parse.ts'
+import { checkLimits } from '../../chaos/experiment/check-limits.ts'
 import { experimentKind } from '../../chaos/experiment/document.ts'
+import { limitsFor } from '../../chaos/experiment/limits.ts'
 import { type ChaosExperiment, experimentSchema, experimentSpecSchema } from '../../chaos/experiment/schema.ts'
 import type { WrittenExperiment } from '../../chaos/explore/candidate.ts'
 import { refuse } from '../documents.ts'
@@ -35,6 +37,7 @@ export function readLimits(
   const parsed = found as ParsedDocument<ChaosExperiment>
   const { spec } = parsed.value
   refuse(parsed, [
+    ...checkLimits(spec),
     ...(spec.expect === 'apart'
       ? [{ path: ['spec', 'expect'], message: 'a search demands that the network heals', fix: 'remove it' }]
       : []),
@@ -42,9 +45,10 @@ export function readLimits(
       ? [{ path: ['spec', 'matrix'], atKey: true, message: 'does not apply to a search', fix: 'use --vary' }]
       : []),
   ])
-  const { steadyState, during, heal, injector } = (parsed.plain as WrittenExperiment).spec
+  const { steadyState, heal, injector } = (parsed.plain as WrittenExperiment).spec
+  const limits = spec.limits && limitsFor(spec.limits, [])
   const alone = { ...parsed.value, spec: { ...spec, faults: [], schedule: undefined, repeat: undefined } }
   if (simulated) assertSimulatedFaults({ ...parsed, value: alone })
   else if (!cluster) withPrograms(alone, testnet, file, process.env)
-  return { spec: JSON.parse(JSON.stringify({ steadyState, during, heal, injector })), folder: dirname(file) }
+  return { spec: JSON.parse(JSON.stringify({ steadyState, limits, heal, injector })), folder: dirname(file) }
 }

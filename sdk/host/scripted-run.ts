@@ -2,6 +2,7 @@
 import { z } from 'zod'
 import { MAX_FAULTS } from '../../api/status.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import { limitsFor, limitsSchema } from '../../chaos/experiment/limits.ts'
 import type { FaultSpec } from '../../chaos/experiment/schema.ts'
 import { kindsIn } from '../../chaos/faults/table.ts'
 import type { RunRecord } from '../../chaos/record.ts'
@@ -20,8 +21,8 @@ import { checkWithoutCluster } from '../local/run.ts'
 import { Script } from '../script.ts'
 import { checkArguments, readSingleRun, withinSchema } from './inputs.ts'
 
-/** The other settings are fields of the experiment, and are checked with it. */
-const ownSettings = z.object({ within: withinSchema.default('10m') })
+/** The other settings are checked with the experiment, which lacks the limits on faults that are still to come. */
+const ownSettings = z.object({ within: withinSchema.default('10m'), limits: limitsSchema })
 
 /** A fault as the user wrote it, with a name. */
 type WrittenFault = Partial<FaultSpec> & { readonly name: string }
@@ -70,9 +71,9 @@ export class ScriptedRun {
     const checked = planRuns(experiment.parsed, { testnet, file }, Date.now())[0]!.experiment
     const { spec } = isLocal ? withPrograms(checked, testnet, file, process.env) : checked
     const step = { ...spec.faults.at(-1)!, at: undefined, duration: written.duration }
-    if (this.#started) this.#started.script.add(step)
+    if (this.#started) this.#started.script.add(step, spec.limits)
     else {
-      const script = new Script(step)
+      const script = new Script(step, spec.limits)
       // The run is planned as if its first fault lasted for the whole script. A pause stands in for a step.
       const plan = this.#experimentWith([
         written.run ? { name, duration: within, pause: { stagger: '0s' } } : { ...written, duration: within },
@@ -106,7 +107,10 @@ export class ScriptedRun {
     this.#started.script.complete()
     signal.addEventListener('abort', () => this.#cancelled.abort(signal.reason))
     const result = await this.#started.result
-    return { result, experiment: this.#experimentWith(withRecordedTimes(this.#written, result.record)).experiment }
+    // A limit on a fault that never came was not judged, so it is refused before the run could pass without it.
+    const isWhole = result.verdict.result === 'passed'
+    const { experiment } = this.#experimentWith(withRecordedTimes(this.#written, result.record), isWhole)
+    return { result, experiment }
   }
 
   /** Lifts all faults, and resolves when the run has ended. */
@@ -121,8 +125,10 @@ export class ScriptedRun {
     return await Promise.race([result, script.reached(name, stage, signal).then(() => undefined)])
   }
 
-  #experimentWith(faults: readonly WrittenFault[]): ReturnType<typeof readSingleRun> {
+  /** Unless `isWhole`, leaves out the limits on faults that are still to come. */
+  #experimentWith(faults: readonly WrittenFault[], isWhole = false): ReturnType<typeof readSingleRun> {
     const { name = 'script', within: _within, ...spec } = this.#settings
+    if (spec.limits && !isWhole) spec.limits = limitsFor(spec.limits, faults)
     // A step ends with its command.
     const timed = faults.map(({ duration, ...fault }) => (fault.run ? fault : { ...fault, duration }))
     return readSingleRun({ metadata: { name }, spec: { ...spec, faults: timed } }, this.#executor.testnet.metadata.name)

@@ -1884,639 +1884,86 @@ export interface ExperimentDocument {
          */
         timeout?: string
       }
-      /**
-       * Limits that must hold while this fault is in force, over all its repetitions. Its `lag` applies to its targets only.
-       */
-      during?: {
-        /**
-         * `advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half.
-         */
-        finality?: 'advances' | 'stalls'
-        /**
-         * Largest distance of a running node from the highest head, in blocks, on whichever chain it is.
-         */
-        lag?: {
-          /**
-           * Lowest value that passes. From 0 to 1000000.
-           */
-          atLeast?: number
-          /**
-           * Highest value that passes. From 0 to 1000000.
-           */
-          atMost?: number
-        }
-        /**
-         * Growth of the highest chain; 100% is one block every `chain.blockInterval`.
-         */
-        blockRate?: {
-          /**
-           * Lowest value that passes. A percentage, at most `100%`.
-           */
-          atLeast?: string
-          /**
-           * Highest value that passes. A percentage, at most `100%`.
-           */
-          atMost?: string
-        }
-        /**
-         * Which validators produce the blocks of this phase.
-         */
-        producers?: {
-          /**
-           * Minimum number of validators that produce a block. From 1 to 4096.
-           */
-          atLeast?: number
-          /**
-           * Each producer's share of the blocks.
-           */
-          share?: {
-            /**
-             * Lowest value that passes. A percentage, at most `100%`.
-             */
-            atLeast?: string
-            /**
-             * Highest value that passes. A percentage, at most `100%`.
-             */
-            atMost?: string
-          }
-        }
-        /**
-         * Longest time without a new block on any node.
-         */
-        longestPause?: {
-          /**
-           * Lowest value that passes. A duration, at most `168h`.
-           */
-          atLeast?: string
-          /**
-           * Highest value that passes. A duration, at most `168h`.
-           */
-          atMost?: string
-        }
-        /**
-         * Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots.
-         */
-        finalityLag?: {
-          /**
-           * Lowest value that passes. From 0 to 1000000.
-           */
-          atLeast?: number
-          /**
-           * Highest value that passes. From 0 to 1000000.
-           */
-          atMost?: number
-        }
-        /**
-         * Number of slots without a block, on a chain that promises `blocks: slots` or `duties`.
-         */
-        missedSlots?: {
-          /**
-           * Lowest value that passes. From 0 to 1000000.
-           */
-          atLeast?: number
-          /**
-           * Highest value that passes. From 0 to 1000000.
-           */
-          atMost?: number
-        }
-        /**
-         * Throughput, and time until inclusion.
-         */
-        transactions?: {
-          /**
-           * Transactions per second in the blocks that stayed on the chain.
-           */
-          perSecond?: {
-            /**
-             * Lowest value that passes. From 0 to 1000000.
-             */
-            atLeast?: number
-            /**
-             * Highest value that passes. From 0 to 1000000.
-             */
-            atMost?: number
-          }
-          /**
-           * Time until the canary transactions that were sent in this phase are in a block.
-           */
-          latency?: {
-            /**
-             * Median time until inclusion.
-             */
-            median?: {
-              /**
-               * Lowest value that passes. A duration, at most `168h`.
-               */
-              atLeast?: string
-              /**
-               * Highest value that passes. A duration, at most `168h`.
-               */
-              atMost?: string
-            }
-            /**
-             * 99th percentile of the time until inclusion. A run has few canaries, so this is the slowest.
-             */
-            p99?: {
-              /**
-               * Lowest value that passes. A duration, at most `168h`.
-               */
-              atLeast?: string
-              /**
-               * Highest value that passes. A duration, at most `168h`.
-               */
-              atMost?: string
-            }
-          }
-        }
-        /**
-         * Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
-         */
-        memory?: {
-          /**
-           * Lowest value that passes. A size, such as `512` or `64KiB`.
-           */
-          atLeast?: number | string
-          /**
-           * Highest value that passes. A size, such as `512` or `64KiB`.
-           */
-          atMost?: number | string
-        }
-        /**
-         * Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
-         */
-        cpu?: {
-          /**
-           * Lowest value that passes. A percentage, at most `999%`.
-           */
-          atLeast?: string
-          /**
-           * Highest value that passes. A percentage, at most `999%`.
-           */
-          atMost?: string
-        }
-        /**
-         * Peak size of each node's data. Measured on Linux, and not in a simulated run.
-         */
-        disk?: {
-          /**
-           * Lowest value that passes. A size, such as `512` or `64KiB`.
-           */
-          atLeast?: number | string
-          /**
-           * Highest value that passes. A size, such as `512` or `64KiB`.
-           */
-          atMost?: number | string
-        }
-        /**
-         * Limits for single nodes or groups. From 1 to 16 items.
-         *
-         * @minItems 1
-         * @maxItems 16
-         */
-        nodes?: {
-          /**
-           * The nodes that match all criteria. Each of them must keep these limits.
-           */
-          select: {
-            /**
-             * Only nodes of these groups. From 1 to 1024 items.
-             *
-             * @minItems 1
-             * @maxItems 1024
-             */
-            groups?: string[]
-            /**
-             * Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
-             *
-             * @minItems 1
-             * @maxItems 1024
-             */
-            roles?: string[]
-            /**
-             * Only nodes in these regions. From 1 to 1024 items.
-             *
-             * @minItems 1
-             * @maxItems 1024
-             */
-            regions?: string[]
-            /**
-             * Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
-             *
-             * @minItems 1
-             * @maxItems 1024
-             */
-            names?: string[]
-          }
-          /**
-           * Largest distance of the node from the highest head, in blocks.
-           */
-          lag?: {
-            /**
-             * Lowest value that passes. From 0 to 1000000.
-             */
-            atLeast?: number
-            /**
-             * Highest value that passes. From 0 to 1000000.
-             */
-            atMost?: number
-          }
-          /**
-           * Largest distance between its head and its newest final block.
-           */
-          finalityLag?: {
-            /**
-             * Lowest value that passes. From 0 to 1000000.
-             */
-            atLeast?: number
-            /**
-             * Highest value that passes. From 0 to 1000000.
-             */
-            atMost?: number
-          }
-          /**
-           * Blocks that its deepest reorg reverted. Under `heal` it counts from the first fault on.
-           */
-          reorgDepth?: {
-            /**
-             * Lowest value that passes. From 0 to 1000000.
-             */
-            atLeast?: number
-            /**
-             * Highest value that passes. From 0 to 1000000.
-             */
-            atMost?: number
-          }
-          /**
-           * Its share of the blocks that were produced.
-           */
-          blockShare?: {
-            /**
-             * Lowest value that passes. A percentage, at most `100%`.
-             */
-            atLeast?: string
-            /**
-             * Highest value that passes. A percentage, at most `100%`.
-             */
-            atMost?: string
-          }
-          /**
-           * Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
-           */
-          memory?: {
-            /**
-             * Lowest value that passes. A size, such as `512` or `64KiB`.
-             */
-            atLeast?: number | string
-            /**
-             * Highest value that passes. A size, such as `512` or `64KiB`.
-             */
-            atMost?: number | string
-          }
-          /**
-           * Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
-           */
-          cpu?: {
-            /**
-             * Lowest value that passes. A percentage, at most `999%`.
-             */
-            atLeast?: string
-            /**
-             * Highest value that passes. A percentage, at most `999%`.
-             */
-            atMost?: string
-          }
-          /**
-           * Peak size of each node's data. Measured on Linux, and not in a simulated run.
-           */
-          disk?: {
-            /**
-             * Lowest value that passes. A size, such as `512` or `64KiB`.
-             */
-            atLeast?: number | string
-            /**
-             * Highest value that passes. A size, such as `512` or `64KiB`.
-             */
-            atMost?: number | string
-          }
-        }[]
-      }
     }[]
     /**
-     * Limits that must hold while any fault is in force (docs/verdict.md).
+     * Limits on figures of the chain or of its nodes, during or after the faults (docs/verdict.md). At most 128 items.
+     *
+     * @maxItems 128
      */
-    during?: {
+    limits?: {
       /**
-       * `advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half.
+       * What is measured (docs/reference.md#figures).
        */
-      finality?: 'advances' | 'stalls'
+      figure:
+        | 'finality'
+        | 'lag'
+        | 'finalityLag'
+        | 'reorgDepth'
+        | 'blockRate'
+        | 'longestPause'
+        | 'missedSlots'
+        | 'producers'
+        | 'blockShare'
+        | 'transactionRate'
+        | 'medianInclusion'
+        | 'p99Inclusion'
+        | 'memory'
+        | 'cpu'
+        | 'disk'
       /**
-       * Largest distance of a running node from the highest head, in blocks, on whichever chain it is.
+       * When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run. The name of a fault: while that fault is in force, over all its repetitions. A name, such as `faults`. At most 63 characters.
        */
-      lag?: {
+      during: string
+      /**
+       * Each node that matches all criteria must keep the limit by itself. Default: all nodes, or for the `lag` during one fault its targets.
+       */
+      select?: {
         /**
-         * Lowest value that passes. From 0 to 1000000.
+         * Only nodes of these groups. From 1 to 1024 items.
+         *
+         * @minItems 1
+         * @maxItems 1024
          */
-        atLeast?: number
+        groups?: string[]
         /**
-         * Highest value that passes. From 0 to 1000000.
+         * Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
+         *
+         * @minItems 1
+         * @maxItems 1024
          */
-        atMost?: number
+        roles?: string[]
+        /**
+         * Only nodes in these regions. From 1 to 1024 items.
+         *
+         * @minItems 1
+         * @maxItems 1024
+         */
+        regions?: string[]
+        /**
+         * Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
+         *
+         * @minItems 1
+         * @maxItems 1024
+         */
+        names?: string[]
       }
       /**
-       * Growth of the highest chain; 100% is one block every `chain.blockInterval`.
+       * Lowest value that passes, in the unit of the figure. For example `3` or `10s`. At most 32 characters.
        */
-      blockRate?: {
-        /**
-         * Lowest value that passes. A percentage, at most `100%`.
-         */
-        atLeast?: string
-        /**
-         * Highest value that passes. A percentage, at most `100%`.
-         */
-        atMost?: string
-      }
+      atLeast?: number | string
       /**
-       * Which validators produce the blocks of this phase.
+       * Highest value that passes, in the unit of the figure. For example `3` or `10s`. At most 32 characters.
        */
-      producers?: {
-        /**
-         * Minimum number of validators that produce a block. From 1 to 4096.
-         */
-        atLeast?: number
-        /**
-         * Each producer's share of the blocks.
-         */
-        share?: {
-          /**
-           * Lowest value that passes. A percentage, at most `100%`.
-           */
-          atLeast?: string
-          /**
-           * Highest value that passes. A percentage, at most `100%`.
-           */
-          atMost?: string
-        }
-      }
+      atMost?: number | string
       /**
-       * Longest time without a new block on any node.
+       * What `finality` must do.
        */
-      longestPause?: {
-        /**
-         * Lowest value that passes. A duration, at most `168h`.
-         */
-        atLeast?: string
-        /**
-         * Highest value that passes. A duration, at most `168h`.
-         */
-        atMost?: string
-      }
+      is?: 'advances' | 'stalls'
       /**
-       * Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots.
+       * The name by which a `matrix` addresses this limit. Default: its figure. A name, such as `rpc-lag`. At most 63 characters.
        */
-      finalityLag?: {
-        /**
-         * Lowest value that passes. From 0 to 1000000.
-         */
-        atLeast?: number
-        /**
-         * Highest value that passes. From 0 to 1000000.
-         */
-        atMost?: number
-      }
-      /**
-       * Number of slots without a block, on a chain that promises `blocks: slots` or `duties`.
-       */
-      missedSlots?: {
-        /**
-         * Lowest value that passes. From 0 to 1000000.
-         */
-        atLeast?: number
-        /**
-         * Highest value that passes. From 0 to 1000000.
-         */
-        atMost?: number
-      }
-      /**
-       * Throughput, and time until inclusion.
-       */
-      transactions?: {
-        /**
-         * Transactions per second in the blocks that stayed on the chain.
-         */
-        perSecond?: {
-          /**
-           * Lowest value that passes. From 0 to 1000000.
-           */
-          atLeast?: number
-          /**
-           * Highest value that passes. From 0 to 1000000.
-           */
-          atMost?: number
-        }
-        /**
-         * Time until the canary transactions that were sent in this phase are in a block.
-         */
-        latency?: {
-          /**
-           * Median time until inclusion.
-           */
-          median?: {
-            /**
-             * Lowest value that passes. A duration, at most `168h`.
-             */
-            atLeast?: string
-            /**
-             * Highest value that passes. A duration, at most `168h`.
-             */
-            atMost?: string
-          }
-          /**
-           * 99th percentile of the time until inclusion. A run has few canaries, so this is the slowest.
-           */
-          p99?: {
-            /**
-             * Lowest value that passes. A duration, at most `168h`.
-             */
-            atLeast?: string
-            /**
-             * Highest value that passes. A duration, at most `168h`.
-             */
-            atMost?: string
-          }
-        }
-      }
-      /**
-       * Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
-       */
-      memory?: {
-        /**
-         * Lowest value that passes. A size, such as `512` or `64KiB`.
-         */
-        atLeast?: number | string
-        /**
-         * Highest value that passes. A size, such as `512` or `64KiB`.
-         */
-        atMost?: number | string
-      }
-      /**
-       * Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
-       */
-      cpu?: {
-        /**
-         * Lowest value that passes. A percentage, at most `999%`.
-         */
-        atLeast?: string
-        /**
-         * Highest value that passes. A percentage, at most `999%`.
-         */
-        atMost?: string
-      }
-      /**
-       * Peak size of each node's data. Measured on Linux, and not in a simulated run.
-       */
-      disk?: {
-        /**
-         * Lowest value that passes. A size, such as `512` or `64KiB`.
-         */
-        atLeast?: number | string
-        /**
-         * Highest value that passes. A size, such as `512` or `64KiB`.
-         */
-        atMost?: number | string
-      }
-      /**
-       * Limits for single nodes or groups. From 1 to 16 items.
-       *
-       * @minItems 1
-       * @maxItems 16
-       */
-      nodes?: {
-        /**
-         * The nodes that match all criteria. Each of them must keep these limits.
-         */
-        select: {
-          /**
-           * Only nodes of these groups. From 1 to 1024 items.
-           *
-           * @minItems 1
-           * @maxItems 1024
-           */
-          groups?: string[]
-          /**
-           * Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
-           *
-           * @minItems 1
-           * @maxItems 1024
-           */
-          roles?: string[]
-          /**
-           * Only nodes in these regions. From 1 to 1024 items.
-           *
-           * @minItems 1
-           * @maxItems 1024
-           */
-          regions?: string[]
-          /**
-           * Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
-           *
-           * @minItems 1
-           * @maxItems 1024
-           */
-          names?: string[]
-        }
-        /**
-         * Largest distance of the node from the highest head, in blocks.
-         */
-        lag?: {
-          /**
-           * Lowest value that passes. From 0 to 1000000.
-           */
-          atLeast?: number
-          /**
-           * Highest value that passes. From 0 to 1000000.
-           */
-          atMost?: number
-        }
-        /**
-         * Largest distance between its head and its newest final block.
-         */
-        finalityLag?: {
-          /**
-           * Lowest value that passes. From 0 to 1000000.
-           */
-          atLeast?: number
-          /**
-           * Highest value that passes. From 0 to 1000000.
-           */
-          atMost?: number
-        }
-        /**
-         * Blocks that its deepest reorg reverted. Under `heal` it counts from the first fault on.
-         */
-        reorgDepth?: {
-          /**
-           * Lowest value that passes. From 0 to 1000000.
-           */
-          atLeast?: number
-          /**
-           * Highest value that passes. From 0 to 1000000.
-           */
-          atMost?: number
-        }
-        /**
-         * Its share of the blocks that were produced.
-         */
-        blockShare?: {
-          /**
-           * Lowest value that passes. A percentage, at most `100%`.
-           */
-          atLeast?: string
-          /**
-           * Highest value that passes. A percentage, at most `100%`.
-           */
-          atMost?: string
-        }
-        /**
-         * Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
-         */
-        memory?: {
-          /**
-           * Lowest value that passes. A size, such as `512` or `64KiB`.
-           */
-          atLeast?: number | string
-          /**
-           * Highest value that passes. A size, such as `512` or `64KiB`.
-           */
-          atMost?: number | string
-        }
-        /**
-         * Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
-         */
-        cpu?: {
-          /**
-           * Lowest value that passes. A percentage, at most `999%`.
-           */
-          atLeast?: string
-          /**
-           * Highest value that passes. A percentage, at most `999%`.
-           */
-          atMost?: string
-        }
-        /**
-         * Peak size of each node's data. Measured on Linux, and not in a simulated run.
-         */
-        disk?: {
-          /**
-           * Lowest value that passes. A size, such as `512` or `64KiB`.
-           */
-          atLeast?: number | string
-          /**
-           * Highest value that passes. A size, such as `512` or `64KiB`.
-           */
-          atMost?: number | string
-        }
-      }[]
-    }
+      name?: string
+    }[]
     /**
      * The outcome that passes. `healed`: all nodes follow one chain again. `apart`: the sides of a partition finalize different blocks, and each keeps its own chain. Default: `healed`.
      */
@@ -2533,10 +1980,6 @@ export interface ExperimentDocument {
        * Number of consecutive samples in which all nodes must agree before the network counts as healed. Default: `4`. From 2 to 100.
        */
       samples?: number
-      /**
-       * Maximum number of blocks that a node may revert in one reorg, from the first fault on. Default: no limit. From 0 to 1000000.
-       */
-      maxReorgDepth?: number
       /**
        * Maximum number of canary transactions that a node may accept and the chain never include. If it is set and Trellis cannot send transactions, the run is inconclusive. Not with `expect: apart`. Default: none may be lost, except with a node that a fault stopped. From 0 to 1000000.
        */
@@ -2596,317 +2039,6 @@ export interface ExperimentDocument {
          */
         timeout?: string
       }[]
-      /**
-       * `advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half.
-       */
-      finality?: 'advances' | 'stalls'
-      /**
-       * Largest distance of a running node from the highest head, in blocks, on whichever chain it is.
-       */
-      lag?: {
-        /**
-         * Lowest value that passes. From 0 to 1000000.
-         */
-        atLeast?: number
-        /**
-         * Highest value that passes. From 0 to 1000000.
-         */
-        atMost?: number
-      }
-      /**
-       * Growth of the highest chain; 100% is one block every `chain.blockInterval`.
-       */
-      blockRate?: {
-        /**
-         * Lowest value that passes. A percentage, at most `100%`.
-         */
-        atLeast?: string
-        /**
-         * Highest value that passes. A percentage, at most `100%`.
-         */
-        atMost?: string
-      }
-      /**
-       * Which validators produce the blocks of this phase.
-       */
-      producers?: {
-        /**
-         * Minimum number of validators that produce a block. From 1 to 4096.
-         */
-        atLeast?: number
-        /**
-         * Each producer's share of the blocks.
-         */
-        share?: {
-          /**
-           * Lowest value that passes. A percentage, at most `100%`.
-           */
-          atLeast?: string
-          /**
-           * Highest value that passes. A percentage, at most `100%`.
-           */
-          atMost?: string
-        }
-      }
-      /**
-       * Longest time without a new block on any node.
-       */
-      longestPause?: {
-        /**
-         * Lowest value that passes. A duration, at most `168h`.
-         */
-        atLeast?: string
-        /**
-         * Highest value that passes. A duration, at most `168h`.
-         */
-        atMost?: string
-      }
-      /**
-       * Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots.
-       */
-      finalityLag?: {
-        /**
-         * Lowest value that passes. From 0 to 1000000.
-         */
-        atLeast?: number
-        /**
-         * Highest value that passes. From 0 to 1000000.
-         */
-        atMost?: number
-      }
-      /**
-       * Number of slots without a block, on a chain that promises `blocks: slots` or `duties`.
-       */
-      missedSlots?: {
-        /**
-         * Lowest value that passes. From 0 to 1000000.
-         */
-        atLeast?: number
-        /**
-         * Highest value that passes. From 0 to 1000000.
-         */
-        atMost?: number
-      }
-      /**
-       * Throughput, and time until inclusion.
-       */
-      transactions?: {
-        /**
-         * Transactions per second in the blocks that stayed on the chain.
-         */
-        perSecond?: {
-          /**
-           * Lowest value that passes. From 0 to 1000000.
-           */
-          atLeast?: number
-          /**
-           * Highest value that passes. From 0 to 1000000.
-           */
-          atMost?: number
-        }
-        /**
-         * Time until the canary transactions that were sent in this phase are in a block.
-         */
-        latency?: {
-          /**
-           * Median time until inclusion.
-           */
-          median?: {
-            /**
-             * Lowest value that passes. A duration, at most `168h`.
-             */
-            atLeast?: string
-            /**
-             * Highest value that passes. A duration, at most `168h`.
-             */
-            atMost?: string
-          }
-          /**
-           * 99th percentile of the time until inclusion. A run has few canaries, so this is the slowest.
-           */
-          p99?: {
-            /**
-             * Lowest value that passes. A duration, at most `168h`.
-             */
-            atLeast?: string
-            /**
-             * Highest value that passes. A duration, at most `168h`.
-             */
-            atMost?: string
-          }
-        }
-      }
-      /**
-       * Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
-       */
-      memory?: {
-        /**
-         * Lowest value that passes. A size, such as `512` or `64KiB`.
-         */
-        atLeast?: number | string
-        /**
-         * Highest value that passes. A size, such as `512` or `64KiB`.
-         */
-        atMost?: number | string
-      }
-      /**
-       * Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
-       */
-      cpu?: {
-        /**
-         * Lowest value that passes. A percentage, at most `999%`.
-         */
-        atLeast?: string
-        /**
-         * Highest value that passes. A percentage, at most `999%`.
-         */
-        atMost?: string
-      }
-      /**
-       * Peak size of each node's data. Measured on Linux, and not in a simulated run.
-       */
-      disk?: {
-        /**
-         * Lowest value that passes. A size, such as `512` or `64KiB`.
-         */
-        atLeast?: number | string
-        /**
-         * Highest value that passes. A size, such as `512` or `64KiB`.
-         */
-        atMost?: number | string
-      }
-      /**
-       * Limits for single nodes or groups. From 1 to 16 items.
-       *
-       * @minItems 1
-       * @maxItems 16
-       */
-      nodes?: {
-        /**
-         * The nodes that match all criteria. Each of them must keep these limits.
-         */
-        select: {
-          /**
-           * Only nodes of these groups. From 1 to 1024 items.
-           *
-           * @minItems 1
-           * @maxItems 1024
-           */
-          groups?: string[]
-          /**
-           * Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
-           *
-           * @minItems 1
-           * @maxItems 1024
-           */
-          roles?: string[]
-          /**
-           * Only nodes in these regions. From 1 to 1024 items.
-           *
-           * @minItems 1
-           * @maxItems 1024
-           */
-          regions?: string[]
-          /**
-           * Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
-           *
-           * @minItems 1
-           * @maxItems 1024
-           */
-          names?: string[]
-        }
-        /**
-         * Largest distance of the node from the highest head, in blocks.
-         */
-        lag?: {
-          /**
-           * Lowest value that passes. From 0 to 1000000.
-           */
-          atLeast?: number
-          /**
-           * Highest value that passes. From 0 to 1000000.
-           */
-          atMost?: number
-        }
-        /**
-         * Largest distance between its head and its newest final block.
-         */
-        finalityLag?: {
-          /**
-           * Lowest value that passes. From 0 to 1000000.
-           */
-          atLeast?: number
-          /**
-           * Highest value that passes. From 0 to 1000000.
-           */
-          atMost?: number
-        }
-        /**
-         * Blocks that its deepest reorg reverted. Under `heal` it counts from the first fault on.
-         */
-        reorgDepth?: {
-          /**
-           * Lowest value that passes. From 0 to 1000000.
-           */
-          atLeast?: number
-          /**
-           * Highest value that passes. From 0 to 1000000.
-           */
-          atMost?: number
-        }
-        /**
-         * Its share of the blocks that were produced.
-         */
-        blockShare?: {
-          /**
-           * Lowest value that passes. A percentage, at most `100%`.
-           */
-          atLeast?: string
-          /**
-           * Highest value that passes. A percentage, at most `100%`.
-           */
-          atMost?: string
-        }
-        /**
-         * Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
-         */
-        memory?: {
-          /**
-           * Lowest value that passes. A size, such as `512` or `64KiB`.
-           */
-          atLeast?: number | string
-          /**
-           * Highest value that passes. A size, such as `512` or `64KiB`.
-           */
-          atMost?: number | string
-        }
-        /**
-         * Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
-         */
-        cpu?: {
-          /**
-           * Lowest value that passes. A percentage, at most `999%`.
-           */
-          atLeast?: string
-          /**
-           * Highest value that passes. A percentage, at most `999%`.
-           */
-          atMost?: string
-        }
-        /**
-         * Peak size of each node's data. Measured on Linux, and not in a simulated run.
-         */
-        disk?: {
-          /**
-           * Lowest value that passes. A size, such as `512` or `64KiB`.
-           */
-          atLeast?: number | string
-          /**
-           * Highest value that passes. A size, such as `512` or `64KiB`.
-           */
-          atMost?: number | string
-        }
-      }[]
     }
     /**
      * What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`.
@@ -2945,7 +2077,7 @@ export interface ExperimentDocument {
      */
     matrix?: {
       /**
-       * The field to vary, below `spec`; list items are addressed by their name. The prefix `testnet.` addresses the spec of the Testnet: each run then gets its own testnet, which needs `trellis chaos run --on FILE` on one machine. A path, such as `faults.far.duration` or `testnet.network.stack`. At most 253 characters.
+       * The field to vary, below `spec`; list items are addressed by their name, and limits without one by their figure. The prefix `testnet.` addresses the spec of the Testnet: each run then gets its own testnet, which needs `trellis chaos run --on FILE` on one machine. A path, such as `faults.far.duration` or `testnet.network.stack`. At most 253 characters.
        */
       field: string
       /**

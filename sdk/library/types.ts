@@ -81,7 +81,7 @@ export interface ExploreOptions extends SearchOptions {
   /** Settings of the testnet to vary, by their paths below `spec`, such as `{ 'network.stack': ['gossipsub', 'casper'] }`. */
   readonly vary?: Readonly<Record<string, readonly (string | number)[]>>
   /** Limits and checks for every run, or the file of an experiment that has them. Its faults are not used. */
-  readonly limits?: string | URL | Pick<WrittenSpec, 'steadyState' | 'during' | 'heal' | 'injector'>
+  readonly limits?: string | URL | Pick<WrittenSpec, 'steadyState' | 'limits' | 'heal' | 'injector'>
   /** Timeouts of your client, such as `90s`. Some faults end just before or after them. */
   readonly timers?: readonly string[]
   /** Searches in a time lapse of this factor, and repeats each failure in true time. */
@@ -100,7 +100,7 @@ export interface ShrinkOptions extends SearchOptions {
 /** The limits of a scripted experiment are those of a file. */
 export interface ScriptOptions
   extends JudgeOptions,
-    Pick<WrittenSpec, 'seed' | 'steadyState' | 'during' | 'expect' | 'heal' | 'injector' | 'whenBusy'> {
+    Pick<WrittenSpec, 'seed' | 'steadyState' | 'limits' | 'expect' | 'heal' | 'injector' | 'whenBusy'> {
   /** The name of the experiment in reports. Default: `script`. */
   readonly name?: string
   /** The longest time from the first fault to the end of the script. After it the faults are lifted. Default: `10m`. */

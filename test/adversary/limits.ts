@@ -1,7 +1,7 @@
 // Adds a limit to an experiment after its run, for which the simulator knows whether it was kept.
 
-import type { PhaseLimits } from '../../api/phase-limits.ts'
-import type { Experiment } from '../../chaos/experiment/values.ts'
+import type { Limit } from '../../chaos/experiment/limits.ts'
+import { type Experiment, writtenName } from '../../chaos/experiment/values.ts'
 import { shuffled } from '../../foundation/random.ts'
 import { includedAt } from './canaries.ts'
 import { phaseLimitDraws, type SimulatedPhase } from './phase-limits.ts'
@@ -12,13 +12,13 @@ type Heal = Experiment['heal']
 type DrawnElsewhere = 'withinMs' | 'samples' | 'observeMs' | 'lostBlocks' | 'validators' | 'checks'
 
 /** A limit of `heal` without a draw does not compile. */
-const healDraws: Record<Exclude<keyof Heal, DrawnElsewhere>, Intervention> = {
-  maxReorgDepth: reorgDepth,
+const healDraws: Record<Exclude<keyof Heal, DrawnElsewhere> | 'reorgDepth' | 'phase', Intervention> = {
+  reorgDepth,
   lostTransactions,
   includedWithinMs: includedWithin,
   phase: simulation => {
     const phase = { from: simulation.healedAt, to: simulation.enteredAt('done') }
-    if (simulation.enteredAt('observe') < phase.to) setHeal(simulation, { phase: drawPhaseLimit(simulation, phase) })
+    if (simulation.enteredAt('observe') < phase.to) drawPhaseLimit(simulation, 'recovery', phase)
   },
 }
 
@@ -36,15 +36,19 @@ function breaks(simulation: Simulation, isBroken: boolean, why: string): void {
   if (isBroken) simulation.findings.push({ says: 'broken', certainty: 'plain', why })
 }
 
-function drawPhaseLimit(simulation: Simulation, phase: SimulatedPhase): PhaseLimits | undefined {
-  for (const [name, draw] of shuffled(Object.entries(phaseLimitDraws), simulation.chance.rng)) {
+function addLimit({ record }: Simulation, limit: Limit): void {
+  record.experiment = { ...record.experiment, limits: [...(record.experiment.limits ?? []), limit] }
+}
+
+function drawPhaseLimit(simulation: Simulation, during: string, phase: SimulatedPhase): void {
+  for (const [figure, draw] of shuffled(Object.entries(phaseLimitDraws), simulation.chance.rng)) {
     const drawn = draw(simulation, phase)
     if (!drawn) continue
-    const limits = { [name]: drawn.limit }
-    if (drawn.broken) simulation.findings.push({ says: 'broken', certainty: drawn.broken, why: JSON.stringify(limits) })
-    return limits
+    const limit = { figure, during, ...drawn.limit } as Limit
+    if (drawn.broken) simulation.findings.push({ says: 'broken', certainty: drawn.broken, why: JSON.stringify(limit) })
+    addLimit(simulation, limit)
+    return
   }
-  return undefined
 }
 
 /** Adds a limit to the first fault, or to the experiment if that is its only one. */
@@ -55,9 +59,7 @@ function duringFault(simulation: Simulation): void {
   if (from === null || to === null) return
   const isOwn = compiled.length > 1 || chance.is(0.5)
   const lagging = network.nodes.filter(({ name }) => !isOwn || (fault.select.names ?? targets).includes(name))
-  const during = drawPhaseLimit(simulation, { from, to, lagging })
-  const faults = record.experiment.faults.map(other => (other.name === fault.name ? { ...other, during } : other))
-  record.experiment = { ...record.experiment, ...(isOwn ? { faults } : { during }) }
+  drawPhaseLimit(simulation, isOwn ? writtenName(fault) : 'faults', { from, to, lagging })
 }
 
 function reorgDepth(simulation: Simulation): void {
@@ -65,9 +67,9 @@ function reorgDepth(simulation: Simulation): void {
   const injecting = simulation.enteredAt('inject')
   const deepest = Math.max(0, ...network.reorgs.filter(({ at }) => at >= injecting).map(({ depth }) => depth))
   const isBroken = deepest >= 6 && chance.is(0.6)
-  const maxReorgDepth = isBroken ? Math.floor(deepest / 2) : deepest + 3
-  setHeal(simulation, { maxReorgDepth })
-  breaks(simulation, isBroken, `${deepest} blocks reorganised, ${maxReorgDepth} allowed`)
+  const atMost = isBroken ? Math.floor(deepest / 2) : deepest + 3
+  addLimit(simulation, { figure: 'reorgDepth', during: 'recovery', atMost })
+  breaks(simulation, isBroken, `${deepest} blocks reorganised, ${atMost} allowed`)
 }
 
 function lostTransactions(simulation: Simulation): void {

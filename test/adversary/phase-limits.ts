@@ -1,6 +1,7 @@
-// Draws a limit on a phase from its true figures. A limit of `PhaseLimits` without a draw does not compile.
-import type { PhaseLimits } from '../../api/phase-limits.ts'
+// Draws a limit on a phase from its true figures. A new figure without a draw does not compile.
+
 import { hasRotation } from '../../api/promises.ts'
+import type { Figure, Limit } from '../../chaos/experiment/limits.ts'
 import { includedAt } from './canaries.ts'
 import { isSimulatedAncestor, type SimulatedBlock } from './ledger.ts'
 import type { SimulatedNode } from './node.ts'
@@ -14,16 +15,15 @@ export interface SimulatedPhase {
   readonly lagging?: readonly SimulatedNode[]
 }
 
-type Bounds = NonNullable<PhaseLimits['lag']>
-
-interface Drawn<Limit> {
-  readonly limit: Limit
+interface Drawn {
+  /** Its figure is the key of the draw, unless it names another. */
+  readonly limit: Partial<Limit>
   /** How certain it is that the limit is broken; absent when it is kept. */
   readonly broken?: TrueFinding['certainty'] | undefined
 }
 
 /** Returns undefined when the run has no such figure, or it is too close to call. */
-type Draw<Limit> = (simulation: Simulation, phase: SimulatedPhase) => Drawn<Limit> | undefined
+type Draw = (simulation: Simulation, phase: SimulatedPhase) => Drawn | undefined
 
 /** Samples and reports show the edges of a phase only to within this time. */
 const EDGE_MS = 1_000
@@ -64,7 +64,7 @@ function range(simulation: Simulation, [least, most]: readonly [number, number],
 }
 
 /** For figures that chance can explain: a broken limit may be inconclusive then. */
-const byChance = ({ limit, broken }: Drawn<Bounds>): Drawn<Bounds> => ({ limit, broken: broken && 'true' })
+const byChance = ({ limit, broken }: Drawn): Drawn => ({ limit, broken: broken && 'true' })
 
 const largestOfRounds =
   ({ watcher }: Simulation, figure: (round: readonly Sighting[]) => number) =>
@@ -83,7 +83,7 @@ const stayed = ({ network }: Simulation, block: SimulatedBlock | undefined): boo
   block !== undefined && network.nodes.some(({ ledger }) => isSimulatedAncestor(block, ledger.head))
 
 const inclusion =
-  (part: number): Draw<Bounds> =>
+  (part: number): Draw =>
   (simulation, phase) => {
     const sent = simulation.record.canaries.filter(({ submittedAt }) => isIn(phase, submittedAt))
     const times = sent.map(canary => (includedAt(simulation, canary) ?? Number.NaN) - canary.submittedAt)
@@ -93,13 +93,14 @@ const inclusion =
   }
 
 const usage =
-  (bytesOfBlock: number): Draw<{ atMost: number }> =>
+  (bytesOfBlock: number): Draw =>
   (simulation, { to }) => {
     const bytesAt = (at: number): number => roundAt(simulation, at).storedBlocks * bytesOfBlock
     return atMost(simulation, [bytesAt(to - USAGE_EVERY_MS - 2 * EDGE_MS), bytesAt(to + 2 * EDGE_MS) + bytesOfBlock])
   }
 
-export const phaseLimitDraws: { readonly [Name in keyof PhaseLimits]-?: Draw<NonNullable<PhaseLimits[Name]>> } = {
+/** `producers` also draws `blockShare`, and limits.ts draws `reorgDepth`. `nodes` draws a limit with a selection. */
+export const phaseLimitDraws: Record<Exclude<Figure, 'blockShare' | 'reorgDepth'> | 'nodes', Draw> = {
   finality: ({ network, chance, record }, { from, to, lagging }) => {
     const during = network.finalizations.filter(({ at }) => at > from && at < to)
     // For a block made before the cut it is unclear whether it was finalized during the cut or only reported then.
@@ -108,7 +109,8 @@ export const phaseLimitDraws: { readonly [Name in keyof PhaseLimits]-?: Draw<Non
     const isKept = chance.is(0.5)
     // A phase may be too short for finality, unless the quorum is known to be missing.
     const isPlain = isSure || record.testnet.finality !== 'reported'
-    return { limit: isSure === isKept ? 'advances' : 'stalls', broken: isKept ? undefined : isPlain ? 'plain' : 'true' }
+    const is = isSure === isKept ? 'advances' : 'stalls'
+    return { limit: { is }, broken: isKept ? undefined : isPlain ? 'plain' : 'true' }
   },
   lag: (simulation, phase) => {
     if (!hasPromptAnswers(simulation)) return undefined
@@ -143,9 +145,9 @@ export const phaseLimitDraws: { readonly [Name in keyof PhaseLimits]-?: Draw<Non
       around(phase, time => madeIn(simulation, time).length, CLOSE_MS),
     ]
     const { limit, broken } = byChance(atMost(simulation, [top[0] / all[1], top[1] / all[0]], 0.05))
-    return { limit: { share: limit }, broken }
+    return { limit: { ...limit, figure: 'blockShare' }, broken }
   },
-  longestPauseMs: (simulation, phase) => {
+  longestPause: (simulation, phase) => {
     const longest = (time: SimulatedPhase): number => {
       const times = [time.from, ...madeIn(simulation, time).map(({ madeAt }) => madeAt), time.to]
       return Math.max(...times.slice(1).map((at, before) => at - times[before]!))
@@ -167,16 +169,16 @@ export const phaseLimitDraws: { readonly [Name in keyof PhaseLimits]-?: Draw<Non
       simulation.network.schedule.turns.filter(({ at, block }) => isIn(time, at) && !stayed(simulation, block)).length
     return simulation.record.testnet.blocks === 'slots' ? range(simulation, around(phase, missed, CLOSE_MS)) : undefined
   },
-  transactionsPerSecond: (simulation, phase) => {
+  transactionRate: (simulation, phase) => {
     const count = (time: SimulatedPhase): number =>
       madeIn(simulation, time).reduce((sum, block) => sum + (stayed(simulation, block) ? block.transactions : 0), 0)
     return range(simulation, rateAround(phase, count, phase.lagging ? CLOSE_MS : 2 * EDGE_MS), 0.1)
   },
-  medianInclusionMs: inclusion(0.5),
-  p99InclusionMs: inclusion(0.99),
-  memoryBytes: usage(MEMORY_BYTES),
-  diskBytes: usage(DISK_BYTES),
-  cpuShare: simulation => {
+  medianInclusion: inclusion(0.5),
+  p99Inclusion: inclusion(0.99),
+  memory: usage(MEMORY_BYTES),
+  disk: usage(DISK_BYTES),
+  cpu: simulation => {
     const busiest = CPU_SHARE * simulation.network.nodes.length
     return atMost(simulation, [0.99 * busiest, 1.01 * busiest], 0.01)
   },
@@ -189,6 +191,6 @@ export const phaseLimitDraws: { readonly [Name in keyof PhaseLimits]-?: Draw<Non
     })
     const [least, most] = around(phase, lagOf, 2 * EDGE_MS)
     const { limit, ...drawn } = range(simulation, [phase.lagging ? least : 0, most])
-    return { ...drawn, limit: [{ select: { names: [name] }, figure: 'lag', ...limit }] }
+    return { ...drawn, limit: { select: { names: [name] }, figure: 'lag', ...limit } }
   },
 }

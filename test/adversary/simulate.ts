@@ -15,13 +15,13 @@ export interface Play extends Pick<Story, 'acts'> {
   /** From the start of the injection, for ten seconds at all nodes, unless they say otherwise. */
   readonly faults: readonly (Partial<ExperimentFault> & Pick<ExperimentFault, 'action'>)[]
   readonly heal?: Partial<Experiment['heal']>
-  readonly during?: Experiment['during']
+  readonly limits?: Experiment['limits']
   /** Half of the weight can finalize blocks, and the sides should stay apart. */
   readonly apart?: boolean
 }
 
 export function play(options: Play): SimulatedRun {
-  const { seed, weights = [100, 100, 100, 100], blockIntervalMs = 1_000, faults, heal, during, acts, apart } = options
+  const { seed, weights = [100, 100, 100, 100], blockIntervalMs = 1_000, faults, heal, limits, acts, apart } = options
   const facts: TestnetFacts = {
     name: 'net',
     seed: 'net',
@@ -50,7 +50,7 @@ export function play(options: Play): SimulatedRun {
     steadyState: { withinMs: 600_000, samples: 6, finalizing: true },
     faults: faults.map((fault, index) => ({ name: `f${index}`, atMs: 0, durationMs: 10_000, select: {}, ...fault })),
     heal: { withinMs: 30_000, samples: 4, lostBlocks: 0, ...heal },
-    ...(during && { during }),
+    ...(limits && { limits }),
     ...(apart && { expect: 'apart' as const }),
     injector: 'auto',
   }

@@ -118,7 +118,7 @@ describe.each(seeds)('seed %i', seed => {
   test.each(['kill', 'pause'] as const)('finality stalls while half of the validators are down by %s', kind => {
     const verdict = verdictOf({
       faults: [{ durationMs: 30_000, select: { names: ['n-2', 'n-3'] }, action: { kind, staggerMs: 8_000 } }],
-      during: { finality: 'stalls' },
+      limits: [{ figure: 'finality', during: 'faults', is: 'stalls' }],
     })
     expect(verdict.result, verdict.reason).toBe('passed')
   })
@@ -232,7 +232,10 @@ describe.each(seeds)('seed %i', seed => {
   test('chance breaks no limit on block rate and shares', () => {
     const verdict = verdictOf({
       faults: [{ action: halves }],
-      heal: { phase: { blockRate: { atLeast: 0.8 }, producers: { share: { atLeast: 0.1, atMost: 0.4 } } } },
+      limits: [
+        { figure: 'blockRate', during: 'recovery', atLeast: 0.8 },
+        { figure: 'blockShare', during: 'recovery', atLeast: 0.1, atMost: 0.4 },
+      ],
     })
     expect(verdict.result, verdict.reason).not.toBe('failed')
   })
@@ -271,7 +274,10 @@ describe.each(seeds)('seed %i', seed => {
   })
 
   test('a healthy validator without a block, by chance, does not fail the run', () => {
-    const verdict = verdictOf({ faults: [{ action: halves }], heal: { phase: { producers: { atLeast: 4 } } } })
+    const verdict = verdictOf({
+      faults: [{ action: halves }],
+      limits: [{ figure: 'producers', during: 'recovery', atLeast: 4 }],
+    })
     expect(verdict.result, verdict.reason).not.toBe('failed')
   })
 
@@ -290,7 +296,7 @@ describe.each(seeds)('seed %i', seed => {
   test('a node that lost its data reverted nothing', () => {
     const verdict = verdictOf({
       faults: [{ select: { names: ['n-3'] }, action: { kind: 'kill', wipe: true } }],
-      heal: { maxReorgDepth: 6 },
+      limits: [{ figure: 'reorgDepth', during: 'recovery', atMost: 6 }],
     })
     expect(verdict.result, verdict.reason).not.toBe('failed')
   })

@@ -159,9 +159,17 @@ test.skipIf(!hasCometbft)(
       .poll(() => peersOf('east-sentry-0'), { timeout: 60_000 })
       .toEqual(['east-0', 'east-1', 'west-sentry-0'])
     await expect.poll(() => peersOf('east-0'), { timeout: 60_000 }).toEqual(['east-sentry-0'])
-    const kill =
-      '{ name: kill, duration: 8s, select: { groups: [east-sentry] }, kill: {}, during: { finality: stalls } }'
-    const run = await cli.run('chaos', 'run', cli.file('kill.yaml', experimentYaml('sentries', kill)), '-o', 'json')
+    const kill = '{ name: kill, duration: 8s, select: { groups: [east-sentry] }, kill: {} }'
+    const run = await cli.run(
+      'chaos',
+      'run',
+      cli.file(
+        'kill.yaml',
+        `${experimentYaml('sentries', kill)}  limits: [{ figure: finality, during: kill, is: stalls }]\n`,
+      ),
+      '-o',
+      'json',
+    )
     expect(run.stdout, run.stderr).not.toBe('')
     const { result, reason } = JSON.parse(run.stdout) as Verdict
     expect(result, reason).toBe('passed')

@@ -54,7 +54,7 @@ function missesSlots(name: string, count: number): Change {
 
 test('the run shows who missed the slots of the partition, and the votes after it', () => {
   const { finding, phases } = judgeWith(({ experiment }) => {
-    Object.assign(experiment, { during: { missedSlots: { atMost: 0 } } })
+    Object.assign(experiment, { limits: [{ figure: 'missedSlots', during: 'faults', atMost: 0 }] })
   })
   expect(finding('during')).toMatchObject({ passed: false, value: expect.stringContaining('(validator-1 missed 5)') })
   expect(finding('validators').value).toBe('0 empty slots since the heal; 100 % of the stake voted in epoch 6')

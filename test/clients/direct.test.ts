@@ -68,7 +68,7 @@ describe.skipIf(!canRun)('for an ordinary user', () => {
     socket.close()
     await expectPass(
       cli,
-      '{ name: cut, duration: 10s, select: { names: [validator-0] }, partition: { shape: isolate }, during: { finality: stalls } }',
+      '{ name: cut, duration: 10s, select: { names: [validator-0] }, partition: { shape: isolate } }\n  limits: [{ figure: finality, during: cut, is: stalls }]',
     )
   })
 

@@ -58,7 +58,9 @@ describe.skipIf(!(await hasClient('cometbft')))('CometBFT', () => {
     })
 
     const cut = '{ name: cut, duration: 8s, select: { groups: [leaving] }, partition: { shape: isolate } }'
-    const second = await judge(`faults: [${cut}], during: { finality: advances, memory: { atMost: 1GiB } }`)
+    const second = await judge(
+      `faults: [${cut}], limits: [{ figure: finality, during: faults, is: advances }, { figure: memory, during: faults, atMost: 1GiB }]`,
+    )
     expect(second, second.reason).toMatchObject({
       result: 'passed',
       reason: expect.not.stringContaining('not measured'),

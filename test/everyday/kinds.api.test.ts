@@ -36,6 +36,7 @@ const experiment = (fault: object, spec: object = {}) => ({
   metadata: { name: 'demo' },
   spec: { testnet: 'demo', faults: [{ name: 'a', duration: '10s', ...fault }], ...spec },
 })
+const limited = (limit: object) => experiment({ kill: {} }, { limits: [{ during: 'a', ...limit }] })
 const halves = { partition: { shape: 'halves' } }
 
 describe.skipIf(tier.missing !== undefined)('the kinds', () => {
@@ -96,6 +97,9 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
     ],
     ['a clock wrong by too much', experiment({ clock: { ahead: '61m' } }), 'at most 1h'],
     ['turns too far apart', experiment({ kill: { stagger: '61m' } }), 'at most 1h'],
+    ['a limit without a bound', limited({ figure: 'lag' }), 'a limit needs a bound'],
+    ['a lower limit on memory', limited({ figure: 'memory', atLeast: '1GiB' }), 'atLeast: Invalid value'],
+    ['nodes for a figure of the chain', limited({ figure: 'producers', select: {}, atLeast: 1 }), 'only to lag'],
     ['an unknown value of whenBusy', experiment(halves, { whenBusy: 'fight' }), 'Unsupported value'],
     ['no runs at all', experiment(halves, { repeat: 0 }), 'greater than or equal to 1'],
     ['a schedule without its times', experiment(halves, { schedule: {} }), 'Required value'],

@@ -69,10 +69,15 @@ describe('on one testnet', () => {
         await expect.poll(() => stateOf('miner-3')).toBe('killed')
         await delay(2_000)
       },
-      { heal: { within: '60s' }, checks: { 'Two faults': ({ windows }) => windows.length === 2 } },
+      {
+        heal: { within: '60s' },
+        limits: [{ figure: 'longestPause', during: 'kill', atMost: '1m' }],
+        checks: { 'Two faults': ({ windows }) => windows.length === 2 },
+      },
     )
     expect(verdict).toPass()
     expect(verdict.findings.at(-1)).toMatchObject({ id: 'own-1', title: 'Two faults', passed: true })
+    expect(verdict.findings.find(({ id }) => id === 'during')!.value).toMatch(/^kill: longest pause/)
     expect(Object.keys(verdict)).not.toContain('record')
     const [cut, kill] = verdict.record.experiment.faults
     const window = verdict.record.windows[0]!

@@ -17,7 +17,10 @@ const testnet = cli.file(
   testnetYaml('net', { miner: 4 }, chain).replace('network: {', 'network: { stack: websocket,'),
 )
 const strict = (...faults: string[]): string =>
-  cli.file('strict.yaml', `${experimentYaml('net', faults.join('\n    - '))}  heal: { maxReorgDepth: 1 }\n`)
+  cli.file(
+    'strict.yaml',
+    `${experimentYaml('net', faults.join('\n    - '))}  limits: [{ figure: reorgDepth, during: recovery, atMost: 1 }]\n`,
+  )
 const explore = (...more: string[]) => ['explore', testnet, '--simulated', '--seed', 'one', '--jobs', '1', ...more]
 
 test('a search that finds nothing passes, and says what it has not tested', async () => {
@@ -50,7 +53,10 @@ test('a simulation that crashes once is a failure, which its repetition does not
 
 test('a search that is killed continues, and the command of its find repeats the same run', async () => {
   const header = 'apiVersion: trellis.dev/v1alpha1\nkind: ChaosExperiment\nmetadata: { name: limits }'
-  const limits = cli.file('limits.yaml', `${header}\nspec: { heal: { maxReorgDepth: 1 } }`)
+  const limits = cli.file(
+    'limits.yaml',
+    `${header}\nspec: { limits: [{ figure: reorgDepth, during: recovery, atMost: 1 }] }`,
+  )
   const options = explore('--faults', 'partition,pause', '--limits', limits, '--finds', '1', '--out', 'a b')
   const first = cli.start(options)
   await vi.waitFor(() => expect(first.output().stderr).toContain('confirmed: a b/1-reorg-depth'), 600_000)
@@ -115,6 +121,6 @@ test("a person's experiment shrinks to the fault that matters", { tags: 'full' }
   expect(code, stdout).toBe(1)
   expect(parse(cli.read('shrunk/1-reorg-depth/experiment.yaml')).spec).toMatchObject({
     faults: [{ name: 'split', duration: expect.stringMatching(/^\d+s$/), partition: { shape: 'isolate' } }],
-    heal: { maxReorgDepth: 1 },
+    limits: [{ figure: 'reorgDepth', during: 'recovery', atMost: 1 }],
   })
 })

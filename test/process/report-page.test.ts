@@ -27,7 +27,7 @@ function crowdedRun(): RunRecord {
   run.experiment = {
     ...run.experiment,
     name: 'everything-at-once-on-a-testnet-with-a-long-name',
-    heal: { ...run.experiment.heal, maxReorgDepth: 3 },
+    limits: [{ figure: 'reorgDepth', during: 'recovery', atMost: 3 }],
     faults: [
       fault!,
       ...kinds.map((kind, index) => ({

@@ -82,7 +82,10 @@ test('runs of several seeds on the testnet beside the experiment are compared, a
 })
 
 test('a seed that fails sets the exit code, and the printed command repeats it', async () => {
-  const strict = cli.file('too strict.yaml', `${experiment}  heal: { maxReorgDepth: 0 }\n`)
+  const strict = cli.file(
+    'too strict.yaml',
+    `${experiment}  limits: [{ figure: reorgDepth, during: recovery, atMost: 0 }]\n`,
+  )
   const { code, stdout, stderr } = await cli.run(
     'chaos',
     'run',

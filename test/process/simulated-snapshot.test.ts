@@ -30,7 +30,8 @@ spec:
   faults:
     - { name: first, duration: 12s, select: { names: [agile-0] }, kill: { wipe: true } }
     - { name: second, duration: 20s, select: { names: [thorough-0] }, kill: { wipe: true } }
-  heal: { maxReorgDepth: 3, lostTransactions: 0 }
+  limits: [{ figure: reorgDepth, during: recovery, atMost: 3 }]
+  heal: { lostTransactions: 0 }
 `
 
 const cli = commandLine()

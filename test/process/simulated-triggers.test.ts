@@ -152,9 +152,10 @@ test('two repeated kills pass although they meet at a node once', async () => {
 })
 
 test('the limits of a fault hold over all its repetitions, most of which get no canary', async () => {
-  const during = 'during: { finality: advances, transactions: { latency: { p99: { atMost: 10s } } } }'
-  const { verdict } = await run(
-    `{ name: slow, duration: 2s, repeat: { every: 3s, times: 25, targets: same }, select: { count: 1 }, latency: { delay: 50ms }, ${during} }`,
-  )
+  const slow =
+    '{ name: slow, duration: 2s, repeat: { every: 3s, times: 25, targets: same }, select: { count: 1 }, latency: { delay: 50ms } }'
+  const limits =
+    '[{ figure: finality, during: slow, is: advances }, { figure: p99Inclusion, during: slow, atMost: 10s }]'
+  const { verdict } = await run(`${slow}\n  limits: ${limits}`)
   expect(verdict.findings.find(({ id }) => id === 'during')!.evidence).toHaveLength(2)
 })

@@ -54,8 +54,10 @@ test('a dead node does not delay the start of the heal', async () => {
 })
 
 test('limits on pauses, finality and transactions are read from the file', async () => {
-  const limits = `during: { longestPause: { atMost: 1ms }, finalityLag: { atMost: 1 },
-    transactions: { perSecond: { atLeast: 900 }, latency: { median: { atMost: 1ms }, p99: { atMost: 1ms } } } }`
+  const limits = `limits: [
+    { figure: longestPause, during: faults, atMost: 1ms }, { figure: finalityLag, during: faults, atMost: 1 },
+    { figure: transactionRate, during: faults, atLeast: 900 },
+    { figure: medianInclusion, during: faults, atMost: 1ms }, { figure: p99Inclusion, during: faults, atMost: 1ms }]`
   const { reason } = await simulate(
     `faults: [{ name: slow, duration: 20s, latency: { delay: 50ms } }], ${limits}`,
     testnet(four),

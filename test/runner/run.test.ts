@@ -30,7 +30,8 @@ const experiment = (changes: Partial<Experiment> = {}): Experiment => ({
   injector: 'auto',
   steadyState: { withinMs: 10_000, samples: 2, finalizing: true },
   faults: [halves],
-  heal: { withinMs: 3_000, samples: 2, maxReorgDepth: 1_000, lostTransactions: 0, lostBlocks: 0, observeMs: 1_000 },
+  limits: [{ figure: 'reorgDepth', during: 'recovery', atMost: 1_000 }],
+  heal: { withinMs: 3_000, samples: 2, lostTransactions: 0, lostBlocks: 0, observeMs: 1_000 },
   ...changes,
 })
 const canaries: CanarySource = {
@@ -107,8 +108,8 @@ test('a partition into halves heals, and its record gives the same verdict', asy
 })
 
 test('a wrong expectation fails the run', async () => {
-  const heal = { ...experiment().heal, maxReorgDepth: 0 }
-  const { verdict } = await run(startToyNetwork(), { experiment: experiment({ heal }) })
+  const limits = [{ figure: 'reorgDepth', during: 'recovery', atMost: 0 }] as const
+  const { verdict } = await run(startToyNetwork(), { experiment: experiment({ limits }) })
   expect(verdict).toMatchObject({ result: 'failed', reason: expect.stringContaining('Reorg depth') })
 })
 

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest'
 import {
   all,
   counters,
-  heal,
   judgeWith,
   type RecordChange,
+  reorgsUpTo,
   samplesOf,
   withoutBlocks,
 } from '../../test/fixtures/chaos/record-changes.ts'
@@ -13,7 +13,7 @@ import { expectResult } from '../../test/support/overload.ts'
 import { retryOnOverload } from './repeats.ts'
 
 const overloaded = samplesOf(0, Infinity, names, status => Object.assign(status, { lagMs: 900 }))
-const breaksLimit = heal({ maxReorgDepth: 0 })
+const breaksLimit = reorgsUpTo(0)
 const idleFault = counters({ heldBytes: 0 })
 const unsteady: RecordChange = run => Object.assign(run, { steady: false, windows: [] })
 

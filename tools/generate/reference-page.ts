@@ -4,6 +4,7 @@ import { ANY_VALUE } from '../../api/protocols.ts'
 import { experimentStatusSchema, testnetStatusSchema } from '../../api/status.ts'
 import { testnetSchema } from '../../api/testnet.ts'
 import { RANGE } from '../../api/units.ts'
+import { figures } from '../../chaos/experiment/limits.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
 import { asCode, type FieldSchema, toDocumentedSchema } from './documented.ts'
 
@@ -23,8 +24,19 @@ ${kindSection('Testnet', testnetSchema, testnetStatusSchema)}
 |---|---|---|
 ${unchangeableFields.map(({ path, message, fix }) => `| \`${path}\` | ${message} | ${fix} |`).join('\n')}
 
-${kindSection('ChaosExperiment', experimentSchema, experimentStatusSchema)}`
+${kindSection('ChaosExperiment', experimentSchema, experimentStatusSchema)}
+### Figures
+
+What an entry of \`spec.limits\` can name. [The verdict](verdict.md#limits) explains how limits are judged.
+
+| figure | bounds | for example | with \`select\` | meaning |
+|---|---|---|---|---|
+${Object.entries(figures).map(figureRow).join('\n')}
+`
 }
+
+const figureRow = ([name, { bounds, unit, isPerNode, meaning }]: [string, (typeof figures)['lag']]): string =>
+  `| \`${name}\` | ${bounds.map(asCode).join(' ')} | ${asCode(unit.example)} | ${isPerNode ? 'yes' : 'no'} | ${meaning} |`
 
 function kindSection(kind: string, schema: z.ZodType, statusSchema: z.ZodType): string {
   const document = toDocumentedSchema(schema, kind, 'openapi-3.0')

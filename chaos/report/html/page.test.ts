@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { findingIds } from '../../../api/verdict.ts'
+import { reorgsUpTo } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { MAX_RUN_NODES, type RunRecord } from '../../record.ts'
 import { judge } from '../../verdict/judge.ts'
@@ -32,9 +33,7 @@ test('the page of a healthy run', async () => {
 test.each<{ name: string; change: Change; says: (string | RegExp)[] }>([
   {
     name: 'a failed run says what failed',
-    change: run => {
-      run.experiment = { ...run.experiment, heal: { ...run.experiment.heal, maxReorgDepth: 2 } }
-    },
+    change: reorgsUpTo(2),
     says: ['✘ Failed', /b {2,}5 blocks, 1 reorg ✘|5 blocks, 1 reorg ✘/, 'The limit is 2 blocks.'],
   },
   {
@@ -117,9 +116,7 @@ test('both branches have a name from their first block on, and the one that won 
 })
 
 test('opens with the chart of heads, and folds only the evidence of findings that passed', () => {
-  const html = page(run => {
-    run.experiment = { ...run.experiment, heal: { ...run.experiment.heal, maxReorgDepth: 2 } }
-  })
+  const html = page(reorgsUpTo(2))
   expect([...html.matchAll(/<h2>(.*?)<\/h2>/g)].slice(0, 2).map(([, title]) => title)).toEqual([
     'Heads by node',
     'Findings',

@@ -4,6 +4,7 @@ import type { Finding, Verdict } from '../../../api/verdict.ts'
 import { byteText, plural, span } from '../../../foundation/format.ts'
 import type { RunRecord } from '../../record.ts'
 import { type Observations, observe } from '../../verdict/observations.ts'
+import { reorgLimit } from '../../verdict/reorg-depth.ts'
 import { fidelityDetails, resultWords } from '../../verdict/wording.ts'
 import { attackFiguresOf } from '../attack-figures.ts'
 import { headlineOf, overloadOf } from '../outcome.ts'
@@ -46,7 +47,7 @@ export function verdictHtml(record: RunRecord, verdict: Verdict): string {
     replayFigure(observations, branches, axis),
     heightsSection(observations, branches, axis),
     peersSection(observations, axis),
-    reorgSection(observations, record.experiment.heal.maxReorgDepth),
+    reorgSection(observations, reorgLimit(record.experiment)?.atMost),
     canariesSection(observations, axis),
     delaySection(observations),
     timelineSection(observations, verdict, axis),

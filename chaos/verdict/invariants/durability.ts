@@ -57,7 +57,7 @@ export function checkDurability(observations: Observations): Finding {
   const fields = { limit, figures: { lostBlocks: lost }, evidence: evidence.slice(1) }
   if (isUnpromised && lost <= lostBlocks)
     return unknown(
-      `${value}; without finality a client need not have synced them, and only \`heal.maxReorgDepth\` limits them`,
+      `${value}; without finality a client need not have synced them, and only a limit on \`reorgDepth\` covers them`,
       fields,
     )
   return measured(lost <= lostBlocks, { value, ...fields })

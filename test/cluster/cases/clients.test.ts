@@ -73,11 +73,12 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
   test('heals after it was cut by the kernel, paused and killed without its data', async () => {
     const select = (name: string) => ({ names: [name] })
     const faults = [
-      { name: 'cut', duration: '10s', partition: { shape: 'halves' }, during: { finality: 'stalls' } },
+      { name: 'cut', duration: '10s', partition: { shape: 'halves' } },
       { name: 'pause', at: '20s', duration: '6s', select: select('validator-1'), pause: {} },
       { name: 'wipe', at: '20s', duration: '6s', select: select('full-0'), kill: { wipe: true } },
     ]
-    await chaos.apply('all', { faults, heal: { within: '60s', lostTransactions: 0 } })
+    const limits = [{ figure: 'finality', during: 'cut', is: 'stalls' }]
+    await chaos.apply('all', { faults, limits, heal: { within: '60s', lostTransactions: 0 } })
     const over = await chaos.untilOver('all', 300_000)
     expect(over, JSON.stringify(over, null, 1)).toMatchObject({
       phase: 'Passed',

@@ -874,418 +874,6 @@ spec:
                           - rule: has(self.image)
                             message: "is missing: in a cluster, name the image in which the command runs"
                             fieldPath: .image
-                      during:
-                        description: Limits that must hold while this fault is in force, over all its repetitions. Its `lag` applies to its targets only.
-                        type: object
-                        properties:
-                          finality:
-                            description: "`advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half."
-                            type: string
-                            enum:
-                              - advances
-                              - stalls
-                          lag:
-                            description: Largest distance of a running node from the highest head, in blocks, on whichever chain it is.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                              atMost:
-                                description: Highest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                          blockRate:
-                            description: Growth of the highest chain; 100% is one block every `chain.blockInterval`.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. A percentage, at most `100%`.
-                                type: string
-                                maxLength: 32
-                                pattern: ^\d{1,3}(\.\d+)?%$
-                                x-kubernetes-validations:
-                                  - rule: double(self.replace('%', '')) <= double('100')
-                                    message: must be at most 100%
-                              atMost:
-                                description: Highest value that passes. A percentage, at most `100%`.
-                                type: string
-                                maxLength: 32
-                                pattern: ^\d{1,3}(\.\d+)?%$
-                                x-kubernetes-validations:
-                                  - rule: double(self.replace('%', '')) <= double('100')
-                                    message: must be at most 100%
-                          producers:
-                            description: Which validators produce the blocks of this phase.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Minimum number of validators that produce a block. From 1 to 4096.
-                                type: integer
-                                minimum: 1
-                                maximum: 4096
-                              share:
-                                description: Each producer's share of the blocks.
-                                type: object
-                                properties:
-                                  atLeast:
-                                    description: Lowest value that passes. A percentage, at most `100%`.
-                                    type: string
-                                    maxLength: 32
-                                    pattern: ^\d{1,3}(\.\d+)?%$
-                                    x-kubernetes-validations:
-                                      - rule: double(self.replace('%', '')) <= double('100')
-                                        message: must be at most 100%
-                                  atMost:
-                                    description: Highest value that passes. A percentage, at most `100%`.
-                                    type: string
-                                    maxLength: 32
-                                    pattern: ^\d{1,3}(\.\d+)?%$
-                                    x-kubernetes-validations:
-                                      - rule: double(self.replace('%', '')) <= double('100')
-                                        message: must be at most 100%
-                          longestPause:
-                            description: Longest time without a new block on any node.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. A duration, at most `168h`.
-                                type: string
-                                maxLength: 32
-                                pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                x-kubernetes-validations:
-                                  - rule: duration(self) <= duration('168h')
-                                    message: must be at most 168h
-                              atMost:
-                                description: Highest value that passes. A duration, at most `168h`.
-                                type: string
-                                maxLength: 32
-                                pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                x-kubernetes-validations:
-                                  - rule: duration(self) <= duration('168h')
-                                    message: must be at most 168h
-                          finalityLag:
-                            description: "Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots."
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                              atMost:
-                                description: Highest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                          missedSlots:
-                            description: "Number of slots without a block, on a chain that promises `blocks: slots` or `duties`."
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                              atMost:
-                                description: Highest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                          transactions:
-                            description: Throughput, and time until inclusion.
-                            type: object
-                            properties:
-                              perSecond:
-                                description: Transactions per second in the blocks that stayed on the chain.
-                                type: object
-                                properties:
-                                  atLeast:
-                                    description: Lowest value that passes. From 0 to 1000000.
-                                    type: number
-                                    minimum: 0
-                                    maximum: 1000000
-                                  atMost:
-                                    description: Highest value that passes. From 0 to 1000000.
-                                    type: number
-                                    minimum: 0
-                                    maximum: 1000000
-                              latency:
-                                description: Time until the canary transactions that were sent in this phase are in a block.
-                                type: object
-                                properties:
-                                  median:
-                                    description: Median time until inclusion.
-                                    type: object
-                                    properties:
-                                      atLeast:
-                                        description: Lowest value that passes. A duration, at most `168h`.
-                                        type: string
-                                        maxLength: 32
-                                        pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                        x-kubernetes-validations:
-                                          - rule: duration(self) <= duration('168h')
-                                            message: must be at most 168h
-                                      atMost:
-                                        description: Highest value that passes. A duration, at most `168h`.
-                                        type: string
-                                        maxLength: 32
-                                        pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                        x-kubernetes-validations:
-                                          - rule: duration(self) <= duration('168h')
-                                            message: must be at most 168h
-                                  p99:
-                                    description: 99th percentile of the time until inclusion. A run has few canaries, so this is the slowest.
-                                    type: object
-                                    properties:
-                                      atLeast:
-                                        description: Lowest value that passes. A duration, at most `168h`.
-                                        type: string
-                                        maxLength: 32
-                                        pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                        x-kubernetes-validations:
-                                          - rule: duration(self) <= duration('168h')
-                                            message: must be at most 168h
-                                      atMost:
-                                        description: Highest value that passes. A duration, at most `168h`.
-                                        type: string
-                                        maxLength: 32
-                                        pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                        x-kubernetes-validations:
-                                          - rule: duration(self) <= duration('168h')
-                                            message: must be at most 168h
-                          memory:
-                            description: Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. A size, such as `512` or `64KiB`.
-                                minimum: 0
-                                maximum: 9007199254740991
-                                maxLength: 32
-                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                x-kubernetes-int-or-string: true
-                              atMost:
-                                description: Highest value that passes. A size, such as `512` or `64KiB`.
-                                minimum: 0
-                                maximum: 9007199254740991
-                                maxLength: 32
-                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                x-kubernetes-int-or-string: true
-                          cpu:
-                            description: Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. A percentage, at most `999%`.
-                                type: string
-                                maxLength: 32
-                                pattern: ^\d{1,3}(\.\d+)?%$
-                                x-kubernetes-validations:
-                                  - rule: double(self.replace('%', '')) <= double('999')
-                                    message: must be at most 999%
-                              atMost:
-                                description: Highest value that passes. A percentage, at most `999%`.
-                                type: string
-                                maxLength: 32
-                                pattern: ^\d{1,3}(\.\d+)?%$
-                                x-kubernetes-validations:
-                                  - rule: double(self.replace('%', '')) <= double('999')
-                                    message: must be at most 999%
-                          disk:
-                            description: Peak size of each node's data. Measured on Linux, and not in a simulated run.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. A size, such as `512` or `64KiB`.
-                                minimum: 0
-                                maximum: 9007199254740991
-                                maxLength: 32
-                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                x-kubernetes-int-or-string: true
-                              atMost:
-                                description: Highest value that passes. A size, such as `512` or `64KiB`.
-                                minimum: 0
-                                maximum: 9007199254740991
-                                maxLength: 32
-                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                x-kubernetes-int-or-string: true
-                          nodes:
-                            description: Limits for single nodes or groups. From 1 to 16 items.
-                            minItems: 1
-                            maxItems: 16
-                            type: array
-                            items:
-                              type: object
-                              properties:
-                                select:
-                                  type: object
-                                  properties:
-                                    groups:
-                                      description: Only nodes of these groups. From 1 to 1024 items.
-                                      minItems: 1
-                                      maxItems: 1024
-                                      type: array
-                                      items:
-                                        type: string
-                                        minLength: 1
-                                        maxLength: 253
-                                      x-kubernetes-list-type: atomic
-                                    roles:
-                                      description: Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
-                                      minItems: 1
-                                      maxItems: 1024
-                                      type: array
-                                      items:
-                                        type: string
-                                        minLength: 1
-                                        maxLength: 253
-                                      x-kubernetes-list-type: atomic
-                                    regions:
-                                      description: Only nodes in these regions. From 1 to 1024 items.
-                                      minItems: 1
-                                      maxItems: 1024
-                                      type: array
-                                      items:
-                                        type: string
-                                        minLength: 1
-                                        maxLength: 253
-                                      x-kubernetes-list-type: atomic
-                                    names:
-                                      description: Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
-                                      minItems: 1
-                                      maxItems: 1024
-                                      type: array
-                                      items:
-                                        type: string
-                                        minLength: 1
-                                        maxLength: 253
-                                      x-kubernetes-list-type: atomic
-                                  description: The nodes that match all criteria. Each of them must keep these limits.
-                                lag:
-                                  description: Largest distance of the node from the highest head, in blocks.
-                                  type: object
-                                  properties:
-                                    atLeast:
-                                      description: Lowest value that passes. From 0 to 1000000.
-                                      type: integer
-                                      minimum: 0
-                                      maximum: 1000000
-                                    atMost:
-                                      description: Highest value that passes. From 0 to 1000000.
-                                      type: integer
-                                      minimum: 0
-                                      maximum: 1000000
-                                finalityLag:
-                                  description: Largest distance between its head and its newest final block.
-                                  type: object
-                                  properties:
-                                    atLeast:
-                                      description: Lowest value that passes. From 0 to 1000000.
-                                      type: integer
-                                      minimum: 0
-                                      maximum: 1000000
-                                    atMost:
-                                      description: Highest value that passes. From 0 to 1000000.
-                                      type: integer
-                                      minimum: 0
-                                      maximum: 1000000
-                                reorgDepth:
-                                  description: Blocks that its deepest reorg reverted. Under `heal` it counts from the first fault on.
-                                  type: object
-                                  properties:
-                                    atLeast:
-                                      description: Lowest value that passes. From 0 to 1000000.
-                                      type: integer
-                                      minimum: 0
-                                      maximum: 1000000
-                                    atMost:
-                                      description: Highest value that passes. From 0 to 1000000.
-                                      type: integer
-                                      minimum: 0
-                                      maximum: 1000000
-                                blockShare:
-                                  description: Its share of the blocks that were produced.
-                                  type: object
-                                  properties:
-                                    atLeast:
-                                      description: Lowest value that passes. A percentage, at most `100%`.
-                                      type: string
-                                      maxLength: 32
-                                      pattern: ^\d{1,3}(\.\d+)?%$
-                                      x-kubernetes-validations:
-                                        - rule: double(self.replace('%', '')) <= double('100')
-                                          message: must be at most 100%
-                                    atMost:
-                                      description: Highest value that passes. A percentage, at most `100%`.
-                                      type: string
-                                      maxLength: 32
-                                      pattern: ^\d{1,3}(\.\d+)?%$
-                                      x-kubernetes-validations:
-                                        - rule: double(self.replace('%', '')) <= double('100')
-                                          message: must be at most 100%
-                                memory:
-                                  description: Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
-                                  type: object
-                                  properties:
-                                    atLeast:
-                                      description: Lowest value that passes. A size, such as `512` or `64KiB`.
-                                      minimum: 0
-                                      maximum: 9007199254740991
-                                      maxLength: 32
-                                      pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                      x-kubernetes-int-or-string: true
-                                    atMost:
-                                      description: Highest value that passes. A size, such as `512` or `64KiB`.
-                                      minimum: 0
-                                      maximum: 9007199254740991
-                                      maxLength: 32
-                                      pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                      x-kubernetes-int-or-string: true
-                                cpu:
-                                  description: Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
-                                  type: object
-                                  properties:
-                                    atLeast:
-                                      description: Lowest value that passes. A percentage, at most `999%`.
-                                      type: string
-                                      maxLength: 32
-                                      pattern: ^\d{1,3}(\.\d+)?%$
-                                      x-kubernetes-validations:
-                                        - rule: double(self.replace('%', '')) <= double('999')
-                                          message: must be at most 999%
-                                    atMost:
-                                      description: Highest value that passes. A percentage, at most `999%`.
-                                      type: string
-                                      maxLength: 32
-                                      pattern: ^\d{1,3}(\.\d+)?%$
-                                      x-kubernetes-validations:
-                                        - rule: double(self.replace('%', '')) <= double('999')
-                                          message: must be at most 999%
-                                disk:
-                                  description: Peak size of each node's data. Measured on Linux, and not in a simulated run.
-                                  type: object
-                                  properties:
-                                    atLeast:
-                                      description: Lowest value that passes. A size, such as `512` or `64KiB`.
-                                      minimum: 0
-                                      maximum: 9007199254740991
-                                      maxLength: 32
-                                      pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                      x-kubernetes-int-or-string: true
-                                    atMost:
-                                      description: Highest value that passes. A size, such as `512` or `64KiB`.
-                                      minimum: 0
-                                      maximum: 9007199254740991
-                                      maxLength: 32
-                                      pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                      x-kubernetes-int-or-string: true
-                              required:
-                                - select
-                            x-kubernetes-list-type: atomic
                     required:
                       - name
                     x-kubernetes-validations:
@@ -1313,419 +901,125 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                during:
-                  description: Limits that must hold while any fault is in force (docs/verdict.md).
-                  default: {}
-                  type: object
-                  properties:
-                    finality:
-                      description: "`advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half."
-                      type: string
-                      enum:
-                        - advances
-                        - stalls
-                    lag:
-                      description: Largest distance of a running node from the highest head, in blocks, on whichever chain it is.
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. From 0 to 1000000.
-                          type: integer
-                          minimum: 0
-                          maximum: 1000000
-                        atMost:
-                          description: Highest value that passes. From 0 to 1000000.
-                          type: integer
-                          minimum: 0
-                          maximum: 1000000
-                    blockRate:
-                      description: Growth of the highest chain; 100% is one block every `chain.blockInterval`.
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. A percentage, at most `100%`.
-                          type: string
-                          maxLength: 32
-                          pattern: ^\d{1,3}(\.\d+)?%$
-                          x-kubernetes-validations:
-                            - rule: double(self.replace('%', '')) <= double('100')
-                              message: must be at most 100%
-                        atMost:
-                          description: Highest value that passes. A percentage, at most `100%`.
-                          type: string
-                          maxLength: 32
-                          pattern: ^\d{1,3}(\.\d+)?%$
-                          x-kubernetes-validations:
-                            - rule: double(self.replace('%', '')) <= double('100')
-                              message: must be at most 100%
-                    producers:
-                      description: Which validators produce the blocks of this phase.
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Minimum number of validators that produce a block. From 1 to 4096.
-                          type: integer
-                          minimum: 1
-                          maximum: 4096
-                        share:
-                          description: Each producer's share of the blocks.
-                          type: object
-                          properties:
-                            atLeast:
-                              description: Lowest value that passes. A percentage, at most `100%`.
-                              type: string
-                              maxLength: 32
-                              pattern: ^\d{1,3}(\.\d+)?%$
-                              x-kubernetes-validations:
-                                - rule: double(self.replace('%', '')) <= double('100')
-                                  message: must be at most 100%
-                            atMost:
-                              description: Highest value that passes. A percentage, at most `100%`.
-                              type: string
-                              maxLength: 32
-                              pattern: ^\d{1,3}(\.\d+)?%$
-                              x-kubernetes-validations:
-                                - rule: double(self.replace('%', '')) <= double('100')
-                                  message: must be at most 100%
-                    longestPause:
-                      description: Longest time without a new block on any node.
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. A duration, at most `168h`.
-                          type: string
-                          maxLength: 32
-                          pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                          x-kubernetes-validations:
-                            - rule: duration(self) <= duration('168h')
-                              message: must be at most 168h
-                        atMost:
-                          description: Highest value that passes. A duration, at most `168h`.
-                          type: string
-                          maxLength: 32
-                          pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                          x-kubernetes-validations:
-                            - rule: duration(self) <= duration('168h')
-                              message: must be at most 168h
-                    finalityLag:
-                      description: "Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots."
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. From 0 to 1000000.
-                          type: integer
-                          minimum: 0
-                          maximum: 1000000
-                        atMost:
-                          description: Highest value that passes. From 0 to 1000000.
-                          type: integer
-                          minimum: 0
-                          maximum: 1000000
-                    missedSlots:
-                      description: "Number of slots without a block, on a chain that promises `blocks: slots` or `duties`."
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. From 0 to 1000000.
-                          type: integer
-                          minimum: 0
-                          maximum: 1000000
-                        atMost:
-                          description: Highest value that passes. From 0 to 1000000.
-                          type: integer
-                          minimum: 0
-                          maximum: 1000000
-                    transactions:
-                      description: Throughput, and time until inclusion.
-                      type: object
-                      properties:
-                        perSecond:
-                          description: Transactions per second in the blocks that stayed on the chain.
-                          type: object
-                          properties:
-                            atLeast:
-                              description: Lowest value that passes. From 0 to 1000000.
-                              type: number
-                              minimum: 0
-                              maximum: 1000000
-                            atMost:
-                              description: Highest value that passes. From 0 to 1000000.
-                              type: number
-                              minimum: 0
-                              maximum: 1000000
-                        latency:
-                          description: Time until the canary transactions that were sent in this phase are in a block.
-                          type: object
-                          properties:
-                            median:
-                              description: Median time until inclusion.
-                              type: object
-                              properties:
-                                atLeast:
-                                  description: Lowest value that passes. A duration, at most `168h`.
-                                  type: string
-                                  maxLength: 32
-                                  pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                  x-kubernetes-validations:
-                                    - rule: duration(self) <= duration('168h')
-                                      message: must be at most 168h
-                                atMost:
-                                  description: Highest value that passes. A duration, at most `168h`.
-                                  type: string
-                                  maxLength: 32
-                                  pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                  x-kubernetes-validations:
-                                    - rule: duration(self) <= duration('168h')
-                                      message: must be at most 168h
-                            p99:
-                              description: 99th percentile of the time until inclusion. A run has few canaries, so this is the slowest.
-                              type: object
-                              properties:
-                                atLeast:
-                                  description: Lowest value that passes. A duration, at most `168h`.
-                                  type: string
-                                  maxLength: 32
-                                  pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                  x-kubernetes-validations:
-                                    - rule: duration(self) <= duration('168h')
-                                      message: must be at most 168h
-                                atMost:
-                                  description: Highest value that passes. A duration, at most `168h`.
-                                  type: string
-                                  maxLength: 32
-                                  pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                  x-kubernetes-validations:
-                                    - rule: duration(self) <= duration('168h')
-                                      message: must be at most 168h
-                    memory:
-                      description: Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. A size, such as `512` or `64KiB`.
-                          minimum: 0
-                          maximum: 9007199254740991
-                          maxLength: 32
-                          pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                          x-kubernetes-int-or-string: true
-                        atMost:
-                          description: Highest value that passes. A size, such as `512` or `64KiB`.
-                          minimum: 0
-                          maximum: 9007199254740991
-                          maxLength: 32
-                          pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                          x-kubernetes-int-or-string: true
-                    cpu:
-                      description: Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. A percentage, at most `999%`.
-                          type: string
-                          maxLength: 32
-                          pattern: ^\d{1,3}(\.\d+)?%$
-                          x-kubernetes-validations:
-                            - rule: double(self.replace('%', '')) <= double('999')
-                              message: must be at most 999%
-                        atMost:
-                          description: Highest value that passes. A percentage, at most `999%`.
-                          type: string
-                          maxLength: 32
-                          pattern: ^\d{1,3}(\.\d+)?%$
-                          x-kubernetes-validations:
-                            - rule: double(self.replace('%', '')) <= double('999')
-                              message: must be at most 999%
-                    disk:
-                      description: Peak size of each node's data. Measured on Linux, and not in a simulated run.
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. A size, such as `512` or `64KiB`.
-                          minimum: 0
-                          maximum: 9007199254740991
-                          maxLength: 32
-                          pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                          x-kubernetes-int-or-string: true
-                        atMost:
-                          description: Highest value that passes. A size, such as `512` or `64KiB`.
-                          minimum: 0
-                          maximum: 9007199254740991
-                          maxLength: 32
-                          pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                          x-kubernetes-int-or-string: true
-                    nodes:
-                      description: Limits for single nodes or groups. From 1 to 16 items.
-                      minItems: 1
-                      maxItems: 16
-                      type: array
-                      items:
+                limits:
+                  description: Limits on figures of the chain or of its nodes, during or after the faults (docs/verdict.md). At most 128 items.
+                  maxItems: 128
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      figure:
+                        type: string
+                        enum:
+                          - finality
+                          - lag
+                          - finalityLag
+                          - reorgDepth
+                          - blockRate
+                          - longestPause
+                          - missedSlots
+                          - producers
+                          - blockShare
+                          - transactionRate
+                          - medianInclusion
+                          - p99Inclusion
+                          - memory
+                          - cpu
+                          - disk
+                        description: What is measured (docs/reference.md#figures).
+                      during:
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        description: "When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run. The name of a fault: while that fault is in force, over all its repetitions. A name, such as `faults`. At most 63 characters."
+                      select:
+                        description: "Each node that matches all criteria must keep the limit by itself. Default: all nodes, or for the `lag` during one fault its targets."
                         type: object
                         properties:
-                          select:
-                            type: object
-                            properties:
-                              groups:
-                                description: Only nodes of these groups. From 1 to 1024 items.
-                                minItems: 1
-                                maxItems: 1024
-                                type: array
-                                items:
-                                  type: string
-                                  minLength: 1
-                                  maxLength: 253
-                                x-kubernetes-list-type: atomic
-                              roles:
-                                description: Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
-                                minItems: 1
-                                maxItems: 1024
-                                type: array
-                                items:
-                                  type: string
-                                  minLength: 1
-                                  maxLength: 253
-                                x-kubernetes-list-type: atomic
-                              regions:
-                                description: Only nodes in these regions. From 1 to 1024 items.
-                                minItems: 1
-                                maxItems: 1024
-                                type: array
-                                items:
-                                  type: string
-                                  minLength: 1
-                                  maxLength: 253
-                                x-kubernetes-list-type: atomic
-                              names:
-                                description: Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
-                                minItems: 1
-                                maxItems: 1024
-                                type: array
-                                items:
-                                  type: string
-                                  minLength: 1
-                                  maxLength: 253
-                                x-kubernetes-list-type: atomic
-                            description: The nodes that match all criteria. Each of them must keep these limits.
-                          lag:
-                            description: Largest distance of the node from the highest head, in blocks.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                              atMost:
-                                description: Highest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                          finalityLag:
-                            description: Largest distance between its head and its newest final block.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                              atMost:
-                                description: Highest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                          reorgDepth:
-                            description: Blocks that its deepest reorg reverted. Under `heal` it counts from the first fault on.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                              atMost:
-                                description: Highest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                          blockShare:
-                            description: Its share of the blocks that were produced.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. A percentage, at most `100%`.
-                                type: string
-                                maxLength: 32
-                                pattern: ^\d{1,3}(\.\d+)?%$
-                                x-kubernetes-validations:
-                                  - rule: double(self.replace('%', '')) <= double('100')
-                                    message: must be at most 100%
-                              atMost:
-                                description: Highest value that passes. A percentage, at most `100%`.
-                                type: string
-                                maxLength: 32
-                                pattern: ^\d{1,3}(\.\d+)?%$
-                                x-kubernetes-validations:
-                                  - rule: double(self.replace('%', '')) <= double('100')
-                                    message: must be at most 100%
-                          memory:
-                            description: Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. A size, such as `512` or `64KiB`.
-                                minimum: 0
-                                maximum: 9007199254740991
-                                maxLength: 32
-                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                x-kubernetes-int-or-string: true
-                              atMost:
-                                description: Highest value that passes. A size, such as `512` or `64KiB`.
-                                minimum: 0
-                                maximum: 9007199254740991
-                                maxLength: 32
-                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                x-kubernetes-int-or-string: true
-                          cpu:
-                            description: Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. A percentage, at most `999%`.
-                                type: string
-                                maxLength: 32
-                                pattern: ^\d{1,3}(\.\d+)?%$
-                                x-kubernetes-validations:
-                                  - rule: double(self.replace('%', '')) <= double('999')
-                                    message: must be at most 999%
-                              atMost:
-                                description: Highest value that passes. A percentage, at most `999%`.
-                                type: string
-                                maxLength: 32
-                                pattern: ^\d{1,3}(\.\d+)?%$
-                                x-kubernetes-validations:
-                                  - rule: double(self.replace('%', '')) <= double('999')
-                                    message: must be at most 999%
-                          disk:
-                            description: Peak size of each node's data. Measured on Linux, and not in a simulated run.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. A size, such as `512` or `64KiB`.
-                                minimum: 0
-                                maximum: 9007199254740991
-                                maxLength: 32
-                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                x-kubernetes-int-or-string: true
-                              atMost:
-                                description: Highest value that passes. A size, such as `512` or `64KiB`.
-                                minimum: 0
-                                maximum: 9007199254740991
-                                maxLength: 32
-                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                x-kubernetes-int-or-string: true
-                        required:
-                          - select
-                      x-kubernetes-list-type: atomic
+                          groups:
+                            description: Only nodes of these groups. From 1 to 1024 items.
+                            minItems: 1
+                            maxItems: 1024
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                            x-kubernetes-list-type: atomic
+                          roles:
+                            description: Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
+                            minItems: 1
+                            maxItems: 1024
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                            x-kubernetes-list-type: atomic
+                          regions:
+                            description: Only nodes in these regions. From 1 to 1024 items.
+                            minItems: 1
+                            maxItems: 1024
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                            x-kubernetes-list-type: atomic
+                          names:
+                            description: Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
+                            minItems: 1
+                            maxItems: 1024
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                            x-kubernetes-list-type: atomic
+                      atLeast:
+                        description: Lowest value that passes, in the unit of the figure. For example `3` or `10s`. At most 32 characters.
+                        minimum: 0
+                        maximum: 9007199254740991
+                        maxLength: 32
+                        x-kubernetes-int-or-string: true
+                      atMost:
+                        description: Highest value that passes, in the unit of the figure. For example `3` or `10s`. At most 32 characters.
+                        minimum: 0
+                        maximum: 9007199254740991
+                        maxLength: 32
+                        x-kubernetes-int-or-string: true
+                      is:
+                        description: What `finality` must do.
+                        type: string
+                        enum:
+                          - advances
+                          - stalls
+                      name:
+                        description: "The name by which a `matrix` addresses this limit. Default: its figure. A name, such as `rpc-lag`. At most 63 characters."
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                    required:
+                      - figure
+                      - during
+                    x-kubernetes-validations:
+                      - rule: '!has(self.atLeast) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","producers","blockShare","transactionRate","medianInclusion","p99Inclusion"]'
+                        message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, producers, blockShare, transactionRate, medianInclusion, p99Inclusion
+                        fieldPath: .atLeast
+                      - rule: '!has(self.atMost) || self.figure in ["lag","finalityLag","reorgDepth","blockRate","longestPause","missedSlots","blockShare","transactionRate","medianInclusion","p99Inclusion","memory","cpu","disk"]'
+                        message: applies only to lag, finalityLag, reorgDepth, blockRate, longestPause, missedSlots, blockShare, transactionRate, medianInclusion, p99Inclusion, memory, cpu, disk
+                        fieldPath: .atMost
+                      - rule: '!has(self.is) || self.figure in ["finality"]'
+                        message: applies only to finality
+                        fieldPath: .is
+                      - rule: '!has(self.select) || self.figure in ["lag","finalityLag","reorgDepth","blockShare","memory","cpu","disk"]'
+                        message: applies only to lag, finalityLag, reorgDepth, blockShare, memory, cpu, disk
+                        fieldPath: .select
+                      - rule: has(self.atLeast) || has(self.atMost) || has(self.is)
+                        message: "a limit needs a bound: give one of atLeast, atMost, is"
+                  x-kubernetes-list-type: atomic
                 expect:
                   default: healed
                   description: "The outcome that passes. `healed`: all nodes follow one chain again. `apart`: the sides of a partition finalize different blocks, and each keeps its own chain. Default: `healed`."
@@ -1756,11 +1050,6 @@ spec:
                       type: integer
                       minimum: 2
                       maximum: 100
-                    maxReorgDepth:
-                      description: "Maximum number of blocks that a node may revert in one reorg, from the first fault on. Default: no limit. From 0 to 1000000."
-                      type: integer
-                      minimum: 0
-                      maximum: 1000000
                     lostTransactions:
                       description: "Maximum number of canary transactions that a node may accept and the chain never include. If it is set and Trellis cannot send transactions, the run is inconclusive. Not with `expect: apart`. Default: none may be lost, except with a node that a fault stopped. From 0 to 1000000."
                       type: integer
@@ -1868,414 +1157,6 @@ spec:
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
-                    finality:
-                      description: "`advances`: blocks must be finalized in this phase. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in its first half."
-                      type: string
-                      enum:
-                        - advances
-                        - stalls
-                    lag:
-                      description: Largest distance of a running node from the highest head, in blocks, on whichever chain it is.
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. From 0 to 1000000.
-                          type: integer
-                          minimum: 0
-                          maximum: 1000000
-                        atMost:
-                          description: Highest value that passes. From 0 to 1000000.
-                          type: integer
-                          minimum: 0
-                          maximum: 1000000
-                    blockRate:
-                      description: Growth of the highest chain; 100% is one block every `chain.blockInterval`.
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. A percentage, at most `100%`.
-                          type: string
-                          maxLength: 32
-                          pattern: ^\d{1,3}(\.\d+)?%$
-                          x-kubernetes-validations:
-                            - rule: double(self.replace('%', '')) <= double('100')
-                              message: must be at most 100%
-                        atMost:
-                          description: Highest value that passes. A percentage, at most `100%`.
-                          type: string
-                          maxLength: 32
-                          pattern: ^\d{1,3}(\.\d+)?%$
-                          x-kubernetes-validations:
-                            - rule: double(self.replace('%', '')) <= double('100')
-                              message: must be at most 100%
-                    producers:
-                      description: Which validators produce the blocks of this phase.
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Minimum number of validators that produce a block. From 1 to 4096.
-                          type: integer
-                          minimum: 1
-                          maximum: 4096
-                        share:
-                          description: Each producer's share of the blocks.
-                          type: object
-                          properties:
-                            atLeast:
-                              description: Lowest value that passes. A percentage, at most `100%`.
-                              type: string
-                              maxLength: 32
-                              pattern: ^\d{1,3}(\.\d+)?%$
-                              x-kubernetes-validations:
-                                - rule: double(self.replace('%', '')) <= double('100')
-                                  message: must be at most 100%
-                            atMost:
-                              description: Highest value that passes. A percentage, at most `100%`.
-                              type: string
-                              maxLength: 32
-                              pattern: ^\d{1,3}(\.\d+)?%$
-                              x-kubernetes-validations:
-                                - rule: double(self.replace('%', '')) <= double('100')
-                                  message: must be at most 100%
-                    longestPause:
-                      description: Longest time without a new block on any node.
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. A duration, at most `168h`.
-                          type: string
-                          maxLength: 32
-                          pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                          x-kubernetes-validations:
-                            - rule: duration(self) <= duration('168h')
-                              message: must be at most 168h
-                        atMost:
-                          description: Highest value that passes. A duration, at most `168h`.
-                          type: string
-                          maxLength: 32
-                          pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                          x-kubernetes-validations:
-                            - rule: duration(self) <= duration('168h')
-                              message: must be at most 168h
-                    finalityLag:
-                      description: "Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots."
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. From 0 to 1000000.
-                          type: integer
-                          minimum: 0
-                          maximum: 1000000
-                        atMost:
-                          description: Highest value that passes. From 0 to 1000000.
-                          type: integer
-                          minimum: 0
-                          maximum: 1000000
-                    missedSlots:
-                      description: "Number of slots without a block, on a chain that promises `blocks: slots` or `duties`."
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. From 0 to 1000000.
-                          type: integer
-                          minimum: 0
-                          maximum: 1000000
-                        atMost:
-                          description: Highest value that passes. From 0 to 1000000.
-                          type: integer
-                          minimum: 0
-                          maximum: 1000000
-                    transactions:
-                      description: Throughput, and time until inclusion.
-                      type: object
-                      properties:
-                        perSecond:
-                          description: Transactions per second in the blocks that stayed on the chain.
-                          type: object
-                          properties:
-                            atLeast:
-                              description: Lowest value that passes. From 0 to 1000000.
-                              type: number
-                              minimum: 0
-                              maximum: 1000000
-                            atMost:
-                              description: Highest value that passes. From 0 to 1000000.
-                              type: number
-                              minimum: 0
-                              maximum: 1000000
-                        latency:
-                          description: Time until the canary transactions that were sent in this phase are in a block.
-                          type: object
-                          properties:
-                            median:
-                              description: Median time until inclusion.
-                              type: object
-                              properties:
-                                atLeast:
-                                  description: Lowest value that passes. A duration, at most `168h`.
-                                  type: string
-                                  maxLength: 32
-                                  pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                  x-kubernetes-validations:
-                                    - rule: duration(self) <= duration('168h')
-                                      message: must be at most 168h
-                                atMost:
-                                  description: Highest value that passes. A duration, at most `168h`.
-                                  type: string
-                                  maxLength: 32
-                                  pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                  x-kubernetes-validations:
-                                    - rule: duration(self) <= duration('168h')
-                                      message: must be at most 168h
-                            p99:
-                              description: 99th percentile of the time until inclusion. A run has few canaries, so this is the slowest.
-                              type: object
-                              properties:
-                                atLeast:
-                                  description: Lowest value that passes. A duration, at most `168h`.
-                                  type: string
-                                  maxLength: 32
-                                  pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                  x-kubernetes-validations:
-                                    - rule: duration(self) <= duration('168h')
-                                      message: must be at most 168h
-                                atMost:
-                                  description: Highest value that passes. A duration, at most `168h`.
-                                  type: string
-                                  maxLength: 32
-                                  pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                                  x-kubernetes-validations:
-                                    - rule: duration(self) <= duration('168h')
-                                      message: must be at most 168h
-                    memory:
-                      description: Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. A size, such as `512` or `64KiB`.
-                          minimum: 0
-                          maximum: 9007199254740991
-                          maxLength: 32
-                          pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                          x-kubernetes-int-or-string: true
-                        atMost:
-                          description: Highest value that passes. A size, such as `512` or `64KiB`.
-                          minimum: 0
-                          maximum: 9007199254740991
-                          maxLength: 32
-                          pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                          x-kubernetes-int-or-string: true
-                    cpu:
-                      description: Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. A percentage, at most `999%`.
-                          type: string
-                          maxLength: 32
-                          pattern: ^\d{1,3}(\.\d+)?%$
-                          x-kubernetes-validations:
-                            - rule: double(self.replace('%', '')) <= double('999')
-                              message: must be at most 999%
-                        atMost:
-                          description: Highest value that passes. A percentage, at most `999%`.
-                          type: string
-                          maxLength: 32
-                          pattern: ^\d{1,3}(\.\d+)?%$
-                          x-kubernetes-validations:
-                            - rule: double(self.replace('%', '')) <= double('999')
-                              message: must be at most 999%
-                    disk:
-                      description: Peak size of each node's data. Measured on Linux, and not in a simulated run.
-                      type: object
-                      properties:
-                        atLeast:
-                          description: Lowest value that passes. A size, such as `512` or `64KiB`.
-                          minimum: 0
-                          maximum: 9007199254740991
-                          maxLength: 32
-                          pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                          x-kubernetes-int-or-string: true
-                        atMost:
-                          description: Highest value that passes. A size, such as `512` or `64KiB`.
-                          minimum: 0
-                          maximum: 9007199254740991
-                          maxLength: 32
-                          pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                          x-kubernetes-int-or-string: true
-                    nodes:
-                      description: Limits for single nodes or groups. From 1 to 16 items.
-                      minItems: 1
-                      maxItems: 16
-                      type: array
-                      items:
-                        type: object
-                        properties:
-                          select:
-                            type: object
-                            properties:
-                              groups:
-                                description: Only nodes of these groups. From 1 to 1024 items.
-                                minItems: 1
-                                maxItems: 1024
-                                type: array
-                                items:
-                                  type: string
-                                  minLength: 1
-                                  maxLength: 253
-                                x-kubernetes-list-type: atomic
-                              roles:
-                                description: Only nodes with these roles. `validator` and `miner` select the same nodes. From 1 to 1024 items.
-                                minItems: 1
-                                maxItems: 1024
-                                type: array
-                                items:
-                                  type: string
-                                  minLength: 1
-                                  maxLength: 253
-                                x-kubernetes-list-type: atomic
-                              regions:
-                                description: Only nodes in these regions. From 1 to 1024 items.
-                                minItems: 1
-                                maxItems: 1024
-                                type: array
-                                items:
-                                  type: string
-                                  minLength: 1
-                                  maxLength: 253
-                                x-kubernetes-list-type: atomic
-                              names:
-                                description: Only the nodes with these names, such as `miner-0`. From 1 to 1024 items.
-                                minItems: 1
-                                maxItems: 1024
-                                type: array
-                                items:
-                                  type: string
-                                  minLength: 1
-                                  maxLength: 253
-                                x-kubernetes-list-type: atomic
-                            description: The nodes that match all criteria. Each of them must keep these limits.
-                          lag:
-                            description: Largest distance of the node from the highest head, in blocks.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                              atMost:
-                                description: Highest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                          finalityLag:
-                            description: Largest distance between its head and its newest final block.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                              atMost:
-                                description: Highest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                          reorgDepth:
-                            description: Blocks that its deepest reorg reverted. Under `heal` it counts from the first fault on.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                              atMost:
-                                description: Highest value that passes. From 0 to 1000000.
-                                type: integer
-                                minimum: 0
-                                maximum: 1000000
-                          blockShare:
-                            description: Its share of the blocks that were produced.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. A percentage, at most `100%`.
-                                type: string
-                                maxLength: 32
-                                pattern: ^\d{1,3}(\.\d+)?%$
-                                x-kubernetes-validations:
-                                  - rule: double(self.replace('%', '')) <= double('100')
-                                    message: must be at most 100%
-                              atMost:
-                                description: Highest value that passes. A percentage, at most `100%`.
-                                type: string
-                                maxLength: 32
-                                pattern: ^\d{1,3}(\.\d+)?%$
-                                x-kubernetes-validations:
-                                  - rule: double(self.replace('%', '')) <= double('100')
-                                    message: must be at most 100%
-                          memory:
-                            description: Peak resident memory of each node, or of each client without its sidecar. Measured on Linux, and not in a simulated run.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. A size, such as `512` or `64KiB`.
-                                minimum: 0
-                                maximum: 9007199254740991
-                                maxLength: 32
-                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                x-kubernetes-int-or-string: true
-                              atMost:
-                                description: Highest value that passes. A size, such as `512` or `64KiB`.
-                                minimum: 0
-                                maximum: 9007199254740991
-                                maxLength: 32
-                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                x-kubernetes-int-or-string: true
-                          cpu:
-                            description: Mean CPU use of each node; 100% is one core. Measured on Linux, and not in a simulated run.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. A percentage, at most `999%`.
-                                type: string
-                                maxLength: 32
-                                pattern: ^\d{1,3}(\.\d+)?%$
-                                x-kubernetes-validations:
-                                  - rule: double(self.replace('%', '')) <= double('999')
-                                    message: must be at most 999%
-                              atMost:
-                                description: Highest value that passes. A percentage, at most `999%`.
-                                type: string
-                                maxLength: 32
-                                pattern: ^\d{1,3}(\.\d+)?%$
-                                x-kubernetes-validations:
-                                  - rule: double(self.replace('%', '')) <= double('999')
-                                    message: must be at most 999%
-                          disk:
-                            description: Peak size of each node's data. Measured on Linux, and not in a simulated run.
-                            type: object
-                            properties:
-                              atLeast:
-                                description: Lowest value that passes. A size, such as `512` or `64KiB`.
-                                minimum: 0
-                                maximum: 9007199254740991
-                                maxLength: 32
-                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                x-kubernetes-int-or-string: true
-                              atMost:
-                                description: Highest value that passes. A size, such as `512` or `64KiB`.
-                                minimum: 0
-                                maximum: 9007199254740991
-                                maxLength: 32
-                                pattern: ^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$
-                                x-kubernetes-int-or-string: true
-                        required:
-                          - select
-                      x-kubernetes-list-type: atomic
                 injector:
                   default: auto
                   description: "What injects link faults. `kernel`: packet rules, which the testnet must allow (`spec.chaos.kernel`). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`."
@@ -2330,7 +1211,7 @@ spec:
                         type: string
                         maxLength: 253
                         pattern: ^[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)*$
-                        description: "The field to vary, below `spec`; list items are addressed by their name. The prefix `testnet.` addresses the spec of the Testnet: each run then gets its own testnet, which needs `trellis chaos run --on FILE` on one machine. A path, such as `faults.far.duration` or `testnet.network.stack`. At most 253 characters."
+                        description: "The field to vary, below `spec`; list items are addressed by their name, and limits without one by their figure. The prefix `testnet.` addresses the spec of the Testnet: each run then gets its own testnet, which needs `trellis chaos run --on FILE` on one machine. A path, such as `faults.far.duration` or `testnet.network.stack`. At most 253 characters."
                         x-kubernetes-validations:
                           - rule: "!self.startsWith('testnet.')"
                             message: "is a field of the Testnet, so every run needs its own testnet: run it on one machine, with the file of the testnet: `trellis chaos run FILE --on TESTNET.yaml`"
@@ -2374,7 +1255,7 @@ spec:
                 - rule: "self.faults.all(f, duration(has(f.at) ? f.at : '0s') + duration(has(f.duration) ? f.duration : '0s') <= duration(has(self.duration) ? self.duration : '24h'))"
                   message: "a fault ends after the run: end it earlier or raise spec.duration"
                   fieldPath: .faults
-                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [self.testnet == oldSelf.testnet, has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, self.during == oldSelf.during, self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.matrix) == has(oldSelf.matrix) && (!has(self.matrix) || self.matrix == oldSelf.matrix), self.keep == oldSelf.keep].all(same, same)
+                - rule: (has(self.schedule) && has(oldSelf.schedule)) || [self.testnet == oldSelf.testnet, has(self.testnetVersion) == has(oldSelf.testnetVersion) && (!has(self.testnetVersion) || self.testnetVersion == oldSelf.testnetVersion), has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed), has(self.duration) == has(oldSelf.duration) && (!has(self.duration) || self.duration == oldSelf.duration), self.steadyState == oldSelf.steadyState, self.faults == oldSelf.faults, has(self.limits) == has(oldSelf.limits) && (!has(self.limits) || self.limits == oldSelf.limits), self.expect == oldSelf.expect, self.heal == oldSelf.heal, self.injector == oldSelf.injector, self.whenBusy == oldSelf.whenBusy, has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule == oldSelf.schedule), has(self.repeat) == has(oldSelf.repeat) && (!has(self.repeat) || self.repeat == oldSelf.repeat), has(self.matrix) == has(oldSelf.matrix) && (!has(self.matrix) || self.matrix == oldSelf.matrix), self.keep == oldSelf.keep].all(same, same)
                   message: "is immutable except for `abort`: create a new experiment for another run"
                 - rule: "!has(oldSelf.schedule) || self.testnet == oldSelf.testnet"
                   message: "a schedule stays with its testnet: create another schedule under another name"

@@ -1,0 +1,57 @@
+// Checks the limits of an experiment against the table of figures and against its faults.
+import type { Path, RuleViolation } from '../../api/errors.ts'
+import { didYouMean } from '../../api/explain.ts'
+import { checkPlain } from '../../api/parse.ts'
+import { boundNames, figures, type LimitSpec, resolveLimit, wholePhases } from './limits.ts'
+
+interface Limited {
+  readonly limits?: readonly LimitSpec[] | undefined
+  readonly faults?: readonly { readonly name: string }[] | undefined
+}
+
+export function checkLimits({ limits = [], faults = [] }: Limited): RuleViolation[] {
+  const names = faults.map(({ name }) => name)
+  const phases = [...wholePhases, ...names]
+  return limits.flatMap((limit, index) => {
+    const { figure, during, select } = limit
+    const path = ['spec', 'limits', index]
+    const violations = checkBounds(limit, path)
+    const refuse = (field: string, message: string, fix: string) =>
+      violations.push({ path: [...path, field], message, fix })
+    if (!phases.includes(during))
+      refuse(
+        'during',
+        `the experiment has no fault \`${during}\``,
+        didYouMean(during, phases) ?? 'write `faults`, `recovery` or the name of a fault',
+      )
+    if (wholePhases.includes(during) && names.includes(during))
+      refuse('during', `\`${during}\` is both a phase and the name of a fault`, 'rename the fault')
+    if (select && !figures[figure].isPerNode)
+      refuse('select', `\`${figure}\` is a figure of the whole chain`, 'remove `select`')
+    const first = limits.findIndex(other => other.figure === figure && other.during === during && !other.select)
+    if (!select && first < index)
+      refuse('figure', `\`spec.limits[${first}]\` already limits it during \`${during}\``, 'keep one of the two')
+    return violations
+  })
+}
+
+function checkBounds(limit: LimitSpec, path: Path): RuleViolation[] {
+  const { bounds, unit } = figures[limit.figure]
+  const example = `write for example \`${bounds.at(-1)}: ${unit.example}\``
+  const given = boundNames.filter(name => limit[name] !== undefined)
+  if (given.length === 0) return [{ path, message: `the limit on \`${limit.figure}\` has no bound`, fix: example }]
+  const violations = given.flatMap((name): RuleViolation[] => {
+    const at = [...path, name]
+    if (!bounds.includes(name))
+      return [{ path: at, atKey: true, message: `does not apply to \`${limit.figure}\``, fix: example }]
+    if (name === 'is') return []
+    const checked = checkPlain({ kind: 'bound', schema: unit.schema }, limit[name])
+    return 'violations' in checked
+      ? checked.violations.map(wrong => ({ ...wrong, path: at, fix: wrong.fix || example }))
+      : []
+  })
+  if (violations.length > 0) return violations
+  const { atLeast = 0, atMost = Number.POSITIVE_INFINITY } = resolveLimit(limit)
+  const message = 'no run could pass, because `atLeast` is above `atMost`'
+  return atLeast > atMost ? [{ path, message, fix: 'swap them, or remove one' }] : []
+}

@@ -1,0 +1,190 @@
+// The limits of an experiment, and the table of the figures that they can name (ADR 61).
+import { z } from 'zod'
+import { type Criteria, criteriaFields } from '../../api/criteria.ts'
+import { objectName } from '../../api/metadata.ts'
+import { byteCount, bytes, duration, MAX_UNIT_CHARS, milliseconds, percent } from '../../api/units.ts'
+import { byteText, percentText, plural, span } from '../../foundation/format.ts'
+
+const MAX_LIMITS = 128
+/** The values of `during` that name no fault. */
+export const wholePhases: readonly string[] = ['faults', 'recovery']
+export const boundNames = ['atLeast', 'atMost', 'is'] as const
+
+interface Unit {
+  /** An example of a bound, as a user writes it. */
+  readonly example: string
+  readonly schema: z.ZodType
+  /** Converts a valid bound to milliseconds, bytes, a share of which 1 is all, or a count. */
+  readonly parse: (bound: string) => number
+  readonly format: (value: number) => string
+}
+
+const count: Unit = { example: '3', schema: z.int(), parse: Number, format: String }
+const blocks: Unit = { ...count, format: value => plural(value, 'block') }
+const time: Unit = { example: '10s', schema: duration(), parse: milliseconds, format: span }
+const size: Unit = { example: '300MiB', schema: bytes(), parse: byteCount, format: byteText }
+const share = (max: string): Unit => ({
+  example: '80%',
+  schema: percent({ max }),
+  parse: bound => Number(`${bound.slice(0, -1)}e-2`),
+  format: percentText,
+})
+const rate: Unit = {
+  example: '15',
+  schema: z.union([z.int(), z.string().regex(/^\d+(\.\d+)?$/)], { error: 'expected a number' }),
+  parse: Number,
+  format: value => String(Number(value.toFixed(1))),
+}
+/** A smaller number for memory was not meant as bytes. */
+const MIN_PLAIN_BYTES = 1_000_000
+const isMemory = (bound: string | number): boolean => typeof bound === 'string' || bound >= MIN_PLAIN_BYTES
+
+interface FigureTraits {
+  /** The name of the figure in findings and reports. */
+  readonly title: string
+  readonly unit: Unit
+  /** The bounds that make sense. */
+  readonly bounds: readonly (typeof boundNames)[number][]
+  /** Whether each node has a value of its own, so that a limit may select nodes. */
+  readonly isPerNode: boolean
+  readonly meaning: string
+}
+
+const range = ['atLeast', 'atMost'] as const
+const ofChain = (title: string, unit: Unit, bounds: FigureTraits['bounds'], meaning: string): FigureTraits => ({
+  title,
+  unit,
+  bounds,
+  isPerNode: false,
+  meaning,
+})
+const perNode: typeof ofChain = (...traits) => ({ ...ofChain(...traits), isPerNode: true })
+const ON_LINUX = 'Measured on Linux, and not in a simulated run.'
+
+export const figures = {
+  finality: ofChain(
+    'finality',
+    { ...count, example: 'advances' },
+    ['is'],
+    '`advances`: blocks must be finalized. `stalls`: none may be; where the quorum is missing, earlier votes may finalize one checkpoint in the first half of the time.',
+  ),
+  lag: perNode('largest lag', blocks, range, 'Largest distance of a running node from the highest head, in blocks.'),
+  finalityLag: perNode(
+    'finality lag',
+    blocks,
+    range,
+    'Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots.',
+  ),
+  reorgDepth: perNode(
+    'deepest reorg',
+    blocks,
+    range,
+    'Most blocks that a node reverted in one reorg. With `during: recovery` it counts from the first fault on.',
+  ),
+  blockRate: ofChain(
+    'block rate',
+    share('100%'),
+    range,
+    'Growth of the highest chain; 100% is one block every `chain.blockInterval`.',
+  ),
+  longestPause: ofChain('longest pause', time, range, 'Longest time without a new block on any node.'),
+  missedSlots: ofChain(
+    'missed slots',
+    count,
+    range,
+    'Number of slots without a block, on a chain that promises `blocks: slots` or `duties`.',
+  ),
+  producers: ofChain('producers', count, ['atLeast'], 'Number of validators that produce a block.'),
+  blockShare: perNode('share of the blocks', share('100%'), range, "Each validator's share of the produced blocks."),
+  transactionRate: ofChain(
+    'transactions a second',
+    rate,
+    range,
+    'Transactions per second in the blocks that stayed on the chain.',
+  ),
+  medianInclusion: ofChain(
+    'median time to inclusion',
+    time,
+    range,
+    'Median time until a canary transaction that was sent in the phase is in a block.',
+  ),
+  p99Inclusion: ofChain(
+    'p99 time to inclusion',
+    time,
+    range,
+    '99th percentile of the time until inclusion. A run has few canaries, so this is the slowest.',
+  ),
+  memory: perNode(
+    'memory',
+    { ...size, schema: bytes().refine(isMemory, 'has no unit, and no node is so small') },
+    ['atMost'],
+    `Peak resident memory of each node, or of each client without its sidecar. ${ON_LINUX}`,
+  ),
+  cpu: perNode('CPU time', share('999%'), ['atMost'], `Mean CPU use of each node; 100% is one core. ${ON_LINUX}`),
+  disk: perNode('disk space', size, ['atMost'], `Peak size of each node's data. ${ON_LINUX}`),
+}
+export type Figure = keyof typeof figures
+export const figureNames = Object.keys(figures) as Figure[]
+
+// A custom resource cannot give a field a type that depends on another field, so chaos/experiment/check-limits.ts checks the unit.
+const bound = z
+  .union([z.int().min(0), z.string().max(MAX_UNIT_CHARS)], {
+    error: 'expected a whole number, a value with a unit, or a decimal in quotes',
+  })
+  .meta({ examples: ['3', '10s', '80%', '"0.5"'] })
+
+const limitSchema = z.strictObject({
+  figure: z.enum(figureNames).describe('What is measured (docs/reference.md#figures).'),
+  during: objectName(63, 'faults').describe(
+    'When it is measured. `faults`: while any fault is in force. `recovery`: from the end of the last fault to the end of the run. The name of a fault: while that fault is in force, over all its repetitions.',
+  ),
+  select: z
+    .strictObject(criteriaFields)
+    .optional()
+    .describe(
+      'Each node that matches all criteria must keep the limit by itself. Default: all nodes, or for the `lag` during one fault its targets.',
+    ),
+  atLeast: bound.optional().describe('Lowest value that passes, in the unit of the figure.'),
+  atMost: bound.optional().describe('Highest value that passes, in the unit of the figure.'),
+  is: z.enum(['advances', 'stalls']).optional().describe('What `finality` must do.'),
+  name: objectName(63, 'rpc-lag')
+    .optional()
+    .describe('The name by which a `matrix` addresses this limit. Default: its figure.'),
+})
+export type LimitSpec = z.infer<typeof limitSchema>
+
+export const limitsSchema = z
+  .array(limitSchema)
+  .max(MAX_LIMITS)
+  .optional()
+  .describe('Limits on figures of the chain or of its nodes, during or after the faults (docs/verdict.md).')
+
+/** A limit whose bounds are numbers: milliseconds, bytes, counts, and shares of which 1 is all. */
+export interface Limit extends Pick<LimitSpec, 'figure' | 'during' | 'is'> {
+  readonly select?: Criteria | undefined
+  readonly atLeast?: number | undefined
+  readonly atMost?: number | undefined
+}
+
+/** Converts the bounds of a checked limit to numbers. */
+export function resolveLimit({ name: _name, atLeast, atMost, ...limit }: LimitSpec): Limit {
+  const { parse } = figures[limit.figure].unit
+  return {
+    ...limit,
+    ...(atLeast !== undefined && { atLeast: parse(String(atLeast)) }),
+    ...(atMost !== undefined && { atMost: parse(String(atMost)) }),
+  }
+}
+
+/** Returns the limit on the figure that selects no nodes. An experiment has at most one for each value of `during`. */
+export const findLimit = (
+  { limits = [] }: { readonly limits?: readonly Limit[] | undefined },
+  figure: Figure,
+  during: string,
+): Limit | undefined => limits.find(limit => limit.figure === figure && limit.during === during && !limit.select)
+
+/** Leaves out the limits that name a fault which is not among `faults`. */
+export const limitsFor = <L extends { readonly during: string }>(
+  limits: readonly L[],
+  faults: readonly { readonly name: string }[],
+): L[] => limits.filter(({ during }) => wholePhases.includes(during) || faults.some(({ name }) => name === during))
