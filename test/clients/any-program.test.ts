@@ -1,13 +1,16 @@
 // What `client.exec` can say beyond one command: a setup, several processes, ports, keys, and changes to a preset.
 import { createECDH } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { join } from 'node:path'
-import { test as base, expect } from 'vitest'
-import type { PeerStatus } from '../../api/observation.ts'
-import type { Verdict } from '../../api/verdict.ts'
+import { test as base, describe, expect } from 'vitest'
+import { controlNode } from '../../local/control-client.ts'
 import { readRecord } from '../../local/record.ts'
 import { nodeDataFolder, nodeLogFile } from '../../local/state-folder.ts'
-import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
+import { type CommandLine, commandLine } from '../local/command-line.ts'
+import { envOf, expectLoad, patiently } from './application.ts'
+import { experimentFile, faultOn, withoutWaiting } from './experiment.ts'
 import { clientYaml, hasClient, processesOf, settingsOf } from './testnet.ts'
 
 const hasCometbft = await hasClient('cometbft')
@@ -115,6 +118,17 @@ test.concurrent('a client may take longer than usual to start', { tags: 'full' }
   await cli.up(miners(1, { command: [...sh('sleep 35; exec "$@"'), 'sh', ...command], startTimeout: '2m' }))
 })
 
+test.concurrent('a run waits for a starting node as long as its start timeout', { tags: 'full' }, async ({ cli }) => {
+  const { command } = JSON.parse(settingsOf('exec')).exec
+  const slowAgain = [...sh('[ -e started ] && sleep 30; touch started; exec "$@"'), 'sh']
+  await cli.up(miners(2, { command: [...slowAgain, ...command], startTimeout: '2m' }))
+  process.kill(readRecord(join(cli.home, 'any'))!.nodes[1]!.process!.pid, 'SIGKILL')
+  const faults = [{ name: 'cut', duration: '3s', partition: { shape: 'halves' } }]
+  const file = experimentFile(cli, { testnet: 'any', faults, heal: withoutWaiting.heal })
+  const { stdout, stderr } = await cli.run('chaos', 'run', file)
+  expect(stdout, stderr).toContain('The faults took effect')
+})
+
 test.skipIf(!hasCometbft)(
   'a preset takes a setup, a port and a command of the file',
   { tags: 'full' },
@@ -144,34 +158,78 @@ test.skipIf(!hasCometbft)(
   },
 )
 
-test.skipIf(!hasCometbft)(
-  'validators behind sentries heal after a sentry was killed',
-  { tags: 'full' },
-  async ({ cli }) => {
-    await cli.up(readFileSync(join(import.meta.dirname, '../../examples/clients/cometbft-sentries.yaml'), 'utf8'))
-    const { nodes } = readRecord(join(cli.home, 'sentries'))!
-    const peersOf = async (node: string): Promise<string[]> => {
-      const { host, http } = nodes.find(({ name }) => name === node)!.address
-      const { peers } = (await (await fetch(`http://${host}:${http}/v1/peers`)).json()) as { peers: PeerStatus[] }
-      return peers.map(({ name }) => name).sort()
-    }
-    await expect
-      .poll(() => peersOf('east-sentry-0'), { timeout: 60_000 })
-      .toEqual(['east-0', 'east-1', 'west-sentry-0'])
-    await expect.poll(() => peersOf('east-0'), { timeout: 60_000 }).toEqual(['east-sentry-0'])
-    const kill = '{ name: kill, duration: 8s, select: { groups: [east-sentry] }, kill: {} }'
-    const run = await cli.run(
-      'chaos',
-      'run',
-      cli.file(
-        'kill.yaml',
-        `${experimentYaml('sentries', kill)}  limits: [{ figure: finality, during: kill, is: stalls }]\n`,
-      ),
-      '-o',
-      'json',
+describe('one node', { tags: 'full' }, () => {
+  /** The node has the name `a-0`, and a namespace where the machine allows it. */
+  const single = (settings: string, more = ''): string =>
+    clientYaml('exec', 'net', `    - { name: a, role: miner, client: ${settings} }`, {}) + more
+  const example = (changes: object): string => {
+    const { exec } = JSON.parse(settingsOf('exec'))
+    return JSON.stringify({ exec: { ...exec, ...changes } })
+  }
+
+  test('takes load, and only the ports at which it listens are published', async ({ cli }) => {
+    const accounts = [{ address: 'alice', privateKey: 'secret' }]
+    const client = example({
+      ports: { grpc: 9_090 },
+      endpoints: { blocks: 'http://{host}:{port.api}/blocks' },
+      accounts,
+    })
+    await cli.up(single(client, '  load: { rate: 2 }\n'))
+    const env = await envOf(cli)
+    expect(Object.keys(env.endpoints)).toEqual(['rpc', 'blocks', 'trellis'])
+    expect(env).toMatchObject({ chainId: 'net', accounts, endpoints: { blocks: `${env.endpoints.rpc}/blocks` } })
+    expect((await cli.run('env')).stderr).toContain('nothing listens at the port `grpc` of a-0')
+    await expectLoad(env.endpoints.trellis, 3)
+  })
+
+  test('that reports a problem from its start ends `up` with it', async ({ cli }) => {
+    const status = ['echo', JSON.stringify({ height: 0, blocks: [], problem: 'no licence' })]
+    const yaml = single(JSON.stringify({ exec: { command: ['sleep', '1000'], status } }))
+    const { code, stderr } = await cli.run('up', cli.file('net.yaml', yaml), '-d', '--timeout', '600')
+    expect(stderr).toContain('no node of net can run; a-0: no licence')
+    expect([code, processesOf(cli.home)]).toEqual([3, []])
+  })
+
+  test('that follows its chain but reports a problem passes no run, and is ready again without it', async ({ cli }) => {
+    const { watch } = JSON.parse(settingsOf('exec')).exec
+    const addProblem = `"$@" | while read -r line; do
+      if [ -e broken ]; then echo "$line" | sed 's/^./&"problem":"out of order",/'; else echo "$line"; fi
+    done`
+    await cli.up(single(example({ watch: ['sh', '-c', addProblem, 'sh', ...watch] })))
+    const folder = join(cli.home, 'net')
+    const state = () => readRecord(folder)!.nodes[0]!.state
+    const file = experimentFile(cli, { faults: [faultOn('a-0', 'pause', { pause: {} })], heal: { within: '10s' } })
+    const run = cli.start(['chaos', 'run', file, '-o', 'json'])
+    await expect.poll(state, { ...patiently, interval: 50 }).toBe('paused')
+    const broken = join(nodeDataFolder(folder, 'a-0'), 'broken')
+    writeFileSync(broken, '')
+    const { stdout } = await run.ended
+    expect(stdout).toContain('out of order')
+    expect(JSON.parse(stdout).result).not.toBe('passed')
+    await expect.poll(state, patiently).toBe('unable')
+    rmSync(broken)
+    await expect.poll(state, patiently).toBe('ready')
+  })
+
+  test('avoids a port that is taken at the start, and names one that is taken later', async ({ cli }) => {
+    await using before = createServer().listen({ host: '0.0.0.0', port: 21_451 })
+    await once(before, 'listening')
+    // Without a namespace, in which no other program could take a port.
+    const group = `    - { name: a, role: miner, client: ${example({ ports: { api: 21_451 } })} }`
+    await cli.up(clientYaml('exec', 'net', group))
+    const { endpoints } = await envOf(cli)
+    const { hostname: host, port } = new URL(endpoints.rpc!)
+    expect(port).not.toBe('21451')
+    expect((await fetch(`${endpoints.rpc}/blocks?from=0`)).ok).toBe(true)
+
+    await controlNode(join(cli.home, 'net'), 'a-0', 'kill')
+    await using later = createServer()
+    const listens = () => once(later.listen({ host, port: Number(port) }), 'listening').then(Boolean, () => false)
+    await expect.poll(listens, patiently).toBe(true)
+    const { code, stderr } = await cli.run('restart', 'a-0')
+    expect(stderr).toContain(
+      `cannot have its port \`api\`: another program listens on ${host}:${port}; end that program`,
     )
-    expect(run.stdout, run.stderr).not.toBe('')
-    const { result, reason } = JSON.parse(run.stdout) as Verdict
-    expect(result, reason).toBe('passed')
-  },
-)
+    expect(code).not.toBe(0)
+  })
+})

@@ -18,6 +18,7 @@ import { mnemonicToAccount, privateKeyToAccount } from 'viem/accounts'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { type NodeHandle, type RunningTestnet, start } from '../../sdk/library/index.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
+import { expectResult } from '../support/overload.ts'
 import { hasClient } from './testnet.ts'
 
 const patiently = { interval: 250, timeout: 120_000 }
@@ -100,7 +101,7 @@ describe.skipIf(!(await hasClient('geth')))('two validators with geth and a load
         for (const { blockNumber } of receipts) expect(blockNumber).toBeLessThanOrEqual(number)
         return receipts
       }, patiently)
-    expect(apart, verdict.reason).toHaveLength(2)
+    expectResult(verdict, 'passed')
     const receipts = await finalReceipts(side)
     expect(await finalReceipts(other)).toEqual(receipts)
     const moved = receipts.filter(({ blockHash }, index) => blockHash !== apart[index]!.blockHash)
@@ -108,8 +109,6 @@ describe.skipIf(!(await hasClient('geth')))('two validators with geth and a load
     const call = { ...contract, address: moved[0]!.contractAddress!, functionName: 'probe', args: ['ab'] }
     const genesis = await side.getBlock({ blockNumber: 0n })
     expect((await side.simulateContract(call)).result).toEqual(['abab', 248n, genesis.hash])
-    // After the checks above, whose failure says more.
-    expect(verdict.result, verdict.reason).toBe('passed')
   })
 
   test('the CREATE2 factory deploys it at the address that it has on mainnet', async () => {

@@ -25,13 +25,13 @@ test.each([
   ['does not know the arguments', 'ls', 'ended with exit code 2'],
 ])('names a program that %s', (_, command, why) => expectRefusal({ client: { command } }, why, ...NO_CHAIN))
 
-test('names a library that the program lacks', { tags: 'full' }, async () => {
+test('names a library that the program lacks', async () => {
   const script = '#!/bin/sh\necho "error while loading shared libraries: libvm.so" >&2\nexit 127'
   await cli.shell(`chmod +x ${cli.file('linked', script)}`).ended
   await expectRefusal({ client: { command: './linked' } }, 'libvm.so', 'LD_LIBRARY_PATH')
 })
 
-test('ends a program that takes `init` for a start', { tags: 'full' }, async () => {
+test('ends a program that takes `init` for a start', async () => {
   await cli.shell(`chmod +x ${cli.file('daemon', '#!/bin/sh\nwhile sleep 1; do :; done')}`).ended
   await expectRefusal({ client: { command: './daemon' } }, 'did not end within 10 s', ...NO_CHAIN)
 })
@@ -47,11 +47,11 @@ describe.skipIf(!program)('an app_state', () => {
       'correct `spec.chain.cosmos.genesis`',
     ))
 
-  test('with a module that the program lacks is refused, because the program would ignore it', { tags: 'full' }, () =>
+  test('with a module that the program lacks is refused, because the program would ignore it', () =>
     expectRefusal(withState({ slashin: {} }), 'app_state.slashin is not in', 'did you mean `slashing`?'),
   )
 
-  test('on which only the start fails is named with its panic', { tags: 'full' }, () =>
+  test('on which only the start fails is named with its panic', () =>
     expectRefusal(
       withState({ distribution: { fee_pool: { community_pool: [{ denom: 'stake', amount: '5' }] } } }),
       'distribution module balance does not match',

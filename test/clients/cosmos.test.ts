@@ -1,20 +1,24 @@
-// A Cosmos SDK chain of which Trellis knows only the program.
-// @module-tag judging
+// Cosmos SDK chains of which Trellis knows only the program.
 // @module-tag full
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { commandLine } from '../local/command-line.ts'
-import {
-  type ChainEnvironment,
-  exampled,
-  experimentFile,
-  getJson,
-  jsonOf,
-  runExperiment,
-  testnetYaml,
-} from './cosmos.ts'
-import { processesOf } from './testnet.ts'
+// @module-tag judging
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import type { BlockView } from '../../runtime/http/view.ts'
+import { type CommandLine, commandLine } from '../local/command-line.ts'
+import { countLoad, envOf, expectLoad, getJson, patiently, sidecarUrl } from './application.ts'
+import { exampled, testnetYaml } from './cosmos.ts'
+import { expectVerdict, faultOn, injectFaults } from './experiment.ts'
 
 const program = await exampled()
+const blockInterval = '500ms'
+const load = { rate: 20, accounts: 4 }
+const statusOf = (cli: CommandLine, node: string) => getJson(`${sidecarUrl(cli, node)}/status`)
+
+async function up(spec: Parameters<typeof testnetYaml>[1]): Promise<CommandLine> {
+  const cli = commandLine()
+  onTestFinished(() => cli.remove())
+  await cli.up(testnetYaml('net', spec))
+  return cli
+}
 
 describe.skipIf(!program)('a chain with its own prefix, denomination and fee', () => {
   const cli = commandLine()
@@ -27,23 +31,19 @@ export EXAMPLED_PREFIX=mine EXAMPLED_DENOM=umine EXAMPLED_GAS_PRICE=0.5umine
 exec ${program} "$@"`
     await cli.shell(`chmod +x ${cli.file('mined', script)}`).ended
     const groups = [{ name: 'validator', role: 'validator', count: 2, client: { command: './mined' } }]
-    await cli.up(testnetYaml('mine', { chain: { blockInterval: '500ms' }, groups }))
+    await cli.up(testnetYaml('net', { chain: { blockInterval }, groups }))
   })
   afterAll(() => cli.remove())
 
   test('heals after halves, and the transfers of both sides succeed', async () => {
-    const faults = [{ name: 'cut', duration: '6s', partition: { shape: 'halves' } }]
-    const run = await runExperiment(
-      cli,
-      experimentFile(cli, 'mine', { faults, heal: { within: '90s', lostTransactions: 0 } }),
-    )
-    expect(run.result, run.reason).toBe('passed')
-    for (const id of ['canaries', 'state', 'history'] as const) expect(run.finding(id)).toMatchObject({ passed: true })
+    const faults = [{ name: 'cut', duration: '5s', partition: { shape: 'halves' } }]
+    const { finding } = await expectVerdict(cli, 'passed', { faults, heal: { within: '90s', lostTransactions: 0 } })
+    for (const id of ['canaries', 'state', 'history'] as const) expect(finding(id).passed, id).toBe(true)
   })
 
   test('has funded the accounts that `env` prints', async () => {
-    const { chainId, parameters, endpoints, accounts } = await jsonOf<ChainEnvironment>(cli, 'env', 'mine')
-    expect({ chainId, ...parameters }).toMatchObject({ chainId: 'mine', prefix: 'mine', denom: 'umine' })
+    const { chainId, parameters, endpoints, accounts } = await envOf(cli)
+    expect({ chainId, ...parameters }).toMatchObject({ chainId: 'net', prefix: 'mine', denom: 'umine' })
     expect(Object.keys(endpoints)).toEqual(expect.arrayContaining(['rpc', 'websocket', 'grpc', 'rest', 'metrics']))
     const { address, mnemonic, hdPath } = accounts.at(-1)!
     expect(await getJson(`${endpoints.rest}/cosmos/bank/v1beta1/balances/${address}`)).toMatchObject({
@@ -53,8 +53,68 @@ exec ${program} "$@"`
     expect((await cli.shell(`echo ${mnemonic} | ${recover}`).ended).stdout).toContain(address)
   })
 
-  test('leaves no process', async () => {
-    expect(await cli.run('down', 'mine')).toMatchObject({ code: 0 })
-    expect(processesOf(cli.home)).toEqual([])
+  test("reports a validator's new weight after its operator has delegated, as docs/cosmos.md does", async () => {
+    const { chainId, parameters, endpoints } = await envOf(cli)
+    const keys = `--home ${parameters.nodeHome} --keyring-backend test`
+    const send = `--chain-id ${chainId} --node ${endpoints.rpc} --gas-prices ${parameters.gasPrice} --yes`
+    const validator = `$(./mined keys show validator-1 --bech val --address ${keys})`
+    const delegate = `./mined tx staking delegate ${validator} 50000000umine --from validator-0 ${keys} ${send}`
+    expect(await cli.shell(delegate).ended).toMatchObject({ code: 0 })
+    const weights = async () => (await statusOf(cli, 'validator-1')).validators!.members.map(({ weight }) => weight).sort()
+    await expect.poll(weights, patiently).toEqual([100, 150])
+  })
+})
+
+describe.skipIf(!program)('a validator and another node', () => {
+  const validator = { name: 'validator', role: 'validator' }
+
+  test('count transfers that fail in their blocks as failed, and in no block', async () => {
+    const cosmos = { genesis: { app_state: { bank: { params: { default_send_enabled: false } } } } }
+    const cli = await up({ chain: { blockInterval, cosmos }, groups: [validator, { name: 'load', role: 'load' }], load })
+    const url = sidecarUrl(cli, 'load-0')
+    await expect.poll(() => countLoad(url, 'result="failed"'), patiently).toBeGreaterThan(20)
+    expect(await countLoad(url)).toBe(0)
+    const faults = [faultOn('load-0', 'wipe', { duration: '2s', kill: { wipe: true } })]
+    const { finding } = await expectVerdict(cli, 'failed', { faults, heal: { within: '60s' } })
+    expect(finding('canaries')).toMatchObject({ passed: false, figures: { included: 0 } })
+    expect(finding('canaries').value).toMatch(/failed in a block: code \d+: .*transfers are currently disabled/)
+    const { blocks } = await getJson<{ blocks: BlockView[] }>(`${url}/v1/blocks?from=1&limit=10`)
+    expect(blocks.map(({ transactionCount }) => transactionCount)).toEqual(Array(10).fill(0))
+  })
+
+  test('go on with a load that pays in another denomination, after a full pool and after a wipe', async () => {
+    const client = { files: { 'config/config.toml': { mempool: { size: 40 } } } }
+    const chain = { blockInterval, cosmos: { gasPrice: '0.025ufee' } }
+    const cli = await up({ chain, groups: [validator, { name: 'load', role: 'load', client }], load })
+    const url = sidecarUrl(cli, 'load-0')
+    const { endpoints } = await envOf(cli)
+    const senders = async (): Promise<number> => {
+      const results = await (await fetch(`${endpoints.rpc}/block_results`)).text()
+      return new Set(results.match(/(?<="key":"acc_seq","value":")\w+/g)).size
+    }
+    const expectTransfers = async (): Promise<void> => {
+      await expectLoad(url, (await countLoad(url)) + 60)
+      await expect.poll(senders, patiently).toBe(load.accounts)
+      expect(await countLoad(url, 'result="failed"')).toBe(0)
+    }
+    // The pool is full soon after a cut, so the node refuses transfers of every account.
+    await injectFaults(cli, faultOn('load-0', 'cut', { partition: { shape: 'isolate' } }))
+    await expectTransfers()
+    // The node then first knows only old sequences.
+    expect(await cli.run('restart', 'net', 'load-0', '--wipe')).toMatchObject({ code: 0 })
+    await expectTransfers()
+  })
+
+  test('say that one of them computes another state, also when it syncs again', async () => {
+    const drifting = { name: 'drifting', role: 'full', client: { env: { EXAMPLED_DRIFT_HEIGHT: '12' } } }
+    const cli = await up({ chain: { blockInterval }, groups: [validator, drifting] })
+    const expectProblem = () =>
+      expect
+        .poll(() => statusOf(cli, 'drifting-0'), patiently)
+        .toMatchObject({ head: { height: 12 }, problem: expect.stringContaining('wrong Block.Header.AppHash') })
+    await expectProblem()
+    expect((await statusOf(cli, 'validator-0')).problem).toBeUndefined()
+    await cli.run('restart', 'net', 'drifting-0', '--wipe')
+    await expectProblem()
   })
 })

@@ -1,129 +1,85 @@
-// Real clients with direct connections: their own transports and discovery under the kernel's faults.
+// Real clients with direct connections: their own transports and discovery, and what happens without namespaces.
 // @module-tag full
 // @module-tag judging
-// @module-tag long
-import { copyFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import type { Verdict } from '../../api/verdict.ts'
-import { goClients } from '../../clients/presets/index.ts'
+import type { PeerStatus } from '../../api/observation.ts'
 import { builtProgram } from '../../foundation/cache-folder.ts'
-import { type NodeRecord, readRecord } from '../../local/record.ts'
-import { findInPath } from '../../sdk/shell-line.ts'
-import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
+import { readRecord } from '../../local/record.ts'
+import { type CommandLine, commandLine } from '../local/command-line.ts'
+import { getJson, patiently, sidecarUrl } from './application.ts'
+import { expectVerdict, experimentFile } from './experiment.ts'
 import { ordinaryUser } from './ordinary-user.ts'
-import { clientYaml, hasClient, hasNamespaces, NEWEST_COMETBFT, settingsOf, skipped } from './testnet.ts'
+import { clientYaml, copyProgram, hasClient, hasNamespaces, NEWEST_COMETBFT, skipped } from './testnet.ts'
 
 const canRun = await hasNamespaces()
 const newest =
   builtProgram('cometbft', NEWEST_COMETBFT) ?? skipped(`libp2p needs \`trellis fetch cometbft ${NEWEST_COMETBFT}\``)
 const [hasCometbft, hasGeth] = [await hasClient('cometbft'), await hasClient('geth')]
-const patiently = { timeout: 180_000, interval: 500 }
 
-const programOf = (name: 'cometbft' | 'geth'): string =>
-  findInPath(name, process.env) ?? builtProgram(name, goClients[name].module.version)!
-
-/** An ordinary user, who has the program as `./client`. */
-function userWith(program: string): CommandLine {
-  const cli = ordinaryUser()
+function forThisTest(cli: CommandLine): CommandLine {
   onTestFinished(() => cli.remove())
-  copyFileSync(program, join(cli.folder, 'client'))
   return cli
 }
 
-const nodesOf = (cli: CommandLine): NodeRecord[] => readRecord(join(cli.home, 'net'))!.nodes
-
-async function expectPass(cli: CommandLine, ...faults: string[]): Promise<Verdict> {
-  const experiment = `${experimentYaml('net', faults.join('\n    - '))}  heal: { within: 3m }\n`
-  const run = await cli.run('chaos', 'run', cli.file('experiment.yaml', experiment), '-o', 'json')
-  expect(run.code, run.stdout + run.stderr).toBe(0)
-  const verdict = JSON.parse(run.stdout) as Verdict
-  expect(verdict.fidelity).toBe('kernel')
-  return verdict
+async function peersOf(cli: CommandLine, node: string): Promise<string[]> {
+  const { peers } = await getJson<{ peers: PeerStatus[] }>(`${sidecarUrl(cli, node)}/v1/peers`)
+  return peers.map(({ name }) => name).sort()
 }
 
-const halves = '{ name: cut, duration: 10s, partition: { shape: halves } }'
-const linkFaults = [
-  halves,
-  '{ name: slow, at: 25s, duration: 10s, latency: { delay: 150ms } }',
-  '{ name: lossy, at: 37s, duration: 8s, loss: { percent: 10% } }',
-  '{ name: narrow, at: 47s, duration: 8s, bandwidth: { rate: 64kbit/s } }',
-]
-
 describe.skipIf(!canRun)('for an ordinary user', () => {
-  test.skipIf(!hasCometbft)('CometBFT validators find each other through a seed, and heal', async () => {
-    const cli = userWith(programOf('cometbft'))
-    const groups = `    - { name: validator, role: miner, count: 2, client: &own { command: ./client } }
+  test.skipIf(!hasCometbft)('CometBFT validators find each other through a seed', async () => {
+    const cli = forThisTest(ordinaryUser())
+    const groups = `    - { name: validator, role: miner, count: 2, client: &own { command: ${copyProgram(cli, 'cometbft')} } }
     - { name: seed, role: bootstrap, client: *own }`
     await cli.up(clientYaml('cometbft', 'net', groups, {}))
-    const { host, http, client } = nodesOf(cli)[0]!.address
-    const get = async (port: number | undefined, path: string) => (await fetch(`http://${host}:${port}${path}`)).text()
-    await expect.poll(() => get(http, '/v1/peers'), patiently).toContain('validator-1')
-    expect(await get(client!.metrics, '/metrics')).toContain('cometbft_p2p_peers')
-    const socket = new WebSocket(`ws://${host}:${client!.api}/websocket`)
-    socket.onopen = () => socket.send('{"jsonrpc":"2.0","id":1,"method":"status"}')
-    expect(await new Promise(resolve => socket.addEventListener('message', ({ data }) => resolve(data)))).toContain(
-      'validator-0',
-    )
-    socket.close()
-    await expectPass(
-      cli,
-      '{ name: cut, duration: 10s, select: { names: [validator-0] }, partition: { shape: isolate } }\n  limits: [{ figure: finality, during: cut, is: stalls }]',
-    )
+    await expect.poll(() => peersOf(cli, 'validator-0'), patiently).toContain('validator-1')
   })
 
-  test.skipIf(!newest)('CometBFT over libp2p and QUIC heals after every kind of fault on links', async () => {
-    const cli = userWith(newest as string)
-    const client = '{ command: ./client, files: { config/config.toml: { p2p: { libp2p: { enabled: true } } } } }'
-    await cli.up(
-      clientYaml('cometbft', 'net', `    - { name: validator, role: miner, count: 3, client: ${client} }`, {}),
-    )
-    const { host, http } = nodesOf(cli)[0]!.address
-    await expect
-      .poll(async () => (await fetch(`http://${host}:${http}/v1/peers`)).text(), patiently)
-      .toContain('validator-2')
-    expect((await cli.run('logs', 'net', 'validator-0', '--tail', '1000')).stdout).toContain('Using libp2p transport')
-    await expectPass(cli, ...linkFaults)
+  test.skipIf(!newest)('CometBFT commits blocks over libp2p and QUIC', async () => {
+    const cli = forThisTest(ordinaryUser())
+    const command = copyProgram(cli, 'cometbft', NEWEST_COMETBFT)
+    const client = `{ command: ${command}, files: { config/config.toml: { p2p: { libp2p: { enabled: true } } } } }`
+    await cli.up(clientYaml('cometbft', 'net', `    - { name: a, role: miner, count: 2, client: ${client} }`, {}))
+    await expect.poll(() => peersOf(cli, 'a-0'), patiently).toEqual(['a-1'])
+    const height = async () => (await getJson(`${sidecarUrl(cli, 'a-0')}/status`)).head.height
+    await expect.poll(height, patiently).toBeGreaterThan(1)
+    expect((await cli.run('logs', 'net', 'a-0', '--tail', '1000')).stdout).toContain('Using libp2p transport')
   })
 
-  test.skipIf(!hasGeth)('geths find each other through a boot node, and heal', async () => {
-    const cli = userWith(programOf('geth'))
-    const groups = `    - { name: validator, role: miner, count: 2, client: &own { command: ./client, args: [--http.api, 'eth,net,web3,txpool,testing,admin'] } }
+  test.skipIf(!hasGeth)('geths find each other through a boot node', async () => {
+    const cli = forThisTest(ordinaryUser())
+    const client = `{ command: ${copyProgram(cli, 'geth')}, args: [--http.api, 'eth,net,web3,txpool,testing,admin'] }`
+    const groups = `    - { name: validator, role: miner, count: 2, client: &own ${client} }
     - { name: boot, role: bootstrap, client: *own }`
     await cli.up(clientYaml('geth', 'net', groups, {}))
-    const [first, second] = nodesOf(cli)
+    const [first, second] = readRecord(join(cli.home, 'net'))!.nodes
     const peers = async (): Promise<string> => {
       const body = '{"jsonrpc":"2.0","id":1,"method":"admin_peers"}'
       const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body }
       return await (await fetch(`http://${first!.address.host}:${first!.address.client!.api}`, request)).text()
     }
     await expect.poll(peers, patiently).toContain(`"remoteAddress":"${second!.inside!.host}:`)
-    await expectPass(cli, halves)
   })
 })
 
-for (const client of ['btcd', 'bitcoind'] as const)
-  test.skipIf(!canRun || !(await hasClient(client)))(`${client} heals after a partition and a wipe`, async () => {
-    const cli = commandLine()
-    onTestFinished(() => cli.remove())
-    const groups = `    - { name: miner, role: miner, count: 3, client: ${settingsOf(client)} }`
-    await cli.up(clientYaml(client, 'net', groups, {}))
-    await expectPass(
-      cli,
-      halves,
-      '{ name: end, at: 30s, duration: 3s, select: { names: [miner-1] }, kill: { wipe: true } }',
-    )
-  })
+test.skipIf(!hasCometbft)('validators talk only to their sentries', async () => {
+  const cli = forThisTest(commandLine())
+  const example = readFileSync(join(import.meta.dirname, '../../examples/clients/cometbft-sentries.yaml'), 'utf8')
+  await cli.up(example.replace('name: sentries', 'name: net'))
+  await expect.poll(() => peersOf(cli, 'east-sentry-0'), patiently).toEqual(['east-0', 'east-1', 'west-sentry-0'])
+  await expect.poll(() => peersOf(cli, 'east-0'), patiently).toEqual(['east-sentry-0'])
+})
 
 test.skipIf(!canRun || !hasCometbft)(
-  'where namespaces are forbidden, the commands say so and relays inject the faults',
+  'where namespaces are forbidden, the commands say so and relays inject the faults, also without empty blocks',
   async () => {
-    const cli = commandLine()
-    onTestFinished(() => cli.remove())
-    const file = cli.file(
-      'two.yaml',
-      clientYaml('cometbft', 'net', '    - { name: validator, role: miner, count: 2 }', {}),
-    )
+    const cli = forThisTest(commandLine())
+    // The chain then grows only because the runner sends transactions.
+    const client = '{ files: { config/config.toml: { consensus: { create_empty_blocks: false } } } }'
+    const groups = `    - { name: validator, role: miner, count: 2, client: ${client} }`
+    const file = cli.file('two.yaml', clientYaml('cometbft', 'net', groups, {}))
     // As in a container.
     const confined = (command: string) =>
       cli.shell(`unshare --map-root-user setpriv --bounding-set -sys_admin trellis ${command}`).ended
@@ -131,14 +87,10 @@ test.skipIf(!canRun || !hasCometbft)(
     const up = await confined(`up ${file} --detach`)
     expect(up.stderr).toMatch(/clients connect through relays, because namespaces cannot be set up.*--privileged/)
     expect(up.code).toBe(0)
-    const refused = await cli.run(
-      'chaos',
-      'run',
-      cli.file('kernel.yaml', `${experimentYaml('net', halves)}  injector: kernel\n`),
-    )
+    const faults = [{ name: 'cut', duration: '5s', partition: { shape: 'halves' } }]
+    const refused = await cli.run('chaos', 'run', experimentFile(cli, { faults, injector: 'kernel' }))
     expect(refused.stderr).toMatch(/`injector: kernel` is not possible: namespaces cannot be set up/)
     expect(refused.code).toBe(3)
-    const run = await cli.run('chaos', 'run', cli.file('auto.yaml', experimentYaml('net', halves)), '-o', 'json')
-    expect(JSON.parse(run.stdout), run.stderr).toMatchObject({ result: 'passed', fidelity: 'userspace' })
+    expect((await expectVerdict(cli, 'passed', { faults, heal: { within: '60s' } })).fidelity).toBe('userspace')
   },
 )

@@ -1,4 +1,4 @@
-// Nodes with real geths beside them. The tests ask the geths themselves; faults.test.ts has the verdicts of healthy runs.
+// Nodes with real geths beside them. The tests ask the geths themselves; contracts.test.ts has the verdict of a healthy run.
 // @module-tag full
 import { readFileSync, rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'vitest'
@@ -11,6 +11,7 @@ import { findByArgument, signalProcess } from '../../local/process-identity.ts'
 import { nodeConfigFile, nodeLogFile, readJson, testnetFolder } from '../../local/state-folder.ts'
 import { until } from '../cluster/until.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
+import { faultOn, injectFaults } from './experiment.ts'
 import { sendEthereumTransaction } from './geth.ts'
 import { clientYaml, hasClient } from './testnet.ts'
 
@@ -96,6 +97,14 @@ describe.skipIf(!hasGeth)('two validators with geth', () => {
     const [final, others] = await Promise.all(sides.map(node => Promise.all(ids.map(id => finalReceiptAt(node, id)))))
     expect(final).toEqual(others)
     expect(final!.filter(({ blockHash }, side) => blockHash !== apart[side]!.blockHash)).toHaveLength(1)
+  })
+
+  test('a geth whose clock is ahead still takes the tokens of its engine API, which last a minute', async () => {
+    const ahead = faultOn('validator-0', 'ahead', { duration: '6s', clock: { ahead: '10m' } })
+    const { effect, record } = await injectFaults(cli, ahead)
+    expect(effect.evidence.join('\n')).toMatch(/validator-0: [1-9]\d* timestamps? of its own showed the skewed time/)
+    expect(record.samples.flatMap(({ status }) => status?.problem ?? [])).toEqual([])
+    expect(logOf(cli, left.name)).not.toContain('stale token')
   })
 
   test('a geth that dies is restarted with its node, which gives it the blocks that it lost', async () => {

@@ -1,41 +1,32 @@
 // A search on real processes of a client with a planted bug.
 // @module-tag full
-// @module-tag alone
+// @module-tag judging
+// @module-tag long
 import { globSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, test, vi } from 'vitest'
+import { afterAll, expect, test } from 'vitest'
+import type { SearchReport } from '../../api/search.ts'
+import { buildNativeTracer } from '../../foundation/native-build.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { testnetOf } from '../mutants/trial.ts'
+import { hasNamespaces, skipped } from './testnet.ts'
 
+const tracer = buildNativeTracer()
+const canRun = ('program' in tracer || skipped(tracer.problem)) && (await hasNamespaces())
 const cli = commandLine(realNodes)
 afterAll(() => cli.remove())
 
-test('finds and confirms a bug, leaves no testnet when it is killed, and its command repeats the failure', {
-  timeout: 600_000,
-}, async () => {
+test.skipIf(!canRun)('finds a bug in a time lapse, and confirms it in true time', { timeout: 600_000 }, async () => {
   const chain = join(import.meta.dirname, '../mutants/chain')
   symlinkSync(chain, join(cli.folder, 'chain'))
   const testnet = JSON.stringify(testnetOf({ style: 'turns', bug: 'replays-twice' })).replaceAll(chain, './chain')
-  const search = cli.start([
-    'explore',
-    cli.file('net.yaml', testnet),
-    '--faults',
-    'restart',
-    '--seed',
-    'one',
-    '--jobs',
-    '2',
-  ])
-  await vi.waitFor(() => expect(search.output().stderr).toContain('confirmed: found/1-state'), 400_000)
-  search.child.kill('SIGKILL')
-  await vi.waitFor(async () => expect(JSON.parse((await cli.run('status', '-o', 'json')).stdout)).toEqual([]), {
-    timeout: 60_000,
-    interval: 2_000,
-  })
+  const options = ['--faults', 'restart', '--seed', 'one', '--time-lapse', '2', '-o', 'json']
+  const { child, ended } = cli.start(['explore', cli.file('net.yaml', testnet), ...options])
+  // The find is not shrunk.
+  child.stderr!.on('data', text => /^confirmed/m.test(String(text)) && child.kill('SIGINT'))
+  const { finds } = JSON.parse((await ended).stdout) as SearchReport
+  expect(finds.map(({ finding, verdict }) => [finding, verdict.timeLapse])).toEqual([['state', undefined]])
   expect(globSync('found/1-state/logs/*.log', { cwd: cli.folder })).toHaveLength(4)
   expect(cli.read('found/1-state/testnet.yaml')).toContain('../../chain/main.ts')
-  const [command] = /(?<= {4})trellis .*/.exec(cli.read('found/1-state/summary.md'))!
-  const { code, stdout } = await cli.shell(`cd found/1-state && ${command}`).ended
-  expect(code, stdout).toBe(1)
-  expect(stdout).toContain('✘ One state')
+  expect(JSON.parse((await cli.run('status', '-o', 'json')).stdout)).toEqual([])
 })

@@ -4,11 +4,11 @@
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Endpoints } from '../../api/access.ts'
-import type { FindingId, Verdict } from '../../api/verdict.ts'
 import { clients } from '../../clients/presets/index.ts'
 import { callRpc } from '../../clients/sidecar/json-rpc.ts'
 import { goProgram } from '../../foundation/go-tool.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
+import { expectVerdict } from './experiment.ts'
 import { lodestarProgram } from './lodestar.ts'
 import { processesOf, skipped } from './testnet.ts'
 
@@ -34,17 +34,14 @@ describe.skipIf(folders.includes(false))('two nodes with Lodestar and geth', { t
     } | null>
 
   test('heal after a partition, and finality returns in both layers', async () => {
-    const run = await cli.run('chaos', 'run', example('lodestar-halves'), '-v', '-o', 'json')
-    const { result, reason, findings, phases } = JSON.parse(run.stdout) as Verdict
-    expect(result, `${reason}\n${run.stdout}`).toBe('passed')
-    const find = (id: FindingId) => findings.find(finding => finding.id === id)!
-    expect(find('end').evidence).toContain('blocks produced since the heal are finalized on all nodes')
-    expect(find('validators')).toMatchObject({ passed: true, value: expect.stringContaining('of the stake voted') })
+    const { finding, phases } = await expectVerdict(cli, 'passed', example('lodestar-halves'))
+    expect(finding('end').evidence).toContain('blocks produced since the heal are finalized on all nodes')
+    expect(finding('validators')).toMatchObject({ passed: true, value: expect.stringContaining('of the stake voted') })
     expect(phases.find(({ name }) => name === 'during')!.producers).toHaveLength(2)
 
     // Each beacon block carries one block of geth, so their heights are the same.
     const finalizedByGeth = async () => Number((await callGeth('eth_getBlockByNumber', 'finalized', false))?.number)
-    await expect.poll(finalizedByGeth, patiently).toBeGreaterThanOrEqual(find('finality').figures.highestFinalized!)
+    await expect.poll(finalizedByGeth, patiently).toBeGreaterThanOrEqual(finding('finality').figures.highestFinalized!)
     expect(Object.keys(endpoints).sort()).toEqual(['beacon', 'rpc', 'trellis'])
   })
 

@@ -1,5 +1,4 @@
 // An ordinary user's clients in the namespaces of their testnet: real packets under faults, and nothing left afterwards.
-// @module-tag judging
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { existsSync, readFileSync } from 'node:fs'
@@ -8,7 +7,6 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Link } from '../../api/link.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import { readNodeStatus } from '../../api/read-node.ts'
-import type { Verdict } from '../../api/verdict.ts'
 import { askNetwork, controlNode } from '../../local/control-client.ts'
 import { tryInNamespaces } from '../../local/network/support.ts'
 import { findByArgument, identityOf } from '../../local/process-identity.ts'
@@ -16,6 +14,7 @@ import { type NodeRecord, readRecord, type TestnetRecord } from '../../local/rec
 import { repositoryRoot } from '../../tools/ci/test-files.ts'
 import { experimentYaml } from '../local/command-line.ts'
 import { until } from '../support/network.ts'
+import { injectFaults } from './experiment.ts'
 import { ordinaryUser, type UserCommandLine } from './ordinary-user.ts'
 import { clientYaml, hasNamespaces, processesOf, settingsOf } from './testnet.ts'
 
@@ -185,6 +184,25 @@ describe.skipIf(!canRun)('a program that talks over UDP and reports no peers', (
     expect(code).toBe(3)
   })
 
+  const halves = { name: 'cut', partition: { shape: 'halves' } }
+
+  test('has the bytes counted that a partition blocks', full, async () => {
+    const { effect } = await injectFaults(cli, { ...halves, duration: '4s' })
+    expect(effect.value).toMatch(/^[\d.]+ (bytes|[kM]B) blocked, nothing crossed$/)
+  })
+
+  test('passes no run whose rules lapsed in the middle of the fault', full, async () => {
+    const running = injectFaults(cli, { ...halves, duration: '20s' })
+    const isCut = async () => (await ping(1, 100, 1_000)).length === 0
+    await until('the cut begins', 2 * WITHIN_MS, isCut)
+    const { pid } = JSON.parse(readFileSync(join(folder(), 'experiment.json'), 'utf8')) as { pid: number }
+    process.kill(pid, 'SIGSTOP')
+    await until('the lease ends', WITHIN_MS, async () => !(await isCut())).finally(() => process.kill(pid, 'SIGCONT'))
+    const { effect } = await running
+    expect(effect.passed).not.toBe(true)
+    expect(effect.evidence.join()).toContain('the kernel was without its rules')
+  })
+
   test('is restarted when it dies after a pause', full, async () => {
     const [{ name, process: before }] = nodes()
     await controlNode(folder(), name, 'pause')
@@ -268,36 +286,4 @@ describe.skipIf(!canRun)('a new testnet for each test', () => {
     await cli.run('down', 'net')
   })
 
-  describe('verdicts', full, () => {
-    beforeAll(() => cli.up(udpYaml(cli)))
-    const cut = (duration: string) =>
-      cli.file(
-        'cut.yaml',
-        `${experimentYaml('net', `{ name: cut, duration: ${duration}, partition: { shape: halves } }`)}`,
-      )
-    const findingOf = (stdout: string, id: string) =>
-      (JSON.parse(stdout) as Verdict).findings.find(each => each.id === id)!
-
-    test('a partition passes, with bytes blocked and peers unknown', async () => {
-      const { stdout, stderr } = await cli.run('chaos', 'run', cut('5s'), '-o', 'json')
-      expect(JSON.parse(stdout), stderr).toMatchObject({ result: 'passed', fidelity: 'kernel' })
-      expect(findingOf(stdout, 'effect').value).toMatch(/^[\d.]+ (bytes|[kM]B) blocked, nothing crossed$/)
-      expect(findingOf(stdout, 'reconnected')).toMatchObject({
-        passed: null,
-        value: expect.stringContaining('are unknown'),
-      })
-    })
-
-    test('a run whose rules lapsed in the middle of the fault does not pass', async () => {
-      const run = cli.start(['chaos', 'run', cut('20s'), '-o', 'json'])
-      const isCut = async () => (await ping(1, 100, 1_000)).length === 0
-      await until('the cut begins', 2 * WITHIN_MS, isCut)
-      const { pid } = JSON.parse(readFileSync(join(folder(), 'experiment.json'), 'utf8')) as { pid: number }
-      process.kill(pid, 'SIGSTOP')
-      await until('the lease ends', WITHIN_MS, async () => !(await isCut())).finally(() => process.kill(pid, 'SIGCONT'))
-      const { stdout } = await run.ended
-      expect(JSON.parse(stdout)).toMatchObject({ result: 'inconclusive' })
-      expect(findingOf(stdout, 'effect').evidence.join()).toContain('the kernel was without its rules')
-    })
-  })
 })

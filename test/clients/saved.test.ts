@@ -1,5 +1,4 @@
 // `trellis save` and `up --from`, with real clients and with our own node.
-// @module-tag judging
 // @module-tag full
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -47,18 +46,6 @@ describe('a saved testnet of CometBFT', { skip: !(await hasClient('cometbft')) }
     expect(await secondBlocks(copy)).toEqual(await secondBlocks(original))
     for (const net of [copy, original]) await net.until({ height: (await net.status())[0]!.height! + 2 })
     await cli.run('down', 'copy')
-  })
-
-  test('is where the runs of a search begin', { tags: 'full' }, async () => {
-    const header = 'apiVersion: trellis.dev/v1alpha1\nkind: ChaosExperiment\nmetadata: { name: limits }'
-    const [hash] = await secondBlocks(original)
-    const command = ['sh', '-c', `curl -s "$TRELLIS_RPC_URL/block?height=2" | grep -qi ${hash}`]
-    const limits = cli.file(
-      'limits.yaml',
-      `${header}\nspec: ${JSON.stringify({ heal: { checks: [{ name: 'same', command }] } })}`,
-    )
-    const options = ['--from', 'net.tgz', '--limits', limits, '--faults', 'latency', '--runs', '1', '--seed', 'one']
-    expect(await cli.run('explore', 'testnet.yaml', ...options)).toMatchObject({ code: 0 })
   })
 
   /** Returns a well-formed archive in which one file is changed. */
@@ -138,7 +125,7 @@ test('a copy of our own nodes does not dial the original, which has the same key
 })
 
 for (const client of ['btcd', 'cosmos', 'geth'] as const)
-  test(`${client} continues from a saved chain`, { tags: 'full', skip: !(await hasClient(client)) }, async () => {
+  test(`${client} continues from a saved chain`, { skip: !(await hasClient(client)) }, async () => {
     const file = at(cli.file(`${client}.yaml`, twoOf(client)))
     await using original = await start(file)
     await original.until({ height: (await original.status())[0]!.height! + 8 })

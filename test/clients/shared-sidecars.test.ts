@@ -1,4 +1,5 @@
 // The sidecars of a testnet in one process: each node still ends, pauses and crashes alone.
+// @module-tag full
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { getPriority } from 'node:os'
 import { join } from 'node:path'
@@ -142,7 +143,7 @@ describe.skipIf(!canRun)('a new testnet for each test', () => {
     }
   })
 
-  test('without a compiler each node has a sidecar process', { tags: 'full' }, async () => {
+  test('without a compiler each node has a sidecar process', async () => {
     const cli = commandLine({ CC: 'false' })
     try {
       await cli.up(testnetOf(`{ exec: { command: [sleep, '600'], ${silent} } }`, 2))

@@ -1,7 +1,7 @@
 // What tests of testnets of other projects' clients share.
 
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { copyFileSync, readFileSync } from 'node:fs'
 import { machine } from 'node:os'
 import { join } from 'node:path'
 import { parse } from 'yaml'
@@ -9,12 +9,14 @@ import { chainFieldOf } from '../../api/check/protocol.ts'
 import type { ClientName, ClientSettings } from '../../api/protocols.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { clients } from '../../clients/presets/index.ts'
+import { builtProgram } from '../../foundation/cache-folder.ts'
 import { goProgram } from '../../foundation/go-tool.ts'
 import { findObstacle } from '../../local/network/support.ts'
 import { findByArgument } from '../../local/process-identity.ts'
 import { findInPath } from '../../sdk/shell-line.ts'
 import { cachedPackages } from '../../tools/debian-packages.ts'
 import installTools from '../agent/tools.setup.ts'
+import type { CommandLine } from '../local/command-line.ts'
 
 /** The version that runs beside the pinned one in a testnet of two versions. */
 export const NEWEST_COMETBFT = 'v0.40.1'
@@ -26,6 +28,13 @@ export async function hasClient(name: ClientName | 'exec'): Promise<boolean> {
   const { program, module } = clients[name]
   const found = await goProgram(program, module, line => console.log(line))
   return 'program' in found || skipped(found.missing)
+}
+
+/** Copies the client into the folder of the commands, where an ordinary user can run it, and returns that path. */
+export function copyProgram({ folder }: CommandLine, name: 'cometbft' | 'geth', version?: string): string {
+  const own = version === undefined ? findInPath(name, process.env) : undefined
+  copyFileSync(own ?? builtProgram(name, version ?? clients[name].module.version)!, join(folder, 'client'))
+  return './client'
 }
 
 /** Debian 12 has no Bitcoin Core, but Litecoin Core, a fork with the same options and API. */

@@ -1,15 +1,14 @@
 // Unchanged programs in a time lapse. The factors of whole testnets are low, so that no test needs a fast machine.
-// @module-tag alone
 // @module-tag full
+// @module-tag judging
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import type { SearchReport } from '../../api/search.ts'
 import type { Verdict } from '../../api/verdict.ts'
 import { buildNativeTracer } from '../../foundation/native-build.ts'
 import { timeLapseEnvironment, toTrueTime } from '../../foundation/time-lapse.ts'
 import { commandLine, experimentYaml, realNodes, testnetYaml } from '../local/command-line.ts'
-import { testnetOf } from '../mutants/trial.ts'
+import { expectResult } from '../support/overload.ts'
 import { clientYaml, hasClient, hasNamespaces, settingsOf, skipped } from './testnet.ts'
 
 const tracer = buildNativeTracer()
@@ -18,8 +17,8 @@ const canRun =
 const cli = commandLine(realNodes)
 afterAll(() => cli.remove())
 
-const four = (client: 'cometbft' | 'exec', settings = settingsOf(client)): string =>
-  clientYaml(client, 'net', `    - { name: validator, role: miner, count: 4, client: ${settings} }`, {}).replace(
+const two = (client: 'cometbft' | 'exec', settings = settingsOf(client)): string =>
+  clientYaml(client, 'net', `    - { name: validator, role: miner, count: 2, client: ${settings} }`, {}).replace(
     '500ms',
     '1s',
   )
@@ -71,24 +70,26 @@ describe('a time lapse', { skip: !canRun }, () => {
 
   test("cuts and pauses CometBFT, and reports in the chain's time", async () => {
     const pause = '{ name: frozen, at: 5s, duration: 10s, select: { names: [validator-0] }, pause: {} }'
-    const { code, stdout, stderr } = await run(four('cometbft'), 3, halves, pause)
-    expect(code, stdout + stderr).toBe(0)
+    const { code, stdout, stderr } = await run(two('cometbft'), 3, halves, pause)
+    expect(code, stderr).not.toBe(3)
+    const verdict = JSON.parse(cli.read('verdict.json')) as Verdict
+    expectResult(verdict, 'passed')
     expect(stdout).toContain('time lapse of 3')
     expect(stdout).toMatch(/lasted +\S+ s +3\d\.\d s/)
-    expect(JSON.parse(cli.read('verdict.json')) as Verdict).toMatchObject({ fidelity: 'kernel', timeLapse: 3 })
+    expect(verdict).toMatchObject({ fidelity: 'kernel', timeLapse: 3 })
   })
 
-  test('refuses a client that reads the true time, before any fault', { tags: 'full' }, async () => {
+  test('refuses a client that reads the true time, before any fault', async () => {
     const { exec, ...rest } = JSON.parse(settingsOf('exec'))
     const command = ['sh', '-c', '"$0" raw; exec "$@"', waiter, ...exec.command]
-    const { code, stderr } = await run(four('exec', JSON.stringify({ ...rest, exec: { ...exec, command } })), 2, halves)
+    const { code, stderr } = await run(two('exec', JSON.stringify({ ...rest, exec: { ...exec, command } })), 2, halves)
     expect([code, stderr]).toEqual([3, expect.stringContaining('waiter reads the time with a system call of its own')])
     expect(stderr).not.toContain('fault cut')
   })
 
   test.each([
     [
-      four('cometbft'),
+      two('cometbft'),
       '{ name: dark, duration: 5s, powerLoss: {} }',
       'fault dark: a time lapse makes no CPU or disk faster',
     ],
@@ -97,22 +98,4 @@ describe('a time lapse', { skip: !canRun }, () => {
     expect(await run(testnet, 2, fault)).toMatchObject({ code: 3, stderr: expect.stringContaining(reason) })
   })
 
-  test('lets a search find a bug, and confirm it in true time', { tags: 'full', timeout: 600_000 }, async () => {
-    const file = cli.file('bug.yaml', JSON.stringify(testnetOf({ style: 'turns', bug: 'replays-twice' })))
-    const { child, ended } = cli.start([
-      'explore',
-      file,
-      '--faults',
-      'restart',
-      '--seed',
-      'one',
-      '--time-lapse',
-      '2',
-      '-o',
-      'json',
-    ])
-    child.stderr!.on('data', text => /^confirmed/m.test(String(text)) && child.kill('SIGINT'))
-    const { finds } = JSON.parse((await ended).stdout) as SearchReport
-    expect(finds.map(({ finding, verdict }) => [finding, verdict.timeLapse])).toEqual([['state', undefined]])
-  })
 })

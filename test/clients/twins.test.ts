@@ -1,59 +1,38 @@
-// Twins of the clients of other projects.
+// Two nodes of CometBFT with the key of one validator.
 // @module-tag full
 // @module-tag judging
-import { globSync, readFileSync } from 'node:fs'
+// @module-tag long
+import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import type { Verdict } from '../../api/verdict.ts'
-import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
+import { commandLine } from '../local/command-line.ts'
+import { expectVerdict, injectFaults } from './experiment.ts'
 import { clientYaml, hasClient } from './testnet.ts'
 
-const groups = (twins: number) => `    - { name: validator, role: validator, count: 4 }
-    - { name: twin, role: twin, twinOf: validator, count: ${twins} }`
+const groups = `    - { name: validator, role: validator, count: 4 }
+    - { name: twin, role: twin, twinOf: validator }
+    - { name: copy, role: full }`
 
-const conflict = readFileSync(new URL('../../examples/clients/cometbft-conflict.yaml', import.meta.url), 'utf8')
-
-function expectNoCrash({ home }: CommandLine): void {
-  const logs = globSync(join(home, '**/node.log*'))
-  expect(logs).not.toEqual([])
-  const crash = /^(panic:|Fatal:|.*CONSENSUS FAILURE).*/gm
-  expect(logs.flatMap(log => readFileSync(log, 'utf8').match(crash) ?? [])).toEqual([])
-}
-
-async function run(cli: CommandLine, experiment: string): Promise<Verdict> {
-  const file = cli.file('experiment.yaml', experiment)
-  const { stdout, stderr } = await cli.run('chaos', 'run', file, '-o', 'json')
-  expect(stdout, stderr).not.toBe('')
-  expectNoCrash(cli)
-  return JSON.parse(stdout)
-}
-
-describe.skipIf(!(await hasClient('cometbft')))('four validators of CometBFT', { timeout: 240_000 }, () => {
+describe.skipIf(!(await hasClient('cometbft')))('four validators of CometBFT', () => {
   const cli = commandLine()
-  beforeAll(() => cli.up(clientYaml('cometbft', 'cometbft-twins', groups(2))))
+  beforeAll(() => cli.up(clientYaml('cometbft', 'net', groups)))
   afterAll(() => cli.remove())
 
-  test('stay safe beside one twin, whose signature its side needs for every block', async () => {
-    const fault = '{ name: one, duration: 12s, select: { count: 1 }, twins: {} }'
-    const { result, reason, findings } = await run(cli, experimentYaml('cometbft-twins', fault))
-    expect(result, reason).toBe('passed')
-    expect(findings[0]!.value).toMatch(/twin-\d signed [1-9].*the side of validator-\d made no block/)
+  test('have a twin, whose signature its side needs for every block', async () => {
+    const { effect } = await injectFaults(cli, { name: 'one', duration: '12s', twins: {} })
+    expect(effect.value).toMatch(/twin-0 signed [1-9].*the side of validator-0 made no block/)
+    const logs = globSync(join(cli.home, '**/node.log*'))
+    expect(logs).not.toEqual([])
+    const crash = /^(panic:|Fatal:|.*CONSENSUS FAILURE).*/gm
+    expect(logs.flatMap(log => readFileSync(log, 'utf8').match(crash) ?? [])).toEqual([])
   })
 
-  test('commit conflicting blocks beside two twins', async () => {
-    const { result, reason, findings } = await run(cli, conflict)
-    expect([result, reason]).toEqual(['failed', expect.stringMatching(/^Finality safe: .*[1-9]\d* conflict/)])
-    expect(findings.find(({ id }) => id === 'signing')?.passed).toBe(true)
-  })
-})
-
-describe.skipIf(!(await hasClient('geth')))('four nodes with geth', { timeout: 300_000 }, () => {
-  const cli = commandLine()
-  beforeAll(() => cli.up(clientYaml('geth', 'twins', groups(1))))
-  afterAll(() => cli.remove())
-
-  test('return to one chain after a twin', async () => {
-    const { result, reason } = await run(cli, experimentYaml('twins', '{ name: one, duration: 35s, twins: {} }'))
-    expect(result, reason).toBe('passed')
+  test('fail a run in which another node signs with the key of one of them', async () => {
+    const { stdout } = await cli.run('fetch', 'cometbft')
+    const copy = `cp "$(find ../.. -path '*validator-1*' -name priv_validator_key.json)" config/`
+    writeFileSync(join(cli.folder, 'copy.sh'), `#!/bin/sh\n${copy}\nexec ${stdout.trim()} "$@"\n`, { mode: 0o755 })
+    const faults = [{ name: 'copy', select: { groups: ['copy'] }, replace: { command: './copy.sh' } }]
+    const { reason } = await expectVerdict(cli, 'failed', { faults, heal: { observe: '30s' } })
+    expect(reason).toMatch(/^No double signing: validator-1 signed twice at height \d+/)
   })
 })

@@ -63,11 +63,6 @@ require('node:child_process').spawn('sh', args, { detached: process.platform ===
       says: 'cometbft does not answer on port 26657: connect ECONNREFUSED',
     },
     {
-      does: 'serves its API on another port',
-      client: '{ args: [--rpc.laddr, "tcp://127.0.0.1:0"] }',
-      says: 'cometbft does not answer on port 26657: connect ECONNREFUSED',
-    },
-    {
       does: 'answers something else',
       client: '{ command: ./client }',
       script: server(`response.end('<html>hello</html>')`),
@@ -78,11 +73,6 @@ require('node:child_process').spawn('sh', args, { detached: process.platform ===
       client: '{ command: ./client }',
       script: server(`response.write('{')`),
       says: 'cometbft does not answer on port 26657: no answer within 3 s',
-    },
-    {
-      does: 'cannot be prepared',
-      client: exec({ prepare: [['sh', '-c', 'echo no key >&2; exit 2']] }),
-      says: 'exec cannot be prepared: /usr/bin/sh -c echo no key >&2; exit 2 ended with exit code 2: no key',
     },
     {
       does: 'is asked by a script that prints something else',

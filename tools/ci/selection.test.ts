@@ -19,7 +19,7 @@ describe('the tiers', () => {
   test('the gate has all of `npm test`, and a case of every real part', async () => {
     const everyday = (await selectTests(['full'], {})).files.filter(({ project }) => /unit|everyday/.test(project))
     const parts =
-      'test/agent/partition.kernel test/clients/faults test/web/page test/release/install test/operator/life.api'
+      'test/agent/partition.kernel test/clients/cometbft test/web/page test/release/install test/operator/life.api'
     const cluster = 'test/cluster/cases/quickstart'
     const gate = await pathsOf('gate')
     expect(gate).toEqual(
@@ -43,10 +43,10 @@ describe('a change', () => {
   // Joined here, or this file would depend on the paths itself.
   test.each([
     ['web light worker.ts', 'test/web/page test/web/light-node test/cluster/cases/quickstart', 'test/process/kill'],
-    ['web page.css', 'test/web/page test/release/install', 'test/clients/faults test/cluster/cases/rollout'],
+    ['web page.css', 'test/web/page test/release/install', 'test/clients/cometbft test/cluster/cases/rollout'],
     [
       'clients sidecar cometbft-api.ts',
-      'test/clients/faults test/cluster/cases/clients',
+      'test/clients/cometbft test/cluster/cases/clients',
       'test/web/page test/process/kill',
     ],
     [
@@ -54,10 +54,10 @@ describe('a change', () => {
       'node/peers/policy test/process/hostile test/process/simulated-joining',
       'test/chart/values',
     ],
-    ['sim stubs tcp.ts', 'test/everyday/simulated test/process/simulated-attacks', 'test/clients/faults'],
+    ['sim stubs tcp.ts', 'test/everyday/simulated test/process/simulated-attacks', 'test/clients/cometbft'],
     ['chaos agent main.ts', 'test/agent/lease.kernel test/cluster/cases/chaos-partition', 'test/process/hostile'],
-    ['operator kubernetes main.ts', 'test/operator/process.api test/cluster/cases/rollout', 'test/clients/faults'],
-    ['tui dashboard.ts', 'test/watch/watch test/watch/terminal', 'test/clients/faults test/process/kill'],
+    ['operator kubernetes main.ts', 'test/operator/process.api test/cluster/cases/rollout', 'test/clients/cometbft'],
+    ['tui dashboard.ts', 'test/watch/watch test/watch/terminal', 'test/clients/cometbft test/process/kill'],
     ['charts trellis values.yaml', 'test/chart/templates test/cluster/cases/chart', 'test/process/kill'],
     ['examples chaos halves.yaml', 'test/process/simulated-examples', 'test/chart/values'],
     ['test chart golden defaults.yaml', 'test/chart/templates', 'test/web/page'],

@@ -1,0 +1,29 @@
+// btcd behind relays. The partition is short, because btcd stalls by chance after long ones.
+// @module-tag full
+// @module-tag judging
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { commandLine } from '../local/command-line.ts'
+import { expectCoinsAndLoad, twoMiners } from './bitcoin.ts'
+import { expectVerdict } from './experiment.ts'
+import { hasClient } from './testnet.ts'
+
+describe.skipIf(!(await hasClient('btcd')))('two miners of btcd', () => {
+  const cli = commandLine()
+  beforeAll(() => cli.up(twoMiners('btcd')))
+  afterAll(() => cli.remove())
+
+  test('have coins for applications, and their load continues after a restart', () => expectCoinsAndLoad(cli, 'simnet'))
+
+  test('heal after a partition, although the node that reorged is paused at that moment', async () => {
+    const when = { after: 'cut', event: 'reorged' }
+    const faults = [
+      { name: 'cut', duration: '8s', partition: { shape: 'halves' } },
+      { name: 'nap', when, duration: '2s', select: { pick: 'event-node' }, pause: {} },
+    ]
+    const { finding, record } = await expectVerdict(cli, 'passed', { faults, heal: { within: '60s' } })
+    const { cause } = record.starts!.find(({ fault }) => fault === 'nap')!
+    expect(record.windows.at(-1)).toMatchObject({ fault: 'nap', targets: [cause!.node] })
+    const measured = (['canaries', 'history', 'finality'] as const).map(id => finding(id).passed)
+    expect(measured).toEqual([true, true, null])
+  })
+})

@@ -1,0 +1,75 @@
+// What the faults of a host and of a process do to a real client of an ordinary user. No test here waits for a verdict.
+// process/native-disk.test.ts and process/native-clock.test.ts test the tracer itself.
+// @module-tag full
+// @module-tag judging
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { buildNativeTracer } from '../../foundation/native-build.ts'
+import { commandLine, realNodes, testnetYaml } from '../local/command-line.ts'
+import { getJson, patiently, sidecarUrl } from './application.ts'
+import { experimentFile, faultOn, injectFaults } from './experiment.ts'
+import { ordinaryUser } from './ordinary-user.ts'
+import { clientYaml, copyProgram, hasClient, hasNamespaces, skipped } from './testnet.ts'
+
+const tracer = buildNativeTracer()
+const canRun =
+  ('program' in tracer || skipped(tracer.problem)) && (await hasClient('cometbft')) && (await hasNamespaces())
+
+describe.skipIf(!canRun)('four validators of CometBFT', () => {
+  const cli = ordinaryUser()
+  beforeAll(() => {
+    const groups = `    - { name: a, role: miner, count: 4, client: { command: ${copyProgram(cli, 'cometbft')} } }`
+    // An idle client may need less than a CPU limit.
+    return cli.up(`${clientYaml('cometbft', 'net', groups, {})}  load: { rate: 20 }\n`)
+  })
+  afterAll(() => cli.remove())
+  const heightOf = async (node: string): Promise<number> => (await getJson(`${sidecarUrl(cli, node)}/status`)).head.height
+
+  test('get a clock that is behind through a restart, a CPU limit that a pause interrupts, and a slow disk', async () => {
+    const { record, effect } = await injectFaults(
+      cli,
+      faultOn('a-0', 'behind', { duration: '12s', clock: { behind: '20s' } }),
+      faultOn('a-0', 'again', { at: '3s', duration: '1s', restart: {} }),
+      faultOn('a-1', 'slow', { duration: '12s', cpu: { limit: '10m' } }),
+      faultOn('a-1', 'frozen', { at: '5s', duration: '2s', pause: {} }),
+      faultOn('a-2', 'disk', { disk: { delay: '20ms' } }),
+    )
+    const evidence = effect.evidence.join('\n')
+    expect(evidence).toMatch(/a-0: [1-9]\d* timestamps? of its own showed the skewed time/)
+    expect(evidence).toMatch(/a-1: stopped for \S+ m?s, ran for \d+ ms/)
+    expect(record.windows.find(({ fault }) => fault === 'disk')!.machines![0]!.delayedCalls).toBeGreaterThan(0)
+  })
+
+  test('catch up after a power loss, damage to a file, a wipe, and a kill of the next proposer', async () => {
+    const { record } = await injectFaults(
+      cli,
+      { name: 'proposer', when: { event: 'signed' }, duration: '1s', select: { pick: 'next-proposer' }, kill: {} },
+      ...[
+        faultOn('a-0', 'power', { powerLoss: {} }),
+        faultOn('a-1', 'damage', { disk: { damage: { file: 'data/*.db/LOG', how: 'truncate' } } }),
+        faultOn('a-2', 'wipe', { kill: { wipe: true } }),
+      ].map(fault => ({ ...fault, when: { after: 'proposer', delay: '4s' } })),
+    )
+    const lostBy = (name: string) => record.windows.find(({ fault }) => fault === name)!.hits![0]!.lost
+    // CometBFT syncs nearly all that it writes, so a power loss may cost it nothing.
+    expect(lostBy('power')).toBeDefined()
+    expect(lostBy('damage')!.bytes).toBeGreaterThan(0)
+    const { cause, picked } = record.starts!.find(({ fault }) => fault === 'proposer')!
+    expect(picked!.height).toBeGreaterThan(cause!.height!)
+
+    const before = await heightOf('a-3')
+    for (const node of ['a-0', 'a-1', 'a-2'])
+      await expect.poll(() => heightOf(node), patiently).toBeGreaterThan(before + 2)
+  })
+})
+
+test('without a compiler a testnet runs, and these faults are refused with the fix', async () => {
+  const cli = commandLine({ ...realNodes, CC: 'no-such-compiler' })
+  onTestFinished(() => cli.remove())
+  await cli.up(testnetYaml('net', { miner: 1 }, '{ blockInterval: 500ms, finality: { checkpointInterval: 4 } }'))
+  const file = experimentFile(cli, { faults: [faultOn('miner-0', 'power', { powerLoss: {} })] })
+  // With a compiler for the command, it is the node that refuses.
+  for (const run of [cli.run('plan', file), cli.start(['chaos', 'run', file], { CC: undefined }).ended]) {
+    const { code, stdout, stderr } = await run
+    expect([code, (stdout + stderr).replace(/\s+/g, ' ')]).toEqual([3, expect.stringContaining('install a C compiler')])
+  }
+})
