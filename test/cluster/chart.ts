@@ -1,11 +1,9 @@
-// The operator in the cluster, installed with `trellis install`. All cases share one release; after a case that removes it,
-// the next one installs it again.
+// The operator in the cluster, installed with `trellis install`. All cases share one release.
 import { delimiter, dirname, join } from 'node:path'
 import { $ } from 'zx'
 import { exclusively } from '../../foundation/exclusively.ts'
 import { type Pod, resource, resources, type StatefulSet } from '../../operator/runtime/resource.ts'
-import { get, list, remove } from './cluster-api.ts'
-import { crash } from './pod-processes.ts'
+import { get, list } from './cluster-api.ts'
 import { given } from './under-test.ts'
 import { until } from './until.ts'
 
@@ -37,7 +35,7 @@ export const values = (): Record<string, unknown> => {
     image: { ...image(given.operatorImage), pullPolicy: 'IfNotPresent' },
     nodes: { image: { ...image(given.nodeImage), pullPolicy: 'IfNotPresent' } },
     agent: { image: { ...image(given.agentImage), pullPolicy: 'IfNotPresent' } },
-    // Prometheus finds pods by them (cases/scrape.test.ts).
+    // Prometheus finds pods by them (cases/life.test.ts).
     scrapeAnnotations: true,
   }
 }
@@ -46,10 +44,10 @@ export const isInstalled = async (): Promise<boolean> =>
   (await get(deployments, { namespace: release.namespace, name: release.deployment })) !== undefined
 
 /** Installs the chart where it is not installed, and waits until the operator is ready. */
-export async function installed({ again = false } = {}): Promise<void> {
+export async function installed(): Promise<void> {
   // Helm refuses a second one at the same time.
   await exclusively(`${given.kubeconfig}.installing`, MAX_INSTALL_MS, async () => {
-    if (!again && (await isInstalled())) return await operatorReady()
+    if (await isInstalled()) return await operatorReady()
     // Its images are in the cluster already (preparation.ts).
     await helm()({ input: JSON.stringify(values()) })`${trellis} install --no-images --values - --timeout 120`
   })
@@ -71,26 +69,7 @@ export async function operatorPod(): Promise<Pod> {
   return running[0]!
 }
 
-/**
- * Kills the operator's process without a word, and takes its pod away: killed again and again in one pod it would sit out
- * the kubelet's back-off. Resolves when the old one is gone.
- */
-export async function crashOperator(): Promise<void> {
-  // Cases run side by side, so another one may just have killed the pod that still counts as ready.
-  const metadata = await until('a running operator is killed', { withinMs: 90_000, everyMs: 200 }, () =>
-    killOperator().catch(() => undefined),
-  )
-  await remove(resources.pods, metadata, { gracePeriodSeconds: 0 })
-}
-
-async function killOperator(): Promise<Pod['metadata']> {
-  await operatorReady()
-  const { metadata } = await operatorPod()
-  await crash(given.machines!, { name: metadata.name, uid: metadata.uid! })
-  return metadata
-}
-
-export async function operatorReady(): Promise<void> {
+async function operatorReady(): Promise<void> {
   await until(
     'the operator is ready',
     { withinMs: 60_000, everyMs: 200 },

@@ -11,7 +11,6 @@ export async function loadClient(
   found: FoundTool,
   name: string,
   reference: string,
-  env: readonly string[] = [],
 ): Promise<void> {
   if ('missing' in found) return
   const work = await mkdtemp(join(tmpdir(), 'trellis-client-'))
@@ -22,7 +21,7 @@ export async function loadClient(
     // The published images are based on Alpine, which native packages recognize by this file.
     await mkdir(join(folder, 'etc'))
     await writeFile(join(folder, 'etc/alpine-release'), '')
-    await writeImage({ reference, folder, entrypoint: [`/usr/bin/${name}`], env }, archive)
+    await writeImage({ reference, folder, entrypoint: [`/usr/bin/${name}`], env: [] }, archive)
     const machines = given.machines!
     await Promise.all(machines.nodes.map(node => loadImages(machines, node.name, [archive])))
   } finally {

@@ -63,18 +63,6 @@ export async function create<T extends KubeObject>(kind: ApiResource<T>, body: T
   return (await api().send({ method: 'POST', path, body, signal })) as unknown as T
 }
 
-/** What the server would say against its creation; undefined when it would take it. */
-export async function refusalOf<T extends KubeObject>(kind: ApiResource<T>, body: T): Promise<string | undefined> {
-  const path = collectionPath(kind, body.metadata.namespace)
-  try {
-    await api().send({ method: 'POST', path, query: { dryRun: 'All' }, body, signal })
-    return undefined
-  } catch (error) {
-    if (error instanceof ApiError) return error.message
-    throw error
-  }
-}
-
 /** Merge patch. @throws ApiError with what the server refused */
 export async function change<T extends KubeObject>(kind: ApiResource<T>, name: ObjectName, body: Changes): Promise<T> {
   const contentType = 'application/merge-patch+json'

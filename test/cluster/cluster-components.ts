@@ -1,11 +1,10 @@
-// What runs on every node of the cluster: containerd, kubelet, kube-proxy. And a node that is lost, and comes back.
-import { rm } from 'node:fs/promises'
+// What runs on every node of the cluster: containerd, kubelet, kube-proxy.
 import { join } from 'node:path'
 import { $ } from 'zx'
 import { kubeletArguments, kubeProxyArguments } from './cluster-arguments.ts'
-import { nodePid, onNode, startNode } from './cluster-nodes.ts'
-import { type ClusterNode, type ClusterPlan, controlNode } from './cluster-plan.ts'
-import { lastLogLines, remembered, startDetached } from './cluster-process.ts'
+import { nodePid, onNode } from './cluster-nodes.ts'
+import { type ClusterNode, type ClusterPlan } from './cluster-plan.ts'
+import { lastLogLines, startDetached } from './cluster-process.ts'
 import { until } from './until.ts'
 
 /** Starts a program as a process of the node; its log and pid are known as `<node>-<name>`. */
@@ -45,23 +44,4 @@ export async function loadImages(
   const prefix = onNode(await nodePid(plan, node))
   // One after the other: imports side by side lock each other out. By standard input, because the node has a /tmp of its own.
   for (const archive of archives) await $({ quiet: true })`${prefix} ctr -n k8s.io images import - < ${archive}`
-}
-
-/** Pulls the plug: the kernel ends all processes of the node, its pods included, and drops its links. Its disk stays. */
-export async function killNode(plan: ClusterPlan, name: string): Promise<void> {
-  if (name === controlNode(plan).name) throw new Error(`${name} holds the control plane`)
-  const pid = await nodePid(plan, name)
-  process.kill(pid, 'SIGKILL')
-  await until(`${name} is gone`, { withinMs: 20_000 }, async () => (await remembered(plan.state, name)) === undefined)
-}
-
-/** Boots a node that was killed; it joins again by itself. */
-export async function bootNode(plan: ClusterPlan, name: string): Promise<void> {
-  const node = plan.nodes.find(one => one.name === name)
-  const switchPid = await remembered(plan.state, 'switch')
-  if (!node || switchPid === undefined) throw new Error(`there is no ${name}, or the cluster does not run`)
-  await rm(join(node.folder, 'mounted'), { force: true })
-  await startNode(plan, node, switchPid)
-  await startContainerd(plan, node)
-  await startKubelet(plan, node)
 }

@@ -1,9 +1,6 @@
 // Experiments of a case on one of its testnets: applied, followed until they are in force, and to their end.
-import { readFile } from 'node:fs/promises'
-import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
-import { parse } from 'yaml'
 import { type ExperimentStatus, endPhases } from '../../api/status.ts'
 import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
@@ -15,16 +12,7 @@ import { throwIfOverloaded } from '../support/overload.ts'
 import { type Changes, change, create, get, list, remove } from './cluster-api.ts'
 import type { RunningTestnet } from './testnets.ts'
 
-export interface Example {
-  readonly metadata: { readonly name: string }
-  readonly spec: Readonly<Record<string, unknown>>
-}
-
-/** A file below examples/, without its ending. */
-export const example = async (name: string): Promise<Example> =>
-  parse(await readFile(join(import.meta.dirname, '../../examples', `${name}.yaml`), 'utf8')) as Example
-
-export const isOver = ({ phase }: ExperimentStatus): boolean => endPhases.some(end => end === phase)
+const isOver = ({ phase }: ExperimentStatus): boolean => endPhases.some(end => end === phase)
 
 export class Experiments {
   readonly #testnet: RunningTestnet
@@ -68,6 +56,18 @@ export class Experiments {
     })
     if (over.phase === 'Inconclusive' && over.record) throwIfOverloaded(judge(await this.record(name)))
     return over
+  }
+
+  /** Runs an experiment whose result does not matter, and returns its record. @throws Error with its status when it has none */
+  async untilRecorded(name: string, spec: Changes): Promise<RunRecord> {
+    await this.apply(name, spec)
+    const over = await this.#testnet.until(`${name} is over`, 300_000, async () => {
+      const now = await this.status(name)
+      return isOver(now) && now
+    })
+    const record = over.record === undefined ? undefined : await this.record(name)
+    if (!record?.windows.length) throw new Error(`${name} injected no fault: ${JSON.stringify(over)}`)
+    return record
   }
 
   /** The recorded run that its runner kept. @throws Error when there is none */

@@ -10,7 +10,7 @@ import { runningNodes } from './cluster-process.ts'
 import { asEnvironment, type Given, notInstallableWith, notOurMachinesWith } from './given.ts'
 import { prepared, programs, testImages } from './preparation.ts'
 
-/** Draining one, or losing it, needs another. */
+/** So that packets between pods also cross machines. */
 const NODES = 2
 const [command, ...args] = process.argv.slice(2)
 const log = (line: string) => console.error(line)
@@ -20,7 +20,7 @@ function vitest(given: Partial<Given>): Promise<number> {
   const env = { ...process.env, ...asEnvironment(given) }
   const [nothing, less] = [notInstallableWith(env), notOurMachinesWith(env)]
   if (nothing) log(`cases that install the chart are skipped: ${nothing}`)
-  else if (less) log(`cases that kill processes or machines are skipped: ${less}`)
+  else if (less) log(`cases that load images or enter the pods' network are skipped: ${less}`)
   return new Promise((resolve, reject) => {
     const child = spawn('node_modules/.bin/vitest', ['run', ...config, ...args], { stdio: 'inherit', env })
     child.on('error', reject)

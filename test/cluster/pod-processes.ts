@@ -2,12 +2,11 @@
 // anybody. For clusters that the harness made.
 import { readdir, readFile } from 'node:fs/promises'
 import type { ClusterPlan } from './cluster-plan.ts'
-import { until } from './until.ts'
 
-/** Pids of the pod's processes but the one that holds its namespaces; of those whose command has a word in it. */
-async function processesOf(plan: ClusterPlan, uid: string, word = ''): Promise<number[]> {
+/** Pids of the pod's processes but the one that holds its namespaces. */
+async function processesOf(plan: ClusterPlan, uid: string): Promise<number[]> {
   const found = await processesIn(plan, uid)
-  return found.flatMap(({ pid, command }) => (!command.startsWith('/pause') && command.includes(word) ? [pid] : []))
+  return found.flatMap(({ pid, command }) => (command.startsWith('/pause') ? [] : [pid]))
 }
 
 /** All of the pod's processes, the one that holds its namespaces first. */
@@ -31,22 +30,4 @@ export async function crashAll(plan: ClusterPlan, uids: readonly string[]): Prom
   const pids = (await Promise.all(uids.map(uid => processesOf(plan, uid)))).flat()
   for (const pid of pids) process.kill(pid, 'SIGKILL')
   return Date.now()
-}
-
-/**
- * SIGKILL; the kubelet then starts the containers again, unless the pod goes. `word`: only of processes that have it in
- * their command. @throws Error when it runs nothing
- */
-export async function crash(
-  plan: ClusterPlan,
-  { name, uid }: { name: string; uid: string },
-  word?: string,
-): Promise<void> {
-  const pids = await processesOf(plan, uid, word)
-  if (pids.length === 0) throw new Error(`pod ${name} runs no process`)
-  for (const pid of pids) process.kill(pid, 'SIGKILL')
-  await until(`the processes of pod ${name} are gone`, { withinMs: 10_000, everyMs: 20 }, async () => {
-    const left = await processesOf(plan, uid, word)
-    return !left.some(pid => pids.includes(pid))
-  })
 }

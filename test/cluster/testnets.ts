@@ -55,7 +55,7 @@ export class TestNamespace {
     return new RunningTestnet(this.name, name)
   }
 
-  /** Resolves when nothing runs in it. The namespace itself takes longer; cases/namespaces.test.ts checks that it goes. */
+  /** Resolves when nothing runs in it. The namespace itself takes longer; cases/afterwards.test.ts checks that it goes. */
   async remove(): Promise<void> {
     await remove(resources.namespaces, { name: this.name })
     // Kubernetes waits five seconds before it begins to empty a namespace.

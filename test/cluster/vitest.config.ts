@@ -3,21 +3,15 @@ import { retryOnOverload } from '../../tools/ci/repeats.ts'
 import { testTags } from '../../tools/ci/test-files.ts'
 import { inOrder } from '../in-order.ts'
 
-// Cases share the cluster, and most of their time is waiting. They run in phases: what everything else relies on; what can
-// go on side by side; what kills the operator; what takes machines, the operator or the definitions away, and at the very
-// end what looks back at the whole run. Whole testnets that are judged by how they heal have the machine to themselves.
-// `scrape` also runs alone: with so few samples, one conflict from another case would raise an alert.
-const first = [
-  ...['quickstart', 'scrape', 'clients', 'library'],
-  ...['chaos-partition', 'chaos-command', 'cosmos', 'twins', 'disks'],
-]
-// So that the calm phase does not end with one long file on an idle cluster.
-const longestCalm = ['chaos-control', 'images', 'causes', 'removal']
-const killing = ['scale', 'rollout', 'suspend']
-const last = ['platform', 'namespaces', 'permissions']
+// Cases share the cluster, and run in phases. The quickstart installs the operator, and the one verdict has the machine to itself.
+// The others mostly wait for pods and judge nothing, so they run side by side. The last one looks back at the whole run.
+const first = ['quickstart', 'chaos-partition']
+// So that no long file runs alone at the end.
+const longest = ['faults', 'life', 'clients', 'platform']
+const last = ['afterwards']
 
 const files = (names: readonly string[]): string[] => names.map(name => `cases/${name}.test.ts`)
-const order = [...first, ...killing, ...last]
+const order = [...first, ...last]
 
 interface Phase {
   readonly name: string
@@ -28,8 +22,7 @@ interface Phase {
 
 const phases: readonly Phase[] = [
   { name: 'first', include: files(first), maxWorkers: 1 },
-  { name: 'calm', include: ['cases/*.test.ts'], exclude: files(order), maxWorkers: 3 },
-  { name: 'killing', include: files(killing), maxWorkers: 3 },
+  { name: 'together', include: ['cases/*.test.ts'], exclude: files(order), maxWorkers: 3 },
   { name: 'last', include: files(last), maxWorkers: 1 },
 ]
 
@@ -38,7 +31,7 @@ export default defineConfig({
   test: {
     root: 'test/cluster',
     tags: testTags,
-    sequence: { sequencer: inOrder(files([...order, ...longestCalm])) },
+    sequence: { sequencer: inOrder(files([...order, ...longest])) },
     projects: phases.map((phase, index) => ({
       test: {
         ...phase,

@@ -25,7 +25,7 @@ describe('the tiers', () => {
     expect(gate).toEqual(
       expect.arrayContaining([...everyday.map(({ path }) => path), ...testFiles(`${parts} ${cluster}`)]),
     )
-    expect(gate).not.toContain('test/cluster/cases/rollout.test.ts')
+    expect(gate).not.toContain('test/cluster/cases/life.test.ts')
   })
 
   test('run the same tests whatever the environment says, and never in the cluster of KUBECONFIG', async () => {
@@ -43,7 +43,7 @@ describe('a change', () => {
   // Joined here, or this file would depend on the paths itself.
   test.each([
     ['web light worker.ts', 'test/web/page test/web/light-node test/cluster/cases/quickstart', 'test/process/kill'],
-    ['web page.css', 'test/web/page test/release/install', 'test/clients/cometbft test/cluster/cases/rollout'],
+    ['web page.css', 'test/web/page test/release/install', 'test/clients/cometbft test/cluster/cases/life'],
     [
       'clients sidecar cometbft-api.ts',
       'test/clients/cometbft test/cluster/cases/clients',
@@ -56,9 +56,9 @@ describe('a change', () => {
     ],
     ['sim stubs tcp.ts', 'test/everyday/simulated test/process/simulated-attacks', 'test/clients/cometbft'],
     ['chaos agent main.ts', 'test/agent/lease.kernel test/cluster/cases/chaos-partition', 'test/process/hostile'],
-    ['operator kubernetes main.ts', 'test/operator/process.api test/cluster/cases/rollout', 'test/clients/cometbft'],
+    ['operator kubernetes main.ts', 'test/operator/process.api test/cluster/cases/life', 'test/clients/cometbft'],
     ['tui dashboard.ts', 'test/watch/watch test/watch/terminal', 'test/clients/cometbft test/process/kill'],
-    ['charts trellis values.yaml', 'test/chart/templates test/cluster/cases/chart', 'test/process/kill'],
+    ['charts trellis values.yaml', 'test/chart/templates test/cluster/cases/quickstart', 'test/process/kill'],
     ['examples chaos halves.yaml', 'test/process/simulated-examples', 'test/chart/values'],
     ['test chart golden defaults.yaml', 'test/chart/templates', 'test/web/page'],
     ['.github workflows ci.yaml', 'test/workflows', 'test/web/page'],

@@ -1,28 +1,12 @@
-// Whatever keeps a testnet from running is named within 30 s by a condition of the Testnet, with the object and the fix;
-// and once it is fixed, nobody has to help. All at once, because most of the time is waiting.
+// What a real kubelet and scheduler report is named by a condition of the Testnet, with the object and the fix. Once it is fixed,
+// the testnet starts. test/operator/causes.api.test.ts has the other causes.
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { type KubeObject, resource, resources } from '../../../operator/runtime/resource.ts'
 import { installed } from '../chart.ts'
-import { change, create, refusalOf, remove } from '../cluster-api.ts'
 import { miners, type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { given, notInstallable } from '../under-test.ts'
-import { until } from '../until.ts'
 
 const NAMED_MS = 30_000
-const quotas = resource('v1', 'ResourceQuota', 'resourcequotas')
-const policies = resource(
-  'admissionregistration.k8s.io/v1',
-  'ValidatingAdmissionPolicy',
-  'validatingadmissionpolicies',
-  { namespaced: false },
-)
-const bindings = resource(
-  'admissionregistration.k8s.io/v1',
-  'ValidatingAdmissionPolicyBinding',
-  'validatingadmissionpolicybindings',
-  { namespaced: false },
-)
 
 interface Cause {
   readonly name: string
@@ -30,33 +14,21 @@ interface Cause {
   /** Of the testnet's spec. */
   readonly spec?: object
   readonly nodes?: number
-  readonly before?: (namespace: string) => Promise<void>
   /** What the condition's message says, besides. */
   readonly says: readonly (string | RegExp)[]
   readonly fix: (testnet: RunningTestnet) => Promise<void>
 }
 
+// The other cases have the other stacks.
+const network = { stack: 'casper', topology: { shape: 'full' } }
 const absent = 'localhost/trellis-node:absent'
-const policy = (namespace: string) => `${namespace}-no-miners`
-
-/** One that a restricted namespace takes. */
-const harmlessPod = (namespace: string): KubeObject => {
-  const securityContext = {
-    allowPrivilegeEscalation: false,
-    runAsNonRoot: true,
-    capabilities: { drop: ['ALL'] },
-    seccompProfile: { type: 'RuntimeDefault' },
-  }
-  const spec = { containers: [{ name: 'probe', image: absent, securityContext }] }
-  return { metadata: { name: 'probe', namespace }, spec } as KubeObject
-}
 
 const causes: readonly Cause[] = [
   {
     name: 'image',
     reason: 'ImagePull',
     // All of them: the StatefulSet's controller would fix one after the other.
-    nodes: 3,
+    nodes: 2,
     spec: { image: absent },
     says: [absent, /ill-miner-\d/],
     fix: testnet => testnet.change({ image: given.nodeImage }),
@@ -69,19 +41,6 @@ const causes: readonly Cause[] = [
     // What it said last, before it ended.
     says: ['ill-miner-0', 'cannot run'],
     fix: testnet => testnet.change({ image: given.nodeImage }),
-  },
-  {
-    name: 'quota',
-    reason: 'QuotaExceeded',
-    nodes: 2,
-    before: async namespace =>
-      void (await create(quotas, {
-        metadata: { name: 'tight', namespace },
-        spec: { hard: { pods: '1' } },
-      } as KubeObject)),
-    says: ['tight', 'pods'],
-    fix: async ({ namespace }) =>
-      void (await change(quotas, { namespace, name: 'tight' }, { spec: { hard: { pods: '9' } } })),
   },
   {
     name: 'scheduling',
@@ -101,52 +60,17 @@ const causes: readonly Cause[] = [
       await testnet.until('it is gone', 60_000, async () => (await testnet.pods()).length === 0)
     },
   },
-  {
-    name: 'admission',
-    reason: 'AdmissionRefused',
-    before: async namespace => {
-      const name = policy(namespace)
-      await create(policies, {
-        metadata: { name },
-        spec: {
-          failurePolicy: 'Fail',
-          matchConstraints: {
-            namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': namespace } },
-            resourceRules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }],
-          },
-          validations: [{ expression: 'false', message: 'the house has a rule against it' }],
-        },
-      } as KubeObject)
-      const binding = { metadata: { name }, spec: { policyName: name, validationActions: ['Deny'] } }
-      await create(bindings, binding as KubeObject)
-      // The server enforces a new policy after a while.
-      await until('the policy is in force', { withinMs: 20_000, everyMs: 200 }, async () =>
-        (await refusalOf(resources.pods, harmlessPod(namespace)))?.includes('the house has a rule'),
-      )
-    },
-    says: ['the house has a rule against it'],
-    fix: async ({ namespace }) => await remove(bindings, { name: policy(namespace) }),
-  },
 ]
 
 describe.skipIf(notInstallable)('a cause is named', () => {
   const spaces: TestNamespace[] = []
   beforeAll(() => installed())
-  afterAll(async () => {
-    await Promise.all(
-      spaces.map(async space => {
-        await remove(bindings, { name: policy(space.name) })
-        await remove(policies, { name: policy(space.name) })
-        await space.remove()
-      }),
-    )
-  })
+  afterAll(() => Promise.all(spaces.map(space => space.remove())))
 
-  test.concurrent.each(causes)('$name: $reason', async ({ name, reason, spec, nodes = 1, before, says, fix }) => {
+  test.concurrent.each(causes)('$name: $reason', async ({ name, reason, spec, nodes = 1, says, fix }) => {
     const space = await TestNamespace.create(`cause-${name}`)
     spaces.push(space)
-    await before?.(space.name)
-    const testnet = await space.testnet('ill', [miners(nodes)], { network: { topology: { shape: 'full' } }, ...spec })
+    const testnet = await space.testnet('ill', [miners(nodes)], { network, ...spec })
     await testnet.untilCondition('Provisioned', 'False', NAMED_MS, reason)
     const { message } = await testnet.untilCondition('Ready', 'False', NAMED_MS, reason)
     for (const part of says) expect(message).toMatch(part)

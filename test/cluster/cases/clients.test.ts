@@ -1,15 +1,19 @@
-// CometBFT and geth in pods, in images that contain nothing but the client: they are cut, killed and judged as our own nodes are.
+// CometBFT and a Cosmos SDK chain in pods, from images that contain nothing but the client. platform.test.ts has geth.
 // @module-tag full
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
+import { judge } from '../../../chaos/verdict/judge.ts'
+import { cosmos } from '../../../clients/presets/cosmos.ts'
 import { clients } from '../../../clients/presets/index.ts'
 import { goProgram } from '../../../foundation/go-tool.ts'
 import { METRICS_PATH_ANNOTATION } from '../../../operator/build/client-ports.ts'
+import { podName } from '../../../operator/build/names.ts'
 import { attach } from '../../../sdk/library/index.ts'
+import { faultOn, withoutWaiting } from '../../clients/experiment.ts'
 import { installed } from '../chart.ts'
 import { loadClient } from '../client-image.ts'
 import { inNetworkOf, nodePid } from '../cluster-nodes.ts'
-import { Experiments, example } from '../experiments.ts'
+import { Experiments } from '../experiments.ts'
 import { type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { given, notOurMachines } from '../under-test.ts'
 
@@ -19,35 +23,30 @@ const { program: name, module } = clients.cometbft
 const found = notOurMachines ? { missing: notOurMachines } : await goProgram(name, module, line => console.error(line))
 if ('missing' in found) console.error(`CometBFT in pods is skipped: ${found.missing}`)
 
+const validators = { name: 'validator', role: 'validator', count: 2 }
+
 describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
   let space: TestNamespace
   let testnet: RunningTestnet
-  let chaos: Experiments
 
   beforeAll(async () => {
     await installed()
     await loadClient(found, name, IMAGE)
-    space = await TestNamespace.create('clients', 'privileged')
-    const { spec } = await example('clients/cometbft')
-    testnet = await space.testnet('cometbft', [], {
-      ...spec,
-      image: IMAGE,
-      load: { rate: 10 },
-      chaos: { kernel: true },
-    })
-    chaos = new Experiments(testnet)
-    await testnet.untilReady(120_000)
+    space = await TestNamespace.create('clients')
+    const spec = { chain: { protocol: 'cometbft' }, image: IMAGE, load: { rate: 4 } }
+    testnet = await space.testnet('cometbft', [validators, { name: 'full', role: 'full' }], spec)
+    await testnet.untilReady(240_000)
   })
   afterAll(() => space?.remove())
 
   test('produces blocks, and reports them as our own nodes do', async () => {
     const status = await testnet.until('it has dialled all validators', 60_000, async () => {
       const status = await testnet.nodeStatus('full-0')
-      return status.peers?.outbound === 4 && status
+      return status.peers?.outbound === 2 && status
     })
     expect(status).toMatchObject({ stack: 'cometbft', version: module.version.slice(1) })
     expect(status.head.height).toBeGreaterThan(0)
-    expect((await testnet.status()).nodes).toMatchObject({ desired: 5, ready: 5 })
+    expect((await testnet.status()).nodes).toMatchObject({ desired: 3, ready: 3 })
   })
 
   test('serves its endpoints to other pods and to the library, and its metrics where the PodMonitor looks', async () => {
@@ -70,65 +69,50 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
     expect(await (await fetch(metrics!)).text()).toContain('cometbft_consensus_height')
   })
 
-  test('heals after it was cut by the kernel, paused and killed without its data', async () => {
-    const select = (name: string) => ({ names: [name] })
-    const faults = [
-      { name: 'cut', duration: '10s', partition: { shape: 'halves' } },
-      { name: 'pause', at: '20s', duration: '6s', select: select('validator-1'), pause: {} },
-      { name: 'wipe', at: '20s', duration: '6s', select: select('full-0'), kill: { wipe: true } },
-    ]
-    const limits = [{ figure: 'finality', during: 'cut', is: 'stalls' }]
-    await chaos.apply('all', { faults, limits, heal: { within: '60s', lostTransactions: 0 } })
-    const over = await chaos.untilOver('all', 300_000)
-    expect(over, JSON.stringify(over, null, 1)).toMatchObject({
-      phase: 'Passed',
-      fidelity: 'kernel',
-      faults: faults.map(({ name }) => ({ name, injected: over.faults?.find(fault => fault.name === name)?.targets })),
+  test('gets a wrong clock, a CPU limit and a slow disk, and comes back without its data', async () => {
+    const record = await new Experiments(testnet).untilRecorded('hosts', {
+      ...withoutWaiting,
+      faults: [
+        faultOn('validator-0', 'ahead', { duration: '8s', clock: { ahead: '20s' } }),
+        faultOn('validator-0', 'disk', { duration: '8s', disk: { delay: '20ms' } }),
+        faultOn('validator-1', 'slow', { at: '4s', duration: '6s', cpu: { limit: '10m' } }),
+        faultOn('full-0', 'wipe', { kill: { wipe: true } }),
+      ],
     })
-  })
-
-  test('heals after a wrong clock and a CPU limit that a pause interrupts', async () => {
-    const select = (name: string) => ({ names: [name] })
-    const faults = [
-      { name: 'ahead', duration: '15s', select: select('validator-0'), clock: { ahead: '20s' } },
-      { name: 'slow', duration: '15s', select: select('validator-1'), cpu: { limit: '10m' } },
-      { name: 'pause', at: '5s', duration: '4s', select: select('validator-1'), pause: {} },
-    ]
-    await chaos.apply('machines', { faults, heal: { within: '60s' } })
-    const over = await chaos.untilOver('machines', 300_000)
-    expect(over, JSON.stringify(over, null, 1)).toMatchObject({ phase: 'Passed' })
-  })
-
-  test('grows by a node, without a restart of the others', async () => {
-    const before = await testnet.pods()
-    await testnet.changeGroups(group => (group.name === 'full' ? { ...group, count: 2 } : group))
-    await testnet.untilReady(120_000)
-    const after = new Map((await testnet.pods()).map(({ metadata, status }) => [metadata.name, { metadata, status }]))
-    expect(after.size).toBe(before.length + 1)
-    for (const { metadata } of before) expect(after.get(metadata.name)?.metadata.uid).toBe(metadata.uid)
+    const evidence = judge(record).findings.find(({ id }) => id === 'effect')!.evidence.join('\n')
+    expect(evidence).toMatch(/validator-0: [1-9]\d* timestamps? of its own showed the skewed time/)
+    expect(evidence).toMatch(/validator-1: stopped for \S+ m?s, ran for \d+ ms/)
+    expect(record.windows.find(({ fault }) => fault === 'disk')!.machines![0]!.delayedCalls).toBeGreaterThan(0)
+    const { height } = (await testnet.nodeStatus('validator-0')).head
+    await testnet.until('it has caught up', 180_000, async () => {
+      const status = await testnet.nodeStatus('full-0').catch(() => undefined)
+      return status !== undefined && status.head.height > height
+    })
   })
 })
 
-const geth = notOurMachines ? { missing: notOurMachines } : await goProgram('geth', clients.geth.module, console.error)
-if ('missing' in geth) console.error(`geth in pods is skipped: ${geth.missing}`)
+const exampled = notOurMachines
+  ? { missing: notOurMachines }
+  : await goProgram(cosmos.program, cosmos.module, console.error)
+if ('missing' in exampled) console.error(`Cosmos SDK chains in pods are skipped: ${exampled.missing}`)
 
-test.skipIf('missing' in geth)('nodes with geth heal in a cluster', async ({ onTestFinished }) => {
-  const image = 'trellis.test/geth:built'
+test.skipIf('missing' in exampled)('a Cosmos SDK chain makes one genesis in its pods, and takes a delegation', async () => {
+  const image = 'trellis.test/exampled:built'
   await installed()
-  await loadClient(geth, 'geth', image)
-  const space = await TestNamespace.create('geth', 'privileged')
+  await loadClient(exampled, cosmos.program, image)
+  const space = await TestNamespace.create('cosmos')
   onTestFinished(() => space.remove())
-  const chain = { execution: 'geth', finality: { checkpointInterval: 4 } }
-  const groups = [{ name: 'validator', role: 'miner', count: 2 }]
-  const testnet = await space.testnet('geth', [], { chain, groups, image, chaos: { kernel: true } })
-  await testnet.untilReady(180_000)
-  const chaos = new Experiments(testnet)
-  const faults = [
-    { name: 'cut', duration: '10s', partition: { shape: 'halves' } },
-    { name: 'ahead', at: '12s', duration: '8s', select: { names: ['validator-0'] }, clock: { ahead: '2s' } },
-    { name: 'slow', at: '12s', duration: '8s', select: { names: ['validator-1'] }, cpu: { limit: '20m' } },
-  ]
-  await chaos.apply('cut', { faults, heal: { within: '90s', lostTransactions: 0 } })
-  const over = await chaos.untilOver('cut', 300_000)
-  expect(over, JSON.stringify(over, null, 1)).toMatchObject({ phase: 'Passed', fidelity: 'kernel' })
+  const testnet = await space.testnet('cosmos', [validators], { chain: { protocol: 'cosmos' }, image })
+  await testnet.untilReady(240_000)
+
+  // As docs/cosmos.md does it.
+  const { parameters } = await testnet.nodeStatus('validator-0')
+  const inPod = ['exec', '-n', space.name, podName('cosmos', 'validator-0'), '-c', 'node', '--', '/usr/bin/exampled']
+  const operate = (...args: string[]) =>
+    $({ quiet: true })`${given.kubectl} --kubeconfig ${given.kubeconfig} ${inPod} ${args} --home ${parameters!.nodeHome}`
+  const validator = (await operate('keys', 'show', 'validator-1', '--bech', 'val', '--address')).stdout.trim()
+  await operate('tx', 'staking', 'delegate', validator, '50000000stake', '--from', 'validator-0', '--yes')
+  await testnet.until('validator-1 knows its new weight', 60_000, async () =>
+    (await testnet.nodeStatus('validator-1')).validators?.members.some(({ weight }) => weight === 150),
+  )
 })

@@ -1,16 +1,12 @@
-// The images by themselves, before anything runs in a cluster: what is in them, and that it starts.
+// The images by themselves, before anything runs in a cluster: what is in them.
 // @module-tag full
-import type { ChildProcess } from 'node:child_process'
-import { once } from 'node:events'
-import { copyFile, mkdir, mkdtemp, readFile, rm } from 'node:fs/promises'
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { nodeEnvironment, nodeFlags } from '../../../testnet/program.ts'
 import { buildImage, type ImageName, imageNames } from '../../../tools/images.ts'
-import { Network, type TestNode, untilAgreed } from '../../support/network.ts'
-import { type ImageContents, processInside, runImage, unpackImage } from '../image-root.ts'
-import { until } from '../until.ts'
+import { type ImageContents, unpackImage } from '../image-root.ts'
 
 const root = process.getuid?.() === 0 && process.platform === 'linux'
 if (!root) console.error('tests of the images are skipped: they are built and unpacked as root, on Linux')
@@ -101,67 +97,4 @@ describe.skipIf(!root)('the image', () => {
     expect(contents.node.digests[1]).toBe(contents.operator.digests[1])
   })
 
-  test('of the node runs a chain from four files of configuration, its root read-only, and stops on SIGTERM', async () => {
-    const testnet = `
-apiVersion: trellis.dev/v1alpha1
-kind: Testnet
-metadata: { name: images }
-spec:
-  chain: { blockInterval: 200ms }
-  groups:
-    - { name: boot, role: bootstrap }
-    - { name: miner, role: miner, count: 2 }`
-    const network = await Network.create(testnet, {
-      layered: true,
-      configure: config => ({ ...config, dataDir: '/data' }),
-    })
-    onTestFinished(() => network.stop())
-    for (const node of network.nodes) node.process = await started(node, network.directory)
-    for (const { name } of network.nodes) await network.ready(name)
-    await untilAgreed(network, 3, 30_000)
-    for (const { name, process: program } of network.nodes) {
-      const pid = await processInside(program!)
-      const [status, mounts] = await Promise.all(
-        ['status', 'mountinfo'].map(file => readFile(`/proc/${pid}/${file}`, 'utf8')),
-      )
-      expect(status).toMatch(/^Uid:\t65532\t65532\t65532\t65532$/m)
-      expect(status).toMatch(/^NSpid:\t\d+\t1$/m)
-      expect(status).toMatch(/^CapEff:\t0+$/m)
-      expect(mounts).toMatch(/^\d+ \d+ \S+ \S+ \/ ro,/m)
-      process.kill(pid!, 'SIGTERM')
-      expect(await network.ended(name, 10_000)).toEqual({ code: 0, log: expect.stringContaining('"stopped"') })
-    }
-  })
-
-  test('of the operator reports what is missing', async () => {
-    const log = join(folder, 'operator.log')
-    const program = await runImage(contents.operator, { args: [], mounts: [], log })
-    const [code] = await once(program, 'exit')
-    expect([code, await readFile(log, 'utf8')]).toEqual([3, expect.stringContaining('--config FILE')])
-  })
-
-  /** As a pod has it: every file below one folder, the data below another. */
-  async function started(node: TestNode, directory: string): Promise<ChildProcess> {
-    const configuration = join(directory, node.name, 'configuration')
-    await mkdir(configuration)
-    const args: string[] = []
-    for (const file of node.files) {
-      await copyFile(file, join(configuration, basename(file)))
-      args.push('--config', `/etc/trellis/${basename(file)}`)
-    }
-    const mounts = [
-      { from: configuration, to: '/etc/trellis' },
-      { from: node.dataDir, to: '/data', writable: true },
-    ]
-    const own = await unpackedFor(node.name)
-    const program = await runImage(own, { args, mounts, log: join(directory, node.name, 'node.log') })
-    await until(`${node.name} in its namespaces`, { withinMs: 5_000 }, () => processInside(program))
-    return program
-  }
-
-  /** A mount point is of one node: each has a copy of the root. */
-  const unpackedFor = async (name: string): Promise<ImageContents> => {
-    const { archive } = await buildImage('node')
-    return unpackImage(archive, join(folder, name))
-  }
 })

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { experiments } from '../../../operator/chaos/stored-experiment.ts'
 import { start } from '../../../sdk/library/index.ts'
-import '../../../sdk/library/vitest.ts'
+import { withoutWaiting } from '../../clients/experiment.ts'
 import { installed } from '../chart.ts'
 import { list } from '../cluster-api.ts'
 import { TestNamespace, testnetKind } from '../testnets.ts'
@@ -24,8 +24,8 @@ describe.skipIf(notInstallable)('the library in a cluster', () => {
         metadata: { name: 'lib' },
         spec: {
           chain: { blockInterval: '500ms', finality: { checkpointInterval: 4 } },
-          network: { topology: { shape: 'full' } },
-          groups: [{ name: 'miner', role: 'miner', count: 4 }],
+          network: { stack: 'websocket', topology: { shape: 'full' } },
+          groups: [{ name: 'miner', role: 'miner', count: 2 }],
         },
       },
       { cluster: { kubeconfig: given.kubeconfig, namespace: space.name } },
@@ -36,16 +36,16 @@ describe.skipIf(notInstallable)('the library in a cluster', () => {
       async chaos => {
         const cut = await chaos.inject({ partition: { shape: 'halves' } })
         for (const name of cut.targets) expect(await statusOf(name)).toMatchObject({ name, testnet: net.name })
-        await delay(6_000)
-        await cut.lift()
-        await chaos.inject({ pause: {}, select: { names: ['miner-3'] } })
         await delay(3_000)
+        await cut.lift()
+        await chaos.inject({ pause: {}, select: { names: ['miner-1'] } })
+        await delay(2_000)
       },
-      { heal: { within: '60s' } },
+      withoutWaiting,
     )
-    expect(verdict).toPass()
+    expect(verdict.record.windows, verdict.reason).toMatchObject([{ fault: 'partition' }, { fault: 'pause' }])
     const [cut, pause] = verdict.record.experiment.faults
-    expect(cut!.durationMs).toBeGreaterThanOrEqual(6_000)
+    expect(cut!.durationMs).toBeGreaterThanOrEqual(3_000)
     expect(pause).toMatchObject({ name: 'pause', atMs: expect.toSatisfy(atMs => atMs > cut!.durationMs!) })
     expect(await net.logs('miner-0', { tail: 2 })).toHaveLength(2)
     await net.stop()

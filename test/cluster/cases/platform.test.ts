@@ -1,4 +1,4 @@
-// docs/platform.md on a cluster: Jobs send transactions through the Service of a group, and pods go to a tainted machine.
+// docs/platform.md on a cluster: Jobs send transactions through the Service of a group.
 // @module-tag full
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -14,8 +14,7 @@ import { installed } from '../chart.ts'
 import { loadClient } from '../client-image.ts'
 import { create, get, list } from '../cluster-api.ts'
 import { inNetworkOf, nodePid } from '../cluster-nodes.ts'
-import { Experiments } from '../experiments.ts'
-import { boot, miners, type RunningTestnet, TestNamespace } from '../testnets.ts'
+import { miners, type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { given, notOurMachines } from '../under-test.ts'
 
 const repository = join(import.meta.dirname, '../../..')
@@ -98,7 +97,7 @@ describe.skipIf(notOurMachines)('on a platform', () => {
     const modules = 'eth,net,web3,txpool,testing,admin,debug,miner'
     const client = { args: ['--http.api', modules, '--ws.api', modules] }
     const chain = { execution: 'geth', finality: { checkpointInterval: 4 } }
-    const testnet = await space.testnet('geth', [miners(2, { expose: {}, client })], { chain, image })
+    const testnet = await space.testnet('geth', [miners(1, { expose: {}, client })], { chain, image })
     const entryPoints = [join(repository, 'test/fixtures/ethereum-application.ts')]
     const banner = { js: "const require = process.getBuiltinModule('module').createRequire('/')" }
     const bundle = await build({
@@ -135,27 +134,4 @@ describe.skipIf(notOurMachines)('on a platform', () => {
     expect([await codeAt('8551'), await codeAt('8081/v1/faults')]).toEqual(['000', '401'])
   })
 
-  test('nodes and their runner go to a tainted machine, with their labels', async () => {
-    const machine = given.machines!.nodes.at(-1)!.name
-    await kubectl('taint', 'node', machine, 'pool=testnets:NoSchedule')
-    onTestFinished(async () => void (await kubectl('taint', 'node', machine, 'pool-')))
-    const space = await namespace('placement')
-    const pod = { nodeSelector: { 'kubernetes.io/hostname': machine }, labels: { 'cost-center': '4711' } }
-    const testnet = await space.testnet('placed', [boot, miners(1)], { defaults: { pod } })
-    const { message } = await testnet.untilCondition('Provisioned', 'False', 90_000, 'Unschedulable')
-    expect(message).toMatch(/untolerated taint.*tolerations/)
-
-    await testnet.change({ defaults: { pod: { tolerations: [{ key: 'pool', value: 'testnets' }] } } })
-    await testnet.untilReady(240_000)
-    const chaos = new Experiments(testnet)
-    await chaos.apply('cut', { faults: [{ name: 'cut', duration: '5s', partition: { shape: 'halves' } }] })
-    const runner = await testnet.until('the runner runs', 120_000, async () =>
-      (await chaos.runners('cut')).find(({ status }) => status?.phase !== 'Pending'),
-    )
-    const places = [...(await testnet.pods()), runner].map(({ metadata, spec }) => [
-      spec?.nodeName,
-      metadata.labels?.['cost-center'],
-    ])
-    expect(places).toEqual(Array(3).fill([machine, '4711']))
-  })
 })

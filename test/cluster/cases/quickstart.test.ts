@@ -12,7 +12,7 @@ import { commandLine } from '../../local/command-line.ts'
 import { readmeCommands } from '../../readme-commands.ts'
 import { findChromium, startChromium } from '../../support/chromium.ts'
 import { printedAddress, visitorOf } from '../../web/visitor.ts'
-import { isInstalled, uninstalled } from '../chart.ts'
+import { helmTest, isInstalled, uninstalled } from '../chart.ts'
 import { stateOf } from '../explanation.ts'
 import { untilNothingIsLeft } from '../leftovers.ts'
 import { type RunningTestnet, TestNamespace } from '../testnets.ts'
@@ -157,12 +157,16 @@ describe.skipIf(notInstallable)('the README', () => {
     })
   })
 
+  test('has installed a chart that passes `helm test`', { tags: 'full' }, async () => {
+    expect(await helmTest()).toMatch(/Phase:\s+Succeeded/)
+  })
+
   test('deletes it, and nothing is left', async () => {
     await type(deletion)
     await untilNothingIsLeft(space.name, 'quickstart')
   })
 
-  test('does the same with the command alone', async () => {
+  test('does the same with the command alone', { tags: 'full' }, async () => {
     for (const command of afterDeletion) await type(command)
     await untilNothingIsLeft(space.name, 'quickstart')
   })

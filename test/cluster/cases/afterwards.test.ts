@@ -1,13 +1,15 @@
-// After all other cases: what the operator asked of the API server over the whole run is what its roles grant, and nothing
-// else. Runs last (vitest.config.ts).
+// After all other cases (vitest.config.ts): the operator has used exactly what its roles grant, and no namespace hangs in its deletion.
 // @module-tag full
 import { beforeAll, describe, expect, test } from 'vitest'
-import { type KubeObject, resource } from '../../../operator/runtime/resource.ts'
+import { type KubeObject, resource, resources } from '../../../operator/runtime/resource.ts'
 import { auditOf, isDenied, type PolicyRule, verbsGranted, verbsOf } from '../audit.ts'
 import { installed, release } from '../chart.ts'
 import { list } from '../cluster-api.ts'
 import { auditLog } from '../cluster-plan.ts'
-import { given, notOurMachines } from '../under-test.ts'
+import { stateOf } from '../explanation.ts'
+import { CASE_LABEL } from '../testnets.ts'
+import { given, notInstallable, notOurMachines } from '../under-test.ts'
+import { until } from '../until.ts'
 
 interface Role extends KubeObject {
   readonly rules?: readonly PolicyRule[] | null
@@ -66,4 +68,18 @@ describe.skipIf(notOurMachines)('the operator’s permissions', () => {
     expect(used.size).toBeGreaterThan(10)
     expect([...used].toSorted()).toEqual([...grants].toSorted())
   })
+})
+
+const terminating = async (): Promise<string[]> =>
+  (await list(resources.namespaces, undefined, CASE_LABEL))
+    .filter(({ metadata }) => metadata.deletionTimestamp)
+    .map(({ metadata }) => metadata.name)
+
+test.skipIf(notInstallable)('every namespace that a case deleted is gone', async () => {
+  const describe = async () => {
+    const states = (await terminating()).map(async name => `${name}\n${await stateOf(name)}`)
+    return (await Promise.all(states)).join('\n')
+  }
+  const wait = { withinMs: 90_000, everyMs: 200, describe }
+  await until('the namespaces are gone', wait, async () => (await terminating()).length === 0)
 })

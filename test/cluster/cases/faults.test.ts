@@ -1,0 +1,103 @@
+// What the faults of processes and disks, commands, twins and attackers do in pods without privileges. No test here waits for a verdict.
+// @module-tag full
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { judge } from '../../../chaos/verdict/judge.ts'
+import { podName } from '../../../operator/build/names.ts'
+import { experiments } from '../../../operator/chaos/stored-experiment.ts'
+import { resources } from '../../../operator/runtime/resource.ts'
+import { faultOn, withoutWaiting } from '../../clients/experiment.ts'
+import { installed } from '../chart.ts'
+import { list } from '../cluster-api.ts'
+import { Experiments } from '../experiments.ts'
+import { boot, miners, type RunningTestnet, TestNamespace } from '../testnets.ts'
+import { given, notInstallable } from '../under-test.ts'
+
+const node = (script: string) => ({ image: given.nodeImage, command: ['/usr/local/bin/node', '--eval', script] })
+
+describe.skipIf(notInstallable)('in pods', () => {
+  let space: TestNamespace
+  let testnet: RunningTestnet
+  let chaos: Experiments
+
+  beforeAll(async () => {
+    await installed()
+    space = await TestNamespace.create('faults')
+    const twin = { name: 'twin', role: 'twin', twinOf: 'miner' }
+    const attacker = { name: 'x', role: 'attacker', identities: 2 }
+    testnet = await space.testnet('net', [boot, miners(3, { expose: {} }), twin, attacker])
+    chaos = new Experiments(testnet)
+    // A dormant twin keeps no testnet from being ready.
+    await testnet.untilReady(240_000)
+  })
+  afterAll(() => space?.remove())
+
+  test('a step reaches its node without a token, a check reports its exit code, and an attack has every identity', async () => {
+    const step = node(`const { env } = process
+      const hasToken = fs.existsSync('/var/run/secrets/kubernetes.io')
+      fetch(env.TRELLIS_RPC_URL + '/status').then(answer => answer.json())
+        .then(({ name }) => console.log(name, hasToken, env.TRELLIS_ACCOUNT_0_PRIVATE_KEY, '$$ $(HOME)'))`)
+    const attack = { strategy: 'flood', requestsPerSecond: 2 }
+    const checks = [
+      { name: 'failing', ...node('process.exit(3)') },
+      { name: 'missing', image: given.nodeImage, command: ['/no-such-program'] },
+    ]
+    const { commands } = await chaos.untilRecorded('commands', {
+      steadyState: withoutWaiting.steadyState,
+      faults: [
+        { name: 'ask', select: { names: ['miner-1'] }, run: step },
+        faultOn('boot-0', 'flood', { duration: '8s', attack }),
+      ],
+      heal: { within: '2m', observe: '1s', checks },
+    })
+    expect(commands).toMatchObject([
+      { name: 'ask', output: 'miner-1 false (redacted) $$ $(HOME)' },
+      { name: 'failing', exitCode: 3 },
+      { name: 'missing', problem: expect.stringContaining('could not be started') },
+    ])
+    expect((await chaos.status('commands')).attack).toMatchObject({
+      attacking: 2,
+      servedBytes: expect.toSatisfy(bytes => bytes > 0),
+    })
+    const commandPods = () => list(resources.pods, space.name, 'app.kubernetes.io/name=trellis-command')
+    await testnet.until('the pods are gone', 60_000, async () => (await commandPods()).length === 0)
+  })
+
+  test('a twin runs and signs during its fault', async () => {
+    const faults = [{ name: 'twins', duration: '12s', twins: {} }]
+    const { findings } = judge(await chaos.untilRecorded('twins', { ...withoutWaiting, faults }))
+    expect(findings.find(({ id }) => id === 'effect')!.value).toMatch(/twin-0 signed [1-9]/)
+  })
+
+  test('nodes lose power, find their disk full, have a file damaged, and run another image for a while', async () => {
+    const restartsOf = async (name: string) =>
+      (await testnet.pod(name))!.status!.containerStatuses!.reduce((sum, { restartCount }) => sum + restartCount, 0)
+    // A busy machine may have restarted nodes before.
+    const before = await restartsOf('miner-0')
+    const { windows } = await chaos.untilRecorded('hosts', {
+      ...withoutWaiting,
+      faults: [
+        faultOn('miner-0', 'power', { powerLoss: {} }),
+        faultOn('miner-1', 'full', { duration: '8s', disk: { full: true } }),
+        faultOn('miner-2', 'damage', { at: '8s', disk: { damage: { file: 'LOG', how: 'flip' } } }),
+        faultOn('boot-0', 'replace', { duration: '10s', replace: { image: given.nextNodeImage } }),
+      ],
+    })
+    const { power, full, damage } = Object.fromEntries(windows.map(window => [window.fault, window]))
+    expect(power!.hits![0]!.lost).toBeDefined()
+    expect(full!.machines![0]!.failedCalls).toBeGreaterThan(0)
+    expect(damage!.hits![0]!.lost).toEqual({ bytes: 1, files: ['LOG'] })
+    expect((await chaos.status('hosts')).faults).toMatchObject(Array(4).fill({ targets: 1, injected: 1, recovered: 1 }))
+    await testnet.untilReady(180_000)
+    expect(await restartsOf('miner-0')).toBeGreaterThan(before)
+    expect(await restartsOf('boot-0')).toBeGreaterThan(0)
+    expect((await testnet.pod('boot-0'))?.spec?.containers[0]?.image).toBe(given.nodeImage)
+  })
+
+  test('experiments on a missing testnet end after their time, run after run', async () => {
+    const faults = [{ name: 'halves', duration: '10m', partition: { shape: 'halves' } }]
+    await chaos.apply('many', { testnet: 'nowhere', steadyState: { within: '1s' }, faults, repeat: 2, keep: 1 })
+    expect(await chaos.untilOver('many')).toMatchObject({ message: '0 of 2 runs passed, 2 inconclusive' })
+    const left = async () => (await list(experiments, space.name)).map(({ metadata }) => metadata.name)
+    await expect.poll(left, { timeout: 30_000 }).not.toContain('many-1')
+  })
+})
