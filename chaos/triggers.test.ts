@@ -101,6 +101,13 @@ test.each([
   expect(warnings.flatMap(({ fatal, fault, text }) => (fatal && fault ? text : [])).join()).toMatch(text)
 })
 
+test('the plan refuses a reorg where the clients decide when they produce blocks', () => {
+  const reorg = experimentOf('name: a, select: { names: [n-0] }, reorg: { depth: 3 }')
+  expect(planExperiment(reorg, testnetOf('cometbft')).warnings).toContainEqual(
+    expect.objectContaining({ fatal: true, text: expect.stringContaining('Trellis decides when blocks') }),
+  )
+})
+
 test.each([
   ['name: b, kill: {}, select: { names: [n-0] }', 'signed', /has stopped for good/],
   ['name: b, kill: {}, select: { names: [n-0] }, at: 30s', 'signed', /^$/],

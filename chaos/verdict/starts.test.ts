@@ -1,6 +1,7 @@
 // The verdict on faults that repeat, or whose event never came.
 import { expect, test } from 'vitest'
 import {
+  action,
   all,
   counters,
   finding,
@@ -58,4 +59,30 @@ test.each<[string, string, RecordChange]>([
   ['inconclusive', 'it was a height, at which an upgrade may have been due', all(waitedFor({ height: 9 }), broken)],
 ])('a run with a fault that waited in vain is %s when %s', (result, _, change) =>
   expect(judgeWith(change).result).toBe(result),
+)
+
+/** Kills `b` as the proposer of the block at that height. Each block announces the producer of its child, or else its own. */
+const killedProposer =
+  (height: number, isAnnouncedRight = true): RecordChange =>
+  run => {
+    action('kill', ['b'])(run)
+    silent(times.injected, times.lifted, ['b'])(run)
+    run.windows[0]!.hits = [{ node: 'b', at: times.injected, until: times.lifted }]
+    run.starts = [{ fault: 'cut', picked: { nodes: ['b'], height } }]
+    for (const { at, node, status } of run.samples)
+      if (status && node === 'b' && at > times.lifted) Object.assign(status, { pid: 999, startedAt: times.lifted })
+    for (const node of run.testnet.nodes) node.validator = node.name
+    const blocks = run.events.flatMap(({ event }) => (event.kind === 'block' ? [event] : []))
+    for (const block of blocks) {
+      const next = isAnnouncedRight ? blocks.find(({ parent }) => parent === block.hash) : block
+      if (next) Object.assign(block, { nextProposer: next.producer })
+    }
+  }
+
+test.each<[boolean | null, RegExp, RecordChange]>([
+  [true, /b was to propose block 29, and \w produced it/, killedProposer(29)],
+  [null, /it came too late: b was to propose block 18/, killedProposer(18)],
+  [null, /the clients name the wrong next proposer/, killedProposer(29, false)],
+])('the effect of a kill of the next proposer is %s: %s', (passed, value, change) =>
+  expect(finding('effect', change)).toMatchObject({ passed, value: expect.stringMatching(value) }),
 )

@@ -316,6 +316,14 @@ describe('the cause', () => {
       says: /no machine can run it: 0\/2 nodes are available: 2 Insufficient memory\..*Add machines/,
     },
     {
+      name: 'of one that tolerates no machine',
+      input: {
+        pods: [pod(0, unscheduled('0/2 nodes are available: 2 node(s) had untolerated taint(s).'), unplaced), ...others],
+      },
+      reason: 'Unschedulable',
+      says: /untolerated taint.*change nodeSelector, tolerations/,
+    },
+    {
       name: 'of a storage class that is not there',
       input: {
         pods: [

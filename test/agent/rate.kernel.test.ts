@@ -38,7 +38,8 @@ async function expectRate({ limit, transfer }: Injector, rate: number): Promise<
   }
 }
 
-const rates = [[100_000], [2_000_000]]
+/** shaping.kernel.test.ts measures a low rate of the kernel. */
+const HIGH_RATE = 2_000_000
 
 describe('rate, by the node’s own streams', () => {
   const hosts = { a: '127.79.0.1', b: '127.79.0.2', c: '127.79.0.3' }
@@ -80,7 +81,7 @@ describe('rate, by the node’s own streams', () => {
       return performance.now() - start
     },
   }
-  test.each(rates)('%d bytes/s', rate => expectRate(injector, rate))
+  test.each([100_000, HIGH_RATE])('%d bytes/s', rate => expectRate(injector, rate))
 })
 
 describe.skipIf(skipped)('rate, by the kernel', () => {
@@ -94,5 +95,5 @@ describe.skipIf(skipped)('rate, by the kernel', () => {
     },
     transfer: (to, bytes) => stage.a.transfer(stage[to].host.v4, bytes),
   }
-  test.each(rates)('%d bytes/s', rate => expectRate(injector, rate))
+  test(`${HIGH_RATE} bytes/s`, () => expectRate(injector, HIGH_RATE))
 })

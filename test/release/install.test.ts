@@ -38,7 +38,7 @@ afterAll(() => {
   for (const folder of folders) rmSync(folder, { recursive: true, force: true })
 })
 
-test('the same sources give the same files, and sha256sum accepts their sums', async () => {
+test('the same sources give the same files, and sha256sum accepts their sums', { tags: 'full' }, async () => {
   const sums = (folder: string) => readFileSync(join(folder, 'SHA256SUMS'), 'utf8')
   expect(sums(await makeRelease())).toBe(sums(release))
   await execute('sha256sum', ['--check', '--strict', 'SHA256SUMS'], { cwd: release })
