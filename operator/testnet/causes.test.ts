@@ -318,7 +318,10 @@ describe('the cause', () => {
     {
       name: 'of one that tolerates no machine',
       input: {
-        pods: [pod(0, unscheduled('0/2 nodes are available: 2 node(s) had untolerated taint(s).'), unplaced), ...others],
+        pods: [
+          pod(0, unscheduled('0/2 nodes are available: 2 node(s) had untolerated taint(s).'), unplaced),
+          ...others,
+        ],
       },
       reason: 'Unschedulable',
       says: /untolerated taint.*change nodeSelector, tolerations/,

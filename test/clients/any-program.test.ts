@@ -179,7 +179,7 @@ describe('one node', { tags: 'full' }, () => {
     expect(Object.keys(env.endpoints)).toEqual(['rpc', 'blocks', 'trellis'])
     expect(env).toMatchObject({ chainId: 'net', accounts, endpoints: { blocks: `${env.endpoints.rpc}/blocks` } })
     expect((await cli.run('env')).stderr).toContain('nothing listens at the port `grpc` of a-0')
-    await expectLoad(env.endpoints.trellis, 3)
+    await expectLoad(env.endpoints.trellis!, 3)
   })
 
   test('that reports a problem from its start ends `up` with it', async ({ cli }) => {

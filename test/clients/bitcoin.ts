@@ -19,23 +19,23 @@ export function twoMiners(client: 'bitcoind' | 'btcd'): string {
 
 /** Spends the coin of an account that `trellis env` prints, and expects that the load continues after a restart. */
 export async function expectCoinsAndLoad(cli: CommandLine, chainId: string): Promise<void> {
-      const env = await envOf(cli)
-      expect(env.chainId).toBe(chainId)
-      const call = async (method: string, ...params: unknown[]) => {
-        const body = JSON.stringify({ jsonrpc: '1.0', id: 1, method, params })
-        const { result, error } = await $`curl -sk ${env.endpoints.rpc} -d ${body}`.json()
-        expect(error).toBeNull()
-        return result
-      }
-      const account = env.accounts.at(-1)!
-      expect(await call('validateaddress', account.address)).toMatchObject({ isvalid: true })
-      const id = await call('sendrawtransaction', spending(account))
-      await expect.poll(() => call('getrawtransaction', id, 1), patiently).toHaveProperty('blockhash')
-      await expectLoad(env.endpoints.trellis, 20)
+  const env = await envOf(cli)
+  expect(env.chainId).toBe(chainId)
+  const call = async (method: string, ...params: unknown[]) => {
+    const body = JSON.stringify({ jsonrpc: '1.0', id: 1, method, params })
+    const { result, error } = await $`curl -sk ${env.endpoints.rpc} -d ${body}`.json()
+    expect(error).toBeNull()
+    return result
+  }
+  const account = env.accounts.at(-1)!
+  expect(await call('validateaddress', account.address)).toMatchObject({ isvalid: true })
+  const id = await call('sendrawtransaction', spending(account))
+  await expect.poll(() => call('getrawtransaction', id, 1), patiently).toHaveProperty('blockhash')
+  await expectLoad(env.endpoints.trellis!, 20)
 
-      expect(await cli.run('restart', 'main-0')).toMatchObject({ code: 0 })
-      await expectLoad(env.endpoints.trellis, 20)
-      expect(await countLoad(env.endpoints.trellis, 'outcome="known"')).toBe(0)
+  expect(await cli.run('restart', 'main-0')).toMatchObject({ code: 0 })
+  await expectLoad(env.endpoints.trellis!, 20)
+  expect(await countLoad(env.endpoints.trellis!, 'outcome="known"')).toBe(0)
 }
 
 /** Returns a signed transaction, in hex, that pays the coin of the account back to it. */

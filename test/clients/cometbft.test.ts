@@ -91,7 +91,9 @@ describe.skipIf(!canRun)('two validators of CometBFT', () => {
       .toBe(signed)
     const status = async (): Promise<string> => (await cli.run('status', 'net')).stdout
     await expect.poll(status, patiently).toMatch(/not working: a-0; consensus failure: .*priv_validator_state/)
-    expect(JSON.parse((await cli.run('nodes', '-o', 'json')).stdout)).toContainEqual(expect.objectContaining({ state: 'unable' }))
+    expect(JSON.parse((await cli.run('nodes', '-o', 'json')).stdout)).toContainEqual(
+      expect.objectContaining({ state: 'unable' }),
+    )
     const answers = ['readyz', 'healthz', 'status'].map(
       async path => (await fetch(`${sidecarUrl(cli, 'a-0')}/${path}`)).status,
     )

@@ -48,13 +48,11 @@ describe.skipIf(!program)('an app_state', () => {
     ))
 
   test('with a module that the program lacks is refused, because the program would ignore it', () =>
-    expectRefusal(withState({ slashin: {} }), 'app_state.slashin is not in', 'did you mean `slashing`?'),
-  )
+    expectRefusal(withState({ slashin: {} }), 'app_state.slashin is not in', 'did you mean `slashing`?'))
 
   test('on which only the start fails is named with its panic', () =>
     expectRefusal(
       withState({ distribution: { fee_pool: { community_pool: [{ denom: 'stake', amount: '5' }] } } }),
       'distribution module balance does not match',
-    ),
-  )
+    ))
 })

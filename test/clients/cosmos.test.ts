@@ -60,7 +60,8 @@ exec ${program} "$@"`
     const validator = `$(./mined keys show validator-1 --bech val --address ${keys})`
     const delegate = `./mined tx staking delegate ${validator} 50000000umine --from validator-0 ${keys} ${send}`
     expect(await cli.shell(delegate).ended).toMatchObject({ code: 0 })
-    const weights = async () => (await statusOf(cli, 'validator-1')).validators!.members.map(({ weight }) => weight).sort()
+    const weights = async () =>
+      (await statusOf(cli, 'validator-1')).validators!.members.map(({ weight }) => weight).sort()
     await expect.poll(weights, patiently).toEqual([100, 150])
   })
 })
@@ -70,7 +71,11 @@ describe.skipIf(!program)('a validator and another node', () => {
 
   test('count transfers that fail in their blocks as failed, and in no block', async () => {
     const cosmos = { genesis: { app_state: { bank: { params: { default_send_enabled: false } } } } }
-    const cli = await up({ chain: { blockInterval, cosmos }, groups: [validator, { name: 'load', role: 'load' }], load })
+    const cli = await up({
+      chain: { blockInterval, cosmos },
+      groups: [validator, { name: 'load', role: 'load' }],
+      load,
+    })
     const url = sidecarUrl(cli, 'load-0')
     await expect.poll(() => countLoad(url, 'result="failed"'), patiently).toBeGreaterThan(20)
     expect(await countLoad(url)).toBe(0)

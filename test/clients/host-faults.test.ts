@@ -22,7 +22,8 @@ describe.skipIf(!canRun)('four validators of CometBFT', () => {
     return cli.up(`${clientYaml('cometbft', 'net', groups, {})}  load: { rate: 20 }\n`)
   })
   afterAll(() => cli.remove())
-  const heightOf = async (node: string): Promise<number> => (await getJson(`${sidecarUrl(cli, node)}/status`)).head.height
+  const heightOf = async (node: string): Promise<number> =>
+    (await getJson(`${sidecarUrl(cli, node)}/status`)).head.height
 
   test('get a clock that is behind through a restart, a CPU limit that a pause interrupts, and a slow disk', async () => {
     const { record, effect } = await injectFaults(

@@ -285,5 +285,4 @@ describe.skipIf(!canRun)('a new testnet for each test', () => {
     expect(Math.min(...(await ping(5, 100)))).toBeGreaterThanOrEqual(300)
     await cli.run('down', 'net')
   })
-
 })

@@ -97,5 +97,4 @@ describe('a time lapse', { skip: !canRun }, () => {
   ])('refuses what it cannot make faster (%#)', async (testnet, fault, reason) => {
     expect(await run(testnet, 2, fault)).toMatchObject({ code: 3, stderr: expect.stringContaining(reason) })
   })
-
 })

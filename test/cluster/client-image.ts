@@ -7,11 +7,7 @@ import { loadImages } from './cluster-components.ts'
 import { given } from './under-test.ts'
 
 /** Makes an image of the client alone, and brings it to every machine. */
-export async function loadClient(
-  found: FoundTool,
-  name: string,
-  reference: string,
-): Promise<void> {
+export async function loadClient(found: FoundTool, name: string, reference: string): Promise<void> {
   if ('missing' in found) return
   const work = await mkdtemp(join(tmpdir(), 'trellis-client-'))
   try {

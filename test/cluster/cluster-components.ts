@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { $ } from 'zx'
 import { kubeletArguments, kubeProxyArguments } from './cluster-arguments.ts'
 import { nodePid, onNode } from './cluster-nodes.ts'
-import { type ClusterNode, type ClusterPlan } from './cluster-plan.ts'
+import type { ClusterNode, ClusterPlan } from './cluster-plan.ts'
 import { lastLogLines, startDetached } from './cluster-process.ts'
 import { until } from './until.ts'
 

@@ -5,7 +5,8 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { exampled, loadCounts, testnetYaml } from '../../clients/cosmos.ts'
+import { countLoad } from '../../clients/application.ts'
+import { exampled, testnetYaml } from '../../clients/cosmos.ts'
 import { until } from '../../support/network.ts'
 import { cpuSeconds } from '../process-usage.ts'
 import { against, type Bench, median } from '../row.ts'
@@ -77,7 +78,7 @@ const loadRows: Bench = ({ long }) => {
     const [, sender] = record.nodes
     const read = async () => ({
       at: performance.now() / 1_000,
-      succeeded: (await loadCounts(`http://${sender!.address.host}:${sender!.address.http}`)).succeeded,
+      succeeded: await countLoad(`http://${sender!.address.host}:${sender!.address.http}`),
       sender: await cpuSeconds(sidecarPid(record, sender!)),
     })
     await delay(WARM_UP_MS)

@@ -79,7 +79,9 @@ describe.skipIf('missing' in found)('CometBFT in a cluster', () => {
         faultOn('full-0', 'wipe', { kill: { wipe: true } }),
       ],
     })
-    const evidence = judge(record).findings.find(({ id }) => id === 'effect')!.evidence.join('\n')
+    const evidence = judge(record)
+      .findings.find(({ id }) => id === 'effect')!
+      .evidence.join('\n')
     expect(evidence).toMatch(/validator-0: [1-9]\d* timestamps? of its own showed the skewed time/)
     expect(evidence).toMatch(/validator-1: stopped for \S+ m?s, ran for \d+ ms/)
     expect(record.windows.find(({ fault }) => fault === 'disk')!.machines![0]!.delayedCalls).toBeGreaterThan(0)
@@ -96,23 +98,28 @@ const exampled = notOurMachines
   : await goProgram(cosmos.program, cosmos.module, console.error)
 if ('missing' in exampled) console.error(`Cosmos SDK chains in pods are skipped: ${exampled.missing}`)
 
-test.skipIf('missing' in exampled)('a Cosmos SDK chain makes one genesis in its pods, and takes a delegation', async () => {
-  const image = 'trellis.test/exampled:built'
-  await installed()
-  await loadClient(exampled, cosmos.program, image)
-  const space = await TestNamespace.create('cosmos')
-  onTestFinished(() => space.remove())
-  const testnet = await space.testnet('cosmos', [validators], { chain: { protocol: 'cosmos' }, image })
-  await testnet.untilReady(240_000)
+test.skipIf('missing' in exampled)(
+  'a Cosmos SDK chain makes one genesis in its pods, and takes a delegation',
+  async () => {
+    const image = 'trellis.test/exampled:built'
+    await installed()
+    await loadClient(exampled, cosmos.program, image)
+    const space = await TestNamespace.create('cosmos')
+    onTestFinished(() => space.remove())
+    const testnet = await space.testnet('cosmos', [validators], { chain: { protocol: 'cosmos' }, image })
+    await testnet.untilReady(240_000)
 
-  // As docs/cosmos.md does it.
-  const { parameters } = await testnet.nodeStatus('validator-0')
-  const inPod = ['exec', '-n', space.name, podName('cosmos', 'validator-0'), '-c', 'node', '--', '/usr/bin/exampled']
-  const operate = (...args: string[]) =>
-    $({ quiet: true })`${given.kubectl} --kubeconfig ${given.kubeconfig} ${inPod} ${args} --home ${parameters!.nodeHome}`
-  const validator = (await operate('keys', 'show', 'validator-1', '--bech', 'val', '--address')).stdout.trim()
-  await operate('tx', 'staking', 'delegate', validator, '50000000stake', '--from', 'validator-0', '--yes')
-  await testnet.until('validator-1 knows its new weight', 60_000, async () =>
-    (await testnet.nodeStatus('validator-1')).validators?.members.some(({ weight }) => weight === 150),
-  )
-})
+    // As docs/cosmos.md does it.
+    const { parameters } = await testnet.nodeStatus('validator-0')
+    const inPod = ['exec', '-n', space.name, podName('cosmos', 'validator-0'), '-c', 'node', '--', '/usr/bin/exampled']
+    const operate = (...args: string[]) =>
+      $({
+        quiet: true,
+      })`${given.kubectl} --kubeconfig ${given.kubeconfig} ${inPod} ${args} --home ${parameters!.nodeHome}`
+    const validator = (await operate('keys', 'show', 'validator-1', '--bech', 'val', '--address')).stdout.trim()
+    await operate('tx', 'staking', 'delegate', validator, '50000000stake', '--from', 'validator-0', '--yes')
+    await testnet.until('validator-1 knows its new weight', 60_000, async () =>
+      (await testnet.nodeStatus('validator-1')).validators?.members.some(({ weight }) => weight === 150),
+    )
+  },
+)

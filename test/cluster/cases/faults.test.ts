@@ -2,7 +2,6 @@
 // @module-tag full
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { judge } from '../../../chaos/verdict/judge.ts'
-import { podName } from '../../../operator/build/names.ts'
 import { experiments } from '../../../operator/chaos/stored-experiment.ts'
 import { resources } from '../../../operator/runtime/resource.ts'
 import { faultOn, withoutWaiting } from '../../clients/experiment.ts'

@@ -96,5 +96,4 @@ describe.skipIf(!root)('the image', () => {
   test('of both share the layer of Node', () => {
     expect(contents.node.digests[1]).toBe(contents.operator.digests[1])
   })
-
 })

@@ -32,17 +32,14 @@ describe.skipIf(notInstallable)('the library in a cluster', () => {
     )
     await net.until({ finalized: 1 })
     const statusOf = async (node: string) => (await fetch(`${net.node(node).endpoints.rpc}/status`)).json()
-    const verdict = await net.experiment(
-      async chaos => {
-        const cut = await chaos.inject({ partition: { shape: 'halves' } })
-        for (const name of cut.targets) expect(await statusOf(name)).toMatchObject({ name, testnet: net.name })
-        await delay(3_000)
-        await cut.lift()
-        await chaos.inject({ pause: {}, select: { names: ['miner-1'] } })
-        await delay(2_000)
-      },
-      withoutWaiting,
-    )
+    const verdict = await net.experiment(async chaos => {
+      const cut = await chaos.inject({ partition: { shape: 'halves' } })
+      for (const name of cut.targets) expect(await statusOf(name)).toMatchObject({ name, testnet: net.name })
+      await delay(3_000)
+      await cut.lift()
+      await chaos.inject({ pause: {}, select: { names: ['miner-1'] } })
+      await delay(2_000)
+    }, withoutWaiting)
     expect(verdict.record.windows, verdict.reason).toMatchObject([{ fault: 'partition' }, { fault: 'pause' }])
     const [cut, pause] = verdict.record.experiment.faults
     expect(cut!.durationMs).toBeGreaterThanOrEqual(3_000)

@@ -45,35 +45,38 @@ describe.skipIf(notOurMachines)('a testnet with volumes', () => {
     (await list(resources.persistentVolumeClaims, space.name)).map(({ metadata }) => metadata.name).toSorted()
 
   // Debian's Prometheus is built without the discovery of Kubernetes, so the file of targets is made here.
-  test.skipIf('missing' in found)('is scraped by the annotations of its pods, with the labels of the operator', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'trellis-scrape-'))
-    onTestFinished(() => rmSync(folder, { recursive: true }))
-    const pods = (await Promise.all([space.name, release.namespace].map(name => list(resources.pods, name)))).flat()
-    const targets = join(folder, 'targets.json')
-    writeFileSync(targets, JSON.stringify(pods.flatMap(targetOf)))
-    const within = inNetworkOf(await nodePid(given.machines!, 'switch'))
-    const program = 'prometheus' in found ? found.prometheus : ''
-    const prometheus = await Prometheus.start({ program, targets: [targets], within })
-    onTestFinished(() => prometheus.stop())
-    const ofTestnet = `{namespace="${space.name}",testnet="net"}`
-    const describeTargets = async () => JSON.stringify(await prometheus.targets(), null, 1)
-    const seen = await until(
-      'one chain, as the operator sees it',
-      { withinMs: 45_000, describe: describeTargets },
-      async () => {
-        const joined = `trellis_node_head_height${ofTestnet} * on (namespace, testnet, group, node) trellis_testnet_node_branch`
-        const [nodes, chains] = await Promise.all([
-          prometheus.query(joined),
-          prometheus.query(`trellis_testnet_head_groups${ofTestnet}`),
-        ])
-        return nodes.length === 3 && chains.length === 1 && chains[0]!.value === 1 && nodes
-      },
-    )
-    expect(seen.map(({ metric }) => metric.node).sort()).toEqual(['boot-0', 'miner-0', 'miner-1'])
-    for (const { metric } of seen) expect(Object.keys(metric).filter(label => /^exported_/.test(label))).toEqual([])
-    const leads = 'leader_election_master_status == 1 and on (job, instance) trellis_operator_cached_objects'
-    expect(await prometheus.query(leads)).not.toEqual([])
-  })
+  test.skipIf('missing' in found)(
+    'is scraped by the annotations of its pods, with the labels of the operator',
+    async () => {
+      const folder = mkdtempSync(join(tmpdir(), 'trellis-scrape-'))
+      onTestFinished(() => rmSync(folder, { recursive: true }))
+      const pods = (await Promise.all([space.name, release.namespace].map(name => list(resources.pods, name)))).flat()
+      const targets = join(folder, 'targets.json')
+      writeFileSync(targets, JSON.stringify(pods.flatMap(targetOf)))
+      const within = inNetworkOf(await nodePid(given.machines!, 'switch'))
+      const program = 'prometheus' in found ? found.prometheus : ''
+      const prometheus = await Prometheus.start({ program, targets: [targets], within })
+      onTestFinished(() => prometheus.stop())
+      const ofTestnet = `{namespace="${space.name}",testnet="net"}`
+      const describeTargets = async () => JSON.stringify(await prometheus.targets(), null, 1)
+      const seen = await until(
+        'one chain, as the operator sees it',
+        { withinMs: 45_000, describe: describeTargets },
+        async () => {
+          const joined = `trellis_node_head_height${ofTestnet} * on (namespace, testnet, group, node) trellis_testnet_node_branch`
+          const [nodes, chains] = await Promise.all([
+            prometheus.query(joined),
+            prometheus.query(`trellis_testnet_head_groups${ofTestnet}`),
+          ])
+          return nodes.length === 3 && chains.length === 1 && chains[0]!.value === 1 && nodes
+        },
+      )
+      expect(seen.map(({ metric }) => metric.node).sort()).toEqual(['boot-0', 'miner-0', 'miner-1'])
+      for (const { metric } of seen) expect(Object.keys(metric).filter(label => /^exported_/.test(label))).toEqual([])
+      const leads = 'leader_election_master_status == 1 and on (job, instance) trellis_operator_cached_objects'
+      expect(await prometheus.query(leads)).not.toEqual([])
+    },
+  )
 
   test('shows its heights to a user with the role `edit`, and says what one with `view` lacks', async () => {
     const shell = await shellIn(space.name)

@@ -133,5 +133,4 @@ describe.skipIf(notOurMachines)('on a platform', () => {
       $({ nothrow: true })`${inCluster} curl -so /dev/null -w ${'%{http_code}'} ${`http://${podIP}:${place}`}`.text()
     expect([await codeAt('8551'), await codeAt('8081/v1/faults')]).toEqual(['000', '401'])
   })
-
 })
