@@ -14,7 +14,7 @@ const layers = {
   'clients/execution': ['foundation', 'api', 'runtime', 'node', 'clients/presets', 'clients/sidecar'],
   local: ['foundation', 'api', 'testnet', 'runtime', 'chaos', 'clients/presets', 'clients/setup'],
   operator: ['foundation', 'api', 'testnet', 'runtime', 'chaos', 'clients/presets', 'clients/setup'],
-  sim: ['foundation', 'api', 'testnet', 'runtime', 'node', 'chaos', 'local'],
+  sim: ['foundation', 'api', 'testnet', 'runtime', 'node', 'chaos'],
   sdk: ['foundation', 'api', 'testnet', 'runtime', 'chaos', 'clients/presets', 'local', 'operator'],
   tui: ['foundation', 'api', 'sdk'],
   web: ['foundation', 'api', 'runtime', 'node', 'chaos', 'sdk'],

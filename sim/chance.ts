@@ -33,7 +33,7 @@ export function installChance(): void {
   Math.random = random
   Object.defineProperty(globalThis.crypto, 'getRandomValues', { value: fill, configurable: true })
   Object.assign(crypto, {
-    // Only ws calls it, for a pool of masks that all nodes of a shard share. With equal masks it does not matter who takes which.
+    // Only ws calls it, for a pool of masks that all nodes share. With equal masks it does not matter who takes which.
     randomFillSync: (bytes: Uint8Array) => bytes.fill(1),
     randomBytes: (size: number, done?: Done<Buffer>) => {
       const bytes = fill(Buffer.alloc(size))

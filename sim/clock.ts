@@ -139,12 +139,6 @@ export function handOver(process: SimulatedProcess, run: () => void): void {
   }
 }
 
-/** No event runs before this virtual time; infinite when there is none. */
-export function nextEventAt(): number {
-  while (timers.first && timers.first.run === undefined) timers.pop()
-  return timers.firstAt
-}
-
 /** As SIGKILL: none of its events runs any more. */
 export function endProcess(process: SimulatedProcess): void {
   process.state = 'ended'
@@ -175,10 +169,10 @@ function wakeWhenFree(process: SimulatedProcess): void {
 }
 
 /**
- * Runs events in the order of their times, until `isOver` or up to, but without, the virtual time `endsAt`. All microtasks of an
- * event run before the next one. Rejects with what an event throws, and when it has neither an event left nor an end.
+ * Runs events in the order of their times, until `isOver`. All microtasks of an event run before the next one. Rejects with
+ * what an event throws, and when no event is left.
  */
-export function play(isOver: () => boolean, endsAt = Number.POSITIVE_INFINITY): Promise<void> {
+export function play(isOver: () => boolean): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   let isDone = false
   let batch = 1
@@ -186,10 +180,9 @@ export function play(isOver: () => boolean, endsAt = Number.POSITIVE_INFINITY): 
   const step = (): void => {
     if (isDone) return
     try {
-      isDone = isOver() || !runNext(endsAt)
-      if (isDone && !isOver() && !Number.isFinite(endsAt))
-        throw new Error('nothing is left to happen in the simulation')
+      isDone = isOver()
       if (isDone) resolve()
+      else if (!runNext()) throw new Error('nothing is left to happen in the simulation')
       else if (--open === 0) queue()
     } catch (error) {
       isDone = true
@@ -205,10 +198,13 @@ export function play(isOver: () => boolean, endsAt = Number.POSITIVE_INFINITY): 
 }
 
 /** Advances the time to the next event whose process is free to run it. */
-function nextEvent(endsAt: number): SimulatedTimer | undefined {
-  while (nextEventAt() < endsAt) {
-    now = timers.firstAt
+function nextEvent(): SimulatedTimer | undefined {
+  while (timers.first) {
+    const at = timers.firstAt
     const timer = timers.pop()!
+    // It was cancelled.
+    if (timer.run === undefined) continue
+    now = at
     const { process } = timer
     if (process.state === 'ended') continue
     if (timer === process.wakeUp) process.wakeUp = undefined
@@ -223,8 +219,8 @@ function nextEvent(endsAt: number): SimulatedTimer | undefined {
 }
 
 /** False when there is no event. */
-function runNext(endsAt: number): boolean {
-  const timer = nextEvent(endsAt)
+function runNext(): boolean {
+  const timer = nextEvent()
   if (timer?.run === undefined) return false
   const { process, run, everyMs } = timer
   current = process

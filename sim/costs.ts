@@ -15,8 +15,5 @@ export const costMs = {
 
 export const messageCostMs = (bytes: number): number => costMs.message + (costMs.kibibyte * bytes) / 1_024
 
-/**
- * From one host to another. No packet arrives sooner, so shards can run this long without hearing from each other. Nodes add the
- * delays of the testnet's links themselves, as they do in real runs.
- */
+/** The time of a packet from one host to another. Nodes add the delays of the testnet's links themselves, as in real runs. */
 export const WIRE_MS = 1

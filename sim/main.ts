@@ -8,18 +8,16 @@ import { appendFileSync, writeFileSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
 import { PreflightFailed } from '../chaos/runner/preflight.ts'
 import { onOtherClock, type RunProgress } from '../chaos/runner/progress.ts'
-import type { SimulationJob } from '../chaos/runner/simulation-job.ts'
+import type { SimulationJob, SimulatorMessage } from '../chaos/runner/simulation-job.ts'
 import { Log } from '../runtime/observe/log.ts'
-import type { SimulatorMessage } from '../sdk/simulated/simulator.ts'
 import { setSeed } from './chance.ts'
-import { resetClock, runnerProcess, schedule } from './clock.ts'
+import { play, resetClock, runnerProcess, schedule } from './clock.ts'
 import { runInWorld } from './experiment.ts'
 import { guardAgainstRealWorld } from './guard.ts'
 import { clearRunMaps } from './run-map.ts'
-import { Shard } from './shards.ts'
 import { setHostMap } from './sockets.ts'
 import { fetch } from './stubs/http-listener.ts'
-import { attachWire, sendPacket } from './wire.ts'
+import { attachWire } from './wire.ts'
 import { World } from './world.ts'
 import { writeFully } from './write-fully.ts'
 
@@ -28,7 +26,7 @@ const MAX_LOGGED = 20
 const TELL_EVERY_MS = 200
 
 const realMs = (): number => Number(process.hrtime.bigint() / 1_000_000n)
-/** The last lines of this shard's nodes, for a run that fails. */
+/** The last lines of the nodes, for a run that fails. */
 const logged: string[] = []
 
 /** It fails only when the parent has exited, which ends this process. */
@@ -44,28 +42,26 @@ function tell(progress: RunProgress): void {
 function createWorld({ testnet, seed, logFile }: SimulationJob): World {
   const write = (line: string): void => {
     if (logged.push(line) > MAX_LOGGED) logged.shift()
-    // Over the wire, so that the file is the same with any number of shards.
-    if (logFile !== undefined) sendPacket(runnerProcess.host, { kind: 'log', line })
+    if (logFile !== undefined) appendFileSync(logFile, line)
   }
   // The seed decides identities too, and with them who makes which block.
-  return new World({ ...testnet, spec: { ...testnet.spec, seed } }, new Log({ write }), line =>
-    appendFileSync(logFile!, line),
-  )
+  return new World({ ...testnet, spec: { ...testnet.spec, seed } }, new Log({ write }))
 }
 
 /** Leaves nothing of an earlier run. */
-function prepare(shard: Shard, job: SimulationJob): World {
+function prepare(job: SimulationJob): World {
   logged.length = 0
   resetClock()
   clearRunMaps()
   const world = createWorld(job)
   setSeed(job.seed)
   setHostMap(world.hostMap())
-  attachWire({ route: envelope => shard.route(envelope), receive: envelope => world.receive(envelope) })
+  attachWire(envelope => world.receive(envelope))
   return world
 }
 
-async function lead(shard: Shard, world: World, job: SimulationJob): Promise<void> {
+async function simulate(job: SimulationJob): Promise<void> {
+  const world = prepare(job)
   let result: SimulatorMessage | undefined
   if (job.logFile !== undefined) writeFileSync(job.logFile, '')
   schedule(runnerProcess, 0, async () => {
@@ -75,14 +71,14 @@ async function lead(shard: Shard, world: World, job: SimulationJob): Promise<voi
       result = error instanceof PreflightFailed ? { kind: 'refused', problems: error.problems } : fail(error)
     }
   })
-  await shard.lead(() => result !== undefined)
+  await play(() => result !== undefined)
   // Node would write it at the exit, but the parent kills this process.
   flushCompileCache()
   answer(result!)
 }
 
-function fail(error: unknown, lines: readonly string[] = logged): never {
-  writeFully(2, `${lines.join('')}${error instanceof Error ? error.message : error}\n`)
+function fail(error: unknown): never {
+  writeFully(2, `${logged.join('')}${error instanceof Error ? error.message : error}\n`)
   process.exit(1)
 }
 
@@ -90,15 +86,5 @@ process.on('uncaughtException', error => fail(error))
 process.on('unhandledRejection', error => fail(error))
 process.on('disconnect', () => process.exit(0))
 Object.assign(globalThis, { fetch })
-const messages = on(process, 'message')
-const nextJob = async (): Promise<SimulationJob> => (await messages.next()).value![0]
-const first = await nextJob()
-const index = Number(process.argv[2] ?? 0)
-const shard = new Shard(index, first.processes)
-// A follower that fails has printed its own log lines.
-if (index === 0) shard.startFollowers(first, error => fail(error, []))
 guardAgainstRealWorld(fail)
-for (let job = first; ; job = await nextJob()) {
-  const world = prepare(shard, job)
-  await (index === 0 ? lead(shard, world, job) : shard.follow(messages))
-}
+for await (const [job] of on(process, 'message')) await simulate(job)

@@ -26,4 +26,3 @@ export type Packet =
   | { readonly kind: 'segment'; readonly socket: number; readonly segment: Segment }
   | { readonly kind: 'command'; readonly call: number; readonly command: HostCommand }
   | { readonly kind: 'result'; readonly call: number; readonly value: HostResult }
-  | { readonly kind: 'log'; readonly line: string }

@@ -20,18 +20,15 @@ import {
   type SimulatedSocket,
   setHostMap,
 } from './sockets.ts'
-import { attachWire, deliverEnvelope } from './wire.ts'
+import { attachWire } from './wire.ts'
 
 let server: SimulatedProcess
 beforeEach(() => {
   server = createProcess(1, 1)
   setHostMap({ addresses: ['client', 'server'], delayMs: () => 49 })
-  attachWire({
-    route: deliverEnvelope,
-    receive: ({ from, packet }) => {
-      if (packet.kind === 'connect') receiveConnect(packet.socket, packet.port, from)
-      if (packet.kind === 'segment') receiveSegment(packet.socket, packet.segment)
-    },
+  attachWire(({ from, packet }) => {
+    if (packet.kind === 'connect') receiveConnect(packet.socket, packet.port, from)
+    if (packet.kind === 'segment') receiveSegment(packet.socket, packet.segment)
   })
 })
 
@@ -48,7 +45,8 @@ async function download(address = 'server', port = 80): Promise<string[]> {
     connectSocket(address, port).onSegment = segment =>
       received.push(`${segment.kind === 'data' ? segment.bytes.length : segment.kind} at ${virtualNow() - start}`)
   })
-  await play(() => false, start + 1_000)
+  schedule(runnerProcess, 1_000, () => {})
+  await play(() => virtualNow() >= start + 1_000)
   return received
 }
 

@@ -1,4 +1,4 @@
-// The only way from one host to another. Packets are plain data, so the other host may be in another shard.
+// The only way from one host to another. Packets are plain data.
 import { currentProcess, kernelOf, scheduleArrival, virtualNow } from './clock.ts'
 import { WIRE_MS } from './costs.ts'
 import type { Packet } from './packet.ts'
@@ -6,31 +6,18 @@ import type { Packet } from './packet.ts'
 export interface Envelope {
   readonly from: number
   readonly to: number
-  /** Virtual time of arrival. */
-  readonly at: number
   readonly packet: Packet
 }
 
-interface WireEnds {
-  /** Takes the envelopes that hosts of this shard send. */
-  readonly route: (envelope: Envelope) => void
-  /** Runs in the kernel of the receiving host. */
-  readonly receive: (envelope: Envelope) => void
+let receive: (envelope: Envelope) => void
+
+/** Sets the function that takes each packet, in the kernel of the receiving host. Call it before the first event. */
+export function attachWire(receiver: typeof receive): void {
+  receive = receiver
 }
 
-let ends: WireEnds
-
-/** Call it before the first event. */
-export function attachWire(given: WireEnds): void {
-  ends = given
-}
-
-/** From the host of the running event. `leavesAt`: virtual time, now or later. */
+/** Sends a packet from the host of the running event. `leavesAt` is a virtual time, now or later. */
 export function sendPacket(to: number, packet: Packet, leavesAt = virtualNow()): void {
-  ends.route({ from: currentProcess().host, to, at: leavesAt + WIRE_MS, packet })
-}
-
-/** For a host of this shard. Envelopes of one sender must be given in the order in which they were sent. */
-export function deliverEnvelope(envelope: Envelope): void {
-  scheduleArrival(kernelOf(envelope.to), envelope.at, envelope.from, () => ends.receive(envelope))
+  const from = currentProcess().host
+  scheduleArrival(kernelOf(to), leavesAt + WIRE_MS, from, () => receive({ from, to, packet }))
 }

@@ -1,10 +1,9 @@
-// The hosts of a simulation: one for the runner, and one for each node. Every shard makes the same world, and runs a part of it.
+// The hosts of a simulation: one for the runner, and one for each node.
 import type { NodeConfig } from '../api/node-config.ts'
 import type { Testnet } from '../api/testnet.ts'
-import { addressesIn } from '../local/addresses.ts'
 import type { Log } from '../runtime/observe/log.ts'
 import { expand } from '../testnet/expand.ts'
-import { nodeConfigs } from '../testnet/node-config.ts'
+import { type NodeAddresses, nodeConfigs } from '../testnet/node-config.ts'
 import type { ExpandedTestnet } from '../testnet/spec.ts'
 import { EPOCH } from './clock.ts'
 import { NodeHost } from './node-host.ts'
@@ -12,8 +11,14 @@ import type { HostCommand, HostResult } from './packet.ts'
 import { type HostMap, receiveConnect, receiveSegment } from './sockets.ts'
 import { type Envelope, sendPacket } from './wire.ts'
 
-const FIRST_PORT = 17_400
 const RUNNER_ADDRESS = '127.0.0.1'
+const HOSTS_PER_SUBNET = 250
+
+/** Gives each node a host of its own, with the same ports as on a real machine. */
+function addressAt(index: number): NodeAddresses {
+  const host = `127.16.${Math.floor(index / HOSTS_PER_SUBNET)}.${(index % HOSTS_PER_SUBNET) + 1}`
+  return { host, p2p: 17_400, websocket: 17_401, http: 17_402, admin: 17_403 }
+}
 
 /** Nobody makes a block before the time of the genesis, so one that is later than virtual time 0 moves there. */
 function withPastGenesis(testnet: Testnet): Testnet {
@@ -28,20 +33,17 @@ export class World {
   /** The first is on host 1. */
   readonly configs: readonly NodeConfig[]
   readonly #hosts: readonly NodeHost[]
-  readonly #onLogLine: (line: string) => void
   /** Commands without a result so far. */
   readonly #calls = new Map<number, (value: HostResult) => void>()
   #lastCall = 0
 
-  /** `onLogLine`: takes the lines of `log` packets. */
-  constructor(testnet: Testnet, log: Log, onLogLine: (line: string) => void) {
+  constructor(testnet: Testnet, log: Log) {
     const { nodes, ...rest } = expand(withPastGenesis(testnet))
     // Only browsers need their WebSocket port, which would be a real one.
     this.testnet = { ...rest, nodes: nodes.map(node => ({ ...node, websocket: false })) }
-    const names = nodes.map(({ name }) => name)
-    this.configs = nodeConfigs(this.testnet, addressesIn(0, FIRST_PORT, names), name => `/simulated/${name}`)
+    const addresses = new Map(nodes.map(({ name }, index) => [name, addressAt(index)]))
+    this.configs = nodeConfigs(this.testnet, addresses, name => `/simulated/${name}`)
     this.#hosts = this.configs.map((config, index) => new NodeHost(index + 1, config, log))
-    this.#onLogLine = onLogLine
   }
 
   hostMap(): HostMap {
@@ -76,9 +78,6 @@ export class World {
       case 'result':
         this.#calls.get(packet.call)!(packet.value)
         this.#calls.delete(packet.call)
-        break
-      case 'log':
-        this.#onLogLine(packet.line)
     }
   }
 }

@@ -1,10 +1,7 @@
-// What the command and its simulator (sim/) tell each other.
-
+// What the simulator (sim/) and the process that started it tell each other.
+import type { ChaosExperiment } from '../../api/experiment.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import type { ChaosExperiment } from '../experiment/schema.ts'
-
-/** Each loads the whole program, and one of them passes on all packets. */
-export const MAX_SIMULATOR_PROCESSES = 64
+import type { RunProgress } from './progress.ts'
 
 /** A message to the simulator's process. */
 export interface SimulationJob {
@@ -13,8 +10,13 @@ export interface SimulationJob {
   readonly experiment: ChaosExperiment
   /** Every random choice follows from it. */
   readonly seed: string
-  /** How many processes share the nodes. The run is the same with any number. */
-  readonly processes: number
   /** Where the simulator writes the log lines of all nodes. */
-  readonly logFile?: string
+  readonly logFile?: string | undefined
 }
+
+/** What the simulator answers to a job: its progress, and then one of the others. */
+export type SimulatorMessage =
+  /** Its times count from now. */
+  | { readonly kind: 'progress'; readonly progress: RunProgress }
+  | { readonly kind: 'record'; readonly json: string }
+  | { readonly kind: 'refused'; readonly problems: readonly string[] }

@@ -38,8 +38,6 @@ export interface SimulatedOptions extends RunHereOptions {
   readonly seeds?: number
   /** Runs at the same time. */
   readonly jobs?: number
-  /** Processes of each run. */
-  readonly processes?: number
   /** File for the nodes' log lines. */
   readonly log?: string
 }
@@ -47,7 +45,6 @@ export interface SimulatedOptions extends RunHereOptions {
 interface SimulatedRun {
   readonly planned: PlannedRun
   readonly seed: string
-  readonly processes: number
   readonly values: ComparedRun['values']
 }
 
@@ -69,13 +66,13 @@ export async function runSimulated(
   assertNoNamespace(experiment, testnet)
   assertSimulated(testnet)
   const planned = planRuns(document, { testnet, file, isSimulated: true }, Date.now())
-  const { seed: first = seedOf(testnet), seeds, processes = 1 } = options
+  const { seed: first = seedOf(testnet), seeds } = options
   const all = planned.flatMap((planned): SimulatedRun[] => {
     const values = valuesOf(planned.assignments)
-    if (seeds === undefined) return [{ planned, seed: first, processes, values }]
+    if (seeds === undefined) return [{ planned, seed: first, values }]
     return Array.from({ length: seeds }, (_, index) => {
       const seed = `${first}-${index + 1}`
-      return { planned, seed, processes, values: { ...values, seed } }
+      return { planned, seed, values: { ...values, seed } }
     })
   })
   const isSingle = all.length === 1 && seeds === undefined && !experiment.spec.matrix
@@ -95,7 +92,7 @@ export async function runSimulated(
       report(result, options, terminal, setExit)
       return
     }
-    const jobs = options.jobs ?? Math.ceil(availableParallelism() / processes)
+    const jobs = options.jobs ?? availableParallelism()
     const { runs, crashes } = await runAll(all, jobs, progress, interrupts)
     const again = `${terminal.program} chaos run ${shellLine(file, ...(options.on ? ['--on', options.on] : []))} --simulated`
     for (const { values, error } of crashes) progress.line(`${error.message}\n${replay('Crashed', values, again)}`)
@@ -113,7 +110,7 @@ export async function runSimulated(
 }
 
 async function runOne(
-  { planned, seed, processes }: SimulatedRun,
+  { planned, seed }: SimulatedRun,
   logFile: string | undefined,
   progress: ProgressDisplay,
   terminal: Terminal,
@@ -122,7 +119,7 @@ async function runOne(
   const display = new RunDisplay(progress, terminal, { isSimulated: true })
   try {
     const { testnet, experiment } = planned
-    const job = { testnet, experiment, seed, processes, ...(logFile !== undefined && { logFile }) }
+    const job = { testnet, experiment, seed, ...(logFile !== undefined && { logFile }) }
     const record = await withSimulator(simulator => simulator.run(job, stop, now => display.update(now)))
     return { record, verdict: judge(record) }
   } finally {
@@ -144,10 +141,10 @@ async function runAll(
   const signal = AbortSignal.any([stop, failed.signal])
   const work = async (simulator: Simulator): Promise<void> => {
     for (let next = waiting.shift(); next && !signal.aborted; next = waiting.shift()) {
-      const [index, { planned, seed, processes, values }] = next
+      const [index, { planned, seed, values }] = next
       try {
         const { testnet, experiment } = planned
-        const record = await simulator.run({ testnet, experiment, seed, processes }, signal)
+        const record = await simulator.run({ testnet, experiment, seed }, signal)
         done[index] = { values, seconds: secondsOf(record.phases), verdict: judge(record) }
       } catch (error) {
         if (!(error instanceof SimulationCrashed)) throw error

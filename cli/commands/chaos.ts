@@ -2,7 +2,6 @@
 // The other commands of `chaos` have their own files.
 import { type Command, Option } from 'commander'
 import { LEASE_MS } from '../../chaos/runner/fault.ts'
-import { MAX_SIMULATOR_PROCESSES } from '../../chaos/runner/simulation-job.ts'
 import { abortExperiment, claimed } from '../../local/experiment-claim.ts'
 import { rootOfStateFolders } from '../../local/state-folder.ts'
 import { chooseTestnet, listTestnets } from '../../local/testnets.ts'
@@ -40,11 +39,6 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
     .option('--seed <seed>', 'seed of all random choices of a simulated run')
     .option('--seeds <count>', 'simulate this many runs with different seeds, and compare them', numberFrom(1))
     .option('--jobs <count>', 'simulate this many runs at a time; one for each core by default', numberFrom(1))
-    .option(
-      '--processes <count>',
-      'divide the nodes of a simulated run among processes; the run stays the same',
-      numberFrom(1, 'whole number', MAX_SIMULATOR_PROCESSES),
-    )
     .option('--log <file>', 'write the node logs of a simulated run, with the times of the simulation')
     .option('-d, --detach', 'do not wait for the verdict (in a cluster)')
     .option('--replace', 'first delete an experiment of the same name and its record (in a cluster)')
@@ -55,7 +49,7 @@ export function addChaos(program: Command, terminal: Terminal, setExit: SetExit)
           const { runSimulated } = await import('./chaos-simulated.ts')
           return await runSimulated(file, options, terminal, setExit)
         }
-        for (const flag of ['seed', 'seeds', 'jobs', 'processes', 'log'] as const)
+        for (const flag of ['seed', 'seeds', 'jobs', 'log'] as const)
           if (options[flag] !== undefined) throw new UsageError(`--${flag} needs --simulated`, 'add it')
         if (!cluster) {
           for (const flag of ['detach', 'replace'] as const)

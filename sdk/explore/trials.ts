@@ -57,7 +57,7 @@ export function simulatedTrials(): Trials {
       let ticks = 0
       const watchdog = setInterval(() => ++ticks >= SILENT_SECONDS && silent.abort(), 1_000)
       try {
-        const job = { ...documents, seed: seedOf(documents.testnet), processes: 1 }
+        const job = { ...documents, seed: seedOf(documents.testnet) }
         const record = await simulator.run(job, AbortSignal.any([signal, silent.signal]), () => {
           ticks = 0
         })

@@ -25,7 +25,7 @@ export function simulatedDriver(seed?: string): RunDriver {
       assertSimulatedFaults(parsed)
       assertNoNamespace(parsed.value, testnet)
       const { experiment } = planRuns(parsed, { testnet, file, isSimulated: true }, Date.now())[0]!
-      const job = { testnet, experiment, seed: seed ?? seedOf(testnet), processes: 1 }
+      const job = { testnet, experiment, seed: seed ?? seedOf(testnet) }
       const record = await withSimulator(simulator => simulator.run(job, signal, onProgress))
       return { record, verdict: judge(record) }
     },

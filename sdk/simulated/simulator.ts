@@ -4,15 +4,8 @@ import { on } from 'node:events'
 import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { onOtherClock, type RunProgress } from '../../chaos/runner/progress.ts'
-import type { SimulationJob } from '../../chaos/runner/simulation-job.ts'
+import type { SimulationJob, SimulatorMessage } from '../../chaos/runner/simulation-job.ts'
 import { placements } from '../../testnet/expand.ts'
-
-/** What the simulator answers to a job: its progress, and then one of the others. */
-export type SimulatorMessage =
-  /** Its times count from now. */
-  | { readonly kind: 'progress'; readonly progress: RunProgress }
-  | { readonly kind: 'record'; readonly json: string }
-  | { readonly kind: 'refused'; readonly problems: readonly string[] }
 
 const flags = [
   // A simulation makes many objects that live for a moment.
@@ -64,10 +57,9 @@ export class Simulator {
     signal?: AbortSignal,
     onProgress?: (progress: RunProgress) => void,
   ): Promise<RunRecord> {
-    // The shards of a run start and end together.
-    if (job.processes > 1 || this.#runs >= MAX_RUNS || !this.#child?.connected) this.stop()
+    if (this.#runs >= MAX_RUNS || !this.#child?.connected) this.stop()
     const child = this.#child ?? this.#start(job)
-    this.#runs += job.processes > 1 ? MAX_RUNS : 1
+    this.#runs++
     try {
       // It fails only when the process has ended, which is reported below.
       child.send(job, () => {})

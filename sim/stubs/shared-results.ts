@@ -1,4 +1,4 @@
-// Nodes call pure functions with the same arguments, so all nodes of a shard share the results.
+// Nodes call pure functions with the same arguments, so all nodes share the results.
 import { runMap } from '../run-map.ts'
 
 /** Of each function. Then all are forgotten, which costs only time. */

@@ -44,18 +44,15 @@ export const simulation: Bench = async ({ long, say }) => {
   const cli = commandLine(realNodes)
   const filesOf = (nodes: number): string =>
     `${cli.file('halves.yaml', halves)} --on ${cli.file('wide.yaml', wideTestnet(nodes))}`
-  const partition = async (nodes: number, processes: number): Promise<Usage & { virtualSeconds: number }> => {
-    const usage = await usageOf(
-      cli,
-      `chaos run ${filesOf(nodes)} --simulated --processes ${processes} --record run.json`,
-    )
+  const partition = async (nodes: number): Promise<Usage & { virtualSeconds: number }> => {
+    const usage = await usageOf(cli, `chaos run ${filesOf(nodes)} --simulated --record run.json`)
     const { samples } = parseRunRecord(cli.read('run.json'))
     const figures = { ...usage, virtualSeconds: (samples.at(-1)!.at - samples[0]!.at) / 1_000 }
-    say(JSON.stringify({ nodes, processes, ...figures }))
+    say(JSON.stringify({ nodes, ...figures }))
     return figures
   }
   try {
-    const [small, large, divided] = [await partition(8, 1), await partition(100, 1), await partition(100, 2)]
+    const [small, large] = [await partition(8), await partition(100)]
     const real = await usageOf(cli, `chaos run ${filesOf(8)}`)
     const rows: Row[] = [
       {
@@ -67,15 +64,9 @@ export const simulation: Bench = async ({ long, say }) => {
       },
       { name: 'the same as processes', value: real.seconds / small.seconds, unit: 'times as long' },
       {
-        name: '100 nodes, one process',
+        name: '100 nodes',
         value: large.virtualSeconds / large.cpuSeconds,
         unit: 's simulated in 1 s of CPU',
-      },
-      {
-        name: '100 nodes, two processes',
-        value: divided.virtualSeconds / divided.seconds,
-        unit: 'times real time',
-        aim: '>= 5',
       },
       {
         name: 'peak memory for each further node',
@@ -87,7 +78,7 @@ export const simulation: Bench = async ({ long, say }) => {
     if (long)
       rows.push({
         name: 'peak memory of 1,000 nodes that heal',
-        value: (await partition(1_000, 4)).peakMiB / 1_024,
+        value: (await partition(1_000)).peakMiB / 1_024,
         unit: 'GiB',
         aim: '<= 8 GiB',
       })

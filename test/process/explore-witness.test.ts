@@ -33,7 +33,7 @@ function jobOf(stack: string, number: number) {
   const { plan } = searchOf(spec, { simulated: true, faults, seed: stack, vary: { 'network.stack': [stack] } })
   const { testnet, experiment } = plan.draw(number)!.candidate
   const documents = { testnet: parseDraft(testnet, testnetKind), experiment: parseDraft(experiment, experimentKind) }
-  return { ...documents, seed: `${testnet.spec.seed}`, processes: 1, logFile }
+  return { ...documents, seed: `${testnet.spec.seed}`, logFile }
 }
 
 test.each(stacks.flatMap(stack => [0, 1, 2].map(number => [stack, number] as const)))(

@@ -55,7 +55,6 @@ async function expectSurvival(from: number, count: number): Promise<void> {
       testnet: parseDraft(seed % 5 === 0 ? testnet('kademlia', 'dag') : testnet(), testnetKind),
       experiment: parseDraft(powerLosses(seed), experimentKind),
       seed: `${seed}`,
-      processes: 1,
     })
     const { result, reason, findings } = judge(record)
     if (result !== 'passed') failures.push(`seed ${seed}: ${reason}`)

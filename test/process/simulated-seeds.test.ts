@@ -39,11 +39,11 @@ beforeAll(() => {
 afterAll(() => cli.remove())
 
 test.each(['gossipsub', 'websocket', 'casper', 'kademlia'])(
-  'with the stack %s the same seed gives the same run, in one process and in two',
+  'with the stack %s the same seed gives the same run',
   async stack => {
     const on = cli.file(`${stack}.yaml`, testnet.replace('spec:', `spec:\n  network: { stack: ${stack} }`))
-    const run = async (processes: number): Promise<Verdict> => {
-      const options = ['--on', on, '--processes', `${processes}`, '--log', `${processes}.log`]
+    const run = async (number: number): Promise<Verdict> => {
+      const options = ['--on', on, '--log', `${number}.log`]
       const { stdout, stderr } = await cli.run('chaos', 'run', file, '--simulated', ...options, '-o', 'json')
       expect(stdout, stderr).not.toBe('')
       return JSON.parse(stdout) as Verdict
