@@ -1,11 +1,11 @@
 // Shows the warnings and the progress of an experiment, for all commands that run one.
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
-import type { RunResult } from '../chaos/runner/run.ts'
 import type { LocalTestnet } from '../local/testnets.ts'
 import { UsageError } from '../sdk/errors.ts'
 import type { PlannedRun } from '../sdk/experiment-plan.ts'
 import { runOn } from '../sdk/local/run.ts'
 import { runWarnings } from '../sdk/model/run-warnings.ts'
+import type { RunResult } from '../sdk/recorded-run.ts'
 import type { CommandContext } from './own-testnet.ts'
 import type { ProgressDisplay } from './progress.ts'
 import { RunDisplay } from './run-display.ts'

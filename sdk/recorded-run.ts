@@ -1,7 +1,14 @@
 // Reads what an earlier run wrote.
+
 import { readFileSync } from 'node:fs'
+import type { Verdict } from '../api/verdict.ts'
 import { parseRunRecord, type RunRecord } from '../chaos/record.ts'
 import { UsageError } from './errors.ts'
+
+export interface RunResult {
+  readonly record: RunRecord
+  readonly verdict: Verdict
+}
 
 /** Returns the recorded run in a file. @throws UsageError */
 export const readRun = (file: string): RunRecord => parseRun(readOutput(file, '--record RUN.json'), file)

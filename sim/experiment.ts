@@ -7,7 +7,7 @@ import type { RunRecord } from '../chaos/record.ts'
 import { NodeClient, type NodeEndpoint } from '../chaos/runner/node-client.ts'
 import { nodeFaultStores } from '../chaos/runner/node-fault-stores.ts'
 import type { RunProgress } from '../chaos/runner/progress.ts'
-import { runExperiment } from '../chaos/runner/run.ts'
+import { recordExperiment } from '../chaos/runner/run.ts'
 import type { SimulationJob } from '../chaos/runner/simulation-job.ts'
 import type { ChaosTarget, Lifecycle } from '../chaos/runner/target.ts'
 import { pause } from '../foundation/pause.ts'
@@ -37,7 +37,7 @@ export async function runInWorld(
   for (const { name } of first) start(name)
   await Promise.all(first.map(ready))
   void join(later, first, start)
-  const { record } = await runExperiment({ target, experiment: seededExperiment(job), onProgress })
+  const record = await recordExperiment({ target, experiment: seededExperiment(job), onProgress })
   const checksums = await Promise.all(target.nodes.map(({ name }) => world.command(name, { kind: 'checksum' })))
   const hash = createHash('sha256')
     .update(JSON.stringify([record, checksums]))

@@ -1,12 +1,10 @@
-// Runs an experiment: preflight, steady state, faults, heal, verdict. All I/O of the run is in this folder; the verdict follows
-// from the record alone. When a runner dies, another one continues from its last resume state: faults end as planned, no process
+// Runs an experiment: preflight, steady state, faults, heal. All I/O of the run is in this folder; the caller stores the
+// record and then judges it. When a runner dies, another one continues from its last resume state: faults end as planned, no process
 // is killed twice, and faults whose lease expired are injected again.
 
-import type { Verdict } from '../../api/verdict.ts'
 import { toChainTime } from '../../foundation/time-lapse.ts'
 import type { Experiment } from '../experiment/values.ts'
 import type { RunRecord } from '../record.ts'
-import { judge } from '../verdict/judge.ts'
 import { feedChain, sampleUsage } from './background.ts'
 import { runChecks } from './commands.ts'
 import { collectEvents } from './event-collector.ts'
@@ -47,16 +45,11 @@ export interface ExperimentOptions {
   readonly now?: () => number
 }
 
-export interface RunResult {
-  readonly record: RunRecord
-  readonly verdict: Verdict
-}
-
-/** Resolves with the record and its verdict, also when aborted. Rejects with PreflightFailed before any fault. */
-export const runExperiment = (options: ExperimentOptions): Promise<RunResult> =>
+/** Runs the experiment and resolves with its record, also when aborted. Rejects with PreflightFailed before any fault. */
+export const recordExperiment = (options: ExperimentOptions): Promise<RunRecord> =>
   withFactor(options.target.timeLapse?.factor, () => runPhases(options))
 
-async function runPhases(options: ExperimentOptions): Promise<RunResult> {
+async function runPhases(options: ExperimentOptions): Promise<RunRecord> {
   const { experiment, target, script, resumeState, onResumeState } = options
   const { now = () => toChainTime(target.timeLapse, Date.now()) } = options
   if (experiment.injector !== 'auto' && experiment.injector !== target.fidelity)
@@ -109,7 +102,7 @@ async function runPhases(options: ExperimentOptions): Promise<RunResult> {
   )
   // Another build, or code that only a fault has reached, may not follow either.
   if (target.timeLapse) session.recorder.record.aborted ??= (await whyNotFollowing(session)) ?? null
-  return { record: session.record, verdict: judge(session.record) }
+  return session.record
 }
 
 /** Samples every node and follows its events while `work` runs. */

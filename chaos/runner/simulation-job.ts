@@ -1,6 +1,7 @@
 // What the simulator (sim/) and the process that started it tell each other.
-import type { ChaosExperiment } from '../../api/experiment.ts'
+
 import type { Testnet } from '../../api/testnet.ts'
+import type { ChaosExperiment } from '../experiment/schema.ts'
 import type { RunProgress } from './progress.ts'
 
 /** A message to the simulator's process. */

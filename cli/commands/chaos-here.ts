@@ -1,6 +1,5 @@
 // trellis chaos run on this machine, on a running testnet or on one that is started for the run.
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
-import type { RunResult } from '../../chaos/runner/run.ts'
 import type { LocalTestnet } from '../../local/testnets.ts'
 import { readExperiment } from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
@@ -8,6 +7,7 @@ import { type ExperimentSite, experimentSiteOf, type PlannedRun } from '../../sd
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { acquireTestnet, checkWithoutCluster, planLocalRuns } from '../../sdk/local/run.ts'
 import { openSavedIfNamed } from '../../sdk/local/saved.ts'
+import type { RunResult } from '../../sdk/recorded-run.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
 import { type CommandContext, type OwnTestnet, withOwnTestnet } from '../own-testnet.ts'
 import { stderrProgress } from '../progress.ts'

@@ -10,6 +10,7 @@ import { attackFiguresOf } from '../../chaos/report/attack-figures.ts'
 import { findingOutcome, headlineOf } from '../../chaos/report/outcome.ts'
 import type { RunProgress } from '../../chaos/runner/progress.ts'
 import { experimentPhaseOf } from '../../chaos/runner/run-phase.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
 import { secondsText } from '../../foundation/format.ts'
 
 /** The runner's fields of the status (api/status.ts). */
@@ -64,6 +65,18 @@ export function statusWhile(
         recovered: state === 'over' ? all : 0,
       }
     }),
+  }
+}
+
+/** Judges a record that has been stored, and returns the final status. If the judge throws, the status names the record. */
+export function statusOnceJudged(record: RunRecord, ended: Parameters<typeof statusAfter>[1]): RunnerStatus {
+  const { at, recordName } = ended
+  try {
+    return statusAfter({ record, verdict: judge(record) }, ended)
+  } catch (error) {
+    const where = recordName === undefined ? 'could not be stored' : `is in ConfigMap ${recordName}`
+    const message = `the record ${where}; judging it failed, which is a bug in trellis: ${error}`
+    return { ...statusRefused('JudgeFailed', message, at), ...(recordName !== undefined && { record: recordName }) }
   }
 }
 

@@ -5,8 +5,9 @@ import { commandsOf, writtenName } from '../../chaos/experiment/values.ts'
 import { nameOfAction } from '../../chaos/faults/table.ts'
 import { whyUnsupported } from '../../chaos/injector/injector.ts'
 import { rowId } from '../../chaos/link-rules.ts'
+import type { RunRecord } from '../../chaos/record.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
-import { type RunResult, runExperiment } from '../../chaos/runner/run.ts'
+import { recordExperiment } from '../../chaos/runner/run.ts'
 import { withAnyCut } from '../../chaos/runner/script.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { Log } from '../../runtime/observe/log.ts'
@@ -20,7 +21,7 @@ import { clusterTarget } from './cluster-target.ts'
 import { lapses } from './lapses.ts'
 import { reasonToLeave } from './lookout.ts'
 import type { RunnerMeters } from './metrics.ts'
-import { type RunnerStatus, statusAfter, statusRefused, statusWhile } from './outcome.ts'
+import { type RunnerStatus, statusOnceJudged, statusRefused, statusWhile } from './outcome.ts'
 import { mayPass, persistently } from './persistently.ts'
 import { PodAddresses } from './pod-addresses.ts'
 import { podCommands } from './pod-commands.ts'
@@ -199,7 +200,7 @@ async function finalStatus(
             isScripted: script !== undefined,
             signal,
           })
-    const result = await runExperiment({
+    const record = await recordExperiment({
       experiment,
       script,
       target: {
@@ -235,13 +236,8 @@ async function finalStatus(
         status.say(update)
       },
     })
-    return statusAfter(result, {
-      at: Date.now(),
-      aborted: stop.aborted,
-      testnetGone,
-      notes,
-      recordName: await storeRecord(storage, result, log, signal),
-    })
+    const recordName = await storeRecord(storage, record, log, signal)
+    return statusOnceJudged(record, { at: Date.now(), aborted: stop.aborted, testnetGone, notes, recordName })
   } catch (error) {
     if (stop.aborted && error === stop.reason) {
       const message = 'aborted before this runner injected any fault'
@@ -255,7 +251,7 @@ async function finalStatus(
 
 async function storeRecord(
   storage: RunStorage,
-  { record }: RunResult,
+  record: RunRecord,
   log: Log,
   signal: AbortSignal,
 ): Promise<string | undefined> {

@@ -7,8 +7,9 @@ import type { ChaosExperiment, FaultSpec } from '../../chaos/experiment/schema.t
 import { compile } from '../../chaos/link-rules.ts'
 import { runLength } from '../../chaos/run-length.ts'
 import { onOtherClock } from '../../chaos/runner/progress.ts'
-import { type RunResult, runExperiment } from '../../chaos/runner/run.ts'
+import { recordExperiment } from '../../chaos/runner/run.ts'
 import { type ScriptSource, withAnyCut } from '../../chaos/runner/script.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
 import { toTrueTime } from '../../foundation/time-lapse.ts'
 import { upAdvice } from '../../local/advice.ts'
 import { chaosTarget } from '../../local/chaos-target.ts'
@@ -20,6 +21,7 @@ import { assertNoNamespace, refuse } from '../documents.ts'
 import type { RunRequest, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { type ExperimentSite, type PlannedRun, planRuns } from '../experiment-plan.ts'
+import type { RunResult } from '../recorded-run.ts'
 import { localCommands } from './commands.ts'
 import { keepLastRun } from './last-run.ts'
 import { withPrograms } from './programs.ts'
@@ -105,7 +107,7 @@ export async function runOn(
   const writer = new ProgressWriter(folder, experiment.metadata.name, length, target.fidelity)
   let result: RunResult | undefined
   try {
-    result = await runExperiment({
+    const recorded = await recordExperiment({
       target: { ...target, commands: localCommands(record, process.env) },
       experiment: values,
       script: source,
@@ -118,6 +120,7 @@ export async function runOn(
           if (state === 'active' || state === 'over') script?.report(name, { isOver: state === 'over', picked })
       },
     })
+    result = { record: recorded, verdict: judge(recorded) }
     keepLastRun(folder, result)
     return result
   } finally {

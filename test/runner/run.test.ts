@@ -9,9 +9,10 @@ import { runJson } from '../../chaos/report/json.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import { LEASE_MS } from '../../chaos/runner/fault.ts'
 import type { RunProgress } from '../../chaos/runner/progress.ts'
-import { type ExperimentOptions, runExperiment } from '../../chaos/runner/run.ts'
+import type { ExperimentOptions } from '../../chaos/runner/run.ts'
 import type { CanarySource, ChaosTarget, Lifecycle } from '../../chaos/runner/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
+import { runAndJudge } from './judged-run.ts'
 import { startToyNetwork, type ToyNetwork } from './toy-network.ts'
 
 vi.mock('node:timers/promises', () => import('../../sim/stubs/timers.ts'))
@@ -40,7 +41,7 @@ const canaries: CanarySource = {
 }
 type Options = Partial<Omit<ExperimentOptions, 'target'>> & Partial<ChaosTarget>
 const run = (toy: ToyNetwork, { nodes, lifecycle, gone, ...options }: Options = {}, calls: string[] = []) =>
-  runExperiment({
+  runAndJudge({
     experiment: experiment(),
     target: toy.target(
       { canaries, ...(nodes && { nodes }), ...(lifecycle && { lifecycle }), ...(gone && { gone }) },
@@ -131,7 +132,7 @@ test('the duration of a fault starts when its last target has it', async () => {
     if (node === 'd') await delay(slowMs)
     await put(node, row, options)
   }
-  const { record } = await runExperiment({
+  const { record } = await runAndJudge({
     experiment: experiment(),
     target: { ...target, canaries, links: { ...target.links, put: slow } },
   })
@@ -376,7 +377,7 @@ test('preflight names every node that is missing or has another name, and inject
   })
   const { lifecycle: _, ...driverless } = toy.target()
   await expect(
-    runExperiment({
+    runAndJudge({
       target: driverless,
       experiment: experiment({ faults: [{ ...halves, action: { kind: 'kill' } }] }),
     }),

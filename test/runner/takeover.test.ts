@@ -6,8 +6,8 @@ import type { Experiment, ExperimentFault } from '../../chaos/experiment/values.
 import { ALLOWANCE_MS } from '../../chaos/run-length.ts'
 import { LEASE_MS, RENEW_MS } from '../../chaos/runner/fault.ts'
 import { type ResumeState, resumeStateSchema } from '../../chaos/runner/resume-state.ts'
-import { runExperiment } from '../../chaos/runner/run.ts'
 import type { ChaosTarget } from '../../chaos/runner/target.ts'
+import { runAndJudge } from './judged-run.ts'
 import { startToyNetwork } from './toy-network.ts'
 
 vi.mock('node:timers/promises', () => import('../../sim/stubs/timers.ts'))
@@ -72,7 +72,7 @@ async function diesWhen(
   onTestFinished(() => end.abort())
   return await new Promise((resolve, reject) => {
     let died = false
-    runExperiment({
+    runAndJudge({
       experiment: experiment(faults),
       target: first.target,
       signal: end.signal,
@@ -103,7 +103,7 @@ test.each<{ name: string; when: (resumeState: ResumeState) => boolean; kills: st
   const calls: string[] = []
   const resumeState = await diesWhen(toy.target({}, calls), [cut, kill], when)
   const before = resumeState.windows.find(({ fault }) => fault === 'cut')!
-  const { record, verdict } = await runExperiment({
+  const { record, verdict } = await runAndJudge({
     experiment: experiment([cut, kill]),
     target: toy.target({}, calls),
     resumeState,
@@ -149,7 +149,7 @@ test.each([
   const resumeState = await diesWhen(toy.target(), faults, ({ windows }) => windows.some(({ hits }) => hits))
   await delay(2_500)
   const resumedAt = Date.now()
-  const { record } = await runExperiment({ experiment: experiment(faults), target: toy.target(), resumeState })
+  const { record } = await runAndJudge({ experiment: experiment(faults), target: toy.target(), resumeState })
   const last = record.windows.flatMap(({ hits = [] }) => hits).at(-1)!
   expect(last.node).toBe('c')
   expect(last.at - resumedAt).toBeGreaterThan(950)
@@ -165,7 +165,7 @@ test.each([
   const faults = [first, { ...first, name: 'kill-2', when: { ...when, after: { fault: 'kill-1' } } }]
   const calls: string[] = []
   const resumeState = await diesWhen(toy.target({}, calls), faults, dies)
-  const { record } = await runExperiment({ experiment: experiment(faults), target: toy.target({}, calls), resumeState })
+  const { record } = await runAndJudge({ experiment: experiment(faults), target: toy.target({}, calls), resumeState })
   const causes = record.starts!.map(({ cause }) => cause!)
   expect(causes).toEqual([resumeState.starts![0]!.cause, expect.anything()])
   expect(causes[1]!.at).toBeGreaterThanOrEqual(record.windows[0]!.liftedAt!)
@@ -176,7 +176,7 @@ test('rows end no later than the lease and the end of the fault', async () => {
   const toy = startToyNetwork()
   const target = toy.target()
   const ends: { left: number; at: number; endsAt: number }[] = []
-  const { record } = await runExperiment({
+  const { record } = await runAndJudge({
     experiment: experiment([{ ...cut, durationMs: 8_500 }]),
     target: {
       ...target,
@@ -200,7 +200,7 @@ test('rows end no later than the lease and the end of the fault', async () => {
 test('a resume state that cannot be saved ends the run', async () => {
   const toy = startToyNetwork()
   const calls: string[] = []
-  const { verdict } = await runExperiment({
+  const { verdict } = await runAndJudge({
     experiment: experiment([kill]),
     target: toy.target({}, calls),
     onResumeState: async () => {
@@ -242,7 +242,7 @@ test.each([
     faults,
     ({ commands: [step] = [] }) => step !== undefined && (step.endedAt !== null) === isOver,
   )
-  const { verdict } = await runExperiment({
+  const { verdict } = await runAndJudge({
     experiment: experiment(faults),
     target: target(calls.started),
     resumeState,
