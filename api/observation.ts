@@ -83,6 +83,8 @@ export interface NodeStatus {
 export interface TimestampCounts {
   readonly skewed: number
   readonly unskewed: number
+  /** Whether the tracer has given that offset to all of the client's processes; absent until it has been asked. */
+  readonly patched?: boolean | undefined
 }
 
 /** The validators of the blocks from a height up to the node's head. */

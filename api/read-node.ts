@@ -29,7 +29,7 @@ export const validatorSetSchema = z.object({
   fromHeight: count,
   members: z.array(z.object({ key: text, weight: z.number().min(0) })).max(MAX_VALIDATORS),
 })
-export const timestampCountsSchema = z.object({ skewed: count, unskewed: count })
+export const timestampCountsSchema = z.object({ skewed: count, unskewed: count, patched: z.boolean().optional() })
 export const usageSchema = z.object({ memoryBytes: count, cpuMs: count, diskBytes: count })
 
 const nodeStatusSchema = z.object({

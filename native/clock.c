@@ -79,6 +79,10 @@ static int64_t offset_us;
 static double until;
 /** Not all processes have `offset_us` yet. */
 static bool is_pending;
+/** What has happened since `offset_us` last changed: a process got it, or one could not get it. */
+static bool has_skewed_any, has_missed_any;
+/** The first write since then that the kernel refused; empty without one. */
+static char failed_write[128];
 
 /** Returns false when the kernel has no vDSO with these functions. */
 static bool find_functions(void) {
@@ -115,8 +119,13 @@ static uint64_t find_vdso(pid_t thread, bool is_new) {
   if (!is_new && memcmp(entries, of_node, sizeof entries) == 0) return 0;
   for (size_t index = 0; index < sizeof entries / sizeof *entries; index += 2)
     if (entries[index] == AT_SYSINFO_EHDR) address = entries[index + 1];
-  // A 32-bit program has another one.
-  return address && (uint64_t)ptrace(PTRACE_PEEKDATA, thread, address, 0) == word_at(original) ? address : 0;
+  if (address && (uint64_t)ptrace(PTRACE_PEEKDATA, thread, address, 0) == word_at(original)) return address;
+  // A 32-bit program has another vDSO. A process that was killed meanwhile has none, and does not count.
+  unsigned long unused;
+  if (ptrace(PTRACE_GETEVENTMSG, thread, 0, &unused) < 0) return 0;
+  has_missed_any |= clock_offset_us(thread) != 0;
+  if (is_new && lapse.factor != 1) lapse_note_escape(thread, "is no 64-bit program");
+  return 0;
 }
 
 static bool is_changed(void) { return offset_us != 0 || lapse.factor != 1; }
@@ -124,18 +133,29 @@ static bool is_changed(void) { return offset_us != 0 || lapse.factor != 1; }
 // Only a time lapse keeps exempt processes among the tracees.
 int64_t clock_offset_us(pid_t process) { return offset_us == 0 || process == node || is_exempt(process) ? 0 : offset_us; }
 
+/** Returns false when the word was not written. That is no failure if the process was killed meanwhile. */
+static bool write_word(pid_t thread, uint64_t address, uint64_t word) {
+  if (ptrace(PTRACE_POKEDATA, thread, address, word) == 0) return true;
+  if (errno == ESRCH) return false;
+  if (!failed_write[0]) snprintf(failed_write, sizeof failed_write, "the clock of process %d cannot be changed: %s", thread, strerror(errno));
+  if (lapse.factor != 1) lapse_note_escape(thread, "has a vDSO that cannot be changed");
+  return false;
+}
+
 /** Gives the process of a stopped thread the rates. Without any it gets its own functions back; the stub stays for threads that are in it. */
 static void patch(pid_t thread, uint64_t vdso) {
-  uint64_t gain = lapse.factor - 1, wall_us = clock_offset_us(thread) - gain * (lapse.wall_origin / 1000);
+  int64_t own_offset_us = clock_offset_us(thread);
+  uint64_t gain = lapse.factor - 1, wall_us = own_offset_us - gain * (lapse.wall_origin / 1000);
   struct rates rates = {lapse.factor, wall_us * 1000, wall_us, -gain * lapse.steady_origin};
   for (size_t at = 0; stub + at < stub_end; at += sizeof(uint64_t))
-    if (ptrace(PTRACE_POKEDATA, thread, vdso + stub_at + at, word_at((at < sizeof rates ? (const char *)&rates : stub) + at)) < 0) return;
+    if (!write_word(thread, vdso + stub_at + at, word_at((at < sizeof rates ? (const char *)&rates : stub) + at))) return;
   EACH_FUNCTION {
     uint64_t word = word_at(original + function->at);
     uint32_t distance = stub_at + (function->replacement - stub) - (function->at + JUMP_BYTES);
     if (is_changed()) word = word >> 8 * JUMP_BYTES << 8 * JUMP_BYTES | (uint64_t)distance << 8 | 0xe9;
-    ptrace(PTRACE_POKEDATA, thread, vdso + function->at, word);
+    if (!write_word(thread, vdso + function->at, word)) return;
   }
+  has_skewed_any |= own_offset_us != 0;
 }
 
 /** Whether a thread of the process would continue in the middle of a jump. */
@@ -168,15 +188,20 @@ void clock_on_exec(pid_t process) {
   if (!is_changed()) return;
   uint64_t vdso = find_vdso(process, true);
   if (vdso) patch(process, vdso);
-  // A process that was killed meanwhile has none either.
-  else if (lapse.factor != 1 && ptrace(PTRACE_GETEVENTMSG, process, 0, &vdso) == 0) lapse_note_escape(process, "is no 64-bit program");
 }
 
 const char *clock_attach(int user) {
   return find_functions() ? trace_for(user, true) : "this kernel has no vDSO through which programs read the time; boot it without vdso=0";
 }
 
-/** "clock OFFSET_MS UNTIL". An offset of 0 ends the fault. */
+static void set_offset(int64_t wanted_us) {
+  offset_us = wanted_us;
+  is_pending = true;
+  has_skewed_any = has_missed_any = false;
+  failed_write[0] = '\0';
+}
+
+/** "clock OFFSET_MS UNTIL". An offset of 0 ends the fault. If a write fails, all processes keep the offset that they had. */
 const char *clock_request(const char *arguments) {
   double offset_ms, ends_at;
   if (sscanf(arguments, "%lf %lf", &offset_ms, &ends_at) != 2) return "invalid request";
@@ -185,19 +210,29 @@ const char *clock_request(const char *arguments) {
     const char *reason = clock_attach(FOR_CLOCK);
     if (reason) return reason;
   }
-  is_pending |= wanted != offset_us;
-  offset_us = wanted;
+  int64_t former_us = offset_us;
+  double former_until = until;
+  if (wanted != former_us) set_offset(wanted);
   until = ends_at;
-  // Before the answer, so that the fault is in force by then.
+  // Before the answer, so that the fault is in force by then. Only a thread that is in the way makes its process wait for a retry.
   clock_step();
-  return NULL;
+  if (wanted == former_us || !failed_write[0]) return NULL;
+  const char *reason = problem("%s", failed_write);
+  if (wanted == 0) return reason;
+  set_offset(former_us);
+  until = former_until;
+  return reason;
+}
+
+/** "skewed" asks whether every process of the client has had the offset, from its start or from the last change on. */
+const char *skewed_request(const char *arguments) {
+  (void)arguments;
+  if (failed_write[0]) return failed_write;
+  return has_skewed_any && !has_missed_any && !is_pending ? NULL : "not all processes have the offset";
 }
 
 double clock_step(void) {
-  if (offset_us != 0 && now_ms() >= until) {
-    offset_us = 0;
-    is_pending = true;
-  }
+  if (offset_us != 0 && now_ms() >= until) set_offset(0);
   if (is_pending) {
     is_pending = !patch_all();
     if (!is_pending && offset_us == 0) trace_for(FOR_CLOCK, false);

@@ -131,6 +131,7 @@ static const struct part {
     {"check", check_request, NULL},
     {"open", open_request, NULL},
     {"clock", clock_request, clock_step},
+    {"skewed", skewed_request, NULL},
     {"lapse", lapse_request, NULL},
     {"disk", disk_request, disk_step},
     {"unsynced", unsynced_request, unsynced_step},

@@ -58,6 +58,7 @@ const char *clock_attach(int user);
 /** Returns the offset that a clock fault gives this process. */
 int64_t clock_offset_us(pid_t process);
 const char *clock_request(const char *arguments);
+const char *skewed_request(const char *arguments);
 double clock_step(void);
 /** Called when a tracee has begun another program, before its first instruction. */
 void clock_on_exec(pid_t process);

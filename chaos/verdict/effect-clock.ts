@@ -1,5 +1,5 @@
 // A clock fault took effect when the node's clock, as its status reports it, differed from the runner's by the fault's offset. The
-// status of a client counts the client's own timestamps instead.
+// status of a client counts the client's own timestamps instead, and has the tracer's report for a client that gives none.
 
 import type { TimestampCounts } from '../../api/observation.ts'
 import { plural, span } from '../../foundation/format.ts'
@@ -53,20 +53,28 @@ export function clockEffect(observations: Observations, window: Window): FaultEf
   return { seen: right, why: doubt?.text ?? why, lines, figures: { clockErrorMs: Math.round(worst) } }
 }
 
-/** The highest counts of a client in these rounds; undefined for a node without a client. */
+/** The highest counts of a client in these rounds, and the latest of equal ones; undefined for a node without a client. */
 const timestampsOf = (rounds: readonly RunRound[], node: string): TimestampCounts | undefined =>
   rounds
     .flatMap(({ digests }) => digests.get(node)?.timestamps ?? [])
     .sort((a, b) => a.skewed + a.unskewed - b.skewed - b.unskewed)
     .at(-1)
 
-/** The majority decides, because a client also prints times that are not from its clock. */
-function byTimestamps(node: string, { skewed, unskewed }: TimestampCounts) {
+/**
+ * The client's own timestamps come first, because the tracer cannot see a program that bypasses the vDSO. Their majority decides,
+ * because the time of a block need not be from its clock.
+ */
+function byTimestamps(node: string, { skewed, unskewed, patched }: TimestampCounts) {
   if (skewed + unskewed === 0)
-    return {
-      seen: null,
-      text: `${node} wrote no timestamp that shows its clock; let it log with times, or print \`now\` in its status`,
-    }
+    return patched
+      ? {
+          seen: true,
+          text: `${node}: the tracer changed the clock of all its processes; it reported no time of its own`,
+        }
+      : {
+          seen: null,
+          text: `${node} reported no time, and the tracer did not confirm its clock; print \`now\` in its status`,
+        }
   const text = `${node}: ${plural(skewed, 'timestamp')} of its own showed the skewed time, and ${unskewed} the true time`
   return { seen: skewed > unskewed, text }
 }

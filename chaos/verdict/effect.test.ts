@@ -25,12 +25,12 @@ const hit =
     run.windows[0]!.hits = [{ node: 'b', ...fields }]
   }
 /** The sidecar of b has the true time, and counts the timestamps of its client. */
-const clientClock = (skewed: number, unskewed: number): RecordChange =>
+const clientClock = (skewed: number, unskewed: number, patched = true): RecordChange =>
   all(
     clock(3_000),
     clockAt(0),
     samplesOf(21_000, 39_000, ['b'], status => {
-      status.timestamps = { skewed, unskewed }
+      status.timestamps = { skewed, unskewed, patched }
     }),
   )
 const next = (status: { pid: number }): void => {
@@ -247,8 +247,9 @@ describe('the faults took effect', () => {
     ['a clock that went the other way', false, 'not all clocks of b', all(clock(3_000), clockAt(-3_000))],
     ['a clock that hardly moved', false, 'not all clocks of b', all(clock(-3_000), clockAt(-100))],
     ['a client whose timestamps went ahead', true, 'clocks of b were 3.0 s ahead', clientClock(40, 2)],
-    ['a client whose timestamps did not move', false, 'and 40 the true time', clientClock(2, 40)],
-    ['a client without timestamps', null, 'b wrote no timestamp', clientClock(0, 0)],
+    ['a patched client whose timestamps did not move', false, 'and 40 the true time', clientClock(2, 40)],
+    ['a client without timestamps that the tracer patched', true, 'clocks of b were 3.0 s ahead', clientClock(0, 0)],
+    ['a client without timestamps that the tracer missed', null, 'did not confirm its clock', clientClock(0, 0, false)],
     ['a clock that no node reported', null, 'do not show the clocks', clock(3_000)],
     [
       'killed by the supervisor, too briefly for any sample',

@@ -52,7 +52,10 @@ export class ExecutionNode {
     const { config, log, onEnd } = parts
     const { client, clientDir } = config
     this.#nodes = config.nodes
-    const clock = new ClientClock(() => askDateHeader(client))
+    const clock: ClientClock = new ClientClock({
+      askTime: () => askDateHeader(client),
+      hasSkewedAll: () => machine.hasSkewedAll(),
+    })
     const rpc = new EthereumRpc({ client, dataDir: clientDir }, () => Date.now() + clock.offsetMs)
     this.#rpc = rpc
     const machine = processHost({
@@ -70,10 +73,6 @@ export class ExecutionNode {
     this.#client = new ClientProcess({
       ...parts,
       node: thisProcess,
-      write: output => {
-        parts.write(output)
-        clock.read(output)
-      },
       config: { client, dataDir: clientDir },
       onPrograms: machine.setPrograms,
     })

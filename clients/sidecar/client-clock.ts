@@ -1,24 +1,33 @@
-// The evidence that a clock fault has reached the client: its own timestamps, in its output and in the answers of its API.
+// The evidence that a clock fault has reached the client: the times in the answers of its API, and the tracer's report.
 import type { TimestampCounts } from '../../api/observation.ts'
 import { requestText } from '../../foundation/http-request.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
-import { type ClientTime, clockShown, timeInLine, zoneOfLine } from './client-times.ts'
+import { type ClientTime, clockShown } from './client-times.ts'
 
 /** Not a whole second: an answer in seconds shows a small skew only at some moments. */
 const ASK_EVERY_MS = 370
 /** A time that is read so soon after a change may have been written before it. */
 const CHANGE_MS = 100
 
+interface ClockSources {
+  /** Requests the time from the client's API. */
+  readonly askTime: () => Promise<ClientTime | undefined> | undefined
+  readonly hasSkewedAll: () => Promise<boolean>
+}
+
+interface Skew {
+  readonly offsetMs: number
+  readonly since: number
+  readonly counts: { skewed: number; unskewed: number; patched?: boolean }
+}
+
 export class ClientClock {
-  readonly #ask: () => Promise<ClientTime | undefined> | undefined
-  #skew: { readonly offsetMs: number; readonly since: number; skewed: number; unskewed: number } | undefined
-  /** Of the times in its output; learned while the clock is right. */
-  #zoneMs: number | undefined
+  readonly #sources: ClockSources
+  #skew: Skew | undefined
   #timer: NodeJS.Timeout | undefined
 
-  /** `ask` requests the time from the client's API. */
-  constructor(ask: () => Promise<ClientTime | undefined> | undefined) {
-    this.#ask = ask
+  constructor(sources: ClockSources) {
+    this.#sources = sources
   }
 
   get offsetMs(): number {
@@ -27,33 +36,24 @@ export class ClientClock {
 
   /** Since the offset last changed; undefined while no clock fault is in force. */
   get counts(): TimestampCounts | undefined {
-    return this.#skew && { skewed: this.#skew.skewed, unskewed: this.#skew.unskewed }
+    return this.#skew && { ...this.#skew.counts }
   }
 
   /** Takes the offset that the client's processes have got; undefined without a clock fault. */
   setOffset(offsetMs: number | undefined): void {
     if (offsetMs === this.#skew?.offsetMs) return
-    this.#skew = offsetMs === undefined ? undefined : { offsetMs, since: Date.now(), skewed: 0, unskewed: 0 }
     clearInterval(this.#timer)
-    const ask = async (): Promise<void> => this.#count(await this.#ask()?.catch(() => undefined))
-    if (this.#skew) this.#timer = setInterval(ask, ASK_EVERY_MS).unref()
+    const counts = { skewed: 0, unskewed: 0 }
+    const skew = offsetMs === undefined ? undefined : { offsetMs, since: Date.now(), counts }
+    this.#skew = skew
+    if (skew) this.#timer = setInterval(() => this.#poll(skew), ASK_EVERY_MS).unref()
   }
 
-  /** Takes whole lines that the client writes. */
-  read(output: Buffer): void {
-    if (!this.#skew && this.#zoneMs !== undefined) return
-    const now = Date.now()
-    const localZoneMs = -60_000 * new Date(now).getTimezoneOffset()
-    for (const line of output.toString('utf8').split('\n'))
-      if (this.#skew) this.#count(timeInLine(line, now, this.#zoneMs ?? localZoneMs))
-      else this.#zoneMs ??= zoneOfLine(line, now)
-  }
-
-  #count(time: ClientTime | undefined): void {
-    const skew = this.#skew
-    if (!time || !skew || time.from < skew.since + CHANGE_MS) return
-    const shown = clockShown(time, skew.offsetMs)
-    if (shown) skew[shown]++
+  async #poll({ offsetMs, since, counts }: Skew): Promise<void> {
+    const time = await this.#sources.askTime()?.catch(() => undefined)
+    const shown = time && time.from >= since + CHANGE_MS && clockShown(time, offsetMs)
+    if (shown) counts[shown]++
+    counts.patched = await this.#sources.hasSkewedAll()
   }
 }
 

@@ -48,7 +48,7 @@ export class Sidecar {
   readonly #parts: SidecarParts
   readonly #startedAt = Date.now()
   readonly #lateness: Lateness
-  readonly #clock = new ClientClock(() => this.#api.time?.())
+  readonly #clock: ClientClock
   readonly #metrics
   readonly #observer: Observer
   readonly #links: LinkRows
@@ -84,6 +84,7 @@ export class Sidecar {
       config,
       client: { isAlone: true, onClock: offsetMs => this.#clock.setOffset(offsetMs) },
     })
+    this.#clock = new ClientClock({ askTime: () => this.#api.time?.(), hasSkewedAll: machine.hasSkewedAll })
     let faults: readonly HostFault[] = []
     this.#machine = new HostLeases(machine, {
       onChange: (id, change, inForce) => {
@@ -97,7 +98,6 @@ export class Sidecar {
       onPrograms: machine.setPrograms,
       write: output => {
         node.write(output)
-        this.#clock.read(output)
         // What fails in a client that is being stopped is no problem.
         if (!this.#stopped.signal.aborted) this.#problem.read(output)
       },

@@ -93,6 +93,11 @@ export class NativeTracer {
     return this.#ask('lapse')
   }
 
+  /** Resolves with whether the tracer has given the offset of the clock faults to every process of the client. */
+  async hasSkewedAll(): Promise<boolean> {
+    return (await this.#ask('skewed')) === undefined
+  }
+
   /** Sends a request of the table in native/main.c. @throws Error with the tracer's reason */
   async request(verb: string, ...values: readonly (number | string)[]): Promise<void> {
     if (!this.#isOpen) {

@@ -21,7 +21,7 @@ export interface ProcessHostOptions {
   }
 }
 
-export interface ProcessHost extends FaultHost {
+export interface ProcessHost extends FaultHost, Pick<NativeTracer, 'hasSkewedAll'> {
   /** Names the processes of the client. A CPU limit acts on them and on their descendants. */
   setPrograms(pids: readonly number[]): void
   /** A fault limits the CPU time, so a client that does not answer must not be given up. */
@@ -67,6 +67,7 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
         forgetWatch(config.dataDir)
       return left
     },
+    hasSkewedAll: () => tracer.hasSkewedAll(),
     isSlowed: () => throttle.hasFault,
     setPrograms: pids => throttle.setPrograms(pids),
   }

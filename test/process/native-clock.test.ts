@@ -10,20 +10,25 @@ import { temporaryRoot } from '../local/testnet-folder.ts'
 const run = promisify(execFile)
 const fixtures = join(import.meta.dirname, '../fixtures')
 
-test('changes the wall clocks of running and new programs, and nothing else, until the fault ends by itself', async () => {
+test('changes the wall clocks of running and new programs, and nothing else, until the fault ends, and reports whether it could', async () => {
   const built = buildNativeTracer()
   if ('problem' in built) throw new Error(built.problem)
   const { root, remove } = temporaryRoot()
   onTestFinished(remove)
   const reader = join(root, 'reader')
   await run('cc', ['-pthread', '-o', reader, join(fixtures, 'clock-reader.c')])
-  const sidecar = [process.execPath, join(fixtures, 'clock-readings.ts'), root, reader]
+  const unwritable = join(root, 'unwritable')
+  await run('cc', ['-o', unwritable, join(fixtures, 'clock-unwritable.c')])
+  const sidecar = [process.execPath, join(fixtures, 'clock-readings.ts'), root, reader, unwritable]
   const { stdout } = await run(built.program, ['above', ...sidecar], { timeout: 100_000 })
   expect(JSON.parse(stdout)).toEqual({
+    reportsWithoutClient: false,
     monotonicHours: 0,
+    reportsDuring: true,
     newProgram: -1,
     exemptProgram: 0,
     ownHours: 0,
-    afterwards: 0,
+    afterwards: { hours: 0, reports: false },
+    failedWrite: { refusal: expect.stringMatching(/^the clock of process \d+ cannot be changed/), reports: false },
   })
 })
