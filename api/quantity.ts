@@ -1,6 +1,6 @@
 // Amounts of processor time and memory in Kubernetes' notation ("quantities").
 import { z } from 'zod'
-import { MAX_UNIT_CHARS, RANGE, type Range, UnitError, type UnitRange } from './units.ts'
+import { MAX_UNIT_CHARS, matched, RANGE, type Range, type UnitRange } from './units.ts'
 
 // Kubernetes accepts nothing finer than a thousandth.
 const cpuPattern = /^(\d+m|\d+(\.\d{1,3})?)$/
@@ -15,21 +15,15 @@ const thousandths = (digits: string): bigint => {
   return BigInt(whole + fraction.padEnd(3, '0'))
 }
 
-const matched = (amount: string | number, pattern: RegExp, expected: string): string => {
-  const text = String(amount)
-  if (text.length > MAX_UNIT_CHARS || !pattern.test(text)) throw new UnitError(text, expected)
-  return text
-}
-
 /** Thousandths of a core of an amount such as `250m`, `1` or `0.5`. Throws UnitError. */
 export function milliCores(amount: string | number): number {
-  const text = matched(amount, cpuPattern, 'an amount of CPU')
+  const text = matched(String(amount), cpuPattern, 'an amount of CPU')
   return Number(text.endsWith('m') ? BigInt(text.slice(0, -1)) : thousandths(text))
 }
 
 /** Bytes of an amount such as `512Mi`, `1.5Gi` or `1G`, rounded up. Throws UnitError. */
 export function memoryBytes(amount: string | number): number {
-  const text = matched(amount, memoryPattern, 'an amount of memory')
+  const text = matched(String(amount), memoryPattern, 'an amount of memory')
   const [, digits = '', unit = ''] = /^([\d.]+)(.*)$/.exec(text) ?? []
   const power = Math.max(decimal.indexOf(unit as 'k'), binary.indexOf(unit as 'Ki'))
   const factor = (unit.endsWith('i') ? 1_024n : 1_000n) ** BigInt(power)

@@ -46,7 +46,8 @@ export class UnitError extends Error {
   }
 }
 
-const matched = (text: string, pattern: RegExp, expected: string): string => {
+/** Returns the text if it has the pattern. @throws UnitError */
+export const matched = (text: string, pattern: RegExp, expected: string): string => {
   if (text.length > MAX_UNIT_CHARS || !pattern.test(text)) throw new UnitError(text, expected)
   return text
 }

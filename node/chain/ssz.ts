@@ -92,7 +92,8 @@ export class DecodeError extends Error {
   }
 }
 
-function decode<T>(name: string, type: Type<T>, maxBytes: number, bytes: Uint8Array): T {
+/** Decodes bytes after checking their length. @throws DecodeError */
+export function decode<T>(name: string, type: Type<T>, maxBytes: number, bytes: Uint8Array): T {
   if (bytes.length > maxBytes) {
     throw new DecodeError('oversized', `${name}: ${bytes.length} bytes, at most ${maxBytes} allowed`)
   }

@@ -39,7 +39,7 @@ export class Promises {
       return 'broken-promise'
     }
     answers.denied.add(item)
-    if (answers.denied.size > MAX_DENIED) answers.denied.delete(answers.denied.values().next().value!)
+    dropOldest(answers.denied, MAX_DENIED)
     return undefined
   }
 

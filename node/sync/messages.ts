@@ -1,16 +1,9 @@
 // The requests and answers of the methods status, headers, bodies, finality and pool. SSZ, one canonical encoding each;
 // decoders check the length first and throw only DecodeError. Chain objects keep their own encodings.
-import {
-  ByteListType,
-  ByteVectorType,
-  ContainerType,
-  ListCompositeType,
-  type Type,
-  UintNumberType,
-} from '@chainsafe/ssz'
+import { ByteListType, ByteVectorType, ContainerType, ListCompositeType, UintNumberType } from '@chainsafe/ssz'
 import { MAX_LOCATOR } from '../chain/bounds.ts'
 import { fromHex, toHex } from '../chain/hex.ts'
-import { DecodeError } from '../chain/ssz.ts'
+import { DecodeError, decode } from '../chain/ssz.ts'
 import type { Checkpoint, Hash } from '../chain/types.ts'
 import { MAX_BODIES_PER_REQUEST, MAX_HEADERS_PER_ANSWER, MAX_POOL_REQUEST } from './bounds.ts'
 
@@ -159,17 +152,6 @@ export function decodeBodyFrame(frame: Uint8Array): Uint8Array | undefined {
   if (frame[0] === PRESENT) return frame.subarray(1)
   if (frame[0] === ABSENT && frame.length === 1) return undefined
   throw new DecodeError('malformed', 'body frame: neither a body nor its absence')
-}
-
-/** Throws DecodeError. */
-export function decode<T>(name: string, type: Type<T>, maxBytes: number, bytes: Uint8Array): T {
-  if (bytes.length > maxBytes)
-    throw new DecodeError('oversized', `${name}: ${bytes.length} bytes, at most ${maxBytes} allowed`)
-  try {
-    return type.deserialize(bytes)
-  } catch (error) {
-    throw new DecodeError('malformed', `${name}: ${(error as Error).message}`)
-  }
 }
 
 /** Throws DecodeError. */

@@ -11,8 +11,9 @@ import {
 import { type AccountProof, MAX_PROOF_SIBLINGS } from '../chain/account-proof.ts'
 import { BODY_PROOF_SIBLINGS, type TransactionProof } from '../chain/body-proof.ts'
 import { fromHex, toHex } from '../chain/hex.ts'
+import { decode } from '../chain/ssz.ts'
 import type { Address, Hash } from '../chain/types.ts'
-import { decode, exact } from './messages.ts'
+import { exact } from './messages.ts'
 
 export type ProofRequest =
   /** The account in the state after a block. */

@@ -1,4 +1,5 @@
 // The present addresses of a testnet's pods, kept up to date by a watch.
+import { unlessAborted } from '../../foundation/unless-aborted.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
 import { OWN_IMAGE_ANNOTATION, podName, testnetSelector } from '../build/names.ts'
 import { AGENT_CONTAINER } from '../build/net-agent.ts'
@@ -50,10 +51,7 @@ export class PodAddresses {
   /** Resolves when all pods are known. */
   async start(signal: AbortSignal): Promise<void> {
     void this.#informer.run(signal)
-    await Promise.race([
-      this.#informer.synced,
-      new Promise((_resolve, reject) => signal.addEventListener('abort', () => reject(signal.reason), { once: true })),
-    ])
+    await unlessAborted(this.#informer.synced, signal)
   }
 
   /** Undefined while the node has no pod with an address. */

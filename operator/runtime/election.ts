@@ -1,3 +1,4 @@
+import { microTime } from './resource.ts'
 // Leader election on a Lease, as a state machine without I/O and without a clock. The scheme is that of client-go: the
 // holder renews the lease, and other processes take it when they have seen no renewal for its duration, by their own
 // clocks. Clocks of different machines are never compared. Times are monotonic milliseconds of this process.
@@ -96,6 +97,3 @@ export function released(state: Election, wallClock: Date): LeaseRecord | undefi
   const { leaseTransitions } = state.seen.record
   return { holderIdentity: '', leaseDurationSeconds: 1, acquireTime: at, renewTime: at, leaseTransitions }
 }
-
-/** The API's MicroTime. */
-const microTime = (date: Date): string => date.toISOString().replace('Z', '000Z')

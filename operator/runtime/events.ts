@@ -1,10 +1,11 @@
 // Writes events (events.k8s.io/v1) about objects. `record` never waits and never fails; events that cannot be written are
 // counted.
+
 import { randomBytes } from 'node:crypto'
 import { isTerminal, NotLeaderError } from './api-error.ts'
 import { EventSeries, type ObjectEvent } from './event-series.ts'
 import type { RuntimeMetrics } from './metrics.ts'
-import { type Event, type KubeObject, resources } from './resource.ts'
+import { type Event, type KubeObject, microTime, resources } from './resource.ts'
 import type { Intent, Writer } from './writer.ts'
 
 /** Events queued for writing; more are dropped. */
@@ -111,5 +112,3 @@ function clip(note: string): string {
   // A character that is cut in half becomes a replacement character of three bytes.
   return bytes.length <= MAX_NOTE_BYTES ? note : `${bytes.subarray(0, MAX_NOTE_BYTES - 6).toString('utf8')}…`
 }
-
-const microTime = (at: number): string => new Date(at).toISOString().replace('Z', '000Z')

@@ -124,3 +124,6 @@ export function nameOf(key: string): ObjectName {
   const slash = key.indexOf('/')
   return slash < 0 ? { name: key } : { namespace: key.slice(0, slash), name: key.slice(slash + 1) }
 }
+
+/** Formats a time as the API's MicroTime. */
+export const microTime = (at: Date | number): string => new Date(at).toISOString().replace('Z', '000Z')

@@ -24,7 +24,7 @@ import {
   type SignedTransaction,
   toHex,
 } from '../../chain/index.ts'
-import { decode } from '../../sync/messages.ts'
+import { decode } from '../../chain/ssz.ts'
 import type { MessageId } from '../flood.ts'
 import { MAX_KEYED_HASH_BYTES } from '../keyed-hash.ts'
 

@@ -2,6 +2,7 @@
 
 import { isShared } from '../../../foundation/address-host.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
+import { unlessAborted } from '../../../foundation/unless-aborted.ts'
 import { hostComponent } from '../../../runtime/wire/addresses.ts'
 import { backoffMs } from '../../peers/backoff.ts'
 import { gone, isSymmetryOverdue, opened, type Symmetry } from '../../peers/symmetry.ts'
@@ -102,7 +103,7 @@ export class Peers {
       const peer = this.#entries.get(address.id)
       if (peer === undefined) throw new Error('the connection closed at once')
       // The peer keeps its own deadline, even when this call stops waiting.
-      await unless(given, peer.met.promise)
+      await unlessAborted(peer.met.promise, given)
     } catch (error) {
       if (timeout.aborted) throw new RequestFailed('timeout', `not connected both ways in ${timeoutMs} ms`)
       throw new RequestFailed('closed', (error as Error).message)
@@ -251,16 +252,3 @@ export const infoOf = ({ id, address, host, direction, symmetry, latencyMs }: Sy
   connectedAt: symmetry.since,
   latencyMs,
 })
-
-/** The promise, or a rejection as soon as the signal aborts. */
-async function unless(signal: AbortSignal, promise: Promise<void>): Promise<void> {
-  signal.throwIfAborted()
-  const { promise: aborted, reject } = Promise.withResolvers<void>()
-  const onAbort = (): void => reject(signal.reason)
-  signal.addEventListener('abort', onAbort, { once: true })
-  try {
-    await Promise.race([promise, aborted])
-  } finally {
-    signal.removeEventListener('abort', onAbort)
-  }
-}

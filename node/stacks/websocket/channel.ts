@@ -1,5 +1,7 @@
 // Sends messages to one peer: urgent messages overtake others, and messages for a slow peer wait in a bounded queue.
+
 import type { WebSocket } from 'ws'
+import { unlessAborted } from '../../../foundation/unless-aborted.ts'
 import { type Lane, type LaneLimits, Outbox } from '../../gossip/outbox.ts'
 import type { Traffic } from '../traffic.ts'
 import { MAX_IN_FLIGHT_BYTES, STALLED_AFTER_MS } from './limits.ts'
@@ -85,17 +87,5 @@ export class Channel {
     this.#drained.resolve()
     this.#drained = Promise.withResolvers()
     this.#pump()
-  }
-}
-
-/** The promise, or the signal's reason if that comes first. */
-async function unlessAborted(promise: Promise<void>, signal: AbortSignal): Promise<void> {
-  const { promise: ended, reject } = Promise.withResolvers<never>()
-  const onAbort = (): void => reject(signal.reason)
-  signal.addEventListener('abort', onAbort, { once: true })
-  try {
-    await Promise.race([promise, ended])
-  } finally {
-    signal.removeEventListener('abort', onAbort)
   }
 }

@@ -5,6 +5,7 @@
 // A failure affects one item only. A failed source is retried later, and others are tried in the meantime. An item without
 // sources is dropped with its descendants, and the next announcement may schedule it again.
 
+import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { type Rng, sample } from '../../../foundation/random.ts'
 import type { Hash } from '../../chain/index.ts'
 import type { PeerId } from '../../port/stack.ts'
@@ -198,7 +199,7 @@ export class Downloads {
     if (verdict === 'later') return this.#drop(item, 'late')
     if (verdict === 'wrong-body') return this.#failedBy(item, item.from!, true, now)
     this.#refused.add(hash)
-    if (this.#refused.size > MAX_REFUSED) this.#refused.delete(this.#refused.values().next().value!)
+    dropOldest(this.#refused, MAX_REFUSED)
     return this.#drop(item, 'invalid')
   }
 

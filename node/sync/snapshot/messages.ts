@@ -10,10 +10,10 @@ import {
 } from '@chainsafe/ssz'
 import { MAX_PROOF_SIBLINGS } from '../../chain/account-proof.ts'
 import { fromHex, toHex } from '../../chain/hex.ts'
-import { DecodeError } from '../../chain/ssz.ts'
+import { DecodeError, decode } from '../../chain/ssz.ts'
 import { MAX_CHUNK_ACCOUNTS, type StateChunk, type SubtreePath } from '../../chain/state-chunks.ts'
 import type { Hash } from '../../chain/types.ts'
-import { decode, exact } from '../messages.ts'
+import { exact } from '../messages.ts'
 
 export type SnapshotRequest =
   /** The certificate that finalized the peer's last checkpoint. */
