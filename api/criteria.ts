@@ -1,6 +1,5 @@
 // The criteria by which faults and limits name nodes.
 import { z } from 'zod'
-import { canonicalRole } from './roles.ts'
 
 const MAX_NAMES = 1_024
 
@@ -9,10 +8,7 @@ export const namesSchema = z.array(z.string().min(1).max(253)).min(1).max(MAX_NA
 
 export const criteriaFields = {
   groups: namesSchema.optional().describe('Only nodes of these groups.'),
-  roles: namesSchema
-    .overwrite(roles => roles.map(canonicalRole))
-    .optional()
-    .describe('Only nodes with these roles. `validator` and `miner` select the same nodes.'),
+  roles: namesSchema.optional().describe('Only nodes with these roles. `validator` and `miner` select the same nodes.'),
   regions: namesSchema.optional().describe('Only nodes in these regions.'),
   names: namesSchema.optional().describe('Only the nodes with these names, such as `miner-0`.'),
 }

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { defencesSchema, MAX_ATTACKED_NODES, MAX_IDENTITIES } from './attack.ts'
 import { linkSchema } from './link.ts'
 import { logLevels } from './log-line.ts'
+import { roleNames } from './roles.ts'
 
 const hex32 = z.string().regex(/^[0-9a-f]{64}$/, 'expected 64 lowercase hex digits')
 const port = z.int().min(0).max(65535)
@@ -136,7 +137,7 @@ export const nodeConfigSchema = z.strictObject({
   name: z.string().min(1).max(63),
   testnet: z.string().min(1).max(63),
   group: z.string(),
-  role: z.enum(['bootstrap', 'miner', 'full', 'light', 'load', 'attacker', 'twin']),
+  role: z.enum(roleNames),
   region: z.string(),
   dataDir: z.string(),
   /** Without a chain the node starts from a snapshot; when absent it executes every block. */

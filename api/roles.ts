@@ -1,7 +1,7 @@
-// The roles of nodes. Documents may say `validator` or `miner`; parsing turns both into `miner`.
+// The roles of nodes. `validator` and `miner` are two words for one role; a node keeps the word that its group uses.
 
 export const roleNames = ['bootstrap', 'validator', 'miner', 'full', 'light', 'load', 'attacker', 'twin'] as const
-export type Role = Exclude<(typeof roleNames)[number], 'validator'>
+export type Role = (typeof roleNames)[number]
 
 /** A twin has the key of a validator, and runs only during a fault `twins`. It is neither expected to answer nor judged. */
 export const isTwin = ({ role }: { readonly role?: string }): boolean => role === 'twin'
@@ -10,6 +10,9 @@ export const TWIN_NOTE = 'runs only during a fault `twins`'
 /** The two words for the role that produces blocks. */
 export const producerRoles = ['miner', 'validator'] as const
 
-/** Returns `miner` for `validator`, and any other name unchanged. */
-export const canonicalRole = <Name extends string>(name: Name) =>
-  (name === 'validator' ? 'miner' : name) as Exclude<Name, 'validator'> | 'miner'
+/** Returns whether a node or a group produces blocks. */
+export const isProducer = ({ role }: { readonly role?: string | undefined }): boolean =>
+  producerRoles.some(word => word === role)
+
+/** Returns the words that select the nodes of this role. */
+export const roleWords = (role: string): readonly string[] => (isProducer({ role }) ? producerRoles : [role])

@@ -11,7 +11,7 @@ import { podSchema, runnerPodSchema } from './pod-options.ts'
 import { image, podSettings } from './pod-settings.ts'
 import { promisesSpec } from './promises.ts'
 import { client, executionClients, type Protocol, protocols } from './protocols.ts'
-import { canonicalRole, roleNames } from './roles.ts'
+import { roleNames } from './roles.ts'
 import { discovery, gossipsub, limitsSchema, nodeNetwork, nodeSettings } from './settings.ts'
 import { casper, kademlia, type StackName, stacks } from './stacks.ts'
 import { bytes, duration, fraction, percent, rate } from './units.ts'
@@ -236,9 +236,8 @@ const group = z.strictObject({
   name: groupName.describe('Name of the group. Its nodes are called NAME-0, NAME-1 and so on.'),
   role: z
     .enum(roleNames)
-    .transform(canonicalRole)
     .describe(
-      'What the nodes do. `validator` or `miner`: produce blocks and vote; both words mean the same role, which Trellis shows as `miner`. `full`: verify and relay blocks. `bootstrap`: a full node through which the others find peers. `light`: keep headers only (docs/light-nodes.md). `load`: a full node that sends the transactions of `spec.load`. `attacker`: a full node until an `attack` fault begins (docs/attacks.md). `twin`: a second copy of a validator, which runs only during a `twins` fault (docs/twins.md).',
+      'What the nodes do. `validator` or `miner`: produce blocks and vote; both words mean the same role. `full`: verify and relay blocks. `bootstrap`: a full node through which the others find peers. `light`: keep headers only (docs/light-nodes.md). `load`: a full node that sends the transactions of `spec.load`. `attacker`: a full node until an `attack` fault begins (docs/attacks.md). `twin`: a second copy of a validator, which runs only during a `twins` fault (docs/twins.md).',
     ),
   count: z
     .int()

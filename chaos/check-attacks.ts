@@ -1,8 +1,10 @@
 // What is wrong with the faults of an experiment, given the attackers of its testnet.
+
 import { isHonest } from '../api/attack.ts'
 import type { RuleViolation } from '../api/errors.ts'
 import { nameOfAction } from './faults/table.ts'
 import { actsOnLinks, actsOnProcesses, type CompiledFault } from './link-rules.ts'
+import { isProducer } from '../api/roles.ts'
 import type { SelectableNode } from './select.ts'
 
 export function checkAttacks(
@@ -34,8 +36,11 @@ export function checkAttacks(
     if (action.strategy === 'withhold' && !haveWeight)
       return refuse('the attackers make no blocks', 'give their group a `weight`')
     if (index > first) return refuse('an experiment has at most one attack', 'move it into another experiment')
-    if (action.strategy === 'censor' && nodes.some(({ name, role }) => compiled.selected.has(name) && role !== 'miner'))
-      return refuse('only miners have blocks to censor', 'write `select: { roles: [miner], count: 1 }`')
+    if (
+      action.strategy === 'censor' &&
+      nodes.some(({ name, role }) => compiled.selected.has(name) && !isProducer({ role }))
+    )
+      return refuse('only validators have blocks to censor', 'write `select: { roles: [validator], count: 1 }`')
     return []
   })
 }

@@ -1,5 +1,7 @@
 // What is wrong with the faults `twins` of an experiment, and what their run is likely to show. Pure.
+
 import type { RuleViolation } from '../api/errors.ts'
+import { isProducer } from '../api/roles.ts'
 import { percentText } from '../foundation/format.ts'
 import { listed } from '../foundation/listed.ts'
 import type { CompiledFault } from './link-rules.ts'
@@ -18,7 +20,7 @@ export function checkTwinFault(
   const refuse = (message: string, fix: string): RuleViolation[] => [
     { path: ['spec', 'faults', index, 'twins'], atKey: true, message, fix },
   ]
-  const group = nodes.find(({ role }) => role === 'miner')?.group
+  const group = nodes.find(isProducer)?.group
   if (twinned.length === 0)
     return refuse('the testnet has no twins', `add the group \`{ name: twins, role: twin, twinOf: ${group} }\` to it`)
   const { names = [], count = 1, pick } = fault.select

@@ -4,7 +4,7 @@ import { isHonest } from '../api/attack.ts'
 import type { Criteria } from '../api/criteria.ts'
 import type { Path, RuleViolation } from '../api/errors.ts'
 import { didYouMean } from '../api/explain.ts'
-import { isTwin } from '../api/roles.ts'
+import { isTwin, roleWords } from '../api/roles.ts'
 import { milliseconds } from '../api/units.ts'
 import { pluralIs, secondsText } from '../foundation/format.ts'
 import { checkAttacks } from './check-attacks.ts'
@@ -63,7 +63,7 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
   const unknownIn = (select: Criteria, path: Path): RuleViolation[] =>
     (['groups', 'roles', 'regions', 'names'] as const).flatMap(criterion =>
       (select[criterion] ?? []).flatMap((value, position) =>
-        known[criterion].includes(value)
+        (criterion === 'roles' ? roleWords(value) : [value]).some(word => known[criterion].includes(word))
           ? []
           : unknown([...path, criterion, position], criterion.slice(0, -1), value, known[criterion]),
       ),

@@ -1,5 +1,7 @@
 // Selects the nodes that a fault is aimed at.
+
 import type { Criteria } from '../api/criteria.ts'
+import { roleWords } from '../api/roles.ts'
 import { shareOf } from '../api/shares.ts'
 import { type Rng, sampleInOrder } from '../foundation/random.ts'
 import type { Select } from './experiment/values.ts'
@@ -22,7 +24,7 @@ export function matchingNodes<N extends SelectableNode>(nodes: readonly N[], cri
     ({ name, group, role, region }) =>
       among(criteria.names, name) &&
       among(criteria.groups, group) &&
-      among(criteria.roles, role) &&
+      roleWords(role).some(word => among(criteria.roles, word)) &&
       among(criteria.regions, region),
   )
 }

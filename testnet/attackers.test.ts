@@ -32,7 +32,7 @@ const attack = (strategy: string) => ({ attack: { strategy } })
 test.each([
   ['the testnet has no attackers', { role: 'full' }, [attack('lie')]],
   ['at most one attack', {}, [attack('lie'), attack('flood')]],
-  ['only miners have blocks', {}, [attack('censor')]],
+  ['only validators have blocks', {}, [attack('censor')]],
   ['the attackers make no blocks', {}, [attack('withhold')]],
   ['would relay around', {}, [{ partition: { shape: 'halves' } }]],
   ['who has the quorum', { weight: 50 }, [{ kill: {} }]],

@@ -245,3 +245,9 @@ describe('a given genesis', () => {
     expect(nodeOf(later([boot, miners, load]), 'miner-2').weight).toBe(100)
   })
 })
+
+test('a node keeps the word that its group uses for its role, and both words give it weight', () => {
+  const { nodes, genesis } = expanded({ groups: [boot, miners, { name: 'val', role: 'validator' }] })
+  expect(nodes.slice(-2).map(({ role }) => role)).toEqual(['miner', 'validator'])
+  expect(genesis.validators).toHaveLength(4)
+})

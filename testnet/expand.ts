@@ -4,7 +4,7 @@ import { isOpen } from '../api/link.ts'
 import type { Genesis } from '../api/node-config.ts'
 import { clientNameOf, presetAlone } from '../api/protocols.ts'
 import { regionLink } from '../api/regions.ts'
-import { isTwin, type Role } from '../api/roles.ts'
+import { isProducer, isTwin, type Role } from '../api/roles.ts'
 import { builtInSettingsOf, mergeSettings, type Settings } from '../api/settings.ts'
 import {
   builtInLoad,
@@ -63,7 +63,7 @@ export function expand(
   const nodes = members.map(({ name, group, index, region, settings, twinOf }): NodeSpec => {
     const network = derive(seed, `network/${name}`)
     const validator =
-      group.role === 'miner' || group.weight !== undefined || twinOf
+      isProducer(group) || group.weight !== undefined || twinOf
         ? derive(seed, `validator/${twinOf ?? name}`)
         : undefined
     const weight = validator ? isIn.weight(() => validator.publicKey, settings.weight) : 0
@@ -132,7 +132,9 @@ export function expand(
     links: linksBetween(regions, spec.network),
     nodes,
     joinedAfterGenesis: nodes
-      .filter(({ role, weight, load }) => (role === 'miner' && weight === 0) || (role === 'load' && load === undefined))
+      .filter(
+        ({ role, weight, load }) => (isProducer({ role }) && weight === 0) || (role === 'load' && load === undefined),
+      )
       .map(({ name }) => name),
     canaries,
   }

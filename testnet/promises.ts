@@ -1,6 +1,7 @@
 import { hasOwnQuery } from '../api/exec.ts'
 import { type ChainPromises, promisesOfProtocol } from '../api/promises.ts'
 import { type ClientSettings, clientNameOf, presetAlone } from '../api/protocols.ts'
+import { isProducer } from '../api/roles.ts'
 import { protocolOf, type Testnet } from '../api/testnet.ts'
 import { clients } from '../clients/presets/index.ts'
 
@@ -10,7 +11,7 @@ const FINALITY_EPOCHS = 3
 /** Returns what the chain promises: the defaults of its protocol, what the settings of its clients imply, and what its file says. */
 export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
   const protocol = protocolOf(spec)
-  const settings = spec.groups.filter(({ role }) => role === 'miner').map(({ client }) => client ?? presetAlone)
+  const settings = spec.groups.filter(isProducer).map(({ client }) => client ?? presetAlone)
   const implied = (own: ClientSettings): Partial<ChainPromises> | undefined => {
     const name = clientNameOf(spec.chain, own)
     return protocol === 'trellis' || name === undefined || name === 'exec' ? undefined : clients[name].promises?.(own)

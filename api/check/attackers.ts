@@ -1,6 +1,8 @@
 // Rules of testnets with attackers. protocol.ts and execution.ts refuse the role for clients of other projects.
+
 import { isHonest, MAX_ATTACKED_NODES } from '../attack.ts'
 import type { Path, RuleViolation } from '../errors.ts'
+import { isProducer } from '../roles.ts'
 import { protocolOf, type Testnet } from '../testnet.ts'
 import { isForeignInCel } from './protocol.ts'
 import { isProducerInCel, type Rule } from './rules.ts'
@@ -22,7 +24,7 @@ export function checkAttackers({ spec }: Testnet): RuleViolation[] {
   for (const [index, group] of spec.groups.entries()) {
     if (group.reachable === false)
       refuse(['groups', index, 'reachable'], 'attackers do not punch holes', 'remove it, or the attackers')
-    if (haveWeight && group.role === 'miner' && group.joins)
+    if (haveWeight && isProducer(group) && group.joins)
       refuse(
         ['groups', index, 'joins'],
         'the verdict cannot tell who has the quorum while attackers vote',
@@ -73,7 +75,7 @@ export const attackerRules: readonly Rule[] = [
   {
     path: 'spec',
     rule: `!self.groups.exists(g, g.role == 'attacker' && has(g.weight)) || !self.groups.exists(g, ${isProducerInCel('g')} && has(g.joins))`,
-    message: 'no miner can join later while attackers vote: remove joins, or the weight of the attackers',
+    message: 'no validator can join later while attackers vote: remove joins, or the weight of the attackers',
     fieldPath: '.groups',
   },
   {

@@ -10,6 +10,7 @@ const MIN_BLOCK_SIZE = '512KiB'
 
 /** Why a role has no use; null when it has. */
 const unfitRoles: Readonly<Record<Role, string | null>> = {
+  validator: null,
   miner: null,
   full: null,
   attacker: "attackers test Trellis' own nodes only",

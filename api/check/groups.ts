@@ -1,9 +1,11 @@
 // Rules of a Testnet's groups and of the settings of their nodes.
+
 import type { Path, RuleViolation } from '../errors.ts'
 import { didYouMean } from '../explain.ts'
 import { MAX_VALIDATORS } from '../genesis-limits.ts'
 import { mergeResources, type PodSettingsLayer } from '../pod-settings.ts'
 import { memoryBytes, milliCores } from '../quantity.ts'
+import { isProducer } from '../roles.ts'
 import { builtInSettings, mergeSettings, type Settings, type SettingsLayer } from '../settings.ts'
 import { MAX_NODES, type Testnet, type TestnetGroup } from '../testnet.ts'
 
@@ -68,12 +70,12 @@ function checkLayer(
     ...checkDegrees(merged, layer.network ?? {}, [...path, 'network']),
   ]
   const isOfAttackers = group.role === 'attacker' && layer === group
-  if (layer.weight !== undefined && group.role !== 'miner' && !isOfAttackers) {
+  if (layer.weight !== undefined && !isProducer(group) && !isOfAttackers) {
     violations.push({
       path: [...path, 'weight'],
       atKey: true,
-      message: `does not apply to role \`${group.role}\`: only miners have weight, and whole groups of attackers`,
-      fix: 'remove it or write `role: miner`',
+      message: `does not apply to role \`${group.role}\`: only validators have weight, and whole groups of attackers`,
+      fix: 'remove it or write `role: validator`',
     })
   }
   return violations
@@ -153,7 +155,7 @@ function checkCounts(groups: readonly TestnetGroup[]): RuleViolation[] {
   const path: Path = ['spec', 'groups']
   const violations: RuleViolation[] = []
   const total = groups.reduce((sum, { count }) => sum + count, 0)
-  const miners = groups.filter(({ role }) => role === 'miner').reduce((sum, { count }) => sum + count, 0)
+  const miners = groups.filter(isProducer).reduce((sum, { count }) => sum + count, 0)
   if (total > MAX_NODES)
     violations.push({ path, message: `${total} nodes are more than ${MAX_NODES}`, fix: 'lower the counts' })
   if (miners === 0)
@@ -161,7 +163,7 @@ function checkCounts(groups: readonly TestnetGroup[]): RuleViolation[] {
   if (miners > MAX_VALIDATORS) {
     violations.push({
       path,
-      message: `${miners} miners are more than ${MAX_VALIDATORS}`,
+      message: `${miners} validators are more than ${MAX_VALIDATORS}`,
       fix: 'lower the counts of the groups of role miner or validator',
     })
   }

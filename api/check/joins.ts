@@ -1,5 +1,7 @@
 // Rules of groups that join later: the other groups must find each other, produce blocks and finalize them alone.
+
 import type { RuleViolation } from '../errors.ts'
+import { isProducer } from '../roles.ts'
 import { builtInSettings } from '../settings.ts'
 import type { Testnet, TestnetGroup } from '../testnet.ts'
 import { fractionParts } from '../units.ts'
@@ -34,20 +36,20 @@ function checkQuorum({ groups, defaults, chain }: Testnet['spec']): RuleViolatio
     return overrides.reduce((sum, own) => sum + (own.weight ?? usual) - usual, count * usual)
   }
   const sum = (list: readonly TestnetGroup[]): number => list.reduce((total, group) => total + weightOf(group), 0)
-  const miners = groups.filter(({ role }) => role === 'miner')
+  const miners = groups.filter(isProducer)
   const [all, first] = [sum(miners), sum(miners.filter(({ joins }) => !joins))]
   const { numerator, denominator } = fractionParts(chain.finality.quorum)
   if (first * denominator >= all * numerator) return []
-  const late = groups.findIndex(({ role, joins }) => role === 'miner' && joins)
+  const late = groups.findIndex(({ role, joins }) => isProducer({ role }) && joins)
   return [
     {
       path: ['spec', 'groups', late, 'joins'],
       atKey: true,
       message:
         first === 0
-          ? 'all miners join later, so no node would produce the first block'
-          : `the other miners have ${first} of ${all} of the weight, less than the quorum of ${chain.finality.quorum}: nothing would be finalized before this group joins`,
-      fix: 'have more miners, or more weight, in groups without `joins`',
+          ? 'all validators join later, so no node would produce the first block'
+          : `the other validators have ${first} of ${all} of the weight, less than the quorum of ${chain.finality.quorum}: nothing would be finalized before this group joins`,
+      fix: 'have more validators, or more weight, in groups without `joins`',
     },
   ]
 }
@@ -68,7 +70,8 @@ export const joinRules: readonly Rule[] = [
   {
     path: 'spec',
     rule: `!self.groups.exists(g, ${isProducerInCel('g')}) || self.groups.exists(g, ${isProducerInCel('g')} && !has(g.joins))`,
-    message: 'all miners join later, so no node would produce the first block: add a group of miners without joins',
+    message:
+      'all validators join later, so no node would produce the first block: add a group of validators without joins',
     fieldPath: '.groups',
   },
 ]

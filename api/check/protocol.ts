@@ -9,17 +9,17 @@ import {
   type ForeignProtocol,
   protocolOfClient,
 } from '../protocols.ts'
-import type { Role } from '../roles.ts'
+import { producerRoles, type Role } from '../roles.ts'
 import { protocolOf, type Testnet } from '../testnet.ts'
 import { milliseconds } from '../units.ts'
 import type { Rule } from './rules.ts'
 
-/** A validator is a miner: it makes blocks. A seed is a bootstrap node. */
+/** A seed is a bootstrap node. */
 const foreignRoles: Readonly<Record<ForeignProtocol, readonly Role[]>> = {
-  cometbft: ['miner', 'full', 'bootstrap', 'load', 'twin'],
-  cosmos: ['miner', 'full', 'bootstrap', 'load', 'twin'],
-  bitcoin: ['miner', 'full', 'load'],
-  exec: ['miner', 'full', 'load', 'twin'],
+  cometbft: [...producerRoles, 'full', 'bootstrap', 'load', 'twin'],
+  cosmos: [...producerRoles, 'full', 'bootstrap', 'load', 'twin'],
+  bitcoin: [...producerRoles, 'full', 'load'],
+  exec: [...producerRoles, 'full', 'load', 'twin'],
 }
 const whyNoRole: Readonly<Partial<Record<Role, string>>> = {
   bootstrap: ': its clients start with a list of peers',

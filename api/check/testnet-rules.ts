@@ -68,7 +68,7 @@ const groups: readonly Rule[] = [
   {
     path: 'spec',
     rule: `self.groups.filter(g, ${isProducerInCel('g')}).map(g, g.count).sum() <= ${MAX_VALIDATORS}`,
-    message: `more than ${MAX_VALIDATORS} miners`,
+    message: `more than ${MAX_VALIDATORS} validators`,
     fieldPath: '.groups',
   },
 ]

@@ -1,6 +1,6 @@
 // Rules of groups of twins (ADR 50). protocol.ts refuses the role where blocks are not signed.
 import type { RuleViolation } from '../errors.ts'
-import { isTwin } from '../roles.ts'
+import { isProducer, isTwin } from '../roles.ts'
 import type { Testnet } from '../testnet.ts'
 import { isProducerInCel, type Rule } from './rules.ts'
 
@@ -8,7 +8,7 @@ import { isProducerInCel, type Rule } from './rules.ts'
 const unfitFields = ['joins', 'peers', 'reachable', 'expose'] as const
 
 export function checkTwins({ spec: { groups } }: Testnet): RuleViolation[] {
-  const validators = groups.filter(({ role }) => role === 'miner')
+  const validators = groups.filter(isProducer)
   const names = validators.map(({ name }) => name).join(', ')
   return groups.flatMap((group, index) => {
     const refuse = (field: string, message: string, fix: string): RuleViolation[] => [

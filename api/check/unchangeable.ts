@@ -20,7 +20,7 @@ const NEW_TESTNET = 'create a new testnet'
 const PART_OF_GENESIS = 'is part of the genesis and cannot change'
 const VOLUMES = 'because the volumes of a group cannot change'
 // Not miners: those of a new group would have no weight.
-const NEW_GROUP = `${NEW_TESTNET}, or replace a group without miners with a group of another name`
+const NEW_GROUP = `${NEW_TESTNET}, or replace a group without validators with a group of another name`
 
 const storageOf = (at: 'spec.defaults' | 'spec.groups[]'): readonly Unchangeable[] => [
   { at, field: 'storage', compare: 'presence', message: `cannot be added or removed, ${VOLUMES}`, fix: NEW_GROUP },

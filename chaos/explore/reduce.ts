@@ -1,5 +1,5 @@
 // A smaller copy of a testnet, on which a simulated run costs a fraction. Nearly all failures show on three nodes (Yuan et al., OSDI 2014).
-import { canonicalRole } from '../../api/roles.ts'
+import { isProducer } from '../../api/roles.ts'
 import type { WrittenTestnet } from './candidate.ts'
 
 /** The fewest of which the chain can spare one. */
@@ -11,7 +11,7 @@ const LOAD_RATE = 2
 export function reducedValues({ spec: { groups, load } }: WrittenTestnet): Record<string, number> {
   // An attack depends on the numbers of nodes.
   if (groups.some(({ role }) => role === 'attacker')) return {}
-  const validators = groups.filter(({ role }) => canonicalRole(role) === 'miner')
+  const validators = groups.filter(isProducer)
   const share = VALIDATORS / validators.reduce((sum, { count = 1 }) => sum + count, 0)
   const counts = groups.flatMap(group => {
     const { name, count = 1 } = group

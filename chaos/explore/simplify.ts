@@ -1,6 +1,6 @@
 // The experiments that are one step simpler than a given one, the largest steps first. Some may not be valid.
 
-import { canonicalRole } from '../../api/roles.ts'
+import { isProducer } from '../../api/roles.ts'
 import { milliseconds } from '../../api/units.ts'
 import { isFirst } from '../experiment/values.ts'
 import { actionKinds } from '../faults/table.ts'
@@ -176,7 +176,7 @@ function* smallerTestnets({
     const { name, count = 1 } = group
     const names = Array.from({ length: count }, (_, number) => `${name}-${number}`)
     const used = names.filter(node => text.includes(`"${node}"`))
-    const spare = canonicalRole(group.role) === 'miner' ? Math.max(0, validators - FEWEST_VALIDATORS) : count
+    const spare = isProducer(group) ? Math.max(0, validators - FEWEST_VALIDATORS) : count
     const fewest = Math.max(used.length, count - spare)
     for (const left of new Set([fewest, Math.ceil((fewest + count) / 2), count - 1])) {
       if (left < fewest || left >= count) continue

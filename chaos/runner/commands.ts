@@ -1,6 +1,8 @@
 // Runs the user's steps and checks. Each runs at most once: the record names it, and is stored, before it starts.
+
 import { stripVTControlCharacters } from 'node:util'
 import { type CommandRun, MAX_OUTPUT_CHARS, type UserCommand } from '../../api/commands.ts'
+import { isProducer } from '../../api/roles.ts'
 import { span } from '../../foundation/format.ts'
 import { Redactor } from '../../foundation/redaction.ts'
 import { commandsOf } from '../experiment/values.ts'
@@ -99,7 +101,7 @@ function chooseNode(session: Session, candidates: readonly string[]): string | u
   const nodes = testnet.nodes.filter(({ name }) => candidates.includes(name) && target.commands!.reaches(name))
   const digests = sampler.rounds.at(-1)?.digests
   const running = nodes.filter(({ name }) => digests?.has(name) && !session.isStopped(name))
-  return (running.find(({ role }) => role === 'full' || role === 'miner') ?? running[0] ?? nodes[0])?.name
+  return (running.find(({ role }) => role === 'full' || isProducer({ role })) ?? running[0] ?? nodes[0])?.name
 }
 
 /** Removes what would control the terminal that shows a report. */

@@ -1,4 +1,5 @@
 // The partition of the fault `twins`: the selected validators are on one side, and their twins on the other.
+import { isProducer } from '../../api/roles.ts'
 import { type Grudge, grudgeBetween } from '../grudge.ts'
 import type { SelectableNode } from '../select.ts'
 import { halves } from './halves.ts'
@@ -25,8 +26,8 @@ export function twinsCut(
  * would not show that its twins sign.
  */
 function usualSide(others: readonly SelectableNode[], twins: number): string[] {
-  const validators = others.flatMap(({ name, role }) => (role === 'miner' ? [name] : []))
-  const rest = others.flatMap(({ name, role }) => (role === 'miner' ? [] : [name]))
+  const validators = others.flatMap(({ name, role }) => (isProducer({ role }) ? [name] : []))
+  const rest = others.flatMap(({ name, role }) => (isProducer({ role }) ? [] : [name]))
   const quorum = Math.floor((2 * (validators.length + twins)) / 3) + 1
   return [...validators.slice(0, Math.max(Math.ceil(validators.length / 2), quorum - twins)), ...halves(rest)[0]!]
 }

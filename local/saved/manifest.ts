@@ -1,6 +1,8 @@
 // What the file of a saved testnet says about itself, and which testnets it fits. Pure.
+
 import { hash } from 'node:crypto'
 import { z } from 'zod'
+import { roleWords } from '../../api/roles.ts'
 import { seedOf, type Testnet, testnetSchema } from '../../api/testnet.ts'
 import { listed } from '../../foundation/listed.ts'
 import { expand } from '../../testnet/expand.ts'
@@ -50,7 +52,9 @@ function chainOf(testnet: Testnet): ReadonlyMap<string, string> {
     ['the funded accounts', accounts],
     ['the block interval', blockIntervalMs],
     ['the rules in `spec.chain`', { rules, cosmos }],
-    ...nodes.map(({ name, role, client }) => [`the kind of node ${name}`, [role, client?.client.name]] as const),
+    ...nodes.map(
+      ({ name, role, client }) => [`the kind of node ${name}`, [roleWords(role)[0], client?.client.name]] as const,
+    ),
   ]
   return new Map(parts.map(([what, value]) => [what, hash('sha256', JSON.stringify(value))]))
 }

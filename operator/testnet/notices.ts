@@ -24,7 +24,7 @@ export function transitions(
 }
 
 export const afterGenesis = (joinedAfterGenesis: readonly string[]): string =>
-  `not in the genesis: ${listed(joinedAfterGenesis)}. Such miners have no weight and produce no blocks; such load nodes have no funds`
+  `not in the genesis: ${listed(joinedAfterGenesis)}. Such validators have no weight and produce no blocks; such load nodes have no funds`
 
 const of = (status: TestnetStatus | undefined, type: TestnetCondition): Condition | undefined =>
   status?.conditions?.find(condition => condition.type === type)

@@ -80,7 +80,7 @@ describe('a plan', () => {
     expect(notices).toContainEqual({
       type: 'Warning',
       reason: 'AfterGenesis',
-      note: 'not in the genesis: m-3, m-4, x-0. Such miners have no weight and produce no blocks; such load nodes have no funds',
+      note: 'not in the genesis: m-3, m-4, x-0. Such validators have no weight and produce no blocks; such load nodes have no funds',
     })
   })
 

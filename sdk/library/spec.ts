@@ -640,7 +640,7 @@ export interface TestnetDocument {
        */
       name: string
       /**
-       * What the nodes do. `validator` or `miner`: produce blocks and vote; both words mean the same role, which Trellis shows as `miner`. `full`: verify and relay blocks. `bootstrap`: a full node through which the others find peers. `light`: keep headers only (docs/light-nodes.md). `load`: a full node that sends the transactions of `spec.load`. `attacker`: a full node until an `attack` fault begins (docs/attacks.md). `twin`: a second copy of a validator, which runs only during a `twins` fault (docs/twins.md).
+       * What the nodes do. `validator` or `miner`: produce blocks and vote; both words mean the same role. `full`: verify and relay blocks. `bootstrap`: a full node through which the others find peers. `light`: keep headers only (docs/light-nodes.md). `load`: a full node that sends the transactions of `spec.load`. `attacker`: a full node until an `attack` fault begins (docs/attacks.md). `twin`: a second copy of a validator, which runs only during a `twins` fault (docs/twins.md).
        */
       role: 'bootstrap' | 'validator' | 'miner' | 'full' | 'light' | 'load' | 'attacker' | 'twin'
       /**

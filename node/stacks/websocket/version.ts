@@ -1,5 +1,7 @@
 // VERSION: describes a node, and negotiates what two nodes have in common.
+
 import type { NodeConfig } from '../../../api/node-config.ts'
+import { isProducer } from '../../../api/roles.ts'
 import { type Method, methods, type Topic, topics } from '../../port/stack.ts'
 import { type MessageOf, textOf } from './messages.ts'
 
@@ -19,7 +21,7 @@ export function versionOf(role: NodeConfig['role'] | undefined, chain: string, r
     version: PROTOCOL_VERSION,
     oldest: OLDEST_VERSION,
     chain,
-    node: role === 'miner' ? 'mining' : role === 'light' ? 'light' : 'full',
+    node: isProducer({ role }) ? 'mining' : role === 'light' ? 'light' : 'full',
     capabilities: role === 'light' ? [...methods] : [...topics, ...methods, COMPACT],
     ...(record !== null && { record: textOf(record) }),
   }

@@ -918,10 +918,10 @@ spec:
                       message: "is part of the genesis and cannot change: create a new testnet"
                       fieldPath: .weight
                     - rule: (has(self.storage)) == (has(oldSelf.storage))
-                      message: "cannot be added or removed, because the volumes of a group cannot change: create a new testnet, or replace a group without miners with a group of another name"
+                      message: "cannot be added or removed, because the volumes of a group cannot change: create a new testnet, or replace a group without validators with a group of another name"
                       fieldPath: .storage
                     - rule: (has(self.storage) && has(self.storage.size)) == (has(oldSelf.storage) && has(oldSelf.storage.size)) && (!(has(self.storage) && has(self.storage.size)) || !(has(oldSelf.storage) && has(oldSelf.storage.size)) || self.storage.size == oldSelf.storage.size)
-                      message: "cannot change, because the volumes of a group cannot change: create a new testnet, or replace a group without miners with a group of another name"
+                      message: "cannot change, because the volumes of a group cannot change: create a new testnet, or replace a group without validators with a group of another name"
                       fieldPath: .storage.size
                 groups:
                   minItems: 1
@@ -937,7 +937,6 @@ spec:
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         description: Name of the group. Its nodes are called NAME-0, NAME-1 and so on. A name, such as `miners`. At most 20 characters.
                       role:
-                        description: "What the nodes do. `validator` or `miner`: produce blocks and vote; both words mean the same role, which Trellis shows as `miner`. `full`: verify and relay blocks. `bootstrap`: a full node through which the others find peers. `light`: keep headers only (docs/light-nodes.md). `load`: a full node that sends the transactions of `spec.load`. `attacker`: a full node until an `attack` fault begins (docs/attacks.md). `twin`: a second copy of a validator, which runs only during a `twins` fault (docs/twins.md)."
                         type: string
                         enum:
                           - bootstrap
@@ -948,6 +947,7 @@ spec:
                           - load
                           - attacker
                           - twin
+                        description: "What the nodes do. `validator` or `miner`: produce blocks and vote; both words mean the same role. `full`: verify and relay blocks. `bootstrap`: a full node through which the others find peers. `light`: keep headers only (docs/light-nodes.md). `load`: a full node that sends the transactions of `spec.load`. `attacker`: a full node until an `attack` fault begins (docs/attacks.md). `twin`: a second copy of a validator, which runs only during a `twins` fault (docs/twins.md)."
                       count:
                         default: 1
                         description: "Number of nodes. All groups together may have 5000. Default: `1`. From 1 to 5000."
@@ -1598,10 +1598,10 @@ spec:
                         message: "is part of the genesis and cannot change: create a new testnet"
                         fieldPath: .weight
                       - rule: (has(self.storage)) == (has(oldSelf.storage))
-                        message: "cannot be added or removed, because the volumes of a group cannot change: create a new testnet, or replace a group without miners with a group of another name"
+                        message: "cannot be added or removed, because the volumes of a group cannot change: create a new testnet, or replace a group without validators with a group of another name"
                         fieldPath: .storage
                       - rule: (has(self.storage) && has(self.storage.size)) == (has(oldSelf.storage) && has(oldSelf.storage.size)) && (!(has(self.storage) && has(self.storage.size)) || !(has(oldSelf.storage) && has(oldSelf.storage.size)) || self.storage.size == oldSelf.storage.size)
-                        message: "cannot change, because the volumes of a group cannot change: create a new testnet, or replace a group without miners with a group of another name"
+                        message: "cannot change, because the volumes of a group cannot change: create a new testnet, or replace a group without validators with a group of another name"
                         fieldPath: .storage.size
                       - rule: self.overrides.filter(o, o.index < self.count && o.index < oldSelf.count && has(o.weight)).map(o, [o.index, o.weight]) == oldSelf.overrides.filter(o, o.index < self.count && o.index < oldSelf.count && has(o.weight)).map(o, [o.index, o.weight])
                         message: "the weight of a node is part of the genesis and cannot change: create a new testnet"
@@ -1749,10 +1749,10 @@ spec:
                   message: "no group produces blocks: add a group of role miner or validator"
                   fieldPath: .groups
                 - rule: self.groups.filter(g, (g.role == 'miner' || g.role == 'validator')).map(g, g.count).sum() <= 4096
-                  message: more than 4096 miners
+                  message: more than 4096 validators
                   fieldPath: .groups
                 - rule: "!self.groups.exists(g, (g.role == 'miner' || g.role == 'validator')) || self.groups.exists(g, (g.role == 'miner' || g.role == 'validator') && !has(g.joins))"
-                  message: "all miners join later, so no node would produce the first block: add a group of miners without joins"
+                  message: "all validators join later, so no node would produce the first block: add a group of validators without joins"
                   fieldPath: .groups
                 - rule: "self.groups.all(g, (has(g.resources) && has(g.resources.requests) && has(g.resources.requests.cpu) ? quantity(string(g.resources.requests.cpu)) : (has(self.defaults.resources) && has(self.defaults.resources.requests) && has(self.defaults.resources.requests.cpu) ? quantity(string(self.defaults.resources.requests.cpu)) : quantity('0'))).compareTo((has(g.resources) && has(g.resources.limits) && has(g.resources.limits.cpu) ? quantity(string(g.resources.limits.cpu)) : (has(self.defaults.resources) && has(self.defaults.resources.limits) && has(self.defaults.resources.limits.cpu) ? quantity(string(self.defaults.resources.limits.cpu)) : quantity('1E')))) <= 0)"
                   message: "a group requests more cpu than its limit: lower requests.cpu, or raise limits.cpu"
@@ -1824,7 +1824,7 @@ spec:
                   message: "attackers do not punch holes: remove reachable, or the attackers"
                   fieldPath: .groups
                 - rule: "!self.groups.exists(g, g.role == 'attacker' && has(g.weight)) || !self.groups.exists(g, (g.role == 'miner' || g.role == 'validator') && has(g.joins))"
-                  message: "no miner can join later while attackers vote: remove joins, or the weight of the attackers"
+                  message: "no validator can join later while attackers vote: remove joins, or the weight of the attackers"
                   fieldPath: .groups
                 - rule: self.groups.all(g, g.role != 'attacker') || self.network.topology.shape == 'discovered'
                   message: "attackers do not follow a static topology: write discovered"
