@@ -2,9 +2,9 @@
 
 import { isHonest } from '../api/attack.ts'
 import type { RuleViolation } from '../api/errors.ts'
+import { isProducer } from '../api/roles.ts'
 import { nameOfAction } from './faults/table.ts'
 import { actsOnLinks, actsOnProcesses, type CompiledFault } from './link-rules.ts'
-import { isProducer } from '../api/roles.ts'
 import type { SelectableNode } from './select.ts'
 
 export function checkAttacks(

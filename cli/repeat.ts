@@ -7,7 +7,7 @@ import { type Format, type Listing, linesOf, type OutputLine } from './output.ts
 import { ProgressDisplay } from './progress.ts'
 import type { Terminal } from './terminal.ts'
 
-const LOOK_EVERY_MS = 1_000
+const POLL_EVERY_MS = 1_000
 
 export interface RepeatOptions {
   readonly output?: Format
@@ -17,16 +17,16 @@ export interface RepeatOptions {
 export const addWatchOption = (command: Command): Command =>
   command.addOption(new Option('-w, --watch', 'keep updating until Ctrl-C; without a terminal, print only changes'))
 
-/** Shows what `look` returns. @throws what `look` throws; with --watch an unreachable server is retried */
+/** Shows what `poll` returns. @throws what `poll` throws; with --watch an unreachable server is retried */
 export async function show<T>(
   { output: format = 'table', watch = false }: RepeatOptions,
   terminal: Terminal,
-  look: (signal: AbortSignal) => Promise<Listing<T>>,
+  poll: (signal: AbortSignal) => Promise<Listing<T>>,
 ): Promise<void> {
   const interrupts = listenForInterrupts()
   const { stop } = interrupts
   try {
-    const first = await look(stop)
+    const first = await poll(stop)
     if (!watch) {
       for (const { text } of linesOf(first, format, false)) terminal.out(text)
       for (const note of first.notes) terminal.err(note)
@@ -36,9 +36,9 @@ export async function show<T>(
     const print = isDrawn ? drawn(terminal) : appended(terminal)
     for (let listing: Listing<T> | undefined = first; ; ) {
       if (listing) print(linesOf(listing, format, true), listing.notes)
-      await delay(LOOK_EVERY_MS, undefined, { signal: stop }).catch(() => {})
+      await delay(POLL_EVERY_MS, undefined, { signal: stop }).catch(() => {})
       if (stop.aborted) return
-      listing = await look(stop).catch(ifPassing(stop, why => print(undefined, [why])))
+      listing = await poll(stop).catch(ifPassing(stop, why => print(undefined, [why])))
       if (stop.aborted) return
     }
   } finally {
@@ -78,7 +78,7 @@ function appended(terminal: Terminal): Print {
   }
 }
 
-/** Reports an error that may pass by the next look, such as an unreachable server; throws any other. */
+/** Reports an error that may pass by the next poll, such as an unreachable server; throws any other. */
 const ifPassing = (signal: AbortSignal, print: (why: string) => void) => (error: unknown) => {
   if (signal.aborted) return undefined
   const isPassing = error instanceof ConnectionError || (error instanceof ApiError && error.status >= 429)

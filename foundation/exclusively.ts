@@ -5,7 +5,7 @@ import { uptime } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 
-const LOOK_EVERY_MS = 200
+const POLL_EVERY_MS = 200
 /** A holder writes its pid within this time. */
 const CREATING_MS = 10_000
 
@@ -22,7 +22,7 @@ export async function exclusively<T>(path: string, withinMs: number, work: () =>
       throw new LockBusy(
         `the lock ${path} is not free after ${withinMs} ms: process ${await readFile(holder, 'utf8').catch(() => 'unknown')} holds it`,
       )
-    await delay(LOOK_EVERY_MS)
+    await delay(POLL_EVERY_MS)
   }
   try {
     return await work()

@@ -1,7 +1,7 @@
 // Runs a function at a date.
 
 /** How often the clock is checked, because it may be set and the machine may sleep. Node's timers last 24 days at most. */
-const LOOK_MS = 60_000
+const POLL_MS = 60_000
 
 /**
  * Calls `act` once at `date`, milliseconds since the epoch, however far away that is. Returns the function that cancels it.
@@ -10,7 +10,7 @@ export function alarmAt(date: number, act: () => void): () => void {
   let timer: NodeJS.Timeout
   const wait = (): void => {
     const left = Math.max(0, date - Date.now())
-    timer = setTimeout(() => (Date.now() >= date ? act() : wait()), Math.min(left, LOOK_MS))
+    timer = setTimeout(() => (Date.now() >= date ? act() : wait()), Math.min(left, POLL_MS))
   }
   wait()
   return () => clearTimeout(timer)

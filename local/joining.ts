@@ -6,9 +6,9 @@ import { greatestOf } from '../testnet/convergence.ts'
 import { askNodes } from './ask-nodes.ts'
 import type { Supervisor } from './supervisor.ts'
 
-const LOOK_MS = 500
+const POLL_MS = 500
 /** Limits the requests to 200 a second. */
-const LOOK_MS_A_NODE = 5
+const POLL_MS_A_NODE = 5
 
 /** Resolves when all have joined or the signal aborts. */
 export async function awaitJoins(supervisor: Pick<Supervisor, 'record' | 'join'>, signal: AbortSignal): Promise<void> {
@@ -16,7 +16,7 @@ export async function awaitJoins(supervisor: Pick<Supervisor, 'record' | 'join'>
     const { record } = supervisor
     const awaited = record.nodes.flatMap(({ name, joins }) => (joins ? [{ name, joins }] : []))
     if (awaited.length === 0) return
-    const everyMs = LOOK_MS + record.nodes.length * LOOK_MS_A_NODE
+    const everyMs = POLL_MS + record.nodes.length * POLL_MS_A_NODE
     const byHeight = awaited.some(({ joins }) => joins.height !== undefined)
     const answers = byHeight
       ? [...(await askNodes(record, { states: ['ready', 'starting'], withinMs: everyMs })).nodes.values()]

@@ -21,7 +21,7 @@ const MIN_ASK_MS = 100
 /** Share of the scraper's timeout that these requests may take. */
 const ASK_SHARE = 0.5
 /** Interval at which the progress of experiments is read. No run is shorter. */
-const LOOK_MS = 1_000
+const POLL_MS = 1_000
 
 export interface LocalMetrics {
   readonly port: number
@@ -36,7 +36,7 @@ export async function serveMetrics(folder: string, supervisor: Pick<Supervisor, 
   // A run that ended under an earlier supervisor is not counted again.
   const found = readProgress(folder)
   let counted = found && localOutcomeOf(name, found, claimed(folder)) ? runKey(found) : ''
-  const look = () => {
+  const poll = () => {
     const running = claimed(folder)
     const progress = readProgress(folder)
     const outcome = progress && runKey(progress) !== counted ? localOutcomeOf(name, progress, running) : undefined
@@ -46,13 +46,13 @@ export async function serveMetrics(folder: string, supervisor: Pick<Supervisor, 
     }
     return seenExperiment(name, running, progress)
   }
-  const timer = setInterval(look, LOOK_MS)
+  const timer = setInterval(poll, POLL_MS)
   const names = new BranchNames()
   let askMs = MAX_ASK_MS
   metrics.onScrape(async () => {
     const { record } = supervisor
     const now = await askNodes(record, { states: ['ready', 'starting'], withinMs: askMs })
-    const experiment = look()
+    const experiment = poll()
     outside.show({
       testnets: [seenTestnet(record, now, names)],
       experiments: experiment ? [experiment] : [],

@@ -11,7 +11,7 @@ import type { LocalTestnet } from './testnets.ts'
 
 /** Enough also for a node that has to synchronise, because that is ready before it has finished. */
 const READY_WITHIN_MS = 60_000
-const LOOK_EVERY_MS = 100
+const POLL_EVERY_MS = 100
 
 export interface NodeRestart {
   /** Whether to delete the node's data first. */
@@ -66,6 +66,6 @@ export async function awaitReady(
         `${state}, ${withinMs / 1_000} s after its restart`,
         `see \`trellis logs ${name} ${node}\``,
       )
-    await pause(LOOK_EVERY_MS)
+    await pause(POLL_EVERY_MS)
   }
 }

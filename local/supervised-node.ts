@@ -279,7 +279,7 @@ export class SupervisedNode {
   }
 
   /** To be called periodically: limits the size of the log file and the memory, and checks whether a ready node still is. */
-  async look(): Promise<void> {
+  async poll(): Promise<void> {
     const child = this.#child
     const { state, address } = this.#record
     boundLog(nodeLogFile(this.#options.folder, this.#record.name))

@@ -18,7 +18,7 @@ import { type ActionOptions, type NodeAction, SupervisedNode } from './supervise
 /** Least time between two writes of the record. */
 const WRITE_INTERVAL_MS = 100
 /** Interval at which log sizes and the readiness of nodes are checked. */
-const LOOK_MS = 2_000
+const POLL_MS = 2_000
 /** Log lines shown for a node that did not start. */
 const DETAIL_LINES = 10
 /** Nodes that start at the same time; the next starts when one is ready or has failed. */
@@ -42,7 +42,7 @@ export class Supervisor {
   readonly #nodes: Map<string, SupervisedNode>
   #base: TestnetRecord
   #writeTimer: NodeJS.Timeout | undefined
-  #lookTimer: NodeJS.Timeout | undefined
+  #pollTimer: NodeJS.Timeout | undefined
   #waiters = new Set<() => void>()
   #queue: SupervisedNode[] = []
   #stopping: Promise<void> | undefined
@@ -79,10 +79,10 @@ export class Supervisor {
     writeRecord(this.#options.folder, this.record)
     this.#queue = [...this.#nodes.values()].filter(({ record }) => !record.joins)
     this.#startNext()
-    this.#lookTimer = setInterval(() => {
+    this.#pollTimer = setInterval(() => {
       // A log that could not be truncated is truncated the next time.
-      for (const node of this.#nodes.values()) node.look().catch(() => {})
-    }, LOOK_MS)
+      for (const node of this.#nodes.values()) node.poll().catch(() => {})
+    }, POLL_MS)
   }
 
   /** Starts a node that joins later. */
@@ -147,7 +147,7 @@ export class Supervisor {
     this.#base = { ...this.#base, phase: 'stopping' }
     const ends = Promise.all([...this.#nodes.values()].map(node => node.stop(force)))
     this.#stopping ??= ends.then(() => {
-      clearInterval(this.#lookTimer)
+      clearInterval(this.#pollTimer)
       clearTimeout(this.#writeTimer)
       this.#writeTimer = undefined
     })

@@ -32,7 +32,7 @@ static struct log {
 } logs[MAX_FILES];
 static double until;
 /** Why syncs of this node cannot be seen. */
-static const char *blind;
+static const char *unobservable;
 
 static const char *path_of(const struct log *log) {
   static char path[PATH_MAX + 64];
@@ -66,8 +66,8 @@ static void end_watch(void) {
   trace_for(FOR_UNSYNCED, false);
 }
 
-static void go_blind(const char *reason) {
-  blind = reason;
+static void mark_unobservable(const char *reason) {
+  unobservable = reason;
   end_watch();
 }
 
@@ -77,8 +77,8 @@ static const char URING[] = "it uses io_uring, whose syncs Trellis cannot see; t
 const char *unsynced_request(const char *arguments) {
   bool begins = until == 0;
   until = atof(arguments);
-  if (until <= now_ms() || blind) {
-    const char *reason = until > now_ms() ? blind : NULL;
+  if (until <= now_ms() || unobservable) {
+    const char *reason = until > now_ms() ? unobservable : NULL;
     end_watch();
     return reason;
   }
@@ -91,9 +91,9 @@ const char *unsynced_request(const char *arguments) {
   for (int index = 0; begins && index < tracee_count; index++) {
     char name[16];
     read_text(name, sizeof name, "/proc/%d/comm", tracees[index].thread);
-    if (starts_with(name, "iou-sqp")) go_blind(URING);
+    if (starts_with(name, "iou-sqp")) mark_unobservable(URING);
   }
-  return blind;
+  return unobservable;
 }
 
 double unsynced_step(void) {
@@ -235,15 +235,15 @@ void unsynced_before_call(struct tracee *tracee) {
       break;
     case IO_URING_SETUP:
       peek(tracee, arguments[1] + 8, &flags, sizeof flags);
-      if (flags & SETUP_SQPOLL) go_blind(URING);
+      if (flags & SETUP_SQPOLL) mark_unobservable(URING);
       break;
     case IO_URING_ENTER:
-      if (!submits_only_epoll(tracee)) go_blind(URING);
+      if (!submits_only_epoll(tracee)) mark_unobservable(URING);
       break;
     case SYS_io_submit:
-      go_blind("it uses Linux AIO, whose syncs Trellis cannot see; turn that off in the client");
+      mark_unobservable("it uses Linux AIO, whose syncs Trellis cannot see; turn that off in the client");
       break;
     case FOREIGN_CALL:
-      go_blind("it is a 32-bit program, whose syncs Trellis cannot see; use a 64-bit build");
+      mark_unobservable("it is a 32-bit program, whose syncs Trellis cannot see; use a 64-bit build");
     }
 }

@@ -6,7 +6,7 @@ import type { Roster } from '../api/node-config.ts'
 import { parseLayers, readLayers } from './config.ts'
 
 /** A cluster takes a minute to bring a changed file to its pods anyway. */
-const LOOK_EVERY_MS = 10_000
+const POLL_EVERY_MS = 10_000
 
 export interface RosterWatchOptions<R extends Roster> {
   /** The files of the configuration, in their order. */
@@ -33,7 +33,7 @@ export class RosterWatch<R extends Roster> {
   }
 
   start(): void {
-    this.#timer = setTimeout(() => void this.#look().finally(() => this.#timer && this.start()), LOOK_EVERY_MS)
+    this.#timer = setTimeout(() => void this.#poll().finally(() => this.#timer && this.start()), POLL_EVERY_MS)
     this.#timer.unref()
   }
 
@@ -42,7 +42,7 @@ export class RosterWatch<R extends Roster> {
     this.#timer = undefined
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const { files, schema, onChange, onProblem } = this.#options
     try {
       const signature = (await Promise.all(files.map(signatureOf))).join('\n')

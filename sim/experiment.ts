@@ -20,9 +20,9 @@ const HASH_DIGITS = 16
 /** Without a limit, a node that never becomes ready would keep the simulation running forever. */
 const READY_WITHIN_MS = 600_000
 /** Between two looks at whether a node is ready. */
-const LOOK_EVERY_MS = 100
+const POLL_EVERY_MS = 100
 /** Between two looks at whether the time of a later node has come. */
-const JOIN_LOOK_EVERY_MS = 500
+const JOIN_POLL_EVERY_MS = 500
 
 /** @throws PreflightFailed when the experiment cannot begin */
 export async function runInWorld(
@@ -85,7 +85,7 @@ async function ready({ name, statusUrl }: NodeEndpoint): Promise<void> {
   for (const deadline = Date.now() + READY_WITHIN_MS; Date.now() < deadline; ) {
     const answer = await fetch(`${statusUrl}/readyz`).catch(() => undefined)
     if (answer?.ok) return
-    await pause(LOOK_EVERY_MS)
+    await pause(POLL_EVERY_MS)
   }
   throw new Error(`${name} was not ready within ${READY_WITHIN_MS / 1_000} s; --log writes its log`)
 }
@@ -107,6 +107,6 @@ async function join(
       waiting.delete(name)
       start(name)
     }
-    await pause(JOIN_LOOK_EVERY_MS)
+    await pause(JOIN_POLL_EVERY_MS)
   }
 }

@@ -97,7 +97,7 @@ export async function showDashboard(options: DashboardOptions): Promise<void> {
   const store = new Store(
     initialState(options.place, options.readonly, options.testnet),
     focus => {
-      feed?.look(focus)
+      feed?.setFocus(focus)
       // Read on first use, after the view is on screen.
       if (topOf(store.state).kind === 'library' && store.state.library === undefined)
         setImmediate(() => store.setNow(update(store.state, { kind: 'library', entries: options.control.library() })))
@@ -118,7 +118,7 @@ export async function showDashboard(options: DashboardOptions): Promise<void> {
   const { stdout } = process
   const onInput = (input: Input): void => store.take(input, { columns: stdout.columns || 80, rows: stdout.rows || 24 })
   try {
-    feed.look(focusOf(store.state))
+    feed.setFocus(focusOf(store.state))
     for (;;) {
       session = new ScreenSession(createElement(Dashboard, { store, paint: options.paint }), MAX_FPS, onInput)
       const ending = await session.ended

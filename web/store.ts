@@ -48,7 +48,7 @@ export class PageStore {
   select(node: string): void {
     this.#set({ dashboard: withFocus(this.state.dashboard, this.socket.greeting.testnet, node) })
     // The socket reports its own end.
-    this.socket.ask({ kind: 'look', node: node || undefined }).catch(() => {})
+    this.socket.ask({ kind: 'setFocus', node: node || undefined }).catch(() => {})
   }
 
   lookUp(text: string): Promise<LookupResult[]> {

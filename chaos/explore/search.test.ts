@@ -14,7 +14,7 @@ import type { SearchExecutor } from './trial.ts'
 type Bug = (
   checked: CheckedCandidate,
   runs: number,
-  isHurried: boolean,
+  isInTimeLapse: boolean,
 ) => Finding['id'] | [Finding['id'], Result] | false
 
 async function explore(
@@ -39,17 +39,20 @@ async function explore(
     isSimulated: false,
     check,
     hasTimeFor: () => true,
-    run: async (candidate, mayHurry = false) => {
+    run: async (candidate, allowsTimeLapse = false) => {
       if (++count >= stopAt) throw new Error('interrupted')
       const [id, result = id ? 'failed' : 'passed'] = [
-        bug(planCandidate(candidate, { cluster: true }) as CheckedCandidate, count, mayHurry),
+        bug(planCandidate(candidate, { cluster: true }) as CheckedCandidate, count, allowsTimeLapse),
       ].flat() as [string, Result?]
       const findings = [...new Set(['conditions', 'end', id || 'end'])].map(each => ({
         id: each,
         passed: each !== id,
         figures: {},
       }))
-      return { candidate, verdict: { result, reason: `${id}`, findings, timeLapse: mayHurry ? timeLapse : 0 } as never }
+      return {
+        candidate,
+        verdict: { result, reason: `${id}`, findings, timeLapse: allowsTimeLapse ? timeLapse : 0 } as never,
+      }
     },
   }
   const ignore = (): void => {}
@@ -167,7 +170,7 @@ test.each<[string, Bug, Result, RegExp]>([
 })
 
 test('a failure that only the time lapse shows is listed, and is no find', async () => {
-  const { finds, result, unconfirmed } = await explore((_, __, isHurried) => isHurried && 'state', {
+  const { finds, result, unconfirmed } = await explore((_, __, isInTimeLapse) => isInTimeLapse && 'state', {
     runs: 1,
     timeLapse: 5,
   })

@@ -119,12 +119,12 @@ async function tryDrawn(
 
 /** Returns what failed in the last or the first run of a drawn experiment. A failure with a `doubt` is listed, and not followed. */
 function failureIn(last: TrialRun, first: TrialRun): { run: TrialRun; finding: string; doubt?: string } | undefined {
-  const [[plain], hidden, [hurried]] = [failuresOf(last.verdict), hiddenFailure(last), failuresOf(first.verdict)]
+  const [[plain], hidden, [inTimeLapse]] = [failuresOf(last.verdict), hiddenFailure(last), failuresOf(first.verdict)]
   if (plain) return { run: last, finding: plain }
-  if (hurried)
+  if (inTimeLapse)
     return {
       run: first,
-      finding: hurried,
+      finding: inTimeLapse,
       doubt: `it failed in the time lapse, and its run in true time ${last.verdict.result === 'passed' ? 'passed' : 'was inconclusive'}`,
     }
   if (hidden) return { run: last, finding: hidden, doubt: 'it was inconclusive twice' }

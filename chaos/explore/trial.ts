@@ -22,8 +22,8 @@ export interface SearchExecutor {
   /** Whether a run follows from its seed alone. */
   readonly isSimulated: boolean
   readonly check: CandidateCheck
-  /** Rejects only when the search must end. With `mayHurry` it may use a time lapse. */
-  run(candidate: Candidate, mayHurry?: boolean): Promise<TrialRun>
+  /** Rejects only when the search must end. With `allowsTimeLapse` it may use a time lapse. */
+  run(candidate: Candidate, allowsTimeLapse?: boolean): Promise<TrialRun>
   /** Whether so many runs like the last one, one after the other, still fit into the time limit. */
   hasTimeFor(runs: number): boolean
 }

@@ -10,7 +10,7 @@ import type { ChaosTarget, Lifecycle } from './target.ts'
 
 /** The longest that a node waits for others. It is below ALLOWANCE_MS, after which the supervisor starts a killed node by itself. */
 const ROWS_WITHIN_MS = 3_000
-const LOOK_EVERY_MS = 100
+const POLL_EVERY_MS = 100
 /** The longest that a kill waits for the counters of a node. */
 const COUNTERS_WITHIN_MS = 500
 
@@ -49,7 +49,7 @@ export function withLostRowsCovered(lifecycle: Lifecycle, session: LiveRun): Lif
   }
 
   async function untilRows(node: string): Promise<void> {
-    for (const signal = AbortSignal.timeout(ROWS_WITHIN_MS); !signal.aborted; await pause(LOOK_EVERY_MS, signal)) {
+    for (const signal = AbortSignal.timeout(ROWS_WITHIN_MS); !signal.aborted; await pause(POLL_EVERY_MS, signal)) {
       const cuts = inForce().filter(({ link, targets }) => link.drop && targets.includes(node))
       if (cuts.length === 0) return
       const ids = await session.target.links.inForce(node, { signal }).catch(() => undefined)
@@ -59,7 +59,7 @@ export function withLostRowsCovered(lifecycle: Lifecycle, session: LiveRun): Lif
 
   async function inTurn<T>(node: string, start: () => Promise<T>): Promise<T> {
     const signal = AbortSignal.timeout(ROWS_WITHIN_MS)
-    while (isAnyStartingAcross(node) && !signal.aborted) await pause(LOOK_EVERY_MS, signal)
+    while (isAnyStartingAcross(node) && !signal.aborted) await pause(POLL_EVERY_MS, signal)
     const started = start()
     const entry = { node }
     starting.add(entry)

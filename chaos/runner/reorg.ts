@@ -96,8 +96,8 @@ async function buildBranches(
 ): Promise<void> {
   const { sampler, clients } = session
   const reorg = window.reorg!
-  const until = <T>(look: (views: readonly NodeChain[]) => T | undefined) =>
-    sampler.until(rounds => look(rounds.at(-1)?.views ?? []), deadline, signal)
+  const until = <T>(find: (views: readonly NodeChain[]) => T | undefined) =>
+    sampler.until(rounds => find(rounds.at(-1)?.views ?? []), deadline, signal)
   const workOf = async (node: string): Promise<bigint> => {
     const status = await clients
       .get(node)

@@ -58,14 +58,14 @@ export class Sampler {
     this.#wake()
   }
 
-  /** Calls `look` after every round and returns its first defined result; undefined at the deadline or when the signal aborts. */
+  /** Calls `find` after every round and returns its first defined result; undefined at the deadline or when the signal aborts. */
   async until<T>(
-    look: (rounds: readonly RunRound[]) => T | undefined,
+    find: (rounds: readonly RunRound[]) => T | undefined,
     deadline: number,
     signal: AbortSignal,
   ): Promise<T | undefined> {
     for (;;) {
-      const seen = look(this.rounds)
+      const seen = find(this.rounds)
       if (seen !== undefined || signal.aborted || this.#now() >= deadline || this.#stop.signal.aborted) return seen
       const waited = new AbortController()
       const next = new Promise<void>(resolve => this.#waiting.push(resolve))

@@ -103,23 +103,23 @@ async function waitForCause(
     : firstRestart(session, deadline, watched, since)
   const cause = await waitFor(`the event \`${event}\``, first)
   if (cause) return cause
-  const isBlind =
+  const isUnobservable =
     event === 'signed' && !session.record.events.some(({ event }) => event.kind === 'block' && event.producer)
-  if (isBlind) return 'no node reports who produces its blocks (docs/any-program.md)'
+  if (isUnobservable) return 'no node reports who produces its blocks (docs/any-program.md)'
   const nobody = watchedText(compiled.fault, testnet.nodes, 'no node', 'none of')
   return `${nobody}${watched.size === 1 ? ' never' : ''} ${did} within ${span(withinMs)} (\`when.within\`)`
 }
 
-/** Returns the first result of `look` for the events so far and those that come; undefined at the deadline or after an abort. */
+/** Returns the first result of `find` for the events so far and those that come; undefined at the deadline or after an abort. */
 async function firstEvent<T>(
   { recorder, signal, now }: Session,
   deadline: number,
-  look: (event: RecordedEvent) => T | undefined,
+  find: (event: RecordedEvent) => T | undefined,
 ): Promise<T | undefined> {
   let result: T | undefined
   const found = new AbortController()
   const listener = (event: RecordedEvent): void => {
-    result ??= look(event)
+    result ??= find(event)
     if (result !== undefined) found.abort()
   }
   recorder.record.events.forEach(listener)

@@ -11,7 +11,7 @@ import { NodeClient, reasonOf } from './node-client.ts'
 import type { Session } from './session.ts'
 import { asChainMs, elapse } from './time.ts'
 
-const LOOK_EVERY_MS = 250
+const POLL_EVERY_MS = 250
 const ANSWER_WITHIN_MS = 2_000
 /** A client that has synced needs a moment more until it signs, so it must follow the chain for so many new blocks. */
 const FOLLOWED_BLOCKS = 3
@@ -70,7 +70,7 @@ async function startTwin(
   const client = clientOf(session, node)
   const options = { signal, timeoutMs: ANSWER_WITHIN_MS }
   let [state, caughtUpAt] = ['', Number.POSITIVE_INFINITY]
-  for (const deadline = now() + catchUpWithinMs; !signal.aborted; await elapse(LOOK_EVERY_MS, signal)) {
+  for (const deadline = now() + catchUpWithinMs; !signal.aborted; await elapse(POLL_EVERY_MS, signal)) {
     if (now() >= deadline)
       throw new Error(`${state} after ${span(catchUpWithinMs)}; see its log, or raise \`twins.catchUpWithin\``)
     try {
@@ -100,6 +100,6 @@ async function stopTwin(session: Session, node: string): Promise<void> {
   if (!(await isRunning())) return
   await session.processes.restart(node)
   // In a pod the restart has only begun.
-  for (const deadline = session.now() + asChainMs(STOP_WITHIN_MS); await isRunning(); await elapse(LOOK_EVERY_MS))
+  for (const deadline = session.now() + asChainMs(STOP_WITHIN_MS); await isRunning(); await elapse(POLL_EVERY_MS))
     if (session.now() >= deadline) throw new Error(`${node} still runs`)
 }

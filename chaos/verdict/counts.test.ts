@@ -58,9 +58,9 @@ describe('reorg depth', () => {
     expect([result.passed, result.value]).toEqual([passed, expect.stringContaining(value)])
   })
   test('a node without events and samples matters only with a limit', () => {
-    const blind = all(gap, silent(times.gone, Infinity, ['b']))
-    expect(finding('reorg-depth', blind).needed).toBe(true)
-    expect(finding('reorg-depth', all(blind, reorgsUpTo(undefined))).needed).toBe(false)
+    const unobserved = all(gap, silent(times.gone, Infinity, ['b']))
+    expect(finding('reorg-depth', unobserved).needed).toBe(true)
+    expect(finding('reorg-depth', all(unobserved, reorgsUpTo(undefined))).needed).toBe(false)
   })
 })
 

@@ -69,13 +69,13 @@ const checks: Readonly<Record<Figure, Check>> = {
   },
   longestPause: (limit, { phase, observations, spans }) => {
     const answer = compare(phase.longestPauseMs, limit)
-    const isBlind = observations.expected.every(node =>
+    const isUnobservable = observations.expected.every(node =>
       spans.some(({ from, to }) => observations.hasGap(node, from, to)),
     )
     // Unseen blocks would make the pause shorter.
     const { atLeast = 0, atMost = Number.POSITIVE_INFINITY } = limit
     const dependsOnLess = answer.holds ? atLeast > 0 : (phase.longestPauseMs ?? 0) > atMost
-    return isBlind && dependsOnLess ? { holds: null, text: `${answer.text}, but events are missing` } : answer
+    return isUnobservable && dependsOnLess ? { holds: null, text: `${answer.text}, but events are missing` } : answer
   },
   missedSlots: (limit, { phase, observations, spans }) => {
     const { holds, text } = compare(phase.missedSlots, limit)

@@ -23,7 +23,7 @@ export function checkReorgDepth(observations: Observations): Finding {
   if (!faults) return unknown('no fault was injected', { limit })
   const reorgs = events('reorg').filter(({ event }) => event.at >= faults.from)
   const deepest = deepestReorgs(observations, { from: faults.from, to: Number.POSITIVE_INFINITY })
-  const blind = names.filter(
+  const unobserved = names.filter(
     node =>
       observations.hasGap(node, faults.from, ended) && !observations.after.some(({ digests }) => digests.has(node)),
   )
@@ -56,8 +56,8 @@ export function checkReorgDepth(observations: Observations): Finding {
   const back = returned > 0 ? `; at most ${plural(returned, 'transaction')} left the chain of a node` : ''
   const value = `${plural(depth, 'block')} at the deepest${back}`
   if (max !== undefined && depth > max) return measured(false, { value, ...fields })
-  if (blind.length > 0)
-    return (max === undefined ? unknown : unmeasured)(`events of ${blind.join(', ')} are missing`, fields)
+  if (unobserved.length > 0)
+    return (max === undefined ? unknown : unmeasured)(`events of ${unobserved.join(', ')} are missing`, fields)
   return max === undefined ? unknown(value, fields) : measured(true, { value, ...fields })
 }
 

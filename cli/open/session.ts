@@ -75,9 +75,9 @@ export class PageSession {
     const { place, testnet, transport } = this.#served
     const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(READ_TIMEOUT_MS)])
     switch (request.kind) {
-      case 'look':
+      case 'setFocus':
         this.#feed ??= place.feed(event => this.#forward(event))
-        this.#feed.look({ testnet, node: request.node, blocks: true })
+        this.#feed.setFocus({ testnet, node: request.node, blocks: true })
         return null
       case 'library':
         return this.#control().library()

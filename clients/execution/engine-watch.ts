@@ -6,9 +6,9 @@ import type { Engine } from './engine.ts'
 import { EthereumError, ethereumBlock, ethereumHash, ethereumNumber } from './ethereum-rpc.ts'
 import type { PatientRpc } from './patient-rpc.ts'
 
-const LOOK_EVERY_MS = 1_000
-/** Until the first look, which a start waits for. */
-const START_LOOK_EVERY_MS = 100
+const POLL_EVERY_MS = 1_000
+/** Until the first poll, which a start waits for. */
+const START_POLL_EVERY_MS = 100
 /** As for other clients (client-watch.ts). */
 const SILENT_AFTER_MS = 4_000
 /** The engine API allows a call so long (execution-apis, engine/paris.md). */
@@ -51,19 +51,19 @@ export class EngineWatch {
 
   /** Resolves when the signal has aborted. */
   async run(onStarted: () => void, signal: AbortSignal): Promise<void> {
-    while (!signal.aborted && this.#engine.chosen === undefined) await pause(START_LOOK_EVERY_MS, signal)
+    while (!signal.aborted && this.#engine.chosen === undefined) await pause(START_POLL_EVERY_MS, signal)
     if (signal.aborted) return
     this.#hasStarted = true
     this.#rpc.started()
     onStarted()
     while (!signal.aborted) {
       // Calls reject only when the process stops.
-      await this.#look().catch(() => undefined)
-      await pause(LOOK_EVERY_MS, signal)
+      await this.#poll().catch(() => undefined)
+      await pause(POLL_EVERY_MS, signal)
     }
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const pool = await this.#rpc.attempt(poolSchema, 'txpool_status')
     // Not every client has this method, and no verdict depends on it.
     this.pooled = pool instanceof EthereumError ? 0 : pool.pending + pool.queued

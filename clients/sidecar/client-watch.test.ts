@@ -73,19 +73,19 @@ async function watched(first = {}) {
   const parts = { api, observer, now: () => client.now, connections: () => [] }
   const watch: ClientWatch = new ClientWatch(parts as unknown as ClientWatchParts)
   onTestFinished(() => watch.stop())
-  const lookUntil = (isDone: () => unknown) =>
-    vi.waitUntil(() => isDone() || watch.hurry(), { timeout: 30_000, interval: 1 })
+  const pollUntil = (isDone: () => unknown) =>
+    vi.waitUntil(() => isDone() || watch.pollNow(), { timeout: 30_000, interval: 1 })
   const moveTo = async (chain: string[]): Promise<void> => {
     client.chain = chain
-    await lookUntil(() => watch.head?.hash === chain.at(-1))
+    await pollUntil(() => watch.head?.hash === chain.at(-1))
   }
   await watch.start()
   const { startedWith } = watch
-  await lookUntil(() => watch.hasAnswered)
-  return { client, seen, watch, moveTo, lookUntil, startedWith, headsWhenFinal }
+  await pollUntil(() => watch.hasAnswered)
+  return { client, seen, watch, moveTo, pollUntil, startedWith, headsWhenFinal }
 }
 
-test('a client that prunes its head before the first look has read it is never shown without blocks', async () => {
+test('a client that prunes its head before the first poll has read it is never shown without blocks', async () => {
   const { headsWhenFinal } = await watched({
     chain: named('a', 24),
     finalHeight: 24,
@@ -95,7 +95,7 @@ test('a client that prunes its head before the first look has read it is never s
   expect(headsWhenFinal).toEqual([60])
 })
 
-test('a client that prunes faster than its oldest block can be searched is followed at the first look', async () => {
+test('a client that prunes faster than its oldest block can be searched is followed at the first poll', async () => {
   const { headsWhenFinal } = await watched({ chain: named('a', 60), finalHeight: 60, keeps: 32, isRacing: true })
   expect(headsWhenFinal).toEqual([60])
 })
@@ -107,12 +107,12 @@ test('a block is reported once, also when the client leaves its branch and retur
 })
 
 test('a block has arrived late only if the client was seen without it', async () => {
-  const { client, seen, watch, moveTo, lookUntil } = await watched()
-  // As when no look succeeds for ten seconds.
+  const { client, seen, watch, moveTo, pollUntil } = await watched()
+  // As when no poll succeeds for ten seconds.
   client.now += 10_000
   await moveTo(named('a', 2))
   expect(seen.sender).toBe(UNSEEN)
-  await lookUntil(() => watch.ageMs < 1_000)
+  await pollUntil(() => watch.ageMs < 1_000)
   await moveTo(named('a', 3))
   expect(seen.sender).toBe('sync:unknown')
 })
@@ -141,26 +141,26 @@ test.each([
 })
 
 test('a client with a gap in its blocks is silent, with the reason', async () => {
-  const { client, watch, moveTo, lookUntil } = await watched()
+  const { client, watch, moveTo, pollUntil } = await watched()
   await moveTo(named('a', 5))
   Object.assign(client, { chain: named('a', 9), lacks: 6 })
-  expect(await lookUntil(() => watch.silence)).toBe('it serves its blocks 5 and 7, but not those in between')
+  expect(await pollUntil(() => watch.silence)).toBe('it serves its blocks 5 and 7, but not those in between')
 })
 
 test('a client that names its head but fails to show its blocks is silent, with the reason', async () => {
-  const { client, watch, lookUntil } = await watched()
+  const { client, watch, pollUntil } = await watched()
   Object.assign(client, { chain: named('a', 50), fails: true })
-  expect(await lookUntil(() => watch.failure)).toBe('no such block')
+  expect(await pollUntil(() => watch.failure)).toBe('no such block')
   client.fails = false
-  await lookUntil(() => watch.silence === undefined)
+  await pollUntil(() => watch.silence === undefined)
   expect(watch.head?.hash).toBe('a50')
 })
 
 test('a client that has lost blocks is not shown with them', async () => {
-  const { client, watch, moveTo, lookUntil } = await watched()
+  const { client, watch, moveTo, pollUntil } = await watched()
   await moveTo(named('a', 5))
   client.chain = named('a', 3)
-  expect(await lookUntil(() => watch.silence)).toBe('its chain shrank from 5 to 3 blocks')
+  expect(await pollUntil(() => watch.silence)).toBe('its chain shrank from 5 to 3 blocks')
 })
 
 test('peers wait for the first answer, which stays as what the client started with', async () => {
@@ -175,12 +175,12 @@ test.each([
   ['a chain that ends below its final block', 3, 4, 3],
   ['no final block any more', 5, 0, undefined],
 ])('finality is shown to go back with %s', async (_, length, finalHeight, shown) => {
-  const { client, watch, moveTo, lookUntil } = await watched()
+  const { client, watch, moveTo, pollUntil } = await watched()
   client.finalHeight = 4
   await moveTo(named('a', 5))
-  await lookUntil(() => watch.finalized?.height === 4)
+  await pollUntil(() => watch.finalized?.height === 4)
   Object.assign(client, { chain: named('a', length), finalHeight })
-  await lookUntil(() => watch.finalized?.height !== 4)
+  await pollUntil(() => watch.finalized?.height !== 4)
   expect(watch.finalized?.height).toBe(shown)
 })
 
@@ -188,19 +188,19 @@ test.each([
   ['keeps its final block when it counts one more', 6, 5],
   ['has none when it is back at its genesis', 0, undefined],
 ])('a client that names no head %s', async (_, counts, shown) => {
-  const { client, watch, moveTo, lookUntil } = await watched()
+  const { client, watch, moveTo, pollUntil } = await watched()
   await moveTo(named('a', 5))
   client.finalHeight = 5
-  await lookUntil(() => watch.finalized?.height === 5)
+  await pollUntil(() => watch.finalized?.height === 5)
   client.counts = counts
-  await lookUntil(() => watch.problem)
+  await pollUntil(() => watch.problem)
   expect(watch.finalized?.height).toBe(shown)
 })
 
 test('a client that begins with a height and no head is not shown at its genesis', async () => {
-  const { client, watch, lookUntil } = await watched({ chain: [] })
+  const { client, watch, pollUntil } = await watched({ chain: [] })
   client.counts = 6
-  const silence = await lookUntil(() => {
+  const silence = await pollUntil(() => {
     client.now += 1_000
     return watch.silence
   })
@@ -211,24 +211,24 @@ test.each([
   ['all of them', 'a1 a2 a3', 'its block 4 is not the child of its block 3'],
   ['the older ones', 'a1 a2', 'its block 3 is not the child of its block 2'],
 ])('a client that still serves reverted blocks by height, %s, is silent with the reason', async (_, stale, reason) => {
-  const { client, watch, moveTo, lookUntil } = await watched()
+  const { client, watch, moveTo, pollUntil } = await watched()
   await moveTo(named('a', 3))
   Object.assign(client, { chain: ['a1', 'b2', 'b3', 'b4', 'b5'], stale: stale.split(' ') })
-  expect(await lookUntil(() => watch.silence)).toBe(reason)
+  expect(await pollUntil(() => watch.silence)).toBe(reason)
 })
 
 test('the time of a pause does not count towards the wait of its peers for its first answer', async () => {
   const resumed = Promise.withResolvers<void>()
-  let looks = 0
+  let polls = 0
   const watch = new ClientWatch({
-    api: { start: async () => {}, head: () => Promise.reject(new Error(`no answer ${++looks}`)) },
+    api: { start: async () => {}, head: () => Promise.reject(new Error(`no answer ${++polls}`)) },
     untilRunning: () => resumed.promise,
     now: () => 0,
   } as unknown as ClientWatchParts)
   const opened = vi.fn()
   void watch.start().then(opened)
-  // Looks come 0.7 to 1 s apart, so these take longer than the peers would wait.
-  await expect.poll(() => looks).toBeGreaterThan(9)
+  // Polls come 0.7 to 1 s apart, so these take longer than the peers would wait.
+  await expect.poll(() => polls).toBeGreaterThan(9)
   expect(opened).not.toHaveBeenCalled()
   resumed.resolve()
   watch.stop()

@@ -7,14 +7,14 @@ import { workLimitMs } from '../../foundation/time-lapse.ts'
 import type { Observer } from '../../runtime/observe/observer.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from './chain-api.ts'
 
-const LOOK_EVERY_MS = 1_000
-/** A look comes up to this much earlier, by chance: in step with the blocks, two sidecars might never see the same head. */
-const LOOK_JITTER_MS = 300
+const POLL_EVERY_MS = 1_000
+/** A poll comes up to this much earlier, by chance: in step with the blocks, two sidecars might never see the same head. */
+const POLL_JITTER_MS = 300
 /** Peers wait for the first answer of a client at most so long, because some clients answer only once they have peers. */
 const FIRST_ANSWER_MS = workLimitMs(5_000)
-const FIRST_LOOK_EVERY_MS = 200
-/** After a reported block the next one usually causes the next look, also when it is a little late. */
-const LOOK_AFTER_BLOCK_MS = 1_500
+const FIRST_POLL_EVERY_MS = 200
+/** After a reported block the next one usually causes the next poll, also when it is a little late. */
+const POLL_AFTER_BLOCK_MS = 1_500
 /** The list of peers is the longest answer. While it agrees with the carried connections, it is requested only so often. */
 const PEERS_EVERY_MS = 5_000
 /** Blocks that the status lists. */
@@ -22,14 +22,14 @@ const LISTED_BLOCKS = 64
 /** Blocks of one question: a client that catches up answers several, and its height in between is right. */
 const BLOCKS_AT_ONCE = 40
 /**
- * Blocks that are kept, and the most that one look reports: a client that synchronises a long chain commits thousands in a second.
+ * Blocks that are kept, and the most that one poll reports: a client that synchronises a long chain commits thousands in a second.
  * A deeper reorganisation is reported with this depth.
  */
 const KEPT_BLOCKS = 2_000
 /** A block that the client still lacked at this age was synchronised, not gossiped. */
 const FRESH_MS = 4_000
-/** Failed looks in a row after which only a complete one counts as an answer. A reorg or a pause can make one fail. */
-const MAX_FAILED_LOOKS = 3
+/** Failed polls in a row after which only a complete one counts as an answer. A reorg or a pause can make one fail. */
+const MAX_FAILED_POLLS = 3
 /** The client counts as silent after this. */
 const SILENT_AFTER_MS = 4_000
 /** ... and as unable to run after this, which is longer than the delays of a busy machine. */
@@ -68,13 +68,13 @@ export class ClientWatch {
   #startedAt: number | undefined
   readonly #ended = new AbortController()
   readonly #firstAnswer = Promise.withResolvers<void>()
-  /** Ends the wait for the next look. Not a signal: each abort would build two errors with their stacks. */
+  /** Ends the wait for the next poll. Not a signal: each abort would build two errors with their stacks. */
   #wake = (): void => {}
   #answeredAt: number | undefined
   /** When the client answered with the head that is shown. */
   #headAt: number | undefined
   #error = 'no answer yet'
-  #failedLooks = 0
+  #failedPolls = 0
   #peersAt = 0
   #isDue = false
   /** Undefined while they are unknown. */
@@ -105,21 +105,21 @@ export class ClientWatch {
     const { signal } = this.#ended
     this.#startedAt = this.#parts.now()
     void this.#run()
-    await this.#parts.api.start(() => this.hurry(), signal)
-    for (let ms = 0; ms < FIRST_ANSWER_MS && !this.startedWith && !signal.aborted; ms += FIRST_LOOK_EVERY_MS) {
+    await this.#parts.api.start(() => this.pollNow(), signal)
+    for (let ms = 0; ms < FIRST_ANSWER_MS && !this.startedWith && !signal.aborted; ms += FIRST_POLL_EVERY_MS) {
       await this.#parts.untilRunning?.()
-      this.hurry()
-      await Promise.race([this.#firstAnswer.promise, pause(FIRST_LOOK_EVERY_MS, signal)])
+      this.pollNow()
+      await Promise.race([this.#firstAnswer.promise, pause(FIRST_POLL_EVERY_MS, signal)])
     }
   }
 
   stop(): void {
     this.#ended.abort()
-    this.hurry()
+    this.pollNow()
   }
 
   /** Asks again now. */
-  hurry(): void {
+  pollNow(): void {
     this.#isDue = true
     this.#wake()
   }
@@ -142,13 +142,13 @@ export class ClientWatch {
     return this.#peers && [...this.#peers.values()]
   }
 
-  /** Age of the head in milliseconds. 0 for clients that report their blocks, because each one causes a look, until one is overdue. */
+  /** Age of the head in milliseconds. 0 for clients that report their blocks, because each one causes a poll, until one is overdue. */
   get ageMs(): number {
     const { api, now } = this.#parts
     if (this.#headAt === undefined) return 0
     if (!api.reportsBlocks) return now() - this.#headAt
     const quietMs = now() - (this.#answeredAt ?? this.#headAt)
-    return quietMs > LOOK_AFTER_BLOCK_MS + LOOK_EVERY_MS ? quietMs : 0
+    return quietMs > POLL_AFTER_BLOCK_MS + POLL_EVERY_MS ? quietMs : 0
   }
 
   get hasAnswered(): boolean {
@@ -175,11 +175,11 @@ export class ClientWatch {
       this.#isDue = false
       const before = this.head
       try {
-        await this.#look()
+        await this.#poll()
         this.#answeredAt = this.#parts.now()
-        this.#failedLooks = 0
+        this.#failedPolls = 0
       } catch (error) {
-        this.#failedLooks++
+        this.#failedPolls++
         const { message, cause } = error as Error
         this.#error = cause instanceof Error ? `${message}: ${cause.message}` : message
       }
@@ -188,7 +188,7 @@ export class ClientWatch {
       const { promise, resolve } = Promise.withResolvers<void>()
       const timer = setTimeout(
         resolve,
-        wasReported ? LOOK_AFTER_BLOCK_MS : LOOK_EVERY_MS - Math.random() * LOOK_JITTER_MS,
+        wasReported ? POLL_AFTER_BLOCK_MS : POLL_EVERY_MS - Math.random() * POLL_JITTER_MS,
       )
       this.#wake = resolve
       await promise
@@ -196,12 +196,12 @@ export class ClientWatch {
     }
   }
 
-  /** A look has advanced. That does not count before the first one is complete, or while all fail at a later question. */
+  /** A poll has advanced. That does not count before the first one is complete, or while all fail at a later question. */
   #heard(): void {
-    if (this.hasAnswered && this.#failedLooks < MAX_FAILED_LOOKS) this.#answeredAt = this.#parts.now()
+    if (this.hasAnswered && this.#failedPolls < MAX_FAILED_POLLS) this.#answeredAt = this.#parts.now()
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const { api, now } = this.#parts
     const { hash, height, version, finalized, state, problem, isCatchingUp, parameters } = await api.head(() =>
       this.#heard(),
@@ -216,7 +216,7 @@ export class ClientWatch {
     if (!head && height > 0 && !this.head) throw new Error(`it names no block for its height ${height}`)
     this.startedWith ??= { head, finalized }
     this.#firstAnswer.resolve()
-    // A step back shows at once, also if the rest of the look fails.
+    // A step back shows at once, also if the rest of the poll fails.
     const kept = finalized && height < Math.min(finalized.height, this.head?.height ?? 0) ? head : finalized
     // A client may count a block that it has failed to store, as CometBFT does. It then names no head, but has lost nothing.
     const hasOnlyCounted = !head && height >= (this.head?.height ?? 1)
@@ -362,8 +362,8 @@ export class ClientWatch {
     const below = last?.hash === blocks[0]!.parent ? this.#chain : []
     this.#chain = [...blocks.toReversed(), ...below].slice(0, KEPT_BLOCKS)
     const lowest = blocks[0]!.height
-    const isFirstLook = !last && this.startedWith?.head !== undefined
-    if (below.length === 0 && lowest > 1 && !isFirstLook) observer.skipped(lowest - 1)
+    const isFirstPoll = !last && this.startedWith?.head !== undefined
+    if (below.length === 0 && lowest > 1 && !isFirstPoll) observer.skipped(lowest - 1)
     const receivedAt = now()
     this.headSince = receivedAt
     for (const block of blocks) {
@@ -377,10 +377,10 @@ export class ClientWatch {
     }
   }
 
-  /** A block that is seen late has arrived late only if the look before lacked it. Otherwise the look may be what was late. */
+  /** A block that is seen late has arrived late only if the poll before lacked it. Otherwise the poll may be what was late. */
   #senderOf({ timestamp }: ClientBlock, seenAt: number): string {
     if ((this.#headAt ?? this.#startedAt!) - timestamp > FRESH_MS) return `sync:${UNKNOWN_SENDER}`
-    return this.#parts.api.reportsBlocks && seenAt - timestamp <= FRESH_MS + LOOK_AFTER_BLOCK_MS
+    return this.#parts.api.reportsBlocks && seenAt - timestamp <= FRESH_MS + POLL_AFTER_BLOCK_MS
       ? UNKNOWN_SENDER
       : UNSEEN
   }

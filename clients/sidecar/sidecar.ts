@@ -202,7 +202,7 @@ export class Sidecar {
       nodes: () => this.#nodes,
       listen: config.listen,
       links: this.#links,
-      onChange: () => this.#api.reportsBlocks && this.#watch.hurry(),
+      onChange: () => this.#api.reportsBlocks && this.#watch.pollNow(),
     })
   }
 

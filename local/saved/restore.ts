@@ -12,7 +12,7 @@ import { type SavedFile, stagedData, unpackArchive } from './archive.ts'
 
 /** A client may answer before it has read its chain. */
 const READ_WITHIN_MS = 10_000
-const LOOK_EVERY_MS = 200
+const POLL_EVERY_MS = 200
 const LOG_LINES = 10
 
 /** Call it on a new folder. A node that was not saved starts empty. @throws LocalError when the file is damaged */
@@ -45,7 +45,7 @@ export async function checkRestored(
   const deadline = Date.now() + READ_WITHIN_MS
   for (const { name, address } of nodes.filter(node => node.state === 'ready' && names.includes(node.name))) {
     const client = new NodeClient({ name, statusUrl: `http://${address.host}:${address.http}`, adminUrl: '' })
-    for (; !signal.aborted; await pause(LOOK_EVERY_MS, signal)) {
+    for (; !signal.aborted; await pause(POLL_EVERY_MS, signal)) {
       const why = await whyNot(client).catch((error: Error) => `it does not answer (${error.message})`)
       if (why === undefined) break
       if (Date.now() < deadline) continue

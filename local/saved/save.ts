@@ -24,7 +24,7 @@ import { measureFolder, packArchive, stagedData } from './archive.ts'
 import type { SaveManifest } from './manifest.ts'
 
 const ONE_HEAD_WITHIN_MS = 30_000
-const LOOK_EVERY_MS = 50
+const POLL_EVERY_MS = 50
 /** Without finality, a block counts as settled below so many others. */
 const SETTLED_DEPTH = 6
 /** If this process dies, the supervisor starts the nodes again so long after the last renewal. */
@@ -128,7 +128,7 @@ async function checkKept(record: TestnetRecord, block: BlockRef): Promise<void> 
 
 /** Returns the statuses of a moment at which all nodes have the same head. */
 async function oneHead(record: TestnetRecord, signal: AbortSignal): Promise<NodeStatus[]> {
-  for (const deadline = Date.now() + ONE_HEAD_WITHIN_MS; ; await pause(LOOK_EVERY_MS)) {
+  for (const deadline = Date.now() + ONE_HEAD_WITHIN_MS; ; await pause(POLL_EVERY_MS)) {
     signal.throwIfAborted()
     const { nodes } = await askNodes(record, { states: ['ready', 'starting'] })
     const statuses = [...nodes.values()]

@@ -76,7 +76,7 @@ class Lab {
     }
   }
 
-  look(until: number): void {
+  reconcile(until: number): void {
     let writes = 0
     const may = () => writes++ < until
     const storedTestnet = testnet(this.ready ? {} : { status: 'False' })
@@ -118,21 +118,21 @@ test('experiments on one testnet never run at once, and all end', () => {
     fc.property(policies, fc.array(step, { maxLength: 30 }), (whenBusy, steps) => {
       const lab = new Lab(whenBusy)
       for (const each of steps) {
-        lab.look(each.writes)
+        lab.reconcile(each.writes)
         expect(lab.underWay.length).toBeLessThanOrEqual(1)
         const over = new Map(
           lab.experiments.filter(isOver).map(({ metadata, status }) => [metadata.name, status?.phase]),
         )
         lab.happen(each)
-        lab.look(each.writes)
+        lab.reconcile(each.writes)
         // A final phase never changes.
         for (const { metadata, status } of lab.experiments)
           if (over.has(metadata.name)) expect(status?.phase).toBe(over.get(metadata.name))
       }
       // From here on only time passes, enough for the longest run of each experiment in turn.
-      for (let looks = 0; looks < 60; looks++) {
+      for (let passes = 0; passes < 60; passes++) {
         lab.now += 60 * SECOND
-        lab.look(Number.POSITIVE_INFINITY)
+        lab.reconcile(Number.POSITIVE_INFINITY)
         expect(lab.underWay.length).toBeLessThanOrEqual(1)
       }
       expect(

@@ -21,7 +21,7 @@ class Lab {
   }
 
   /** `until`: number of writes before the operator dies. */
-  look(until = Number.POSITIVE_INFINITY): number | undefined {
+  reconcile(until = Number.POSITIVE_INFINITY): number | undefined {
     let writes = 0
     const may = () => writes++ < until
     const { experiments, requeueAfterMs } = planAt(this.now, { experiments: this.experiments })
@@ -50,7 +50,7 @@ class Lab {
   }
 
   settle(): void {
-    for (let looks = 0; looks < 4; looks++) this.look()
+    for (let passes = 0; passes < 4; passes++) this.reconcile()
   }
 
   get series(): StoredExperiment {
@@ -131,7 +131,7 @@ describe('repeats', () => {
       fc.property(fc.array(fc.nat({ max: 3 }), { maxLength: 24 }), deaths => {
         const lab = new Lab({ repeat: 3, keep: 1 })
         for (let step = 0; step < 40 && !isOver(lab.series); step++) {
-          lab.look(deaths[step])
+          lab.reconcile(deaths[step])
           if (step % 3 === 2) lab.end('Passed')
         }
         lab.settle()
@@ -205,7 +205,7 @@ describe('a matrix', () => {
 describe('a schedule', () => {
   test('reports its next time, and runs then', () => {
     const lab = new Lab(daily)
-    expect(lab.look()).toBe(30 * MINUTE + 1)
+    expect(lab.reconcile()).toBe(30 * MINUTE + 1)
     lab.settle()
     expect(lab.made).toEqual([])
     expect(lab.series.status).toMatchObject({

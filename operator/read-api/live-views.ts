@@ -46,7 +46,7 @@ export class LiveViews {
   }
 
   #open(of: TestnetName, key: string): Topic | undefined {
-    const sent = this.#look(of)
+    const sent = this.#read(of)
     if (!sent) return undefined
     const topic: Topic = {
       of,
@@ -71,7 +71,7 @@ export class LiveViews {
 
   #turn(key: string, topic: Topic): void {
     topic.timer = undefined
-    const now = this.#look(topic.of)
+    const now = this.#read(topic.of)
     if (!now) {
       this.#close(key, topic)
       for (const listener of [...topic.listeners]) listener.gone()
@@ -84,7 +84,7 @@ export class LiveViews {
     for (const listener of [...topic.listeners]) listener.frames(bytes)
   }
 
-  #look(of: TestnetName): SentViews | undefined {
+  #read(of: TestnetName): SentViews | undefined {
     const testnet = this.#source.testnet(of)
     return testnet && viewsOf(testnet, this.#source.nodes(of) ?? [])
   }

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
-import { MAX_STOP_MS, nextBudgetMs, nextLookMs } from './cpu-budget.ts'
+import { MAX_STOP_MS, nextBudgetMs, nextPollMs } from './cpu-budget.ts'
 
 /** Runs processes that want `wantedCores` for a minute. Their use is reported in ticks of 10 ms, as by Linux. */
 function limited(milliCores: number, wantedCores: number) {
   let [budgetMs, usedMs, stoppedMs, stopMs, longestStopMs] = [0, 0, 0, 0, 0]
   for (let now = 0; now < 60_000; ) {
-    const ms = nextLookMs(budgetMs, milliCores, 8)
+    const ms = nextPollMs(budgetMs, milliCores, 8)
     const before = Math.floor(usedMs / 10)
     stopMs = budgetMs < 0 ? stopMs + ms : 0
     longestStopMs = Math.max(longestStopMs, stopMs)

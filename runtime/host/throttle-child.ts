@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os'
 import { createInterface } from 'node:readline'
 import { processTree, readCpuTime, THROTTLE_NAME } from '../../foundation/process-usage.ts'
 import { sendSignal } from '../../foundation/signals.ts'
-import { nextBudgetMs, nextLookMs } from './cpu-budget.ts'
+import { nextBudgetMs, nextPollMs } from './cpu-budget.ts'
 import type { ThrottleCounters, ThrottleOrder } from './throttle.ts'
 
 /** New descendants are found within this time. Listing them costs more than all else. */
@@ -45,7 +45,7 @@ function measure(now: number): number {
   return usedMs
 }
 
-function look(): void {
+function poll(): void {
   clearTimeout(timer)
   const now = performance.now()
   const [elapsedMs, usedMs] = [now - last.at, measure(now)]
@@ -65,12 +65,12 @@ function look(): void {
   }
   budgetMs = nextBudgetMs(budgetMs, milliCores, elapsedMs, usedMs)
   if (budgetMs < 0 && now >= stopsFrom) {
-    // At every look, because the end of a pause continues them.
+    // At every poll, because the end of a pause continues them.
     for (const pid of [order.own ?? [], descendants.pids].flat()) if (sendSignal(pid, 'SIGSTOP')) stopped.add(pid)
   } else release()
-  const waitMs = nextLookMs(budgetMs, milliCores, machineCores)
+  const waitMs = nextPollMs(budgetMs, milliCores, machineCores)
   last = { at: now, waitMs, isFault: milliCores === ofFaults }
-  timer = setTimeout(look, waitMs)
+  timer = setTimeout(poll, waitMs)
 }
 
 process.title = THROTTLE_NAME
@@ -83,7 +83,7 @@ orders.on('line', line => {
   }
   if (next.own !== null && next.faults.length > order.faults.length) stopsFrom = performance.now() + CONFIRM_MS
   order = next
-  look()
+  poll()
   console.log(JSON.stringify(counters satisfies ThrottleCounters))
 })
 orders.on('close', () => process.exit(0))

@@ -11,7 +11,7 @@ import { requestStandby } from './standby-file.ts'
 
 const MAX_CONNECTIONS = 64
 /** How often the end is checked: the clock may be set during the pause. */
-const LOOK_EVERY_MS = 50
+const POLL_EVERY_MS = 50
 
 type Begin = Extract<ToPauseChild, { kind: 'begin' }>
 
@@ -50,7 +50,7 @@ function prepare({ parent, until: first, dataDir, adminToken }: Begin) {
   }
   setInterval(() => {
     if (Date.now() >= until) end()
-  }, LOOK_EVERY_MS)
+  }, POLL_EVERY_MS)
   process.on('SIGTERM', end)
   process.on('SIGINT', end)
   return {

@@ -7,13 +7,13 @@ import { HttpError } from '../http/errors.ts'
 
 /** The runner waits longer for the answer. */
 const STOPPED_WITHIN_MS = 3_000
-const LOOK_EVERY_MS = 10
+const POLL_EVERY_MS = 10
 
 /** `group`: the process group of a node that has got SIGSTOP. A write that it had begun must end first. @throws HttpError */
 export async function loseRequested(dataDir: string, loss: unknown, group?: number): Promise<LostData | undefined> {
   const parsed = fileLossSchema.safeParse(loss)
   if (!parsed.success) throw new HttpError('bad-request', 'loss: expected a power loss or damage', 'loss')
-  for (const deadline = Date.now() + STOPPED_WITHIN_MS; group && isBusy(group); await pause(LOOK_EVERY_MS))
+  for (const deadline = Date.now() + STOPPED_WITHIN_MS; group && isBusy(group); await pause(POLL_EVERY_MS))
     if (Date.now() > deadline) throw new HttpError('busy', 'a process of the node still waits for its disk; try again')
   return applyFileLoss(dataDir, parsed.data, Date.now())
 }

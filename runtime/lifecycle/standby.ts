@@ -7,7 +7,7 @@ import { type LifecycleActions, lifecycleListener, livenessListener, noAction } 
 import { endStandby, requestStandby, standbyUntil } from './standby-file.ts'
 
 /** How often the end is checked: the clock may be set in the meantime. */
-const LOOK_EVERY_MS = 100
+const POLL_EVERY_MS = 100
 
 /** Resolves when the node may start, usually at once. @throws the system's error for a port */
 export async function standBy(
@@ -45,7 +45,7 @@ export async function standBy(
   ]
   const timer = setInterval(() => {
     if (Date.now() >= (until ?? 0)) over.resolve()
-  }, LOOK_EVERY_MS)
+  }, POLL_EVERY_MS)
   await over.promise
   clearInterval(timer)
   await Promise.all(servers.map(server => server.close()))

@@ -18,7 +18,7 @@ import { assertInstalled, findClusterTestnet } from './testnet-objects.ts'
 export const COMMAND_FIELD_MANAGER = 'trellis-cli'
 /** Images may have to be pulled first. */
 const CLUSTER_READY_MS = 300_000
-const LOOK_EVERY_MS = 500
+const POLL_EVERY_MS = 500
 /** After this long without a status the progress line asks whether an operator runs. */
 const QUIET_MS = 10_000
 
@@ -94,7 +94,7 @@ export async function waitReady(
   let last = applied
   let workedAt = started
   for (;;) {
-    const found = await look(cluster, name, signal)
+    const found = await poll(cluster, name, signal)
     if (found === 'gone' || (found && found.metadata.uid !== uid))
       throw new UsageError(`testnet ${name} was deleted while it started`, 'start it again')
     if (found) last = found
@@ -115,11 +115,11 @@ export async function waitReady(
         `it keeps running without this command; ${cluster.command(`status ${name}`)} shows its status, ${cluster.command(`down ${name}`)} deletes it with its data`,
         'not-ready',
       )
-    await delay(LOOK_EVERY_MS, undefined, { signal }).catch(() => {})
+    await delay(POLL_EVERY_MS, undefined, { signal }).catch(() => {})
   }
 }
 
-async function look(cluster: Cluster, name: string, signal: AbortSignal): Promise<StoredTestnet | 'gone' | undefined> {
+async function poll(cluster: Cluster, name: string, signal: AbortSignal): Promise<StoredTestnet | 'gone' | undefined> {
   if (signal.aborted) return undefined
   try {
     return (await findClusterTestnet(cluster, name, signal)) ?? 'gone'

@@ -17,7 +17,7 @@ import { type ApplyResult, COMMAND_FIELD_MANAGER } from './bring-up.ts'
 import type { Cluster } from './connect.ts'
 import { assertInstalled, listAll } from './testnet-objects.ts'
 
-const LOOK_EVERY_MS = 500
+const POLL_EVERY_MS = 500
 /** Deleting an experiment takes as long as lifting its faults. */
 const GONE_WITHIN_MS = 60_000
 
@@ -205,6 +205,6 @@ export async function removeExperiment(
         `experiment ${name} still exists ${GONE_WITHIN_MS / 1_000} s after it was deleted`,
         `\`kubectl get chaos ${name} -n ${namespace} -o yaml\` shows why: see metadata.finalizers`,
       )
-    await delay(LOOK_EVERY_MS, undefined, { signal })
+    await delay(POLL_EVERY_MS, undefined, { signal })
   }
 }

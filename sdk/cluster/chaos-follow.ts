@@ -13,7 +13,7 @@ import { type NetworkView, progressOf, type TargetsByFault, targetsOf } from './
 import type { Cluster } from './connect.ts'
 import { OperatorSilent, ReadApiClient } from './read-api.ts'
 
-const LOOK_EVERY_MS = 1_000
+const POLL_EVERY_MS = 1_000
 /** How long the status waits for the heads that are shown with it. */
 const HEADS_WITHIN_MS = 2_000
 /** After this long without a status no operator is assumed to run. */
@@ -90,7 +90,7 @@ export async function followExperiment(options: FollowOptions): Promise<StoredEx
         aborted ? `${name} is being aborted` : `${name} keeps running`,
         `${cluster.command('chaos list')} shows it${aborted ? '' : `, ${cluster.command(`chaos abort ${name}`)} ends it`}`,
       )
-    await delay(LOOK_EVERY_MS, undefined, { signal: stop.aborted ? force : stop }).catch(() => {})
+    await delay(POLL_EVERY_MS, undefined, { signal: stop.aborted ? force : stop }).catch(() => {})
   }
 }
 
@@ -115,7 +115,7 @@ export async function awaitAborted(
     )
     if (performance.now() > deadline)
       throw new UsageError(`${name} has not ended ${ABORTED_WITHIN_MS / 1_000} s after it was aborted`, wait)
-    await delay(LOOK_EVERY_MS, undefined, { signal }).catch(() => {})
+    await delay(POLL_EVERY_MS, undefined, { signal }).catch(() => {})
     if (signal.aborted) throw new InterruptedError(`${name} is being aborted`, wait)
   }
 }

@@ -77,7 +77,7 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
 
   const ticks = setInterval(change, EMIT_MS)
   return {
-    look: next => {
+    setFocus: next => {
       focus = next
       if (next.testnet !== session?.key) {
         session?.ended.abort()

@@ -15,7 +15,7 @@ import { fetchText, followLines } from './text.ts'
 const MAX_FOLLOWED_PODS = 100
 const MAX_AT_ONCE = 8
 /** How often to look for new pods and restarted containers. */
-const LOOK_EVERY_MS = 2_000
+const POLL_EVERY_MS = 2_000
 const CONTAINER = 'node'
 
 export interface PodLogRequest {
@@ -122,7 +122,7 @@ async function followAll(
     }
     // Pods that come later are followed from their first line.
     tailLines = undefined
-    await delay(LOOK_EVERY_MS, undefined, { signal: stop }).catch(() => {})
+    await delay(POLL_EVERY_MS, undefined, { signal: stop }).catch(() => {})
   }
   await Promise.all(followed.values())
   if (failure.signal.aborted) throw failure.signal.reason
@@ -153,7 +153,7 @@ async function followOne(
       // 400: its container is starting or restarting.
       if (!(error instanceof ConnectionError) && !(error instanceof ApiError && error.status === 400)) throw error
     }
-    await delay(LOOK_EVERY_MS, undefined, { signal }).catch(() => {})
+    await delay(POLL_EVERY_MS, undefined, { signal }).catch(() => {})
   }
 }
 

@@ -11,7 +11,7 @@ import { listTestnetPods } from './pods.ts'
 import { findClusterTestnet } from './testnet-objects.ts'
 
 export const DOWN_TIMEOUT_MS = 120_000
-const LOOK_EVERY_MS = 500
+const POLL_EVERY_MS = 500
 
 /** @throws UsageError when pods remain after the timeout, InterruptedError, ApiError */
 export async function takeDownTestnet(
@@ -26,7 +26,7 @@ export async function takeDownTestnet(
   await deleteObject(cluster, testnet, signal)
   const deadline = performance.now() + timeoutMs
   for (;;) {
-    const left = await look(cluster, testnet, signal)
+    const left = await poll(cluster, testnet, signal)
     if (left && !left.object && left.pods.length === 0) return
     const what = left?.pods.length
       ? `pods of ${name} remain: ${listed(left.pods)}`
@@ -44,7 +44,7 @@ export async function takeDownTestnet(
         `${what} after ${timeoutMs / 1_000} s`,
         `\`kubectl describe pods -n ${namespace} -l trellis.dev/testnet=${name}\` says why`,
       )
-    await delay(LOOK_EVERY_MS, undefined, { signal }).catch(() => {})
+    await delay(POLL_EVERY_MS, undefined, { signal }).catch(() => {})
   }
 }
 
@@ -64,13 +64,13 @@ async function deleteObject({ api }: Cluster, { metadata }: StoredTestnet, signa
 }
 
 /** Undefined when the server was not reached. */
-async function look(
+async function poll(
   cluster: Cluster,
   testnet: StoredTestnet,
   signal: AbortSignal,
 ): Promise<{ object: boolean; pods: string[] } | undefined> {
   try {
-    // After Ctrl-C one more look, with its own deadline, finds what remains.
+    // After Ctrl-C one more poll, with its own deadline, finds what remains.
     const last = signal.aborted ? AbortSignal.timeout(2_000) : signal
     const found = await findClusterTestnet(cluster, testnet.metadata.name, last)
     const pods = await listTestnetPods(cluster, testnet, last)

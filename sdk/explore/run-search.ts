@@ -107,14 +107,14 @@ async function searchInFolder(
     cutShort = `${unsteady} runs in a row could not begin: ${verdict.reason}`
     ended.abort()
   }
-  const run = (candidate: Candidate, mayHurry = false): Promise<TrialRun> => {
+  const run = (candidate: Candidate, allowsTimeLapse = false): Promise<TrialRun> => {
     const trial = limit(async () => {
       signal.throwIfAborted()
       const planned = planCandidate(candidate, settings)
       if (typeof planned === 'string') throw new Error(`a checked experiment is refused: ${planned}`)
       const start = readMachine()
       const end = concurrency.begin(start)
-      const result = await trials.run(planned, signal, mayHurry)
+      const result = await trials.run(planned, signal, allowsTimeLapse)
       end(readMachine(), overloadOf(result.verdict) !== undefined)
       limit.concurrency = jobs()
       noteRun(result, performance.now() - start.atMs)

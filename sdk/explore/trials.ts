@@ -28,7 +28,7 @@ const BACKSTOP_TTL = '6h'
 
 export interface Trials {
   /** A run that cannot begin or is lost is inconclusive. Rejects with the signal's reason, or when no run can work. */
-  run(planned: PlannedCandidate, signal: AbortSignal, mayHurry: boolean): Promise<TrialRun>
+  run(planned: PlannedCandidate, signal: AbortSignal, allowsTimeLapse: boolean): Promise<TrialRun>
   close(): void
 }
 
@@ -88,8 +88,8 @@ export function simulatedTrials(): Trials {
 export function realTrials({ cluster, from, timeLapse: factor }: CommonSettings, origins: Origins): Trials {
   let hasStarted = false
   return {
-    async run({ candidate, faults }, signal, mayHurry) {
-      const timeLapse = mayHurry && !faults.some(({ fault }) => needsTrueTime(fault.action)) ? factor : undefined
+    async run({ candidate, faults }, signal, allowsTimeLapse) {
+      const timeLapse = allowsTimeLapse && !faults.some(({ fault }) => needsTrueTime(fault.action)) ? factor : undefined
       const { testnet, experiment } = cluster ? candidate : withPaths(candidate, origins, path => path)
       const host = new HostProcess()
       try {

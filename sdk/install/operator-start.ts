@@ -14,7 +14,7 @@ import { UsageError } from '../errors.ts'
 export type Deployment = Json<V1Deployment>
 const deployments = resource<Deployment>('apps/v1', 'Deployment', 'deployments')
 
-const LOOK_EVERY_MS = 500
+const POLL_EVERY_MS = 500
 /** A problem that lasts this long ends the wait. Shorter ones are part of many starts. */
 const PATIENCE_MS = 10_000
 
@@ -76,7 +76,7 @@ export async function waitForOperator(
   const started = performance.now()
   let problemSince = Number.POSITIVE_INFINITY
   for (;;) {
-    const state = await look(cluster, namespace, release, signal)
+    const state = await poll(cluster, namespace, release, signal)
     if (state.isReady) return
     const now = performance.now()
     const { what, fix } = state.problem ?? { what: 'it is starting', fix: `see \`kubectl -n ${namespace} get pods\`` }
@@ -85,11 +85,11 @@ export async function waitForOperator(
     if (now - problemSince > PATIENCE_MS) throw new UsageError(`the operator does not start: ${what}`, fix)
     if (now - started > timeoutMs)
       throw new UsageError(`the operator is not ready after ${Math.round(timeoutMs / 1_000)} s: ${what}`, fix)
-    await delay(LOOK_EVERY_MS, undefined, { signal }).catch(() => signal.throwIfAborted())
+    await delay(POLL_EVERY_MS, undefined, { signal }).catch(() => signal.throwIfAborted())
   }
 }
 
-async function look(cluster: Cluster, namespace: string, release: string, signal: AbortSignal): Promise<OperatorState> {
+async function poll(cluster: Cluster, namespace: string, release: string, signal: AbortSignal): Promise<OperatorState> {
   const labelSelector = `${OPERATOR_LABEL},app.kubernetes.io/instance=${release}`
   try {
     const [[deployment], pods, events] = await Promise.all([

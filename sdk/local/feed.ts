@@ -32,7 +32,7 @@ export function localFeed(root: string, emit: OnFeed): Feed {
   let watched: WatchedTestnet | undefined
   let focus: Focus | undefined
   return {
-    look: next => {
+    setFocus: next => {
       // The history of a testnet is kept while any of its views is open.
       if (focus === undefined || next.testnet !== focus.testnet) {
         ended.abort()

@@ -5,7 +5,7 @@ import type { FeedEvent, Focus } from './picture.ts'
 
 export interface Feed {
   /** Sets what the next events are about; the first one follows at once. */
-  look(focus: Focus): void
+  setFocus(focus: Focus): void
   close(): void
 }
 

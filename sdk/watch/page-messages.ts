@@ -15,7 +15,7 @@ const path = z
 
 export const pageRequestSchema = z.discriminatedUnion('kind', [
   /** Starts the feed, or selects another node. */
-  z.object({ kind: z.literal('look'), node: name.optional() }),
+  z.object({ kind: z.literal('setFocus'), node: name.optional() }),
   z.object({ kind: z.literal('library') }),
   z.object({ kind: z.literal('genesis') }),
   z.object({ kind: z.literal('peers'), node: name }),
@@ -31,7 +31,7 @@ export type PageRequest = z.infer<typeof pageRequestSchema>
 
 /** The answer to each kind of request. Strings are sentences for the user. */
 export interface PageAnswers {
-  readonly look: null
+  readonly setFocus: null
   readonly library: readonly LibraryEntry[]
   readonly genesis: Genesis | null
   /** Names of the peers that are nodes of the testnet. */

@@ -6,7 +6,7 @@ import type { Simulation } from './simulation.ts'
 const CANARIES = 8
 /** They are sent in this time from the start of the faults; the shortest fault lasts 4 s. */
 const SENT_MS = [1_600, 2_400] as const
-const LOOK_MS = 500
+const POLL_MS = 500
 
 /** Sends canaries and keeps their fates up to date. `waiting`: their fate until they are included. */
 export function simulateCanaries(
@@ -31,14 +31,14 @@ export function simulateCanaries(
       }
       record.canaries.push(canary)
       const dueAt = agenda.now + waitMs()
-      const look = (): void => {
+      const poll = (): void => {
         if (simulation.isOver) return
         let block: SimulatedBlock | undefined
         for (let at = node.ledger.head; at.madeAt > dueAt; at = at.parent!) block = at
         Object.assign(canary, block ? { fate: 'included', blocks: [block.ref] } : { fate: waiting, blocks: [] })
-        agenda.after(LOOK_MS, look)
+        agenda.after(POLL_MS, poll)
       }
-      look()
+      poll()
     })
 }
 

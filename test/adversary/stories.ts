@@ -108,14 +108,14 @@ export const stories = {
         inject: simulation => {
           const join = part(simulation)
           const lateMs = simulation.chance.between(-5_000, 15_000)
-          const look = (): void => {
+          const poll = (): void => {
             if (simulation.isOver) return
             const left =
               simulation.healedAt + simulation.record.experiment.heal.withinMs + lateMs - simulation.agenda.now
             if (left <= 0) join()
-            else simulation.agenda.after(Math.min(left, 1_000), look)
+            else simulation.agenda.after(Math.min(left, 1_000), poll)
           }
-          look()
+          poll()
         },
       },
     }),

@@ -184,15 +184,15 @@ export class Watcher {
       )
         return { ...sample, at: repeated.at, status: repeated.status }
       // A status is as old as the transfer of a prompt answer.
-      const look = (): void => {
+      const poll = (): void => {
         if (node.process !== 'running') return
         sample.status = this.#digest(network, node, round)
         if (this.repeatMs === 0) return
         const until = this.now + this.#chance.between(0, this.repeatMs)
         this.#repeated.set(node.name, { at: this.now, until, status: sample.status })
       }
-      if (!isSilent && tookMs <= PROMPT_MS) look()
-      else if (!isSilent) this.#agenda.after(tookMs - PROMPT_MS, look)
+      if (!isSilent && tookMs <= PROMPT_MS) poll()
+      else if (!isSilent) this.#agenda.after(tookMs - PROMPT_MS, poll)
       return sample
     })
     this.#agenda.after(Math.max(...samples.map(({ at }) => at)) - this.now, () => {

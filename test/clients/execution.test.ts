@@ -57,11 +57,11 @@ async function cut({ listen }: ExecutionConfig, { name, nodes }: ExecutionConfig
 async function untilStatusSays(
   cli: CommandLine,
   text: RegExp,
-  beforeEachLook = (): unknown => undefined,
+  beforeEachPoll = (): unknown => undefined,
 ): Promise<void> {
   let shown = ''
   await until(`status says ${text}`, { ...wait, everyMs: 1_000, describe: () => shown }, async () => {
-    beforeEachLook()
+    beforeEachPoll()
     shown = (await cli.run('status', 'net')).stderr
     return text.test(shown)
   })
@@ -140,7 +140,7 @@ describe.skipIf(!hasGeth).concurrent('beside a healthy validator, the geth of a 
     const run = cli.start(['chaos', 'run', cli.file('slow.yaml', experiment), '-v', '-o', 'json'])
     const describe = (): string => run.output().stderr
     await until('the fault has begun', { ...wait, describe }, () => /^fault/m.test(describe()))
-    // On a busy machine the node may be restarted between two looks: its next geth hangs too.
+    // On a busy machine the node may be restarted between two polls: its next geth hangs too.
     await untilStatusSays(cli, /full-0.* geth does not answer/, () => signalGeth(configOf(cli, 'full-0'), 'SIGSTOP'))
     await until('the node has ended', wait, () => /client ended.*geth does not answer/.test(logOf(cli, 'full-0')))
     const { result, findings } = JSON.parse((await run.ended).stdout) as Verdict

@@ -19,7 +19,7 @@ const skewOf =
     madeAt > from && madeAt < to && (node ?? maker) === maker ? madeAt + offsetMs : madeAt
 
 /** A sidecar asks this client every second. */
-const BETWEEN_LOOKS_MS = 1_500
+const BETWEEN_POLLS_MS = 1_500
 
 test.each<[string, number, Stamp, number]>([
   ['one clock is behind', -5_000, skewOf(-5_000, 'miner-1'), 500],
@@ -30,9 +30,9 @@ test.each<[string, number, Stamp, number]>([
     'times stand still until a clock has caught up',
     -60_000,
     at => (at > from && at < to ? from : at),
-    BETWEEN_LOOKS_MS,
+    BETWEEN_POLLS_MS,
   ],
-  ['times stay ahead after the fault', 60_000, at => (at > from ? Math.min(at, to) + 60_000 : at), BETWEEN_LOOKS_MS],
+  ['times stay ahead after the fault', 60_000, at => (at > from ? Math.min(at, to) + 60_000 : at), BETWEEN_POLLS_MS],
 ])('dates blocks when %s', (_, offsetMs, stamp, toleranceMs) => {
   const record = parseRunRecord(text)
   const [fault] = record.experiment.faults

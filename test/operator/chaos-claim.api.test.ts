@@ -4,7 +4,7 @@ import { type ResumeState, resumeStateOf } from '../../chaos/runner/resume-state
 import { resumeStateObject } from '../../operator/chaos/names.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { SupersededError } from '../../operator/runner/claim.ts'
-import { reasonToLeave } from '../../operator/runner/lookout.ts'
+import { reasonToLeave } from '../../operator/runner/claim-watch.ts'
 import { RUNNER_FIELD_MANAGER } from '../../operator/runner/run-experiment.ts'
 import { RunStorage } from '../../operator/runner/run-storage.ts'
 import { resources } from '../../operator/runtime/resource.ts'

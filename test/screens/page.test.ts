@@ -47,7 +47,7 @@ describe.skipIf(path === undefined)('the page', () => {
     const listener = Promise.withResolvers<OnFeed>()
     const place = {
       place: 'a record',
-      feed: (emit: OnFeed) => ({ look: () => listener.resolve(emit), close: () => {} }),
+      feed: (emit: OnFeed) => ({ setFocus: () => listener.resolve(emit), close: () => {} }),
       genesis: async () => undefined,
       peers: async () => [],
       finishedRun: async () => ({ record, verdict: judge(record) }),

@@ -18,7 +18,7 @@ export async function askPageServer(address: URL, request: PageRequest): Promise
   try {
     for await (const [data] of on(socket, 'message', { close: ['close'] })) {
       const message = JSON.parse(String(data)) as PageMessage
-      if (message.kind === 'greeting') socket.send(JSON.stringify({ id: 1, request: { kind: 'look' } }))
+      if (message.kind === 'greeting') socket.send(JSON.stringify({ id: 1, request: { kind: 'setFocus' } }))
       if (message.kind === 'event' && message.event.kind === 'testnet' && !isSent) {
         isSent = true
         socket.send(JSON.stringify({ id: 2, request }))

@@ -9,7 +9,7 @@ import type { Input } from './parser.ts'
 export function take(state: DashboardState, input: Input, size: Size): KeyEffect {
   if (input.kind === 'paste') return { state: pasted(state, input.text) }
   let now = state
-  for (const name of fits(size) ? input.names : input.names.flatMap(blindKey)) {
+  for (const name of fits(size) ? input.names : input.names.flatMap(keyWithoutScreen)) {
     const { state: next, action } = press(now, name, pageOf(size))
     if (action && !input.alone)
       return { state: { ...now, notice: 'several keys arrived at once, as in pasted text; press it again' } }
@@ -20,7 +20,7 @@ export function take(state: DashboardState, input: Input, size: Size): KeyEffect
 }
 
 /** In a window too small to show anything, only the keys to leave work. */
-const blindKey = (name: string): string[] =>
+const keyWithoutScreen = (name: string): string[] =>
   name === 'q' ? ['ctrl-c'] : name === 'ctrl-c' || name === 'ctrl-z' ? [name] : []
 
 /** Adds the first line of a paste to an open prompt; without one the paste is ignored. */

@@ -2,7 +2,7 @@
 import { afterEach, expect, test } from 'vitest'
 import { ConnectionError } from '../runtime/api-error.ts'
 import { SupersededError } from './claim.ts'
-import { HAND_OVER_MS, reasonToLeave, UNHEARD_MS } from './lookout.ts'
+import { HAND_OVER_MS, reasonToLeave, UNHEARD_MS } from './claim-watch.ts'
 
 const ends: AbortController[] = []
 afterEach(() => {

@@ -3,9 +3,9 @@ import { pause } from '../../foundation/pause.ts'
 import { SupersededError } from './claim.ts'
 import type { RunStorage } from './run-storage.ts'
 
-const LOOK_MS = 2_000
+const POLL_MS = 2_000
 /** Interval while this runner is terminating and may be replaced at any moment. */
-const LOOK_WHEN_LEAVING_MS = 500
+const POLL_WHEN_LEAVING_MS = 500
 const ASK_WITHIN_MS = 5_000
 /**
  * A runner that cannot reach the API server for so long cannot know whether it was aborted or replaced. It stops renewing
@@ -42,8 +42,8 @@ export async function reasonToLeave(
       if (unheardMs >= UNHEARD_MS)
         return `the API server has not answered for ${Math.round(unheardMs / 1_000)} s: ${(error as Error).message}`
     }
-    if (leaving.aborted) await pause(LOOK_WHEN_LEAVING_MS, signal)
-    else await pause(LOOK_MS, AbortSignal.any([signal, leaving]))
+    if (leaving.aborted) await pause(POLL_WHEN_LEAVING_MS, signal)
+    else await pause(POLL_MS, AbortSignal.any([signal, leaving]))
   }
   return await new Promise<never>(() => {})
 }
