@@ -1,9 +1,10 @@
 // Progress on stderr: what a command waits for. A terminal shows one block of lines that changes in place. Elsewhere a line
-// is printed when its text changed, by default at most one per second.
+// is printed when its text changed, by default at most one per second, and again if it stays the same for five seconds.
 import { stripVTControlCharacters } from 'node:util'
 import { cut, widthOf } from '../foundation/width.ts'
 
 const PLAIN_INTERVAL_MS = 1_000
+const REPEAT_AFTER_MS = 5_000
 
 export interface ProgressSink {
   write(text: string): void
@@ -27,7 +28,7 @@ export class ProgressDisplay {
 
   /** Replaces the changing lines; may be several. */
   update(text: string): void {
-    if (text === this.#last) return
+    if (text === this.#last && (this.#sink.live || this.#now() - this.#lastAt < REPEAT_AFTER_MS)) return
     if (this.#sink.live) {
       this.#erase()
       const columns = this.#sink.columns()

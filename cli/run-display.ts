@@ -4,7 +4,7 @@ import type { ProgressDisplay } from './progress.ts'
 import type { Terminal } from './terminal.ts'
 import { progressBlock, progressLine } from './views/chaos-progress.ts'
 
-/** How often a line is printed while only the height changes. */
+/** How often a line is printed while the phase and the faults stay the same. */
 const PLAIN_EVERY_MS = 5_000
 /** How often the countdown is redrawn. */
 const REDRAW_MS = 500
@@ -19,7 +19,6 @@ export class RunDisplay {
   #notes = 0
   #printedAt = 0
   #printedPhase = ''
-  #printedLine = ''
 
   /** The countdown of a simulated run moves only with its updates. */
   constructor(progress: ProgressDisplay, terminal: Terminal, { isSimulated = false } = {}) {
@@ -56,8 +55,6 @@ export class RunDisplay {
     if (key === this.#printedPhase && now - this.#printedAt < PLAIN_EVERY_MS) return
     this.#printedAt = now
     this.#printedPhase = key
-    const line = progressLine(last, timeOfRun)
-    if (line !== this.#printedLine) this.#progress.line(line)
-    this.#printedLine = line
+    this.#progress.line(progressLine(last, timeOfRun))
   }
 }

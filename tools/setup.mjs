@@ -1,10 +1,11 @@
 // Installs the locked dependencies into node_modules when they are missing or stale. Plain JavaScript without
 // dependencies: it runs on the machine's own Node (20 or newer), before anything is installed.
-import { spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { printProgress } from './progress-lines.mjs'
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const major = Number(process.versions.node.split('.')[0])
@@ -20,13 +21,16 @@ const have = existsSync(stamp) ? readFileSync(stamp, 'utf8') : ''
 
 if (have !== wanted) {
   console.error('trellis: installing dependencies (npm ci) ...')
+  printProgress(() => 'installing dependencies')
   // No package of the closure needs its install script: classic-level, sodium-native and esbuild ship prebuilt binaries.
-  const result = spawnSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'], {
+  const npm = spawn('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'], {
     cwd: root,
     stdio: ['ignore', 2, 2],
     shell: process.platform === 'win32',
   })
-  if (result.status !== 0) {
+  npm.on('error', error => console.error(error.message))
+  const code = await new Promise(resolve => npm.on('close', resolve))
+  if (code !== 0) {
     console.error('trellis: npm ci failed; the messages above say why')
     process.exit(3)
   }

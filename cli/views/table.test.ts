@@ -71,4 +71,7 @@ test('progress redraws in place on a terminal, and limits the lines of a log', (
   log.update('b')
   log.update('b')
   expect(written).toEqual(['a\n', 'b\n'])
+  now = 6_000
+  log.update('b')
+  expect(written).toEqual(['a\n', 'b\n', 'b\n'])
 })

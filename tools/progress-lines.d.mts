@@ -1,0 +1,1 @@
+export function printProgress(describe: () => string): void

@@ -1,0 +1,10 @@
+// Plain JavaScript, because tools/setup.mjs uses it on the machine's own Node.
+
+/** Below the ten seconds that the README promises, also when a busy machine delays the timer. */
+const EVERY_MS = 8_000
+
+/** Prints what the process is doing every few seconds, until it exits. */
+export function printProgress(describe) {
+  const print = () => console.error(`… ${describe()} (${Math.round(process.uptime())} s)`)
+  setInterval(print, EVERY_MS).unref()
+}
