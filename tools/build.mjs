@@ -1,13 +1,25 @@
 // Bundles the programs into dist/: a bundled node process starts in half the time of an unbundled one.
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { build } from 'esbuild'
+import { fingerprintInputs, fingerprintOutputs } from './build-stamp.ts'
 import { bundleSources, entryPointsOf, nativePackageNames, WEBRTC_PACKAGE } from './bundles.ts'
 import { takeInventory } from './notices/bundled.ts'
 import { INVENTORY_FILE } from './notices/text.ts'
+import { printProgress } from './progress-lines.mjs'
 import { stubs } from './stubs.ts'
 
 const OUT_FOLDER = 'dist'
+const STAMP_FILE = 'node_modules/.cache/build-stamp'
+
+// Before the build, so that a file that changes during it causes another one.
+const inputs = fingerprintInputs('.')
+const stamp = () => `${inputs} ${fingerprintOutputs('.')}`
+if (existsSync(STAMP_FILE) && readFileSync(STAMP_FILE, 'utf8') === stamp()) process.exit(0)
+printProgress(() => 'building')
+// esbuild is a Go program, and collects garbage less often with this.
+process.env.GOGC ??= '400'
+
 /** `import` reads all exports of a module, and one of node:http loads an HTTP client and its WebSockets, a tenth of the start of a node. */
 const httpWithoutClient = {
   name: 'http-without-client',
@@ -211,3 +223,5 @@ await bundle({
 
 // This comes last: the licence notices of the package and of the images are made from it.
 replaceFile(join(OUT_FOLDER, INVENTORY_FILE), JSON.stringify(takeInventory('.', metafiles, nativePackageNames)))
+mkdirSync(dirname(STAMP_FILE), { recursive: true })
+replaceFile(STAMP_FILE, stamp())
