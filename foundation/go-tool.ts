@@ -55,7 +55,9 @@ async function build(path: string, version: string, target: string): Promise<voi
   const partial = `${target}.partial-${process.pid}`
   try {
     // Replaces GOFLAGS of the environment, so that the binary is the same wherever it is built.
-    const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '-p=2 -buildvcs=false', GOBIN: partial }
+    // The linker drops the debug information anyway, and the compiler takes less time if it collects garbage less often.
+    const GOFLAGS = '-p=2 -buildvcs=false -gcflags=all=-dwarf=false'
+    const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS, GOGC: '400', GOBIN: partial }
     // `go install` refuses a version of a module whose go.mod replaces others, as those of the Cosmos SDK do.
     const [cwd, module] = path.startsWith('./')
       ? [join(packageFolder(), path), '.']

@@ -1,36 +1,65 @@
-// `node test/install-programs.ts [gate]` installs the programs that tests run, once per machine. A build beside a test would
-// overload the machine that the test judges. What cannot be installed is named here, and its tests skip.
+// `node test/install-programs.ts [TIER]` installs the programs that the tests of a tier run, once per machine. A build beside a test
+// would overload the machine that the test judges. What cannot be installed is named here, and its tests skip.
 import { spawnSync } from 'node:child_process'
-import { goClients } from '../clients/presets/index.ts'
+import pLimit from 'p-limit'
+import { type GoClientName, goClients } from '../clients/presets/index.ts'
 import { goProgram } from '../foundation/go-tool.ts'
 import { canInstall, install } from '../tools/debian-packages.ts'
+import { pythonWith } from '../tools/python-library.ts'
 import { missingPackages } from './agent/tools.ts'
 import { lodestarProgram } from './clients/lodestar.ts'
 import { NEWEST_COMETBFT } from './clients/testnet.ts'
-import { kubeBinaries } from './cluster/kube-binary.ts'
+import { installedKubeBinaries, kubeBinaries } from './cluster/kube-binary.ts'
 import { findChromium } from './support/chromium.ts'
-import { type TestToolName, testTool, testTools } from './support/test-tools.ts'
+import { helmLines, testTool } from './support/test-tools.ts'
 import { tmuxMissing } from './watch/tmux.ts'
 
 const log = (line: string): void => console.error(line)
 const report = (found: object): void => void ('missing' in found && log(`some tests will be skipped: ${found.missing}`))
 
-const isInstalled = {
-  chromium: findChromium() !== undefined,
-  tmux: tmuxMissing() === undefined,
-  'python3-venv': spawnSync('python3', ['-c', 'import ensurepip']).status === 0,
-}
-const packages = Object.entries(isInstalled).flatMap(([name, isThere]) => (isThere ? [] : [name]))
-// Without them, clients would get relays in some tests and namespaces in others.
-packages.push(...missingPackages())
-if (packages.length > 0 && canInstall()) {
+async function installDebianPackages(): Promise<void> {
+  const isInstalled = {
+    chromium: findChromium() !== undefined,
+    tmux: tmuxMissing() === undefined,
+    'python3-venv': spawnSync('python3', ['-c', 'import ensurepip']).status === 0,
+  }
+  const packages = Object.entries(isInstalled).flatMap(([name, isThere]) => (isThere ? [] : [name]))
+  // Without them, clients would get relays in some tests and namespaces in others.
+  packages.push(...missingPackages())
+  if (packages.length === 0 || !canInstall()) return
   log(`apt-get install ${packages.join(' ')}`)
   await install(packages).catch((error: Error) => report({ missing: error.message }))
 }
-report(await kubeBinaries(log))
-for (const name of Object.keys(testTools)) await testTool(name as TestToolName)
-for (const { program, module } of Object.values(goClients)) report(await goProgram(program, module, log))
-if (process.argv[2] !== 'gate') {
-  report(await lodestarProgram(log))
-  report(await goProgram('cometbft', { ...goClients.cometbft.module, version: NEWEST_COMETBFT }, log))
+
+async function buildClient(name: GoClientName, version: string = goClients[name].module.version): Promise<void> {
+  const { program, module } = goClients[name]
+  report(await goProgram(program, { ...module, version }, log))
 }
+
+/** Runs the jobs two at a time: one downloads or links, which uses one core or none, while the other compiles. */
+const runInPairs = (jobs: readonly (() => Promise<unknown>)[]) => pLimit(2).map(jobs, job => job())
+
+const forGate = [
+  () => buildClient('cometbft'),
+  async () => {
+    await installDebianPackages()
+    report(await kubeBinaries(log))
+    for (const name of [...helmLines, 'actionlint'] as const) await testTool(name)
+  },
+]
+const forFullTier = [
+  () => buildClient('cosmos'),
+  async () => report(await lodestarProgram(log)),
+  async () => report(await pythonWith('websockets')),
+  async () => report(await pythonWith('grpcio-tools')),
+  () => buildClient('geth'),
+  () => buildClient('btcd'),
+  () => buildClient('cometbft', NEWEST_COMETBFT),
+  ...(['kubeconform', 'kube-score', 'health'] as const).map(name => () => testTool(name)),
+]
+
+const [tier = 'full'] = process.argv.slice(2)
+// `npm test` compiles nothing and needs no root.
+if (tier === 'everyday') report(await installedKubeBinaries(log))
+else await runInPairs(forGate)
+if (tier === 'full') await runInPairs(forFullTier)

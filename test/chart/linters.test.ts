@@ -1,4 +1,5 @@
 // The chart, judged by a linter of the field. By kube-score: Go's module proxy does not give the module of kube-linter out.
+// @module-tag full
 import { describe, expect, test } from 'vitest'
 import { $ } from 'zx'
 import { testTool } from '../support/test-tools.ts'

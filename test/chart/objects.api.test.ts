@@ -1,4 +1,5 @@
 // The chart's objects, judged by a real API server, and by kubeconform with that server's own schemas.
+// @module-tag full
 import { readFileSync } from 'node:fs'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,6 @@
 // Releases of the chart testnet with real Helm, and what kstatus and Argo CD's health check say of their objects. The API server
 // and the operator are real, the kubelets simulated, and the tests play the runners (cluster/cases/gate has real ones).
+// @module-tag full
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
