@@ -1,7 +1,6 @@
 // A search on real processes of a client with a planted bug.
 // @module-tag full
 // @module-tag judging
-// @module-tag long
 import { globSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'

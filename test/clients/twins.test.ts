@@ -1,7 +1,6 @@
 // Two nodes of CometBFT with the key of one validator.
 // @module-tag full
 // @module-tag judging
-// @module-tag long
 import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'

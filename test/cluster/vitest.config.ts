@@ -1,13 +1,12 @@
 import { defineConfig } from 'vitest/config'
-import { retryOnOverload } from '../../tools/ci/repeats.ts'
-import { testTags } from '../../tools/ci/test-files.ts'
+import { commonOptions } from '../../tools/ci/common-options.ts'
+import { findTestFiles, testTags } from '../../tools/ci/test-files.ts'
+import { longestFirst, readStoredTimes } from '../../tools/ci/times.ts'
 import { inOrder } from '../in-order.ts'
 
 // Cases share the cluster, and run in phases. The quickstart installs the operator, and the one verdict has the machine to itself.
 // The others mostly wait for pods and judge nothing, so they run side by side. The last one looks back at the whole run.
 const first = ['quickstart', 'chaos-partition']
-// So that no long file runs alone at the end.
-const longest = ['faults', 'life', 'clients', 'platform']
 const last = ['afterwards']
 
 const files = (names: readonly string[]): string[] => names.map(name => `cases/${name}.test.ts`)
@@ -31,16 +30,14 @@ export default defineConfig({
   test: {
     root: 'test/cluster',
     tags: testTags,
-    sequence: { sequencer: inOrder(files([...order, ...longest])) },
+    sequence: { sequencer: inOrder([...files(order), ...longestFirst(findTestFiles(), readStoredTimes())]) },
     projects: phases.map((phase, index) => ({
       test: {
+        ...commonOptions,
         ...phase,
         root: 'test/cluster',
-        tags: testTags,
-        pool: 'forks' as const,
         // Of order 0, what has one worker would run after all others.
         sequence: { groupOrder: index + 1 },
-        retry: retryOnOverload,
         testTimeout: 600_000,
         hookTimeout: 600_000,
       },

@@ -1,7 +1,6 @@
 // A real Prometheus on a real testnet: what is scraped, what is on the dashboards, and when the alert of a partition fires.
 // @module-tag full
 // @module-tag judging
-// @module-tag long
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { panelsWithoutData, type Watched } from './dashboards.ts'
 import { prometheusPrograms } from './debian-prometheus.ts'

@@ -1,5 +1,4 @@
 // The command against a cluster: a real API server with its service proxy, a real operator, simulated kubelets.
-// @module-tag long
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'

@@ -1,7 +1,6 @@
 // An operator dies before or after any of its writes. The next one must reach the same end state as without the crash.
 // TRELLIS_CAMPAIGN=full tries every write; TRELLIS_SEED=crash-<n> draws other ones.
 // @module-tag full
-// @module-tag long
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
 import { isFull, sample, seeds, side } from '../support/campaign.ts'
 import { endState } from '../support/end-state.ts'

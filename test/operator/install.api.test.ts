@@ -1,5 +1,4 @@
 // `trellis install` and `uninstall` with Helm against an API server. The test plays the cluster's controllers.
-// @module-tag long
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test, vi } from 'vitest'

@@ -2,7 +2,6 @@
 // cannot be simulated. The tests share one testnet and run in order.
 // @module-tag full
 // @module-tag judging
-// @module-tag long
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'

@@ -1,6 +1,5 @@
 // Simulated runs: the same seed gives the same run, and other seeds give others.
 // @module-tag untimed
-// @module-tag long
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { $ } from 'zx'

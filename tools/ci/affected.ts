@@ -16,7 +16,7 @@ const withoutComments = (code: string): string => code.replace(/^[ \t]*(\/\/|\/?
 
 /** A change to one of these affects every test. */
 const affectsAll =
-  /^(package(-lock)?\.json|tsconfig\.json|vitest\.config\.ts|tools\/setup\.mjs|test\/(property-seed|in-order|install-programs)\.ts)$/
+  /^(package(-lock)?\.json|tsconfig\.json|vitest\.config\.ts|tools\/setup\.mjs|tools\/ci\/(common-options|measure\.setup|cpu-meter|repeats)\.ts|test\/(property-seed|in-order|install-programs)\.ts)$/
 /** A test that lists the files of the repository, or walks its folders, depends on all of them. */
 const readsAllSources = (code: string): boolean =>
   /git ls-files|readSources\(/.test(code) ||
@@ -118,7 +118,7 @@ function sourcesOfBundles(path: string): string[] {
   const sources = Object.entries(bundleSources).flatMap(([name, paths]) =>
     ['dist', 'dist/', `bundle ${name}`, paths[0]].includes(named) ? paths : [],
   )
-  return sources.length > 0 ? [...sources, 'tools/build.mjs', 'tools/bundles.ts', 'tools/stubs.ts'] : []
+  return sources.length > 0 ? [...sources, 'tools/build.mjs', 'tools/build-stamp.ts', 'tools/bundles.ts', 'tools/stubs.ts'] : []
 }
 
 const git = async (...args: string[]): Promise<string[]> => {

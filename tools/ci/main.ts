@@ -1,30 +1,32 @@
 // Runs the static checks and the tests of one tier, and prints the counts. Each static check counts as one test.
 // test/README.md describes the tiers.
 import { spawn } from 'node:child_process'
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { delimiter, join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
+import { printProgress } from '../progress-lines.mjs'
 import type { TestReport } from './reporter.ts'
 import { selectTests, type TestSelection } from './selection.ts'
 import { addTallies, emptyTally, failedTally, summarizeTally, type TestTally, tallyReport } from './tally.ts'
-import { repositoryRoot, type TestFile, type TestProjectName } from './test-files.ts'
+import { findTestFiles, laterTags, repositoryRoot, type TestFile, type TestProjectName, tierNames } from './test-files.ts'
+import { checkBudget, type FileTimes, formatTimes, readStoredTimes, TIMES_FILE } from './times.ts'
 
-const reporters = ['default', ...['test/slowest-files.ts', 'tools/ci/reporter.ts'].map(inRepository)]
+const MEASURED_TIMES_FILE = 'node_modules/.cache/times.json'
 
-function inRepository(path: string): string {
-  return join(repositoryRoot, path)
-}
-
+const inRepository = (path: string): string => join(repositoryRoot, path)
 const script = (name: string): string[] => ['npm', 'run', '--silent', name, '--']
 
 /** Linux divides the time among sessions first, so `nice` alone would not do. The new session ends with this process. */
-const IDLE_SESSION = 'echo 10 > /proc/self/autogroup; exec setpriv --pdeathsig TERM "$@"'
+const IDLE_SESSION = `echo 10 > /proc/self/autogroup; trap 'trap - TERM; kill 0' TERM; nice -n 10 "$@" & wait $!`
 
 /** The command, with a tenth of the usual priority: it gets the time that others leave, but never starves. */
 const whenIdle = (...command: string[]): string[] =>
   process.platform === 'linux'
-    ? ['setsid', '--wait', 'sh', '-c', IDLE_SESSION, 'sh', ...command]
+    ? ['setsid', '--wait', 'setpriv', '--pdeathsig', 'TERM', 'sh', '-c', IDLE_SESSION, 'sh', ...command]
     : ['nice', '-n', '10', ...command]
+
+const runningSteps = new Set<string>()
+const measured: Record<string, FileTimes> = {}
 
 /** Runs a command with its output on ours, and says how it ended and how long it took. Resolves with its exit code. */
 async function step(
@@ -35,11 +37,13 @@ async function step(
   const started = performance.now()
   const PATH = [inRepository('node_modules/.bin'), process.env.PATH].join(delimiter)
   const env = { ...selection.env, PATH, ...more }
+  runningSteps.add(name)
   const code = await new Promise<number>(resolve => {
     const child = spawn(command!, args, { cwd: repositoryRoot, stdio: ['ignore', 'inherit', 'inherit'], env })
     child.on('error', () => resolve(127))
     child.on('close', code => resolve(code ?? 1))
   })
+  runningSteps.delete(name)
   console.log(`${code === 0 ? 'ok' : 'FAILED'}: ${name} (${((performance.now() - started) / 1000).toFixed(0)} s)`)
   return code
 }
@@ -58,44 +62,67 @@ async function tests(name: string, command: readonly string[], files: readonly T
     const target = join(folder, 'report.json')
     const expected = files.map(({ path }) => path)
     const options = [
-      ...reporters.map(reporter => `--reporter=${reporter}`),
-      ...(selection.isGate ? ['--tagsFilter=!full'] : []),
+      `--reporter=${inRepository('tools/ci/reporter.ts')}`,
+      ...laterTags[selection.tier].map(tag => `--tagsFilter=!${tag}`),
     ]
     const code = await step(name, [...command, ...expected.map(inRepository), ...options], {
       TRELLIS_TEST_REPORT: target,
     })
-    const report = await readFile(target, 'utf8').catch(() => undefined)
-    if (report === undefined) return failedTally(`${name}: it ended with code ${code}, without a report`)
-    const tally = tallyReport(JSON.parse(report) as TestReport, { ...selection, expected })
+    const text = await readFile(target, 'utf8').catch(() => undefined)
+    if (text === undefined) return failedTally(`${name}: it ended with code ${code}, without a report`)
+    const report = JSON.parse(text) as TestReport
+    for (const { path, times } of report.files) if (times) measured[path] = times
+    const tally = tallyReport(report, { ...selection, expected })
     return code === 0 || tally.failures.length > 0 ? tally : addTallies([tally, failedTally(`${name}: code ${code}`)])
   } finally {
     await rm(folder, { recursive: true, force: true })
   }
 }
 
-async function runSelection(): Promise<TestTally> {
-  const cases = filesIn('cluster')
-  // None of these depends on timing, and most use one core.
-  const checks = await Promise.all([
-    check('type check', script('typecheck')),
-    check('lint', script('lint')),
-    check('generated files are current', ['node', 'tools/generate.ts', '--check']),
+/** Builds and installs before any test, because a build beside a test would overload the machine that the test judges. */
+async function prepare(): Promise<TestTally> {
+  const needsPrograms = selection.files.some(({ project }) => project !== 'unit')
+  const [built] = await Promise.all([
     check('build', script('build')),
+    // A program that is missing shows as a skip.
+    needsPrograms && step('programs', ['node', 'test/install-programs.ts', selection.tier]),
   ])
-  // Now, because a build beside a test would overload the machine that the test judges. What is missing fails as a skip.
-  const needsPrograms = selection.name !== 'changed' || selection.files.some(({ project }) => project !== 'unit')
-  if (needsPrograms) await step('programs', ['node', 'test/install-programs.ts', selection.name])
-  const tallies = [
-    ...checks,
-    await tests('npm test', script('test'), filesIn('unit', 'everyday')),
-    await tests('tests with processes', ['vitest', 'run'], filesIn('api', 'process', 'kernel', 'judging', 'alone')),
+  return built
+}
+
+/** Tests with live networks wait for much of their time. What does not depend on timing uses the cores that they leave idle. */
+async function runInBackground(prepared: Promise<unknown>): Promise<TestTally[]> {
+  if (selection.name === 'everyday') return []
+  const checks = [
+    await check('lint', whenIdle(...script('lint'))),
+    await check('type check', whenIdle(...script('typecheck'))),
+    await check('generated files are current', whenIdle('node', 'tools/generate.ts', '--check')),
   ]
-  // The cluster leaves half of the machine idle.
-  const last = await Promise.all([
-    tests('tests in a cluster', script('test:cluster'), cases),
-    tests('untimed tests', cases.length > 0 ? whenIdle('vitest', 'run') : ['vitest', 'run'], filesIn('untimed')),
-  ])
-  return addTallies([...tallies, ...last])
+  await prepared
+  return [...checks, await tests('untimed tests', whenIdle('vitest', 'run'), filesIn('untimed'))]
+}
+
+async function runInForeground(prepared: Promise<TestTally>): Promise<TestTally[]> {
+  return [
+    await prepared,
+    await tests('unit and everyday tests', ['vitest', 'run'], filesIn('unit', 'everyday')),
+    await tests('tests with processes', ['vitest', 'run'], filesIn('api', 'process', 'kernel', 'judging', 'alone')),
+    await tests('tests in a cluster', ['node', 'test/cluster/main.ts', 'test'], filesIn('cluster')),
+  ]
+}
+
+/** Writes the stored times with those of this run in their place, and checks the budgets against the stored ones. */
+async function recordTimes(): Promise<TestTally> {
+  const files = findTestFiles()
+  const target = selection.storesTimes ? TIMES_FILE : MEASURED_TIMES_FILE
+  await mkdir(dirname(inRepository(target)), { recursive: true })
+  await writeFile(inRepository(target), formatTimes(files, { ...readStoredTimes(), ...measured }))
+  console.log(`the times of this run are in ${target}`)
+  const tiers = selection.name === 'everyday' ? [selection.name] : tierNames
+  const budgets = tiers.map(tier => checkBudget(tier, files, readStoredTimes()))
+  for (const { line } of budgets) console.log(line)
+  const problems = budgets.flatMap(({ problems }) => problems)
+  return problems.length === 0 ? { ...emptyTally, passed: 1 } : failedTally(['budgets', ...problems].join('\n    '))
 }
 
 const selection: TestSelection = await selectTests(process.argv.slice(2), process.env).catch((error: Error) => {
@@ -104,7 +131,10 @@ const selection: TestSelection = await selectTests(process.argv.slice(2), proces
 })
 console.log(selection.description)
 if (!selection.isDryRun) {
-  const tally = addTallies([await runSelection(), { ...emptyTally, skips: selection.leftOut }])
+  printProgress(() => [...runningSteps].join(', '))
+  const prepared = prepare()
+  const tallies = await Promise.all([runInForeground(prepared), runInBackground(prepared)])
+  const tally = addTallies([...tallies.flat(), await recordTimes(), { ...emptyTally, skips: selection.leftOut }])
   console.log(summarizeTally(tally))
   process.exitCode = tally.failures.length === 0 ? 0 : 1
 }

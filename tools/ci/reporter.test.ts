@@ -1,4 +1,5 @@
 // Runs Vitest itself on small files, and counts its report as the tiers do.
+// @module-tag gate
 import { execFile } from 'node:child_process'
 import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -43,7 +44,7 @@ beforeAll(async () => {
   try {
     await symlink(join(process.cwd(), 'node_modules'), join(directory, 'node_modules'))
     const config = `import { retryOnOverload as retry } from '${join(import.meta.dirname, 'repeats.ts')}'
-      export default { test: { tags: [{ name: 'full' }], retry, isolate: false, maxWorkers: 1 } }`
+      export default { test: { tags: [{ name: 'full' }], retry, setupFiles: ['${join(import.meta.dirname, 'measure.setup.ts')}'], isolate: false, maxWorkers: 1 } }`
     await writeFile(join(directory, 'vitest.config.mjs'), config)
     for (const [name, text] of Object.entries(files))
       await writeFile(
@@ -64,13 +65,13 @@ beforeAll(async () => {
 function tallyOf(names: readonly string[], rules: Partial<TallyRules> = {}) {
   const expected = names.map(name => `${name}.test.ts`)
   const chosen = { ...report, files: report.files.filter(({ path }) => expected.includes(path)) }
-  return tallyReport(chosen, { expected, isGate: true, allowed: [], ...rules })
+  return tallyReport(chosen, { expected, tier: 'gate', allowed: [], ...rules })
 }
 
 test('names what failed and what could not be set up', () => {
   const tally = tallyOf(['mixed', 'setup', 'broken'])
   expect(summarizeTally(tally)).toMatch(/\n1 passed, 4 failed$/)
-  expect(report.files.filter(({ failures }) => failures.length > 0).flatMap(({ skipped }) => skipped)).toHaveLength(2)
+  expect(tally.skips).toEqual([])
   expect(tally.failures.toSorted()).toEqual([
     expect.stringMatching(/^failed: broken\.test\.ts\n.*no such thing/),
     expect.stringMatching(/^failed: mixed\.test\.ts: bad\n.*one is not two/),
@@ -109,6 +110,11 @@ test('repeats a test or a setup once after an overloaded run, and names and coun
   ])
 })
 
+test('has the times of each file that ran', () => {
+  const { times } = report.files.find(({ path }) => path === 'mixed.test.ts')!
+  expect(Math.min(times!.cpu, times!.wall)).toBeGreaterThan(0)
+})
+
 test('lets only the listed test skip, and gives its reason', () => {
   const allowed = [{ path: 'skip.test.ts', name: 'a group > one', reason: 'it takes a day' }]
   expect(summarizeTally(tallyOf(['skip'], { allowed }))).toBe(
@@ -119,5 +125,5 @@ test('lets only the listed test skip, and gives its reason', () => {
 
 test('does not count the tests of the full tier in the gate, and demands them in the full tier', () => {
   expect(tallyOf(['tagged'])).toEqual({ passed: 1, failures: [], skips: [], repeats: [] })
-  expect(tallyOf(['tagged'], { isGate: false }).failures).toEqual([expect.stringMatching(/skipped 1 .*\n +slow$/)])
+  expect(tallyOf(['tagged'], { tier: 'full' }).failures).toEqual([expect.stringMatching(/skipped 1 .*\n +slow$/)])
 })

@@ -1,9 +1,11 @@
-// A Vitest reporter for continuous integration: writes a TestReport as JSON to the file named by TRELLIS_TEST_REPORT.
+// A Vitest reporter for the tiers: prints what the default one does, and writes a TestReport as JSON to the file
+// named by TRELLIS_TEST_REPORT.
 import { writeFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
-import type { Reporter, SerializedError, TestModule } from 'vitest/node'
+import { DefaultReporter, type SerializedError, type TestModule, type TestRunEndReason } from 'vitest/node'
 import { retryOnOverload } from './repeats.ts'
+import type { FileTimes } from './times.ts'
 
 export interface SkippedTest {
   readonly name: string
@@ -21,6 +23,8 @@ export interface FileReport {
   readonly skipped: readonly SkippedTest[]
   /** A line for each test or setup that was repeated after an overloaded run. */
   readonly repeats: readonly string[]
+  /** Absent if the file could not be loaded. */
+  readonly times?: FileTimes
 }
 
 export interface TestReport {
@@ -32,8 +36,14 @@ export interface TestReport {
 /** Of the start of an error and of its end: after a long message, the end says what was expected, and where. */
 const SHOWN_LINES = 10
 
-export default class TestReporter implements Reporter {
-  onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[]): void {
+export default class TestReporter extends DefaultReporter {
+  constructor() {
+    // The summary is redrawn in place, which the lines of other steps would disturb.
+    super({ summary: false })
+  }
+
+  override onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[], reason: TestRunEndReason): void {
+    super.onTestRunEnd(modules, unhandled, reason)
     const failures = unhandled.map(error => paragraph('failed outside of any test', [error]))
     const report: TestReport = { files: modules.map(reportFile), failures }
     const target = process.env.TRELLIS_TEST_REPORT
@@ -68,7 +78,8 @@ function reportFile(module: TestModule): FileReport {
     else if (retries > 0 && !isRepeat) failures.push(paragraph(`${title} (passed on a retry)`, result.errors ?? []))
     else passed++
   }
-  return { path, passed, failures, skipped, repeats }
+  const times = module.state() === 'skipped' ? { cpu: 0, wall: 0 } : module.meta().times
+  return { path, passed, failures, skipped, repeats, times }
 }
 
 function paragraph(title: string, [error]: readonly SerializedError[]): string {

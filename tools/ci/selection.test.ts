@@ -17,13 +17,15 @@ describe('the tiers', () => {
   })
 
   test('the gate has all of `npm test`, and a case of every real part', async () => {
-    const everyday = (await selectTests(['full'], {})).files.filter(({ project }) => /unit|everyday/.test(project))
+    const everyday = await pathsOf('everyday')
+    expect(everyday).toEqual(expect.arrayContaining(testFiles('test/everyday/story chaos/verdict/judge')))
+    expect(everyday).not.toContain('tools/ci/reporter.test.ts')
     const parts =
       'test/agent/partition.kernel test/clients/cometbft test/web/page test/release/install test/operator/life.api'
     const cluster = 'test/cluster/cases/quickstart'
     const gate = await pathsOf('gate')
     expect(gate).toEqual(
-      expect.arrayContaining([...everyday.map(({ path }) => path), ...testFiles(`${parts} ${cluster}`)]),
+      expect.arrayContaining([...everyday, ...testFiles(`${parts} ${cluster}`)]),
     )
     expect(gate).not.toContain('test/cluster/cases/life.test.ts')
   })

@@ -2,10 +2,10 @@
 import { parseArgs } from 'node:util'
 import { changedFiles, indexTests, readSources } from './affected.ts'
 import { allowedSkips, type TallyRules } from './tally.ts'
-import { findTestFiles, type TestFile } from './test-files.ts'
+import { findTestFiles, isInTier, type TestFile, type TierName, tierNames } from './test-files.ts'
 
 export interface TestSelection extends Omit<TallyRules, 'expected'> {
-  readonly name: 'gate' | 'full' | 'changed'
+  readonly name: TierName | 'changed'
   readonly files: readonly TestFile[]
   /** A line for each selected file that cannot run on this machine. */
   readonly leftOut: readonly string[]
@@ -13,35 +13,33 @@ export interface TestSelection extends Omit<TallyRules, 'expected'> {
   readonly env: NodeJS.ProcessEnv
   readonly description: string
   readonly isDryRun: boolean
+  readonly storesTimes: boolean
 }
 
-const USAGE = `usage: .ci/run [--list]
-       .ci/full [--list]
-       npm run test:changed -- [--since COMMIT | PATH...] [--gate] [--list]`
+const USAGE = `usage: npm test -- [--list]
+       .ci/run [--list]
+       .ci/full [--list | --store-times]
+       npm run test:changed -- [--since COMMIT | PATH...] [--gate | --store-times] [--list]`
+
+const titles: Readonly<Record<TierName, string>> = { everyday: 'the everyday tests', gate: 'the gate', full: 'the full tier' }
 
 /** Returns what to run for these arguments. @throws Error with the usage, or with what git says about `--since` */
 export async function selectTests(args: readonly string[], env: NodeJS.ProcessEnv): Promise<TestSelection> {
-  const { name, paths, since, gate, list } = parseSelection(args)
-  const isGate = name === 'gate' || gate
-  const tier = findTestFiles().filter(({ tags }) => !(isGate && tags.includes('full')))
+  const { name, paths, since, tier, list, storesTimes } = parseSelection(args)
+  const inTier = findTestFiles().filter(file => isInTier(file, tier))
   const describe = (files: readonly TestFile[], title: string): string =>
     [...(list ? files.map(({ path }) => path) : []), `${title}: ${files.length} test files`].join('\n')
-  const shared = { name, isGate, isDryRun: list }
+  const shared = { name, tier, isDryRun: list, storesTimes }
   if (name !== 'changed') {
-    const rules = { allowed: allowedSkips, leftOut: [], env: tierEnvironment(name, env) }
-    return {
-      ...shared,
-      ...rules,
-      files: tier,
-      description: describe(tier, name === 'gate' ? 'the gate' : 'the full tier'),
-    }
+    const rules = name === 'everyday' ? ({ allowed: 'any', env } as const) : { allowed: allowedSkips, env: tierEnvironment(name, env) }
+    return { ...shared, ...rules, leftOut: [], files: inTier, description: describe(inTier, titles[name]) }
   }
 
   const sources = await readSources()
   const changed = paths.length > 0 ? filesBelow(paths, [...sources.keys()]) : await changedFiles(since)
   // A deleted file still affects the tests that name it or its folder.
   const affected = indexTests(new Map([...changed.map(path => [path, ''] as const), ...sources]))(changed)
-  const selected = tier.filter(({ path }) => affected.has(path))
+  const selected = inTier.filter(({ path }) => affected.has(path))
   const hasCluster = process.getuid?.() === 0 || env.KUBECONFIG !== undefined
   const impossible = hasCluster ? [] : selected.filter(({ project }) => project === 'cluster')
   return {
@@ -60,15 +58,18 @@ export async function selectTests(args: readonly string[], env: NodeJS.ProcessEn
 function parseSelection(args: readonly string[]) {
   const flag = { type: 'boolean', default: false } as const
   try {
-    const options = { since: { type: 'string' }, gate: flag, list: flag } as const
+    const options = { since: { type: 'string' }, gate: flag, list: flag, 'store-times': flag } as const
     const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true })
-    const name = (['gate', 'full', 'changed'] as const).find(known => known === positionals[0])
+    const name = [...tierNames, 'changed' as const].find(known => known === positionals[0])
     const paths = positionals.slice(1)
-    if (name === undefined) throw new Error('name the tests to run: gate, full or changed')
+    if (name === undefined) throw new Error('name the tests to run: everyday, gate, full or changed')
     if (name !== 'changed' && (paths.length > 0 || values.since !== undefined || values.gate))
       throw new Error('a tier always runs the same tests')
     if (paths.length > 0 && values.since !== undefined) throw new Error('give either paths or --since')
-    return { ...values, name, paths }
+    const tier: TierName = name !== 'changed' ? name : values.gate ? 'gate' : 'full'
+    const storesTimes = values['store-times']
+    if (storesTimes && tier !== 'full') throw new Error('this leaves out some tests of a file, so it cannot store its times')
+    return { ...values, name, paths, tier, storesTimes }
   } catch (error) {
     throw new Error(`${(error as Error).message}\n${USAGE}`)
   }

@@ -1,5 +1,6 @@
 // Decides what a run of Vitest has proved. A test that did not run counts as a failure, unless it is excused here.
 import type { FileReport, SkippedTest, TestReport } from './reporter.ts'
+import { laterTags, type TierName } from './test-files.ts'
 
 export interface AllowedSkip {
   readonly path: string
@@ -30,8 +31,8 @@ export interface TestTally {
 export interface TallyRules {
   /** Paths of the files that had to run. */
   readonly expected: readonly string[]
-  /** The run left out the tests with the tag `full`. */
-  readonly isGate: boolean
+  /** The run left out the tests of later tiers. */
+  readonly tier: TierName
   /** `any` is for a developer's machine, which may lack root or a program. */
   readonly allowed: readonly AllowedSkip[] | 'any'
 }
@@ -58,14 +59,14 @@ export function tallyReport({ files, failures }: TestReport, rules: TallyRules):
   ])
 }
 
-function tallyFileReport({ path, passed, failures, skipped }: FileReport, { isGate, allowed }: TallyRules): TestTally {
+function tallyFileReport({ path, passed, failures, skipped }: FileReport, { tier, allowed }: TallyRules): TestTally {
   // A failed setup skips the tests after it. The failure is the news.
   if (failures.length > 0) return { ...emptyTally, passed, failures }
   const excuse = ({ name, note }: SkippedTest): string | undefined =>
     allowed === 'any'
       ? (note ?? 'the output above says why')
       : allowed.find(skip => skip.path === path && skip.name === name)?.reason
-  const due = skipped.filter(({ tags }) => !(isGate && tags.includes('full')))
+  const due = skipped.filter(({ tags }) => !tags.some(tag => laterTags[tier].includes(tag)))
   const unexcused = due.filter(test => excuse(test) === undefined)
   if (unexcused.length > 0) {
     const names = unexcused.slice(0, SHOWN_SKIPS).map(({ name, note }) => `\n    ${name}${note ? ` (${note})` : ''}`)

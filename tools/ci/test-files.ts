@@ -7,16 +7,31 @@ export const repositoryRoot = join(import.meta.dirname, '../..')
 /** A file gets a tag with a line `// @module-tag NAME`, a single test with the option `{ tags: 'NAME' }`. */
 export const testTags = [
   { name: 'full', description: 'Runs in the full tier only. Everything else also runs in the gate.' },
+  { name: 'gate', description: 'Is a unit test that costs too much for `npm test`.' },
   {
     name: 'judging',
     description: 'Judges or measures a live network, so it does not run beside hundreds of processes.',
   },
   { name: 'alone', description: 'Judges several live networks at a time, so no other file runs beside it.' },
   { name: 'untimed', description: 'Does not depend on the speed of the machine, so it may get little CPU time.' },
-  { name: 'long', description: 'Starts first, so that no project ends with one long file on an idle machine.' },
 ]
 
-/** Files of one project run side by side, and projects one after the other (vitest.config.ts). */
+/** Each tier has all tests of the one before it. `everyday` is `npm test`. */
+export const tierNames = ['everyday', 'gate', 'full'] as const
+export type TierName = (typeof tierNames)[number]
+
+/** The tags of the tests that each tier leaves to later ones. */
+export const laterTags: Readonly<Record<TierName, readonly string[]>> = {
+  everyday: ['gate', 'full'],
+  gate: ['full'],
+  full: [],
+}
+
+export const isInTier = ({ project, tags }: TestFile, tier: TierName): boolean =>
+  (tier !== 'everyday' || project === 'unit' || project === 'everyday') &&
+  !tags.some(tag => laterTags[tier].includes(tag))
+
+/** The project of a file decides beside which others it runs (vitest.config.ts). */
 export type TestProjectName =
   | 'unit'
   | 'everyday'
