@@ -20,6 +20,7 @@ export class ProgressDisplay {
   #shown = 0
   #last = ''
   #lastAt = Number.NEGATIVE_INFINITY
+  #changedAt = 0
 
   constructor(sink: ProgressSink, now: () => number = Date.now) {
     this.#sink = sink
@@ -40,7 +41,9 @@ export class ProgressDisplay {
       this.#shown = lines.length
     } else {
       if (this.#now() - this.#lastAt < (this.#sink.intervalMs ?? PLAIN_INTERVAL_MS)) return
-      this.#sink.write(`${text}\n`)
+      const isNew = text !== this.#last
+      if (isNew) this.#changedAt = this.#now()
+      this.#sink.write(isNew ? `${text}\n` : `${text} (for ${Math.round((this.#now() - this.#changedAt) / 1_000)} s)\n`)
     }
     this.#last = text
     this.#lastAt = this.#now()

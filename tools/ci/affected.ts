@@ -118,7 +118,9 @@ function sourcesOfBundles(path: string): string[] {
   const sources = Object.entries(bundleSources).flatMap(([name, paths]) =>
     ['dist', 'dist/', `bundle ${name}`, paths[0]].includes(named) ? paths : [],
   )
-  return sources.length > 0 ? [...sources, 'tools/build.mjs', 'tools/build-stamp.ts', 'tools/bundles.ts', 'tools/stubs.ts'] : []
+  return sources.length > 0
+    ? [...sources, 'tools/build.mjs', 'tools/build-stamp.ts', 'tools/bundles.ts', 'tools/stubs.ts']
+    : []
 }
 
 const git = async (...args: string[]): Promise<string[]> => {

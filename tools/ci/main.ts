@@ -8,7 +8,14 @@ import { printProgress } from '../progress-lines.mjs'
 import type { TestReport } from './reporter.ts'
 import { selectTests, type TestSelection } from './selection.ts'
 import { addTallies, emptyTally, failedTally, summarizeTally, type TestTally, tallyReport } from './tally.ts'
-import { findTestFiles, laterTags, repositoryRoot, type TestFile, type TestProjectName, tierNames } from './test-files.ts'
+import {
+  findTestFiles,
+  laterTags,
+  repositoryRoot,
+  type TestFile,
+  type TestProjectName,
+  tierNames,
+} from './test-files.ts'
 import { checkBudget, type FileTimes, formatTimes, readStoredTimes, TIMES_FILE } from './times.ts'
 
 const MEASURED_TIMES_FILE = 'node_modules/.cache/times.json'

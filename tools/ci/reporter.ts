@@ -42,7 +42,11 @@ export default class TestReporter extends DefaultReporter {
     super({ summary: false })
   }
 
-  override onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[], reason: TestRunEndReason): void {
+  override onTestRunEnd(
+    modules: readonly TestModule[],
+    unhandled: readonly SerializedError[],
+    reason: TestRunEndReason,
+  ): void {
     super.onTestRunEnd(modules, unhandled, reason)
     const failures = unhandled.map(error => paragraph('failed outside of any test', [error]))
     const report: TestReport = { files: modules.map(reportFile), failures }

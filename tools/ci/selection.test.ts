@@ -24,9 +24,7 @@ describe('the tiers', () => {
       'test/agent/partition.kernel test/clients/cometbft test/web/page test/release/install test/operator/life.api'
     const cluster = 'test/cluster/cases/quickstart'
     const gate = await pathsOf('gate')
-    expect(gate).toEqual(
-      expect.arrayContaining([...everyday, ...testFiles(`${parts} ${cluster}`)]),
-    )
+    expect(gate).toEqual(expect.arrayContaining([...everyday, ...testFiles(`${parts} ${cluster}`)]))
     expect(gate).not.toContain('test/cluster/cases/life.test.ts')
   })
 

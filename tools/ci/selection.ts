@@ -21,7 +21,11 @@ const USAGE = `usage: npm test -- [--list]
        .ci/full [--list | --store-times]
        npm run test:changed -- [--since COMMIT | PATH...] [--gate | --store-times] [--list]`
 
-const titles: Readonly<Record<TierName, string>> = { everyday: 'the everyday tests', gate: 'the gate', full: 'the full tier' }
+const titles: Readonly<Record<TierName, string>> = {
+  everyday: 'the everyday tests',
+  gate: 'the gate',
+  full: 'the full tier',
+}
 
 /** Returns what to run for these arguments. @throws Error with the usage, or with what git says about `--since` */
 export async function selectTests(args: readonly string[], env: NodeJS.ProcessEnv): Promise<TestSelection> {
@@ -31,7 +35,10 @@ export async function selectTests(args: readonly string[], env: NodeJS.ProcessEn
     [...(list ? files.map(({ path }) => path) : []), `${title}: ${files.length} test files`].join('\n')
   const shared = { name, tier, isDryRun: list, storesTimes }
   if (name !== 'changed') {
-    const rules = name === 'everyday' ? ({ allowed: 'any', env } as const) : { allowed: allowedSkips, env: tierEnvironment(name, env) }
+    const rules =
+      name === 'everyday'
+        ? ({ allowed: 'any', env } as const)
+        : { allowed: allowedSkips, env: tierEnvironment(name, env) }
     return { ...shared, ...rules, leftOut: [], files: inTier, description: describe(inTier, titles[name]) }
   }
 
@@ -68,7 +75,8 @@ function parseSelection(args: readonly string[]) {
     if (paths.length > 0 && values.since !== undefined) throw new Error('give either paths or --since')
     const tier: TierName = name !== 'changed' ? name : values.gate ? 'gate' : 'full'
     const storesTimes = values['store-times']
-    if (storesTimes && tier !== 'full') throw new Error('this leaves out some tests of a file, so it cannot store its times')
+    if (storesTimes && tier !== 'full')
+      throw new Error('this leaves out some tests of a file, so it cannot store its times')
     return { ...values, name, paths, tier, storesTimes }
   } catch (error) {
     throw new Error(`${(error as Error).message}\n${USAGE}`)
