@@ -153,7 +153,7 @@ const limitSchema = z.strictObject({
 })
 export type LimitSpec = z.infer<typeof limitSchema>
 
-export const limitsSchema = z
+export const limitListSchema = z
   .array(limitSchema)
   .max(MAX_LIMITS)
   .optional()

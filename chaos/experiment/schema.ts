@@ -8,7 +8,7 @@ import { documentHeader } from '../../api/metadata.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { duration, percent } from '../../api/units.ts'
 import { actionFields, actionKinds } from '../faults/table.ts'
-import { limitsSchema } from './limits.ts'
+import { limitListSchema } from './limits.ts'
 
 /** With their repetitions. Each has a window in the record, and in the checkpoint of a runner. */
 export const MAX_RUN_FAULTS = 256
@@ -193,7 +193,7 @@ export const experimentSpecSchema = z.strictObject({
     .describe(
       `What to break, and when. Faults may overlap. Each has exactly one of ${actionKinds.map(kind => `\`${kind}\``).join(', ')}.`,
     ),
-  limits: limitsSchema,
+  limits: limitListSchema,
   expect: z
     .enum(expectations)
     .default('healed')

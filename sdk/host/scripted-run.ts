@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { MAX_FAULTS } from '../../api/status.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import { limitsFor, limitsSchema } from '../../chaos/experiment/limits.ts'
+import { limitsFor, limitListSchema } from '../../chaos/experiment/limits.ts'
 import type { FaultSpec } from '../../chaos/experiment/schema.ts'
 import { kindsIn } from '../../chaos/faults/table.ts'
 import type { RunRecord } from '../../chaos/record.ts'
@@ -22,7 +22,7 @@ import { Script } from '../script.ts'
 import { checkArguments, readSingleRun, withinSchema } from './inputs.ts'
 
 /** The other settings are checked with the experiment, which lacks the limits on faults that are still to come. */
-const ownSettings = z.object({ within: withinSchema.default('10m'), limits: limitsSchema })
+const ownSettings = z.object({ within: withinSchema.default('10m'), limits: limitListSchema })
 
 /** A fault as the user wrote it, with a name. */
 type WrittenFault = Partial<FaultSpec> & { readonly name: string }
