@@ -1,4 +1,4 @@
-// Finding 9: block delay and block rate are as before, and no node restarted without a fault.
+// Finding: block delay and block rate are as before, and no node restarted without a fault.
 import type { Finding } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'

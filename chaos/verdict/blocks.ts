@@ -1,4 +1,4 @@
-// Finding 8: blocks that never reached a node, blocks that a node imported twice, and nodes that stopped reporting.
+// Finding: blocks that never reached a node, blocks that a node imported twice, and nodes that stopped reporting.
 import type { Finding } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'

@@ -1,4 +1,4 @@
-// Finding 7: the fate of canary transactions that were submitted to every side during the faults, and after the heal.
+// Finding: the fate of canary transactions that were submitted to every side during the faults, and after the heal.
 
 import type { Finding } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'

@@ -1,4 +1,4 @@
-// Finding 1: each fault took effect, shown by the counters of this fault. Without that the other findings prove nothing.
+// Finding: each fault took effect, shown by the counters of this fault. Without that the other findings prove nothing.
 
 import type { Finding } from '../../api/verdict.ts'
 import { writtenName } from '../experiment/values.ts'

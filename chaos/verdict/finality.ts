@@ -1,4 +1,4 @@
-// Finding 6: no finalized blocks conflict, and no node finalized a block while the quorum could not reach it.
+// Finding: no finalized blocks conflict, and no node finalized a block while the quorum could not reach it.
 import { isFinalByVotes } from '../../api/promises.ts'
 import type { Finding } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'

@@ -1,4 +1,4 @@
-// Finding 3: the gossip mesh of blocks spans the former cut again.
+// Finding: the gossip mesh of blocks spans the former cut again.
 import type { Finding } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { cutUnder, Reachability } from '../connectivity.ts'

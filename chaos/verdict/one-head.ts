@@ -1,4 +1,4 @@
-// Finding 4: all nodes on one head, which stays stable while the chain grows.
+// Finding: all nodes on one head, which stays stable while the chain grows.
 import type { Finding } from '../../api/verdict.ts'
 import { plural, span } from '../../foundation/format.ts'
 import { highestHead, isOneHead, MAX_LAG_BLOCKS, type SampleRound } from '../convergence.ts'

@@ -1,4 +1,4 @@
-// Finding 2: the sides are connected again, and no node lost most of its peers.
+// Finding: the sides are connected again, and no node lost most of its peers.
 import type { Finding } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'

@@ -1,4 +1,4 @@
-// Finding 5: how deep the reorgs went, per node.
+// Finding: how deep the reorgs went, per node.
 
 import type { Finding } from '../../api/verdict.ts'
 import { plural } from '../../foundation/format.ts'
