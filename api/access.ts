@@ -6,7 +6,7 @@ export const DEVELOPER_MNEMONIC = 'test test test test test test test test test 
 /** An account that has funds from the start, and that Trellis itself never spends from. */
 export interface ApplicationAccount {
   readonly address: string
-  /** As the chain's own tools import it: hex, or WIF for Bitcoin. */
+  /** The key as the chain's own tools import it: hex, or WIF for Bitcoin. */
   readonly privateKey: string
   /** Where the key derives from a mnemonic: its words, and the path of this key. */
   readonly mnemonic?: string

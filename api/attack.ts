@@ -16,7 +16,7 @@ export const strategyOfTactic = {
 export type Tactic = keyof typeof strategyOfTactic
 export const tacticSchema = z.enum(Object.keys(strategyOfTactic) as Tactic[])
 
-/** In one process. Each has a chain and a store of its own. */
+/** The most identities in one process. Each has a chain and a store of its own. */
 export const MAX_IDENTITIES = 32
 /** Nodes of a testnet with attackers: the configuration of an attacker lists them. */
 export const MAX_ATTACKED_NODES = 1_000

@@ -6,7 +6,7 @@ export interface Branch {
    * the blocks that the observer has seen, `~` and the digits of the oldest of them.
    */
   readonly name: string
-  /** Of its highest head. */
+  /** The hash of its highest head. */
   readonly hash: string
   readonly height: number
   readonly members: readonly string[]

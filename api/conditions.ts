@@ -1,7 +1,7 @@
 // Conditions in Kubernetes' format (metav1.Condition), and the condition types of a Testnet.
 import { z } from 'zod'
 
-/** As metav1.Condition bounds them, but for the message: 32,768 characters there. */
+/** These are the bounds of metav1.Condition, except that it allows a message of 32,768 characters. */
 const MAX_REASON_CHARS = 1_024
 export const MAX_CONDITION_MESSAGE_CHARS = 2_048
 const MAX_CONDITIONS = 16
@@ -26,7 +26,7 @@ export type Condition = z.infer<typeof conditionSchema>
 
 export const conditionsSchema = z.array(conditionSchema).max(MAX_CONDITIONS).optional()
 
-/** In the order in which a network starts; `Ready` summarises them. */
+/** The conditions in the order in which a network starts; `Ready` summarises them. */
 export const testnetConditions = ['Provisioned', 'Connected', 'Converged', 'Finalizing', 'Ready'] as const
 export type TestnetCondition = (typeof testnetConditions)[number]
 

@@ -3,9 +3,9 @@ import { z } from 'zod'
 
 /** Largest offset of one clock fault, ahead or behind. */
 const MAX_SKEW_MS = 3_600_000
-/** Of the files that a kill changed, so many are named. */
+/** The most files that a report names among those that a kill changed. */
 export const MAX_NAMED_FILES = 8
-/** In a node's data folder: the faults in force and the files of the native tracer. No fault acts on it, and a wipe keeps it. */
+/** The folder in a node's data with the faults in force and the files of the tracer. No fault acts on it, and a wipe keeps it. */
 export const HOST_FOLDER = '.trellis-host'
 
 const lease = {
@@ -51,7 +51,7 @@ export const hostCountersSchema = z.object({
   /** Calls to the disk. */
   delayedCalls: amount,
   failedCalls: amount,
-  /** For how long the CPU limit kept the node from running. */
+  /** The time for which the CPU limit kept the node from running. */
   stoppedMs: amount,
   /** CPU time that it used under the limit. */
   cpuMs: amount,
@@ -103,7 +103,7 @@ export type UnsupportedFaults = { readonly [Ability in HostAbility]?: string | u
 
 /** The answer to GET /v1/host on the administration port. */
 export const hostReportSchema = z.object({
-  /** Those in force. */
+  /** The faults that are in force. */
   faults: z.array(hostFaultStatusSchema),
   unsupported: z.partialRecord(z.enum(abilities), z.string().max(4_096)),
 })

@@ -5,7 +5,7 @@ import { milliseconds } from './units.ts'
 
 /** Exactly one of the two is present. */
 export const joinTimeSchema = z.object({
-  /** Of the highest head. */
+  /** The height of the highest head. */
   height: z.int().min(1).optional(),
   /** Milliseconds since the epoch. */
   at: z.number().min(0).optional(),

@@ -64,7 +64,7 @@ const roster = {
     )
     .max(MAX_ROSTER)
     .default([]),
-  /** From region to region: permanent properties of links, which the sending node applies. */
+  /** Permanent properties of the links between regions, which the sending node applies. */
   links: z
     .array(z.strictObject({ from: z.string().max(63), to: z.string().max(63), link: linkSchema }))
     .max(MAX_REGION_LINKS)
@@ -86,7 +86,7 @@ const everyNetwork = {
     perHost: z.int().min(1).max(1_000),
   }),
 }
-/** Below 1: a node that waited until all peers have an item could wait for ever. */
+/** The share stays below 1: a node that waited until all peers have an item could wait for ever. */
 const saturation = z.number().min(0).max(0.99)
 
 /** The parameters of each stack, besides those that all have. */
@@ -161,7 +161,7 @@ export const nodeConfigSchema = z.strictObject({
   adminToken: z.string().min(16).optional(),
   network,
   defences: defencesSchema.optional(),
-  /** Of an attacker: the honest nodes of its testnet. It refuses all other peers. */
+  /** Only an attacker has this list of the honest nodes of its testnet. It refuses all other peers. */
   attacker: z
     .strictObject({ roster: z.array(peers.element.extend({ validator: hex32.optional() })).max(MAX_ATTACKED_NODES) })
     .optional(),

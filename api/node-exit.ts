@@ -9,7 +9,7 @@ const MAX_REASON_CHARS = 400
 export const exitSchema = z.object({
   /** Milliseconds since the epoch. */
   at: z.number().min(0),
-  /** Of the client, where a sidecar runs one; null when a signal ended it or it could not be started. */
+  /** The exit code of the client, where a sidecar runs one; null when a signal ended it or it could not be started. */
   code: z.int().nullable(),
   /** Continues a sentence that begins with the node: `ended with exit code 2: panic: wrong app hash`. */
   reason: z.string().overwrite(all => truncated(all, MAX_REASON_CHARS)),

@@ -5,9 +5,9 @@ import type { ChainParameters } from './access.ts'
 /** The most ports of a client, and so of `closedPorts`. */
 export const MAX_CLIENT_PORTS = 64
 
-/** In events: nobody saw the block arrive, and `receivedAt` is when the client was asked. */
+/** Marks an event of a block that nobody saw arrive. Its `receivedAt` is when the client was asked. */
 export const UNSEEN = 'unseen'
-/** In events: a client does not say which peer sent a block. */
+/** The sender in events of a client, which does not say which peer sent a block. */
 export const UNKNOWN_SENDER = 'unknown'
 
 export interface BlockRef {
@@ -71,9 +71,9 @@ export interface NodeStatus {
   readonly state?: BlockRef & { readonly root: string }
   /** What a client had when it first answered, before its sidecar let it connect to peers. */
   readonly startedWith?: { readonly head: BlockRef; readonly finalized: BlockRef }
-  /** Only from clients whose validators can change. */
+  /** Only clients whose validators can change report it. */
   readonly validators?: ValidatorSet
-  /** Only from a node behind NAT. */
+  /** Only a node behind NAT reports it. */
   readonly nat?: NatCounters
   /** Only from a node with a client, while a clock fault is in force. */
   readonly timestamps?: TimestampCounts
@@ -97,14 +97,14 @@ export interface ValidatorSet {
 /** The answer to GET /v1/usage: of a node's process with its descendants, or of a client without its sidecar. */
 export interface NodeUsage {
   readonly memoryBytes: number
-  /** Since the start of the process. */
+  /** The CPU time since the start of the process. */
   readonly cpuMs: number
   readonly diskBytes: number
 }
 
 /** Inbound connections at a node's NAT since the node started. */
 export interface NatCounters {
-  /** From a host that the node had just dialled. */
+  /** Connections from a host that the node had just dialled. */
   readonly admitted: number
   readonly refused: number
 }
@@ -125,11 +125,11 @@ export interface PeerStatus {
 
 /** What a block shows of the work of validators, which are named by their public keys. What is not known is absent. */
 export interface ValidatorReports {
-  /** Those whose signature the node does not have for it, where blocks have such signatures. */
+  /** The validators whose signature of the block the node does not have, where blocks have such signatures. */
   readonly unsigned?: readonly string[]
-  /** Of the empty slots between its parent and the block, those whose proposers the node knows. */
+  /** The empty slots between the block and its parent, as far as the node knows their proposers. */
   readonly missed?: readonly MissedSlot[]
-  /** Of an earlier epoch, for which this is the first block that can take no more votes. */
+  /** The participation in an earlier epoch, for which this is the first block that can take no more votes. */
   readonly participation?: Participation
   /** Whose turn it is after this block, where validators take turns. */
   readonly nextProposer?: string
@@ -145,7 +145,7 @@ export interface MissedSlot {
 export interface Participation {
   readonly epoch: number
   readonly beganAt: number
-  /** Of the stake, from 0 to 1. */
+  /** The share of the stake, from 0 to 1. */
   readonly share: number
   /** The validators without any vote; absent when it is not known which node has which keys. */
   readonly absent?: readonly string[]

@@ -3,7 +3,7 @@
 /** The forms in which programs write the identity of a node. */
 export const identityPlaceholders = ['id', 'id.libp2p', 'id.secp256k1', 'id.enode', 'id.libp2p.secp256k1'] as const
 
-/** Of a node, besides `port.NAME` and `peers.GROUP`. */
+/** The placeholders of a node, besides `port.NAME` and `peers.GROUP`. */
 export const nodePlaceholders = [
   'name',
   'index',
@@ -20,9 +20,9 @@ export const nodePlaceholders = [
   ...identityPlaceholders,
   'peers',
 ] as const
-/** Of one peer, besides `port.NAME`. */
+/** The placeholders of one peer, besides `port.NAME`. */
 export const peerPlaceholders = ['name', ...identityPlaceholders, 'host', 'port'] as const
-/** Of `exec.setup`, which belongs to no node. */
+/** The placeholders of `exec.setup`, which belongs to no node. */
 export const setupPlaceholders = ['home', 'chain', 'genesis', 'nodes'] as const
 
 /** `${name}` belongs to the shell. */

@@ -21,7 +21,7 @@ const toleration = z.strictObject({
     .describe('With `NoExecute`: how long the pod stays on a tainted machine. Default: for ever.'),
 })
 
-/** Of any pod. Only the chart may name the service account of runners, because the operator gives that account rights. */
+/** The options of a runner's pod. Only the chart may name its service account, because the operator gives that account rights. */
 export const runnerPodSchema = z.strictObject({
   labels: labelsSchema.optional().describe('Further labels. Those that Trellis and Kubernetes set are refused.'),
   annotations: annotationsSchema.optional().describe('Further annotations. Those of `trellis.dev` are refused.'),

@@ -10,13 +10,13 @@ import { image } from './pod-settings.ts'
 export const protocols = ['trellis', 'cometbft', 'cosmos', 'bitcoin', 'exec'] as const
 export type Protocol = (typeof protocols)[number]
 export type ForeignProtocol = Exclude<Protocol, 'trellis'>
-/** Those whose blocks are produced when Trellis says so. */
+/** The protocols whose blocks are produced when Trellis says so. */
 export const triggeredProtocols: readonly Protocol[] = ['trellis', 'bitcoin']
 
 /** Clients that clients/ describes. */
 export const clientNames = ['cometbft', 'cosmos', 'btcd', 'bitcoind', 'geth'] as const
 export type ClientName = (typeof clientNames)[number]
-/** Those that execute the blocks of Trellis' own chain: see `chain.execution`. */
+/** The clients that execute the blocks of Trellis' own chain: see `chain.execution`. */
 export const executionClients = ['geth'] as const satisfies readonly ClientName[]
 /** The protocol of each client's testnets; `exec` is a program that the testnet describes. */
 export const protocolOfClient = {

@@ -44,7 +44,7 @@ export function canonicalMemory(amount: string | number): string {
   return isBinary ? inUnits(value, 1_024, binary) : inUnits(value, 1_000, decimal)
 }
 
-/** In the largest unit that leaves no fraction. */
+/** Writes the value in the largest unit that leaves no fraction. */
 function inUnits(value: number, step: number, names: readonly string[]): string {
   let power = 0
   let left = value

@@ -18,7 +18,7 @@ function unwrapped(schema: z.ZodType | undefined): z.ZodType | undefined {
     ) {
       inner = inner.unwrap() as z.ZodType
     } else if (inner instanceof z.ZodPipe) {
-      // Of `transform`, or of z.preprocess.
+      // The pipe comes from `transform` or from z.preprocess.
       inner = (inner.out instanceof z.ZodTransform ? inner.in : inner.out) as z.ZodType
     } else break
   }
@@ -45,9 +45,9 @@ export function fieldsAt(schema: z.ZodType, path: Path): string[] {
 }
 
 interface Description {
-  /** As in `a duration`. */
+  /** What the value is, such as `a duration`. */
   readonly title: string | undefined
-  /** As a person writes them. */
+  /** Examples, as a person writes them. */
   readonly examples: readonly string[]
   readonly unit: UnitRange['unit'] | undefined
 }

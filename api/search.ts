@@ -30,7 +30,7 @@ export interface ReportedFailure {
   readonly finding: string
   /** Runs the experiment again. */
   readonly command: string
-  /** Of one run that failed. */
+  /** The verdict of one run that failed. */
   readonly verdict: Verdict
 }
 
@@ -56,13 +56,13 @@ export interface SearchReport {
   /** `failed` with a find. `passed`: nothing was found, and most runs passed. */
   readonly result: Result
   readonly reason: string
-  /** With the same options it draws the same experiments. */
+  /** With this seed and the same options, the search draws the same experiments. */
   readonly seed: string
-  /** With those of earlier calls, if the search was resumed. */
+  /** The duration of the search, including earlier calls if it was resumed. */
   readonly seconds: number
   /** The drawn experiments by their results. */
   readonly runs: Readonly<Record<Result, number>>
-  /** Those of them that were simulated with fewer nodes or less load than the testnet has. */
+  /** The drawn experiments that were simulated with fewer nodes or less load than the testnet has. */
   readonly reducedRuns: number
   /** The runs that confirmed, shrank and repeated failures. */
   readonly furtherRuns: number

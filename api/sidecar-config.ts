@@ -8,7 +8,7 @@ import { clientNames } from './protocols.ts'
 
 const port = z.int().min(1).max(65_535)
 const name = z.string().min(1).max(63)
-/** By path below `dataDir`. */
+/** The contents of files, by their path below `dataDir`. */
 const files = z.record(z.string(), z.string())
 /** Program first, with absolute paths. */
 const command = z.array(z.string()).min(1)
@@ -70,9 +70,9 @@ const clientSchema = z.strictObject({
       changes: z.record(z.string(), z.union([z.string(), z.record(z.string(), z.unknown())])),
     })
     .optional(),
-  /** Until its first answer. */
+  /** The time limit for the client's first answer. */
   startTimeoutMs: z.number().positive(),
-  /** For each command of the setup and of `prepare`; absent unless the file sets it. */
+  /** The time limit for each command of the setup and of `prepare`; absent unless the file sets it. */
   commandTimeoutMs: z.number().positive().optional(),
   /** Prints the state of the client, where the sidecar does not know its API. */
   status: command.optional(),
@@ -101,7 +101,7 @@ const clientSchema = z.strictObject({
     .optional(),
   /** `index`: its position among the nodes that send. */
   load: loadSchema.extend({ index: z.int().min(0) }).optional(),
-  /** Of its API. */
+  /** The password of its API. */
   password: z.string().optional(),
   /** Whether it connects to its peers without relays, in a network namespace of its own. */
   direct: z.boolean().optional(),

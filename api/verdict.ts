@@ -48,7 +48,7 @@ export interface Finding {
   readonly figures: Readonly<Record<string, number>>
   /** At most MAX_EVIDENCE lines: the observations that decided. */
   readonly evidence: readonly string[]
-  /** Of a step or a check: the end of what its command printed, if anything. */
+  /** The end of what the command of a step or a check printed, if anything. */
   readonly output?: string
 }
 
@@ -74,11 +74,11 @@ export interface PhaseFigures {
   readonly finalityLagUnit?: 'slot'
   /** Slots without a block on the final chain; null for chains without slots. */
   readonly missedSlots: number | null
-  /** In the blocks of the final chain; null when no block of the run had transactions. */
+  /** The rate in the blocks of the final chain; null when no block of the run had transactions. */
   readonly transactionsPerSecond: number | null
   /** Time until inclusion of the canary transactions that were sent in the phase. */
   readonly inclusion: { readonly medianMs: number; readonly p99Ms: number } | null
-  /** Of each node that reported it; empty in a simulated run. */
+  /** The usage of each node that reported it; empty in a simulated run. */
   readonly usage: readonly NodeUsageFigures[]
 }
 
@@ -94,7 +94,7 @@ export interface NodeUsageFigures {
 /** Nodes that a fault hit; for partitions also the groups of nodes that could still reach each other. */
 export interface FaultTargets {
   readonly fault: string
-  /** For a repetition: the name of the fault in the file. */
+  /** The name in the file of the fault that this one repeats. */
   readonly repetitionOf?: string
   readonly nodes: readonly string[]
   readonly sides: readonly (readonly string[])[]
@@ -114,10 +114,10 @@ export interface Verdict {
   readonly fidelity: 'kernel' | 'userspace' | 'simulated'
   /** How many times as fast as true time the nodes ran. All times of the verdict are those of the chain. */
   readonly timeLapse?: number | undefined
-  /** As in the record of the run. */
+  /** The seed and hash of a simulated run, as in its record. */
   readonly simulation?: { readonly seed: string; readonly hash: string } | undefined
   readonly targets: readonly FaultTargets[]
-  /** Before, during and after the faults. */
+  /** The figures before, during and after the faults. */
   readonly phases: readonly PhaseFigures[]
   readonly findings: readonly Finding[]
 }
@@ -133,7 +133,7 @@ export interface Comparison {
 }
 
 export interface ComparedRun {
-  /** By the fields of the matrix. */
+  /** The values of this run, by the fields of the matrix. */
   readonly values: Readonly<Record<string, string | number>>
   readonly seconds: number
   readonly verdict: Verdict

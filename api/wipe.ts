@@ -7,7 +7,7 @@ import type { Genesis, NodeConfig } from './node-config.ts'
  */
 export const WIPE_FILE = 'wipe'
 
-/** With this one it forgets the addresses of its peers. Its data are from another testnet, which may still run with the same keys. */
+/** With this file a node forgets the addresses of its peers. Its data are from another testnet, which may still run with the same keys. */
 export const MOVED_FILE = '.moved'
 
 /** A missing peer may have the only copy of the chain, but it may also never return. */

@@ -27,9 +27,9 @@ export interface HeadRun {
 
 export interface BranchHistory {
   readonly samples: readonly BranchSample[]
-  /** By name, in the order in which they appeared. */
+  /** The branches by name, in the order in which they appeared. */
   readonly fates: ReadonlyMap<string, BranchFate>
-  /** By node, the oldest first. */
+  /** The heads by node, the oldest first. */
   readonly runs: ReadonlyMap<string, readonly HeadRun[]>
 }
 

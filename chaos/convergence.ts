@@ -44,7 +44,7 @@ export const sameChain = (a: NodeChain, b: NodeChain): boolean =>
   (forkDepth(a, b) ?? Number.POSITIVE_INFINITY) <= TIP_FORK_DEPTH
 
 export interface HeadGroup {
-  /** Of the group's highest head. */
+  /** The hash of the group's highest head. */
   readonly hash: string
   readonly height: number
   readonly members: readonly string[]

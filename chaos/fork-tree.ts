@@ -20,7 +20,7 @@ interface Block {
   readonly height: number
   parent: string | undefined
   readonly children: string[]
-  /** Those of its children that are roots. */
+  /** Its children that are roots. */
   readonly fork: Root[]
   /** The newest root among itself and its ancestors. */
   root: Root

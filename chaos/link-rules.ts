@@ -29,10 +29,10 @@ export interface CompiledFault {
   /** Nodes the fault is aimed at, in the testnet's order; for a partition, the nodes with cut links. */
   readonly targets: readonly string[]
   readonly grudge: Grudge
-  /** Of a partition with sides: they must not hear each other over any path. */
+  /** The sides of a partition. They must not hear each other over any path. */
   readonly sides?: readonly (readonly string[])[]
   readonly selected: ReadonlySet<string>
-  /** Of the fault `twins`: the selected validators by the names of their twins. Only `grudge` names the twins too. */
+  /** The validators that a `twins` fault selected, by the names of their twins. Only `grudge` names the twins too. */
   readonly twins?: ReadonlyMap<string, string>
   /** True while `select.pick` has not picked: the nodes here are placeholders, with which a run is checked and planned. */
   readonly isTentative?: boolean

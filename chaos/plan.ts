@@ -62,7 +62,7 @@ export interface PlannedFault {
   readonly when?: string
   /** How its targets are picked when it begins. `targets` are then the candidates, and `sides` is empty. */
   readonly pick?: TargetPick
-  /** With `repeat`. The other fields describe the first repetition, but `toMs` is the end of the last. */
+  /** Present with `repeat`. The other fields describe the first repetition, but `toMs` is the end of the last. */
   readonly repeat?: { readonly times: number; readonly hasSameTargets: boolean }
   /** null: until the end of the run. */
   readonly toMs: number | null
@@ -316,7 +316,7 @@ function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts):
   ]
 }
 
-/** For a fault that will have nothing to act on. `all`: the faults whose times can be compared with its own. */
+/** Returns warnings for a fault that will have nothing to act on. `all`: the faults whose times can be compared with its own. */
 const idleWarnings = (fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] =>
   fault.isTentative ? [] : actsOnLinks(fault) ? unlinkedWarnings(fault, all, testnet) : downWarnings(fault, all)
 

@@ -32,9 +32,9 @@ export const MAX_HISTORY_NODES = 16
 export const HISTORY_PAGES = 4
 export const HISTORY_PAGE_BLOCKS = 40
 export const MAX_RUN_BYTES = 512 * 1_024 * 1_024
-/** Of `exits`, and of `statusErrors`. */
+/** The most entries in `exits`, and in `statusErrors`. */
 export const MAX_NODE_ERRORS = 4_000
-/** Of one fault: a node that keeps restarting has many. */
+/** The most counters of one fault. A node that keeps restarting has many. */
 export const MAX_HOST_COUNTERS = 2_000
 const MAX_NOTES = 2_000
 const MAX_LINKS = 20_000
@@ -45,7 +45,7 @@ const millis = z.number().min(0)
 const height = z.int().min(0)
 const MAX_TEXT_CHARS = 4_096
 const text = z.string().max(MAX_TEXT_CHARS)
-/** For people. It may quote any error, so one that is too long is cut and does not cost the whole record. */
+/** A text for people. It may quote any error, so one that is too long is cut and does not cost the whole record. */
 const message = z.string().overwrite(all => truncated(all, MAX_TEXT_CHARS))
 const node = z.string().max(253)
 const hash = z.string().max(128)
@@ -64,7 +64,7 @@ const runNodeSchema = z.object({
   validator: text.optional(),
   /** In a static topology, names of the nodes it can be connected to; absent when nodes find each other. */
   peers: z.array(node).max(MAX_RUN_NODES).optional(),
-  /** For nodes that join later; they may have joined before the run. */
+  /** Present for nodes that join later; they may have joined before the run. */
   joins: joinTimeSchema.optional(),
   /** The node with the same validator key. It is not among `nodes`, so it is neither sampled nor judged. */
   twin: z
@@ -86,7 +86,7 @@ const testnetFactsSchema = z.object({
   nodes: z.array(runNodeSchema).min(1).max(MAX_RUN_NODES),
   /** Names of the attackers. They are not among `nodes`, so they are neither sampled nor judged. */
   attackers: z.array(node).max(MAX_RUN_NODES).optional(),
-  /** Of all attackers together. */
+  /** The weight of all attackers together. */
   attackerWeight: z.number().nonnegative().optional(),
 })
 
@@ -104,7 +104,7 @@ export const digestSchema = z.object({
   reorgs: z.object({ count: z.int().min(0), deepest: z.int().min(0) }),
   /** The node's clock when it answered; a clock fault is not measured without it. */
   clock: millis.optional(),
-  /** Of a client under a clock fault. They count instead of `clock`, which is that of its sidecar. */
+  /** The timestamps of a client under a clock fault. They count instead of `clock`, which is that of its sidecar. */
   timestamps: timestampCountsSchema.optional(),
   /** Largest delay of the event loop in the last seconds, milliseconds; absent when the node reports none. */
   lagMs: millis.optional(),
@@ -142,7 +142,7 @@ const windowSchema = z.object({
   /** When the fault was gone from the last target; null when it was never injected. */
   endedAt: millis.nullable(),
   targets: z.array(node).max(MAX_RUN_NODES),
-  /** For partitions: nodes that can still reach each other. For display only; the verdict derives the links itself. */
+  /** The groups of nodes that a partition leaves connected. They are only displayed; the verdict derives the links itself. */
   sides: z.array(z.array(node).max(MAX_RUN_NODES)).max(MAX_RUN_NODES),
   failures: z.array(z.object({ node, message })).max(MAX_RUN_NODES),
   /**
@@ -198,7 +198,7 @@ const canarySchema = z.object({
   /** Where it was when the last fault ended, according to the node that received it. */
   duringFault: z.enum(['included', 'pool', 'unknown']),
   /**
-   * At the end, over all nodes that answered; `unknown` when none did. `missing`: in no block, and the pools cannot be read. `failed`:
+   * The fate at the end, over all nodes that answered; `unknown` when none did. `missing`: in no block, and the pools cannot be read. `failed`:
    * in a block, but its execution failed.
    */
   fate: z.enum(['included', 'pool', 'lost', 'missing', 'doubled', 'failed', 'refused', 'unknown']),
@@ -251,7 +251,7 @@ export const runRecordSchema = z.object({
   injector: z.enum(['kernel', 'userspace', 'simulated']),
   /** The factor of a time lapse. All times of the record are then those of the chain. */
   timeLapse: z.int().min(2).optional(),
-  /** Of a simulated run. Runs of one seed are the same, and then have the same hash. */
+  /** The seed and hash of a simulated run. Runs of one seed are the same, and then have the same hash. */
   simulation: z.object({ seed: text, hash: text }).optional(),
   phases: z.array(z.object({ phase: z.enum(phaseNames), at: millis })).max(64),
   /** The intended time between rounds before the faults, where the experiment does not tell it: that of a script. */

@@ -1,6 +1,6 @@
 import { connect, type Server, type Socket } from 'node:net'
 
-/** Of one port; further ones are closed at once. */
+/** The most connections of one port. Further ones are closed immediately. */
 const MAX_CONNECTIONS = 1_024
 
 /** Carries each connection of the server to the destination. One that the destination refuses is reset. */

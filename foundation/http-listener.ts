@@ -29,7 +29,7 @@ export interface ListenOptions {
 export interface RunningServer {
   readonly host: string
   readonly port: number
-  /** For a process that takes over the socket. */
+  /** The listening server, for a process that takes over the socket. */
   readonly listening: Server
   /** Ends open connections and streams, and resolves when the port is free. */
   close(): Promise<void>

@@ -5,7 +5,7 @@ import { boundedText } from './bounded-text.ts'
 
 export interface BoundedRequest extends Pick<RequestOptions, 'method' | 'headers' | 'agent' | 'signal'> {
   readonly body?: string | undefined
-  /** For the whole answer. */
+  /** The time limit for the whole answer. */
   readonly withinMs: number
   readonly maxBytes: number
 }

@@ -15,7 +15,7 @@ type CounterOf<M extends MetricDefinitions> = {
   string
 
 export interface MetricsRegistry<M extends MetricDefinitions> {
-  /** For the content type, and for metrics outside the catalogue. */
+  /** The registry of prom-client, for the content type, and for metrics outside the catalogue. */
   readonly registry: Registry
   /** The metric of a name, with its own type and labels. */
   get<N extends keyof M & string>(name: N): MetricOf<M, N>

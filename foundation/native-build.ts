@@ -7,7 +7,7 @@ import { cacheFolder } from './cache-folder.ts'
 import { packageFolder } from './package-folder.ts'
 
 export const NATIVE_PROGRAM = 'trellis-native'
-/** In the environment of a node that runs without the tracer: the reason and the fix. */
+/** This variable gives a node that runs without the tracer the reason and the fix. */
 export const NATIVE_PROBLEM_VARIABLE = 'TRELLIS_NATIVE_PROBLEM'
 /** It usually takes a second. */
 const BUILD_WITHIN_MS = 60_000

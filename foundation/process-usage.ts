@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 export interface ProcessUsage {
   /** Resident. */
   readonly memoryBytes: number
-  /** Since the start of the process. */
+  /** The CPU time since the start of the process. */
   readonly cpuMs: number
 }
 

@@ -10,7 +10,7 @@ export const upAdvice = ({ file, name }: { readonly file: string; readonly name:
 export const needsWipe = (reason: string): boolean =>
   /\bis damaged\b|\bthis build cannot read\b|\bholds the chain\b/.test(reason)
 
-/** For a node that cannot run or work, for this reason. */
+/** Returns advice for a node that cannot run or work, for this reason. */
 export function restartAdvice(testnet: string, node: string, reason = ''): string {
   const command = `trellis restart ${testnet} ${node}`
   return needsWipe(reason)

@@ -16,7 +16,7 @@ const MAX_ANSWER_MS = 1_500
 export interface AskNodesOptions {
   /** Only nodes in these states are asked. */
   readonly states: readonly NodeState[]
-  /** For all nodes together; no limit by default. */
+  /** The time limit for all nodes together; no limit by default. */
   readonly withinMs?: number
 }
 

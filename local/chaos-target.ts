@@ -21,7 +21,7 @@ import { inTimeLapse } from './time-lapse.ts'
 
 export interface LocalTarget {
   readonly target: ChaosTarget
-  /** For the user: where faults are less real than they could be. */
+  /** Tells the user where faults are less real than they could be. */
   readonly note?: string
 }
 

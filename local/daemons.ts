@@ -6,7 +6,7 @@ import { sendSignal } from '../foundation/signals.ts'
 
 const VARIABLE = 'TRELLIS_NODE_FOLDER'
 
-/** For the environment of a node's process. */
+/** Returns the mark for the environment of a node's process. */
 export const daemonMark = (folder: string): NodeJS.ProcessEnv => ({ [VARIABLE]: `${folder}${sep}` })
 
 /** Kills all processes of the nodes in or below this folder. */

@@ -5,7 +5,7 @@ import { pause } from '../foundation/pause.ts'
 
 /** A smaller testnet keeps the usual priority. */
 const NODES_PER_CORE = 4
-/** By this factor Linux lowers the share for each step of the nice value (sched(7)). */
+/** Linux lowers the share by this factor for each step of the nice value (sched(7)). */
 const STEP = 1.25
 const MAX_NICE = 19
 /** Without root, Linux accepts one change of a session in this time on the whole machine. */

@@ -13,7 +13,7 @@ import type { TestnetRecord } from './record.ts'
 /** The network process is idle unless its delay line has work. */
 const networkFlags: readonly string[] = ['--min-semi-space-size=1', '--max-semi-space-size=4']
 
-/** For a sidecar and the network process. With a fixed threshold, malloc returns the large buffers of the start, which saves 3 MiB. */
+/** The environment of a sidecar and the network process. With a fixed threshold, malloc returns the large buffers of the start (3 MiB). */
 export const sidecarEnvironment: NodeJS.ProcessEnv = { MALLOC_MMAP_THRESHOLD_: '131072' }
 
 /** The source of each bundle. */

@@ -1,7 +1,7 @@
 import { timeoutsOf, USUAL_COMMAND_TIMEOUT_MS, USUAL_START_TIMEOUT_MS } from '../api/exec.ts'
 import type { Testnet } from '../api/testnet.ts'
 
-/** For a sidecar to start, and to say why its client did not. */
+/** The time for a sidecar to start, and to say why its client did not. */
 const REPORT_MS = 5_000
 
 /** Returns how long all nodes of a testnet may take to be ready: it grows with their number, as they share the machine's cores. */

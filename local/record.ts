@@ -65,7 +65,7 @@ const node = z.object({
   process: process.nullable(),
   /** Restarts by the supervisor, on request or after a crash. */
   restarts: z.int(),
-  /** Those of `trellis restart`, which no experiment makes; absent without any. */
+  /** The number of restarts by `trellis restart`, which no experiment makes; absent without any. */
   restartsByHand: z.int().optional(),
   /** Why it is unable, waiting or failed. */
   reason: z.string().optional(),

@@ -17,7 +17,7 @@ import { fromSystemError, LocalError } from './errors.ts'
 
 /** More folders than this are ignored. */
 const MAX_TESTNETS = 1_024
-/** With retries, because a process that is just ending may still write a file. */
+/** Removals are retried, because a process that is just ending may still write a file. */
 export const removalOptions = { recursive: true, force: true, maxRetries: 3, retryDelay: 50 } as const
 /** Larger state files are refused. */
 const MAX_STATE_FILE_BYTES = 64 * 1024 * 1024

@@ -47,13 +47,13 @@ export type NodeAction = (typeof nodeActions)[number]
 export interface ActionOptions {
   /** When a kill, a pause or another build ends by itself, milliseconds since the epoch; without it, it ends only on request. */
   readonly until?: number | undefined
-  /** For a restart: the build that runs from then on. */
+  /** The build that runs after a restart. */
   readonly build?: OtherBuild | undefined
-  /** For a kill or a restart: the node starts without its chain (api/wipe.ts). */
+  /** After a kill or a restart, the node starts without its chain (api/wipe.ts). */
   readonly wipe?: boolean | undefined
-  /** For a kill: what is done to the node's files. */
+  /** What a kill does to the node's files. */
   readonly loss?: FileLoss | undefined
-  /** For a restart: a person wants it, and no experiment. */
+  /** True when a person wants the restart, and no experiment. */
   readonly byHand?: boolean | undefined
 }
 
@@ -278,7 +278,7 @@ export class SupervisedNode {
     this.#noWake()
   }
 
-  /** To be called periodically: limits the size of the log file and the memory, and checks whether a ready node still is. */
+  /** Limits the size of the log file and the memory, and checks whether a ready node still is. Call it periodically. */
   async poll(): Promise<void> {
     const child = this.#child
     const { state, address } = this.#record

@@ -34,7 +34,7 @@ const builtInModules = [
 
 export interface NodeWorkload {
   readonly state: keyof typeof settings
-  /** From 0 to BURST_MS. The state changes only at these ends. */
+  /** The excess goes from 0 to BURST_MS. The state changes only at these ends. */
   readonly excessMs: number
 }
 

@@ -61,7 +61,7 @@ export class Ledger {
   readonly store: Store
   readonly verifier = new Verifier()
   readonly pool: Pool
-  /** With an execution client. */
+  /** Present with an execution client. */
   readonly payloads: Payloads | undefined
   readonly importer: Importer
   readonly votes: VoteProcessor
@@ -266,7 +266,7 @@ export class Ledger {
     })
   }
 
-  /** To an execution client. The importer does that itself when the head moves. */
+  /** Passes the fork choice to an execution client. The importer does that itself when the head moves. */
   #passOnForkChoice(): void {
     const { payloads } = this
     if (payloads) void this.#betweenBlocks('fork choice', () => payloads.follow())

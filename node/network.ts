@@ -80,7 +80,7 @@ export class Network implements StackEvents, ChainListener {
   #running = false
   /** Present until the snapshot is installed or abandoned. */
   #snapshotSyncer: SnapshotSyncer | undefined
-  /** Only for the snapshot of an empty node. A later one is downloaded beside sync, so that a false status cannot stop the node. */
+  /** Sync is held only for the snapshot of an empty node. A later one is downloaded beside sync, so that a false status cannot stop the node. */
   #isHeld = false
   #strandedCheck: NodeJS.Timeout | undefined
   /** When sync last brought a block, or had a peer that could. */

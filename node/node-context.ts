@@ -10,7 +10,7 @@ export interface NodeContext {
   readonly log: Log
   readonly metrics: Metrics
   readonly observer: Observer
-  /** With `chain.execution`. */
+  /** Present with `chain.execution`. */
   readonly execution?: ExecutionPort | undefined
   /** Wall clock, milliseconds since the epoch: for dates only; waits and decays use steadyNow. */
   readonly now: () => number

@@ -48,7 +48,7 @@ const SOFTWARE_VERSION = '0.1.0'
 
 /** How often snapshots and the address book are saved and the store is measured. */
 const MAINTENANCE_MS = 5_000
-/** Between two attempts to open a store that has failed. */
+/** The time between two attempts to open a store that has failed. */
 const REOPEN_MS = 1_000
 
 /** What lasts as long as one open store. */
@@ -64,7 +64,7 @@ interface Parts {
 /** What an execution client adds to a node. */
 export interface NodeExecution {
   readonly port: ExecutionPort
-  /** That of the node and its client together. */
+  /** The host of the node and its client together. */
   readonly machine: FaultHost
   /** What the public port shows instead of the node's own view. */
   readonly view: (own: NodeReader) => NodeReader
@@ -73,7 +73,7 @@ export interface NodeExecution {
 /** How a node is connected to the outside. */
 export interface NodeWiring {
   readonly createStack: typeof createStack
-  /** Of several nodes in one process, only one does. */
+  /** If several nodes share a process, only one of them serves HTTP. */
   readonly servesHttp: boolean
   readonly adminRoutes?: Router
 }

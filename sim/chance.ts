@@ -5,7 +5,7 @@ import { fastRng, type Rng } from '../foundation/random.ts'
 import { currentProcess } from './clock.ts'
 
 let seed = ''
-/** By process. */
+/** The random sequences, by process. */
 const sequences = new Map<number, Rng>()
 
 /** Begins all sequences again. */

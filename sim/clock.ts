@@ -15,7 +15,7 @@ const MAX_HOSTS = 10_000
 type ProcessState = 'running' | 'paused' | 'ended'
 
 export interface SimulatedProcess {
-  /** From 1 on. Equal processes of two runs have equal numbers. */
+  /** Ids count from 1. Equal processes of two runs have equal ids. */
   readonly id: number
   /** 0 for the runner; each node has one of its own. */
   readonly host: number
@@ -139,18 +139,18 @@ export function handOver(process: SimulatedProcess, run: () => void): void {
   }
 }
 
-/** As SIGKILL: none of its events runs any more. */
+/** Acts like SIGKILL: none of the events of the process runs any more. */
 export function endProcess(process: SimulatedProcess): void {
   process.state = 'ended'
   process.waiting.length = 0
 }
 
-/** As SIGSTOP: its events wait. */
+/** Acts like SIGSTOP: the events of the process wait. */
 export function pauseProcess(process: SimulatedProcess): void {
   if (process.state === 'running') process.state = 'paused'
 }
 
-/** As SIGCONT. */
+/** Acts like SIGCONT. */
 export function resumeProcess(process: SimulatedProcess): void {
   if (process.state !== 'paused') return
   process.state = 'running'

@@ -12,7 +12,7 @@ export interface SimulatedFile {
   damage(how: Damage['how'], offset: number): void
 }
 
-/** By path. */
+/** The files, by path. */
 export const files = runMap<string, SimulatedFile>()
 
 /** Returns how many of its unsynced bytes a file keeps: in half of the cases none, and else any number. */

@@ -7,7 +7,7 @@ import { PlainEvent, TypedEventEmitter } from './stubs/events.ts'
 
 type Callback = (...args: unknown[]) => void
 
-/** As Node reads delays. */
+/** Reads a delay as Node does. */
 const delayOf = (ms: unknown): number => {
   const value = Number(ms)
   return value >= 1 && value <= 2 ** 31 - 1 ? Math.trunc(value) : 1

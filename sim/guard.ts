@@ -1,7 +1,7 @@
 // Notices when a run uses the real world, after which the same seed would no longer give the same run.
 import { createHook } from 'node:async_hooks'
 
-/** By the types of Node's asynchronous resources. */
+/** What is forbidden, by the types of Node's asynchronous resources. */
 const forbidden: Readonly<Record<string, RegExp>> = {
   timer: /^Timeout$/,
   'random number': /^(RANDOM|KEY(PAIR)?GEN)/,

@@ -22,7 +22,7 @@ import { World } from './world.ts'
 import { writeFully } from './write-fully.ts'
 
 const MAX_LOGGED = 20
-/** Between two reports of progress, in real time. */
+/** The time between two reports of progress, in real time. */
 const TELL_EVERY_MS = 200
 
 const realMs = (): number => Number(process.hrtime.bigint() / 1_000_000n)

@@ -23,7 +23,7 @@ import { receivedChecksum, resetSockets } from './sockets.ts'
 import { writeFile } from './stubs/files.ts'
 import { WITNESSED, type WitnessedChain, witness } from './witness.ts'
 
-/** Until a process runs its first line. */
+/** The time until a process runs its first line. */
 const START_MS = 500
 /** A process that has not closed everything by then exits nevertheless (node/main.ts). */
 const STOP_WITHIN_MS = 4_000

@@ -1,13 +1,13 @@
 // What hosts send each other.
 import type { DataLoss, LostData } from '../api/host-faults.ts'
 
-/** From one end of a connection to the other. */
+/** What travels from one end of a connection to the other. */
 export type Segment =
   | { readonly kind: 'data'; readonly bytes: Uint8Array }
   /** `full`: the receiver has so many unread bytes that the sender must wait for `drained`. */
   | { readonly kind: 'accepted' | 'full' | 'drained' | 'closed' | 'reset' }
 
-/** From the runner to the host of a node. `until`: when the host undoes it, in milliseconds since the epoch. */
+/** A command from the runner to the host of a node. `until`: when the host undoes it, in milliseconds since the epoch. */
 export type HostCommand =
   | { readonly kind: 'kill'; readonly until: number; readonly loss?: DataLoss | undefined }
   | { readonly kind: 'pause'; readonly until: number }

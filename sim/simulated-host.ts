@@ -9,7 +9,7 @@ interface SimulatedHost {
   readonly counters: { -readonly [Name in keyof HostCounters]: number }
 }
 
-/** By process; absent until its first fault. */
+/** The hosts, by process; absent until its first fault. */
 const machines = runMap<number, SimulatedHost>()
 
 export const hostCounters = (): HostCounters => ({

@@ -142,7 +142,7 @@ export function receiveSegment(id: number, segment: Segment): void {
   host.sockets.get(id)?.receive(segment)
 }
 
-/** Of all bytes that this host has received, and the microseconds at which they arrived. */
+/** Returns a checksum of all bytes that this host has received, and the microseconds at which they arrived. */
 export const receivedChecksum = (): number => ownHost().checksum
 
 /** Closes the ports and resets the connections of this host, whose process was killed. */

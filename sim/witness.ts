@@ -14,7 +14,7 @@ export interface WitnessedChain {
   readonly node: string
   /** `wiped` has no other fields, because the node may be down. */
   readonly moment: 'started' | 'ended' | 'wiped' | 'last'
-  /** Of the head, decimal. */
+  /** The work of the head, as a decimal number. */
   readonly work: string
   readonly justified: number
   readonly finalized: number

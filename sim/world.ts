@@ -55,7 +55,7 @@ export class World {
     }
   }
 
-  /** For the runner. Resolves to the value of the `result` packet. */
+  /** Sends a command of the runner. Resolves to the value of the `result` packet. */
   command(node: string, command: HostCommand): Promise<HostResult> {
     const call = ++this.#lastCall
     sendPacket(this.configs.findIndex(({ name }) => name === node) + 1, { kind: 'command', call, command })

@@ -34,9 +34,9 @@ export interface ChainTerms {
 
 /** What nodes answered in the last one or two rounds of requests. */
 export interface NetworkAnswers {
-  /** Of the nodes that answered in the latest round. */
+  /** The statuses of the nodes that answered in the latest round. */
   readonly latest: readonly StatusExcerpt[]
-  /** Of the round before; empty when there was none. */
+  /** The statuses of the round before; empty when there was none. */
   readonly earlier: readonly StatusExcerpt[]
   /** The newest answer of each node that is not silent. */
   readonly present: readonly StatusExcerpt[]

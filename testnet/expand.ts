@@ -212,7 +212,7 @@ interface Member {
   readonly index: number
   readonly region: string
   readonly settings: Settings
-  /** Of a twin: the name of its validator. */
+  /** The name of the validator, if this is a twin. */
   readonly twinOf: string | undefined
 }
 

@@ -8,7 +8,7 @@ import type { ExpandedTestnet, NodeSpec } from './spec.ts'
 export interface NodeAddresses {
   readonly host: string
   readonly p2p: number
-  /** Only for nodes that listen for WebSocket connections. */
+  /** Present only for nodes that listen for WebSocket connections. */
   readonly websocket?: number | undefined
   readonly http: number
   readonly admin: number

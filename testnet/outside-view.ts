@@ -45,7 +45,7 @@ export interface GaugeSample {
   readonly value: number
 }
 
-/** Without heights while no node answers, and without head groups before the first poll round. */
+/** Returns the samples. They lack heights while no node answers, and head groups before the first poll round. */
 export function testnetSamples(seen: SeenTestnet): GaugeSample[] {
   const { namespace, testnet, nodes, desired, ready, conditions, heads, heights } = seen
   const sample = (name: GaugeName, value: number, more: Readonly<Record<string, string>> = {}): GaugeSample => ({

@@ -32,7 +32,7 @@ export class Placeholders {
   readonly #nodes: ReadonlyMap<string, NodeSpec>
   readonly #groups: ReadonlySet<string>
   readonly #validators: readonly string[]
-  /** By node and form: every peer of a node asks for them. */
+  /** Caches identities by node and form, because every peer of a node asks for them. */
   readonly #identities = new Map<string, string>()
 
   constructor(nodes: readonly NodeSpec[], { validators }: ClientNode['chain']) {

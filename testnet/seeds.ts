@@ -4,7 +4,7 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import type { ExpandedTestnet } from './spec.ts'
 
-/** Above the ports of a sidecar, and below those of CometBFT. */
+/** The range lies above the ports of a sidecar, and below those of CometBFT. */
 const DISCOVERY_PORTS = { first: 17_500, count: 8_192 }
 
 /** Where every node has its relay for this one. It has 36 bits of the name's hash: among 250 nodes, two are equal once in 2 million. */

@@ -22,7 +22,7 @@ interface SidecarAddresses {
   readonly p2p: number
   readonly http: number
   readonly admin: number
-  /** As `clientPorts` names them. */
+  /** The client's ports, as `clientPorts` names them. */
   readonly client?: Readonly<Record<string, number>> | undefined
 }
 

@@ -31,7 +31,7 @@ export interface NodeSpec {
   readonly peerId: string
   /** Public key of the validator; only for those in genesis, and their twins. */
   readonly validator?: string
-  /** Of a twin: the name of the validator whose key it has. */
+  /** For a twin, the name of the validator whose key it has. */
   readonly twinOf?: string
   readonly network: StackParameters & {
     readonly discovery: NodeConfig['network']['discovery']
@@ -46,7 +46,7 @@ export interface NodeSpec {
   readonly client?: {
     readonly client: Client
     readonly settings: ClientSettings
-    /** Of `keys.network`. */
+    /** The public key of `keys.network`. */
     readonly publicKey: string
   }
   /** Present for nodes behind NAT. */
@@ -79,7 +79,7 @@ export interface ExpandedTestnet {
   readonly cosmos?: CosmosSettings
   readonly defences?: Defences
   readonly regions: readonly string[]
-  /** Without unrestricted links. */
+  /** The links between regions, without the unrestricted ones. */
   readonly links: readonly RegionLink[]
   readonly nodes: readonly NodeSpec[]
   /**

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { $ } from 'zx'
 
-/** As images name it. */
+/** The architecture, as images name it. */
 export const architecture = process.arch === 'x64' ? 'amd64' : process.arch
 const reproducibly = ['--sort=name', '--mtime=@0', '--owner=0', '--group=0', '--numeric-owner']
 
@@ -68,7 +68,7 @@ export async function writeImage(
   }
 }
 
-/** Of a blob in an OCI layout. */
+/** The descriptor of a blob in an OCI layout. */
 export interface Descriptor {
   readonly mediaType: string
   readonly digest: string

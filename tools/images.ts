@@ -36,7 +36,7 @@ export interface BuiltImage {
   readonly reference: string
   /** An archive for containerd and `docker load`. From buildah, and from Docker 25 or newer, it is an OCI archive too. */
   readonly archive: string
-  /** Of the archive, whose layers are compressed: what a pull transfers. */
+  /** The size of the archive, whose layers are compressed: what a pull transfers. */
   readonly bytes: number
 }
 

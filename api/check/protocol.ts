@@ -35,7 +35,7 @@ const blockIntervals: Readonly<Record<ForeignProtocol, { readonly leastMs: numbe
   bitcoin: { leastMs: 200, why: 'the times in block headers allow' },
   exec: null,
 }
-/** As the schema fills them in. */
+/** The finality settings that the schema fills in by default. */
 const usualFinality: Testnet['spec']['chain']['finality'] = { checkpointInterval: 8, quorum: '2/3' }
 
 /** Fields of our own chain and its network stacks, in the spec and in its layers. */
@@ -189,12 +189,12 @@ function checkClient(client: ClientSettings | undefined, at: Path, protocol: For
   return []
 }
 
-/** In CEL, where `self` is the spec: whether the nodes are clients of other projects. */
+/** A CEL expression, with the spec as `self`, that is true when the nodes are clients of other projects. */
 export const isForeignInCel = "self.chain.?protocol.orValue('trellis') != 'trellis'"
 /** Whose makers publish an image. */
 const published: readonly ForeignProtocol[] = ['cometbft']
 
-/** For the API server: on one machine, no image is needed. */
+/** The rules for the API server. On one machine no image is needed. */
 export const protocolRules: readonly Rule[] = [
   {
     path: 'spec',

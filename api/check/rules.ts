@@ -12,7 +12,7 @@ export interface Rule {
   readonly fieldPath?: string
 }
 
-/** In CEL: true when the field and its parents are present. */
+/** Returns CEL that is true when the field and its parents are present. */
 export const isGiven = (object: string, field: string): string => {
   const names = field.split('.')
   return names.map((_, index) => `has(${object}.${names.slice(0, index + 1).join('.')})`).join(' && ')

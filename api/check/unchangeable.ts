@@ -10,7 +10,7 @@ interface Unchangeable {
   readonly compare?: 'value' | 'presence'
   /** The value of an absent field. */
   readonly fallback?: number
-  /** In CEL: true when two different spellings mean the same. */
+  /** A CEL expression that is true when two different spellings mean the same. */
   readonly isSynonym?: string
   readonly message: string
   readonly fix: string
@@ -50,20 +50,20 @@ const unchangeable: readonly Unchangeable[] = [
   ...storageOf('spec.groups[]'),
 ]
 
-/** For overrides, which can be added and removed with their nodes. */
+/** The rule on weights for overrides, which can be added and removed with their nodes. */
 const overrideWeight = {
   message: `the weight of a node ${PART_OF_GENESIS}`,
   fix: NEW_TESTNET,
 }
 
-/** For people. */
+/** The unchangeable fields as the reference lists them. */
 export const unchangeableFields: readonly { readonly path: string; readonly message: string; readonly fix: string }[] =
   [
     ...unchangeable.map(({ at, field, message, fix }) => ({ path: `${at}.${field}`, message, fix })),
     { path: 'spec.groups[].overrides[].weight', ...overrideWeight },
   ]
 
-/** For the API server. */
+/** The same rules for the API server. */
 export const unchangeableRules: readonly Rule[] = [
   ...unchangeable.map(
     (entry): Rule => ({
@@ -92,7 +92,7 @@ function sameInBoth({ field, compare = 'value', fallback }: Unchangeable): strin
   return `(${is!.given}) == (${was!.given}) && (!(${is!.given}) || !(${was!.given}) || ${is!.value} == ${was!.value})`
 }
 
-/** In CEL: index and weight of the overrides of nodes that exist before and after. */
+/** Returns CEL for the index and weight of the overrides of nodes that exist before and after. */
 function weightsOf(object: 'self' | 'oldSelf'): string {
   const stays = 'o.index < self.count && o.index < oldSelf.count && has(o.weight)'
   return `${object}.overrides.filter(o, ${stays}).map(o, [o.index, o.weight])`

@@ -11,9 +11,9 @@ import type { TokenClaim } from './token.ts'
 
 /** The current time of two clocks, milliseconds. */
 export interface Now {
-  /** Since the epoch. */
+  /** Milliseconds since the epoch. */
   readonly wall: number
-  /** Since the machine started; restarts of the agent do not affect it. */
+  /** Milliseconds since the machine started; restarts of the agent do not affect it. */
   readonly monotonic: number
 }
 
@@ -31,7 +31,7 @@ export class LeaseRefused extends Error {
   }
 }
 
-/** As `rowsSchema` of protocol.ts describes it. */
+/** A request, as `rowsSchema` of protocol.ts describes it. */
 export interface LeaseRequest {
   readonly until: number
   readonly startsAt?: number | undefined
@@ -40,9 +40,9 @@ export interface LeaseRequest {
 
 interface RowLease {
   readonly row: LinkRow
-  /** Of the monotonic clock. */
+  /** The end, on the monotonic clock. */
   readonly endsAt: number
-  /** Of the wall clock, which is what the kernel compares. */
+  /** The start, on the wall clock, which is what the kernel compares. */
   readonly startsAt?: number | undefined
 }
 

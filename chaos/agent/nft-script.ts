@@ -111,7 +111,7 @@ const tally = ({ number, addresses, end }: NumberedPart, tallied: CounterKind): 
     addresses.map(address => ({ ...address, end, value: `${tallied}${number}_${address.text.replaceAll(':', '_')}` })),
   )
 
-/** For each stage a map from address to class: the kernel finds a packet's class at once, however many there are. */
+/** Returns for each stage a map from address to class: the kernel finds a packet's class at once, however many there are. */
 function stageMaps({ steering }: KernelPlan): MapOfAddresses[] {
   const stages: Member[][] = []
   for (const { minor, members } of steering)

@@ -28,13 +28,13 @@ export type ClassSettings = Required<Pick<Link, Shaping>>
 export interface Steering {
   readonly key: string
   readonly shape: ClassSettings
-  /** By the address's text. */
+  /** The members, by the address's text. */
   readonly members: ReadonlyMap<string, Member>
 }
 
 interface Member {
   readonly address: IpAddress
-  /** From 0. */
+  /** The index of its stage, from 0. */
   readonly stage: number
   /** When it leaves the class. */
   readonly end: number

@@ -116,5 +116,5 @@ function packetsHeld(delayMs: number, rate: number, mtu: number): number {
   return Math.min(MAX_DELAYED_PACKETS, packets * 4)
 }
 
-/** With fractions, because tc accepts them; a delay above 0 is at least a nanosecond. */
+/** Writes microseconds with fractions, because tc accepts them; a delay above 0 is at least a nanosecond. */
 const microseconds = (ms: number): string => `${Number(Math.max(ms > 0 ? 0.001 : 0, ms * 1_000).toFixed(3))}us`

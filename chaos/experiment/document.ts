@@ -93,7 +93,7 @@ const checkApart = ({ spec }: ChaosExperiment): RuleViolation[] =>
 const runKind: Kind<ChaosExperiment> = { kind: 'ChaosExperiment', schema: experimentSchema, check: checkExperiment }
 
 const REPEAT_HINT = 'write `repeat: { every: 10s, times: 30 }`'
-/** By the path below a fault. */
+/** Hints by the path below a fault. */
 const faultHints = new Map([
   ['kill.unsynced', 'write `powerLoss: {}` in place of `kill`: it drops the writes that were not synced'],
   ['every', REPEAT_HINT],

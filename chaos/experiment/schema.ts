@@ -10,7 +10,7 @@ import { duration, percent } from '../../api/units.ts'
 import { actionFields, actionKinds } from '../faults/table.ts'
 import { limitListSchema } from './limits.ts'
 
-/** With their repetitions. Each has a window in the record, and in the checkpoint of a runner. */
+/** The most faults of a run, with their repetitions. Each has a window in the record and in the resume state. */
 export const MAX_RUN_FAULTS = 256
 export const MAX_FAULT_NAME = 63
 /** Longest fault: nodes refuse link rows that end later. */

@@ -7,7 +7,7 @@ import { experimentSpecSchema } from './schema.ts'
 export const SCRIPT_ANNOTATION = 'trellis.dev/script'
 
 export const scriptStateSchema = z.object({
-  /** In the order of their injection. One without a duration lasts until it is lifted. */
+  /** The faults, in the order of their injection. One without a duration lasts until it is lifted. */
   faults: experimentSpecSchema.shape.faults,
   /** The limits of the run, without those that name a fault which is still to come. */
   limits: experimentSpecSchema.shape.limits,

@@ -22,7 +22,7 @@ const fixed = Object.keys(experimentSpecSchema.shape)
       : `self.${name} == oldSelf.${name}`,
   )
 
-/** Of each side. Comparing all names would cost an API server too much; the operator does. */
+/** The positions of the names that are compared on each side. Comparing all would cost an API server too much; the operator does that. */
 const COMPARED_NAMES = '[0, 1]'
 
 /** Returns the rule that a limit has the field only with the figures for which it makes sense. */

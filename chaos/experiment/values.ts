@@ -26,7 +26,7 @@ export interface Select extends Criteria {
 export interface Trigger {
   /** `periodMs`: the least time since that fault began. */
   readonly after?: { readonly fault: string; readonly periodMs?: number | undefined } | undefined
-  /** Of the highest head. */
+  /** The height of the highest head. */
   readonly height?: number | undefined
   readonly event?: TriggerEvent | undefined
   /** Where the event counts. */
@@ -40,7 +40,7 @@ export interface Trigger {
 export interface Repetition {
   /** The name in the file. */
   readonly of: string
-  /** From 1. */
+  /** Repetitions are counted from 1. */
   readonly number: number
   readonly times: number
   readonly hasSameTargets: boolean
@@ -48,7 +48,7 @@ export interface Repetition {
 
 export interface ExperimentFault {
   readonly name: string
-  /** After the start of the injection phase. With `when`, the earliest start. */
+  /** The time after the start of the injection phase. With `when`, the earliest start. */
   readonly atMs: number
   readonly when?: Trigger | undefined
   readonly repetition?: Repetition | undefined

@@ -13,7 +13,7 @@ const figures: readonly { title: string; finding: FindingId; name: string; text:
   { title: 'Reorg depth', finding: 'reorg-depth', name: 'deepestBlocks', text: String },
 ]
 
-/** For each figure that several runs have: a summary, a histogram and an empty line. */
+/** Returns a summary, a histogram and an empty line for each figure that several runs have. */
 export function distributionLines(runs: readonly ComparedRun[]): string[] {
   return figures.flatMap(({ title, finding, name, text }) => {
     const values = runs.flatMap(({ verdict }) => figureOf(verdict, finding, name) ?? [])

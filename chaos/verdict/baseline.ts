@@ -85,7 +85,7 @@ interface Production {
   readonly watchedMs: number
   readonly made: number
   readonly expected: ExpectedBlocks
-  /** For each of IDLE_SINCE. */
+  /** One entry for each of IDLE_SINCE. */
   readonly idle: readonly (IdleProducers & { readonly forMs: number })[]
 }
 

@@ -20,7 +20,7 @@ export interface BlockFacts {
   transactions: number
   /** Node that made it; undefined when no event names one of the testnet. */
   maker: string | undefined
-  /** By the clock that events are dated by. */
+  /** The time of its production, on the clock that dates events. */
   madeAt: number
   /** False when events contain only the time of its import: it was made earlier. */
   isDated: boolean

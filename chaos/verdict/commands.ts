@@ -9,7 +9,7 @@ import { type Observations, observe, type Window } from './observations.ts'
 import { checkOneHead } from './one-head.ts'
 import { finding } from './wording.ts'
 
-/** As in `git bisect run`: 125 is "cannot tell". A shell gives 126 and 127 for what it cannot start, and more for signals. */
+/** As in `git bisect run`, code 125 means "cannot tell". A shell gives 126 and 127 for what it cannot start, and more for signals. */
 const CANNOT_TELL = 125
 
 export const commandRunOf = (

@@ -88,7 +88,7 @@ function checkInjected(observations: Observations): Finding {
   const seen = effectsOf(observations)
   const byFault = Map.groupBy(seen, ({ window }) => writtenName(window.compiled.fault))
   const doubts = [...byFault.values()].flatMap(doubtsAbout)
-  // Those without effect come first, because the evidence is cut short.
+  // Faults without effect come first, because the evidence is cut short.
   const evidence = seen
     .toSorted((a, b) => Number(a.seen === true) - Number(b.seen === true))
     .flatMap(({ window, name, lines }) =>

@@ -164,7 +164,7 @@ function firstVotes({ blocks, record }: Observations): (hash: string, before: nu
   }
 }
 
-/** For each partition the number of nodes that the quorum could not reach, which explains stalled finality. */
+/** Returns for each partition the number of nodes that the quorum could not reach, which explains stalled finality. */
 function quorumOf({ connectivity, record, nodes, full, windows }: Observations): string[] {
   const { numerator, denominator } = record.testnet.quorum
   const weights = new Map(nodes.map(({ name, weight }) => [name, weight]))

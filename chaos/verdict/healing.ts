@@ -77,7 +77,7 @@ export function afterNewBlock<R extends SampleRound>(
   return first < 0 ? [] : rounds.slice(first)
 }
 
-/** Of the highest head at a time. */
+/** Returns the height of the highest head at a time. */
 export const heightAt = (rounds: readonly SampleRound[], time: number): number =>
   highestHead(rounds.findLast(({ at, views }) => at <= time && views.length > 0))
 

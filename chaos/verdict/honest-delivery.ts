@@ -64,7 +64,7 @@ export const checkHonestDelivery = underAttack((observations, attack) => {
   })
 })
 
-/** Without nodes that are late for another reason. Victims of an eclipse have time to recover, unless all nodes are victims. */
+/** Returns the nodes that have no other reason to be late. Victims of an eclipse have time to recover, unless all nodes are victims. */
 function judgedNodes({ full, windows, newcomers }: Observations, { action, compiled, from }: AttackWindow): string[] {
   const disturbed = windows
     .filter(window => disturbsNodes(window.compiled) || window.compiled.fault.action.kind === 'clock')
@@ -78,7 +78,7 @@ function judgedNodes({ full, windows, newcomers }: Observations, { action, compi
 const followsFrom = (newcomers: Observations['newcomers'], node: string): number =>
   newcomers.has(node) ? (newcomers.get(node)!.followsAt ?? Number.POSITIVE_INFINITY) : Number.NEGATIVE_INFINITY
 
-/** Without stalls. Each node has its own median, so that the delays to and from a distant region are no stalls. */
+/** Returns the delay without stalls. Each node has its own median, so that the delays to and from a distant region are no stalls. */
 function usualDelay(deliveries: readonly Delivery[]): number | undefined {
   const arrived = deliveries.filter(({ ms }) => Number.isFinite(ms))
   const delaysOf = (some: readonly Delivery[]): number[] => some.map(({ ms }) => ms)
@@ -89,7 +89,7 @@ function usualDelay(deliveries: readonly Delivery[]): number | undefined {
   return quantile(delaysOf(arrived.filter(isUsual)), NEEDED_PERCENT / 100)
 }
 
-/** Of each block that the nodes made in the time, to each other one of them that followed the chain by then. */
+/** Returns the deliveries of each block that the nodes made in the time, to each of the others that followed the chain by then. */
 function deliveriesOf(
   { blocks, newcomers }: Observations,
   nodes: readonly string[],

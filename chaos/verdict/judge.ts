@@ -53,7 +53,7 @@ const hasFailed: CheckEntry['isDecisive'] = ({ passed }, { changes }) => passed 
 const hasConflicts: CheckEntry['isDecisive'] = ({ figures }, { experiment }) =>
   (figures.conflicts ?? 0) > 0 && experiment.expect !== 'apart'
 
-/** In the order of the report. */
+/** The checks, in the order of the report. */
 const checks: Readonly<Record<FindingId, CheckEntry>> = {
   effect: { check: checkEffect },
   conditions: { check: checkConditions },

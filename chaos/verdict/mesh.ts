@@ -47,7 +47,7 @@ const meshCuts = (observations: Observations) =>
 /** `at` null: no mesh link across appeared until the end of the record. */
 type MeshRepair = { readonly at: number | null; readonly evidence: readonly string[] }
 
-/** From mesh events: when the last partition had a mesh link across it. undefined when no node reported its mesh. */
+/** Returns when the last partition had a mesh link across it, by the mesh events; undefined when no node reported its mesh. */
 function graftedAt(observations: Observations, healed: number): MeshRepair | undefined {
   const changes = observations.events('mesh').filter(({ event }) => isBlockTopic(event.topic))
   if (changes.length === 0) return undefined

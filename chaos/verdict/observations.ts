@@ -27,7 +27,7 @@ export interface Window {
 
 export interface Observations {
   readonly record: RunRecord
-  /** With the weights that they have at the end. */
+  /** The nodes, with the weights that they have at the end. */
   readonly nodes: readonly RunNode[]
   /** The validator sets that nodes reported, by height; empty when the validators are fixed and stayed so. */
   readonly eras: readonly ValidatorEra[]
@@ -40,7 +40,7 @@ export interface Observations {
   readonly compiled: ReadonlyMap<string, CompiledFault>
   /** Faults that were injected at all their targets, and ended or last until the end. */
   readonly windows: readonly Window[]
-  /** Without nodes that join later, until they have caught up for the first time. */
+  /** The rounds of samples. A node that joins later is left out until it has caught up for the first time. */
   readonly rounds: readonly RunRound[]
   /** Nodes that join later, by name, with their progress at the end. */
   readonly newcomers: ReadonlyMap<string, Newcomer>
@@ -206,7 +206,7 @@ function usualCheckpointBlocks(testnet: TestnetFacts, rounds: readonly RunRound[
   return calm.reduce((most, distance) => Math.max(most, distance), Math.max(1, first))
 }
 
-/** From the first fault to the end of the last one; a fault that lasts until the end of the run counts until all targets have it. */
+/** Returns the time from the first fault to the end of the last one; a fault that lasts until the end of the run counts until all targets have it. */
 function faultTime(windows: readonly Window[]): TimeSpan | null {
   if (windows.length === 0) return null
   const ends = windows.map(({ compiled, record, gone }) => (isLasting(compiled) ? record.injectedAt! : gone))

@@ -107,7 +107,7 @@ function stepsOf({ noticedMs, reconnectedMs, caughtUpMs }: ReturnType<typeof hea
   return inOrder.map(({ what, ms }) => `${span(ms)}: ${what}`)
 }
 
-/** Since when all nodes have had one head, but for moments; undefined when they have none at the end. */
+/** Returns since when all nodes have had one head, but for moments; undefined when they have none at the end. */
 function lastOneHead(rounds: readonly SampleRound[], momentMs: number): number | undefined {
   let since: number | undefined
   let apartSince: number | undefined

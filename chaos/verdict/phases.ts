@@ -159,7 +159,7 @@ export function isOneEarlierCheckpoint(
   )
 }
 
-/** Of each newest finalized block in the samples of a time: whether it was made in that time; null when that is not known. */
+/** Returns for each newest finalized block in the samples of a time whether it was made in that time; null when that is not known. */
 function blocksFinalizedIn({ rounds, blocks }: Observations, { from, to }: TimeSpan): (boolean | null)[] {
   return rounds
     .filter(({ at }) => at >= from && at < to)

@@ -8,7 +8,7 @@ import type { Observations } from './observations.ts'
 
 export interface IdleProducers {
   readonly names: readonly string[]
-  /** Of the weight of all that should make blocks. */
+  /** Their share of the weight of all that should make blocks. */
   readonly share: number
   /** Upper bound of the probability of this in a healthy testnet. */
   readonly chance: number

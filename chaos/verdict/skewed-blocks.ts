@@ -90,7 +90,7 @@ function shifted(event: EventOf<'block'>, ms: number): EventOf<'block'> {
   }
 }
 
-/** By node, the heights of its head, each with its first and its last sample. */
+/** Returns for each node the heights of its head, each with its first and its last sample. */
 function heightsOf(rounds: readonly RunRound[]) {
   const heights = new Map<string, { readonly height: number; readonly from: number; to: number }[]>()
   for (const { digests, answeredAt } of rounds)

@@ -50,7 +50,7 @@ export function emptySlots(observations: Observations): EmptySlot[] | null {
   })
 }
 
-/** For example `validator-1 missed 4, validator-0 missed 1`; empty when no proposer is known. */
+/** Returns a text such as `validator-1 missed 4, validator-0 missed 1`; empty when no proposer is known. */
 export const whoMissed = (slots: readonly EmptySlot[]): string =>
   [...Map.groupBy(slots, ({ node }) => node)]
     .toSorted(([, a], [, b]) => b.length - a.length)

@@ -155,7 +155,7 @@ function unprovenWork(observations: Observations, since: number): string[] {
   return makers.size > 0 && idle.length > 0 ? [`${listed(idle, 3)} produced no block since the faults`] : []
 }
 
-/** Until when no block is known to follow this one: the samples show none, or its events should have arrived. */
+/** Returns until when no block is known to follow this one: the samples show none, or its events should have arrived. */
 function quietUntil({ after, ended }: Observations, newest: BlockFacts | undefined): number {
   const last = after.findLast(({ views }) => views.length > 0)
   const isHead = last !== undefined && newest?.height === highestHead(last)
@@ -220,7 +220,7 @@ function accepted(observations: Observations, since: number): Answer[] {
 
 function signing(observations: Observations, since: number): Answer[] {
   const { events, blocks, injecting } = observations
-  /** By block, the validators whose signature no node had. */
+  /** Holds for each block the validators whose signature no node had. */
   const unsigned = new Map<string, ReadonlySet<string>>()
   for (const { event } of events('block'))
     if (event.unsigned)

@@ -9,7 +9,7 @@ import type { PatientRpc } from './patient-rpc.ts'
 const POLL_EVERY_MS = 1_000
 /** Until the first poll, which a start waits for. */
 const START_POLL_EVERY_MS = 100
-/** As for other clients (client-watch.ts). */
+/** The limit is the same as for other clients (client-watch.ts). */
 const SILENT_AFTER_MS = 4_000
 /** The engine API allows a call so long (execution-apis, engine/paris.md). */
 const FAILED_AFTER_MS = 8_000

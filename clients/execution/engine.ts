@@ -53,7 +53,7 @@ export class Engine implements ExecutionPort {
     this.#onRefusal = onRefusal
   }
 
-  /** Not by `engine_getPayload`, which returns an empty block unless the client was given enough time (ADR 22). */
+  /** Builds a payload without `engine_getPayload`, which returns an empty block unless the client was given enough time (ADR 22). */
   async build({ parent, producer, timestamp, maxBytes }: PayloadRequest): Promise<Payload | undefined> {
     const below = await this.#headerOf(parent)
     const attributes = {
@@ -142,7 +142,7 @@ export class Engine implements ExecutionPort {
     return errorAsRefusal(await this.#rpc.attempt(updatedSchema, 'engine_forkchoiceUpdatedV3', state, null))
   }
 
-  /** Of a block that the client has. */
+  /** Returns the header of a block that the client has. */
   async #headerOf(payload: PayloadOrGenesis): Promise<PayloadHeader> {
     if (payload !== 'genesis') return decodePayload(payload)!
     this.#genesis ??= await this.#headerAt(quantity(0))

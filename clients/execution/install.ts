@@ -3,7 +3,7 @@ import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { installBundle } from '../sidecar/install.ts'
 
-/** As `installBundle`. */
+/** Installs the bundle of the node, as `installBundle` does. */
 export function installNode(folder: string): void {
   installBundle(folder, ['execution.js', 'signature-worker.js', 'node_modules'])
   // In an image of Alpine this package looks only for a build for musl, although Node.js runs with our C library there.

@@ -26,7 +26,7 @@ export const nextNonce = (rpc: EthereumRpc, key: Uint8Array): Promise<number> =>
 
 export function ethereumLoad(rpc: EthereumRpc, { accounts, payloadBytes }: ClientLoad): LoadSender {
   const data = new Uint8Array(payloadBytes).fill(1)
-  /** By account; absent when the client has to be asked. */
+  /** The next nonce of each account; absent when the client has to be asked. */
   const nonces = new Map<number, number>()
 
   async function send(account: number): Promise<Submission> {

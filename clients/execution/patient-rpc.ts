@@ -44,12 +44,12 @@ export class PatientRpc {
     return oldest && steadyNow() - oldest.since > afterMs ? describe(oldest) : undefined
   }
 
-  /** For calls without which the node cannot work. @throws the reason of the signal once it has aborted */
+  /** Makes a call without which the node cannot work. @throws the reason of the signal once it has aborted */
   ask<S extends z.ZodType>(schema: S, method: string, ...params: readonly unknown[]): Promise<z.infer<S>> {
     return this.#repeat(method, () => this.#rpc.ask(schema, method, ...params))
   }
 
-  /** As `ask`, but resolves with an error that the client keeps answering with. */
+  /** Works like `ask`, but resolves with an error that the client keeps answering with. */
   attempt<S extends z.ZodType>(
     schema: S,
     method: string,

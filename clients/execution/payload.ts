@@ -22,7 +22,7 @@ const blockSchema = z.looseObject({
 const executionPayloadSchema = blockSchema.extend({ executionRequests: byteStrings, blobHashes: byteStrings })
 export type ExecutionPayload = z.infer<typeof executionPayloadSchema>
 
-/** Of a block that the client has built. Its blobs are left out, as on mainnet: they are no part of the block. */
+/** The payload of a block that the client has built. Its blobs are left out, as on mainnet: they are no part of the block. */
 export const builtPayloadSchema = z
   .object({
     executionPayload: blockSchema,

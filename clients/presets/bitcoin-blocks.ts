@@ -16,14 +16,14 @@ const CANARY_OUTPUTS = 8_192
 /** Runs that began in different spans of this length have different outputs, for 21 minutes. */
 const RUN_SPAN_MS = 10_000
 const CANARY_VALUE = 600_000n
-/** In satoshi; many times the least that nodes relay. */
+/** The fee in satoshi; many times the least that nodes relay. */
 const FEE = 10_000n
 
 /** The second block has the other coins that can be spent from the start: 10 BTC for applications, and 40 BTC for the load. */
 const ACCOUNT_VALUE = 100_000_000n
 export const LOAD_COINS = 512
 const LOAD_VALUE = 7_800_000n
-/** For 85 bytes. A coin lasts for about 78,000 transactions. */
+/** The fee for 85 bytes. A coin lasts for about 78,000 transactions. */
 const LOAD_FEE = 100n
 /** Nodes do not relay a transaction with a tiny output. */
 const LEAST_VALUE = 10_000n
@@ -68,7 +68,7 @@ function markBytes({ producer, madeAt }: Mark): Buffer {
 export const makeBlock = (template: BlockTemplate, mark: Mark): Block =>
   solved(template, markBytes(mark), [{ script: script.compile([opcodes.OP_RETURN!]), value: 0n }])
 
-/** For a client that builds the coinbase itself: an output script with the mark, in hex. */
+/** Returns an output script with the mark, in hex, for a client that builds the coinbase itself. */
 export const markScript = (mark: Mark): string => script.compile([opcodes.OP_RETURN!, markBytes(mark)]).toHex()
 
 /** Undefined for a block that no sidecar made. */
@@ -102,7 +102,7 @@ function startingOutputs(height: number): Transaction['outs'] {
   return [...accountScripts().map(script => ({ script, value: ACCOUNT_VALUE })), ...free(LOAD_COINS, LOAD_VALUE)]
 }
 
-/** Those of simnet. */
+/** Returns the starting blocks of simnet. */
 export function startingBlocks(): Block[] {
   const blocks: Block[] = []
   while (blocks.length < STARTING_HEIGHT)

@@ -38,7 +38,7 @@ export const bitcoind: Preset = {
   }),
 }
 
-/** Only what differs from the defaults. Addresses count only with the name of the chain before them. */
+/** Returns only what differs from the defaults. Addresses count only with the name of the chain before them. */
 function config(node: ClientNode) {
   const { host, p2p, api } = node.listen
   // In namespaces, peers and forwarded requests come from its subnet.

@@ -25,7 +25,7 @@ function backoff(ms: number): number {
   return wait
 }
 
-/** Of btcd and Bitcoin Core: those that stop a node, change its peers, its clock or its choice of blocks, or use its files. */
+/** The methods of btcd and Bitcoin Core that stop a node, change its peers, its clock or its choice of blocks, or use its files. */
 export const closedMethods = [
   ...['stop', 'debuglevel', 'logging', 'setmocktime', 'mockscheduler', 'echoipc'],
   ...['node', 'addnode', 'disconnectnode', 'addconnection', 'addpeeraddress', 'sendmsgtopeer'],
@@ -70,7 +70,7 @@ export const btcd: GoPreset = {
   }),
 }
 
-/** Only what differs from btcd's defaults. */
+/** Returns only what differs from btcd's defaults. */
 const config = ({ home, listen: { host, p2p, api }, peers, chain, password }: ClientNode) => ({
   simnet: 1,
   datadir: `${home}/data`,

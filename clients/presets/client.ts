@@ -13,7 +13,7 @@ export interface ClientNode<Port extends string = never> {
   readonly name: string
   /** Absolute path of the folder in which the client keeps everything. */
   readonly home: string
-  /** Of its API, where the client demands one. */
+  /** The password of its API, where the client demands one. */
   readonly password: string
   readonly chain: {
     readonly id: string
@@ -28,9 +28,9 @@ export interface ClientNode<Port extends string = never> {
   }
   readonly keys: { readonly network: KeyPair; readonly validator?: KeyPair }
   readonly listen: { readonly host: string } & ClientPorts<Port>
-  /** Only in namespaces: the host at which other programs of the machine reach the same ports. */
+  /** The host at which other programs of the machine reach the same ports. It exists only in namespaces. */
   readonly outerHost?: string
-  /** Only in a testnet with seeds: their names, and the `host:port` at which all others reach this node. */
+  /** The names of the seeds, if the testnet has any, and the `host:port` at which all others reach this node. */
   readonly discovery?: { readonly seeds: readonly string[]; readonly announce: string }
   /** Peers to dial. Each pair of peers has one that dials; with `discovery` these are all other nodes. */
   readonly peers: readonly {
@@ -40,12 +40,12 @@ export interface ClientNode<Port extends string = never> {
     readonly port: number
     /** Its other ports by name, which only a direct connection reaches. */
     readonly ports?: Readonly<Record<string, number>>
-    /** Only where the port `p2p` is also UDP. */
+    /** Present only where the port `p2p` is also UDP. */
     readonly libp2pId?: string
   }[]
 }
 
-/** By name. Every client has these two. */
+/** The ports of a client, by name. Every client has `p2p` and `api`. */
 export type ClientPorts<Name extends string = never> = Readonly<Record<'p2p' | 'api' | Name, number>>
 
 export interface KeyPair {
@@ -64,7 +64,7 @@ export interface Launch {
   readonly initial: Readonly<Record<string, Fields>>
   /** Files and folders with the chain, which a wipe deletes; `.` is everything. */
   readonly chainData: readonly string[]
-  /** Of the client's API, where it needs one. */
+  /** The password of the client's API, where it needs one. */
   readonly password?: string
   /** The files with which it serves its API over TLS. */
   readonly tls?: { readonly certificate: string; readonly key: string }

@@ -91,7 +91,7 @@ export const cometbft: GoPreset<'metrics'> = {
   }),
 }
 
-/** Only what differs from CometBFT's defaults. */
+/** Returns only what differs from CometBFT's defaults. */
 const config = ({ name, listen: { host, p2p, api, metrics }, peers, discovery, chain }: ClientNode<'metrics'>) => ({
   moniker: name,
   proxy_app: 'kvstore',

@@ -17,11 +17,11 @@ const USER_ACCOUNTS = 10
 /** What the setup found out about the chain. It writes this to FACTS_FILE in every node's folder. */
 export interface ChainFacts {
   readonly chainId: string
-  /** Of account addresses. */
+  /** The prefix of account addresses. */
   readonly prefix: string
   /** The denominations of which every account has funds; the staking denomination is first. */
   readonly denoms: readonly [string, ...string[]]
-  /** For example `0.025uatom`; absent when no fee is known. */
+  /** A price such as `0.025uatom`; absent when no fee is known. */
   readonly gasPrice?: string
 }
 export const FACTS_FILE = 'config/trellis.json'

@@ -12,11 +12,11 @@ import { systemContracts } from './ethereum-contracts.ts'
 import { developerKeys } from './ethereum-keys.ts'
 
 export const CHAIN_ID = 7_777
-/** As on mainnet. */
+/** The limit is that of mainnet. */
 export const BLOCK_GAS_LIMIT = 60_000_000
 /** 10,000 ether, as in Anvil and Hardhat. */
 const BALANCE_WEI = 10n ** 22n
-/** Of each byte of a transaction, at most (EIP-7623). */
+/** The most gas that one byte of a transaction costs (EIP-7623). */
 const GAS_PER_BYTE = 40
 const TRANSFER_GAS = 21_000
 const ADDRESS_BYTES = 20

@@ -73,7 +73,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
 
 const enodeOf = ({ peerId, host, port }: ClientNode['peers'][number]): string => `enode://${peerId}@${host}:${port}`
 
-/** With seeds it knows only those, and finds its peers over UDP. */
+/** Returns the arguments for discovery. With seeds, geth knows only those, and finds its peers over UDP. */
 function discoveryArgs({ discovery, peers, listen }: ClientNode): string[] {
   if (!discovery) return ['--nodiscover', '--nat', 'none']
   const seeds = peers.filter(({ name }) => discovery.seeds.includes(name))

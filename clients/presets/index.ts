@@ -6,7 +6,7 @@ import { cometbft } from './cometbft.ts'
 import { cosmos } from './cosmos.ts'
 import { geth } from './geth.ts'
 
-/** Those that `trellis fetch` builds. */
+/** The clients that `trellis fetch` builds. */
 export const goClients = { cometbft, cosmos, btcd, geth } as const
 export type GoClientName = keyof typeof goClients
 

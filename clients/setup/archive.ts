@@ -8,14 +8,14 @@ export const ARCHIVE_FILE = '.setup.json'
 const MAX_FILES = 10_000
 const MAX_MEBIBYTES = 64
 const MAX_BYTES = MAX_MEBIBYTES * 1_024 * 1_024
-/** With base64 and the paths. */
+/** The size of an archive, which includes base64 and the paths. */
 export const MAX_ARCHIVE_BYTES = 2 * MAX_BYTES
 
 const archiveSchema = z
   .array(
     z.strictObject({
       path: z.string().refine(path => path.split('/').every(part => !['', '.', '..'].includes(part))),
-      /** In base64; absent for a folder. */
+      /** The content in base64; absent for a folder. */
       content: z.string().optional(),
       isProgram: z.boolean(),
     }),

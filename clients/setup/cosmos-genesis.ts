@@ -23,7 +23,7 @@ export interface GenesisChanges {
   /** Milliseconds since the epoch. */
   readonly time: number
   readonly maxBlockBytes: number
-  /** From the testnet's file. */
+  /** The fields from the testnet's file. */
   readonly fields: ConfigLayer
 }
 

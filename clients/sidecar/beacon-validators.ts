@@ -10,7 +10,7 @@ import type { CountedBlock, CountedBlocks } from './counted-blocks.ts'
 
 /** Lists of proposers that are kept: a few epochs of a few branches. */
 const MAX_DUTY_LISTS = 16
-/** Of the flags of a validator: it voted in time for the right checkpoint (consensus-specs, altair/beacon-chain.md). */
+/** The flag of a validator that voted in time for the right checkpoint (consensus-specs, altair/beacon-chain.md). */
 const TIMELY_TARGET = 0b010
 
 const dutiesSchema = z.object({

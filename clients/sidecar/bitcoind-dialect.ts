@@ -10,7 +10,7 @@ import { callRpc } from './json-rpc.ts'
 
 /** The largest answer is a block of 4 MB, in hex. */
 const limits = { withinMs: workLimitMs(3_000), maxBytes: 16 * 1_024 * 1_024 }
-/** For how long the client keeps a request for the next block. */
+/** The time for which the client keeps a request for the next block. */
 const WAIT_MS = 1_000
 /** Every second nonce is good. */
 const MAX_NONCES = 64

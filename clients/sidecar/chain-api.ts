@@ -24,7 +24,7 @@ interface ClientHead {
   readonly problem?: string
   /** The problem ends when it has caught up, however long that takes, so a command that waits for the node goes on waiting. */
   readonly isCatchingUp?: true
-  /** For applications: `trellis env` prints them. At most 16. */
+  /** At most 16 values for applications, which `trellis env` prints. */
   readonly parameters?: ChainParameters
 }
 
@@ -89,6 +89,6 @@ export interface ChainApiParts {
   readonly peerAt: (address: string) => string | undefined
   /** The connections that the sidecar sees, one for each peer; undefined when it cannot see them. */
   readonly connections: () => readonly ClientPeer[] | undefined
-  /** For an API that triggers blocks: false while a fault forbids one of this height. */
+  /** Returns false while a fault forbids a block of this height. An API that triggers blocks needs it. */
   readonly mayProduce?: (height: number) => boolean
 }

@@ -4,7 +4,7 @@ import { requestText } from '../../foundation/http-request.ts'
 import { workLimitMs } from '../../foundation/time-lapse.ts'
 import { type ClientTime, clockShown } from './client-times.ts'
 
-/** Not a whole second: an answer in seconds shows a small skew only at some moments. */
+/** The interval is not a whole second, because an answer in seconds shows a small skew only at some moments. */
 const ASK_EVERY_MS = 370
 /** A time that is read so soon after a change may have been written before it. */
 const CHANGE_MS = 100
@@ -34,7 +34,7 @@ export class ClientClock {
     return this.#skew?.offsetMs ?? 0
   }
 
-  /** Since the offset last changed; undefined while no clock fault is in force. */
+  /** The counts since the offset last changed; undefined while no clock fault is in force. */
   get counts(): TimestampCounts | undefined {
     return this.#skew && { ...this.#skew.counts }
   }

@@ -43,7 +43,7 @@ type Program = Partial<ClientConfig['processes'][number]> & { readonly command: 
 export class ClientProcess {
   readonly #parts: ClientProcessParts
   readonly #folder: ClientFolder
-  /** In the order of their start. */
+  /** The processes, in the order of their start. */
   readonly #children = new Set<NodeChild>()
   /** Aborts when the sidecar ends the processes of this start. */
   #ending = new AbortController()

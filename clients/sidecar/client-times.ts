@@ -12,7 +12,7 @@ export interface ClientTime {
   readonly to: number
 }
 
-/** For a time whose precision is not known. */
+/** Guesses the precision of a time for which it is not known. */
 export const stepOf = (time: number): number => (time % 1_000 === 0 ? 1_000 : 1)
 
 /** Returns the clock that explains the time better; undefined when both do, or neither does. */

@@ -23,7 +23,7 @@ const MAX_PENDING = 100
 const INDEXING_MS = 250
 const START_RETRY_MS = 100
 const RECONNECT_MS = 1_000
-/** Of a commit's signature: for the block, not for none. */
+/** The flag of a signature in a commit that votes for the block. */
 const SIGNED = 2
 /** Validators that `validators` returns at most. */
 const VALIDATORS_PER_REQUEST = 100

@@ -23,7 +23,7 @@ export class CosmosWallet {
   readonly #url: string
   readonly #facts: ChainFacts
   readonly #recipient: string
-  /** By private key: at most the accounts of the canaries and of this node's load. */
+  /** The senders, by private key. They are at most the accounts of the canaries and of this node's load. */
   readonly #senders = new Map<string, Sender>()
   #fee: Coin | undefined
 

@@ -38,7 +38,7 @@ export class DirectConnections implements ClientConnections {
     return this.#peerIds.get(/\d+(\.\d+){3}/.exec(address)?.[0] ?? '')
   }
 
-  /** Those over TCP. Without any, a client that has a UDP socket may still have peers. */
+  /** The connections over TCP. Without any, a client that has a UDP socket may still have peers. */
   get connections(): readonly ClientPeer[] | undefined {
     const tcp = this.#sockets('tcp')
     const listening = new Set(tcp.flatMap(({ state, localPort }) => (state === 'listening' ? [localPort] : [])))

@@ -48,15 +48,15 @@ const answerSchema = z.object({
   problem: z.string().nullish(),
   chainId: z.union([z.string().max(256), z.int().transform(String)]).optional(),
   finalized: z.object({ height, hash }).optional(),
-  /** By the client's own clock. */
+  /** The time by the client's own clock. */
   now: time.optional(),
-  /** Of the state after the block `hash`. */
+  /** The root of the state after the block `hash`. */
   stateRoot: z.string().max(256).optional(),
   /** The weight of each validator of that block. */
   validators: z.record(validator, z.number().min(0)).optional(),
   /** Names, identities or addresses; without them the connections count. */
   peers: z.array(z.string().max(256)).max(5_000).optional(),
-  /** Of the main chain, lowest first. */
+  /** The blocks of the main chain, lowest first. */
   blocks: z.array(blockSchema),
 })
 type Answer = z.infer<typeof answerSchema>

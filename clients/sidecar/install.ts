@@ -27,7 +27,7 @@ export function installBundle(folder: string, files: readonly string[]): void {
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n')
 }
 
-/** As `installBundle`, with the parts that this bundle loads on demand. */
+/** Installs the sidecar as `installBundle` does, with the parts that this bundle loads on demand. */
 export function installSidecar(folder: string): void {
   const parts = readdirSync(import.meta.dirname).filter(file => /^sidecar-part-.*\.js$/.test(file))
   installBundle(folder, ['sidecar.js', ...parts])

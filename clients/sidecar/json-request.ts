@@ -19,7 +19,7 @@ export interface JsonRequestOptions {
 export const postJson = (url: string, value: unknown, limits: JsonRequestOptions): Promise<unknown> =>
   exchange(url, JSON.stringify(value), limits)
 
-/** As `postJson`. */
+/** Works like `postJson`, but sends a GET request. */
 export const getJson = (url: string, limits: JsonRequestOptions): Promise<unknown> => exchange(url, undefined, limits)
 
 async function exchange(

@@ -48,7 +48,7 @@ export interface ClientLoadParts {
   readonly log: Log
 }
 
-/** For a chain in whose blocks no transaction can fail. */
+/** Reports success, for a chain in whose blocks no transaction can fail. */
 export const allSucceeded = (ids: readonly string[]) => ids.map(id => ({ id, succeeded: true }))
 
 /** Resolves when the signal aborts. */

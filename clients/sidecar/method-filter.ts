@@ -11,7 +11,7 @@ import { screenCalls } from './closed-methods.ts'
 
 /** A transaction with six blobs has 1.6 MB in hex, and geth takes 5 MiB. */
 const MAX_REQUEST_BYTES = 8 * 1_024 * 1_024
-/** Of one message to a caller, and of all that a caller has not read yet. */
+/** The limit for one message to a caller, and for all that a caller has not read yet. */
 const MAX_BUFFERED_BYTES = 64 * 1_024 * 1_024
 const MAX_CONNECTIONS = 1_024
 

@@ -86,7 +86,7 @@ export class ClientRelays implements ClientConnections {
     return this.#acceptFailure ?? (isIdle ? 'its client has not dialled any of its peers yet' : this.#dialFailure)
   }
 
-  /** To each peer the oldest one. */
+  /** The oldest connection to each peer. */
   get connections(): readonly ClientPeer[] {
     const byPeer = new Map([...this.#connections].reverse().map(connection => [connection.id, connection]))
     return [...byPeer.values()]

@@ -115,7 +115,7 @@ export class ClientView implements NodeReader {
     return served.flatMap(answer => (answer.status === 'fulfilled' ? [this.#viewOf(answer.value)] : []))
   }
 
-  /** By hash only the latest blocks. */
+  /** Finds a block. By hash it finds only the latest ones. */
   async block(id: string | number): Promise<BlockDetail | undefined> {
     const { api, watch } = this.#parts
     const height = typeof id === 'number' ? id : watch.recent.find(({ hash }) => hash === id)?.height

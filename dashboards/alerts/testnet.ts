@@ -18,7 +18,7 @@ import {
 export const STALLED_INTERVALS = 15
 /** Checkpoints from the head to the last finalized one: twice the limit of the condition Finalizing. */
 const STALLED_CHECKPOINTS = 6
-/** In blocks. Without a partition, reorgs are one or two blocks deep. */
+/** Without a partition, reorgs are one or two blocks deep. */
 export const DEEP_REORG_BLOCKS = 5
 /** Share of the block interval, and its lower limit, as the estimate includes the delivery time of blocks. */
 const DRIFT_SHARE = 0.5

@@ -39,7 +39,7 @@ function withVariables(expression: string, chosen: VariableValues): string {
   })
 }
 
-/** In the order of the dashboards, with the annotations last. */
+/** Returns the expressions in the order of the dashboards, with the annotations last. */
 export function expressions(chosen: VariableValues): PlainExpression[] {
   const plain = (expression: string): string => withVariables(expression, chosen)
   return [

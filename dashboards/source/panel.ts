@@ -3,13 +3,13 @@
 /** When a panel has data: on every healthy testnet, or only in the given case. Otherwise the panel shows the text. */
 export type Shows =
   | 'healthy'
-  /** Only during or after a fault. */
+  /** The panel has data only during or after a fault. */
   | { readonly faults: string }
-  /** Only after an attack. */
+  /** The panel has data only after an attack. */
   | { readonly attack: string }
-  /** Only in a cluster. */
+  /** The panel has data only in a cluster. */
   | { readonly cluster: string }
-  /** Only with certain clients of other projects. */
+  /** The panel has data only with certain clients of other projects. */
   | { readonly client: string }
 
 /** `count` is a whole number, `short` any other plain number, and `/s` follows what is counted. The others are Grafana's. */
@@ -42,7 +42,7 @@ export interface PanelSource {
   readonly shows: Shows
   /** Shown instead of "No data" where a healthy testnet can have none. */
   readonly withoutData?: string
-  /** In columns, of 24. The panels of a line grow until they fill it. */
+  /** The width in columns, of 24. The panels of a line grow until they fill it. */
   readonly width: number
   /** Texts and colours instead of numbers: for all series of `states`, and for the last target of a `number`. */
   readonly meanings?: readonly Meaning[]
@@ -54,7 +54,7 @@ export interface PanelSource {
 
 interface RowSource {
   readonly title: string
-  /** For rows that most testnets have no data for. */
+  /** Set for rows that most testnets have no data for. */
   readonly collapsed?: boolean
   readonly panels: readonly PanelSource[]
 }

@@ -78,7 +78,7 @@ const ofOperator = { instance: '~$operator' }
 export const operator = selectors<OperatorMetrics>(ofOperator)
 export const operatorProcess = selectors<typeof processMetrics>(ofOperator)
 
-/** Per second, over Grafana's window for the scrape interval. */
+/** Returns the rate per second, over Grafana's window for the scrape interval. */
 export const perSecond = (series: Series<'counter'>): string => `rate(${series}[$__rate_interval])`
 /**
  * The exact number of events since the previous point of a graph. `increase` extrapolates each bucket of a histogram differently,

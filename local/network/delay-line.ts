@@ -24,7 +24,7 @@ export interface LineRow {
 
 interface HeldFrame {
   readonly frame: Buffer
-  /** Of `performance.now`. */
+  /** The time on the clock of `performance.now`. */
   readonly dueAt: number
 }
 

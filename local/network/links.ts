@@ -26,11 +26,11 @@ type Testnet = Pick<TestnetRecord, 'nodes' | 'regionLinks'>
 interface Installed {
   readonly node: string
   readonly id: string
-  /** Of the last lease that the kernel got. */
+  /** The end of the last lease that the kernel got. */
   endsAt: number
   /** The longest time without a lease. */
   gapMs: number
-  /** By the delay line, before the row began. */
+  /** What the delay line had dropped before the row began. */
   readonly droppedBefore: number
 }
 

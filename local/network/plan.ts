@@ -19,7 +19,7 @@ export const portAt = (index: number): string => `port${index + 1}`
 /** A locally administered address. */
 const macAt = (index: number): string => `02:00:00:00:00:${(index + 1).toString(16).padStart(2, '0')}`
 
-/** For `ip` in the namespace of the network process. */
+/** Returns the commands for `ip` in the namespace of the network process. */
 export const gatewayCommands = (nodes: readonly string[]): string[] => [
   `link add gateway type veth peer name uplink netns ${HUB_NAMESPACE}`,
   `address add ${GATEWAY}/24 dev gateway`,

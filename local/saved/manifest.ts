@@ -15,7 +15,7 @@ export const manifestSchema = z.object({
   testnet: testnetSchema,
   /** Relative paths in the testnet begin at this file. */
   file: z.string(),
-  /** Of the head that all nodes had when they were asked to stop. */
+  /** The height of the head that all nodes had when they were asked to stop. */
   height: z.int().min(1),
   /** A block that no reorg should replace. Every restored node must serve it. */
   block: z.object({ height: z.int().min(1), hash: z.string() }),

@@ -15,7 +15,7 @@ import {
 
 const FREE_PAYLOAD_BYTES = 8_192
 const SLOW_READ_MS = 1_000
-/** Of one identity. */
+/** The most half-open connections of one identity. */
 const MAX_HALF_OPEN = 128
 const DIAL_TIMEOUT_MS = 5_000
 

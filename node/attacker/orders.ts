@@ -25,7 +25,7 @@ export class AttackOrders {
     this.#begin = begin
   }
 
-  /** For the administration port. */
+  /** Returns the routes for the administration port. */
   routes(): Router {
     return express
       .Router()
@@ -51,7 +51,7 @@ export class AttackOrders {
     this.#current = undefined
   }
 
-  /** With the id that is in force, only moves the end. */
+  /** Takes an order. One with the id that is in force only moves the end. */
   #put(order: AttackOrder): void {
     const leftMs = order.endsAt - Date.now()
     if (leftMs <= 0 || leftMs > MAX_LEASE_MS)

@@ -9,7 +9,7 @@ import { doubleSign } from './double-sign.ts'
 import { freeTransactions, halfOpen, requestFlood, slowReads } from './floods.ts'
 import { type Strategy, type StrategyContext, TICKS_PER_SECOND } from './strategy.ts'
 
-/** Of the messages that `degrade` drops. */
+/** The share of the messages that `degrade` drops. */
 const DEGRADED_SHARE = 0.8
 /** How far a liar claims to be ahead. */
 const CLAIMED_BLOCKS = 100

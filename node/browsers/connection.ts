@@ -14,7 +14,7 @@ export interface BrowserConnection {
   readonly id: PeerId
   /** Resolves when the connection has ended, for whatever reason. */
   readonly closed: Promise<unknown>
-  /** As `Stack.request`. */
+  /** Works like `Stack.request`. */
   request(method: Method, bytes: Uint8Array, options: RequestOptions): AsyncIterable<Uint8Array>
   close(): void
 }

@@ -13,7 +13,7 @@ export type SignatureLookup = (id: Hash, signature: Uint8Array) => boolean
 
 const OFFSET_BYTES = 4
 
-/** Of a transaction without payload. */
+/** The size of a transaction without payload. */
 export const MIN_BYTES_IN_BODY = OFFSET_BYTES + MIN_TRANSACTION_BYTES
 
 /** Bytes of one encoded signed transaction. */

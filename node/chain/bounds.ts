@@ -36,7 +36,7 @@ export interface ChainBounds {
   readonly maxFinalizedRecords: number
   /** States kept for every block this close to the head. */
   readonly recentStates: number
-  /** Below `recentStates`, every n-th main-chain state since finality; n doubles while there are more than 64. */
+  /** Below `recentStates`, every n-th main-chain state since finality is kept; n doubles while there are more than 64. */
   readonly stateSpacing: number
   /** States in memory; branches share structure, so a state costs what its block changed. */
   readonly maxStates: number

@@ -13,7 +13,7 @@ export interface BuildRequest {
   readonly producer: Uint8Array
   readonly ticket: Uint8Array
   readonly timestamp: Millis
-  /** In the order to try them; those that do not apply are left out. */
+  /** The transactions in the order in which they are tried. Those that do not apply are left out. */
   readonly candidates: Iterable<SignedTransaction>
 }
 

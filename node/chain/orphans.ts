@@ -28,7 +28,7 @@ export interface Orphan {
 
 export class Orphans {
   readonly #bounds: OrphanBounds
-  /** In order of arrival. */
+  /** The orphans, in order of arrival. */
   readonly #orphans = new Map<Hash, Orphan>()
   readonly #children = new Map<Hash, Set<Hash>>()
   readonly #perPeer = new Map<string, number>()

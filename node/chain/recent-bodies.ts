@@ -5,7 +5,7 @@ import type { Hash, SignedTransaction } from './types.ts'
 
 export class RecentBodies {
   readonly #maxBytes: number
-  /** In order of arrival. */
+  /** The bodies, in order of arrival. */
   readonly #bodies = new Map<Hash, { readonly transactions: readonly SignedTransaction[]; readonly bytes: number }>()
   #bytes = 0
 

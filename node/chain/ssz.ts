@@ -79,7 +79,7 @@ export const genesisType = new ContainerType({
   accounts: new ListCompositeType(new ContainerType({ address: bytes32, balance: uint64 }), MAX_GENESIS_ACCOUNTS),
 })
 
-/** Of a DAG, or of a chain with execution clients. A plain chain has no such field, so that its hash stays what it was. */
+/** The genesis of a DAG, or of a chain with execution clients. A plain chain has no such field, so that its hash stays what it was. */
 export const variantGenesisType = new ContainerType({ variant: new ByteListType(32), configuration: genesisType })
 
 /** Bytes that are not the canonical encoding of the expected object. */

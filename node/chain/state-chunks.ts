@@ -48,7 +48,7 @@ export class StateAssembly {
     return []
   }
 
-  /** Only after every subtree that `add` returned was added. */
+  /** Returns the state. Call it only after adding every subtree that `add` returned. */
   state(): State {
     const at = (path: SubtreePath): State => this.#subtrees.get(path) ?? new BranchNode(at(`${path}0`), at(`${path}1`))
     return at('')

@@ -63,7 +63,7 @@ export class Payloads {
     return true
   }
 
-  /** Of the client's transactions in these bodies. */
+  /** Returns the ids of the client's transactions in these bodies. */
   transactionIds(carriers: readonly SignedTransaction[]): Hash[] {
     return payloadsIn(carriers).flatMap(payload => this.#client.transactionIds(payload))
   }

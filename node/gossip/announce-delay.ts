@@ -19,7 +19,7 @@ export function announceDelayMs(peers: readonly Pick<PeerInfo, 'latencyMs'>[], h
 /** An offer, its answer and the block. */
 const OFFER_ROUND_TRIPS = 1.5
 
-/** For stacks that offer a block before they send it. Undefined without `eagerGossip`. */
+/** Returns the delay for stacks that offer a block before they send it; undefined without `eagerGossip`. */
 export const sweepDelayOf = (
   defences: Defences | undefined,
   peers: () => readonly PeerInfo[],

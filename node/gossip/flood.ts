@@ -17,7 +17,7 @@ export interface FloodBounds {
 
 export class Flood {
   readonly #bounds: FloodBounds
-  /** In order of arrival; true when the message was forwarded. */
+  /** The messages in order of arrival; true when the message was forwarded. */
   readonly #seen = new Map<MessageId, boolean>()
   /** Messages that wait for their verdict, with the peers that have them already. */
   readonly #judged = new Map<MessageId, Set<PeerId>>()

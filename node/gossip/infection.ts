@@ -108,7 +108,7 @@ export class InfectionTable {
   readonly #options: InfectionOptions
   readonly #rng: Rng
   readonly #peers = new Set<PeerId>()
-  /** In order of arrival. */
+  /** The items, in order of arrival. */
   readonly #active = new Map<ItemId, Entry>()
   /** When each is forgotten, soonest first. */
   readonly #finished = new Map<ItemId, Millis>()

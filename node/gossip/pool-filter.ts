@@ -20,7 +20,7 @@ export const MAX_FILTERED = 1_024
 export const isPoolFilter = ({ length }: Uint8Array): boolean =>
   length > WORD_BYTES && length <= MAX_FILTER_BYTES && length % WORD_BYTES === HASH_KEY_BYTES
 
-/** Of at most MAX_FILTERED transactions. */
+/** Returns a filter of at most MAX_FILTERED transactions. */
 export function poolFilterOf(transactions: readonly SignedTransaction[], rng: Rng): Uint8Array {
   const words = 1 + Math.floor((transactions.length * BYTES_PER_TRANSACTION) / WORD_BYTES)
   const filter = new Uint8Array(HASH_KEY_BYTES + words * WORD_BYTES)

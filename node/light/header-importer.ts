@@ -52,7 +52,7 @@ export class HeaderImporter {
     await this.#tail
   }
 
-  /** Also called when a certificate moved the head; only from inside `exclusive` or an import. */
+  /** This is also called when a certificate moved the head. Call it only from inside `exclusive` or an import. */
   async headMoved(change: Reorg): Promise<void> {
     const { store, onHead } = this.#parts
     const { ancestor, applied, reverted } = change

@@ -8,7 +8,7 @@
 export interface BlockTime {
   /** Producer's clock, milliseconds since the epoch. */
   readonly timestamp: number
-  /** In weight·ms. */
+  /** The difficulty, in weight·ms. */
   readonly difficulty: number
 }
 
@@ -26,7 +26,7 @@ export interface SuspicionInput {
 
 export interface Suspicion {
   readonly suspected: boolean
-  /** Of so few blocks in the worst of the windows, if all validators were reached. */
+  /** The probability of so few blocks in the worst of the windows, if all validators were reached. */
   readonly probability: number
   /** Share of the lost among the lost and the connected peers; 0 without any. */
   readonly lostRatio: number

@@ -18,7 +18,7 @@ export interface Challenge<Node> {
 export class KademliaTable<Node extends { readonly id: NodeId }> {
   readonly self: NodeId
   readonly #k: number
-  /** By length of the common prefix; in each the least recently seen node first. */
+  /** The buckets, by length of the common prefix; in each the least recently seen node first. */
   readonly #buckets: Node[][]
   /** One for each bucket at most. */
   readonly #challenges = new Map<number, Challenge<Node>>()

@@ -31,7 +31,7 @@ export interface KeeperInit extends BookOptions {
   readonly isBootstrap?: boolean
   /** Without it, peers behind NAT are never dialled. */
   readonly canPunch?: boolean
-  /** Of the peers whose region is known. */
+  /** The regions of the peers whose region is known. */
   readonly regions?: ReadonlyMap<PeerId, string>
 }
 
@@ -134,7 +134,7 @@ export class PeerKeeper {
     return this.#defences.scores === false ? 'good' : this.scores.offend(peer, offence, now)
   }
 
-  /** For the stack's gater: blocked peers are refused in both directions. */
+  /** Tells the stack's gater whom to refuse. Blocked peers are refused in both directions. */
   denies(peer: PeerId, now: number): boolean {
     return this.scores.blocked(peer, now) !== null || this.#lacksSlotFor(peer)
   }

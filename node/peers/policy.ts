@@ -15,7 +15,7 @@ export type Limits = NodeConfig['network']['limits']
 
 /** Dials in flight at once, whatever the reason. */
 export const MAX_DIALS = 16
-/** Those of them that need a hole punch. They must leave room for reachable peers, through which a partition heals. */
+/** The most dials that need a hole punch. They must leave room for reachable peers, through which a partition heals. */
 export const MAX_PUNCHES = 3
 /** Temporary outbound connections above the target, made to find lost peers and to test addresses. */
 export const OUTBOUND_SLACK = 2
@@ -46,7 +46,7 @@ export interface PolicyState {
   readonly hasRelay?: (peer: PeerId) => boolean
   readonly defences: Defences
   readonly deliveries: BlockDeliveries
-  /** Of the peers whose region is known. */
+  /** The regions of the peers whose region is known. */
   readonly regions: ReadonlyMap<PeerId, string>
   /** The anchors of the last run; empty after the first plan. */
   readonly anchors: readonly PeerId[]

@@ -12,7 +12,7 @@ export interface Symmetry {
 /** A peer without connections. A peer that loses one direction starts again from here. */
 export const gone = (now: number): Symmetry => ({ kind: 'Gone', since: now })
 
-/** After a connection in this direction came up. */
+/** Returns the state after a connection in this direction came up. */
 export function opened(before: Symmetry, direction: ConnectionDirection, now: number): Symmetry {
   const only = direction === 'incoming' ? 'IncomingOnly' : 'OutgoingOnly'
   if (before.kind === 'Symmetric' || before.kind === only) return before

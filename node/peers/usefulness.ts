@@ -4,7 +4,7 @@ import type { PeerId, PeerInfo } from '../port/stack.ts'
 /** When each connected peer last was the first to deliver a block, milliseconds since the epoch. */
 export type BlockDeliveries = ReadonlyMap<PeerId, number>
 
-/** As in Bitcoin. More would leave a restarted node few new peers. */
+/** Bitcoin has as many. More would leave a restarted node few new peers. */
 export const MAX_ANCHORS = 2
 
 /** The latest delivery first, then the longest connected. */

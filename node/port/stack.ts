@@ -161,9 +161,9 @@ export interface Stack {
    * the node then requests only the status of peers and finality.
    */
   progress?(): SyncProgress
-  /** For the same stacks: `isSyncHeld` has become false. */
+  /** Tells the same stacks that `isSyncHeld` has become false. */
   resumeSync?(): void
-  /** For the same stacks: a full peer's status claims a head of this height. The stack reports a false claim as misbehaviour. */
+  /** Tells the same stacks that a full peer's status claims a head of this height. The stack reports a false claim as misbehaviour. */
   checkClaim?(peer: PeerId, height: number): void
   /** The chain has one more block, from any source. For stacks that hold back a block until its parents are there. */
   blockImported?(): void

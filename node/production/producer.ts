@@ -15,7 +15,7 @@ export interface ProducerParts {
   readonly chain: Chain
   readonly key: SigningKey
   readonly candidates: () => Iterable<SignedTransaction>
-  /** With an execution client, instead of `candidates`: the body of a block on the head; undefined when there is none. */
+  /** Replaces `candidates` with an execution client. Returns the body of a block on the head; undefined when there is none. */
   readonly carriers?: (() => Promise<readonly SignedTransaction[] | undefined>) | undefined
   /** Stores, imports and spreads a finished block. */
   readonly deliver: (block: Block) => Promise<void>

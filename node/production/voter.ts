@@ -14,7 +14,7 @@ export class Voter {
   #last: SignedVote | undefined
   /** Height of the chain when the node had caught up with its peers; undefined before. */
   #joinedAt: number | undefined
-  /** As of the last vote. */
+  /** What the voter had waited for at its last vote. */
   #waited = { depth: 0, finalizedHeight: 0 }
   #busy = false
 

@@ -10,7 +10,7 @@ export const BLOCK_OVERHEAD_BYTES = 64 * KIB
 export interface MethodLimits {
   readonly maxRequestBytes: number
   readonly maxFrameBytes: number
-  /** Of one answer. */
+  /** The most frames of one answer. */
   readonly maxFrames: number
 }
 

@@ -10,7 +10,7 @@ const REPORT_INTERVAL_MS = 1_000
 /** Messages of a peer that were dropped since it was last reported. */
 interface Excess {
   readonly reportedAt: number
-  /** As a multiple of the allowed burst. */
+  /** The excess, as a multiple of the allowed burst. */
   bursts: number
 }
 

@@ -13,7 +13,7 @@ export interface ChainView {
   work(hash: Hash): bigint | undefined
   head(): { readonly hash: Hash; readonly height: number; readonly work: bigint }
   justified(): Checkpoint
-  /** From the head down to genesis, dense then sparse. */
+  /** Returns hashes from the head down to genesis, dense then sparse. */
   locator(): readonly Hash[]
 }
 

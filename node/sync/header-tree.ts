@@ -42,7 +42,7 @@ interface Branch {
 }
 
 export interface HeaderTree {
-  /** In insertion order, which is parents first. */
+  /** The entries in insertion order, which is parents first. */
   readonly entries: Map<Hash, HeaderEntry>
   readonly children: Map<Hash, Hash[]>
   readonly branches: Map<number, Branch>
@@ -128,7 +128,7 @@ export function isAncestor(tree: HeaderTree, entry: HeaderEntry, tip: HeaderEntr
   return entry.height <= (levels.get(entry.branch) ?? -1)
 }
 
-/** For every branch on the way down from `tip`: the greatest height that belongs to tip's chain. */
+/** Returns for every branch on the way down from `tip` the greatest height that belongs to tip's chain. */
 export function levelsBelow(tree: HeaderTree, tip: HeaderEntry): Map<number, number> {
   const levels = new Map<number, number>()
   let height = tip.height

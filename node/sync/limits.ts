@@ -58,7 +58,7 @@ export class RequestLimits {
     }
   }
 
-  /** With quotas that no peer can exhaust. */
+  /** Returns limits with quotas that no peer can exhaust. */
   static unlimited(): RequestLimits {
     const rate = { perSecond: Number.MAX_SAFE_INTEGER, burst: Number.MAX_SAFE_INTEGER }
     const quotas = Object.fromEntries(Object.keys(defaultQuotas).map(charge => [charge, rate]))

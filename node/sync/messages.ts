@@ -113,7 +113,7 @@ export function decodeHeadersRequest(bytes: Uint8Array): HeadersRequest {
   return { locator: locator.map(toHex), max }
 }
 
-/** At most MAX_BODIES_PER_REQUEST hashes. */
+/** Encodes a request for at most MAX_BODIES_PER_REQUEST hashes. */
 export const encodeBodiesRequest = (hashes: readonly Hash[]): Uint8Array =>
   bodiesRequestType.serialize(hashes.map(fromHex))
 

@@ -13,12 +13,12 @@ export const sharedRate = { perSecond: 2 * 1024 * 1024, burst: 2 * 1024 * 1024 }
 export interface ReputationSources {
   /** -100..0. */
   readonly scoreOf: (peer: PeerId) => number
-  /** Of our head. */
+  /** Returns the height of our head. */
   readonly height: () => number
 }
 
 interface SentBodies {
-  /** Over all connections of the peer, as of `at`. */
+  /** The count over all connections of the peer, as of `at`. */
   readonly count: number
   readonly at: Millis
   readonly onThisConnection: number

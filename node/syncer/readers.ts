@@ -68,7 +68,7 @@ async function transactionProof(chain: Chain, store: Store, id: Hash): Promise<U
   return proof && encodeInclusion({ block, proof })
 }
 
-/** For a peer so far behind that the shared block is no longer in memory. */
+/** Reads headers from the store, for a peer so far behind that the shared block is no longer in memory. */
 async function storedHeadersAfter(
   chain: Chain,
   store: Store,

@@ -40,7 +40,7 @@ export class SigningGate {
   readonly #parts: SigningGateParts
   /** As many entries as the stack has connections. */
   readonly #witnesses = new Map<PeerId, Witness>()
-  /** Of peers that have left: one that keeps reconnecting must not prolong the wait. */
+  /** The time already waited for peers that have left. One that keeps reconnecting must not prolong the wait. */
   readonly #waitedMs = new RecentMap<PeerId, number>(MAX_SYNC_PEERS)
   #hasSignedBefore: boolean
   #head: { readonly hash: string; readonly since: number } | undefined

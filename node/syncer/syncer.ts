@@ -23,7 +23,7 @@ import { Contacts, isLight } from './contacts.ts'
 import { checkHeaders } from './headers.ts'
 import { exchangeStatus, requestFailureOf, runRequest } from './requests.ts'
 
-/** For time-outs only; everything urgent has an event of its own. */
+/** The tick serves only timeouts; everything urgent has an event of its own. */
 const TICK_MS = 100
 /** How often the round trips that the stack measured are read. */
 const LATENCY_MS = 1_000
@@ -60,7 +60,7 @@ export interface SyncerParts {
   readonly verify: (jobs: readonly SignatureJob[]) => Promise<boolean>
   readonly addCertificate: (bytes: Uint8Array) => Promise<boolean>
   readonly name: string
-  /** For comparison (docs/attacks.md). */
+  /** Switches the defence off, for comparison (docs/attacks.md). */
   readonly servesWithoutLimits?: boolean
   readonly reputation?: ReputationBudget | undefined
   readonly capabilities: readonly string[]
@@ -147,7 +147,7 @@ export class Syncer {
     this.#parts.stack.resumeSync?.()
   }
 
-  /** For NodeStatus.sync. */
+  /** The progress, for NodeStatus.sync. */
   get progress(): SyncProgress {
     return (
       this.#parts.stack.progress?.() ?? {
@@ -158,7 +158,7 @@ export class Syncer {
     )
   }
 
-  /** Until the first block above the snapshot: a miner must not take the checkpoint for the head of the chain. */
+  /** True until the first block above the snapshot: a miner must not take the checkpoint for the head of the chain. */
   #isStartingFromSnapshot(): boolean {
     const { height } = this.#parts.chain.head
     return this.#state.isHeld || (height > 0 && height === this.#parts.base?.() && targetHeight(this.#state) > height)

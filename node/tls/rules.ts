@@ -29,7 +29,7 @@ const rules: Readonly<Record<KeyAlgorithm, Rule>> = {
 }
 
 export const CIPHER_SUITE = 'TLS_AES_256_GCM_SHA384'
-/** Of the key exchange. */
+/** The group of the key exchange. */
 const GROUP = 'X25519'
 
 /** Options of both ends: TLS 1.3, one cipher suite, one group, one signature algorithm. */

@@ -7,7 +7,7 @@ const DIAL_TIMEOUT_MS = 1_000
 /** Dials in DIAL_TIMEOUT_MS. Peers choose the addresses, so this bounds what they can make a node send to others. */
 const MAX_DIALS = 64
 
-/** Those of the node's stack, whose `wrapTransport` applies the NAT. */
+/** The options of the node's stack, whose `wrapTransport` applies the NAT. */
 type HoleOpenerOptions = Pick<WireOptions, 'wrapTransport'> & { readonly config: Pick<WireOptions, 'listen'> }
 
 export class HoleOpener {

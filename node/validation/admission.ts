@@ -11,7 +11,7 @@ export class Admission {
     this.#maxCost = maxCost
   }
 
-  /** Of the work that has not started. */
+  /** The cost of the work that has not started. */
   get waitingCost(): number {
     return this.#waitingCost
   }

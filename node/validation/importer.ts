@@ -53,7 +53,7 @@ export interface ImporterParts {
   readonly chain: Chain
   readonly store: Store
   readonly verifier: Verifier
-  /** With an execution client. */
+  /** Present with an execution client. */
   readonly payloads?: Pick<Payloads, 'check' | 'follow'> | undefined
   readonly events: ImportEvents
   readonly now: () => number
@@ -123,7 +123,7 @@ export class Importer {
     return this.#siblings(block) >= maxSiblings ? { kind: 'known' } : body
   }
 
-  /** For a block that others build on: any number of siblings is allowed. Resolves when the block was executed. */
+  /** Imports a block that others build on, so any number of siblings is allowed. Resolves when the block was executed. */
   async checkAndImport(block: Block, hash: Hash, from: string, receivedAt: number): Promise<ImportOutcome> {
     const running = this.#inFlight.get(hash)
     if (running !== undefined) return await running.outcome
@@ -155,7 +155,7 @@ export class Importer {
     this.#orphans.expire(this.#parts.now(), this.#parts.chain.finalized.height)
   }
 
-  /** For a block whose header and signatures are known to be good: sync has verified them, or this node made the block. */
+  /** Imports a block whose header and signatures are known to be good: sync has verified them, or this node made the block. */
   async checkBodyAndImport(block: Block, hash: Hash, from: string, receivedAt: number): Promise<ImportOutcome> {
     const running = this.#inFlight.get(hash)
     if (running !== undefined) return await running.outcome
@@ -260,7 +260,7 @@ export class Importer {
     return { kind: 'imported' }
   }
 
-  /** Also called when a vote moved the head; only from inside `exclusive` or an import. */
+  /** This is also called when a vote moved the head. Call it only from inside `exclusive` or an import. */
   async headMoved(change: Reorg): Promise<void> {
     const { chain, store, events, payloads } = this.#parts
     // A vote may lead to a branch whose states are no longer in memory.

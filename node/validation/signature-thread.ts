@@ -4,7 +4,7 @@ import { extname, join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import type { SignatureJob } from '../chain/types.ts'
 
-/** With more, execution on the main thread limits an import. */
+/** With more threads, execution on the main thread limits an import. */
 const MAX_THREADS = 3
 const IDLE_MS = 5_000
 

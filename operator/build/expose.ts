@@ -16,7 +16,7 @@ type Input = Pick<BuildInput, 'spec' | 'expanded' | 'namespace' | 'owner'>
 export const MAX_LISTED_NODES = 256
 
 interface ExposedEndpoint {
-  /** With `{host}` and `{password}`. */
+  /** A template with `{host}` and `{password}`. */
   readonly template: string
   readonly portName: string
   readonly port: number

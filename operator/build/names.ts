@@ -25,7 +25,7 @@ export const scrapeAnnotations = (port: number): Record<string, string> => ({
 export const groupObject = (testnet: string, group: string): string => `${testnet}-${group}`
 /** The Secret for the applications of an exposed group. No group has a dot in its name. */
 export const environmentSecret = (testnet: string, group: string): string => `${groupObject(testnet, group)}.env`
-/** As a StatefulSet names its pods. */
+/** Returns the name that a StatefulSet gives the pod. */
 export const podName = (testnet: string, node: string): string => `${testnet}-${node}`
 // Two dashes: a group's name begins with a letter or a digit, so no group of this testnet can have this name.
 export const headlessService = (testnet: string): string => `${testnet}--nodes`

@@ -73,7 +73,7 @@ export function disruptionBudget(input: BuildInput): PodDisruptionBudget {
   }
 }
 
-/** Of the pods that serve DNS: OpenShift's listen on 5353, and some network plugins compare that port. */
+/** The ports of the pods that serve DNS: OpenShift's listen on 5353, and some network plugins compare that port. */
 const DNS_PORTS = [53, 5353]
 
 /**

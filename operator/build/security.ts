@@ -1,6 +1,6 @@
 // What the containers of pods may do.
 
-/** Of all containers but the net agent: no rights, and no file system to change but their volumes. */
+/** All containers but the net agent have no rights, and can change no file system but their volumes. */
 export const withoutRights = {
   allowPrivilegeEscalation: false,
   readOnlyRootFilesystem: true,

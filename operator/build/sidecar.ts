@@ -17,7 +17,7 @@ const withOurLibc = { LIBC: 'glibc' }
 
 export interface PodSidecar {
   readonly installer: Container
-  /** Of the client's container. */
+  /** The fields of the client's container. */
   readonly container: Pick<Container, 'command' | 'env' | 'volumeMounts'>
   readonly volumes: NonNullable<PodSpec['volumes']>
 }

@@ -36,7 +36,7 @@ const ADMIN_VOLUME = 'admin'
 type Spec = NonNullable<StatefulSet['spec']>
 type PodSpec = NonNullable<Spec['template']['spec']>
 
-/** With partition 0, so that all pods get the newest revision; a rollout raises the partition. */
+/** Returns the StatefulSet with partition 0, so that all pods get the newest revision; a rollout raises the partition. */
 export function statefulSet(input: BuildInput, group: Group): StatefulSet {
   const { spec, expanded, namespace, owner, settings } = input
   const labels = groupLabels(expanded.name, group.name, group.role)

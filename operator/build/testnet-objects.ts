@@ -36,7 +36,7 @@ export function testnetObjects(input: BuildInput): WantedObject[] {
   ]
 }
 
-/** After the group's pods, which a refused route must not hold back. Its Secret needs a running node (testnet/exposure.ts). */
+/** These objects follow the group's pods, which a refused route must not hold back. The Secret needs a running node (testnet/exposure.ts). */
 function exposing(input: BuildInput, group: Group): WantedObject[] {
   const { expose } = group.spec
   if (!expose) return []

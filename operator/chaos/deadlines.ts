@@ -25,7 +25,7 @@ export const GONE_WITHIN_MS = (GRACE_SECONDS + 15) * 1_000
 /** Time to wait for the runner's last status after the end of its Job, because the two are watched by separate streams. */
 export const LAST_WORD_MS = 5_000
 
-/** From the start of its runner to its end, milliseconds. */
+/** Returns the milliseconds from the start of its runner to its end. */
 export function longestRun(experiment: Experiment, compiled: readonly CompiledFault[], pace: Pace): number {
   const { steadyMs, restMs } = runLength(experiment, compiled, pace)
   return START_MS + steadyMs + restMs + JUDGE_MS + REPLACEMENT_MS

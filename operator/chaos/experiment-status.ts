@@ -38,7 +38,7 @@ export function statusOf(
   return digest(after) === digest({ observedGeneration, conditions: before, ...stored }) ? undefined : after
 }
 
-/** Without undefined fields. */
+/** Returns the status without undefined fields. */
 const given = (said: OperatorStatus): OperatorStatus =>
   Object.fromEntries(Object.entries(said).filter(([, value]) => value !== undefined)) as OperatorStatus
 

@@ -24,7 +24,7 @@ export const resumeStateObject = (experiment: string): string => `${experiment}-
 /** Name of the ConfigMap with the recorded run. */
 export const recordObject = (experiment: string): string => `${experiment}--record`
 
-/** Without the testnet's label, because its services and policies select by that. */
+/** The testnet's label is left out, because its services and policies select by that. */
 export const runnerLabels = (experiment: string): Record<string, string> => ({
   [APP_LABEL]: RUNNER_APP,
   'app.kubernetes.io/instance': experiment,

@@ -89,7 +89,7 @@ export function decideRun(experiment: ValidExperiment, context: RunContext): Dec
   return said.plan ? decideRunning(experiment, said.plan, job, context) : decideWaiting(experiment, context)
 }
 
-/** For an experiment that is over: deletes its runner if that does not end by itself. */
+/** Deletes the runner of an experiment that is over, if that does not end by itself. */
 export function afterwards(experiment: StoredExperiment, world: ChaosWorld, now: number): Decision {
   const said = storedStatus(experiment)
   const job = jobOf(experiment, world)

@@ -42,7 +42,7 @@ export interface RunnerInput {
   readonly experiment: ValidExperiment
   readonly plan: NonNullable<ExperimentStatus['plan']>
   readonly runner: RunnerConfig
-  /** Of the chart and the testnet together. */
+  /** The options of the chart and the testnet together. */
   readonly pod: PodOptions
   /** Milliseconds since the epoch. Needed because a Job's deadline is relative to its start. */
   readonly now: number

@@ -20,7 +20,7 @@ export class SupersededError extends Error {
 export interface ClaimOptions {
   readonly api: Api
   readonly writer: Writer
-  /** Of the ConfigMap. */
+  /** The name of the ConfigMap. */
   readonly name: ObjectName
   /** The uid of the experiment. A ConfigMap that is left of a deleted experiment of the same name is overwritten. */
   readonly owner: string

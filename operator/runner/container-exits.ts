@@ -10,7 +10,7 @@ const REPORTED_WITHIN_MS = 45_000
 
 export class ContainerExits {
   readonly #exits = new Map<string, readonly NodeExit[]>()
-  /** By node, the times of requests whose end has not been reported yet. */
+  /** Holds for each node the times of requests whose end has not been reported yet. */
   readonly #requested = new Map<string, readonly number[]>()
 
   get all(): NodeExit[] {

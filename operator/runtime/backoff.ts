@@ -1,7 +1,7 @@
 // How long the operator waits before it retries a request to the API server.
 import type { Backoff } from '../../foundation/backoff.ts'
 
-/** As in client-go's reflector: short after the first failure, and with jitter so that many clients do not retry together. */
+/** Like that of client-go's reflector, it is short after the first failure, and has jitter so that many clients do not retry together. */
 export const informerBackoff: Backoff = { baseMs: 500, maxMs: 30_000 }
 /** As in controller-runtime, but its maximum of 1,000 s is too long to wait after an object was fixed. */
 export const reconcileBackoff: Backoff = { baseMs: 5, maxMs: 120_000 }

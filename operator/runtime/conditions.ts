@@ -7,7 +7,7 @@ export interface ObjectCondition {
   readonly status: ConditionStatus
   /** CamelCase, for machines. */
   readonly reason: string
-  /** For people. */
+  /** A text for people. */
   readonly message: string
   readonly observedGeneration: number
   /** RFC 3339; when `status` last changed. */

@@ -63,7 +63,7 @@ export const afterWrite = (state: Election, seen: SeenLease, sentAt: number, now
   heldSince: seen.record.holderIdentity === state.identity ? sentAt : undefined,
 })
 
-/** Until when this process may write; in the past or -Infinity when it may not. */
+/** Returns until when this process may write; in the past or -Infinity when it may not. */
 export const mayWriteUntil = ({ heldSince, times }: Election): number =>
   heldSince === undefined ? Number.NEGATIVE_INFINITY : heldSince + times.renewMs
 

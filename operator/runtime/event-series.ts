@@ -7,7 +7,7 @@ export interface ObjectEvent {
   readonly type: 'Normal' | 'Warning'
   /** CamelCase. */
   readonly reason: string
-  /** For people; 1,024 bytes are kept. */
+  /** A text for people; 1,024 bytes are kept. */
   readonly note: string
 }
 

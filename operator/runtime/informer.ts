@@ -85,7 +85,7 @@ export class Informer<T extends KubeObject> {
     return this.#hasSynced
   }
 
-  /** For people and metrics: `pods`, or `lab/pods` for a single namespace. */
+  /** The name for people and metrics: `pods`, or `lab/pods` for a single namespace. */
   get name(): string {
     const { namespace } = this.#options.selection ?? {}
     return namespace ? `${namespace}/${this.resource.plural}` : this.resource.plural

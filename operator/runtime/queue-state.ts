@@ -8,7 +8,7 @@ export class QueueState {
   readonly #backoff: Backoff
   /** Queued keys, oldest first, with the time each was added. */
   readonly #ready = new Map<string, number>()
-  /** Those of the queued keys that were small when they were queued. */
+  /** The queued keys that were small when they were queued. */
   readonly #small = new Set<string>()
   readonly #isSmall: (key: string) => boolean
   /** Keys being processed, with the time each was taken. */

@@ -43,7 +43,7 @@ export interface ApiResource<T extends KubeObject = KubeObject> {
   readonly kind: string
   readonly plural: string
   readonly namespaced: boolean
-  /** Only for the compiler; never set. */
+  /** This exists only for the compiler; never set. */
   readonly type?: T
 }
 
@@ -63,7 +63,7 @@ export type Pod = Json<V1Pod>
 export type PodDisruptionBudget = Json<V1PodDisruptionBudget>
 export type NetworkPolicy = Json<V1NetworkPolicy>
 export type Ingress = Json<V1Ingress>
-/** Of the Gateway API, which a cluster may lack. */
+/** A route of the Gateway API, which a cluster may lack. */
 export interface HttpRoute extends KubeObject {
   spec: { hostnames?: string[]; parentRefs?: readonly object[]; rules?: readonly object[] }
 }

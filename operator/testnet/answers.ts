@@ -7,7 +7,7 @@ import type { NodeAnswer, Rounds } from './world.ts'
 export interface PollAnswers extends NetworkAnswers {
   /** False until this process has finished its first round. */
   readonly asked: boolean
-  /** Of the nodes that answered in the latest round. */
+  /** The statuses of the nodes that answered in the latest round. */
   readonly latest: readonly NodeStatus[]
   readonly earlier: readonly NodeStatus[]
   /** The newest answer of each node that is not silent. */

@@ -27,7 +27,7 @@ export interface Blueprint {
   readonly owner: ReturnType<typeof controlledBy>
   readonly expanded: ExpandedTestnet
   readonly groups: readonly BlueprintGroup[]
-  /** With all partitions at 0. Undefined when they cannot be made; `blocked` then says why. */
+  /** The objects, with all partitions at 0. Undefined when they cannot be made; `blocked` then says why. */
   readonly objects: readonly WantedObject[] | undefined
   readonly blocked: { readonly reason: 'Invalid' | 'TooLarge'; readonly message: string } | undefined
 }

@@ -244,5 +244,5 @@ function unschedulable({ pod, now }: PodView): PodProblem | undefined {
   }
 }
 
-/** Only the first that applies to a pod is reported. */
+/** Only the first check that applies to a pod is reported. */
 const checks = [nodeLost, evicted, volumeNotBound, unschedulable, containerProblem]

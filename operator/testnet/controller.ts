@@ -220,7 +220,7 @@ export class TestnetController {
     return { world: whole, plan: this.#planner.plan(whole, Date.now()) }
   }
 
-  /** Those of the objects that exist on the API server. */
+  /** Returns those of the objects that exist on the API server. */
   async #getUnlisted(
     wanted: readonly WantedObject[],
     signal: AbortSignal,

@@ -6,7 +6,7 @@ import type { KubeNode, Lease } from '../runtime/resource.ts'
 export const STALE_LEASE_MS = 25_000
 
 export class Machines {
-  /** By node name: the last renewal, and when it was observed. Clocks of different machines are never compared. */
+  /** Holds for each node name the last renewal, and when it was observed. Clocks of different machines are never compared. */
   readonly #renewals = new Map<string, { readonly renewTime: string; readonly seenAt: number }>()
   #listeningSince = Number.NEGATIVE_INFINITY
 

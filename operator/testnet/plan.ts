@@ -87,7 +87,7 @@ export class Planner {
 export const planTestnet = (world: TestnetWorld, settings: OperatorConfig, now: number): TestnetPlan =>
   new Planner(settings).plan(world, now)
 
-/** For a Testnet whose spec is invalid to this operator: reports that in the status and changes nothing else. */
+/** Reports in the status that the spec is invalid to this operator, and changes nothing else. */
 export function invalidPlan(
   testnet: StoredTestnet,
   problems: readonly string[],
@@ -184,7 +184,7 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
   )
 }
 
-/** With all changes that wait; undefined when none does. */
+/** Returns the hold with all changes that wait; undefined when none does. */
 function holdOf(world: TestnetWorld, blueprint: Blueprint): TestnetWorld['hold'] {
   if (!world.hold) return undefined
   const ofOperator = waitsWithTemplates(world, blueprint) ? ['new image or settings of the operator'] : []

@@ -62,7 +62,7 @@ interface Course {
   /** Oldest first. The first is the newest that is old enough to judge growth by, if there is one. */
   history: Round[]
   readonly names: BranchNames
-  /** Of the latest round. */
+  /** The branches of the latest round. */
   branches: readonly Branch[]
   wantedUntil: number
   timer: NodeJS.Timeout | undefined

@@ -31,9 +31,9 @@ const patienceMs: Readonly<Record<string, number>> = {
 const FORK_BLOCKS = 20
 
 export interface ProgressInput {
-  /** With the status that was last written. */
+  /** The testnet, with the status that was last written. */
   readonly testnet: StoredTestnet
-  /** Those of `testnetConditions`, as they are now. */
+  /** The conditions that `testnetConditions` names, as they are now. */
   readonly conditions: readonly Condition[]
   readonly causes?: readonly Cause[]
   /** Name of the experiment that runs on it. */

@@ -7,7 +7,7 @@ import { INTENT_ANNOTATION } from '../runtime/drift.ts'
 import type { ApplyOutcome, LastResult } from './apply.ts'
 import type { ObjectRefusal } from './world.ts'
 
-/** Between two attempts to apply a refused object. */
+/** The time between two attempts to apply a refused object. */
 const refusalBackoff: Backoff = { baseMs: 4_000, maxMs: 20_000 }
 
 interface Entry {

@@ -21,7 +21,7 @@ export interface RolloutGroup {
   /** Digest of the wanted template. */
   readonly template: string
   readonly stored: StatefulSet | undefined
-  /** Of that StatefulSet. */
+  /** The pods of that StatefulSet. */
   readonly pods: readonly Pod[]
 }
 
@@ -39,7 +39,7 @@ export interface ChainHealth {
 }
 
 export interface Rollout {
-  /** By group: pods from this index on get the wanted revision. */
+  /** For each group, the pods from this index on get the wanted revision. */
   readonly partitions: ReadonlyMap<string, number>
   /** Pods to remove, so that they are created again with the wanted revision. */
   readonly replace: readonly Pod[]

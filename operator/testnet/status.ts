@@ -16,7 +16,7 @@ export interface StatusParts {
   readonly generation: number
   readonly conditions: NonNullable<TestnetStatus['conditions']>
   readonly groups: NonNullable<TestnetStatus['groups']>
-  /** Of the nodes that answered in the latest round; undefined before the first round of this process. */
+  /** The statuses of the nodes that answered in the latest round; undefined before the first round of this process. */
   readonly answered: readonly NodeStatus[] | undefined
   /** The stored status, whose heights are kept until then. */
   readonly previous?: TestnetStatus | undefined

@@ -122,7 +122,7 @@ const steadyMessages: Partial<Record<TestnetCondition, string>> = {
   Finalizing: 'finality keeps up with the chain',
 }
 
-/** Before the first round of requests of this process. */
+/** Returns the condition before the first round of requests of this process. */
 function unchanged(before: Condition | undefined): ConditionContent {
   if (before && before.reason !== 'Suspended') return before
   return { status: 'Unknown', reason: 'NotAsked', message: 'no node has been polled yet' }

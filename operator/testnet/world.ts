@@ -48,7 +48,7 @@ export interface TestnetWorld {
   readonly testnet: ValidTestnet
   /** The experiment that runs, and the changes of the spec that wait until it is over. */
   readonly hold?: (Omit<ExperimentHold, 'testnet'> & { readonly changes: readonly string[] }) | undefined
-  /** By `<plural>/<name>`: all stored objects whose names the testnet's objects have, also those of other owners. */
+  /** All stored objects whose names the testnet's objects have, also those of other owners, by `<plural>/<name>`. */
   readonly stored: ReadonlyMap<string, KubeObject>
   readonly statefulSets: readonly StatefulSet[]
   readonly pods: readonly Pod[]
@@ -57,9 +57,9 @@ export interface TestnetWorld {
   readonly warnings: readonly Event[]
   /** Lost machines by the name of their Node, each with the reason. */
   readonly lostMachines: ReadonlyMap<string, string>
-  /** By node name of the testnet. */
+  /** The rounds, by node name of the testnet. */
   readonly rounds: Rounds
-  /** For the Secrets of exposed groups; absent while no node answers. */
+  /** The values for the Secrets of exposed groups; absent while no node answers. */
   readonly chain?: ChainAccess | undefined
   /** Bearer token of the administration ports: the stored one, or a new one. */
   readonly adminToken: string
@@ -78,7 +78,7 @@ export interface Notice {
 }
 
 export interface TestnetPlan {
-  /** In this order. Objects that are stored as wanted are left out. */
+  /** The objects to apply, in this order. Those that are stored as wanted are left out. */
   readonly apply: readonly WantedObject[]
   readonly remove: readonly { readonly resource: ApiResource; readonly name: string; readonly uid: string }[]
   /** Status to be applied; undefined when the stored one is equal, or nearly equal and recent. */

@@ -4,9 +4,9 @@ import { dropOldest } from '../../foundation/bounded-map.ts'
 import { HttpError } from '../http/errors.ts'
 import type { FaultHost, HostLease } from './host.ts'
 
-/** In force at one time. As many that have expired keep their counters. */
+/** The most faults in force at one time. As many that have expired keep their counters. */
 export const MAX_HOST_FAULTS = 16
-/** As for link rows: one that is forgotten ends within a day. */
+/** As with link rows, a fault that is forgotten ends within a day. */
 export const MAX_LEASE_MS = 24 * 3_600_000
 
 /** A node under a CPU limit may handle a renewal only after the lease has expired and set it free. Its counters then continue. */

@@ -20,7 +20,7 @@ import { damagedOffset, type FileLoss, HOST_FOLDER, type LostData, MAX_NAMED_FIL
 import { WIPE_FILE } from '../../api/wipe.ts'
 import { STANDBY_FILE } from '../lifecycle/standby-file.ts'
 
-/** As in native/unsynced.c: Linux writes a file back when its first change is this old. */
+/** Linux writes a file back when its first change is this old. native/unsynced.c has the same constant. */
 const WRITE_BACK_MS = 30_000
 /** `struct change` in that file. */
 const CHANGE_BYTES = 5 * 8
@@ -33,7 +33,7 @@ export function forgetUnsynced(dataDir: string): void {
   if (existsSync(logs)) for (const log of readdirSync(logs)) rmSync(join(logs, log))
 }
 
-/** For a process that does not continue the watch of the one before it. */
+/** Removes the log, for a process that does not continue the watch of the one before it. */
 export const forgetWatch = (dataDir: string): void => rmSync(logFolder(dataDir), { recursive: true, force: true })
 
 /**

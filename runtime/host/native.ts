@@ -22,7 +22,7 @@ const missing =
 
 /** The process that stands for the node in signals: the tracer where it is this process's parent. */
 export const groupLeader = Number(take('TRELLIS_NATIVE_ABOVE') ?? process.pid)
-/** For the environment of a child process that faults must not act on. */
+/** Variables for the environment of a child process that faults must not act on. */
 export const exemptFromFaults = { TRELLIS_NATIVE_EXEMPT: '1' }
 
 /** In an image the tracer lies beside the bundles. Starts this program again with it, and then does not return. */

@@ -16,7 +16,7 @@ const machineCores = availableParallelism()
 let order: ThrottleOrder = { faults: [], standing: null, own: null, programs: [] }
 const counters = { stoppedMs: 0, cpuMs: 0 }
 let descendants = { pids: [] as number[], at: 0 }
-/** Of the processes together; undefined when they have just been named. */
+/** The CPU time of the processes together; undefined when they have just been named. */
 let cpuMs: number | undefined
 let budgetMs = 0
 let stopsFrom = 0

@@ -19,7 +19,7 @@ export interface ThrottleOrder {
   readonly programs: readonly number[]
 }
 
-/** Of the times in which the limit of a fault held. */
+/** The counters of the times in which the limit of a fault held. */
 export type ThrottleCounters = Pick<HostCounters, 'stoppedMs' | 'cpuMs'>
 
 /** The script beside this file: a bundle in a release, else the source. */

@@ -18,7 +18,7 @@ export interface PublicOptions extends Pick<ListenOptions, 'signal' | 'whenRunni
   readonly host: string
   readonly port: number
   readonly view: NodeReader
-  /** Of sync-requests.ts. Absent for the clients of other projects, whose chains our light node cannot follow. */
+  /** The handler of sync-requests.ts. It is absent for the clients of other projects, whose chains our light node cannot follow. */
   readonly sync?: RequestHandler
   /** undefined where it cannot be measured. */
   readonly usage?: () => Promise<NodeUsage | undefined>

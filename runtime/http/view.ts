@@ -42,7 +42,7 @@ export interface AccountView {
 export type TransactionView = { readonly id: string } & (
   | { readonly state: 'pending' }
   | { readonly state: 'included'; readonly block: string; readonly height: number; readonly finalized: boolean }
-  /** In a block of a client, but without effect. */
+  /** The transaction is in a block of a client, but without effect. */
   | { readonly state: 'failed'; readonly block: string; readonly height: number; readonly reason: string }
 )
 
@@ -77,7 +77,7 @@ export interface NodeReader {
   peers(): readonly PeerStatus[]
   /** Main-chain blocks of heights `from` .. `from + limit - 1`, lowest first; fewer where the chain ends. */
   blocks(from: number, limit: number): Promise<readonly BlockView[]>
-  /** By hash (any known block) or by height (main chain). */
+  /** Finds a block by hash (any known block) or by height (main chain). */
   block(id: string | number): Promise<BlockDetail | undefined>
   equivocations(): Promise<readonly EquivocationView[]>
   /** undefined when the account never had a balance. */

@@ -18,7 +18,7 @@ type Begin = Extract<ToPauseChild, { kind: 'begin' }>
 /** The servers for the node's two ports, and the function that stops the node. */
 function prepare({ parent, until: first, dataDir, adminToken }: Begin) {
   let until = first
-  /** Also when the request has failed since: the node must never continue on files that were changed. */
+  /** This stays true when the request fails later: the node must never continue on files that were changed. */
   let isKilled = false
   const end = (): void => {
     sendToGroup(parent, isKilled ? 'SIGKILL' : 'SIGCONT')

@@ -114,7 +114,7 @@ async function allowed(
 interface Terms {
   readonly until: number
   readonly wipe: boolean
-  /** Not checked yet (requested-loss.ts). */
+  /** This is not checked yet (requested-loss.ts). */
   readonly loss?: unknown
 }
 
@@ -136,7 +136,7 @@ export async function termsOf(request: IncomingMessage): Promise<Terms> {
 }
 
 /**
- * Of `{"until": ..., "wipe"?: ...}`; undefined for anything else. Written without a library, so that the pause's child
+ * Returns the terms of `{"until": ..., "wipe"?: ...}`; undefined for anything else. Written without a library, so that the pause's child
  * starts fast.
  */
 export function termsIn(text: string): Terms | undefined {

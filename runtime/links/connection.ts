@@ -82,7 +82,7 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
     return this.#shapers.in.blocks || this.#shapers.out.blocks
   }
 
-  /** For an attempt that waits: the rows that drop count its SYN, as the kernel's do. They may see no other traffic. */
+  /** Counts an attempt that waits. The rows that drop count its SYN, as the kernel's do, and may see no other traffic. */
   countAttempt(): void {
     for (const direction of ['in', 'out'] as const) {
       const { blocks, heldBytes } = this.#shapers[direction]

@@ -30,7 +30,7 @@ interface QueueEntry<T> {
   arrivedAt: number
   /** When the line has sent it. */
   sentAt: number
-  /** Not before: the pieces ahead of it leave first, however long they take. */
+  /** The earliest time at which it leaves. The pieces ahead of it leave first, however long they take. */
   dueAt: number
   /** The piece's own draws, kept so that a changed link reschedules it without drawing again. */
   readonly deviation: number
@@ -180,7 +180,7 @@ export class Shaper<T extends { readonly byteLength: number }> {
     }
   }
 
-  /** From the line to the other end. */
+  /** Carries the piece from the line to the other end. */
   #travel(held: QueueEntry<T>): void {
     const { delayMs = 0, jitterMs = 0, loss = 0 } = this.#link
     const travel = held.overtakes ? 0 : Math.max(0, delayMs + jitterMs * held.deviation)

@@ -61,7 +61,7 @@ export interface LinkEffect {
   readonly link: Link
   /** What the link is composed of. */
   readonly entries: readonly RowEntry[]
-  /** Of a link with a rate: the same for all connections with that node. */
+  /** The line of a link with a rate, which all connections with that node share. */
   readonly line?: SharedLine
 }
 
@@ -75,7 +75,7 @@ export class LinkTable {
   #byHost = new Map<string, RowEntry[]>()
   #byPeerId = new Map<string, RowEntry[]>()
   #sharedHosts = new Set<string>()
-  /** By peer whose link has a rate, with that link: a changed link begins with a free line. */
+  /** Holds the line and the link of each peer whose link has a rate. A changed link begins with a free line. */
   readonly #lines = new Map<string, { readonly link: Link; readonly line: SharedLine }>()
 
   /** `ownHost` is where this node listens: peers on the same host are told apart by peer id only. */
@@ -158,7 +158,7 @@ export class LinkTable {
     const byHost = this.#isShared(host) ? undefined : this.#byHost.get(`${direction} ${host}`)
     const byId = remote.peerId ? this.#byPeerId.get(`${direction} ${remote.peerId}`) : undefined
     if (!byHost && !byId) return nothing
-    // Those by id come first, so that all connections of an identified peer find the same line.
+    // Entries by id come first, so that all connections of an identified peer find the same line.
     const entries = [...new Set([...(byId ?? []), ...(byHost ?? [])])]
     const link = entries.reduce((composed, entry) => composeLinks(composed, entry.link), openLink)
     return link.rate === undefined ? { link, entries } : { link, entries, line: this.#lineOf(entries[0]!, link) }

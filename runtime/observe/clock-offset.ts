@@ -8,7 +8,7 @@ export const MAX_CLOCKS = 256
 export const CLOCK_MEMORY_MS = 120_000
 
 export class ClockOffset {
-  /** By producer: own clock at receipt minus the block's timestamp, and when that was. */
+  /** Holds for each producer our clock at receipt minus the block's timestamp, and when that was. */
   readonly #latest = new Map<string, { readonly offsetMs: number; readonly at: number }>()
 
   /** Takes a block that gossip brought, so it is new: the age of a fetched one would count. `now` runs forward. */

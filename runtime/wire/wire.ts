@@ -106,7 +106,7 @@ export class Wire {
     return raw!
   }
 
-  /** Also closes all inbound connections. */
+  /** Closes the wire, and with it all inbound connections. */
   async close(): Promise<void> {
     await this.#listener?.close()
   }

@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { MAX_FAULTS } from '../../api/status.ts'
 import type { Testnet } from '../../api/testnet.ts'
-import { limitsFor, limitListSchema } from '../../chaos/experiment/limits.ts'
+import { limitListSchema, limitsFor } from '../../chaos/experiment/limits.ts'
 import type { FaultSpec } from '../../chaos/experiment/schema.ts'
 import { kindsIn } from '../../chaos/faults/table.ts'
 import type { RunRecord } from '../../chaos/record.ts'

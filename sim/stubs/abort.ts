@@ -49,7 +49,7 @@ export class PlainAbortSignal {
     if (this.#listeners?.delete(listener) && this.#listeners.size === 0) this.#listeners = undefined
   }
 
-  /** For `setMaxListeners` of node:events. There is no limit. */
+  /** `setMaxListeners` of node:events calls this. There is no limit. */
   setMaxListeners(): void {}
 
   /** As the DOM standard says, all dependent signals have aborted before the first listener runs. */

@@ -3,7 +3,7 @@ import { createPublicKey, randomBytes } from 'node:crypto'
 import { privateKeyOf } from '../../foundation/ed25519.ts'
 import type { Credentials } from '../../node/tls/certificate.ts'
 
-/** As long as the public key of a P-521 certificate. */
+/** The key is as long as the public key of a P-521 certificate. */
 const KEY_BYTES = 158
 
 const credentials = (publicKey: Uint8Array): Credentials => ({ key: '', certificate: '', publicKey })

@@ -13,7 +13,7 @@ export const access = async (path: string): Promise<void> => void existing(path)
 export const stat = async (path: string): Promise<{ size: number }> => ({ size: existing(path).size })
 export async function readFile(path: string): Promise<string> {
   const file = existing(path)
-  // Of a log, nodes only want to know that it can be read.
+  // Nodes only want to know whether a log can be read.
   return file instanceof TextFile ? file.text : ''
 }
 export async function writeFile(path: string, text: string, { flush = false } = {}): Promise<void> {

@@ -75,7 +75,7 @@ interface Answer {
   readonly body: readonly Uint8Array[] | (AsyncIterable<Uint8Array> & { cancel(): Promise<void> })
 }
 
-/** In the place of the global `fetch`. */
+/** Replaces the global `fetch`. */
 export async function fetch(input: string | URL, init: RequestInit = {}): Promise<Answer> {
   const url = new URL(input)
   const { signal, method = 'GET', headers, body } = init

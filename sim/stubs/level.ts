@@ -29,7 +29,7 @@ export class ClassicLevel {
   #values = new Map<string, Uint8Array>()
   /** Keys in order, by their first letter; absent after a change. */
   readonly #sorted = new Map<string, string[]>()
-  /** In the names of its table and its log. */
+  /** The number in the names of its table and its log. */
   #number = 0
   #log = new LogFile()
 
@@ -85,7 +85,7 @@ export class ClassicLevel {
   /** `batch` begins a new log by itself, and leaves no gap. */
   async compactRange(): Promise<void> {}
 
-  /** For `leveldb.sstables`. */
+  /** Answers the query `leveldb.sstables`. */
   getProperty(): string {
     return `--- level 0 ---\n ${this.#number}:0[]\n`
   }

@@ -1,7 +1,7 @@
 // Nodes call pure functions with the same arguments, so all nodes share the results.
 import { runMap } from '../run-map.ts'
 
-/** Of each function. Then all are forgotten, which costs only time. */
+/** The most results of each function. Beyond that all are forgotten, which costs only time. */
 const MAX_RESULTS = 65_536
 
 /** Equal for arguments with the same bytes. */

@@ -8,7 +8,7 @@ export const retryOnOverload = { count: 1, condition: new RegExp(`^${OVERLOADED_
 
 declare module 'vitest' {
   interface TaskMeta {
-    /** Of a file or a group: the message of the error after which its setup was repeated. */
+    /** The message of the error after which the setup of a file or a group was repeated. */
     repeatedAfter?: string
   }
 }

@@ -33,7 +33,7 @@ export interface TestReport {
   readonly failures: readonly string[]
 }
 
-/** Of the start of an error and of its end: after a long message, the end says what was expected, and where. */
+/** The lines shown of the start of an error and of its end. After a long message, the end says what was expected, and where. */
 const SHOWN_LINES = 10
 
 export default class TestReporter extends DefaultReporter {

@@ -88,7 +88,7 @@ const definitions: readonly KindDefinition[] = [
   },
 ]
 
-/** Of the metadata only the name may have a schema. */
+/** Returns the schema of the kind. In its metadata only the name may have a schema. */
 function openApi({ kind, schema, status, rules }: KindDefinition): Schema {
   const { description, properties = {} } = toDocumentedSchema(schema, kind, 'openapi-3.0')
   const top = {

@@ -8,7 +8,7 @@ import { relayedConnection } from './relay.ts'
 /** Twice the largest block: a light node asks for one body at a time. */
 const MAX_ANSWER_BYTES = 16 * 1024 * 1024
 
-/** By the names of nodes. The light node limits their number (sources.ts). */
+/** The connections, by the names of nodes. The light node limits their number (sources.ts). */
 export class NodeConnections {
   readonly #socket: PageSocket
   readonly #open = new Map<string, BrowserConnection>()

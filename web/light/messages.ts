@@ -18,12 +18,12 @@ export interface LightStatus {
   readonly liars: readonly { readonly node: string; readonly offence: SyncOffence }[]
   /** Why the last request failed; empty if it was answered. */
   readonly failure: string
-  /** Of the blocks that the page shows, those whose headers it has verified. */
+  /** The blocks on the page whose headers the light node has verified. */
   readonly verified: readonly HeaderView[]
 }
 
 export interface ShownTestnet {
-  /** Those that the light node may follow, the preferred first. */
+  /** The nodes that the light node may follow, the preferred first. */
   readonly nodes: readonly string[]
   /** Hashes. */
   readonly blocks: readonly string[]

@@ -12,7 +12,7 @@ const MAX_ROWS = 16
 /** Its `nodes` are those with a row. */
 export interface ChainSample extends BranchSample {
   readonly finalized: number | null
-  /** For how long finality had stood still; undefined while it advanced as usual. */
+  /** The time for which finality had stood still; undefined while it advanced as usual. */
   readonly stillMs: number | undefined
   readonly hasFault: boolean
 }

@@ -53,10 +53,10 @@ export const HashLink = ({ hash, onLookUp }: { hash: string; onLookUp: OnLookUp 
   </button>
 )
 
-/** Only for values that come from the light node. */
+/** Marks values that come from the light node, and no others. */
 export const Verified = () => <span class="badge verified">✓ verified in this browser</span>
 
-/** In pixels; 0 before the first layout. */
+/** Returns the size in pixels; 0 before the first layout. */
 export function useSize(element: RefObject<HTMLElement | null>): { width: number; height: number } {
   const [size, setSize] = useState({ width: 0, height: 0 })
   useEffect(() => {

@@ -5,7 +5,7 @@ import type { WatchState } from '../../sdk/watch/state.ts'
 import { Card, Fact, grouped, HashLink, type OnLookUp, Table } from './elements.tsx'
 
 type OnSelect = (node: string) => void
-/** As the node itself reports it: what its peers know may be a minute old. */
+/** Returns the height that the node itself reports. What its peers know may be a minute old. */
 type HeightOf = (node: string | null) => number | null | undefined
 
 export function NodeCard({

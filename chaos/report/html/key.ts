@@ -40,7 +40,7 @@ export function branchKey(history: BranchHistory): string {
   )
 }
 
-/** In the order in which the chart draws them, which determines their markers. */
+/** Returns the key of the lines, in the order in which the chart draws them, which determines their markers. */
 export const lineKey = (lines: readonly { readonly name: string; readonly style: string }[]): string =>
   element(
     'ul',

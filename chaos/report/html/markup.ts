@@ -27,5 +27,5 @@ export const element = (name: string, attributes: Attributes = {}, ...children: 
 export const textElement = (name: string, attributes: Attributes, text: string): string =>
   element(name, attributes, escaped(text))
 
-/** To a tenth of a pixel, which keeps the file small. */
+/** Rounds to a tenth of a pixel, which keeps the file small. */
 export const rounded = (value: number): string => String(Math.round(value * 10) / 10)

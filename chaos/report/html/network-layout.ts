@@ -10,16 +10,16 @@ export interface NetworkLayout {
   readonly regions: readonly (Spot & { readonly name: string; readonly count: number })[]
   /** Half the width and half the height of every region. */
   readonly regionRadius: Spot
-  /** By name. */
+  /** The position of each node, by its name. */
   readonly nodes: ReadonlyMap<string, Spot>
   readonly nodeRadius: number
   /** The least distance between two nodes, roughly. */
   readonly spacing: number
 }
 
-/** Above each region, for its name. */
+/** The space above each region, for its name. */
 const TITLE_HEIGHT = 24
-/** Below all regions, for the name of the lowest node. */
+/** The space below all regions, for the name of the lowest node. */
 const NAME_HEIGHT = 12
 const MARGIN = 4
 const MAX_NODE_RADIUS = 18
@@ -28,7 +28,7 @@ const MAX_RING = 16
 /** Shares of a region's radius. */
 const RING = 0.66
 const SPIRAL = 0.92
-/** Of the step between two nodes. Upright rings would put nodes of neighbouring regions in one line, and their links on each other. */
+/** Rings turn by this share of the step between two nodes. Upright rings would line up the nodes and links of neighbouring regions. */
 const RING_TURN = 0.125
 const MAX_STRETCH = 1.8
 const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5))

@@ -17,7 +17,7 @@ export function connectionsAcross(observations: Observations): Point[] | null {
   const { events, nodeOf } = observations
   const cuts = partitions(observations).map(({ compiled }) => compiled)
   if (cuts.length === 0) return null
-  /** By pair: how many connections each end counts. */
+  /** Holds for each pair how many connections each end counts. */
   const pairs = new Map<string, Map<string, number>>()
   const points: Point[] = []
   let open = 0

@@ -22,7 +22,7 @@ const phases: Readonly<Record<string, string>> = {
   done: 'the record ends',
 }
 
-/** In order of time, at most MAX_TIMELINE. */
+/** Returns at most MAX_TIMELINE moments, in order of time. */
 export function momentsOf(observations: Observations, verdict: Verdict): Moment[] {
   const { record, faults, windows } = observations
   const moments: Moment[] = record.phases.map(({ phase, at }) => ({ at, what: phases[phase] ?? phase }))

@@ -63,7 +63,7 @@ function findOtherValidatorSets(observations: Observations): Violation[] {
     return status && set !== undefined ? [{ round, at, node, set, ...status.head }] : []
   })
   if (new Set(reports.map(({ set }) => set)).size < 2) return []
-  /** By node, the heads on which it has differed since it last agreed. */
+  /** Holds for each node the heads on which it has differed since it last agreed. */
   const streaks = new Map<string, { readonly first: Violation; readonly heads: Set<string> }>()
   const found = new Set<Violation>()
   for (const onOneHead of Map.groupBy(reports, ({ round, hash }) => `${round} ${hash}`).values()) {

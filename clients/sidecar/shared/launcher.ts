@@ -7,7 +7,7 @@ import { type AskTracer, tracerAt } from '../../../runtime/host/native.ts'
 import type { ChildOptions, NodeChild, NodeProcess } from '../../../runtime/node-process.ts'
 import { RemoteChild, signalName } from './child.ts'
 
-/** As MAX_REQUEST in native/launcher.c. */
+/** This must equal MAX_REQUEST in native/launcher.c. */
 const MAX_REQUEST_BYTES = 2 << 20
 
 export class Launcher implements NodeProcess {

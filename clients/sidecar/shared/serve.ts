@@ -15,7 +15,7 @@ const LOADED_AFTER_MS = workLimitMs(5_000)
 
 /** Prints a line once it listens at `path`, and runs until it is killed. */
 export async function serveLaunchers(path: string, run: (node: NodeProcess) => void): Promise<void> {
-  /** By pid. */
+  /** The launchers, by pid. */
   const launchers = new Map<number, Launcher>()
   const current = new AsyncLocalStorage<Launcher>()
   // As with a process for each, a defect ends only the node whose sidecar has it.
@@ -27,7 +27,7 @@ export async function serveLaunchers(path: string, run: (node: NodeProcess) => v
       process.exit(1)
     }
   }
-  /** As a promise, because only a rejection keeps the context of what has thrown. */
+  /** Runs the action as a promise, because only a rejection keeps the context of what has thrown. */
   const actFor = (launcher: Launcher, act: () => void): void => void current.run(launcher, async () => act())
   process.on('uncaughtException', onDefect).on('unhandledRejection', onDefect)
 

@@ -38,7 +38,7 @@ export interface CompactBlock {
   readonly header: SignedHeader
   /** Bytes of a short id. */
   readonly width: number
-  /** Of all transactions, the prefilled ones too, in the order of the block. */
+  /** The short ids of all transactions, the prefilled ones too, in the order of the block. */
   readonly shortIds: Uint8Array
   readonly prefilled: readonly SignedTransaction[]
 }

@@ -16,7 +16,7 @@ interface SentBlock {
   readonly bytes: Uint8Array
   /** Undefined when the block is sent whole. */
   readonly compact: Uint8Array | undefined
-  /** Of the peers that were sent the compact block. */
+  /** The answers that are left for each peer that was sent the compact block. */
   readonly answersLeft: Map<PeerId, number>
 }
 

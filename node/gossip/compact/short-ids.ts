@@ -30,7 +30,7 @@ export function shortIdsOf(
   return { width, shortIds }
 }
 
-/** For each short id the candidate that has it. An id that several candidates have counts as missing. */
+/** Returns for each short id the candidate that has it. An id that several candidates have counts as missing. */
 export function matchShortIds(
   { id, width, shortIds }: CompactBlock,
   candidates: readonly SignedTransaction[],

@@ -4,9 +4,9 @@ import type { Rng } from '../../../foundation/random.ts'
 import type { PeerId, StackEvents, ValidationResult } from '../../port/stack.ts'
 import { openRecord } from '../address-record.ts'
 
-/** Between announcements while new peers connect: they lack our address, and other nodes may receive it through them. */
+/** The time between announcements while new peers connect: they lack our address, and other nodes may receive it through them. */
 const EAGER_INTERVAL_MS = 2_000
-/** Between announcements when nothing changes; casper-node's default. */
+/** The time between announcements when nothing changes; casper-node's default. */
 const CALM_ADDRESS_INTERVAL_MS = 30_000
 /** Intervals vary by this fraction, so that nodes started together do not announce together. */
 const JITTER = 0.25

@@ -27,7 +27,7 @@ const type = new ContainerType({
 
 export interface BlockItem {
   readonly header: SignedHeader
-  /** In their order in the block. */
+  /** The hashes of the transactions, in their order in the block. */
   readonly transactions: readonly Hash[]
 }
 

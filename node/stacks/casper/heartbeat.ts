@@ -36,7 +36,7 @@ export class Heartbeat {
     this.#pulses.delete(peer)
   }
 
-  /** To be called every PING_INTERVAL_MS. Pings every peer; returns those that send nothing or read nothing. */
+  /** Pings every peer, and returns those that send nothing or read nothing. Call it every PING_INTERVAL_MS. */
   tick(peers: readonly SymmetricPeer[]): SymmetricPeer[] {
     const late = this.#ticks.isLate(this.#now())
     return peers.filter(peer => {

@@ -38,7 +38,7 @@ import { trafficLabelOf } from './traffic.ts'
 
 export type CasperStackOptions = StackOptions<'casper'>
 
-/** As in casper-node's configuration, but shorter, because this stack detects dead links within seconds. */
+/** The times follow casper-node's configuration, but are shorter, because this stack detects dead links within seconds. */
 const infection: Omit<InfectionOptions, 'infectionTarget' | 'saturation'> = {
   answerTimeoutMs: 10_000,
   fetchTimeoutMs: 5_000,

@@ -31,7 +31,7 @@ export const hashOf = (content: Uint8Array): string => createHash('sha256').upda
 
 interface StoredItem {
   readonly content: Uint8Array
-  /** For a block item: the whole encoded block. */
+  /** The whole encoded block, if the item is one. */
   readonly block: Uint8Array | undefined
   readonly until: Millis
 }

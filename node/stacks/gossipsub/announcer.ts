@@ -17,7 +17,7 @@ export class BlockAnnouncer {
   readonly #router: GossipSubRouter
   readonly #topic: string
   readonly #peers: () => readonly PeerInfo[]
-  /** By message id: the peers that have the block or have heard of it from this node. */
+  /** Holds for each message id the peers that have the block or have heard of it from this node. */
   readonly #informed = new Map<string, Set<PeerId>>()
 
   constructor(router: GossipSubRouter, topic: string, peers: () => readonly PeerInfo[]) {

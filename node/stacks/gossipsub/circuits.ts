@@ -10,7 +10,7 @@ import { HoleOpener } from '../../traversal/hole-opener.ts'
 import { dcutrService } from './dcutr.ts'
 import type { GossipsubStackOptions } from './options.ts'
 
-/** Between attempts to reserve a slot at a relay. */
+/** The time between attempts to reserve a slot at a relay. */
 const RESERVE_RETRY_MS = 5_000
 /** Relayed connections at once. They are not among the connections that the node's limits count. */
 const MAX_CIRCUITS = 32
@@ -53,7 +53,7 @@ export class Circuits implements Traversal {
     this.#opener = options.config.nat === 'inside' ? new HoleOpener(options) : undefined
   }
 
-  /** To be called with the host that was built with `transport` and `services`, before it starts. */
+  /** This is to be called with the host that was built with `transport` and `services`, before it starts. */
   attach(libp2p: Libp2p): void {
     this.#libp2p = libp2p
     libp2p.addEventListener('connection:open', ({ detail: connection }) => {

@@ -8,9 +8,9 @@ import type { PeerId } from '../../port/stack.ts'
 import { PUNCH_TIMEOUT_MS } from '../../port/stack.ts'
 
 export interface DcutrEvents {
-  /** At the node behind NAT: it is time to dial the other's address. */
+  /** Tells the node behind NAT that it is time to dial the other's address. */
   readonly openHole: (address: string) => void
-  /** At the node that wants to connect: the peer is dialling it now. */
+  /** Tells the node that wants to connect that the peer is dialling it now. */
   readonly onSynchronized: (peer: PeerId) => void
 }
 

@@ -37,7 +37,7 @@ import { scoreThresholds } from './scoring.ts'
 
 export type { GossipsubStackOptions } from './options.ts'
 
-/** Between checks of gossip scores and streams. */
+/** The time between checks of gossip scores and streams. */
 const REVIEW_INTERVAL_MS = 2_000
 /** Identify and both gossip streams take a few round trips. A connection without them after this is closed. */
 const STREAMS_READY_MS = 15_000

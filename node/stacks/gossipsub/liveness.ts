@@ -25,7 +25,7 @@ const ACK = 2
 
 interface Pulse {
   readonly connection: Connection
-  /** Since the last tick. */
+  /** The reads since the last tick. */
   reads: number
   skippablePings: number
   silentTicks: number

@@ -109,7 +109,7 @@ export class GossipRouter {
   readonly #announcer: BlockAnnouncer | undefined
   /** Topics that this node subscribes to. */
   readonly #subscribed: readonly Topic[]
-  /** For each disconnected peer: the topics in whose mesh it was. */
+  /** Holds for each disconnected peer the topics in whose mesh it was. */
   readonly #lostMeshPeers = new Map<PeerId, readonly string[]>()
 
   constructor({ router, names, config, connections, rates, onBroken }: GossipRouterInit) {

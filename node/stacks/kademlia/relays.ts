@@ -55,7 +55,7 @@ export class Relays {
           )
       }
     }
-    // Those that called the block new may have lied, and relay nothing.
+    // Peers that called the block new may have lied, and relay nothing.
     const sweep = (): void => {
       for (const peer of state.groups.flatMap(({ untold }) => untold.splice(0)))
         void this.#announce(block, links.get(peer)!, announce)

@@ -24,7 +24,7 @@ const end = z.enum(['complete', 'broken', 'rate-limited', 'malformed', 'unknown'
 const answer = {
   request,
   frames: z.array(base64).max(MAX_FRAMES),
-  /** In the last message of the answer. */
+  /** Present in the last message of the answer. */
   end: end.optional(),
   reason: z.string().max(MAX_REASON_LENGTH).optional(),
 }
@@ -61,7 +61,7 @@ const schemas = [
   z.strictObject({ type: z.literal('TRANSACTION_RESPONSE'), ...answer }),
   /** Requests the best transactions of the pool that are not in the Bloom filter; answered by TRANSACTION_RESPONSE. */
   z.strictObject({ type: z.literal('MEMPOOL_SYNC'), request, filter: base64.optional() }),
-  /** Without frames a request for signed address records, with frames the answer. */
+  /** Without frames this is a request for signed address records, and with frames it is the answer. */
   z.strictObject({ type: z.literal('PEER_DISCOVERY'), ...answer, frames: answer.frames.optional() }),
   /** Carries every other method of node/port/stack.ts. */
   z.strictObject({ type: z.literal('SYNC_REQUEST'), request, method: word, data: base64 }),
@@ -84,7 +84,7 @@ export class MessageError extends Error {
   }
 }
 
-/** For the fields around an object. */
+/** The room for the fields around an object. */
 const ENVELOPE_BYTES = 1_024
 
 /** Length of the base64 text of so many bytes. */

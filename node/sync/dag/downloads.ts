@@ -264,7 +264,7 @@ export class Downloads {
 
 const fresh = (): Source => ({ tries: 0, notBefore: 0 })
 
-/** At random among those tried least. */
+/** Chooses a source at random among those tried least. */
 function chooseSource({ sources }: Item, busy: Map<PeerId, number>, now: number, rng: Rng): PeerId | undefined {
   const free = [...sources].filter(
     ([peer, { notBefore }]) => notBefore <= now && (busy.get(peer) ?? 0) < MAX_PARALLEL_PER_SOURCE,

@@ -20,7 +20,7 @@ export type SyncDagFault =
   /** It was not requested, or it came before. */
   | 'unreachable'
   | 'repeated'
-  /** Not below its children, or not right below the one that selected it. */
+  /** The block is not below its children, or not right below the one that selected it. */
   | 'wrong-height'
   /** More blocks at the same heights than there are producers: a DAG that branches without end. */
   | 'too-wide'
@@ -50,7 +50,7 @@ export interface SyncDagInit {
   /** Where the peer may stop. */
   readonly known: readonly Hash[]
   readonly has: (hash: Hash) => boolean
-  /** Of a block that we have. */
+  /** Returns the height of a block that we have. */
   readonly heightOf: (hash: Hash) => number | undefined
   /** Blocks an honest network makes at one height: one for each producer. */
   readonly width: number

@@ -28,7 +28,7 @@ export type SnapshotPart =
 export interface VerifiedPart {
   /** The parts that can be verified now. */
   readonly next: readonly SnapshotPart[]
-  /** For the store: the assembly keeps only the last ones. */
+  /** Headers for the store. The assembly keeps only the last ones. */
   readonly headers?: readonly SignedHeader[]
 }
 
@@ -46,7 +46,7 @@ export class SnapshotAssembly {
   readonly #chain: Chain
   readonly #verify: Verify
   readonly #state = new StateAssembly()
-  /** From the checkpoint down; its certified height bounds them. */
+  /** The hashes from the checkpoint down; its certified height bounds them. */
   readonly #hashes: Hash[] = []
   #highest: readonly SignedHeader[] = []
   /** No header states the cumulative work, which fork choice needs: it is the sum over all of them. */
