@@ -4,7 +4,7 @@ import { thisProcess } from '../../runtime/node-process.ts'
 import { commandRunner, lineRunner } from './exec-commands.ts'
 
 const config = { client: { env: {} }, dataDir: tmpdir() }
-const place = { node: thisProcess, config } as Parameters<typeof commandRunner>[0]
+const place = { node: thisProcess, config }
 const sh = (script: string): string[] => ['sh', '-c', script]
 
 test('a command answers with its standard output', async () => {

@@ -12,7 +12,9 @@ const FIRST_ANSWER_WITHIN_MS = workLimitMs(10_000)
 const MAX_CHARS = { stdout: 16 * 1_024 * 1_024, stderr: 8_192 }
 export const MAX_SHOWN_CHARS = 200
 
-type Place = Pick<ChainApiParts, 'node' | 'config'>
+interface Place extends Pick<ChainApiParts, 'node'> {
+  readonly config: { readonly dataDir: string; readonly client: Pick<ChainApiParts['config']['client'], 'env'> }
+}
 
 /** Starts a command in the node's process group, so that it pauses and ends with the node. */
 function start({ node, config: { client, dataDir } }: Place, words: readonly string[], onPrint = (): void => {}) {
