@@ -122,9 +122,7 @@ export class Namespaces {
   /** Returns the arguments with which the tracer stands in for the node's sidecar; undefined where the node runs its own. */
   launcher({ inside }: NodeRecord): string[] | undefined {
     // From the node's folder, because the path of a socket must be short.
-    return this.#sharesSidecars
-      ? ['launcher', `../../operator/${SIDECARS_SOCKET}`, sharedHostOf(inside!.host)]
-      : undefined
+    return this.#sharesSidecars ? ['launcher', `../../${SIDECARS_SOCKET}`, sharedHostOf(inside!.host)] : undefined
   }
 
   /** Returns the command that runs `command` as this node, in the folder `cwd`. */
