@@ -5,6 +5,7 @@ import type { ApplicationAccount, ChainParameters, Endpoints } from '../../api/a
 import type { NodeStatus } from '../../api/observation.ts'
 import { readRecord } from '../../local/record.ts'
 import type { CommandLine } from '../local/command-line.ts'
+import { countLoad } from './testnet.ts'
 
 export const patiently = { interval: 250, timeout: 120_000 }
 
@@ -30,12 +31,6 @@ export async function getJson<Value = NodeStatus>(url: string): Promise<Value> {
   const answer = await fetch(url)
   if (!answer.ok) throw new Error(`${url}: ${await answer.text()}`)
   return (await answer.json()) as Value
-}
-
-/** Returns the count of the transactions with this label in the metrics of the sidecar at `url`, since it started. */
-export async function countLoad(url: string, label = 'result="succeeded"'): Promise<number> {
-  const text = await fetch(`${url}/metrics`).then(answer => answer.text(), String)
-  return Number(new RegExp(`^trellis_node_\\w*transactions\\w+\\{.*${label}.*\\} (\\d+)`, 'm').exec(text)?.[1] ?? 0)
 }
 
 export const expectLoad = (url: string, count: number) =>

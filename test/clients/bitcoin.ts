@@ -6,8 +6,8 @@ import { expect } from 'vitest'
 import { $ } from 'zx'
 import type { ApplicationAccount } from '../../api/access.ts'
 import type { CommandLine } from '../local/command-line.ts'
-import { countLoad, envOf, expectLoad, patiently } from './application.ts'
-import { clientYaml, settingsOf } from './testnet.ts'
+import { envOf, expectLoad, patiently } from './application.ts'
+import { clientYaml, countLoad, settingsOf } from './testnet.ts'
 
 /** Returns a testnet behind relays with the miners `main-0` and `side-0`, and a load. */
 export function twoMiners(client: 'bitcoind' | 'btcd'): string {

@@ -4,9 +4,10 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import type { BlockView } from '../../runtime/http/view.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
-import { countLoad, envOf, expectLoad, getJson, patiently, sidecarUrl } from './application.ts'
+import { envOf, expectLoad, getJson, patiently, sidecarUrl } from './application.ts'
 import { exampled, testnetYaml } from './cosmos.ts'
 import { expectVerdict, faultOn, injectFaults } from './experiment.ts'
+import { countLoad } from './testnet.ts'
 
 const program = await exampled()
 const blockInterval = '500ms'

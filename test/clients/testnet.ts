@@ -105,3 +105,9 @@ ${groups}
 
 /** Live processes with an argument that names the folder: supervisor, sidecars and clients. */
 export const processesOf = (folder: string): unknown[] => findByArgument(argument => argument.includes(folder))
+
+/** Returns the count of the transactions with this label in the metrics of the sidecar at `url`, since it started. */
+export async function countLoad(url: string, label = 'result="succeeded"'): Promise<number> {
+  const text = await fetch(`${url}/metrics`).then(answer => answer.text(), String)
+  return Number(new RegExp(`^trellis_node_\\w*transactions\\w+\\{.*${label}.*\\} (\\d+)`, 'm').exec(text)?.[1] ?? 0)
+}
