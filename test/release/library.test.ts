@@ -5,9 +5,11 @@ import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { JsonTestResults } from 'vitest/node'
 import { $, type Shell } from 'zx'
 import * as library from '../../sdk/library/index.ts'
 import * as vitestEntry from '../../sdk/library/vitest.ts'
+import { OVERLOADED_RUN } from '../../tools/ci/repeats.ts'
 import { writeRelease } from '../../tools/release.ts'
 import { experimentYaml, testnetYaml } from '../local/command-line.ts'
 
@@ -100,14 +102,26 @@ export const height = (record: RunRecord): string => record.samples[0]!.round`,
   expect(read(join(project, 'node_modules/trellis/dist/types/sdk/library/spec.d.ts'))).toContain('Default: ')
 })
 
+/** Repeats the test if each failure is the verdict of an overloaded machine. The examples print their verdicts as text only. */
+function expectNoFailure(failures: readonly string[]): void {
+  const isOverloaded = (text: string): boolean => /inconclusive.*the machine was overloaded/is.test(text)
+  if (failures.length > 0 && failures.every(isOverloaded)) throw new Error(`${OVERLOADED_RUN}: ${failures[0]}`)
+  expect(failures).toEqual([])
+}
+
 test('they pass in Vitest, and leave no testnet', { timeout: 900_000 }, async () => {
   const files = [...pageExamples.map(({ file }) => file).filter(file => file.endsWith('.ts')), 'docstrings.test.ts']
-  const { stdout } = await run`${nodeOf('vitest')} node_modules/vitest/vitest.mjs run --maxWorkers 2 ${files}`
-  expect(stdout).toContain(`Tests  ${files.length - 1 + docstringExamples.length} passed`)
+  rmSync(join(project, 'out'), { recursive: true, force: true })
+  const options = ['--maxWorkers', '2', '--reporter', 'json', '--outputFile', 'report.json']
+  const ended = await run({ nothrow: true })`${nodeOf('vitest')} node_modules/vitest/vitest.mjs run ${options} ${files}`
+  const { testResults, numPassedTests } = JSON.parse(read(join(project, 'report.json'))) as JsonTestResults
+  expectNoFailure(testResults.flatMap(file => file.assertionResults.flatMap(each => each.failureMessages ?? [])))
+  expect([ended.exitCode, numPassedTests], ended.text()).toEqual([0, files.length - 1 + docstringExamples.length])
   expect(globSync('state/*', { cwd: project })).toEqual([])
 })
 
 test('they pass in node:test, and the library prints nothing', async () => {
-  const { stdout, stderr } = await run`${nodeOf('oldest')} --test-reporter=dot halves.test.mjs`
+  const { ok, stdout, stderr } = await run({ nothrow: true })`${nodeOf('oldest')} --test-reporter=dot halves.test.mjs`
+  expectNoFailure(ok ? [] : [stdout + stderr])
   expect({ stdout: stdout.trim(), stderr }).toEqual({ stdout: '.', stderr: '' })
 })
