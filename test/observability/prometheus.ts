@@ -113,16 +113,6 @@ export class Prometheus {
     return (await this.#get<{ alerts: ActiveAlert[] }>('alerts')).alerts
   }
 
-  /** Resolves when every group of rules has been evaluated on all samples that were there at the call. */
-  async nextEvaluation(): Promise<void> {
-    // An evaluation reads the samples of its scheduled time, which may be an interval before its start.
-    const since = Date.now() + 1_000
-    await until('an evaluation of all rules', { withinMs: START_MS }, async () => {
-      const { groups } = await this.#get<{ groups: { lastEvaluation: string }[] }>('rules')
-      return groups.every(({ lastEvaluation }) => Date.parse(lastEvaluation) > since)
-    })
-  }
-
   async targets(): Promise<ScrapedTarget[]> {
     return (await this.#get<{ activeTargets: ScrapedTarget[] }>('targets', { state: 'active' })).activeTargets
   }
