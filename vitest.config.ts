@@ -5,7 +5,6 @@ import { findTestFiles, type TestProjectName, testTags } from './tools/ci/test-f
 import { longestFirst, readStoredTimes } from './tools/ci/times.ts'
 
 const limits = (ms: number) => ({ testTimeout: ms, hookTimeout: ms })
-const apiServer = ['test/cluster/api-tier.setup.ts']
 
 interface Phase {
   readonly maxWorkers: number
@@ -17,13 +16,13 @@ const phases: readonly Phase[] = [
   {
     maxWorkers: 3,
     projects: {
-      everyday: { globalSetup: apiServer },
+      everyday: {},
       // Files share their modules: to load these anew for each file takes as long as the tests.
       unit: { isolate: false, ...limits(120_000) },
     },
   },
   // These wait for most of their time.
-  { maxWorkers: 4, projects: { api: { globalSetup: apiServer }, process: {} } },
+  { maxWorkers: 4, projects: { api: { globalSetup: ['test/cluster/api-tier.setup.ts'] }, process: {} } },
   { maxWorkers: 1, projects: { kernel: { globalSetup: ['test/agent/tools.setup.ts'] } } },
   { maxWorkers: 3, projects: { judging: {} } },
   { maxWorkers: 1, projects: { alone: {} } },

@@ -29,10 +29,13 @@ export interface ChartObject {
 export const templateOptions = ['--namespace', 'trellis-system', '--kube-version', '1.34.0']
 const release = ['trellis', chart, ...templateOptions]
 
-/** @throws ProcessOutput when Helm refuses the values */
-export async function render(helm: string, options: readonly string[]): Promise<string> {
-  return (await $({ quiet: true })`${helm} template ${release} ${options}`).stdout
-}
+const rendered = new Map<string, Promise<string>>()
+
+/** Renders the chart, once for the same arguments. @throws ProcessOutput when Helm refuses the values */
+export const render = (helm: string, options: readonly string[]): Promise<string> =>
+  rendered.getOrInsertComputed(JSON.stringify([helm, options]), () =>
+    $({ quiet: true })`${helm} template ${release} ${options}`.then(({ stdout }) => stdout),
+  )
 
 export const objectsOf = (yaml: string): ChartObject[] =>
   parseAllDocuments(yaml).flatMap(document =>

@@ -1,16 +1,19 @@
-// Brings one API tier up for all `*.api.test.ts` files of a run. Files share the server, so each works in a namespace or
-// under names of its own; one that stops, restarts or starves a server brings up a tier of its own with `apiTier.up()`.
+// Starts two API servers for all `*.api.test.ts` files of a run, one alone and one with controllers. Files share them, so each works
+// in a namespace or under names of its own; one that stops, restarts or starves a server starts its own with `apiTier.up()`.
 //
 //     const tier = inject('apiTier')
 //     describe.skipIf(tier.missing !== undefined)('...', () => { ... use tier.address ... })
 import type { TestProject } from 'vitest/node'
-import { type ApiAddress, apiTier } from './api-tier.ts'
+import { type ApiAddress, type ApiTier, apiTier } from './api-tier.ts'
+import { startControlPlane } from './control-plane.ts'
 
-/** Exactly one of the two. */
+/** Either `missing` or the addresses. */
 export interface ProvidedTier {
   /** Why there is none here; the tests that need one count as skipped. */
   readonly missing?: string
   readonly address?: ApiAddress
+  /** For `sharedCluster()`. */
+  readonly controlPlane?: ApiAddress
 }
 
 declare module 'vitest' {
@@ -26,7 +29,15 @@ export default async function setup(project: TestProject): Promise<() => Promise
     project.provide('apiTier', { missing })
     return async () => {}
   }
-  const { url, ca, token, kubeconfig, binaries, down } = await apiTier.up()
-  project.provide('apiTier', { address: { url, ca, token, kubeconfig, binaries } })
-  return down
+  const [alone, controlled] = await Promise.all([apiTier.up(), startControlPlane()])
+  project.provide('apiTier', { address: addressOf(alone), controlPlane: addressOf(controlled) })
+  return async () => void (await Promise.all([alone.down(), controlled.down()]))
 }
+
+const addressOf = ({ url, ca, token, kubeconfig, binaries }: ApiTier): ApiAddress => ({
+  url,
+  ca,
+  token,
+  kubeconfig,
+  binaries,
+})

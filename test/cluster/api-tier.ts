@@ -187,7 +187,7 @@ async function freePorts(count: number): Promise<number[]> {
   }
 }
 
-const kubeconfigText = (url: string, ca: string, token: string): string =>
+export const kubeconfigText = (url: string, ca: string, token: string): string =>
   JSON.stringify({
     apiVersion: 'v1',
     kind: 'Config',

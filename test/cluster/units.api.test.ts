@@ -1,4 +1,5 @@
 // Units are text, and their ranges are CEL on the server and code in the parser: whatever is written, both agree.
+// @module-tag full
 import fc from 'fast-check'
 import { beforeAll, describe, expect, inject, test } from 'vitest'
 import { checkTestnet } from '../../api/check/testnet.ts'

@@ -1,16 +1,18 @@
 // A testnet comes up under the operator: a real API server and controller-manager, simulated kubelets and nodes.
-import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { apiTier } from '../cluster/api-tier.ts'
 import { serveNamespace } from '../support/served-namespace.ts'
 import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
 
-const tier = inject('apiTier')
+const missing = await apiTier.missing()
+if (missing !== undefined) console.error(`the test against an API server is skipped: ${missing}`)
 let cluster: SimulatedCluster
 beforeAll(async () => {
-  if (tier.missing === undefined) cluster = await simulatedCluster()
+  if (missing === undefined) cluster = await simulatedCluster()
 })
 afterAll(() => cluster?.down())
 
-describe.skipIf(tier.missing !== undefined)('a testnet', () => {
+describe.skipIf(missing !== undefined)('a testnet', () => {
   test('becomes ready, and then causes no more writes', async () => {
     const { net, namespace, proxy } = await serveNamespace(cluster)
     const writes = () => proxy.writes().filter(({ path }) => !path.includes('/leases')).length

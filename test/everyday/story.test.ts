@@ -1,9 +1,9 @@
 // The whole story through the command: a testnet comes up, is cut in two and loses a miner, heals, and is judged.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { Verdict } from '../../api/verdict.ts'
-import { type CommandLine, commandLine } from '../local/command-line.ts'
+import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
 
 const testnet = `apiVersion: trellis.dev/v1alpha1
 kind: Testnet
@@ -29,10 +29,10 @@ spec:
 `
 
 let cli: CommandLine
-beforeAll(() => {
-  cli = commandLine({ TRELLIS_NODE_PROGRAM: undefined })
+beforeEach(() => {
+  cli = commandLine(realNodes)
 })
-afterAll(() => cli.remove())
+afterEach(() => cli.remove())
 
 test('a testnet is started, broken, judged and removed', async () => {
   const up = await cli.run('up', cli.file('testnet.yaml', testnet), '--detach')
@@ -49,4 +49,11 @@ test('a testnet is started, broken, judged and removed', async () => {
   const down = await cli.run('down', 'story')
   expect(down.code, down.stderr).toBe(0)
   expect(existsSync(join(cli.home, 'story'))).toBe(false)
+})
+
+test('the same story passes in virtual time', async () => {
+  const files = [cli.file('experiment.yaml', experiment), '--on', cli.file('testnet.yaml', testnet)]
+  const { code, stdout, stderr } = await cli.run('chaos', 'run', ...files, '--simulated')
+  expect(code, stdout + stderr).toBe(0)
+  expect(stdout).toContain('fidelity: simulated')
 })

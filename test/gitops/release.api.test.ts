@@ -9,7 +9,7 @@ import { resources } from '../../operator/runtime/resource.ts'
 import { chart as operatorChart, testnetChart } from '../chart/chart.ts'
 import { never } from '../support/api-server.ts'
 import { serveNamespace } from '../support/served-namespace.ts'
-import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
+import { type SimulatedCluster, sharedCluster } from '../support/simulated-cluster.ts'
 import { ExperimentHandle } from '../support/simulated-runner.ts'
 import { testRunner } from '../support/test-operator.ts'
 import { type TestToolName, testTool } from '../support/test-tools.ts'
@@ -27,7 +27,7 @@ const isMissing = tier.missing !== undefined || !helm3 || !helm4 || !judge
 
 let cluster: SimulatedCluster
 beforeAll(async () => {
-  if (!isMissing) cluster = await simulatedCluster()
+  if (!isMissing) cluster = await sharedCluster()
 })
 afterAll(() => cluster?.down())
 

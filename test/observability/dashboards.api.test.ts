@@ -1,4 +1,5 @@
 // The operator's dashboard, and what others say of testnets, on a real Prometheus that scrapes the operator's process.
+// @module-tag full
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,7 +8,7 @@ import { testnetMetrics } from '../../api/metrics/testnet.ts'
 import { expressions } from '../../dashboards/source/expressions.ts'
 import { operators } from '../../dashboards/source/operator.ts'
 import { until } from '../cluster/until.ts'
-import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
+import { type SimulatedCluster, sharedCluster } from '../support/simulated-cluster.ts'
 import { spawnOperator, testConfig } from '../support/test-operator.ts'
 import { TestnetHandle } from '../support/testnet-handle.ts'
 import { withoutData } from './dashboards.ts'
@@ -25,7 +26,7 @@ describe.skipIf(tier.missing !== undefined || 'missing' in found)('Prometheus at
   let folder: string
   const closers: (() => unknown)[] = []
   beforeAll(async () => {
-    cluster = await simulatedCluster()
+    cluster = await sharedCluster()
     folder = mkdtempSync(join(tmpdir(), 'trellis-operator-dashboards-'))
   })
   afterAll(async () => {

@@ -8,14 +8,14 @@ import { testnets } from '../../operator/testnet/stored-testnet.ts'
 import { never } from '../support/api-server.ts'
 import type { Fault } from '../support/fault-proxy.ts'
 import { serveNamespace, startOperatorForTest, startProxyForTest } from '../support/served-namespace.ts'
-import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
+import { type SimulatedCluster, sharedCluster } from '../support/simulated-cluster.ts'
 import { testConfig } from '../support/test-operator.ts'
 import { smallSpec, TestnetHandle } from '../support/testnet-handle.ts'
 
 const tier = inject('apiTier')
 let cluster: SimulatedCluster
 beforeAll(async () => {
-  if (tier.missing === undefined) cluster = await simulatedCluster()
+  if (tier.missing === undefined) cluster = await sharedCluster()
 })
 afterAll(() => cluster?.down())
 

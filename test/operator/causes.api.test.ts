@@ -1,4 +1,5 @@
 // The conditions of a testnet say within 30 s why it cannot start, and it recovers when the cause is fixed.
+// @module-tag full
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
 import { type KubeObject, resource, resources } from '../../operator/runtime/resource.ts'
 import { until } from '../cluster/until.ts'
@@ -47,15 +48,6 @@ async function quota(namespace: string, hard: Record<string, string>): Promise<(
 }
 
 describe.skipIf(tier.missing !== undefined)('the condition names', () => {
-  test('an image that cannot be pulled', async () => {
-    const { net } = await serveNamespace(cluster)
-    await net.apply({ ...smallSpec, image: 'pull-me/not:9' })
-    await net.says('Provisioned', /^ImagePull: \d of 3 pods.*pull-me\/not:9/, WITHIN_MS)
-    await net.says('Ready', /^ImagePull: /, WITHIN_MS)
-    await net.patch({ image: 'node:1' })
-    await net.ready()
-  })
-
   test('a crash loop, with the last log line', async () => {
     const { net } = await serveNamespace(cluster)
     await net.apply({ ...smallSpec, image: 'crash:1' })

@@ -6,7 +6,7 @@ import { type KubeObject, resource, resources } from '../../operator/runtime/res
 import { never } from '../support/api-server.ts'
 import { scrape } from '../support/metrics.ts'
 import { type ServedNamespace, serveNamespace, startOperatorForTest } from '../support/served-namespace.ts'
-import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
+import { type SimulatedCluster, sharedCluster } from '../support/simulated-cluster.ts'
 import { ExperimentHandle } from '../support/simulated-runner.ts'
 import { type TestOperator, testConfig, testRunner } from '../support/test-operator.ts'
 import { smallSpec } from '../support/testnet-handle.ts'
@@ -14,7 +14,7 @@ import { smallSpec } from '../support/testnet-handle.ts'
 const tier = inject('apiTier')
 let cluster: SimulatedCluster
 beforeAll(async () => {
-  if (tier.missing === undefined) cluster = await simulatedCluster()
+  if (tier.missing === undefined) cluster = await sharedCluster()
 })
 afterAll(() => cluster?.down())
 

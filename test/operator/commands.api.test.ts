@@ -1,5 +1,6 @@
 // Who may write steps and checks, and what their pods may do: the chart's policy and roles on a real API server, with the operator
 // and the runner under their own permissions. The test plays the kubelet of these pods.
+// @module-tag full
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest'
 import { testnetDocument } from '../../api/testnet.ts'
 import { enforcedSince, policyBindings } from '../../operator/chaos/command-policy.ts'

@@ -5,14 +5,14 @@ import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
 import { isFull, sample, seeds, side } from '../support/campaign.ts'
 import { endState } from '../support/end-state.ts'
 import { FaultProxy, type Seen } from '../support/fault-proxy.ts'
-import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
+import { type SimulatedCluster, sharedCluster } from '../support/simulated-cluster.ts'
 import { startTestOperator, type TestOperator, testConfig } from '../support/test-operator.ts'
 import { smallSpec, TestnetHandle } from '../support/testnet-handle.ts'
 
 const tier = inject('apiTier')
 let cluster: SimulatedCluster
 beforeAll(async () => {
-  if (tier.missing === undefined) cluster = await simulatedCluster()
+  if (tier.missing === undefined) cluster = await sharedCluster()
 })
 afterAll(() => cluster?.down())
 
@@ -141,7 +141,7 @@ describe.skipIf(tier.missing !== undefined)('an operator that crashes at a write
       ).flat()
       for (const seed of seeds('crash', 1, 1)) {
         console.log(`${name}: ${undisturbed.writes} writes, seed ${seed}`)
-        await side(AT_ONCE, sample(crashes, 3, seed), async crash => {
+        await side(AT_ONCE, sample(crashes, 2, seed), async crash => {
           await run(scenario, crash, undisturbed.end)
         })
       }

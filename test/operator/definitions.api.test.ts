@@ -1,4 +1,5 @@
 // Objects that this operator does not understand, definitions that come and go, and deletion in every order.
+// @module-tag full
 import { afterAll, afterEach, beforeAll, describe, expect, inject, test } from 'vitest'
 import { type KubeObject, resource, resources } from '../../operator/runtime/resource.ts'
 import { installDefinitions } from '../cluster/definitions.ts'

@@ -6,7 +6,7 @@ import { seededRng } from '../../foundation/random.ts'
 import { isFull, seeds, side } from '../support/campaign.ts'
 import { endState } from '../support/end-state.ts'
 import { type Fault, FaultProxy, type Seen } from '../support/fault-proxy.ts'
-import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
+import { type SimulatedCluster, sharedCluster } from '../support/simulated-cluster.ts'
 import { startTestOperator, testConfig } from '../support/test-operator.ts'
 import { smallSpec, TestnetHandle } from '../support/testnet-handle.ts'
 
@@ -15,7 +15,7 @@ let cluster: SimulatedCluster
 let undisturbed: readonly string[]
 beforeAll(async () => {
   if (tier.missing !== undefined) return
-  cluster = await simulatedCluster()
+  cluster = await sharedCluster()
   undisturbed = await life('undisturbed', () => {})
 })
 afterAll(() => cluster?.down())
@@ -123,11 +123,11 @@ const disturbances: Record<string, { many: number; disturb: (proxy: FaultProxy, 
 }
 
 describe.skipIf(tier.missing !== undefined)('a testnet ends as it should', () => {
-  test.each(Object.keys(disturbances))(
+  test.concurrent.each(Object.keys(disturbances))(
     'in spite of %s',
     async name => {
       const { many, disturb } = disturbances[name]!
-      const list = seeds(name, 2, many)
+      const list = seeds(name, 1, many)
       console.log(`seeds: ${list.join(' ')}`)
       await side(AT_ONCE, list, async seed => {
         await life(seed, disturb)

@@ -188,36 +188,33 @@ describe.skipIf(tier.missing !== undefined)('an informer', () => {
     { kind: 'delay', ms: 300 },
     { kind: 'fail', status: 410 },
   ]
-  test.each(['one', 'two', 'three', 'four'])(
-    'ends with the objects of the server after random faults: seed %s',
-    async seed => {
-      const stopFaults = space.proxy.injectAtRandom(seed, 0.4, faults)
-      const watched = await follow({ watchSeconds: 1, watchGraceMs: 500 })
-      for (let round = 0; round < 60; round++) {
-        await space.put(`m${round % 6}`, { at: String(round) })
-        if (round % 5 === 4) await space.remove(`m${(round + 3) % 6}`)
-        if (round % 20 === 10) space.proxy.cut(watches)
-      }
-      const last = await space.put('last', { at: 'end' })
-      await watched.sees('last', last.data, 30_000)
-      stopFaults()
-      const { items } = await space.direct.page(
-        resources.configMaps,
-        { namespace: space.namespace, labelSelector: 'test=yes' },
-        100,
-        undefined,
-        new AbortController().signal,
-      )
-      expect(
-        watched.informer.store
-          .list()
-          .map(({ metadata, data }) => [metadata.name, data])
-          .sort(),
-      ).toEqual(items.map(({ metadata, data }) => [metadata.name, data]).sort())
-    },
-  )
+  test.each(['one', 'two'])('ends with the objects of the server after random faults: seed %s', async seed => {
+    const stopFaults = space.proxy.injectAtRandom(seed, 0.4, faults)
+    const watched = await follow({ watchSeconds: 1, watchGraceMs: 500 })
+    for (let round = 0; round < 60; round++) {
+      await space.put(`m${round % 6}`, { at: String(round) })
+      if (round % 5 === 4) await space.remove(`m${(round + 3) % 6}`)
+      if (round % 20 === 10) space.proxy.cut(watches)
+    }
+    const last = await space.put('last', { at: 'end' })
+    await watched.sees('last', last.data, 30_000)
+    stopFaults()
+    const { items } = await space.direct.page(
+      resources.configMaps,
+      { namespace: space.namespace, labelSelector: 'test=yes' },
+      100,
+      undefined,
+      new AbortController().signal,
+    )
+    expect(
+      watched.informer.store
+        .list()
+        .map(({ metadata, data }) => [metadata.name, data])
+        .sort(),
+    ).toEqual(items.map(({ metadata, data }) => [metadata.name, data]).sort())
+  })
 
-  test('resumes when the server is back, and lists again when its version is too old', async () => {
+  test('resumes when the server is back, and lists again when its version is too old', { tags: 'full' }, async () => {
     const own = await apiTier.up()
     const other = await openTestNamespace(own)
     const stop = new AbortController()

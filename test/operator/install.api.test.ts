@@ -11,9 +11,12 @@ import { until } from '../cluster/until.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { helmLines, testTool } from '../support/test-tools.ts'
 
+// In the gate, the quickstart in a cluster installs with Helm 4.
 for (const line of helmLines) {
   const helm = inject('apiTier').missing === undefined ? await testTool(line) : { missing: 'no API server' }
-  describe.skipIf('missing' in helm)(`trellis install with ${line}`, () => testInstall(helm))
+  describe.skipIf('missing' in helm)(`trellis install with ${line}`, { tags: line === 'Helm 3' ? [] : ['full'] }, () =>
+    testInstall(helm),
+  )
 }
 
 describe.skipIf(inject('apiTier').missing !== undefined)('the cluster of the tests', { tags: 'full' }, () => {

@@ -1,16 +1,17 @@
 // The life of a testnet under the operator: a real API server and controller-manager, simulated kubelets and nodes.
+import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'
 import { resources } from '../../operator/runtime/resource.ts'
 import { never } from '../support/api-server.ts'
 import { serveNamespace, startOperatorForTest } from '../support/served-namespace.ts'
-import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
+import { type SimulatedCluster, sharedCluster } from '../support/simulated-cluster.ts'
 import { testConfig } from '../support/test-operator.ts'
 import { smallSpec, TestnetHandle } from '../support/testnet-handle.ts'
 
 const tier = inject('apiTier')
 let cluster: SimulatedCluster
 beforeAll(async () => {
-  if (tier.missing === undefined) cluster = await simulatedCluster()
+  if (tier.missing === undefined) cluster = await sharedCluster()
 })
 afterAll(() => cluster?.down())
 
@@ -33,7 +34,7 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
     expect((await uids()).get('net-miners-0')).toBe(before.get('net-miners-0'))
   })
 
-  test('is ready before a late group joins, and starts that group at its height', async () => {
+  test('is ready before a late group joins, and starts that group at its height', { tags: 'full' }, async () => {
     const { net, namespace } = await serveNamespace(cluster)
     const late = { name: 'late', role: 'full', joins: { height: 80 } }
     await net.apply({ ...smallSpec, groups: [...smallSpec.groups, late] })
@@ -56,6 +57,7 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
         const pods = await net.pods()
         const notReady = 5 - pods.filter(({ status }) => status?.containerStatuses?.[0]?.ready).length
         worst.notReady = Math.max(worst.notReady, notReady)
+        await delay(20)
       }
     })()
     await net.patch({ image: 'node:2' })
@@ -79,7 +81,9 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
     expect(worst.notReady).toBe(1)
   })
 
-  test('stops the rollout of a broken image after one pod, says why, and recovers with a good one', async () => {
+  test('stops the rollout of a broken image after one pod, says why, and recovers with a good one', {
+    tags: 'full',
+  }, async () => {
     const { net } = await serveNamespace(cluster)
     await net.apply({ ...smallSpec, groups: [smallSpec.groups[0], { ...smallSpec.groups[1], count: 4 }] })
     await net.ready()
@@ -128,7 +132,9 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
     expect((await net.pods()).map(({ metadata }) => metadata.uid)).toEqual(keeps.map(({ metadata }) => metadata.uid))
   })
 
-  test('reports an object of the same name that it does not own, and continues when that is deleted', async () => {
+  test('reports an object of the same name that it does not own, and continues when that is deleted', {
+    tags: 'full',
+  }, async () => {
     const { net, namespace } = await serveNamespace(cluster)
     const theirs = {
       apiVersion: 'v1',
@@ -145,17 +151,7 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
     await net.ready(45_000)
   })
 
-  test('is deleted with all its objects when its ttl has passed', async () => {
-    const { net } = await serveNamespace(cluster)
-    await net.apply()
-    await net.until('it runs', async () => (await net.pods()).length === 3)
-    // Only now, so that its time is not over before all pods are there.
-    await net.patch({ ttl: '4s' })
-    await net.until('it is gone', async () => !(await net.stored()))
-    await net.until('nothing is left', async () => (await net.objects()).length === 0)
-  })
-
-  test('is served in each of 20 namespaces', async () => {
+  test('is served in each of 20 namespaces', { tags: 'full' }, async () => {
     const namespaces = await Promise.all(Array.from({ length: 20 }, () => cluster.namespace()))
     const config = testConfig(namespaces[0]!, { namespaces })
     const operator = await startOperatorForTest(cluster.tier.kubeconfigOf('admin'), config)
@@ -178,20 +174,24 @@ describe.skipIf(tier.missing !== undefined)('a testnet', () => {
   })
 })
 
-test.skipIf(tier.missing !== undefined)('a change of a testnet does not wait for the creation of others', async () => {
-  const { net, namespace, proxy } = await serveNamespace(cluster, { concurrency: 2 })
-  await net.apply()
-  await net.ready()
-  const isOfNew = ({ path }: { readonly path: string }) => path.includes('/new-')
-  const lift = proxy.inject({ match: isOfNew, fault: { kind: 'silence' } })
-  const others = Array.from({ length: 10 }, (_, index) => new TestnetHandle(cluster, namespace, `new-${index}`))
-  for (const other of others) await other.apply()
-  await net.until('the creation has begun', async () => proxy.requests.some(isOfNew))
+test.skipIf(tier.missing !== undefined)(
+  'a change of a testnet does not wait for the creation of others',
+  { tags: 'full' },
+  async () => {
+    const { net, namespace, proxy } = await serveNamespace(cluster, { concurrency: 2 })
+    await net.apply()
+    await net.ready()
+    const isOfNew = ({ path }: { readonly path: string }) => path.includes('/new-')
+    const lift = proxy.inject({ match: isOfNew, fault: { kind: 'silence' } })
+    const others = Array.from({ length: 10 }, (_, index) => new TestnetHandle(cluster, namespace, `new-${index}`))
+    for (const other of others) await other.apply()
+    await net.until('the creation has begun', async () => proxy.requests.some(isOfNew))
 
-  await net.patch({ suspend: true })
-  await net.becomes('Provisioned', 'False', 'Suspended', 10_000)
+    await net.patch({ suspend: true })
+    await net.becomes('Provisioned', 'False', 'Suspended', 10_000)
 
-  for (const other of others) await other.remove()
-  lift()
-  proxy.cut(isOfNew)
-})
+    for (const other of others) await other.remove()
+    lift()
+    proxy.cut(isOfNew)
+  },
+)

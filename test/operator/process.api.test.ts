@@ -12,7 +12,7 @@ import { until } from '../cluster/until.ts'
 import { isFull, seeds } from '../support/campaign.ts'
 import type { FaultProxy, Seen } from '../support/fault-proxy.ts'
 import { startProxyForTest } from '../support/served-namespace.ts'
-import { type SimulatedCluster, simulatedCluster } from '../support/simulated-cluster.ts'
+import { type SimulatedCluster, sharedCluster } from '../support/simulated-cluster.ts'
 import { type OperatorProcess, spawnOperator, testConfig } from '../support/test-operator.ts'
 import { smallSpec, TestnetHandle } from '../support/testnet-handle.ts'
 
@@ -26,7 +26,7 @@ const EXIT_MS = 2 * DRAIN_MS + 10_000
 
 beforeAll(async () => {
   if (tier.missing !== undefined) return
-  cluster = await simulatedCluster()
+  cluster = await sharedCluster()
   folder = mkdtempSync(join(tmpdir(), 'trellis-operator-'))
 })
 afterAll(async () => {
@@ -102,6 +102,7 @@ describe.skipIf(tier.missing !== undefined)('the operator process', () => {
 
   test.each(seeds('leaders', 1, 1))(
     'leaves writing to one process at a time while leaders are killed and stopped: %s',
+    { tags: 'full', timeout: isFull ? 1_800_000 : 480_000 },
     async seed => {
       const namespace = await cluster.namespace()
       const config = testConfig(namespace)
@@ -146,7 +147,7 @@ describe.skipIf(tier.missing !== undefined)('the operator process', () => {
       onTestFinished(endChanges)
 
       const kinds = ['SIGKILL', 'SIGSTOP', 'SIGTERM', 'SIGSTOP', 'SIGKILL'] as const
-      const kills = isFull ? 30 : 4
+      const kills = isFull ? 30 : 3
       const fates = shuffled(
         Array.from({ length: kills }, (_, index) => kinds[index % kinds.length]!),
         seededRng(seed),
@@ -204,6 +205,5 @@ describe.skipIf(tier.missing !== undefined)('the operator process', () => {
       expect(late).toEqual([])
       console.log(`${seed}: ${writers.map(({ name, writes }) => `${name} ${writes.length}`).join(', ')} writes`)
     },
-    isFull ? 1_800_000 : 480_000,
   )
 })

@@ -2,27 +2,17 @@
 // namespaces, quotas), and a simulated kubelet. For tests of the operator that need pods but no programs in them.
 import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { inject } from 'vitest'
 import type { Api } from '../../operator/runtime/api.ts'
 import { type ApiResource, type KubeObject, objectPath, resources } from '../../operator/runtime/resource.ts'
 import { Writer } from '../../operator/runtime/writer.ts'
-import { type ApiTier, type ApiUser, apiTier } from '../cluster/api-tier.ts'
-import { startComponent } from '../cluster/component.ts'
-import { installDefinitions } from '../cluster/definitions.ts'
+import { type ApiAddress, type ApiTier, type ApiUser, kubeconfigText } from '../cluster/api-tier.ts'
+import { startControlPlane } from '../cluster/control-plane.ts'
 import { alwaysLeader, apiOf, never } from './api-server.ts'
 import { SimulatedKubelet } from './simulated-kubelet.ts'
 
-const controllers = [
-  'statefulset-controller',
-  'job-controller',
-  'garbage-collector-controller',
-  'namespace-controller',
-  'resourcequota-controller',
-  'persistentvolumeclaim-protection-controller',
-]
-
 export interface SimulatedCluster {
-  readonly tier: ApiTier
+  readonly tier: ApiAddress & Pick<ApiTier, 'kubeconfigOf'>
   readonly api: Api
   readonly writer: Writer
   readonly kubelet: SimulatedKubelet
@@ -35,44 +25,45 @@ export interface SimulatedCluster {
   down(): Promise<void>
 }
 
+const MACHINES = ['sim-0', 'sim-1']
+
+/** Starts a cluster for one file, which takes ten seconds of CPU time. It is for tests that change what all namespaces share. */
 export async function simulatedCluster({
-  machines = ['sim-0', 'sim-1'],
+  machines = MACHINES,
   apiServerArgs = [] as readonly string[],
   users = [] as readonly ApiUser[],
 } = {}): Promise<SimulatedCluster> {
-  const tier = await apiTier.up({ apiServerArgs, users })
+  const tier = await startControlPlane({ apiServerArgs, users })
+  return await attach(tier, machines, () => true, tier.down)
+}
+
+/** Uses the control plane that all files of a run share. This file's kubelet runs only the pods of the namespaces that it creates. */
+export async function sharedCluster(): Promise<SimulatedCluster> {
+  const address = inject('apiTier').controlPlane!
+  const tier = { ...address, kubeconfigOf: (user: string) => kubeconfigText(address.url, address.ca, user) }
+  return await attach(tier, MACHINES, namespace => ownNamespaces.has(namespace))
+}
+
+const ownNamespaces = new Set<string>()
+
+async function attach(
+  tier: SimulatedCluster['tier'],
+  machines: readonly string[],
+  serves: (namespace: string) => boolean,
+  stopControlPlane?: () => Promise<void>,
+): Promise<SimulatedCluster> {
   const api = apiOf(readFileSync(tier.kubeconfig, 'utf8'))
-  const kubelet = new SimulatedKubelet(api, machines)
+  const kubelet = new SimulatedKubelet(api, machines, serves)
   const writer = new Writer(api, alwaysLeader)
-  const closers: (() => unknown)[] = [() => tier.down(), () => api.close()]
   const down = async () => {
-    for (const close of closers.splice(0).reverse()) await close()
+    await kubelet.close()
+    api.close()
+    await stopControlPlane?.()
   }
-  try {
-    // Before the garbage collector starts: it looks for kinds when it does, and then every 30 s.
-    await installDefinitions(tier)
-    const manager = startComponent(
-      'kube-controller-manager',
-      join(tier.binaries, 'kube-controller-manager'),
-      [
-        `--kubeconfig=${tier.kubeconfig}`,
-        `--controllers=${controllers.join(',')}`,
-        '--leader-elect=false',
-        '--kube-api-qps=500',
-        '--kube-api-burst=1000',
-        '--concurrent-statefulset-syncs=20',
-        '--secure-port=0',
-        '--profiling=false',
-      ],
-      { cwd: tier.state, logFile: join(tier.state, 'kube-controller-manager.log') },
-    )
-    closers.push(() => manager.kill())
-    await kubelet.start()
-    closers.push(() => kubelet.close())
-  } catch (error) {
+  await kubelet.start().catch(async error => {
     await down()
     throw error
-  }
+  })
   return {
     tier,
     api,
@@ -81,6 +72,7 @@ export async function simulatedCluster({
     down,
     async namespace() {
       const name = `t-${randomBytes(4).toString('hex')}`
+      ownNamespaces.add(name)
       await writer.create(resources.namespaces, { apiVersion: 'v1', kind: 'Namespace', metadata: { name } }, never)
       return name
     },

@@ -30,6 +30,7 @@ export class SimulatedKubelet {
   readonly #again = new Set<string>()
   readonly #chains = new Map<string, SimulatedChain>()
   readonly #machines: readonly string[]
+  readonly #serves: (namespace: string) => boolean
   readonly #lost = new Set<string>()
   readonly #timers: NodeJS.Timeout[] = []
   #next = 0
@@ -45,7 +46,9 @@ export class SimulatedKubelet {
   /** Pods for which this returns true are not started. */
   hold: (pod: Pod) => boolean = () => false
 
-  constructor(api: Api, machines: readonly string[] = ['sim-0', 'sim-1']) {
+  /** It leaves the pods of the namespaces that it does not serve to the kubelets of other test files. */
+  constructor(api: Api, machines: readonly string[], serves: (namespace: string) => boolean) {
+    this.#serves = serves
     this.#api = api
     this.#machines = machines
     this.#pods = new Informer(api, resources.pods, { onChange: ({ object }) => this.#turn(keyOf(object.metadata)) })
@@ -90,6 +93,7 @@ export class SimulatedKubelet {
   }
 
   #turn(key: string): void {
+    if (!this.#serves(key.split('/')[0]!)) return
     if (this.#busy.has(key)) {
       this.#again.add(key)
       return
@@ -212,7 +216,14 @@ export class SimulatedKubelet {
     const { signal } = this.#stop
     const metadata = { name }
     const path = '/api/v1/nodes'
-    await this.#api.send({ method: 'POST', path, body: { apiVersion: 'v1', kind: 'Node', metadata }, signal })
+    await this.#api.send({
+      method: 'PATCH',
+      path: `${path}/${name}`,
+      query: { fieldManager: 'kubelet' },
+      contentType: 'application/apply-patch+yaml',
+      body: { apiVersion: 'v1', kind: 'Node', metadata },
+      signal,
+    })
     await this.#api.send({
       method: 'PATCH',
       path: `${path}/${name}/status`,

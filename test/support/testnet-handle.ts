@@ -25,6 +25,8 @@ export const smallSpec = {
   ],
 }
 const WITHIN_MS = 30_000
+/** Each request costs the API server a few milliseconds of CPU time. */
+const POLL_MS = 120
 
 export class TestnetHandle {
   readonly cluster: SimulatedCluster
@@ -65,7 +67,7 @@ export class TestnetHandle {
   /** Resolves with the condition when it has this status for the newest generation. */
   async becomes(type: string, status: string, reason?: string, withinMs = WITHIN_MS): Promise<Condition> {
     const what = `${this.name} ${type} is ${status}${reason ? ` (${reason})` : ''}`
-    return await until(what, { withinMs, everyMs: 50, describe: () => this.describe() }, async () => {
+    return await until(what, { withinMs, everyMs: POLL_MS, describe: () => this.describe() }, async () => {
       const stored = await this.stored()
       const condition = stored?.status?.conditions?.find(each => each.type === type)
       return (
@@ -80,7 +82,7 @@ export class TestnetHandle {
   /** Resolves with the condition when it is false and `REASON: message` matches. */
   async says(type: string, words: RegExp, withinMs = WITHIN_MS): Promise<Condition> {
     const what = `${this.name} ${type} says ${words}`
-    return await until(what, { withinMs, everyMs: 50, describe: () => this.describe() }, async () => {
+    return await until(what, { withinMs, everyMs: POLL_MS, describe: () => this.describe() }, async () => {
       const condition = (await this.status()).conditions?.find(each => each.type === type)
       return condition?.status === 'False' && words.test(`${condition.reason}: ${condition.message}`) && condition
     })
@@ -91,7 +93,7 @@ export class TestnetHandle {
   }
 
   async until(what: string, condition: () => Promise<unknown>, withinMs = WITHIN_MS): Promise<void> {
-    await until(what, { withinMs, everyMs: 50, describe: () => this.describe() }, async () =>
+    await until(what, { withinMs, everyMs: POLL_MS, describe: () => this.describe() }, async () =>
       Boolean(await condition()),
     )
   }
@@ -101,7 +103,7 @@ export class TestnetHandle {
     const end = performance.now() + forMs
     while (performance.now() < end) {
       if (!(await condition())) throw new Error(`not so: ${what}\n${await this.describe()}`)
-      await delay(50)
+      await delay(POLL_MS)
     }
   }
 

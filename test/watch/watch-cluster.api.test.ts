@@ -1,5 +1,6 @@
 // `trellis watch` of a cluster, in a real terminal: a real API server with its service proxy, a real operator, simulated
 // kubelets, and a runner that says what the test says.
+// @module-tag full
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest'

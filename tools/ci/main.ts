@@ -113,7 +113,9 @@ async function runInForeground(prepared: Promise<TestTally>): Promise<TestTally[
   return [
     await prepared,
     await tests('unit and everyday tests', ['vitest', 'run'], filesIn('unit', 'everyday')),
-    await tests('tests with processes', ['vitest', 'run'], filesIn('api', 'process', 'kernel', 'judging', 'alone')),
+    await tests('tests with processes', ['vitest', 'run'], filesIn('api', 'process')),
+    // In a run of their own, because the API servers stay until the end of theirs.
+    await tests('tests that measure or judge', ['vitest', 'run'], filesIn('kernel', 'judging', 'alone')),
     await tests('tests in a cluster', ['node', 'test/cluster/main.ts', 'test'], filesIn('cluster')),
   ]
 }

@@ -54,7 +54,7 @@ describe('a change', () => {
       'node/peers/policy test/process/hostile test/process/simulated-joining',
       'test/chart/values',
     ],
-    ['sim stubs tcp.ts', 'test/everyday/simulated test/process/simulated-attacks', 'test/clients/cometbft'],
+    ['sim stubs tcp.ts', 'test/everyday/story test/process/simulated-attacks', 'test/clients/cometbft'],
     ['chaos agent main.ts', 'test/agent/lease.kernel test/cluster/cases/chaos-partition', 'test/process/hostile'],
     ['operator kubernetes main.ts', 'test/operator/process.api test/cluster/cases/life', 'test/clients/cometbft'],
     ['tui dashboard.ts', 'test/watch/watch test/watch/terminal', 'test/clients/cometbft test/process/kill'],

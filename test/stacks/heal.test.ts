@@ -1,4 +1,4 @@
-// Each network stack but the default one, which story.test.ts uses: two sides that are cut apart become one chain again.
+// Each network stack but the default one, which everyday/story.test.ts uses: two sides that are cut apart become one chain again.
 import { expect, test } from 'vitest'
 import { stacks } from '../../api/stacks.ts'
 import { agree, Network, until, untilAgreed } from '../support/network.ts'
