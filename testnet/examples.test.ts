@@ -15,18 +15,16 @@ const files = ['', 'chaos/', 'attacks/'].flatMap(sub =>
     .filter(file => file.endsWith('.yaml'))
     .map(file => `${sub}${file}`),
 )
-const documents = new Map(
-  files.map(file => [file, () => parseResources(readFileSync(new URL(file, folder), 'utf8'), file)]),
-)
-const everything = (): Resource[] => [...documents.values()].flatMap(read => read().map(({ value }) => value))
+const documents = new Map(files.map(file => [file, parseResources(readFileSync(new URL(file, folder), 'utf8'), file)]))
+const everything = [...documents.values()].flat().map(({ value }) => value)
 
 test('there are examples of both kinds', () => {
-  expect(new Set(everything().map(({ kind }) => kind))).toEqual(new Set(['Testnet', 'ChaosExperiment']))
+  expect(new Set(everything.map(({ kind }) => kind))).toEqual(new Set(['Testnet', 'ChaosExperiment']))
 })
 
 describe.each(files)('examples/%s', file => {
   test('is valid', () => {
-    for (const parsed of documents.get(file)!()) {
+    for (const parsed of documents.get(file)!) {
       if (parsed.value.kind === 'Testnet') expectConfigured(parsed)
       else expectFitting(parsed)
     }
@@ -56,7 +54,7 @@ function expectConfigured({ value }: ParsedDocument<Resource>): void {
 
 function expectFitting({ value, problem }: ParsedDocument<Resource>): void {
   if (value.kind !== 'ChaosExperiment') return
-  const testnet = everything().find(other => other.kind === 'Testnet' && other.metadata.name === value.spec.testnet)
+  const testnet = everything.find(other => other.kind === 'Testnet' && other.metadata.name === value.spec.testnet)
   if (testnet?.kind !== 'Testnet') throw new Error(`no example is the testnet ${value.spec.testnet}`)
   expect(checkAgainst(value, testnet.metadata.name, placements(testnet)).map(problem)).toEqual([])
 }

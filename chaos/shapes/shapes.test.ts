@@ -30,6 +30,10 @@ const cut = (
 ): Grudge => cutOf(shape(name, direction), nodesOf(count), nodesOf(count), seededRng(seed)).grudge
 const heardBy = (grudge: Grudge, node: string, count: number): string[] =>
   names(nodesOf(count)).filter(other => !drops(grudge, other, node))
+const pairsOf = (count: number): (readonly [string, string])[] => {
+  const all = names(nodesOf(count))
+  return all.flatMap(a => all.map(b => [a, b] as const))
+}
 
 const count = fc.integer({ min: 4, max: 40 })
 const seed = fc.string()
@@ -39,10 +43,8 @@ describe('every shape', () => {
     fc.assert(
       fc.property(count, seed, (n, s) => {
         const grudge = cut(name, n, s)
-        for (const a of names(nodesOf(n))) {
-          expect(drops(grudge, a, a)).toBe(false)
-          for (const b of names(nodesOf(n))) expect(drops(grudge, a, b)).toBe(drops(grudge, b, a))
-        }
+        expect(names(nodesOf(n)).filter(a => drops(grudge, a, a))).toEqual([])
+        expect(pairsOf(n).filter(([a, b]) => drops(grudge, a, b) !== drops(grudge, b, a))).toEqual([])
         expect(cut(name, n, s)).toEqual(grudge)
         expect([...grudge.values()].some(set => set.size > 0)).toBe(true)
       }),
@@ -56,14 +58,11 @@ describe('every shape', () => {
       fc.assert(
         fc.property(count, seed, (n, s) => {
           const [both, inward, outward] = directions.map(direction => cut(name, n, s, direction))
-          for (const a of names(nodesOf(n))) {
-            for (const b of names(nodesOf(n))) {
-              const ways = [drops(inward!, a, b), drops(outward!, a, b)]
-              expect(ways.includes(true)).toBe(drops(both!, a, b))
-              expect(ways).not.toEqual([true, true])
-              expect(drops(inward!, a, b)).toBe(drops(outward!, b, a))
-            }
-          }
+          const wrong = pairsOf(n).filter(([a, b]) => {
+            const [isIn, isOut] = [drops(inward!, a, b), drops(outward!, a, b)]
+            return (isIn || isOut) !== drops(both!, a, b) || (isIn && isOut) || isIn !== drops(outward!, b, a)
+          })
+          expect(wrong).toEqual([])
         }),
         { numRuns: 20 },
       )

@@ -1,3 +1,4 @@
+// @module-tag gate
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { acts, byHash, dagNetwork, executedBy, growDag, outcome, takeAll } from '../../test/fixtures/node/dag.ts'

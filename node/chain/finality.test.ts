@@ -301,7 +301,9 @@ function play(faulty: readonly number[], seen: { conflicts: number; final: numbe
   })
 }
 
-test('with less than a third faulty two conflicting checkpoints are never both final in any partition', () => {
+test('with less than a third faulty two conflicting checkpoints are never both final in any partition', {
+  tags: 'gate',
+}, () => {
   const seen = { conflicts: 0, final: 0, diverged: 0 }
   const property = play([5], seen)
   fc.assert(
@@ -313,13 +315,13 @@ test('with less than a third faulty two conflicting checkpoints are never both f
   expect(seen.diverged).toBeGreaterThan(5)
 })
 
-test('the same simulation with half of the weight faulty does find conflicts', () => {
+test('the same simulation with half of the weight faulty does find conflicts', { tags: 'gate' }, () => {
   const seen = { conflicts: 0, final: 0, diverged: 0 }
   fc.assert(play([1, 4, 5], seen), { numRuns: 10, seed: 1 })
   expect(seen.conflicts).toBeGreaterThan(0)
 })
 
-test('a side without quorum never finalizes, and voting resumes after the heal', () => {
+test('a side without quorum never finalizes, and voting resumes after the heal', { tags: 'gate' }, () => {
   fc.assert(
     fc.property(fc.array(fc.nat({ max: 5 }), { minLength: 30, maxLength: 80 }), list => {
       const net = new Net([

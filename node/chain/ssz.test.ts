@@ -150,7 +150,7 @@ test('the bounds match the encodings', () => {
 /** Inputs in the default run; `TRELLIS_FUZZ=1000000` for the long one. */
 const inputs = Number(process.env.TRELLIS_FUZZ ?? 50_000)
 
-test(`decoders survive ${inputs} mutated inputs`, { timeout: 1_800_000 }, () => {
+test(`decoders survive ${inputs} mutated inputs`, { tags: 'gate', timeout: 1_800_000 }, () => {
   const seed = Number(process.env.TRELLIS_SEED ?? 1)
   const corpus = codecs.map(({ value, encode, decode }) => ({
     encode,

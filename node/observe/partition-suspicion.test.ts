@@ -42,7 +42,9 @@ test.each([
   expect(poissonAtMost(n, mean) / probability).toBeCloseTo(1, 1)
 })
 
-test('no false suspicion in 50,000 block intervals of a healthy network, however its difficulty wanders', () => {
+test('no false suspicion in 50,000 block intervals of a healthy network, however its difficulty wanders', {
+  tags: 'gate',
+}, () => {
   const growth = new Growth('healthy')
   let false_ = 0
   let asked = 0

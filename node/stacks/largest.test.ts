@@ -1,4 +1,5 @@
 // Every stack carries the largest objects that a Testnet allows.
+// @module-tag full
 
 import { createHash, randomBytes } from 'node:crypto'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'

@@ -2,7 +2,7 @@
 // is special to one stack are in its folder.
 import { setTimeout as delay } from 'node:timers/promises'
 import { afterEach, describe, expect, test } from 'vitest'
-import { stacks } from '../../api/stacks.ts'
+import { type StackName, stacks } from '../../api/stacks.ts'
 import { withoutPeer } from '../../runtime/wire/addresses.ts'
 import { TestChain, transaction } from '../../test/fixtures/node/stack-chain.ts'
 import { collect, type NodeOptions, startNode, type TestNode, until } from '../../test/fixtures/node/stacks.ts'
@@ -26,7 +26,10 @@ afterEach(async () => {
   nodes = []
 })
 
-describe.each(stacks)('the stack %s', kind => {
+for (const kind of stacks)
+  describe(`the stack ${kind}`, { tags: kind === 'websocket' ? [] : ['gate'] }, () => testStack(kind))
+
+function testStack(kind: StackName): void {
   async function start(options: Omit<NodeOptions, 'index' | 'kind'> = {}, index = nextIndex++): Promise<TestNode> {
     const node = await startNode({ index, kind, ...options })
     nodes.push(node)
@@ -285,4 +288,4 @@ describe.each(stacks)('the stack %s', kind => {
       expect(await last.stack.publish(topic, objects[topic][2]!), 'a known object is not spread again').toBe(0)
     },
   )
-})
+}

@@ -133,7 +133,7 @@ describe('scheduler', () => {
     },
   )
 
-  test('reaches the best valid head among any peers of which one is honest', () => {
+  test('reaches the best valid head among any peers of which one is honest', { tags: 'gate' }, () => {
     const peer = fc.record({
       behaviour: fc.constantFrom<Behaviour>('honest', 'honest', ...wicked),
       latencyMs: fc.integer({ min: 1, max: 300 }),

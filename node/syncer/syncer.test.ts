@@ -1,4 +1,5 @@
 // Synchronisation with everything real: libp2p on loopback, LevelDB, signatures, execution.
+// @module-tag gate
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
 // Random events for experiments, runners and the operator, in any order: two runs never overlap, and each ends.
+// @module-tag gate
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { ExperimentPhase, ExperimentStatus } from '../../api/status.ts'

@@ -126,7 +126,7 @@ describe('repeats', () => {
     expect(lab.made).toEqual(['nightly-1'])
   })
 
-  test('end the same way wherever an operator dies', () => {
+  test('end the same way wherever an operator dies', { tags: 'gate' }, () => {
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 3 }), { maxLength: 24 }), deaths => {
         const lab = new Lab({ repeat: 3, keep: 1 })

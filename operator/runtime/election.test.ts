@@ -81,7 +81,7 @@ describe('an election', () => {
 
   // Simulates candidates with different clocks, slow and lost requests and answers, and processes that pause. The lease is
   // a register with compare-and-swap, as on the API server.
-  test('never lets two processes write at the same moment', () => {
+  test('never lets two processes write at the same moment', { tags: 'gate' }, () => {
     fc.assert(
       fc.property(fc.string(), fc.integer({ min: 2, max: 4 }), (seed, count) => {
         const rng = seededRng(seed)

@@ -339,7 +339,10 @@ describe('after any changes and interruptions of the operator', () => {
     suspend,
   })
 
-  test('the end state is the same as without them, and the next plan is empty', () => {
+  test('the end state is the same as without them, and the next plan is empty', {
+    tags: 'gate',
+    timeout: 600_000,
+  }, () => {
     fc.assert(
       fc.property(fc.array(change, { minLength: 1, maxLength: 2 }), changes => {
         const cluster = new FakeCluster(spec(miners()))
@@ -360,7 +363,7 @@ describe('after any changes and interruptions of the operator', () => {
       }),
       { numRuns: RUNS },
     )
-  }, 600_000)
+  })
 })
 
 const TESTNET_MAP = 'configmaps/t--testnet'

@@ -1,3 +1,4 @@
+// @module-tag gate
 import type { PeerId, Stream } from '@libp2p/interface'
 import { noise } from '@libp2p/noise'
 import { ping } from '@libp2p/ping'

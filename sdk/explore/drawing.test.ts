@@ -1,3 +1,4 @@
+// @module-tag gate
 import { describe, expect, test } from 'vitest'
 import { searchKinds } from '../../api/search.ts'
 import { kindOf, type WrittenFault } from '../../chaos/explore/candidate.ts'

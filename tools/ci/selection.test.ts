@@ -1,4 +1,5 @@
 // Which tests the tiers and a change select, in this repository as it is.
+// @module-tag gate
 import { describe, expect, test } from 'vitest'
 import { bundleSources } from '../bundles.ts'
 import { indexTests, readSources } from './affected.ts'

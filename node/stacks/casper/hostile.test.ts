@@ -1,4 +1,5 @@
 // Tests with a peer that proves its identity and then breaks the rules.
+// @module-tag gate
 import { randomBytes } from 'node:crypto'
 import fc from 'fast-check'
 import { afterEach, expect, test } from 'vitest'

@@ -1,4 +1,5 @@
 // Tests the rules for TLS and for the first message with OpenSSL's client and server.
+// @module-tag gate
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'

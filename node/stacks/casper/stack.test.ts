@@ -1,3 +1,4 @@
+// @module-tag gate
 import { afterEach, describe, expect, test } from 'vitest'
 import { blockOn, TestChain, transaction } from '../../../test/fixtures/node/stack-chain.ts'
 import { collect, type NodeOptions, startNode, type TestNode, until } from '../../../test/fixtures/node/stacks.ts'

@@ -1,4 +1,5 @@
 // Every kind of flood is reported as an offence of its sender, and the behaviour of honest peers is not.
+// @module-tag gate
 import { randomBytes } from 'node:crypto'
 import { setImmediate } from 'node:timers/promises'
 import type { Connection } from '@libp2p/interface'

@@ -1,4 +1,5 @@
 // Tests docs/writing-a-peer.md with a plain libp2p host.
+// @module-tag gate
 import { createHash } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Connection } from '@libp2p/interface'

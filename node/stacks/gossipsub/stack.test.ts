@@ -1,3 +1,4 @@
+// @module-tag gate
 import { afterEach, describe, expect, test } from 'vitest'
 import { MIN_COMPACT_BLOCK_BYTES } from '../../../api/stacks.ts'
 import {

@@ -1,4 +1,5 @@
 // Every flood of calls is reported as an offence of the caller, also when the calls are refused.
+// @module-tag gate
 import { generateKeyPairFromSeed } from '@libp2p/crypto/keys'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { afterEach, expect, test } from 'vitest'

@@ -1,5 +1,6 @@
 // Tests the services with a node in another language, Python's grpcio with the same proto files: valid calls work, invalid ones
 // are refused, and the node keeps working.
+// @module-tag full
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { randomBytes, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'

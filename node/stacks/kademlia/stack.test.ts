@@ -1,3 +1,4 @@
+// @module-tag gate
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { blockOn, TestChain, transaction } from '../../../test/fixtures/node/stack-chain.ts'
 import { GENESIS_HASH, type NodeOptions, startNode, type TestNode, until } from '../../../test/fixtures/node/stacks.ts'

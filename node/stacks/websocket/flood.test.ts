@@ -1,4 +1,5 @@
 // Every kind of flood is reported as an offence of its sender; late answers are not.
+// @module-tag gate
 import { expect, onTestFinished, test } from 'vitest'
 import type { WebSocket } from 'ws'
 import { startNode, type TestNode, until } from '../../../test/fixtures/node/stacks.ts'

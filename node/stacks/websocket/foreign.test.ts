@@ -1,5 +1,6 @@
 // Tests the protocol with a client in another language, Python's `websockets`: valid messages work, invalid ones end the
 // connection, and the node keeps working.
+// @module-tag full
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

@@ -1,3 +1,4 @@
+// @module-tag gate
 import { afterEach, describe, expect, test } from 'vitest'
 import { LinkRows } from '../../../runtime/links/link-rows.ts'
 import { linkTransport } from '../../../runtime/links/transport.ts'

@@ -1,4 +1,5 @@
 // Inbound connections that have passed TLS and are not peers yet.
+// @module-tag gate
 import { afterEach, expect, test } from 'vitest'
 import { type NodeOptions, startNode, type TestNode, until } from '../../../test/fixtures/node/stacks.ts'
 import { introduce, silent, upgraded } from '../../../test/fixtures/node/websocket-peers.ts'

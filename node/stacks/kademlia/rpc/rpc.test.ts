@@ -126,7 +126,7 @@ describe('a call', () => {
     expect([calls, channel.open]).toEqual([3, true])
   })
 
-  test('can be repeated thousands of times on one connection', async () => {
+  test('can be repeated thousands of times on one connection', { tags: 'gate' }, async () => {
     const { channel } = await pair(() => frames('a', 'b'))
     for (let round = 0; round < 60; round++) {
       const calls = Array.from({ length: 40 }, () => collect(channel.stream(gossipService.Ask, request, options)))
