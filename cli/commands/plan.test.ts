@@ -62,3 +62,20 @@ test('`plan` refuses a setting that the chain cannot obey', async () => {
   )
   expect(await warningsOf(kill, bitcoin)).not.toContain('never final:')
 })
+
+const forked = (weights = [60, 40]): string =>
+  testnet(
+    `{ name: main, role: miner, weight: ${weights[0]} }, { name: side, role: miner, weight: ${weights[1]} }, { name: watched, role: full, count: 2 }`,
+  )
+
+test.each([
+  ['reorg: { depth: 6, newBlocks: 6 }', 'watched', forked(), 'must be more than `depth`'],
+  ['reorg: { depth: 6 }', 'main', forked([80, 20]), 'have the quorum'],
+  ['reorg: { depth: 6 }', 'main, side', forked(), 'each side needs a producer'],
+  ['reorg: { depth: 6 }', 'main, side, watched', forked(), 'selects every node'],
+  ['reorg: { depth: 6 }, duration: 10s', 'watched', forked(), 'take about 15'],
+])('`plan` objects to %s at %s', async (fields, groups, on, reason) => {
+  const faults = `faults: [{ name: fork, select: { groups: [${groups}] }, ${fields} }]`
+  const { stdout, stderr } = await callCommand(cli, 'plan', ...files(faults, on))
+  expect(`${stdout}${stderr}`.replaceAll(/\s+/g, ' ')).toContain(reason)
+})

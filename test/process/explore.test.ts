@@ -24,18 +24,14 @@ const strict = (...faults: string[]): string =>
 const explore = (...more: string[]) => ['explore', testnet, '--simulated', '--seed', 'one', '--jobs', '1', ...more]
 
 test('a search that finds nothing passes, and says what it has not tested', async () => {
-  const { code, stdout, stderr } = await cli.run(...explore('--faults', 'pause', '--runs', '2', '--junit', 'none.xml'))
+  const { code, stdout, stderr } = await cli.run(...explore('--faults', 'wipe', '--runs', '1', '--junit', 'none.xml'))
   expect(code, stdout).toBe(0)
-  expect(stdout).toMatch(/No run reached:.*a sync from scratch.*✔ Passed: explore on net: nothing found in 2 runs/s)
+  expect(stdout).toMatch(
+    /No run reached:.*a\s+write\s+that\s+failed.*✔ Passed: explore on net: nothing found in 1 run/s,
+  )
+  expect(stdout).not.toMatch(/a\s+sync\s+from\s+scratch/)
   expect(stderr).toMatch(/\d runs? done, 0 finds, \w+ left/)
   expect(cli.read('none.xml')).toContain('<testsuites tests="1" failures="0" errors="0"')
-})
-
-test('a state that a run has reached is not listed', async () => {
-  const { stdout } = await cli.run(...explore('--faults', 'wipe', '--runs', '1', '--out', 'wiped', '-o', 'json'))
-  const { unreached } = JSON.parse(stdout) as SearchReport
-  expect(unreached).toContain('a write that failed')
-  expect(unreached).not.toContain('a sync from scratch')
 })
 
 test('a simulation that crashes once is a failure, which its repetition does not confirm', {
@@ -51,7 +47,9 @@ test('a simulation that crashes once is a failure, which its repetition does not
   })
 })
 
-test('a search that is killed continues, and the command of its find repeats the same run', async () => {
+test('a search that is killed continues, and the command of its find repeats the same run', {
+  tags: 'full',
+}, async () => {
   const header = 'apiVersion: trellis.dev/v1alpha1\nkind: ChaosExperiment\nmetadata: { name: limits }'
   const limits = cli.file(
     'limits.yaml',

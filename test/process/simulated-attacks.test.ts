@@ -1,29 +1,47 @@
 // The cheapest examples of examples/attacks in virtual time: each succeeds without one defence, and fails with it.
+// node/peers/eclipse.test.ts tests each defence against an eclipse alone.
 // @module-tag full
 // @module-tag untimed
-import { expect, onTestFinished, test } from 'vitest'
-import { commandLine } from '../local/command-line.ts'
-import { simulateAttack } from '../support/simulated-attack.ts'
 
-async function simulate(example: string, network: Parameters<typeof simulateAttack>[2]) {
-  const cli = commandLine()
-  onTestFinished(() => cli.remove())
-  const { findings } = await simulateAttack(cli, example, network, '--report', 'report.html')
-  return { passed: Object.fromEntries(findings.map(({ id, passed }) => [id, passed])), report: cli.read('report.html') }
+import { expect, test } from 'vitest'
+import type { Defences } from '../../api/attack.ts'
+import { figureOf } from '../../chaos/report/comparison.ts'
+import { verdictHtml } from '../../chaos/report/html/page.ts'
+import { attackDocuments, noDefences } from '../support/simulated-attack.ts'
+import { simulate } from '../support/simulated-run.ts'
+
+async function attack(...example: Parameters<typeof attackDocuments>) {
+  const { record, verdict } = await simulate(...attackDocuments(...example))
+  return {
+    passed: Object.fromEntries(verdict.findings.map(({ id, passed }) => [id, passed])),
+    report: verdictHtml(record, verdict),
+  }
 }
 
 test.each([true, false])('free transactions leave blocks in time, with freeRelayLimit: %s', async isOn => {
-  const { passed, report } = await simulate('free-transactions', { defences: { freeRelayLimit: isOn } })
+  const { passed, report } = await attack('free-transactions', { defences: { freeRelayLimit: isOn } })
   expect(passed).toMatchObject({ effect: true, 'honest-delivery': isOn })
   expect(report).toMatch(/deliveries in time<\/dt>\s*<dd>\d+ of \d+/)
 })
 
 test.each([true, false])('half-open connections let a node join, with handshakeShares: %s', async isOn => {
-  const { passed } = await simulate('half-open', { defences: { handshakeShares: isOn } })
+  const { passed } = await attack('half-open', { defences: { handshakeShares: isOn } })
   expect(passed).toMatchObject({ effect: true, 'attacked-join': isOn })
 })
 
 test.each([true, false])('false answers to offers leave blocks in time, with eagerGossip: %s', async isOn => {
-  const { passed } = await simulate('always-new', { defences: { eagerGossip: isOn } })
+  const { passed } = await attack('always-new', { defences: { eagerGossip: isOn } })
   expect(passed).toMatchObject({ effect: true, 'honest-delivery': isOn })
+})
+
+test.each<[string, Defences, string, number, number]>([
+  ['succeeds without defences', noDefences, 'failed', 20_000, 30_000],
+  ['is ended by the search for other peers', { ...noDefences, partitionSearch: true }, 'passed', 5_000, 20_000],
+  ['fails with all defences', {}, 'passed', 0, 3_000],
+])('an eclipse %s', async (_, defences, result, leastMs, mostMs) => {
+  const { verdict } = await simulate(...attackDocuments('eclipse', { defences }), 'scarce-slots-1')
+  expect(verdict.result, verdict.reason).toBe(result)
+  const offChainMs = figureOf(verdict, 'victims', 'offChainMs')
+  expect(offChainMs).toBeGreaterThanOrEqual(leastMs)
+  expect(offChainMs).toBeLessThanOrEqual(mostMs)
 })

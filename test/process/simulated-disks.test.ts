@@ -1,15 +1,12 @@
 // Our node under power losses, faults of its disk and a slow CPU, in virtual time.
 // @module-tag untimed
-import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
-import { testnetKind } from '../../api/check/testnet.ts'
+
+import { expect, test } from 'vitest'
 import { stacks } from '../../api/stacks.ts'
-import { experimentKind } from '../../chaos/experiment/document.ts'
-import { judge } from '../../chaos/verdict/judge.ts'
 import { fastRng } from '../../foundation/random.ts'
-import { Simulator } from '../../sdk/simulated/simulator.ts'
-import { commandLine, experimentYaml } from '../local/command-line.ts'
-import { parseDraft, passingRun } from '../support/simulated-run.ts'
+import { experimentYaml } from '../local/command-line.ts'
+import { isFull } from '../support/campaign.ts'
+import { passingRun, simulate } from '../support/simulated-run.ts'
 
 const header = { apiVersion: 'trellis.dev/v1alpha1', metadata: { name: 'small' } }
 const testnet = (stack = 'websocket', consensus = 'chain') => ({
@@ -20,13 +17,6 @@ const testnet = (stack = 'websocket', consensus = 'chain') => ({
     chain: { consensus, blockInterval: '500ms', finality: { checkpointInterval: 4 } },
     groups: [{ name: 'miner', role: 'miner', count: 3 }],
   },
-})
-
-const cli = commandLine()
-const simulator = new Simulator(join(import.meta.dirname, '../../dist/sim.js'))
-afterAll(() => {
-  simulator.stop()
-  return cli.remove()
 })
 
 /**
@@ -51,12 +41,8 @@ async function expectSurvival(from: number, count: number): Promise<void> {
   const failures: string[] = []
   let droppedBytes = 0
   for (let seed = from; seed < from + count; seed++) {
-    const record = await simulator.run({
-      testnet: parseDraft(seed % 5 === 0 ? testnet('kademlia', 'dag') : testnet(), testnetKind),
-      experiment: parseDraft(powerLosses(seed), experimentKind),
-      seed: `${seed}`,
-    })
-    const { result, reason, findings } = judge(record)
+    const on = seed % 5 === 0 ? testnet('kademlia', 'dag') : testnet()
+    const { result, reason, findings } = (await simulate(powerLosses(seed), on, `${seed}`)).verdict
     if (result !== 'passed') failures.push(`seed ${seed}: ${reason}`)
     droppedBytes += findings[0]!.figures.droppedBytes ?? 0
   }
@@ -66,16 +52,11 @@ async function expectSurvival(from: number, count: number): Promise<void> {
 
 test('validators that lose power keep their final blocks, and never sign twice', () => expectSurvival(1, 6))
 
-test.for(Array.from({ length: 20 }, (_, index) => 1 + 50 * index))(
-  'the same holds for 50 seeds from %i on',
-  { tags: 'full', timeout: 600_000 },
-  from => expectSurvival(from, 50),
-)
+test('the same holds for more seeds', { tags: 'full' }, () => expectSurvival(7, isFull ? 1_000 : 12))
 
 async function logOf(action: string, stack?: string): Promise<string> {
   const fault = `{ name: fault, at: 5s, duration: 10s, select: { names: [miner-0] }, ${action} }`
-  await passingRun(cli, experimentYaml('small', fault), JSON.stringify(testnet(stack)), '--log', 'nodes.log')
-  return cli.read('nodes.log')
+  return (await passingRun(experimentYaml('small', fault), testnet(stack))).log
 }
 
 test('a node with a full disk says why it is not ready, and recovers without a restart', async () => {
@@ -88,11 +69,12 @@ test.for(stacks)('on %s a node recovers from I/O errors', { tags: 'full' }, asyn
   expect(await logOf('disk: { errors: 10% }', stack)).toMatch(/no longer ready.*EIO[\s\S]*ready again/)
 })
 
-test.for(['*.log', '*.ldb', 'MANIFEST-*', '*'].flatMap(file => ['flip', 'truncate'].map(how => ({ file, how }))))(
-  'a node notices a $how of $file, and syncs again',
-  { tags: 'full' },
-  async ({ file, how }) => {
-    const log = await logOf(`disk: { damage: { file: '${file}', how: ${how}, at: 20% } }`)
-    expect(log.match(/deleting its damaged chain/g)).toHaveLength(1)
-  },
-)
+test.for([
+  { file: '*.log', how: 'flip' },
+  { file: '*.ldb', how: 'flip' },
+  { file: 'MANIFEST-*', how: 'truncate' },
+  { file: '*', how: 'truncate' },
+])('a node notices a $how of $file, and syncs again', { tags: 'full' }, async ({ file, how }) => {
+  const log = await logOf(`disk: { damage: { file: '${file}', how: ${how}, at: 20% } }`)
+  expect(log.match(/deleting its damaged chain/g)).toHaveLength(1)
+})

@@ -1,48 +1,48 @@
-// The experiments of examples/ and of its library, unchanged and in virtual time: each passes. `npm run bench -- attacks` runs
-// all of examples/attacks, and simulated-attacks.test.ts the cheapest.
+// The experiments and testnets of examples/, in virtual time. everyday/simulated.test.ts runs the first one unchanged,
+// `npm run bench -- attacks` all of examples/attacks, and simulated-attacks.test.ts the cheapest.
 // @module-tag full
 // @module-tag untimed
+// @module-tag long
+
 import { globSync, readFileSync } from 'node:fs'
-import { resolve } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
-import type { Verdict } from '../../api/verdict.ts'
-import { commandLine, experimentYaml } from '../local/command-line.ts'
+import { expect, test } from 'vitest'
+import { parse } from 'yaml'
+import { experimentYaml } from '../local/command-line.ts'
+import { isFull } from '../support/campaign.ts'
+import { passingRun } from '../support/simulated-run.ts'
 
 const examplesOf = (kind: string): string[] =>
   globSync('examples/{,chaos/}*.yaml')
     .filter(file => readFileSync(file, 'utf8').includes(`\nkind: ${kind}\n`))
     .sort()
 
-const cli = commandLine()
-afterAll(() => cli.remove())
+const read = (file: string) => parse(readFileSync(file, 'utf8'))
+const testnets = examplesOf('Testnet').map(file => ({ file, testnet: read(file) }))
+const experiments = examplesOf('ChaosExperiment')
+  .map(file => ({ file, experiment: read(file) }))
+  .filter(({ experiment }) => !experiment.spec.matrix)
 
-const simulate = (file: string, ...options: string[]) => cli.run('chaos', 'run', file, '--simulated', ...options)
+/** With the cheapest stack and hardly any load, a run costs a fifth. The full campaign runs the testnet as it is. */
+function testnetOf({ spec }: { spec: { testnet: string } }): object {
+  const { testnet } = testnets.find(({ testnet }) => testnet.metadata.name === spec.testnet)!
+  const { network, load } = testnet.spec
+  const cheap = { network: { ...network, stack: 'websocket' }, load: load && { ...load, rate: 1 } }
+  return isFull ? testnet : { ...testnet, spec: { ...testnet.spec, ...cheap } }
+}
 
-test.each(examplesOf('ChaosExperiment'))('%s passes', async file => {
-  const { code, stdout, stderr } = await simulate(resolve(file))
-  expect(code, stdout + stderr).toBe(0)
+test.for(experiments)('$file passes', async ({ experiment }) => {
+  await passingRun(experiment, testnetOf(experiment))
 })
 
-test.each(examplesOf('Testnet'))('%s recovers from the restart of a miner', async file => {
-  const fault = '{ name: restart, duration: 2s, select: { roles: [miner], count: 1 }, restart: {} }'
-  const experiment = cli.file('restart.yaml', experimentYaml('any', fault))
-  const { code, stdout, stderr } = await simulate(experiment, '--on', resolve(file))
-  expect(code, stdout + stderr).toBe(0)
-})
+const hasExperiment = (name: string): boolean => experiments.some(({ experiment }) => experiment.spec.testnet === name)
 
-test('the command that repeats a seed of a matrix comes with the combination to look at', async () => {
-  const fault = '{ name: restart, duration: 2s, select: { roles: [miner], count: 1 }, restart: {} }'
-  const matrix = '  matrix: [{ field: faults.restart.duration, values: [2s, 3s] }]\n'
-  const experiment = cli.file('matrix.yaml', experimentYaml('any', fault) + matrix)
-  const { stderr } = await simulate(experiment, '--on', resolve('examples/static-ring.yaml'), '--seeds', '1')
-  expect(stderr).toMatch(/the slowest to heal with duration [23]s: `trellis chaos run .* --seed \S+-1`/)
-})
-
-test('other seeds cut other random halves', async () => {
-  const { stdout, stderr } = await simulate(resolve('examples/chaos/random-halves.yaml'), '--seeds', '3', '-o', 'json')
-  const { runs } = JSON.parse(stdout || '{"runs":[]}') as { runs: { verdict: Verdict }[] }
-  expect(new Set(runs.map(({ verdict }) => JSON.stringify(verdict.targets))).size, stderr).toBeGreaterThan(1)
-})
+test.for(testnets.filter(({ testnet }) => !hasExperiment(testnet.metadata.name)))(
+  '$file heals after a miner was cut off',
+  async ({ testnet }) => {
+    const fault = '{ name: cut, duration: 5s, select: { roles: [miner], count: 1 }, partition: { shape: isolate } }'
+    await passingRun(experimentYaml('any', fault), testnet)
+  },
+)
 
 test('the README of the library lists its experiments', () => {
   const listed = readFileSync('examples/chaos/README.md', 'utf8').matchAll(/^\| \[[\w-]+\]\((.+?)\)/gm)

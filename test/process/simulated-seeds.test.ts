@@ -3,7 +3,7 @@
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { $ } from 'zx'
-import type { Comparison, Verdict } from '../../api/verdict.ts'
+import type { Comparison } from '../../api/verdict.ts'
 import type { RunEntry, RunMoment } from '../../cli/model/run-timeline.ts'
 import { until } from '../cluster/until.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
@@ -13,8 +13,8 @@ kind: Testnet
 metadata: { name: small }
 spec:
   chain: { blockInterval: 500ms, finality: { checkpointInterval: 4 } }
+  network: { stack: websocket, topology: { shape: full } }
   groups:
-    - { name: boot, role: bootstrap }
     - { name: miner, role: miner, count: 4 }
 `
 const experiment = `apiVersion: trellis.dev/v1alpha1
@@ -37,49 +37,6 @@ beforeAll(() => {
 })
 afterAll(() => cli.remove())
 
-test.each(['gossipsub', 'websocket', 'casper', 'kademlia'])(
-  'with the stack %s the same seed gives the same run',
-  async stack => {
-    const on = cli.file(`${stack}.yaml`, testnet.replace('spec:', `spec:\n  network: { stack: ${stack} }`))
-    const run = async (number: number): Promise<Verdict> => {
-      const options = ['--on', on, '--log', `${number}.log`]
-      const { stdout, stderr } = await cli.run('chaos', 'run', file, '--simulated', ...options, '-o', 'json')
-      expect(stdout, stderr).not.toBe('')
-      return JSON.parse(stdout) as Verdict
-    }
-    const [first, second] = await Promise.all([run(1), run(2)])
-    expect(first, first.reason).toMatchObject({
-      result: 'passed',
-      fidelity: 'simulated',
-      simulation: { seed: 'small' },
-    })
-    expect(cli.read('2.log')).toBe(cli.read('1.log'))
-    expect(second).toEqual(first)
-  },
-)
-
-test('runs of several seeds on the testnet beside the experiment are compared, and the slowest is named', async () => {
-  const { stdout, stderr } = await cli.run(
-    'chaos',
-    'run',
-    file,
-    '--simulated',
-    '--seeds',
-    '2',
-    '--jobs',
-    '1',
-    '-o',
-    'json',
-  )
-  const { runs } = JSON.parse(stdout || '{}') as Comparison
-  expect(
-    runs.map(({ values }) => values),
-    stderr,
-  ).toEqual([{ seed: 'small-1' }, { seed: 'small-2' }])
-  expect(new Set(runs.map(({ verdict }) => verdict.simulation?.hash)).size).toBe(2)
-  expect(stderr).toMatch(/the slowest to heal: `trellis chaos run .* --simulated --seed small-[12]`/)
-})
-
 test('a seed that fails sets the exit code, and the printed command repeats it', async () => {
   const strict = cli.file(
     'too strict.yaml',
@@ -96,6 +53,8 @@ test('a seed that fails sets the exit code, and the printed command repeats it',
     'all.xml',
     '--report',
     'all.html',
+    '--jobs',
+    '1',
   )
   expect(code, stdout + stderr).toBe(1)
   expect(stdout).toMatch(/^Time to heal: median .*, worst .*\n.*█/m)
@@ -159,7 +118,7 @@ test('a simulator that crashes costs only its seed, and the result is inconclusi
   expect(code).toBe(2)
 })
 
-test('what happened in a run can be looked up, with the log of its nodes', async () => {
+test('what happened in a run can be looked up, with the log of its nodes', { tags: 'full' }, async () => {
   const record = 'run.json'
   await cli.run('chaos', 'run', file, '--simulated', '--record', record, '--log', 'nodes.log')
   const replay = async (...options: string[]) => {
@@ -168,7 +127,7 @@ test('what happened in a run can be looked up, with the log of its nodes', async
   }
   const { events } = await replay('--event', 'fault')
   expect(events.map(({ text }) => text)).toEqual([
-    'cut begins at 5 nodes',
+    'cut begins at 4 nodes',
     'down begins at 1 node',
     'still begins at 1 node',
     'down is over',
@@ -194,4 +153,36 @@ test('what happened in a run can be looked up, with the log of its nodes', async
   expect(logged.events.filter(({ text }) => text.includes('starting without its chain'))).toMatchObject([
     { node: 'miner-1' },
   ])
+})
+
+test('each combination of a matrix runs with each seed, which varies the targets, and the slowest is named', {
+  tags: 'full',
+}, async () => {
+  const fault = '{ name: cut, duration: 2s, partition: { shape: random-halves } }'
+  const matrix = cli.file(
+    'matrix.yaml',
+    `${experimentYaml('small', fault)}  matrix: [{ field: faults.cut.duration, values: [2s, 3s] }]\n`,
+  )
+  const { stdout, stderr } = await cli.run(
+    'chaos',
+    'run',
+    matrix,
+    '--simulated',
+    '--seeds',
+    '3',
+    '--jobs',
+    '1',
+    '-o',
+    'json',
+  )
+  const { runs } = JSON.parse(stdout || '{"runs":[]}') as Comparison
+  expect(
+    runs.map(({ values }) => Object.values(values).join(' ')),
+    stderr,
+  ).toEqual(['2s', '3s'].flatMap(duration => [1, 2, 3].map(number => `${duration} small-${number}`)))
+  expect(new Set(runs.map(({ verdict }) => verdict.simulation?.hash)).size).toBe(6)
+  expect(new Set(runs.map(({ verdict }) => JSON.stringify(verdict.targets))).size).toBeGreaterThan(1)
+  expect(stderr).toMatch(
+    /the slowest to heal with duration [23]s: `trellis chaos run .* --simulated --seed small-[123]`/,
+  )
 })

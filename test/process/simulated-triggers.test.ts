@@ -1,27 +1,26 @@
-// Faults that repeat, wait for an event or pick their targets, on our own node in virtual time.
+// When faults begin and whom they hit, on our own node in virtual time.
 // @module-tag full
 // @module-tag untimed
-import { afterAll, expect, test } from 'vitest'
-import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
+
+import { describe, expect, test } from 'vitest'
+import type { RunRecord } from '../../chaos/record.ts'
 import { momentsOf } from '../../chaos/report/html/timeline.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import { observe } from '../../chaos/verdict/observations.ts'
-import { commandLine, experimentYaml } from '../local/command-line.ts'
-import { passingRun } from '../support/simulated-run.ts'
+import { experimentYaml } from '../local/command-line.ts'
+import { passingRun, simulate } from '../support/simulated-run.ts'
 
 const testnet = `apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata: { name: small }
 spec:
+  network: { stack: websocket }
   chain: { blockInterval: 500ms, finality: { checkpointInterval: 4 } }
-  groups: [{ name: boot, role: bootstrap }, { name: miner, role: miner, count: 6 }, { name: whale, role: miner, weight: 200 }]
+  groups: [{ name: boot, role: bootstrap }, { name: miner, role: miner, count: 4 }, { name: whale, role: miner, weight: 150 }]
 `
 
-const cli = commandLine()
-afterAll(() => cli.remove())
-
 const yamlOf = (...faults: string[]): string => experimentYaml('small', faults.join('\n    - '))
-const run = (...faults: string[]) => passingRun(cli, yamlOf(...faults), testnet)
+const run = (...faults: string[]) => passingRun(yamlOf(...faults), testnet)
 
 /** The event of a fault, whom the fault hit, and how much later. */
 function hitOf({ starts, windows }: RunRecord, name: string) {
@@ -112,22 +111,12 @@ test('the validator with the most weight stays down after another fault has ende
 test('an event that never comes makes the run inconclusive, and no placeholder is hit', async () => {
   const never =
     '{ name: never, when: { event: restarted, within: 5s }, duration: 2s, repeat: { times: 20 }, select: { pick: event-node }, kill: {} }'
-  const files = [cli.file('never.yaml', yamlOf(never)), '--on', cli.file('testnet.yaml', testnet)]
-  const { code, stdout } = await cli.run(
-    'chaos',
-    'run',
-    ...files,
-    '--simulated',
-    '--record',
-    'never.json',
-    '-o',
-    'json',
-  )
-  expect([code, JSON.parse(stdout).reason]).toEqual([
-    2,
-    expect.stringContaining('never-1: no node restarted within 5.0 s'),
-  ])
-  expect(parseRunRecord(cli.read('never.json')).windows).toEqual([])
+  const { record, verdict } = await simulate(yamlOf(never), testnet)
+  expect(verdict).toMatchObject({
+    result: 'inconclusive',
+    reason: expect.stringContaining('never-1: no node restarted within 5.0 s'),
+  })
+  expect(record.windows).toEqual([])
 })
 
 test('a hundred repetitions pass, and their report is as short as that of one', async () => {
@@ -158,4 +147,59 @@ test('the limits of a fault hold over all its repetitions, most of which get no 
     '[{ figure: finality, during: slow, is: advances }, { figure: p99Inclusion, during: slow, atMost: 10s }]'
   const { verdict } = await run(`${slow}\n  limits: ${limits}`)
   expect(verdict.findings.find(({ id }) => id === 'during')!.evidence).toHaveLength(2)
+})
+
+describe('faults that begin late, wait for a height or last until the end', () => {
+  const testnet = `apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata: { name: small }
+spec:
+  network: { stack: websocket }
+  chain: { blockInterval: 500ms, finality: { checkpointInterval: 4 } }
+  groups: [{ name: boot, role: bootstrap }, { name: miner, role: miner, count: 4 }]
+`
+
+  test.each([
+    ['begins late', '{ name: down, at: 40s, select: { names: [miner-1] }, kill: {} }'],
+    ['waits for a height', '{ name: down, when: { height: 100 }, select: { names: [miner-1] }, kill: {} }'],
+    [
+      'begins after another one has ended',
+      `{ name: cut, duration: 5s, partition: { shape: halves } }
+    - { name: asleep, at: 45s, select: { names: [miner-1] }, pause: {} }`,
+    ],
+  ])('the network is observed for the whole time after a lasting fault that %s', async (_, faults) => {
+    const experiment = `${experimentYaml('small', faults)}  heal: { within: 20s, observe: 45s }\n`
+    const { record } = await passingRun(experiment, testnet)
+    expect(record.samples.at(-1)!.at - record.windows.at(-1)!.injectedAt!).toBeGreaterThan(44_000)
+  })
+
+  test('a node that stays paused does not add to the time that the others need to heal', async () => {
+    const experiment = experimentYaml('small', '{ name: asleep, select: { names: [miner-1] }, pause: {} }')
+    const { verdict } = await passingRun(experiment, testnet)
+    expect(verdict.findings.find(({ id }) => id === 'one-head')!.figures.tookMs).toBeLessThan(1_000)
+  })
+
+  test.each([
+    ['waits for a height', 'when: { height: 60 }, duration: 5s'],
+    ['is short and late', 'at: 30s, duration: 800ms'],
+  ])('both sides of a partition that %s get their canary transactions while it is in force', async (_, time) => {
+    const experiment = experimentYaml('small', `{ name: cut, ${time}, partition: { shape: halves } }`)
+    const { canaries, windows } = (await passingRun(experiment, testnet)).record
+    const { injectedAt, liftedAt } = windows[0]!
+    const sides = canaries.flatMap(({ submittedAt, side }) =>
+      submittedAt > injectedAt! && submittedAt < liftedAt! ? side : [],
+    )
+    expect([0, 1].map(side => sides.filter(each => each === side).length)).toEqual([6, 6])
+  })
+
+  test('a note says that a fault began at once, because the chain had passed its height', async () => {
+    const experiment = experimentYaml(
+      'small',
+      '{ name: cut, when: { height: 1 }, duration: 3s, partition: { shape: halves } }',
+    )
+    const { record } = await passingRun(experiment, testnet)
+    expect(record.notes).toContainEqual(
+      expect.stringMatching(/^cut begins immediately: it waits for height 1, and the chain is at/),
+    )
+  })
 })

@@ -10,21 +10,29 @@ export const noDefences: Defences = Object.fromEntries(Object.keys(defencesSchem
 export const attackExample = (name: string): string =>
   readFileSync(new URL(`../../examples/attacks/${name}.yaml`, import.meta.url), 'utf8')
 
-/**
- * `on`: the example of a testnet, if not the one that the experiment names. `network`: replaces fields of its `spec.network`.
- * @throws Error when there is no verdict
- */
-export async function simulateAttack(
-  cli: CommandLine,
+interface AttackedNetwork {
+  /** The example of a testnet, if not the one that the experiment names. */
+  readonly on?: string | undefined
+  readonly defences?: Defences
+  readonly stack?: string
+}
+
+/** Returns the YAML of the experiment and of its testnet, with the given fields of `spec.network` replaced. */
+export function attackDocuments(
   name: string,
-  { on, ...network }: { readonly on?: string | undefined; readonly defences?: Defences; readonly stack?: string },
-  ...options: string[]
-): Promise<Verdict> {
+  { on, ...network }: AttackedNetwork,
+): [experiment: string, testnet: string] {
   const experiment = attackExample(name)
   const testnet = parseDocument(attackExample(on ?? String(parseDocument(experiment).getIn(['spec', 'testnet']))))
   for (const [field, value] of Object.entries(network)) testnet.setIn(['spec', 'network', field], value)
-  const files = [cli.file('attack.yaml', experiment), '--on', cli.file('testnet.yaml', String(testnet))]
-  const { stdout, stderr } = await cli.run('chaos', 'run', ...files, '--simulated', '-o', 'json', ...options)
+  return [experiment, String(testnet)]
+}
+
+/** Simulates the attack with the command. @throws Error when there is no verdict */
+export async function simulateAttack(cli: CommandLine, name: string, network: AttackedNetwork): Promise<Verdict> {
+  const [experiment, testnet] = attackDocuments(name, network)
+  const files = [cli.file('attack.yaml', experiment), '--on', cli.file('testnet.yaml', testnet)]
+  const { stdout, stderr } = await cli.run('chaos', 'run', ...files, '--simulated', '-o', 'json')
   if (stdout === '') throw new Error(`${name} did not run: ${stderr}`)
   return JSON.parse(stdout) as Verdict
 }

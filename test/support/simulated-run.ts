@@ -1,25 +1,51 @@
-// Simulates an experiment that a test expects to pass.
-import { expect } from 'vitest'
+// Simulated runs for tests. The runs of a test file share one simulator, because a run in a new process costs three times as much.
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, expect } from 'vitest'
+import { testnetKind } from '../../api/check/testnet.ts'
 import { type Kind, parseDocuments } from '../../api/parse.ts'
+import { seedOf } from '../../api/testnet.ts'
 import type { Verdict } from '../../api/verdict.ts'
-import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
-import type { CommandLine } from '../local/command-line.ts'
+import { experimentKind } from '../../chaos/experiment/document.ts'
+import type { RunRecord } from '../../chaos/record.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
+import { Simulator } from '../../sdk/simulated/simulator.ts'
+import { temporaryRoot } from '../local/testnet-folder.ts'
 
-/** `experiment` and `testnet` are YAML. Fails the test unless the run passes. The record stays in run.json. */
-export async function passingRun(
-  cli: CommandLine,
-  experiment: string,
-  testnet: string,
-  ...options: string[]
-): Promise<{ verdict: Verdict; record: RunRecord }> {
-  const files = [cli.file('experiment.yaml', experiment), '--on', cli.file('testnet.yaml', testnet)]
-  const reports = ['--record', 'run.json', '-o', 'json']
-  const { stdout, stderr } = await cli.run('chaos', 'run', ...files, '--simulated', ...reports, ...options)
-  const verdict = JSON.parse(stdout || '{}') as Verdict
-  expect(verdict.result, verdict.reason ?? stderr).toBe('passed')
-  return { verdict, record: parseRunRecord(cli.read('run.json')) }
+export const simulatorBundle = join(import.meta.dirname, '../../dist/sim.js')
+const simulator = new Simulator(simulatorBundle)
+const { root, remove } = temporaryRoot()
+afterAll(() => {
+  simulator.stop()
+  remove()
+})
+
+export interface JudgedSimulation {
+  readonly record: RunRecord
+  readonly verdict: Verdict
+  /** The log lines of all nodes. */
+  readonly log: string
 }
 
-/** Parses a document as the command would read it from a file. @throws InputError */
-export const parseDraft = <T>(draft: object, kind: Kind<T>): T =>
-  parseDocuments(JSON.stringify(draft), 'the draft', [kind])[0]!.value
+const parseOne = <T>(document: string | object, kind: Kind<T>): T =>
+  parseDocuments(typeof document === 'string' ? document : JSON.stringify(document), 'the test', [kind])[0]!.value
+
+/** Simulates and judges a run. The documents are YAML or plain objects. The default seed is the testnet's own. */
+export async function simulate(
+  experiment: string | object,
+  testnet: string | object,
+  seed?: string,
+  on = simulator,
+): Promise<JudgedSimulation> {
+  const documents = { testnet: parseOne(testnet, testnetKind), experiment: parseOne(experiment, experimentKind) }
+  const logFile = join(root, 'nodes.log')
+  const record = await on.run({ ...documents, seed: seed ?? seedOf(documents.testnet), processes: 1, logFile })
+  return { record, verdict: judge(record), log: readFileSync(logFile, 'utf8') }
+}
+
+/** Simulates a run, and fails the test unless it passes. */
+export async function passingRun(...run: Parameters<typeof simulate>): Promise<JudgedSimulation> {
+  const judged = await simulate(...run)
+  expect(judged.verdict.result, judged.verdict.reason).toBe('passed')
+  return judged
+}

@@ -52,7 +52,7 @@ describe('a change', () => {
     ],
     [
       'node peers policy.ts',
-      'node/peers/policy test/process/hostile test/process/simulated-joining',
+      'node/peers/policy test/process/hostile test/process/simulated-peers',
       'test/chart/values',
     ],
     ['sim stubs tcp.ts', 'test/everyday/story test/process/simulated-attacks', 'test/clients/cometbft'],
