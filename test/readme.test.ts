@@ -1,8 +1,17 @@
+// Runs the commands of README.md in their order against real nodes. test/cluster runs those that need a cluster.
+// @module-tag full
+// @module-tag judging
+// @module-tag long
+
 import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { exitCodes } from '../api/verdict.ts'
+import { parseRunRecord } from '../chaos/record.ts'
+import { judge } from '../chaos/verdict/judge.ts'
 import { type CommandLine, commandLine, realNodes } from './local/command-line.ts'
 import { readmeCommands, repository } from './readme-commands.ts'
+import { throwIfOverloaded } from './support/overload.ts'
 
 const root = repository
 const here = readmeCommands.flatMap(({ tier, command }) => (tier === 'machine' ? [command] : []))
@@ -28,6 +37,8 @@ test('the commands are found', () => {
 
 test.each(trellis)('%s', async command => {
   const { code, stdout, stderr } = await cli.shell(repeatable(command)).ended
+  if (code === exitCodes.inconclusive && command.includes('--record run.json'))
+    throwIfOverloaded(judge(parseRunRecord(cli.read('run.json'))))
   expect(code, stdout + stderr).toBe(0)
 })
 

@@ -1,12 +1,17 @@
 // Follows docs/tutorial.md with real nodes, and thereby runs the commands of the workflow that docs/ci.md offers.
 // @module-tag full
 // @module-tag judging
+
 import { mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { parse } from 'yaml'
+import { exitCodes } from '../api/verdict.ts'
+import { parseRunRecord } from '../chaos/record.ts'
+import { judge } from '../chaos/verdict/judge.ts'
 import { type CommandLine, commandLine, realNodes } from './local/command-line.ts'
 import { commandsOf, repository } from './readme-commands.ts'
+import { throwIfOverloaded } from './support/overload.ts'
 
 const read = (path: string): string => readFileSync(join(repository, path), 'utf8')
 const page = read('docs/tutorial.md')
@@ -22,19 +27,22 @@ interface WorkflowStep {
 const steps: WorkflowStep[] = parse(read('examples/github-actions.yml')).jobs.experiment.steps
 
 let cli: CommandLine
-beforeAll(() => {
+
+/** An empty folder with Trellis installed, until the test ends. */
+function install(): void {
   cli = commandLine(realNodes)
+  onTestFinished(cli.remove)
   // In place of `npm install`, which test/release runs.
   mkdirSync(join(cli.folder, 'node_modules'))
   symlinkSync(repository, join(cli.folder, 'node_modules/trellis'))
-})
-afterAll(() => cli.remove())
+}
 
 /** Runs the commands in a part of the page, checks their exit codes and the findings it quotes, and returns their output. */
 async function follow(markdown: string, verdictCode: number): Promise<string> {
   let output = ''
   for (const command of commandsIn(markdown)) {
     const { code, stdout, stderr } = await cli.shell(`set -o pipefail; ${command}`).ended
+    if (code === exitCodes.inconclusive) throwIfOverloaded(judge(parseRunRecord(cli.read('run.json'))))
     expect(code, `${command}\n${stdout}${stderr}`).toBe(command.startsWith('trellis chaos run') ? verdictCode : 0)
     output += stdout
   }
@@ -57,6 +65,7 @@ test('the workflow runs only commands that the tutorial runs', () => {
 })
 
 test('the client fails, its log shows why, and it passes with the fix', async () => {
+  install()
   const failure = await follow(beforeFix, 1)
   expect(failure).toContain('✘ Failed')
   const changes = failure.match(/^(connected to|lost)(?= validator-\d$)/gm)

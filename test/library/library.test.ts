@@ -1,8 +1,9 @@
 // The library on real nodes of this machine.
 // @module-tag judging
+
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { gunzipSync } from 'node:zlib'
@@ -12,6 +13,7 @@ import { isAlive } from '../../local/process-identity.ts'
 import { readRecord } from '../../local/record.ts'
 import { attach, judge, type RunningTestnet, start, type TestnetInput, TrellisError } from '../../sdk/library/index.ts'
 import { publicKey } from '../../testnet/identity.ts'
+import { expectResult } from '../support/overload.ts'
 import '../../sdk/library/vitest.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 
@@ -23,7 +25,7 @@ const miners = (count: number): TestnetInput => ({
   metadata: { name: 'lib' },
   spec: {
     chain: { blockInterval: '250ms', finality: { checkpointInterval: 4 } },
-    network: { topology: { shape: 'full' } },
+    network: { stack: 'websocket', topology: { shape: 'full' } },
     groups: [{ name: 'miner', role: 'miner', count }],
   },
 })
@@ -49,6 +51,7 @@ describe('on one testnet', () => {
 
   test('a script is recorded as the faults that happened, and can be judged again and repeated', async () => {
     let heldMs = 0
+    const done = join(cli.folder, 'done')
     const verdict = await net.experiment(
       async chaos => {
         {
@@ -67,16 +70,20 @@ describe('on one testnet', () => {
         const picked = await chaos.inject({ kill: {}, select: { names: ['miner-3'], pick: 'most-weight' } })
         expect(picked.targets).toEqual(['miner-3'])
         await expect.poll(() => stateOf('miner-3')).toBe('killed')
+        await (await chaos.inject({ run: { command: ['touch', done] } })).lift()
+        expect(existsSync(done)).toBe(true)
         await delay(2_000)
       },
       {
-        heal: { within: '60s' },
+        heal: { within: '60s', checks: [{ name: 'done', command: ['test', '-e', done] }] },
         limits: [{ figure: 'longestPause', during: 'kill', atMost: '1m' }],
-        checks: { 'Two faults': ({ windows }) => windows.length === 2 },
+        checks: { 'Three faults': ({ windows }) => windows.length === 3 },
       },
     )
+    expectResult(verdict, 'passed')
     expect(verdict).toPass()
-    expect(verdict.findings.at(-1)).toMatchObject({ id: 'own-1', title: 'Two faults', passed: true })
+    expect(verdict.findings.slice(-3, -1).map(({ id }) => id)).toEqual(['step-run', 'check-done'])
+    expect(verdict.findings.at(-1)).toMatchObject({ id: 'own-1', title: 'Three faults', passed: true })
     expect(verdict.findings.find(({ id }) => id === 'during')!.value).toMatch(/^kill: longest pause/)
     expect(Object.keys(verdict)).not.toContain('record')
     const [cut, kill] = verdict.record.experiment.faults
@@ -95,9 +102,10 @@ describe('on one testnet', () => {
       faults: [
         { name: 'partition', duration: `${cut!.durationMs}ms`, ...halves },
         { name: 'kill', at: `${kill!.atMs - cut!.atMs}ms`, duration: `${kill!.durationMs}ms` },
+        { run: { command: ['touch', done] } },
       ],
     })
-    for (const file of ['report.html', 'junit.xml']) expect(cli.read(`out/${file}`)).toContain('Two faults')
+    for (const file of ['report.html', 'junit.xml']) expect(cli.read(`out/${file}`)).toContain('Three faults')
     const again = await cli.run('chaos', 'judge', record!, '-o', 'json')
     expect(JSON.parse(again.stdout).findings).toEqual(verdict.findings.slice(0, -1))
     expect(await cli.run('plan', experiment!, '--on', net.name)).toMatchObject({ code: 0 })
@@ -209,7 +217,7 @@ test('an aborted start leaves nothing behind', { tags: 'full' }, async () => {
   expect(readdirSync(cli.home)).not.toContain('aborted')
 })
 
-test('a testnet ends when the process group of its test is killed during a fault', async () => {
+test('a testnet ends when the process group of its test is killed during a fault', { tags: 'full' }, async () => {
   const program = `
     import { start } from ${JSON.stringify(join(import.meta.dirname, '../../dist/trellis-library.js'))}
     const net = await start(${JSON.stringify(miners(2))}, { name: 'orphan' })

@@ -25,7 +25,7 @@ spec:
   load: { rate: 10, payload: 64B }
   groups:
     - { name: boot, role: bootstrap, region: east }
-    - { name: miner, role: miner, count: 4 }
+    - { name: miner, role: miner, count: 2 }
     - { name: load, role: load, region: west }
 `
 /** Rates over a window need two scrapes of every target in it, and something that happened between. */

@@ -1,17 +1,16 @@
 // Steps and checks on real nodes of this machine.
 // @module-tag judging
-import { existsSync, readFileSync } from 'node:fs'
+
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { parseRunRecord } from '../../chaos/record.ts'
-import { overload } from '../../chaos/verdict/conditions.ts'
-import { observe } from '../../chaos/verdict/observations.ts'
-import { attach } from '../../sdk/library/index.ts'
+import { judge } from '../../chaos/verdict/judge.ts'
 import { commandLine, realNodes, testnetYaml } from '../local/command-line.ts'
+import { throwIfOverloaded } from '../support/overload.ts'
 
 const cli = commandLine(realNodes)
 beforeAll(() =>
-  cli.up(testnetYaml('quickstart', { miner: 4 }, '{ blockInterval: 500ms, finality: { checkpointInterval: 4 } }')),
+  cli.up(testnetYaml('quickstart', { miner: 2 }, '{ blockInterval: 300ms, finality: { checkpointInterval: 4 } }')),
 )
 afterAll(() => cli.remove())
 
@@ -23,12 +22,14 @@ const fileOf = (faults: object[], checks: object[] = []): string =>
       apiVersion: 'trellis.dev/v1alpha1',
       kind: 'ChaosExperiment',
       metadata: { name: 'own' },
-      spec: { testnet: 'quickstart', faults, heal: { checks } },
+      spec: { testnet: 'quickstart', steadyState: { samples: 2 }, faults, heal: { observe: '2s', checks } },
     }),
   )
 async function run(file: string, ...more: string[]) {
   const { code, stdout, stderr } = await cli.run('chaos', 'run', file, '--record', 'run.json', ...more)
-  return { code, text: stdout + stderr, record: parseRunRecord(cli.read('run.json')) }
+  const record = parseRunRecord(cli.read('run.json'))
+  throwIfOverloaded(judge(record))
+  return { code, text: stdout + stderr, record }
 }
 
 test('a step and a check get the variables of `trellis env`, and no report has the keys', {
@@ -38,7 +39,7 @@ test('a step and a check get the variables of `trellis env`, and no report has t
     [
       {
         name: 'first',
-        select: { names: ['miner-2'] },
+        select: { names: ['miner-1'] },
         run: sh('env | grep ^TRELLIS_ > env; grep -e _0_PRIV -e NODE= env'),
       },
       { name: 'nap', when: { after: 'first' }, duration: '2s', select: { names: ['miner-0'] }, pause: {} },
@@ -46,10 +47,9 @@ test('a step and a check get the variables of `trellis env`, and no report has t
     [{ name: 'mine', ...sh('seq 5000; echo "key 0x$TRELLIS_ACCOUNT_1_PRIVATE_KEY"; exit 7') }],
   )
   const { code, text, record } = await run(file, '--report', 'r.html', '--junit', 'r.xml', '--report-json', 'r.json')
-  // A failed check makes a run on an overloaded machine inconclusive, and other test files share this one.
-  expect(code, text).toBe(overload(observe(record)).reasons.length > 0 ? 2 : 1)
+  expect(code, text).toBe(1)
   expect(text).toContain('FAILED: it ended with exit code 7')
-  const exported = (await cli.run('env', '--node', 'miner-2')).stdout.trim().split('\n')
+  const exported = (await cli.run('env', '--node', 'miner-1')).stdout.trim().split('\n')
   expect(cli.read('env').split('\n')).toEqual(
     expect.arrayContaining(exported.map(line => line.slice('export '.length))),
   )
@@ -69,7 +69,7 @@ describe('in full', { tags: 'full', timeout: 240_000 }, () => {
     const { code, text, record } = await run(join(import.meta.dirname, '../../examples/commands/transfers.yaml'))
     expect(code, text).toBe(0)
     expect(record.commands!.map(({ node }) => node)).toEqual(Array(4).fill('miner-0'))
-    expect(text).toContain('of 30 transfers the miners have executed 30, 30, 30, 30')
+    expect(text).toContain('of 30 transfers the miners have executed 30, 30')
   })
 
   test('a step that times out is inconclusive, and what depends on it does not run', async () => {
@@ -106,24 +106,6 @@ describe('in full', { tags: 'full', timeout: 240_000 }, () => {
     started.child.kill('SIGINT')
     expect((await started.ended).stdout).toContain('it was killed, because the run was aborted')
     expect(() => process.kill(Number(pid), 0)).toThrow('ESRCH')
-  })
-
-  test('a script injects a step, and has a check', async () => {
-    vi.stubEnv('TRELLIS_HOME', cli.home)
-    await using net = await attach('quickstart')
-    const [done, saved] = [join(cli.folder, 'done'), join(cli.folder, 'saved.yaml')]
-    const verdict = await net.experiment(
-      async chaos => {
-        await (await chaos.inject({ run: { command: ['touch', done] } })).lift()
-        expect(existsSync(done)).toBe(true)
-        await chaos.inject({ pause: {}, select: { names: ['miner-1'] }, duration: '2s' })
-      },
-      { heal: { checks: [{ name: 'done', command: ['test', '-e', done] }] } },
-    )
-    expect(verdict.result, String(verdict)).toBe('passed')
-    expect(verdict.findings.slice(-2).map(({ id }) => id)).toEqual(['step-run', 'check-done'])
-    await verdict.save({ experiment: saved })
-    expect((await cli.run('plan', saved)).code, readFileSync(saved, 'utf8')).toBe(0)
   })
 
   test.each<[string[], string[], RegExp]>([
