@@ -1,7 +1,6 @@
 // Runs the commands of README.md in their order against real nodes. test/cluster runs those that need a cluster.
 // @module-tag full
 // @module-tag judging
-// @module-tag long
 
 import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'

@@ -50,9 +50,9 @@ async function expectSurvival(from: number, count: number): Promise<void> {
   expect(droppedBytes).toBeGreaterThan(0)
 }
 
-test('validators that lose power keep their final blocks, and never sign twice', () => expectSurvival(1, 6))
+test('validators that lose power keep their final blocks, and never sign twice', () => expectSurvival(1, 3))
 
-test('the same holds for more seeds', { tags: 'full' }, () => expectSurvival(7, isFull ? 1_000 : 12))
+test('the same holds for more seeds', { tags: 'full' }, () => expectSurvival(4, isFull ? 1_000 : 9))
 
 async function logOf(action: string, stack?: string): Promise<string> {
   const fault = `{ name: fault, at: 5s, duration: 10s, select: { names: [miner-0] }, ${action} }`

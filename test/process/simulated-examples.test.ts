@@ -2,7 +2,6 @@
 // `npm run bench -- attacks` all of examples/attacks, and simulated-attacks.test.ts the cheapest.
 // @module-tag full
 // @module-tag untimed
-// @module-tag long
 
 import { globSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'

@@ -99,11 +99,13 @@ spec:
 `
 
   test.each(stacks)('with the stack %s partitions heal, and no relay connects peers across a cut', async stack => {
-    const { events, windows, phases } = (await passingRun(experiment, testnet(stack))).record
+    const { record } = await passingRun(experiment, testnet(stack))
+    const { events, windows, phases } = record
+    const { peerId } = record.testnet.nodes.find(({ name }) => name === 'home-1')!
     const { injectedAt: begin, liftedAt: end } = windows.find(({ fault }) => fault === 'link')!
     const changes = (from: number, to: number) =>
       events.flatMap(({ node, event }) =>
-        node === 'home-0' && event.kind === 'peer' && event.name === 'home-1' && from <= event.at && event.at < to
+        node === 'home-0' && event.kind === 'peer' && event.peer === peerId && from <= event.at && event.at < to
           ? event.change
           : [],
       )

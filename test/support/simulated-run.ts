@@ -39,7 +39,7 @@ export async function simulate(
 ): Promise<JudgedSimulation> {
   const documents = { testnet: parseOne(testnet, testnetKind), experiment: parseOne(experiment, experimentKind) }
   const logFile = join(root, 'nodes.log')
-  const record = await on.run({ ...documents, seed: seed ?? seedOf(documents.testnet), processes: 1, logFile })
+  const record = await on.run({ ...documents, seed: seed ?? seedOf(documents.testnet), logFile })
   return { record, verdict: judge(record), log: readFileSync(logFile, 'utf8') }
 }
 
