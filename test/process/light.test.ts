@@ -128,13 +128,15 @@ it('serves no bodies, drops a full peer that sends false proofs, and still answe
         const tell = liar.stack.request(phone.peer.peerId, 'status', encodeStatus(claim), { timeoutMs: 5_000 })
         await Array.fromAsync(tell).catch(() => undefined)
         const account = await answerOf('phone-1', `/v1/accounts/${address}`)
-        expect(JSON.parse(account.slice(4))).toMatchObject({ balance: truth.balance })
+        // While the honest peers are late, it may ask its client to try again. It never passes on the lie.
+        if (!account.startsWith('503')) expect(JSON.parse(account.slice(4))).toMatchObject({ balance: truth.balance })
         const read = await scrape(urlOf('phone-1'))
         return read('trellis_node_offences_total', { offence: 'sync-wrong-proof' }) > 0
       },
       50,
     )
     await until('the liar is dropped', 15_000, () => !met())
+    await expect.poll(() => answerOf('phone-1', `/v1/accounts/${address}`)).toContain(`"balance":${truth.balance}`)
   } finally {
     await liar.stack.stop()
   }
