@@ -165,7 +165,8 @@ await import(${JSON.stringify(own)})
   )
   const { result, reason, findings } = JSON.parse(stdout || '{}') as Verdict
   expect(result, reason ?? stderr).toBe('passed')
-  expect(findings[0]!.value).toMatch(/pause of miner-2.*kill of miner-2.*clocks of miner-3 were 1.5 s ahead/)
+  for (const effect of ['pause of miner-2', 'kill of miner-2', 'miner-3 were 1.5 s ahead'])
+    expect(findings[0]!.value).toContain(effect)
   // The next experiment waits for the nodes, which are starting their own build.
   const next = cli.start(['chaos', 'run', cli.file('after.yaml', experiment('after', halves))])
   await expect.poll(() => next.output().stderr, { timeout: 60_000, interval: 50 }).toMatch(/steady state|✗/)

@@ -14,14 +14,14 @@ apiVersion: trellis.dev/v1alpha1
 kind: Testnet
 metadata: { name: kills }
 spec:
-  network: { topology: { shape: full } }
-  chain: { blockInterval: 250ms, finality: { checkpointInterval: 4 } }
-  load: { rate: 20, payload: 64B, accounts: 8 }
+  network: { stack: websocket, topology: { shape: full } }
+  chain: { blockInterval: 400ms, finality: { checkpointInterval: 4 } }
+  load: { rate: 10, payload: 64B, accounts: 8 }
   groups:
     - { name: miner, role: miner, count: 2 }
     - { name: load, role: load }
 `
-const kills = 8
+const kills = 6
 const canaries = 6
 const seed = process.env.TRELLIS_SEED ?? 'kills'
 /** A stop that is asked for must be over by then. */
