@@ -9,7 +9,7 @@ export interface Example {
 
 const example = (line: string, what: string): Example => ({ line, what })
 
-/** By command, such as `chaos run`. */
+/** The examples, by command, such as `chaos run`. */
 export const examples: Readonly<Record<string, readonly Example[]>> = {
   init: [
     example('trellis init', "in this folder, with Trellis' own nodes"),

@@ -17,7 +17,7 @@ export interface Terminal {
   readonly errorPaint: Paint
   /** A result, as a line or lines of stdout. */
   out(text: string): void
-  /** To stdout, unchanged. */
+  /** Writes the text to stdout, unchanged. */
   write(text: string): void
   err(text: string): void
 }

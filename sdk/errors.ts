@@ -4,7 +4,7 @@ import type { ErrorCode } from './library/error.ts'
 /** A usage error: what was wrong, and the fix. */
 export class UsageError extends Error {
   readonly fix: string
-  /** For users of the library. */
+  /** The code for users of the library. */
   readonly code: ErrorCode
   constructor(message: string, fix: string, code: ErrorCode = 'refused') {
     super(message)

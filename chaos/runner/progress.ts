@@ -5,9 +5,9 @@ import type { Repetition } from '../experiment/values.ts'
 import type { PhaseName } from '../record.ts'
 
 export interface FaultProgress {
-  /** As in the file. */
+  /** The name, as in the file. */
   readonly name: string
-  /** With `repeat`: the one that the other fields describe. */
+  /** The repetition that the other fields describe, if the fault has `repeat`. */
   readonly repetition?: Pick<Repetition, 'number' | 'times'>
   /** The nodes of `select.pick`. Until they are picked, the fault has no targets. */
   readonly picked?: readonly string[]
@@ -15,7 +15,7 @@ export interface FaultProgress {
   /** When the state is due to end, milliseconds since the epoch; null when unknown. */
   readonly until: number | null
   readonly targets: readonly string[]
-  /** Of a partition: nodes that can still reach each other. */
+  /** The groups of nodes that a partition leaves connected. */
   readonly sides: readonly (readonly string[])[]
 }
 
@@ -27,7 +27,7 @@ export interface RunProgress {
   readonly until: number | null
   /** The branches that the nodes followed in the last round. */
   readonly heads: readonly Branch[]
-  /** Of the nodes that answered in the last round. */
+  /** The views of the nodes that answered in the last round. */
   readonly views: readonly Pick<NodeChain, 'name' | 'height'>[]
   /** Nodes that did not answer in the last round. */
   readonly silent: readonly string[]

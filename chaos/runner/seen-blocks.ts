@@ -7,13 +7,13 @@ import type { Sampler } from './sampler.ts'
 import { elapse } from './time.ts'
 
 const READ_EVERY_MS = 500
-/** For one block, each in another step. */
+/** The most requests for one block, each in another step. */
 const MAX_REQUESTS = 3
 /** Each may start a program beside the client. */
 const MAX_IN_FLIGHT = 6
 /** Blocks whose requests are counted. */
 const MAX_COUNTED = 10_000
-/** Of blocks and their transactions together. The oldest blocks make room. */
+/** The most ids of blocks and their transactions together. The oldest blocks make room. */
 const MAX_IDS = 200_000
 
 /** The parts of a session in which new blocks appear. */

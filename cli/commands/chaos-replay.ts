@@ -15,7 +15,7 @@ import { loadRun, RUN_ARGUMENT } from './run-source.ts'
 /** Such as the second reorg. */
 interface NthEntry {
   readonly kind: string
-  /** From 1. */
+  /** Entries are counted from 1. */
   readonly number: number
 }
 
@@ -82,7 +82,7 @@ async function replay(run: string, options: ReplayOptions, terminal: Terminal): 
   terminal.out(formatTable(nodes, nodeColumns, layout))
 }
 
-/** With that entry as the last. @throws UsageError when there are too few of its kind */
+/** Returns the entries up to and including that one. @throws UsageError when there are too few of its kind */
 function upTo(entries: readonly RunEntry[], { kind, number }: NthEntry): RunEntry[] {
   const alike = entries.filter(entry => entry.kind === kind)
   const last = alike[number - 1]

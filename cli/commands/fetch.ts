@@ -17,7 +17,7 @@ export function addFetch(program: Command, terminal: Terminal): void {
     .action((name: GoClientName, version: string | undefined) => fetchClient(name, version, terminal))
 }
 
-/** As Go writes versions. */
+/** Returns the version as Go writes versions. */
 function versionOf(text: string): string {
   if (/^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$/.test(text)) return text
   throw new InvalidArgumentError('Write it like v1.2.3.')

@@ -21,7 +21,7 @@ export interface FlagValue {
 
 export interface Position {
   readonly path: string
-  /** From 0. */
+  /** The index, from 0. */
   readonly at: number
   readonly kind: ValueKind
   readonly choices: readonly string[]

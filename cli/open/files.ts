@@ -29,7 +29,7 @@ interface PageFile {
   readonly body: string
 }
 
-/** By path. @throws UsageError in a checkout that was not built */
+/** Returns the files of the page, by path. @throws UsageError in a checkout that was not built */
 export const pageFiles = (): ReadonlyMap<string, PageFile> =>
   new Map([
     ['/', file('text/html', HTML)],

@@ -18,12 +18,12 @@ const MAX_SOCKETS = 8
 const MAX_HEADER_BYTES = 64 * 1024
 
 export interface PageServer {
-  /** With the token. */
+  /** The address of the page, including the token. */
   readonly url: string
   close(): Promise<void>
 }
 
-/** Without `port`: the usual one, or any if that is taken. @throws UsageError */
+/** Serves the page. Without `port` it takes the usual one, or any if that is taken. @throws UsageError */
 export async function servePage(served: ServedTestnet, port: number | undefined): Promise<PageServer> {
   const files = pageFiles()
   const access = new PageAccess()

@@ -40,7 +40,7 @@ export class PageSession {
   readonly #served: ServedTestnet
   readonly #closed = new AbortController()
   #feed: Feed | undefined
-  /** Of the latest picture. The page names nodes, never addresses. */
+  /** The nodes of the latest picture. The page names nodes, never addresses. */
   #nodes: readonly NodeRow[] = []
   #requests = 0
 

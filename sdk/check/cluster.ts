@@ -15,7 +15,7 @@ import { compareSchemas } from './definitions.ts'
 import { rightRows, rights } from './rights.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
 
-/** As in the chart's kubeVersion. */
+/** This must match the chart's kubeVersion. */
 const MIN_MINOR = 30
 const PRIVILEGED = 'pod-security.kubernetes.io/enforce'
 
@@ -95,7 +95,7 @@ async function definitionRow(cluster: Cluster, plural: string, signal: AbortSign
     : [without(name, `is newer: it has ${listed(foreign)}`, 'to use those fields, install that version of trellis')]
 }
 
-/** As the chart installs it. */
+/** Returns the schema as the chart installs it. */
 function schemaOf(plural: string): unknown {
   const file = join(packageFolder(), 'charts/trellis/templates/crds', `${plural}.yaml`)
   const text = readFileSync(file, 'utf8').replaceAll(/^\s*\{\{.*$/gm, '')

@@ -15,7 +15,7 @@ const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount'
 export interface ClusterChoice {
   /** A context of the kubeconfig; its current one by default. */
   readonly context?: string | undefined
-  /** By default the context's, or `default`. */
+  /** The default is the namespace of the context, or `default`. */
   readonly namespace?: string | undefined
   /** A file; by default KUBECONFIG, or ~/.kube/config. */
   readonly kubeconfig?: string | undefined
@@ -25,9 +25,9 @@ export interface Cluster {
   readonly context: string
   readonly namespace: string
   readonly config: KubeConfig
-  /** For objects. */
+  /** The client for objects. */
   readonly api: Api
-  /** For everything else: logs, the operator's read API. */
+  /** The client for everything else: logs, the operator's read API. */
   readonly transport: Transport
   /** `in namespace default of context kind` */
   readonly place: string

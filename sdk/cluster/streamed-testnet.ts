@@ -5,7 +5,7 @@ import { isNodeEvent } from '../../api/read-node.ts'
 
 export interface StreamedTestnet {
   readonly testnet: TestnetView | undefined
-  /** By name, in the order of the groups. */
+  /** The nodes by name, in the order of the groups. */
   readonly nodes: ReadonlyMap<string, NodeView>
 }
 

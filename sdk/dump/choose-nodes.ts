@@ -1,6 +1,6 @@
 // Chooses the nodes whose files an archive keeps, when there are more than it may hold. Pure.
 
-/** At most `max`, in their order, taken from the groups in turn, so that a large group does not crowd out a small one. */
+/** Returns at most `max` nodes in their order, taken from the groups in turn, so that a large group does not crowd out a small one. */
 export function chooseNodes<T extends { readonly name: string; readonly group: string }>(
   nodes: readonly T[],
   max: number,

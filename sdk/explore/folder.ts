@@ -31,7 +31,7 @@ export type SearchSubject = Readonly<Record<string, unknown>>
 interface StoredSearch {
   readonly version: number
   readonly subject: SearchSubject
-  /** Of `state`. */
+  /** The checksum of `state`. */
   readonly checksum: string
   readonly state: SearchState
 }

@@ -42,7 +42,7 @@ export interface SearchRequest {
   readonly testnet: Testnet
   readonly origins: Origins
   readonly subject: SearchSubject
-  /** For a new search. */
+  /** The seed for a new search. */
   readonly seed: string
   readonly check: CandidateCheck
   readonly goals: SearchGoals

@@ -24,7 +24,7 @@ export interface ClusterMachine {
 
 export interface DeliveryInput {
   readonly machines: readonly ClusterMachine[]
-  /** Of `candidatePrograms`, those in PATH, each with its file. */
+  /** The `candidatePrograms` that are in PATH, each with its file. */
   readonly programs: ReadonlyMap<string, string>
   readonly asRoot: boolean
   /** `HOST/PATH` to push to. */
@@ -92,7 +92,7 @@ export function chooseDelivery({ machines, programs, asRoot, registry, loadWith 
 /** Nodes of desktop programs, whose Docker runs both the user's containers and the pods. */
 const desktopNodes = new Set(['docker-desktop', 'orbstack', 'colima', 'lima-rancher-desktop'])
 
-/** For clusters whose nodes are containers or virtual machines. */
+/** Returns the loader for clusters whose nodes are containers or virtual machines. */
 function clusterLoader({ name, providerId, labels, runtime }: ClusterMachine): Loader | undefined {
   const [, provider, kind] = /^kind:\/\/([^/]*)\/([^/]+)\//.exec(providerId) ?? []
   if (kind)
@@ -110,7 +110,7 @@ function clusterLoader({ name, providerId, labels, runtime }: ClusterMachine): L
   return undefined
 }
 
-/** For a node that is this machine. Some distributions bring their own containerd, which a plain `ctr` does not reach. */
+/** Returns the loader for a node that is this machine. Some distributions bring their own containerd, which a plain `ctr` does not reach. */
 function runtimeLoader({ name, version, labels, runtime }: ClusterMachine): Loader | undefined {
   if (runtime.startsWith('docker://'))
     return { to: `Docker of ${name}`, command: ['docker', 'load', '-i'], needsRoot: true }

@@ -13,13 +13,13 @@ export type ImagesByName = Readonly<Record<(typeof imageNames)[number], Image>>
 export interface ImageOrigin {
   /** The shell line that builds them; undefined for archives. */
   readonly build: string | undefined
-  /** After a build. Without one, the names of its archives are not known: `NODE.tar`. */
+  /** The images after a build. Without one, the names of its archives are not known: `NODE.tar`. */
   readonly images: ImagesByName
 }
 
 interface ImageRequirements {
   readonly version: string
-  /** Of the cluster's machines, as images name it: `amd64`. */
+  /** The architecture of the cluster's machines, as images name it: `amd64`. */
   readonly architecture: string
   /** A folder with the archives of a release. */
   readonly folder: string | undefined

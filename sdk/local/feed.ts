@@ -125,7 +125,7 @@ class WatchedTestnet {
   readonly name: string
   readonly followed = new Set<string>()
   names = new BranchNames()
-  /** From the last round, unless that failed. */
+  /** The picture from the last round, unless that failed. */
   picture: TestnetPicture | undefined
   /** No node answered in the last round. */
   silent = false

@@ -26,7 +26,7 @@ export async function testnetAccess(
   }
 }
 
-/** For a testnet whose document cannot be read. */
+/** Returns the result for a testnet whose document cannot be read. */
 export const withoutAccess = (testnet: string, { value, notes }: WithNotes<readonly NodeRow[]>) => ({
   value: { testnet, chainId: '', parameters: {}, accounts: [], nodes: value.map(row => ({ ...row, endpoints: {} })) },
   notes,

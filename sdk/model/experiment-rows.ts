@@ -10,7 +10,7 @@ export interface ExperimentRow {
   /** Empty on this machine. */
   readonly namespace: string
   readonly testnet: string
-  /** As in the status of a ChaosExperiment. Always `Running` on this machine. */
+  /** The phase in the status of a ChaosExperiment. It is always `Running` on this machine. */
   readonly phase: string
   readonly reason: string
   readonly message: string

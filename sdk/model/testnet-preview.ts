@@ -28,7 +28,7 @@ export interface TestnetPreview {
     readonly validators: number
     readonly accounts: number
   }
-  /** Of the clients of another project, which have their own accounts and rules; absent for Trellis' own nodes. */
+  /** The promises of the clients of another project, which have their own accounts and rules; absent for Trellis' own nodes. */
   readonly promises?: ChainPromises
   readonly nodes: readonly PlannedNode[]
   /** Every ordered pair of regions that have nodes. */

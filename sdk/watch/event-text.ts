@@ -15,7 +15,7 @@ export interface EventLine {
   readonly kind: NodeEvent['kind'] | 'experiment' | 'branch'
   readonly tone: Style | undefined
   readonly text: string
-  /** Of a connection that began or ended. */
+  /** Present if a connection began or ended. */
   readonly link?: { readonly peer: string; readonly change: 'connected' | 'disconnected'; readonly reason: string }
 }
 

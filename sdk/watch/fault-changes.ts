@@ -5,7 +5,7 @@ import { basename } from 'node:path'
 import { readProgress } from '../../local/experiment-progress.ts'
 import { progressFile } from '../../local/state-folder.ts'
 
-/** Until the signal. Does nothing if the folder of the testnet cannot be watched. */
+/** Watches the faults until the signal. Does nothing if the folder of the testnet cannot be watched. */
 export function watchFaults(folder: string, signal: AbortSignal, onChange: () => void): void {
   let known = ''
   const compare = (_event: string, file: string | null): void => {

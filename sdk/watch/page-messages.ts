@@ -50,7 +50,7 @@ export interface PageGreeting {
   readonly place: string
   readonly testnet: string
   readonly readonly: boolean
-  /** With the name of an experiment appended, the path of its report. */
+  /** The path of an experiment's report is this with its name appended. */
   readonly reports: string
 }
 

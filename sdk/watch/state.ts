@@ -33,7 +33,7 @@ export interface WatchState {
   /** Experiments that can be started; undefined before they were read. */
   readonly library: readonly LibraryEntry[] | undefined
   readonly picture: TestnetPicture | undefined
-  /** Those of the picture. */
+  /** The branches of the picture. */
   readonly branches: readonly HeadSummary[]
   /** Greatest minus lowest height, oldest first; null while no node answered. */
   readonly spreads: readonly (number | null)[]
@@ -47,7 +47,7 @@ export interface WatchState {
   readonly producers: ReadonlyMap<string, string>
   /** Newest first. */
   readonly events: readonly EventLine[]
-  /** Since when the source does not answer, and why; undefined while it does. */
+  /** The time since when the source does not answer, and why; undefined while it does. */
   readonly lost: { readonly since: number; readonly reason: string } | undefined
 }
 
