@@ -13,7 +13,7 @@ export type WrittenTestnet = z.input<typeof testnetSchema>
 export type WrittenExperiment = z.input<typeof experimentSchema>
 export type WrittenFault = WrittenExperiment['spec']['faults'][number]
 
-/** Without defaults, so that the files of a find are short. */
+/** The documents of a run. They have no defaults, so that the files of a find are short. */
 export interface Candidate {
   readonly testnet: WrittenTestnet
   readonly experiment: WrittenExperiment
@@ -23,7 +23,7 @@ export interface Candidate {
 export interface CheckedCandidate {
   readonly candidate: Candidate
   readonly testnet: TestnetFacts
-  /** With their repetitions. */
+  /** The faults, with their repetitions. */
   readonly faults: readonly CompiledFault[]
 }
 

@@ -69,7 +69,7 @@ interface Placed {
 /** Puts each fault after the one before, into it, or at an event of the recovery from it. */
 function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance): WrittenFault[] {
   const faults: WrittenFault[] = []
-  /** Of the faults so far, the one that ends last. */
+  /** The fault that ends last among those so far. */
   let latest: Placed | undefined
   const add = (kind: SearchKind, draft: FaultDraft, start: Start, mayFlap = true): void => {
     const flaps = mayFlap && FLAPPING.includes(kind) && chance.is(0.12)

@@ -24,9 +24,9 @@ export interface Simplification {
   readonly isOfTime?: boolean
 }
 
-/** With fewer, another failure easily takes the place of the one that is shrunk. */
+/** With fewer validators, another failure easily takes the place of the one that is shrunk. */
 const FEWEST_VALIDATORS = 3
-/** Of a fault's targets, so many are tried alone, and so many are left out one by one. */
+/** This many targets of a fault are tried alone, and as many are left out one by one. */
 const MAX_SINGLES = 3
 const ROUND_SECONDS = [1, 2, 3, 5, 8, 10, 15, 20, 30, 45, 60, 90, 120, 180, 300, 600, 1_200, 1_800, 3_600]
 

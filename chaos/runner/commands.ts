@@ -12,7 +12,7 @@ import { reasonOf } from './node-client.ts'
 import type { Session } from './session.ts'
 import type { CommandEnd } from './target.ts'
 
-/** Of all commands of a run together, because a resume state must fit into a ConfigMap. */
+/** The limit for the output of all commands of a run together, because a resume state must fit into a ConfigMap. */
 const MAX_RUN_OUTPUT_CHARS = 128 * 1_024
 const MAX_PROBLEM_CHARS = 1_000
 
@@ -95,7 +95,7 @@ async function runOnce(
   return Object.assign(run, { problem: redactor.text(end.problem ?? stopped).slice(0, MAX_PROBLEM_CHARS) })
 }
 
-/** As `trellis env` chooses: the first that works, and a seed only if there is no other. */
+/** Chooses as `trellis env` does: the first node that works, and a seed only if there is no other. */
 function chooseNode(session: Session, candidates: readonly string[]): string | undefined {
   const { testnet, target, sampler } = session
   const nodes = testnet.nodes.filter(({ name }) => candidates.includes(name) && target.commands!.reaches(name))

@@ -3,11 +3,11 @@
 import type { Build } from '../faults/table.ts'
 import type { KillOptions, Lifecycle, ProcessAct } from './target.ts'
 
-/** For a node that is down already. */
+/** The result for a node that is down already. */
 const noProcess: ProcessAct = { pid: null }
 
 interface Holds {
-  /** For each kill and each pause in force, when the supervisor ends it. */
+  /** The time at which the supervisor ends each kill and each pause in force. */
   readonly kills: number[]
   readonly pauses: number[]
   /** Resolves when the current change of the node is done. */

@@ -27,7 +27,7 @@ export interface ScriptSource {
 }
 
 interface Step {
-  /** With the time at which it began, and with its real duration once it is over. */
+  /** The fault with the time at which it began, and with its real duration once it is over. */
   spec: FaultSpec
   readonly lift: AbortController
   isOver: boolean

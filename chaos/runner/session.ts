@@ -52,7 +52,7 @@ export class Session {
   readonly recorder: Recorder
   readonly sampler: Sampler
   readonly seen = new SeenBlocks()
-  /** By fault, injects it again into a node that lost it. */
+  /** Holds for each fault a function that injects it again into a node that lost it. */
   readonly renewals = new Map<string, (node: string) => Promise<void>>()
   /** End the faults that last until the end of the run. */
   readonly lasting: (() => Promise<void>)[] = []

@@ -39,7 +39,7 @@ export class SyncWatch {
     if (this.#session.compiled.some(isPowerLoss)) this.#keeping ??= this.#keep()
   }
 
-  /** For a fault that a script has just added. Resolves with true when it had to wait. */
+  /** Prepares a fault that a script has just added. Resolves with true when it had to wait. */
   async prepare(fault: CompiledFault): Promise<boolean> {
     if (this.#dueFor(fault).every(node => this.#watched.has(node))) return false
     if (this.#keeping) this.#renewAll()

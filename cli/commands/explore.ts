@@ -19,7 +19,7 @@ import { checkReports, linesFor, type ReportOptions, writeReport } from './chaos
 import { numberFrom, timeLapseOption } from './numbers.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
 
-/** Between two lines of progress in a log. */
+/** The time between two lines of progress in a log. */
 const LOGGED_PROGRESS_MS = 30_000
 
 type SearchFlags = SearchSettings & PlaceOptions & Pick<ReportOptions, 'output' | 'reportJson' | 'junit'>

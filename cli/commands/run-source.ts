@@ -9,7 +9,7 @@ import { readRun } from '../../sdk/recorded-run.ts'
 import type { Terminal } from '../terminal.ts'
 import { clusterOf, type PlaceOptions } from './place.ts'
 
-/** For the help of those commands. */
+/** The text for the help of those commands. */
 export const RUN_ARGUMENT =
   'RUN is a file that `chaos run --record` wrote, or the name of an experiment in a cluster. The name of a schedule means its last finished run.'
 

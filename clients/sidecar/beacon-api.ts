@@ -21,7 +21,7 @@ export interface BeaconApiParts extends Pick<ChainApiParts, 'peerAt'> {
 }
 
 const NO_TRANSACTIONS = 'Trellis does not know the transactions of this chain'
-/** Of the blocks that are new in one poll, the work of the validators is read for so many. A client that syncs has thousands. */
+/** The work of the validators is read for this many of the blocks that are new in one poll. A client that syncs has thousands. */
 const EXAMINED_BLOCKS = 64
 
 const genesisSchema = withData(z.object({ genesis_time: decimal }))

@@ -18,7 +18,7 @@ export interface NetworkView {
 
 export type TargetsByFault = ReadonlyMap<string, Pick<FaultProgress, 'targets' | 'sides' | 'repetition'>>
 
-/** Of each fault, what the runner has reported of its choices. */
+/** What the runner has reported of its choices for each fault. */
 type Choices = readonly Pick<NonNullable<ExperimentStatus['faults']>[number], 'name' | 'repetition' | 'picked'>[]
 
 /** The targets of each fault and the sides of partitions, chosen with the runner's seed as the runner does. */

@@ -37,7 +37,7 @@ const USUAL_STEADY_MS = 60_000
 const HEAL_BLOCKS = 30
 
 export interface PlannedCandidate extends CheckedCandidate {
-  /** With their defaults. */
+  /** The documents, with their defaults. */
   readonly documents: { readonly testnet: Testnet; readonly experiment: ChaosExperiment }
   readonly storage: StoragePromises
   readonly warnings: readonly Warning[]

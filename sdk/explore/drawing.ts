@@ -31,7 +31,7 @@ import type { ExploreSettings, SearchedTestnet } from './settings.ts'
 const USUAL_FINDS = 10
 /** Draws of one experiment, and of one kind of fault, before it is given up. */
 const MAX_ATTEMPTS = 30
-/** Of these, so many in a row have the same settings. */
+/** This many draws in a row have the same settings. */
 const SETTING_ATTEMPTS = 5
 /** Timeouts of dials, the backoff after a prune, the idle time of a sync, and the longest backoff of a dial. */
 const OWN_TIMERS_MS = [5_000, 15_000, 30_000, 60_000]

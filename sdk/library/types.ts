@@ -33,7 +33,7 @@ export interface AttachOptions extends AbortOptions {
 }
 
 export interface StartOptions extends AttachOptions {
-  /** By default the name in the file with a random suffix, so that parallel tests never collide. */
+  /** The default is the name in the file with a random suffix, so that parallel tests never collide. */
   readonly name?: string
   /**
    * When the testnet keeps running after `stop`, until `trellis down`. Failures are a verdict that is not `passed`, a script that
@@ -160,7 +160,7 @@ export interface NodeHandle {
 /** A node at one moment. The figures are null when it does not answer. */
 export interface NodeReading {
   readonly name: string
-  /** As in `trellis nodes`: `ready`, `starting`, `silent`, `paused`, `killed`, `failed` and others. */
+  /** The state that `trellis nodes` shows: `ready`, `starting`, `silent`, `paused`, `killed`, `failed` and others. */
   readonly state: string
   readonly height: number | null
   /** The hash of its head. */
@@ -219,7 +219,7 @@ export interface InjectedFault extends AsyncDisposable {
   readonly name: string
   /** The nodes that it hits. */
   readonly targets: readonly string[]
-  /** Of a partition: the groups of nodes that still reach each other. */
+  /** The groups of nodes that a partition leaves connected. */
   readonly sides: readonly (readonly string[])[]
   /** Ends the fault and resolves when it is gone. A step, or a fault with `stagger`, runs to its own end. */
   lift(): Promise<void>

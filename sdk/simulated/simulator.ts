@@ -25,7 +25,7 @@ const flagsForFewNodes = [
 ]
 /** The end of what the simulator says about a failure. */
 const MAX_SAID_CHARS = 4_096
-/** Of one process. It bounds what libraries keep of the nodes of earlier runs, which are never stopped. */
+/** The most runs of one process. It bounds what libraries keep of the nodes of earlier runs, which are never stopped. */
 const MAX_RUNS = 50
 
 /** The simulator's process ended before the run did, as it does when a node throws. */

@@ -10,7 +10,7 @@ const TICKS_PER_SECOND = 100
 interface ProcessTimes {
   readonly parent: number
   readonly ownTicks: number
-  /** Of the children that it has waited for, and of theirs. */
+  /** The ticks of the children that it has waited for, and of theirs. */
   readonly reapedTicks: number
 }
 
