@@ -18,7 +18,7 @@ const layers = {
   sdk: ['foundation', 'api', 'testnet', 'runtime', 'chaos', 'clients/presets', 'local', 'operator'],
   tui: ['foundation', 'api', 'sdk'],
   web: ['foundation', 'api', 'runtime', 'node', 'chaos', 'sdk'],
-  cli: ['foundation', 'api', 'testnet', 'chaos', 'clients/presets', 'local', 'operator', 'sdk', 'tui'],
+  cli: ['foundation', 'api', 'testnet', 'chaos', 'clients/presets', 'sdk', 'tui'],
 }
 const tests = '\\.test\\.ts$'
 
@@ -44,7 +44,7 @@ module.exports = {
     {
       name: 'take-down-is-the-command-down',
       severity: 'error',
-      from: { pathNot: '^sdk/local/driver\\.ts$' },
+      from: { pathNot: '^sdk/local/(driver|up)\\.ts$' },
       to: { path: '^local/take-down\\.ts$' },
     },
     {

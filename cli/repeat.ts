@@ -1,7 +1,7 @@
 // Shows a listing once, or with --watch until Ctrl-C: redrawn in place on a terminal, elsewhere only what changed.
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Command, Option } from 'commander'
-import { ApiError, ConnectionError } from '../operator/runtime/api-error.ts'
+import { isServerAway } from '../sdk/cluster/api-errors.ts'
 import { listenForInterrupts } from '../sdk/interrupts.ts'
 import { type Format, type Listing, linesOf, type OutputLine } from './output.ts'
 import { ProgressDisplay } from './progress.ts'
@@ -81,8 +81,7 @@ function appended(terminal: Terminal): Print {
 /** Reports an error that may pass by the next poll, such as an unreachable server; throws any other. */
 const ifPassing = (signal: AbortSignal, print: (why: string) => void) => (error: unknown) => {
   if (signal.aborted) return undefined
-  const isPassing = error instanceof ConnectionError || (error instanceof ApiError && error.status >= 429)
-  if (!isPassing) throw error
+  if (!isServerAway(error)) throw error
   print(`the API server does not answer: ${error.message}; retrying`)
   return undefined
 }

@@ -34,6 +34,13 @@ export class RunDisplay {
     this.#show()
   }
 
+  /** Erases the run that has ended, so that the next one can be shown. */
+  reset(): void {
+    if (this.#last) this.#progress.clear()
+    this.#last = undefined
+    this.#notes = 0
+  }
+
   close(): void {
     clearInterval(this.#timer)
     this.#progress.clear()

@@ -1,5 +1,5 @@
-// The only place where data of a testnet is deleted. `npm run lint` allows only `trellis down` and the end of a ttl to use
-// it. A restore that fails is deleted too, because its file has the data. In all other cases in which
+// The only place where data of a testnet is deleted. `npm run lint` allows only `trellis down`, the end of a ttl and the end of a
+// temporary testnet to use it. A restore that fails is deleted too, because its file has the data. In all other cases in which
 // a testnet ends or fails to start, its data is kept.
 import { rmSync } from 'node:fs'
 import { fromSystemError } from './errors.ts'

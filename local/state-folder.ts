@@ -5,7 +5,7 @@
 //   <root>/<testnet>/progress.json      progress of that experiment, or the result of the last one
 //   <root>/<testnet>/last-run.json      the record and the verdict of the last one
 //   <root>/<testnet>/prometheus-targets.json  addresses of its metrics, for Prometheus (targets-file.ts)
-//   <root>/<testnet>/supervisor.log     output of a detached supervisor
+//   <root>/<testnet>/supervisor.log     output of the supervisor
 //   <root>/<testnet>/sidecars.sock    with namespaces, where the nodes reach the process of their sidecars
 //   <root>/<testnet>/unused             exists until a node is ready for the first time
 //   <root>/<testnet>/nodes/<node>/      config.json, data/, node.log; with namespaces agent.json and netns (network/)

@@ -13,7 +13,7 @@ import { emptyTargets } from './targets-file.ts'
 import type { LocalTestnet } from './testnets.ts'
 
 /** Time for a supervisor to end: the grace period of its nodes and some more. */
-const SUPERVISOR_GRACE_MS = STOP_GRACE_MS + 5_000
+export const SUPERVISOR_GRACE_MS = STOP_GRACE_MS + 5_000
 const POLL_MS = 25
 
 /**

@@ -1,6 +1,5 @@
 // The lifecycle of a supervisor: starts the nodes, serves the control endpoint, runs until it is stopped, and ends the
-// nodes. Their data is kept, except at the end of a ttl. `up` runs this in its own process, `up --detach` in one that
-// survives the shell.
+// nodes. Their data is kept, except at the end of a ttl and when the owner of a temporary testnet is gone.
 import type { RunningServer } from '../foundation/http-listener.ts'
 import { upAdvice } from './advice.ts'
 import { alarmAt } from './alarm.ts'
@@ -17,6 +16,8 @@ import { leaveStopped } from './stop-testnet.ts'
 import { Supervisor } from './supervisor.ts'
 import { scrapeTargets, writeTargets } from './targets-file.ts'
 
+export type EndCause = 'signal' | 'request' | 'ttl'
+
 export interface SuperviseOptions {
   readonly root: string
   readonly name: string
@@ -26,6 +27,8 @@ export interface SuperviseOptions {
   readonly stop: AbortSignal
   /** Aborted to kill the nodes instead of waiting for a clean end. */
   readonly force?: AbortSignal
+  /** Called at the end. True deletes the testnet with its data. */
+  readonly isUnwanted?: () => boolean
   readonly onChange?: (record: TestnetRecord) => void
   readonly onReady?: (record: TestnetRecord) => void
   readonly warn: (message: string) => void
@@ -35,7 +38,7 @@ export interface SuperviseOptions {
  * Resolves with the cause of the end when no process is left. Throws LocalError when the nodes did not get ready; then no
  * process is left either. A folder that never had a chain is removed, any other is kept for the next `up`.
  */
-export async function supervise(options: SuperviseOptions): Promise<'signal' | 'request' | 'ttl'> {
+export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   const { root, name, stop, warn } = options
   const folder = testnetFolder(root, name)
   const record = readRecord(folder)
@@ -88,7 +91,8 @@ export async function supervise(options: SuperviseOptions): Promise<'signal' | '
   await metrics?.close()
   await network?.stop()
   const by = requested.signal.aborted ? 'request' : timeUp.signal.aborted && !stop.aborted ? 'ttl' : 'signal'
-  if ((by === 'ttl' && failure === undefined) || (isUnproven && by !== 'request')) deleteTestnet(folder)
+  if ((by === 'ttl' && failure === undefined) || (isUnproven && by !== 'request') || options.isUnwanted?.())
+    deleteTestnet(folder)
   else if (by === 'request' || !discardUnused(folder)) leaveStopped(folder, supervisor.record)
   if (failure !== undefined) throw failure
   return by

@@ -16,6 +16,10 @@ export interface TestnetFile {
 /** The file's Testnet, under another name when one is given. Throws InputError or UsageError. */
 export const readTestnet = (file: string, name: string | undefined): Testnet => readTestnetFile(file, name).testnet
 
+/** Reads the Testnet of a file, or returns a name as it is. No name of a testnet has a dot or a slash. */
+export const readTestnetOrName = (on: string): Testnet | string =>
+  on === '-' || /[./]/.test(on) ? readTestnet(on, undefined) : on
+
 /** Throws InputError or UsageError. */
 export function readTestnetFile(
   file: string,

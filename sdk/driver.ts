@@ -1,18 +1,28 @@
 // The one interface to testnets. A driver runs them on this machine (local/), in a cluster (cluster/) or in virtual time
 // (simulated/). The library, the commands, the dashboard and the page are its users.
+
 import type { BrowserTransport } from '../api/browser-transports.ts'
 import type { Genesis } from '../api/node-config.ts'
 import type { PeerStatus } from '../api/observation.ts'
+import type { ParsedDocument } from '../api/parse.ts'
+import type { TestnetStatus } from '../api/status.ts'
 import type { Testnet } from '../api/testnet.ts'
+import type { Verdict } from '../api/verdict.ts'
+import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
+import type { RunRecord } from '../chaos/record.ts'
 import type { RunProgress } from '../chaos/runner/progress.ts'
 import type { ProvisionOptions } from '../local/provision.ts'
+import type { EndCause } from '../local/supervise.ts'
+import type { Lifetime } from '../local/supervisor-process.ts'
 import type { ExperimentFile, TestnetFile } from './documents.ts'
-import { UsageError } from './errors.ts'
+import type { Archive } from './dump/archive.ts'
+import type { PlannedRun } from './experiment-plan.ts'
 import type { TestnetAccess } from './model/access.ts'
+import type { ExperimentRow } from './model/experiment-rows.ts'
 import type { NodeRow } from './model/node-rows.ts'
+import type { TestnetPreview } from './model/testnet-preview.ts'
 import type { TestnetReport } from './model/testnet-summary.ts'
 import type { WithNotes } from './model/with-notes.ts'
-import type { RunResult } from './recorded-run.ts'
 import type { Script } from './script.ts'
 import type { Feed, OnFeed } from './watch/feed.ts'
 import type { LibraryEntry } from './watch/picture.ts'
@@ -22,14 +32,21 @@ export interface Driver {
   /** `this machine`, or the context and namespace. */
   readonly place: string
 
-  /** Starts the testnet and resolves when its nodes are ready. It runs until `down`. */
-  up(request: UpRequest, progress: StepListener, signal: AbortSignal): Promise<void>
-  /** Runs one experiment. When the signal aborts, it lifts the faults and judges what was recorded. */
-  run(request: RunRequest, progress: StepListener, signal: AbortSignal): Promise<RunResult>
-  /** Returns the sentence that says what ended. */
-  down(request: DownRequest, onProgress: (text: string) => void, signal: AbortSignal): Promise<string>
-  /** Returns the sentence that says what was restarted. */
-  restart(request: RestartRequest, onProgress: (text: string) => void, signal: AbortSignal): Promise<string>
+  /** Starts the testnet. The signal ends the start, and also a testnet in the foreground. */
+  up(request: UpRequest, progress: StepListener, signal: AbortSignal): Promise<StartedTestnet>
+  /** Checks the experiment against its testnet and this world, and returns its runs: one for each combination of its matrix. */
+  plan(request: PlanRequest, signal: AbortSignal): Promise<PlannedRun[]>
+  /** Carries out one run. When the signal aborts, it lifts the faults. Only `run` (run.ts) calls it. */
+  record(request: RunRequest, progress: StepListener, signal: AbortSignal): Promise<Recording>
+  /** Aborts the named experiment, or the only one, and waits until its faults are lifted. */
+  abort(name: string | undefined, onProgress: (text: string) => void, signal: AbortSignal): Promise<AbortedExperiment>
+  down(request: DownRequest, onProgress: (text: string) => void, signal: AbortSignal): Promise<EndedTestnet>
+  /** Waits until the node is ready again. In a cluster it only deletes the pod, and returns its name. */
+  restart(
+    request: RestartRequest,
+    onProgress: (text: string) => void,
+    signal: AbortSignal,
+  ): Promise<{ readonly pod?: string }>
   /** Writes the data of all nodes into a new file at this absolute path, and returns the height of their head. */
   save(
     request: { readonly name: string; readonly path: string },
@@ -37,6 +54,12 @@ export interface Driver {
     signal: AbortSignal,
   ): Promise<{ readonly height: number }>
 
+  /** Returns what `up` would create or change. */
+  preview(file: TestnetFile): Promise<WithNotes<TestnetPreview>>
+  /** Finds the named testnet, or the only one, for `trellis dump`. */
+  dump(name: string | undefined, signal: AbortSignal): Promise<DumpSource>
+  /** Returns the running experiments, and in a cluster also those that have ended. */
+  experiments(signal: AbortSignal): Promise<ExperimentRow[]>
   /** Returns the document of a running testnet. */
   testnet(name: string): Promise<Testnet>
   /** Returns the named testnet, or all. A single one comes with its conditions. */
@@ -61,7 +84,7 @@ export interface Driver {
   /** Reads the genesis from the configuration, not from a running node. Undefined for the chains of other projects. */
   genesis(testnet: string, signal: AbortSignal): Promise<Genesis | undefined>
   /** Returns the record and the verdict of an experiment that has ended on the testnet. */
-  finishedRun(testnet: string, experiment: string, signal: AbortSignal): Promise<Pick<RunResult, 'record' | 'verdict'>>
+  finishedRun(testnet: string, experiment: string, signal: AbortSignal): Promise<FinishedRun>
   readonly control: ExperimentControl
   /** Absent in a cluster: a browser cannot reach pods. */
   readonly browsers?: BrowserAccess
@@ -70,7 +93,7 @@ export interface Driver {
 }
 
 /** The part that all three worlds have. A simulated testnet exists only during a run, so there is nothing to look at. */
-export type RunDriver = Pick<Driver, 'up' | 'run' | 'down' | 'close'>
+export type RunDriver = Pick<Driver, 'up' | 'plan' | 'record' | 'close'>
 /** The part that only the dashboard and the page use. */
 export type LiveDriver = Pick<
   Driver,
@@ -85,47 +108,118 @@ export interface StepListener {
   line(text: string): void
 }
 
-/** `from` and `timeLapse` are only for this machine. */
-interface UpRequest extends TestnetFile, Pick<ProvisionOptions, 'from' | 'timeLapse'> {
+/** `from`, `timeLapse`, `allowsFailedNodes` and `force` are for this machine. A cluster needs `written`. */
+export interface UpRequest extends Pick<ProvisionOptions, 'testnet' | 'from' | 'timeLapse'> {
+  readonly written?: TestnetFile['written']
   /** Paths in the testnet are relative to this file. */
   readonly file: string
+  /** A cluster cannot see this process end, so there only `stop` or a ttl ends the testnet. */
+  readonly lifetime: Lifetime
   readonly timeoutMs?: number | undefined
+  /** Whether the testnet counts as ready although some of its nodes cannot run. */
+  readonly allowsFailedNodes?: boolean
+  /** When it aborts, the nodes are killed without waiting for a clean end. */
+  readonly force?: AbortSignal
+  /** Whether to take over the fields that another field manager has set in a cluster. */
+  readonly forceConflicts?: boolean | undefined
 }
 
-export interface RunRequest {
-  /** Name of the testnet. The one in the experiment does not count. */
-  readonly testnet: string
-  /** One run, without a matrix. With a script, its faults are only the plan that bounds the run. */
-  readonly experiment: ExperimentFile
+export interface StartedTestnet {
+  /** Resolves when the nodes are ready, and in a cluster with what the Testnet then says. */
+  ready(): Promise<{ readonly isSuspended: boolean; readonly status?: TestnetStatus } | undefined>
+  /** Waits for a limited time until the nodes agree. After that, the steady-state phase of a run decides. */
+  converged?(finalizing: boolean): Promise<void>
+  /** Ends this testnet and deletes its data. Another one that has taken its name stays. */
+  stop(): Promise<void>
+  /** Lets it outlive this process. */
+  detach?(): void
+  readonly local?: {
+    /** The file through which Prometheus finds the nodes. */
+    readonly metricsTargets: string
+    /** Resolves with the cause when no process is left. */
+    ended(): Promise<EndCause>
+    /** Returns how to continue from its data or delete them; undefined when there are none. */
+    dataAdvice(): string | undefined
+  }
+}
+
+export interface PlanRequest {
+  readonly document: ParsedDocument<ChaosExperiment>
   /** Paths in the experiment are relative to this file. */
   readonly file: string
+  /** The name of a testnet that exists, or one that will be started for the runs. The name in the experiment does not count. */
+  readonly on: string | Testnet
+}
+
+/** A run that `plan` has returned. With a script, its faults are only the plan that bounds the run. */
+export interface RunRequest extends Pick<PlannedRun, 'testnet' | 'experiment'> {
   readonly script?: Script | undefined
   readonly onProgress?: ((progress: RunProgress) => void) | undefined
+  /** Where the record is stored. */
+  readonly recordFile?: string | undefined
+  /** In the simulator all random choices follow from it. It is that of the testnet by default. */
+  readonly seed?: string | undefined
+  /** Where the simulator writes the logs of the nodes. */
+  readonly logFile?: string | undefined
+  /** A cluster needs the experiment without its defaults. */
+  readonly written?: ExperimentFile['written']
+  /** With this, the experiment stays in the cluster under its own name. `replace` first deletes one of that name. */
+  readonly keep?: { readonly replace: boolean; readonly detach: boolean }
+  /** When it aborts, a cluster is no longer waited for. */
+  readonly force?: AbortSignal
+}
+
+/** What a run has left. `reported` is the world's own result: that of the operator, or that a simulation has crashed. */
+export type Recording = (
+  | { readonly record: RunRecord; readonly reported?: Verdict | undefined }
+  | { readonly record?: undefined; readonly reported: Verdict }
+) & {
+  /** How long a run without a record took. */
+  readonly seconds?: number
+  readonly whyNoRecord?: string | undefined
+  /** The last output of a simulation that crashed. */
+  readonly crashLog?: readonly string[] | undefined
+  /** Frees the testnet for the next run. The verdict is undefined when the judge threw. */
+  close?(verdict: Verdict | undefined): void | Promise<void>
+}
+
+export interface FinishedRun {
+  readonly record: RunRecord
+  readonly verdict: Verdict
+}
+
+interface AbortedExperiment {
+  readonly name: string
+  /** On this machine its testnet can name it too. */
+  readonly testnet?: string
+  /** Its status, if it ended by itself before the abort reached it. */
+  readonly ended?: { readonly phase?: string | undefined; readonly message?: string | undefined }
 }
 
 interface DownRequest {
   readonly name: string | undefined
   readonly keepData: boolean
   readonly timeoutMs: number | undefined
-  /** When given, only a testnet with this `OWNER_ANNOTATION` counts. */
-  readonly owner?: string
 }
 
-/** Identifies the process that started a testnet through the library. */
-export const OWNER_ANNOTATION = 'trellis.dev/owner'
+interface EndedTestnet {
+  readonly name: string
+  /** The folder in which its data is kept. */
+  readonly keptIn?: string
+  /** How many node processes had lost their supervisor. */
+  readonly orphans: number
+}
 
-/** @throws UsageError `not-found` when an owner is given and the testnet has another one */
-export function assertOwner(
-  annotations: Readonly<Record<string, string>> | undefined,
-  owner: string | undefined,
-): void {
-  if (owner !== undefined && annotations?.[OWNER_ANNOTATION] !== owner)
-    throw new UsageError('another testnet has taken the name', 'leave it running', 'not-found')
+interface DumpSource {
+  readonly name: string
+  readonly place: string
+  fill(archive: Archive, onProgress: (text: string) => void): Promise<void>
 }
 
 interface RestartRequest {
-  /** As typed: [TESTNET] NODE; with one testnet its name may be left out. */
-  readonly names: readonly string[]
+  /** Undefined means the only one. */
+  readonly testnet: string | undefined
+  readonly node: string
   /** Whether to delete the node's data first. */
   readonly wipe: boolean
   /** Whether to restart it even if an experiment runs on the testnet. */
@@ -133,8 +227,10 @@ interface RestartRequest {
 }
 
 interface LogRequest {
-  /** As typed: [TESTNET] [NODE]; with one testnet its name may be left out. */
-  readonly names: readonly string[]
+  /** Undefined means the only one. */
+  readonly testnet: string | undefined
+  /** Undefined means all nodes. */
+  readonly node: string | undefined
   readonly tail: number
   readonly follow: boolean
 }

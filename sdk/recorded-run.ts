@@ -1,14 +1,10 @@
 // Reads what an earlier run wrote.
 
 import { readFileSync } from 'node:fs'
-import type { Verdict } from '../api/verdict.ts'
+import { join, parse } from 'node:path'
 import { parseRunRecord, type RunRecord } from '../chaos/record.ts'
+import { cutNote } from '../operator/runner/cut-record.ts'
 import { UsageError } from './errors.ts'
-
-export interface RunResult {
-  readonly record: RunRecord
-  readonly verdict: Verdict
-}
 
 /** Returns the recorded run in a file. @throws UsageError */
 export const readRun = (file: string): RunRecord => parseRun(readOutput(file, '--record RUN.json'), file)
@@ -39,4 +35,17 @@ export function readOutput(file: string, options: string): string {
       throw new UsageError(`${file} does not exist`, `\`trellis chaos run ${options}\` writes one`, 'not-found')
     throw new UsageError(`${file} cannot be read: ${message}`, 'check the path and its permissions')
   }
+}
+
+/** Returns the file of one of several runs: `run.json` of the third run is `run-3.json`. */
+export function numbered(file: string, number: number): string {
+  const { dir, name, ext } = parse(file)
+  return join(dir, `${name}-${number}${ext}`)
+}
+
+/** Returns the record, and warns when its middle was cut out to fit into a ConfigMap. */
+export function warnIfCut(record: RunRecord, warn: (text: string) => void): RunRecord {
+  const note = cutNote(record)
+  if (note !== undefined) warn(`the record of ${record.experiment.name} was ${note}`)
+  return record
 }

@@ -11,7 +11,7 @@ import { onOtherClock, type RunProgress } from '../chaos/runner/progress.ts'
 import type { SimulationJob, SimulatorMessage } from '../chaos/runner/simulation-job.ts'
 import { Log } from '../runtime/observe/log.ts'
 import { setSeed } from './chance.ts'
-import { play, resetClock, runnerProcess, schedule } from './clock.ts'
+import { play, resetClock, runnerProcess, schedule, virtualNow } from './clock.ts'
 import { runInWorld } from './experiment.ts'
 import { guardAgainstRealWorld } from './guard.ts'
 import { clearRunMaps } from './run-map.ts'
@@ -24,6 +24,7 @@ import { writeFully } from './write-fully.ts'
 const MAX_LOGGED = 20
 /** The time between two reports of progress, in real time. */
 const TELL_EVERY_MS = 200
+const ALIVE_EVERY_MS = 1_000
 
 const realMs = (): number => Number(process.hrtime.bigint() / 1_000_000n)
 /** The last lines of the nodes, for a run that fails. */
@@ -37,6 +38,17 @@ function tell(progress: RunProgress): void {
   if (realMs() - toldAt < TELL_EVERY_MS) return
   toldAt = realMs()
   answer({ kind: 'progress', progress: onOtherClock(progress, time => time - Date.now()) })
+}
+
+const alive = { virtualMs: 0, realMs: 0 }
+/** Tells the parent that virtual time moves, also while a large testnet starts and the runner has nothing to report. */
+function showLife(): void {
+  const virtualMs = Math.floor(virtualNow())
+  if (virtualMs === alive.virtualMs) return
+  alive.virtualMs = virtualMs
+  if (realMs() - alive.realMs < ALIVE_EVERY_MS) return
+  alive.realMs = realMs()
+  answer({ kind: 'alive' })
 }
 
 function createWorld({ testnet, seed, logFile }: SimulationJob): World {
@@ -71,7 +83,11 @@ async function simulate(job: SimulationJob): Promise<void> {
       result = error instanceof PreflightFailed ? { kind: 'refused', problems: error.problems } : fail(error)
     }
   })
-  await play(() => result !== undefined)
+  answer({ kind: 'alive' })
+  await play(() => {
+    showLife()
+    return result !== undefined
+  })
   // Node would write it at the exit, but the parent kills this process.
   flushCompileCache()
   answer(result!)

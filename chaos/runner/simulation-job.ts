@@ -15,8 +15,10 @@ export interface SimulationJob {
   readonly logFile?: string | undefined
 }
 
-/** What the simulator answers to a job: its progress, and then one of the others. */
+/** What the simulator answers to a job: signs of life and its progress, and then the record or a refusal. */
 export type SimulatorMessage =
+  /** The job has begun, or virtual time has moved on. */
+  | { readonly kind: 'alive' }
   /** Its times count from now. */
   | { readonly kind: 'progress'; readonly progress: RunProgress }
   | { readonly kind: 'record'; readonly json: string }

@@ -1,11 +1,12 @@
 // trellis chaos judge RUN: judges a finished run again. trellis chaos report RUN: the same for its HTML report.
+
 import type { Command } from 'commander'
-import { judge } from '../../chaos/verdict/judge.ts'
+import { storeAndJudge } from '../../sdk/run.ts'
 import type { SetExit } from '../exit-codes.ts'
 import type { Terminal } from '../terminal.ts'
-import { addReportOptions, checkReports, type ReportOptions, report } from './chaos-reports.ts'
+import { addReportOptions, checkReports, type ReportOptions, report, reportComparison } from './chaos-reports.ts'
 import { addPlaceOptions, type PlaceOptions } from './place.ts'
-import { isRunFile, loadRun, RUN_ARGUMENT, withFinished } from './run-source.ts'
+import { isRunFile, loadRun, notesTo, RUN_ARGUMENT, withClusterOf } from './run-source.ts'
 
 type JudgeOptions = PlaceOptions & ReportOptions
 
@@ -40,13 +41,19 @@ async function judgeRun(
   if (isRunFile(run)) {
     const record = await loadRun(run, place, terminal)
     const options = optionsFor(record.experiment.name)
-    report({ record, verdict: judge(record) }, options, terminal, setExit)
+    report(storeAndJudge({ record }, options.record, notesTo(terminal)), options, terminal, setExit)
     return options
   }
-  return await withFinished(run, place, terminal, async (over, cluster, signal) => {
-    const { tellResult } = await import('./chaos-outcome.ts')
+  const { compareRuns, finishedExperiment, requireRecord } = await import('../../sdk/cluster/chaos-results.ts')
+  return await withClusterOf(run, place, terminal, async (cluster, progress, signal) => {
+    const over = await finishedExperiment(cluster, run, progress, signal)
     const options = optionsFor(over.metadata.name)
-    await tellResult(over, { cluster, options, terminal, setExit, signal })
+    const comparison = await compareRuns(cluster, over, options.record, progress, signal)
+    if (comparison) reportComparison(comparison, options, terminal, setExit)
+    else {
+      const recording = await requireRecord(cluster, over, progress, signal)
+      report(storeAndJudge(recording, options.record, progress), options, terminal, setExit)
+    }
     return options
   })
 }

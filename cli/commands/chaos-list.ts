@@ -1,13 +1,11 @@
 // trellis chaos list [NAME]: the experiments, or the runs of one schedule, of repeats or of a matrix.
+
 import type { Command } from 'commander'
 import { plural } from '../../foundation/format.ts'
-import { claimed, type ExperimentClaim } from '../../local/experiment-claim.ts'
-import { readProgress } from '../../local/experiment-progress.ts'
-import { rootOfStateFolders } from '../../local/state-folder.ts'
-import { type LocalTestnet, listTestnets } from '../../local/testnets.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
+import type { Driver } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
-import { type ExperimentRow, inOrder, localRow } from '../../sdk/model/experiment-rows.ts'
+import { type ExperimentRow, inOrder } from '../../sdk/model/experiment-rows.ts'
 import { type HistoryRow, historyRows } from '../../sdk/model/run-history.ts'
 import { type Listing, outputOption, rowFormats } from '../output.ts'
 import { addWatchOption, type RepeatOptions, show } from '../repeat.ts'
@@ -32,8 +30,9 @@ export function addList(chaos: Command, terminal: Terminal): void {
       .option('-A, --all-namespaces', 'show all namespaces of the cluster')
       .addOption(outputOption(rowFormats)),
   ).action((name: string | undefined, options: ListOptions) =>
-    withDriver(options, terminal, (_, cluster) => {
-      if (name === undefined) return show(options, terminal, signal => listAll(cluster, options, terminal, signal))
+    withDriver(options, terminal, (driver, cluster) => {
+      if (name === undefined)
+        return show(options, terminal, signal => listAll(driver, cluster, options, terminal, signal))
       if (!cluster)
         throw new UsageError(
           `the runs of ${name} cannot be listed, because this machine keeps no finished runs`,
@@ -46,12 +45,13 @@ export function addList(chaos: Command, terminal: Terminal): void {
 }
 
 async function listAll(
+  driver: Driver,
   cluster: Cluster | undefined,
   { allNamespaces: namespaces = false, output }: ListOptions,
   terminal: Terminal,
   signal: AbortSignal,
 ): Promise<Listing<ExperimentRow>> {
-  const rows = inOrder(await rowsOf(cluster, namespaces, terminal, signal))
+  const rows = inOrder(await driver.experiments(signal))
   const place = cluster ? `exists ${cluster.place}` : 'runs on this machine'
   const none = `no experiment ${place}; start one with \`${terminal.program} chaos run FILE\``
   return {
@@ -60,20 +60,6 @@ async function listAll(
     table: wide => experimentTable(rows, { wide, columns: terminal.columns, namespaces }),
     notes: rows.length === 0 && output !== 'json' && output !== 'yaml' ? [none] : [],
   }
-}
-
-async function rowsOf(
-  cluster: Cluster | undefined,
-  allNamespaces: boolean,
-  terminal: Terminal,
-  signal: AbortSignal,
-): Promise<ExperimentRow[]> {
-  if (!cluster)
-    return busyTestnets(rootOfStateFolders(terminal.env)).map(({ name, folder, claim }) =>
-      localRow(name, claim, readProgress(folder), Date.now()),
-    )
-  const { experimentRows } = await import('../../sdk/cluster/chaos-experiments.ts')
-  return await experimentRows(cluster, allNamespaces ? undefined : cluster.namespace, signal)
 }
 
 /** An experiment that is no series is its own only run. */
@@ -99,10 +85,3 @@ async function listHistory(
     notes: rows.length === 0 ? [state] : [],
   }
 }
-
-/** Returns the testnets of this machine on which an experiment runs. */
-export const busyTestnets = (root: string): (LocalTestnet & { readonly claim: ExperimentClaim })[] =>
-  listTestnets(root).flatMap(testnet => {
-    const claim = claimed(testnet.folder)
-    return claim ? [{ ...testnet, claim }] : []
-  })

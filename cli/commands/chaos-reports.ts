@@ -1,20 +1,17 @@
 // The output of `chaos run`, `judge` and `report`: the verdict on stdout, reports in files, and the exit code.
-import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs'
+
 import type { Command } from 'commander'
 import { type Comparison, exitCodes, type Verdict } from '../../api/verdict.ts'
-import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { comparisonText } from '../../chaos/report/comparison-text.ts'
 import { comparisonHtml } from '../../chaos/report/html/comparison-page.ts'
 import { verdictHtml } from '../../chaos/report/html/page.ts'
-import { runJson, verdictJson } from '../../chaos/report/json.ts'
+import { verdictJson } from '../../chaos/report/json.ts'
 import { runsJunit, verdictJunit } from '../../chaos/report/junit.ts'
 import type { LineOptions } from '../../chaos/report/lines.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import { plain } from '../../foundation/theme.ts'
-import { fromSystemError } from '../../local/errors.ts'
-import { UsageError } from '../../sdk/errors.ts'
-import type { RunResult } from '../../sdk/recorded-run.ts'
-import { secondsOf } from '../../sdk/recorded-run.ts'
+import { assertWritable, writeReport } from '../../sdk/output-file.ts'
+import type { RunResult } from '../../sdk/run.ts'
 import type { ExitCode, SetExit } from '../exit-codes.ts'
 import { encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
@@ -37,25 +34,18 @@ export const addReportOptions = (command: Command): Command =>
     .option('-v, --verbose', 'show the evidence of passed checks too')
     .addOption(outputOption(['table', 'json', 'yaml']))
 
+/** Reports one run. Its record has been written already. */
 export function report(
-  { record, verdict }: RunResult,
+  { record, verdict, seconds, whyNoRecord, crashLog = [] }: RunResult,
   options: ReportOptions,
   terminal: Terminal,
   setExit: SetExit,
 ): void {
-  if (options.record) writeReport(options.record, runJson(record))
-  if (options.report) writeReport(options.report, verdictHtml(record, verdict))
-  reportVerdict(verdict, secondsOf(record.phases), options, terminal, setExit)
-}
-
-/** Everything that needs no recorded run. */
-export function reportVerdict(
-  verdict: Verdict,
-  seconds: number,
-  options: ReportOptions,
-  terminal: Terminal,
-  setExit: SetExit,
-): void {
+  for (const line of crashLog) terminal.err(line)
+  const missing = record ? [] : [options.report && '--report', options.record && '--record'].filter(Boolean)
+  if (missing.length > 0)
+    terminal.err(`no recorded run: ${whyNoRecord}; nothing was written for ${missing.join(' and ')}`)
+  if (record && options.report) writeReport(options.report, verdictHtml(record, verdict))
   if (options.reportJson) writeReport(options.reportJson, verdictJson(verdict))
   if (options.junit) writeReport(options.junit, verdictJunit(verdict, seconds))
   terminal.out(verdictFor(verdict, options, terminal))
@@ -80,21 +70,6 @@ export function reportComparison(
   setExit(exitCodes[comparison.result] as ExitCode)
 }
 
-/** The verdict on a run without a record. */
-export const verdictWithoutRecord = (
-  { metadata, spec }: ChaosExperiment,
-  { result, reason, fidelity = 'userspace' }: Pick<Verdict, 'result' | 'reason'> & Partial<Verdict>,
-): Verdict => ({
-  experiment: metadata.name,
-  testnet: spec.testnet,
-  result,
-  reason,
-  fidelity,
-  targets: [],
-  phases: [],
-  findings: [],
-})
-
 export const linesFor = ({ columns, paint }: Terminal): LineOptions => ({
   color: paint !== plain,
   ...(Number.isFinite(columns) && { width: columns }),
@@ -110,35 +85,9 @@ function verdictFor(
 }
 
 /** Called before the run. Throws UsageError when a report could not be written after it. */
-export function checkReports({
-  report,
-  reportJson,
-  junit,
-  record,
-  log,
-}: ReportOptions & { readonly log?: string }): void {
-  for (const file of [report, reportJson, junit, record, log]) {
-    if (file === undefined) continue
-    const known = existsSync(file)
-    try {
-      closeSync(openSync(file, 'a'))
-    } catch (error) {
-      throw unwritable(file, error)
-    }
-    if (!known) rmSync(file, { force: true })
-  }
-}
-
-export function writeReport(file: string, text: string): void {
-  try {
-    writeFileSync(file, text)
-  } catch (error) {
-    throw unwritable(file, error)
-  }
-}
-
-function unwritable(file: string, error: unknown): unknown {
-  const known = fromSystemError(error, file)
-  if (known !== error) return known
-  return new UsageError(`${file} cannot be written: ${(error as Error).message}`, 'name a file in a folder that exists')
+export function checkReports(
+  files: Partial<Record<'report' | 'reportJson' | 'junit' | 'record' | 'log', string | undefined>>,
+): void {
+  const { report, reportJson, junit, record, log } = files
+  for (const file of [report, reportJson, junit, record, log]) if (file !== undefined) assertWritable(file)
 }

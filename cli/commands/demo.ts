@@ -1,13 +1,13 @@
 // trellis demo: starts the quickstart testnet, cuts it in half, heals it, prints the verdict, takes everything down.
-import { existsSync, mkdirSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Command, Option } from 'commander'
 import { packageFolder } from '../../foundation/package-folder.ts'
-import { fromSystemError } from '../../local/errors.ts'
+import { makeFolder } from '../../sdk/output-file.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
 import type { SetExit } from '../exit-codes.ts'
 import type { Terminal } from '../terminal.ts'
-import { runHere } from './chaos-here.ts'
+import { chaosRun } from './chaos-run.ts'
 
 interface DemoOptions {
   readonly testnet: string
@@ -34,7 +34,7 @@ async function demo(options: DemoOptions, terminal: Terminal, setExit: SetExit):
     join(options.report, file),
   ) as [string, string, string]
   terminal.err('demo: a testnet, an experiment on it, and the verdict; Ctrl-C takes everything down')
-  const ended = await runHere(
+  const ended = await chaosRun(
     options.experiment,
     { on: options.testnet, reportJson, record, report },
     terminal,
@@ -46,12 +46,4 @@ async function demo(options: DemoOptions, terminal: Terminal, setExit: SetExit):
     terminal.out(
       `report: ${shownPath(report)} (one file, for a browser)\nverdict: ${shownPath(reportJson)}\nrecorded run: ${shownPath(record)} (\`${command} chaos judge ${shownPath(record)} -v\` judges it again, with the evidence)\nnext: \`${command} up ${shownPath(options.testnet)} --detach\` starts a testnet that keeps running`,
     )
-}
-
-function makeFolder(folder: string): void {
-  try {
-    mkdirSync(folder, { recursive: true })
-  } catch (error) {
-    throw fromSystemError(error, folder)
-  }
 }

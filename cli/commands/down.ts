@@ -27,7 +27,9 @@ async function down(name: string | undefined, options: DownOptions, terminal: Te
       driver.down({ name, keepData, timeoutMs }, text => progress.update(text), interrupts.stop),
     )
     progress.clear()
-    terminal.out(done)
+    const kept = done.keptIn ? `, its data is kept in ${done.keptIn}` : ''
+    const orphans = done.orphans > 0 ? ` (ended node processes without a supervisor: ${done.orphans})` : ''
+    terminal.out(`${done.name} is down${kept}${orphans}`)
   } finally {
     progress.clear()
     interrupts.release()

@@ -2,16 +2,12 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
-import { rootOfStateFolders } from '../../local/state-folder.ts'
-import { chooseTestnet } from '../../local/testnets.ts'
-import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { Archive } from '../../sdk/dump/archive.ts'
-import { dumpLocal } from '../../sdk/dump/local.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
-import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
+import { addPlaceOptions, clusterOf, driverOf, type PlaceOptions } from './place.ts'
 import { version } from './version.ts'
 
 interface DumpOptions extends PlaceOptions {
@@ -32,13 +28,13 @@ export function addDump(program: Command, terminal: Terminal): void {
 }
 
 async function dump(name: string | undefined, options: DumpOptions, terminal: Terminal): Promise<void> {
-  const cluster = await clusterOf(options, terminal)
+  const driver = await driverOf(await clusterOf(options, terminal), terminal)
   const progress = stderrProgress(terminal.live)
   const interrupts = listenForInterrupts()
   const at = new Date()
   let archive: Archive | undefined
   try {
-    const found = await find(name, cluster, terminal, interrupts.stop)
+    const found = await driver.dump(name, interrupts.stop)
     const top = `${found.name}-dump-${at.toISOString().slice(0, 19).replaceAll(/[-:]/g, '')}Z`
     const file = resolve(options.output ?? `${top}.tar.gz`)
     if (existsSync(file)) throw new UsageError(`${file} already exists`, 'name another file with -o, or remove it')
@@ -67,36 +63,6 @@ async function dump(name: string | undefined, options: DumpOptions, terminal: Te
     progress.clear()
     archive?.close()
     interrupts.release()
-    cluster?.close()
-  }
-}
-
-interface DumpSource {
-  readonly name: string
-  readonly place: string
-  readonly fill: (archive: Archive, onProgress: (text: string) => void) => Promise<void>
-}
-
-async function find(
-  name: string | undefined,
-  cluster: Cluster | undefined,
-  terminal: Terminal,
-  signal: AbortSignal,
-): Promise<DumpSource> {
-  if (!cluster) {
-    const testnet = chooseTestnet(rootOfStateFolders(terminal.env), name)
-    return {
-      name: testnet.name,
-      place: 'this machine',
-      fill: (archive, onProgress) => dumpLocal(testnet, archive, onProgress),
-    }
-  }
-  const { chooseClusterTestnet } = await import('../../sdk/cluster/testnet-objects.ts')
-  const { dumpCluster } = await import('../../sdk/dump/cluster.ts')
-  const testnet = await chooseClusterTestnet(cluster, name, signal)
-  return {
-    name: testnet.metadata.name,
-    place: `namespace ${cluster.namespace} of context ${cluster.context}`,
-    fill: (archive, onProgress) => dumpCluster(cluster, testnet, archive, terminal.env, onProgress, signal),
+    driver.close()
   }
 }

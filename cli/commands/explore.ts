@@ -1,4 +1,5 @@
 // trellis explore TESTNET: searches for experiments that break it. trellis shrink EXPERIMENT: makes one that fails smaller.
+
 import { type Command, InvalidArgumentError } from 'commander'
 import { nearestOf } from '../../api/explain.ts'
 import { type SearchKind, type SearchReport, searchKinds } from '../../api/search.ts'
@@ -11,11 +12,12 @@ import type { StepListener } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import type { SearchSettings } from '../../sdk/library/protocol.ts'
+import { writeReport } from '../../sdk/output-file.ts'
 import { type ExitCode, exitCode, type SetExit } from '../exit-codes.ts'
 import { encode, outputOption } from '../output.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
-import { checkReports, linesFor, type ReportOptions, writeReport } from './chaos-reports.ts'
+import { checkReports, linesFor, type ReportOptions } from './chaos-reports.ts'
 import { numberFrom, timeLapseOption } from './numbers.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
 

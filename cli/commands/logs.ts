@@ -6,7 +6,7 @@ import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { PROGRAM } from '../../sdk/program-names.ts'
 import type { Terminal } from '../terminal.ts'
 import { numberFrom } from './numbers.ts'
-import { addPlaceOptions, type PlaceOptions, withDriver } from './place.ts'
+import { addPlaceOptions, nodeNamed, type PlaceOptions, withDriver } from './place.ts'
 
 interface LogOptions extends PlaceOptions {
   readonly tail: number
@@ -23,15 +23,16 @@ export function addLogs(program: Command, terminal: Terminal): void {
     .option('--tail <lines>', 'how many lines of each node', numberFrom(0, 'number of lines'), 20)
     .option('-f, --follow', 'keep printing new lines until Ctrl-C')
     .action((name: string | undefined, node: string | undefined, options: LogOptions) =>
-      logs(
-        [name, node].filter(word => word !== undefined),
-        options,
-        terminal,
-      ),
+      logs(name, node, options, terminal),
     )
 }
 
-async function logs(names: readonly string[], options: LogOptions, terminal: Terminal): Promise<void> {
+async function logs(
+  name: string | undefined,
+  node: string | undefined,
+  options: LogOptions,
+  terminal: Terminal,
+): Promise<void> {
   const { namespace, context } = options
   if (namespace !== undefined && /^\d+$/.test(namespace) && context === undefined && terminal.program === PROGRAM)
     throw new UsageError(`-n ${namespace} is a namespace, not a number of lines`, `write --tail ${namespace}`)
@@ -40,8 +41,8 @@ async function logs(names: readonly string[], options: LogOptions, terminal: Ter
   const onLine: OnLine = (label, line) =>
     terminal.out(label === undefined ? line : `${terminal.paint('accent', label)} ${line}`)
   try {
-    const notes = await withDriver(options, terminal, driver =>
-      driver.logs({ names, tail, follow }, onLine, interrupts.stop),
+    const notes = await withDriver(options, terminal, async driver =>
+      driver.logs({ ...(await nodeNamed(driver, name, node)), tail, follow }, onLine, interrupts.stop),
     )
     for (const note of notes) terminal.err(note)
   } finally {

@@ -35,6 +35,25 @@ export async function clusterOf(options: PlaceOptions, terminal: Terminal): Prom
   )
 }
 
+/** Returns the driver of the cluster, or of this machine. Closing it closes the cluster. */
+export const driverOf = async (
+  cluster: Cluster | undefined,
+  { env }: Terminal,
+  allNamespaces?: boolean,
+): Promise<Driver> =>
+  cluster
+    ? (await import('../../sdk/cluster/driver.ts')).clusterDriver(cluster, { allNamespaces, env })
+    : localDriver(env)
+
+/** Returns what the arguments [TESTNET] [NODE] mean. With only one testnet, its name may be left out. */
+export async function nodeNamed(driver: Driver, first: string | undefined, second: string | undefined) {
+  const asTyped = { testnet: first, node: second }
+  if (first === undefined || second !== undefined) return asTyped
+  if (await driver.choose(first).catch(() => undefined)) return asTyped
+  const nodes = await driver.nodes(undefined).catch(() => undefined)
+  return nodes?.value.some(({ name }) => name === first) ? { testnet: undefined, node: first } : asTyped
+}
+
 /** Calls `use` with the driver that the flags mean, and closes it. */
 export async function withDriver<T>(
   options: PlaceOptions & { readonly allNamespaces?: boolean },
@@ -42,13 +61,10 @@ export async function withDriver<T>(
   use: (driver: Driver, cluster: Cluster | undefined) => Promise<T>,
 ): Promise<T> {
   const { allNamespaces } = options
-  const { env } = terminal
   const cluster = await clusterOf(options, terminal)
   if (!cluster && allNamespaces)
     throw new UsageError('--all-namespaces works only in a cluster', 'add --context, or leave it out')
-  const driver = cluster
-    ? (await import('../../sdk/cluster/driver.ts')).clusterDriver(cluster, { allNamespaces, env })
-    : localDriver(env)
+  const driver = await driverOf(cluster, terminal, allNamespaces)
   try {
     return await use(driver, cluster)
   } finally {

@@ -1,35 +1,26 @@
 // trellis plan FILE: what `up` would create, and in a cluster what it would change. For an experiment: which nodes its
 // faults hit, which sides they leave, and what is wrong with it.
+
 import type { Command } from 'commander'
 import { valuesOf } from '../../api/experiment-matrix.ts'
 import type { ParsedDocument } from '../../api/parse.ts'
 import type { Resource } from '../../chaos/resources.ts'
-import { planAddresses } from '../../local/addresses.ts'
-import { usedHosts } from '../../local/provision.ts'
-import { rootOfStateFolders, testnetFolder } from '../../local/state-folder.ts'
-import type { Cluster } from '../../sdk/cluster/connect.ts'
-import { assertNoNamespace, readDocuments, readExperiment, readTestnetFile } from '../../sdk/documents.ts'
+import { readDocuments, readExperiment, readTestnetFile, readTestnetOrName } from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
-import { experimentSiteOf, planRuns } from '../../sdk/experiment-plan.ts'
-import { previewTestnet, type TestnetPreview } from '../../sdk/model/testnet-preview.ts'
-import { expand } from '../../testnet/expand.ts'
+import { planRuns } from '../../sdk/experiment-plan.ts'
+import { localTestnetUnderTest } from '../../sdk/local/run.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
 import { encode, type Format, outputOption } from '../output.ts'
 import type { Terminal } from '../terminal.ts'
 import { experimentPlanText, runsPlanText } from '../views/experiment-plan.ts'
 import { planText } from '../views/plan.ts'
 import { checkReports, type ReportOptions } from './chaos-reports.ts'
-import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
+import { addPlaceOptions, clusterOf, driverOf, type PlaceOptions } from './place.ts'
 
 interface PlanOptions extends PlaceOptions, Pick<ReportOptions, 'report' | 'reportJson' | 'junit'> {
   readonly name?: string
   readonly on?: string
   readonly output?: Format
-}
-
-interface PlanWithNotes {
-  readonly plan: TestnetPreview
-  readonly notes: readonly string[]
 }
 
 export function addPlan(program: Command, terminal: Terminal, setExit: SetExit): void {
@@ -54,9 +45,9 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
         return experimentPlan(file, documents, options, terminal, setExit)
       if (options.on !== undefined) throw new UsageError('--on is only for experiments', 'leave it out')
       const cluster = await clusterOf(options, terminal)
-      const { plan: result, notes } = cluster
-        ? await planInCluster(file, documents, options, cluster, terminal)
-        : await planHere(file, documents, options, terminal)
+      const testnet = readTestnetFile(file, options.name, documents)
+      const driver = await driverOf(cluster?.withNamespaceOf(testnet.written), terminal)
+      const { value: result, notes } = await driver.preview(testnet).finally(() => driver.close())
       const format = options.output ?? 'table'
       if (format === 'json' || format === 'yaml') terminal.out(encode(result, format))
       else terminal.out(planText(result, { wide: format === 'wide', columns: terminal.columns }))
@@ -73,7 +64,11 @@ function experimentPlan(
 ): void {
   const document = readExperiment(file, documents)
   const { metadata, spec } = document.value
-  const runs = planRuns(document, experimentSiteOf(on, document.value, terminal.env), Date.now())
+  const runs = planRuns(
+    document,
+    localTestnetUnderTest(readTestnetOrName(on ?? spec.testnet), terminal.env),
+    Date.now(),
+  )
   const all = {
     experiment: metadata.name,
     testnet: runs[0]?.plan.testnet,
@@ -84,40 +79,4 @@ function experimentPlan(
   else if (only) terminal.out(experimentPlanText(only))
   else terminal.out(runsPlanText(metadata.name, runs, { wide: output === 'wide', columns: terminal.columns }))
   if (runs.some(({ plan }) => plan.warnings.some(({ fatal }) => fatal))) setExit(exitCode.usage)
-}
-
-async function planHere(
-  file: string,
-  documents: readonly ParsedDocument<Resource>[],
-  { name: otherName }: PlanOptions,
-  terminal: Terminal,
-): Promise<PlanWithNotes> {
-  const { testnet } = readTestnetFile(file, otherName, documents)
-  assertNoNamespace(testnet)
-  const expanded = expand(testnet)
-  const root = rootOfStateFolders(terminal.env)
-  const { name } = testnet.metadata
-  const names = expanded.nodes.map(node => node.name)
-  const addresses = await planAddresses(names, testnetFolder(root, name), usedHosts(root, name))
-  return { plan: previewTestnet(expanded, addresses), notes: [] }
-}
-
-async function planInCluster(
-  file: string,
-  documents: readonly ParsedDocument<Resource>[],
-  { name }: PlanOptions,
-  chosen: Cluster,
-  terminal: Terminal,
-): Promise<PlanWithNotes> {
-  const { planAhead } = await import('../../sdk/cluster/plan-ahead.ts')
-  const { podAddresses } = await import('../../sdk/cluster/pod-addresses.ts')
-  try {
-    const { testnet, written } = readTestnetFile(file, name, documents)
-    const cluster = chosen.withNamespaceOf(written)
-    const { objects, notes } = await planAhead(cluster, written, terminal.env, new AbortController().signal)
-    const expanded = expand(testnet)
-    return { plan: { ...previewTestnet(expanded, podAddresses(expanded, cluster.namespace)), objects }, notes }
-  } finally {
-    chosen.close()
-  }
 }

@@ -1,9 +1,11 @@
 // trellis restart [NAME] NODE: restarts one node, with or without its data.
+
 import type { Command } from 'commander'
+import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
-import { addPlaceOptions, type PlaceOptions, withDriver } from './place.ts'
+import { addPlaceOptions, nodeNamed, type PlaceOptions, withDriver } from './place.ts'
 
 interface RestartOptions extends PlaceOptions {
   readonly wipe?: boolean
@@ -21,24 +23,40 @@ export function addRestart(program: Command, terminal: Terminal): void {
     .option('--wipe', 'delete its data first, so that it syncs from the other nodes again (on this machine)')
     .option('--force', 'restart it even if an experiment runs on the testnet')
     .action((name: string | undefined, node: string | undefined, options: RestartOptions) =>
-      restart(
-        [name, node].filter(word => word !== undefined),
-        options,
-        terminal,
-      ),
+      restart(name, node, options, terminal),
     )
 }
 
-async function restart(names: readonly string[], options: RestartOptions, terminal: Terminal): Promise<void> {
+async function restart(
+  first: string | undefined,
+  second: string | undefined,
+  options: RestartOptions,
+  terminal: Terminal,
+): Promise<void> {
   const progress = stderrProgress(terminal.live)
   const { wipe = false, force = false } = options
   const interrupts = listenForInterrupts()
   try {
-    const done = await withDriver(options, terminal, driver =>
-      driver.restart({ names, wipe, force }, text => progress.update(text), interrupts.stop),
-    )
-    progress.clear()
-    terminal.out(done)
+    await withDriver(options, terminal, async (driver, cluster) => {
+      const { testnet, node } = await nodeNamed(driver, first, second)
+      if (node === undefined) {
+        // A name that is neither a testnet nor a node has an error of its own.
+        await driver.nodes(testnet)
+        const nodes = `nodes${testnet ? ` ${testnet}` : ''}`
+        throw new UsageError(
+          'no node is named',
+          `add one; ${cluster?.command(nodes) ?? `\`trellis ${nodes}\``} lists them`,
+        )
+      }
+      const { pod } = await driver.restart(
+        { testnet, node, wipe, force },
+        text => progress.update(text),
+        interrupts.stop,
+      )
+      progress.clear()
+      if (pod) terminal.out(`pod ${pod} is deleted and will be replaced`)
+      else terminal.out(`${node} is ready again${wipe ? ' and syncs from the others' : ''}`)
+    })
   } finally {
     progress.clear()
     interrupts.release()

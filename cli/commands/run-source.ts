@@ -1,11 +1,11 @@
 // The argument of `chaos report`, `judge` and `replay`: the file of a recorded run, or the name of an experiment in a cluster.
+
 import { statSync } from 'node:fs'
 import type { RunRecord } from '../../chaos/record.ts'
-import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
-import { cutNote } from '../../operator/runner/cut-record.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
+import type { StepListener } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
-import { readRun } from '../../sdk/recorded-run.ts'
+import { readRun, warnIfCut } from '../../sdk/recorded-run.ts'
 import type { Terminal } from '../terminal.ts'
 import { clusterOf, type PlaceOptions } from './place.ts'
 
@@ -17,12 +17,12 @@ export const RUN_ARGUMENT =
 export const isRunFile = (run: string): boolean =>
   !/^[a-z0-9-]{1,253}$/.test(run) || statSync(run, { throwIfNoEntry: false })?.isDirectory() === false
 
-/** Calls `use` with the finished experiment that the name means. @throws UsageError, ApiError, ConnectionError */
-export async function withFinished<T>(
+/** Calls `use` with the cluster in which the name is looked up. @throws UsageError when the options name none */
+export async function withClusterOf<T>(
   name: string,
   options: PlaceOptions,
   terminal: Terminal,
-  use: (over: StoredExperiment, cluster: Cluster, signal: AbortSignal) => Promise<T>,
+  use: (cluster: Cluster, progress: StepListener, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const cluster = await clusterOf(options, terminal)
   if (!cluster)
@@ -31,33 +31,21 @@ export async function withFinished<T>(
       'name a file that `trellis chaos run --record` wrote, or add --context or -n NAMESPACE for an experiment in a cluster',
       'not-found',
     )
-  // Nothing is changed, so Ctrl-C may simply end the process.
-  const { signal } = new AbortController()
   try {
-    const { finishedExperiment } = await import('../../sdk/cluster/chaos-results.ts')
-    const over = await finishedExperiment(cluster, name, signal)
-    const { metadata, status } = over
-    if (metadata.name !== name)
-      terminal.err(`the last finished run of ${name} is ${metadata.name}, which ended at ${status?.endedAt}`)
-    return await use(over, cluster, signal)
+    // Nothing is changed, so Ctrl-C may simply end the process.
+    return await use(cluster, notesTo(terminal), new AbortController().signal)
   } finally {
     cluster.close()
   }
 }
 
-/** Returns the record that the argument means, and warns when its middle is missing. @throws as `withFinished` */
-export async function loadRun(run: string, options: PlaceOptions, terminal: Terminal): Promise<RunRecord> {
-  const record = isRunFile(run)
-    ? readRun(run)
-    : await withFinished(run, options, terminal, async (over, cluster, signal) => {
-        const { requireRecord } = await import('../../sdk/cluster/chaos-results.ts')
-        return await requireRecord(cluster, over, signal)
-      })
-  warnIfCut(record, terminal)
-  return record
-}
+export const notesTo = (terminal: Terminal): StepListener => ({ update: () => {}, line: text => terminal.err(text) })
 
-export function warnIfCut(record: RunRecord, terminal: Terminal): void {
-  const note = cutNote(record)
-  if (note !== undefined) terminal.err(`the record of ${record.experiment.name} was ${note}`)
+/** Returns the record that the argument means, and warns when its middle is missing. @throws UsageError, ApiError, ConnectionError */
+export async function loadRun(run: string, options: PlaceOptions, terminal: Terminal): Promise<RunRecord> {
+  if (isRunFile(run)) return warnIfCut(readRun(run), text => terminal.err(text))
+  const { finishedExperiment, requireRecord } = await import('../../sdk/cluster/chaos-results.ts')
+  return await withClusterOf(run, options, terminal, async (cluster, ...rest) => {
+    return (await requireRecord(cluster, await finishedExperiment(cluster, run, ...rest), ...rest)).record
+  })
 }

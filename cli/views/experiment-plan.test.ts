@@ -27,7 +27,7 @@ spec:
   matrix: [${matrix}]
   faults: [{ name: far, duration: 10s, select: { groups: [miner] }, latency: { delay: 500ms } }]
 `) as ParsedDocument<ChaosExperiment>
-  return planRuns(document, { testnet: testnet(ttl), file: 'net.yaml' }, 0)
+  return planRuns(document, { testnet: testnet(ttl), world: 'local' }, 0)
 }
 const shares = '{ field: faults.far.select.percent, values: [25%, 100%] }'
 
@@ -74,9 +74,7 @@ spec:
   faults: [${faults.map((fault, index) => `{ name: f${index}, ${fault} }`).join(', ')}]
   ${rest}
 `) as ParsedDocument<ChaosExperiment>
-  return experimentPlanText(
-    planRuns(document, { testnet: testnet(ofTestnet), file: 'net.yaml', isSimulated: true }, 0)[0]!.plan,
-  )
+  return experimentPlanText(planRuns(document, { testnet: testnet(ofTestnet), world: 'simulated' }, 0)[0]!.plan)
 }
 const halves = 'partition: { shape: halves }'
 const kill = (nodes: string): string => `select: { names: [${nodes}] }, kill: {}`
@@ -174,7 +172,7 @@ metadata: { name: narrow }
 spec: { testnet: net, faults: [{ name: limit, duration: 20s, bandwidth: { rate: 100Mbit/s } }] }
 `) as ParsedDocument<ChaosExperiment>
   const loaded = testnet(`  - { name: load, role: load }\n  load: { rate: ${rate} }\n  chain: { blockInterval: 1s }`)
-  const [run] = planRuns(document, { testnet: loaded, file: 'net.yaml' }, 0)
+  const [run] = planRuns(document, { testnet: loaded, world: 'local' }, 0)
   expect(experimentPlanText(run!.plan)).toContain(`needs about ${needed}`)
 })
 

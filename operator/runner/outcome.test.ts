@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { experimentStatusSchema } from '../../api/status.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
-import { statusAfter, statusRefused, statusWhile } from './outcome.ts'
+import { statusAfter, statusOnceJudged, statusRefused, statusWhile } from './outcome.ts'
 
 type Record = ReturnType<typeof healthyRun>
 const ended = { at: 60_000, aborted: false, testnetGone: false, notes: [], recordName: 'x--record' }
@@ -20,6 +20,13 @@ interface OutcomeCase {
 }
 
 describe('the end of a run', () => {
+  test('that cannot be judged names its record', () => {
+    const status = statusOnceJudged({ ...healthyRun(), windows: null } as unknown as Record, ended)
+    expect(experimentStatusSchema.safeParse(status).error).toBeUndefined()
+    expect(status).toMatchObject({ phase: 'Inconclusive', reason: 'JudgeFailed', record: 'x--record' })
+    expect(status.message).toContain('ConfigMap x--record')
+  })
+
   test('that passed has its figures', () => {
     const status = outcomeOf(() => {})
     expect(experimentStatusSchema.safeParse(status).error).toBeUndefined()

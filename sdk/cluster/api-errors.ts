@@ -1,6 +1,10 @@
 // Explains errors of an API server in sentences with a fix.
 import { ApiError, ConnectionError, type StatusCause } from '../../operator/runtime/api-error.ts'
 
+/** Whether the API server may answer the next time: it is unreachable, overloaded or restarting. */
+export const isServerAway = (error: unknown): error is Error =>
+  error instanceof ConnectionError || (error instanceof ApiError && error.status >= 429)
+
 /** One line per problem; undefined for other errors. */
 export function explainApiError(error: unknown): string[] | undefined {
   if (error instanceof ConnectionError)

@@ -1,4 +1,5 @@
 // Follows an experiment in a cluster to its end. On request aborts it and waits until its faults are lifted.
+
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { healWithinMs } from '../../chaos/experiment/values.ts'
@@ -7,6 +8,7 @@ import type { SelectableNode } from '../../chaos/select.ts'
 import { isOver } from '../../operator/chaos/run.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { ApiError, ConnectionError } from '../../operator/runtime/api-error.ts'
+import type { StepListener } from '../driver.ts'
 import { InterruptedError, UsageError } from '../errors.ts'
 import { findExperiment, setAbort } from './chaos-experiments.ts'
 import { type NetworkView, progressOf, type TargetsByFault, targetsOf } from './chaos-progress.ts'
@@ -34,10 +36,8 @@ export interface FollowOptions {
   /** The nodes of its testnet. */
   readonly nodes: readonly SelectableNode[]
   readonly onProgress: (progress: RunProgress) => void
-  /** Called while no runner reports progress. */
-  readonly onWait: (text: string) => void
-  /** Called once per note. */
-  readonly onNote: (text: string) => void
+  /** Gets the notes, and what is awaited while no runner reports progress. */
+  readonly listener: StepListener
   /** Aborts the experiment. */
   readonly stop: AbortSignal
   /** Ends the wait for that. */
@@ -46,7 +46,7 @@ export interface FollowOptions {
 
 /** Resolves with the experiment once it is over. @throws UsageError, InterruptedError, ApiError */
 export async function followExperiment(options: FollowOptions): Promise<StoredExperiment> {
-  const { cluster, experiment, nodes, onProgress, onWait, stop, force } = options
+  const { cluster, experiment, nodes, onProgress, listener, stop, force } = options
   const { name, uid } = options.stored.metadata
   const operator = networkReader(options)
   const started = performance.now()
@@ -73,7 +73,9 @@ export async function followExperiment(options: FollowOptions): Promise<StoredEx
       const progress = targets && progressOf(status, targets, network, withinMs, Date.now())
       if (progress) onProgress(progress)
       else
-        onWait(status.phase ? `${status.phase}: ${status.message ?? status.reason ?? ''}` : 'waiting for the operator')
+        listener.update(
+          status.phase ? `${status.phase}: ${status.message ?? status.reason ?? ''}` : 'waiting for the operator',
+        )
       assertReported(cluster, last, performance.now() - started)
     } catch (error) {
       if (!isPassing(error) && !force.aborted) throw error
@@ -83,7 +85,7 @@ export async function followExperiment(options: FollowOptions): Promise<StoredEx
           `${name} cannot be followed: ${why}`,
           `it keeps running; run the same command again to follow it`,
         )
-      onWait(why)
+      listener.update(why)
     }
     if (force.aborted)
       throw new InterruptedError(
@@ -141,7 +143,7 @@ function networkReader({
   cluster,
   env,
   experiment,
-  onNote,
+  listener,
 }: FollowOptions): (signal: AbortSignal) => Promise<NetworkView | undefined> {
   const client = new ReadApiClient(cluster, env)
   const testnet = { namespace: cluster.namespace, name: experiment.spec.testnet }
@@ -155,7 +157,7 @@ function networkReader({
       // Heads are only displayed, so the experiment is followed without them.
       if (error instanceof OperatorSilent && !noted) {
         noted = true
-        onNote(`heads are not shown: the operator ${error.message}`)
+        listener.line(`heads are not shown: the operator ${error.message}`)
       }
       return undefined
     }

@@ -1,13 +1,31 @@
 // Finds the result of an experiment in a cluster by its name. It needs only what the role `view` allows in the namespace.
+import { valuesOf } from '../../api/experiment-matrix.ts'
+import { type ComparedRun, type Comparison, worst } from '../../api/verdict.ts'
+import { runsOf } from '../../chaos/experiment/document.ts'
 import { type ChaosExperiment, isSeries } from '../../chaos/experiment/schema.ts'
 import type { RunRecord } from '../../chaos/record.ts'
+import { compare } from '../../chaos/report/comparison.ts'
 import { SERIES_LABEL } from '../../operator/chaos/names.ts'
 import { isOver } from '../../operator/chaos/run.ts'
-import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
-import { UsageError } from '../errors.ts'
+import { checkStoredExperiment, documentOf, type StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
+import type { Recording, StepListener } from '../driver.ts'
+import { InterruptedError, UsageError } from '../errors.ts'
+import { numbered, warnIfCut } from '../recorded-run.ts'
+import { type RunResult, storeAndJudge, verdictWithoutRecord } from '../run.ts'
 import { chooseExperiment, listRuns } from './chaos-experiments.ts'
 import { fetchRecord } from './chaos-record.ts'
 import type { Cluster } from './connect.ts'
+
+/** Reasons of Inconclusive that mean that nothing began: usage or environment, as on this machine. */
+const refusals = new Set([
+  'Invalid',
+  'TooLarge',
+  'Busy',
+  'TestnetNotFound',
+  'PreflightFailed',
+  'Unusable',
+  'Unsupported',
+])
 
 const specOf = ({ spec }: StoredExperiment) => (spec ?? {}) as ChaosExperiment['spec']
 
@@ -21,6 +39,7 @@ export const isStoredSeries = (experiment: StoredExperiment): boolean => isSerie
 export async function finishedExperiment(
   cluster: Cluster,
   name: string,
+  progress: StepListener,
   signal: AbortSignal,
 ): Promise<StoredExperiment> {
   const named = await chooseExperiment(cluster, name, signal)
@@ -32,11 +51,19 @@ export async function finishedExperiment(
   }
   const last = (await listRuns(cluster, named, signal)).findLast(({ run }) => isOver(run))
   if (!last) throw new UsageError(`schedule ${name} has no finished run (${phase}: ${message})`, follow)
+  progress.line(
+    `the last finished run of ${name} is ${last.run.metadata.name}, which ended at ${last.run.status?.endedAt}`,
+  )
   return last.run
 }
 
 /** Returns the record of an experiment that has ended. @throws UsageError when there is none; ApiError, ConnectionError */
-export async function requireRecord(cluster: Cluster, over: StoredExperiment, signal: AbortSignal): Promise<RunRecord> {
+export async function requireRecord(
+  cluster: Cluster,
+  over: StoredExperiment,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<Recording & { readonly record: RunRecord }> {
   const { metadata, status = {} } = over
   const { name, namespace } = metadata
   if (isStoredSeries(over))
@@ -45,7 +72,7 @@ export async function requireRecord(cluster: Cluster, over: StoredExperiment, si
       `name one of the runs; ${cluster.command(`chaos list ${name}`)} lists them`,
     )
   const found = await fetchRecord(cluster, over, signal)
-  if ('record' in found) return found.record
+  if ('record' in found) return withStatus(found.record, over, progress)
   const series = metadata.labels?.[SERIES_LABEL]
   const others = series === undefined ? '' : `, ${cluster.command(`chaos list ${series}`)} lists the other runs`
   throw new UsageError(
@@ -54,4 +81,75 @@ export async function requireRecord(cluster: Cluster, over: StoredExperiment, si
       ? 'ask for permission to `get` configmaps in that namespace, which the role `view` has'
       : `\`kubectl get chaos ${name} -n ${namespace} -o yaml\` shows its status${others}`,
   )
+}
+
+/** Returns the record of an experiment that has ended, or without one the result in its status. */
+export async function readRecording(
+  cluster: Cluster,
+  over: StoredExperiment,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<Recording> {
+  const found = await fetchRecord(cluster, over, signal)
+  if ('record' in found) return withStatus(found.record, over, progress)
+  const { verdict, seconds } = resultInStatus(over)
+  return { reported: verdict, seconds, whyNoRecord: found.none }
+}
+
+function withStatus(record: RunRecord, over: StoredExperiment, progress: StepListener) {
+  warnIfCut(record, text => progress.line(text))
+  // An aborted run cannot pass, but it may have failed: conflicting finality always counts.
+  const isAborted = over.status?.phase === 'Aborted' && record.aborted !== null
+  return { record, reported: isAborted ? undefined : resultInStatus(over).verdict }
+}
+
+export function resultInStatus(over: StoredExperiment): RunResult {
+  const { phase = '', reason = phase, message = '', fidelity, startedAt, endedAt } = over.status ?? {}
+  const result = phase === 'Passed' ? 'passed' : phase === 'Failed' ? 'failed' : 'inconclusive'
+  return {
+    verdict: verdictWithoutRecord(
+      { ...over, spec: specOf(over) },
+      { result, reason: `${reason}: ${message}`, fidelity },
+    ),
+    seconds: startedAt && endedAt ? (Date.parse(endedAt) - Date.parse(startedAt)) / 1_000 : 0,
+  }
+}
+
+/** Shows the findings in the status of an experiment without a record. @throws UsageError or InterruptedError when nothing began */
+export function assertBegun({ metadata: { name }, status = {} }: StoredExperiment, progress: StepListener): void {
+  if (status.phase === 'Aborted' && status.startedAt === undefined)
+    throw new InterruptedError(`${name} was aborted before it began`, 'run it again with --replace')
+  if (status.phase === 'Inconclusive' && refusals.has(status.reason ?? ''))
+    throw new UsageError(`${status.reason}: ${status.message}`, 'fix that, and run it again with --replace')
+  for (const line of status.verdict ?? []) progress.line(line)
+}
+
+/** Judges each run of a series by its record, where it has one. Returns undefined when there are no runs. */
+export async function compareRuns(
+  cluster: Cluster,
+  series: StoredExperiment,
+  recordFile: string | undefined,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<Comparison | undefined> {
+  const { valid } = checkStoredExperiment(series)
+  if (!valid || !isSeries(valid)) return undefined
+  const variants = runsOf(documentOf(valid))
+  const runs: ComparedRun[] = []
+  for (const { number, run } of await listRuns(cluster, series, signal)) {
+    const recording = await readRecording(cluster, run, progress, signal)
+    const { verdict, seconds, whyNoRecord } = storeAndJudge(
+      recording,
+      recordFile && numbered(recordFile, number),
+      progress,
+    )
+    if (whyNoRecord) progress.line(`${run.metadata.name} is shown by its status; no recorded run: ${whyNoRecord}`)
+    runs.push({ values: valuesOf(variants[(number - 1) % variants.length]!.assignments), seconds, verdict })
+  }
+  if (runs.length === 0) return undefined
+  // The oldest runs of a long series are deleted; its status still counts their results.
+  const notMade = variants.length * (valid.spec.repeat ?? 1) - (series.status?.runs?.made ?? runs.length)
+  const about = { experiment: series.metadata.name, testnet: valid.spec.testnet }
+  const comparison = compare({ ...about, combinations: runs.length + notMade }, runs)
+  return { ...comparison, result: worst(comparison.result, resultInStatus(series).verdict.result) }
 }

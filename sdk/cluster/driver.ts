@@ -1,24 +1,31 @@
 // Testnets in a cluster: their objects from the API server, their nodes from the operator.
+
 import type { Branch } from '../../api/branch.ts'
 import { nearestOf } from '../../api/explain.ts'
+import { isOver } from '../../operator/chaos/run.ts'
 import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
-import { assertOwner, type Driver } from '../driver.ts'
+import { expand } from '../../testnet/expand.ts'
+import type { Driver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
+import { assertNotAborted, planRuns } from '../experiment-plan.ts'
 import { clusterReport } from '../model/cluster-report.ts'
 import { podRows } from '../model/node-rows.ts'
+import { previewTestnet } from '../model/testnet-preview.ts'
 import { clusterAccess } from './access.ts'
 import { applyTestnet, waitReady } from './bring-up.ts'
-import { runningExperimentOn } from './chaos-experiments.ts'
+import { chooseExperiment, experimentRows, runningExperimentOn } from './chaos-experiments.ts'
+import { awaitAborted } from './chaos-follow.ts'
 import type { Cluster } from './connect.ts'
 import { clusterLiveDriver } from './live.ts'
 import { nodesFromPods } from './nodes-from-pods.ts'
+import { podAddresses } from './pod-addresses.ts'
 import { podLogs } from './pod-logs.ts'
 import { listTestnetPods } from './pods.ts'
 import { OperatorSilent, ReadApiClient } from './read-api.ts'
-import { runByOperator } from './run.ts'
+import { recordInCluster } from './run.ts'
 import { DOWN_TIMEOUT_MS, takeDownTestnet } from './take-down.ts'
-import { chooseClusterTestnet, clusterSiteOf, findClusterTestnet, listClusterTestnets } from './testnet-objects.ts'
+import { chooseClusterTestnet, clusterTestnetUnderTest, listClusterTestnets } from './testnet-objects.ts'
 
 export function clusterDriver(
   cluster: Cluster,
@@ -39,12 +46,59 @@ export function clusterDriver(
   return {
     ...clusterLiveDriver(cluster, operator, env),
     place: `${cluster.context}/${cluster.namespace}`,
-    up: async ({ written, timeoutMs }, progress, stop) => {
-      const { testnet } = await applyTestnet(cluster, written, { force: false }, stop)
-      await waitReady(cluster, testnet, timeoutMs, text => progress.update(text), stop)
+    up: async ({ written, lifetime, timeoutMs, forceConflicts: force = false }, progress, stop) => {
+      // An abort must not leave a temporary testnet behind that nobody knows of.
+      const { testnet, applied } = await applyTestnet(
+        cluster,
+        written!,
+        { force },
+        lifetime === 'detached' ? stop : signal,
+      )
+      progress.line(`${testnet.metadata.name} ${applied} ${cluster.place}`)
+      return {
+        ready: async () => {
+          const { spec, status } = await waitReady(cluster, testnet, timeoutMs, text => progress.update(text), stop)
+          return { isSuspended: (spec as { suspend?: unknown }).suspend === true, ...(status && { status }) }
+        },
+        stop: async () => {
+          if (applied === 'created') await takeDownTestnet(cluster, testnet, DOWN_TIMEOUT_MS, () => {}, signal)
+        },
+      }
     },
-    run: (request, progress, stop) => runByOperator(cluster, env, request, progress, stop),
-    testnet: async name => (await clusterSiteOf(cluster, name, signal)).testnet,
+    plan: async ({ document, on }, stop) => {
+      assertNotAborted(document.value)
+      const name = typeof on === 'string' ? on : on.metadata.name
+      return planRuns(document, await clusterTestnetUnderTest(cluster, name, stop), Date.now())
+    },
+    record: (request, progress, stop) => recordInCluster(cluster, env, request, progress, stop),
+    abort: async (named, onProgress, stop) => {
+      const experiment = await chooseExperiment(cluster, named, stop)
+      const { name } = experiment.metadata
+      if (isOver(experiment))
+        throw new UsageError(
+          `${name} has already ended: ${experiment.status?.phase}`,
+          `${cluster.command('chaos list')} lists running ones`,
+        )
+      const { status = {} } = await awaitAborted(cluster, experiment, onProgress, stop)
+      return status.phase === 'Aborted' ? { name } : { name, ended: status }
+    },
+    experiments: stop => experimentRows(cluster, allNamespaces ? undefined : cluster.namespace, stop),
+    preview: async ({ testnet, written }) => {
+      const { planAhead } = await import('./plan-ahead.ts')
+      const { objects, notes } = await planAhead(cluster, written, env, signal)
+      const expanded = expand(testnet)
+      return { value: { ...previewTestnet(expanded, podAddresses(expanded, cluster.namespace)), objects }, notes }
+    },
+    dump: async (name, stop) => {
+      const testnet = await chooseClusterTestnet(cluster, name, stop)
+      const { dumpCluster } = await import('../dump/cluster.ts')
+      return {
+        name: testnet.metadata.name,
+        place: `namespace ${cluster.namespace} of context ${cluster.context}`,
+        fill: (archive, onProgress) => dumpCluster(cluster, testnet, archive, env, onProgress, stop),
+      }
+    },
+    testnet: async name => (await clusterTestnetUnderTest(cluster, name, signal)).testnet,
     reports: async name => {
       const found =
         name === undefined
@@ -72,41 +126,38 @@ export function clusterDriver(
       const testnet = await chooseClusterTestnet(cluster, name, signal)
       return await clusterAccess(cluster, testnet, await listNodes(testnet), options?.forward ? signal : undefined)
     },
-    logs: async ({ names: [first, second], ...request }, onLine, stop) => {
-      const { testnet, node } = await chooseNode(cluster, first, second, stop)
-      return await podLogs(cluster, testnet, { node, ...request }, onLine, stop)
-    },
-    down: async ({ name, keepData, owner, timeoutMs = DOWN_TIMEOUT_MS }, onProgress, stop) => {
+    logs: async ({ testnet, ...request }, onLine, stop) =>
+      await podLogs(cluster, await chooseClusterTestnet(cluster, testnet, stop), request, onLine, stop),
+    down: async ({ name, keepData, timeoutMs = DOWN_TIMEOUT_MS }, onProgress, stop) => {
       if (keepData)
         throw new UsageError(
           '--keep-data is for testnets on this machine',
           'in a cluster set `suspend: true` in the Testnet: its pods are deleted and its data is kept',
         )
       const testnet = await chooseClusterTestnet(cluster, name, stop)
-      assertOwner(testnet.metadata.annotations, owner)
       await takeDownTestnet(cluster, testnet, timeoutMs, onProgress, stop)
-      return `${testnet.metadata.name} is down`
+      return { name: testnet.metadata.name, orphans: 0 }
     },
     save: async () => {
       throw new UsageError('only a testnet on this machine can be saved', 'in a cluster take snapshots of its volumes')
     },
-    restart: async ({ names: [first, second], wipe, force }, _onProgress, stop) => {
+    restart: async ({ testnet: named, node, wipe, force }, _onProgress, stop) => {
       if (wipe)
         throw new UsageError(
           '--wipe is for testnets on this machine',
           'in a cluster delete the PersistentVolumeClaim of the node, then restart it',
         )
-      const { testnet, node } = await chooseNode(cluster, first, second, stop)
+      const testnet = await chooseClusterTestnet(cluster, named, stop)
       const { name } = testnet.metadata
       const pods = await listTestnetPods(cluster, testnet, stop)
       const found = pods.find(each => each.node === node)
       if (!found) {
         const nearest = nearestOf(
-          node ?? '',
+          node,
           pods.map(each => each.node),
         )
         throw new UsageError(
-          node === undefined ? 'no node is named' : `${name} has no pod for node ${node}`,
+          `${name} has no pod for node ${node}`,
           nearest ? `did you mean ${nearest}?` : `${cluster.command(`nodes ${name}`)} lists them`,
         )
       }
@@ -117,7 +168,7 @@ export function clusterDriver(
           `wait for it, end it with ${cluster.command(`chaos abort ${experiment}`)}, or add --force`,
         )
       await cluster.api.send({ method: 'DELETE', path: objectPath(resources.pods, found.pod.metadata), signal: stop })
-      return `pod ${found.pod.metadata.name} is deleted and will be replaced`
+      return { pod: found.pod.metadata.name }
     },
     close: () => {
       ended.abort()
@@ -151,21 +202,4 @@ async function withOperatorView(
 function staleNote({ metadata: { name, generation = 0 }, status }: StoredTestnet): string[] {
   if ((status?.observedGeneration ?? 0) >= generation) return []
   return [`the operator has not processed the last change of ${name} yet`]
-}
-
-/** The testnet and node that the arguments name. With one testnet in the namespace its name may be left out. */
-async function chooseNode(
-  cluster: Cluster,
-  first: string | undefined,
-  second: string | undefined,
-  signal: AbortSignal,
-): Promise<{ testnet: StoredTestnet; node: string | undefined }> {
-  if (first !== undefined && second === undefined && !(await findClusterTestnet(cluster, first, signal))) {
-    const [only, ...others] = await listClusterTestnets(cluster, cluster.namespace, signal)
-    if (only && others.length === 0) {
-      const pods = await listTestnetPods(cluster, only, signal)
-      if (pods.some(({ node }) => node === first)) return { testnet: only, node: first }
-    }
-  }
-  return { testnet: await chooseClusterTestnet(cluster, first, signal), node: second }
 }

@@ -1,67 +1,96 @@
-// Lets the operator run one experiment, and judges its record again.
+// Lets the operator run an experiment, and fetches its record.
 import { randomBytes } from 'node:crypto'
 import { MAX_SERIES_NAME } from '../../chaos/experiment/schema.ts'
 import { SCRIPT_ANNOTATION, type ScriptState } from '../../chaos/experiment/script.ts'
-import { judge } from '../../chaos/verdict/judge.ts'
 import { pause } from '../../foundation/pause.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { placements } from '../../testnet/expand.ts'
-import type { RunRequest, StepListener } from '../driver.ts'
-import { UsageError } from '../errors.ts'
-import { planRuns } from '../experiment-plan.ts'
-import type { RunResult } from '../recorded-run.ts'
+import type { Recording, RunRequest, StepListener } from '../driver.ts'
 import type { Script } from '../script.ts'
 import { applyExperiment, findExperiment, patchExperiment, removeExperiment } from './chaos-experiments.ts'
 import { followExperiment } from './chaos-follow.ts'
-import { fetchRecord } from './chaos-record.ts'
+import { assertBegun, readRecording } from './chaos-results.ts'
 import type { Cluster } from './connect.ts'
-import { clusterSiteOf } from './testnet-objects.ts'
 
 const SYNC_SCRIPT_MS = 200
 
 /**
- * Creates the experiment under a name of its own, and deletes it when it has ended.
- * @throws InputError, ApiError, or UsageError when the run ended without a record
+ * Runs one experiment. Unless it is to be kept, it gets a name of its own, and is deleted once it has a verdict.
+ * @throws UsageError or InterruptedError when it did not begin, ApiError
  */
-export async function runByOperator(
+export async function recordInCluster(
   cluster: Cluster,
   env: NodeJS.ProcessEnv,
-  { testnet, experiment: { parsed, written }, script, onProgress = () => {} }: RunRequest,
+  request: RunRequest,
   progress: StepListener,
   stop: AbortSignal,
-): Promise<RunResult> {
-  const site = await clusterSiteOf(cluster, testnet, stop)
-  const { experiment } = planRuns(parsed, site, Date.now())[0]!
-  const { name, annotations } = written.metadata
+): Promise<Recording> {
+  const { keep, force = new AbortController().signal } = request
+  const stored = await submitExperiment(cluster, request, progress, force)
+  const close = async (): Promise<void> => {
+    if (!keep) await removeExperiment(cluster, stored, force).catch(error => progress.line(String(error)))
+  }
+  try {
+    const over = await followRun(cluster, env, stored, request, progress, stop)
+    const recording = await readRecording(cluster, over, progress, force)
+    if (!recording.record) assertBegun(over, progress)
+    return { ...recording, close }
+  } catch (error) {
+    await close()
+    throw error
+  }
+}
+
+/** Applies the experiment. The signal is not that of the run: an abort must not leave an experiment that nobody follows. */
+export async function submitExperiment(
+  cluster: Cluster,
+  request: RunRequest,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<StoredExperiment> {
+  const { written, keep } = request
+  const document = keep ? written! : underOwnName(request)
+  const { experiment, applied } = await applyExperiment(cluster, document, keep?.replace === true, signal)
+  const what = applied === 'unchanged' && !keep?.detach ? 'is already running; following it' : applied
+  progress.line(`${experiment.metadata.name} ${what} ${cluster.place}`)
+  return experiment
+}
+
+function underOwnName({ written, testnet, script }: RunRequest): NonNullable<RunRequest['written']> {
+  const { name, annotations } = written!.metadata
   const metadata = {
-    ...written.metadata,
+    ...written!.metadata,
     name: `${name.slice(0, MAX_SERIES_NAME - 1)}-${randomBytes(3).toString('hex')}`,
     annotations: { ...annotations, ...(script && annotationOf(script.state)) },
   }
-  const spec = { seed: name, ...(written.spec as object), testnet }
-  // An abort must not leave an experiment behind that nobody follows.
+  return { metadata, spec: { seed: name, ...(written!.spec as object), testnet: testnet.metadata.name } }
+}
+
+/** Resolves with the experiment or the series once it is over. @throws UsageError, InterruptedError, ApiError */
+export async function followRun(
+  cluster: Cluster,
+  env: NodeJS.ProcessEnv,
+  stored: StoredExperiment,
+  { testnet, experiment, script, onProgress = () => {}, force = new AbortController().signal }: RunRequest,
+  progress: StepListener,
+  stop: AbortSignal,
+): Promise<StoredExperiment> {
   const ended = new AbortController()
-  const { experiment: stored } = await applyExperiment(cluster, { metadata, spec }, false, ended.signal)
   if (script) void syncScript(cluster, stored, script, ended.signal)
   try {
-    const over = await followExperiment({
+    const nodes = placements(testnet)
+    return await followExperiment({
       cluster,
       env,
       experiment,
       stored,
-      nodes: placements(site.testnet),
+      nodes,
       onProgress,
-      onWait: text => progress.update(text),
-      onNote: text => progress.line(text),
+      listener: progress,
       stop,
-      force: ended.signal,
+      force,
     })
-    const found = await fetchRecord(cluster, over, ended.signal)
-    if ('record' in found) return { record: found.record, verdict: judge(found.record) }
-    const { phase, reason, message } = over.status ?? {}
-    throw new UsageError(`${name} ended as ${phase} (${reason}): ${message}`, `there is no record: ${found.none}`)
   } finally {
-    await removeExperiment(cluster, stored, ended.signal).catch(error => progress.line(String(error)))
     ended.abort()
   }
 }

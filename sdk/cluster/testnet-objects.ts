@@ -9,7 +9,7 @@ import type { ApiResource, KubeObject } from '../../operator/runtime/resource.ts
 import { checkStored, testnets } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { UsageError } from '../errors.ts'
-import type { ClusterSite } from '../experiment-plan.ts'
+import type { TestnetUnderTest } from '../experiment-plan.ts'
 import { PROGRAM } from '../program-names.ts'
 import { shellLine } from '../shell-line.ts'
 import type { Cluster } from './connect.ts'
@@ -118,7 +118,11 @@ const notInstalled = (cluster: Cluster): UsageError =>
   )
 
 /** Returns the testnet for an experiment. @throws UsageError when there is none, or it is invalid */
-export async function clusterSiteOf(cluster: Cluster, testnet: string, signal: AbortSignal): Promise<ClusterSite> {
+export async function clusterTestnetUnderTest(
+  cluster: Cluster,
+  testnet: string,
+  signal: AbortSignal,
+): Promise<TestnetUnderTest> {
   const stored = await chooseClusterTestnet(cluster, testnet, signal)
   const checked = checkStored(stored)
   if (!checked.valid)
@@ -127,6 +131,7 @@ export async function clusterSiteOf(cluster: Cluster, testnet: string, signal: A
   const created = Date.parse(String(stored.metadata.creationTimestamp))
   return {
     testnet: testnetDocument(checked.valid),
-    endsAt: ttl === undefined ? undefined : created + milliseconds(ttl),
+    world: 'cluster',
+    running: { endsAt: ttl === undefined ? undefined : created + milliseconds(ttl) },
   }
 }

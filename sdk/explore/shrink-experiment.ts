@@ -10,8 +10,8 @@ import { UsageError } from '../errors.ts'
 import { planRuns } from '../experiment-plan.ts'
 import { readSingleRun } from '../host/inputs.ts'
 import type { HostInput, SearchSettings } from '../library/protocol.ts'
-import { planLocalRuns } from '../local/run.ts'
-import { assertSimulatedFaults } from '../simulated/driver.ts'
+import { localDriver } from '../local/driver.ts'
+import { simulatedDriver } from '../simulated/driver.ts'
 import { planCandidate } from './check.ts'
 import { runSearch } from './run-search.ts'
 import { readSearch, shrinkSettingsSchema } from './settings.ts'
@@ -32,10 +32,10 @@ export async function shrinkExperiment(
   if (settings.seed !== undefined && !simulated) throw new UsageError('--seed needs --simulated', 'add it')
   const { file, experiment } = readSingleRun(input, testnet.metadata.name)
   const { parsed } = experiment
-  if (simulated) assertSimulatedFaults(parsed)
   // For their errors, which name the place in the file.
-  if (cluster) planRuns(parsed, { testnet, endsAt: undefined }, Date.now())
-  else planLocalRuns(parsed, file, { testnet, file, ...(simulated && { isSimulated: true }) }, process.env)
+  if (cluster) planRuns(parsed, { testnet, world: 'cluster', running: {} }, Date.now())
+  else
+    await (simulated ? simulatedDriver : localDriver)(process.env).plan({ document: parsed, file, on: testnet }, signal)
   const plain = parsed.plain as WrittenExperiment
   // As in `chaos run --seed`, another seed also changes which nodes the faults choose.
   const reseeded = seed !== seedOf(testnet) && { seed: `${plain.spec.seed ?? plain.metadata.name}/${seed}` }

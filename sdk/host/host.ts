@@ -1,5 +1,5 @@
 // The calls of the library, carried out with a driver.
-import { randomBytes, randomUUID } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import { stringify } from 'yaml'
 import { API_VERSION } from '../../api/metadata.ts'
 import type { SearchReport } from '../../api/search.ts'
@@ -11,7 +11,7 @@ import { verdictText } from '../../chaos/report/text.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { continuing } from '../../local/saved/manifest.ts'
 import { type ExperimentFile, readTestnetFile, type TestnetFile } from '../documents.ts'
-import { type Driver, OWNER_ANNOTATION, type RunDriver, type RunRequest, type StepListener } from '../driver.ts'
+import type { Driver, RunDriver, StartedTestnet, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { describeFailure } from '../failure.ts'
 import type { HostCalls, HostSettings, JudgedRun, TestnetLayout } from '../library/protocol.ts'
@@ -19,11 +19,11 @@ import type { NodeHandle } from '../library/types.ts'
 import { localDriver } from '../local/driver.ts'
 import { openSavedIfNamed } from '../local/saved.ts'
 import { PROGRAM } from '../program-names.ts'
-import type { RunResult } from '../recorded-run.ts'
 import { parseRun, readRun, secondsOf } from '../recorded-run.ts'
+import { type RunResult, run } from '../run.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
 import { checkArguments, checkLocalSettings, hostSettingsSchema, readHostInput, readSingleRun } from './inputs.ts'
-import { ScriptedRun } from './scripted-run.ts'
+import { ScriptedRun, type SingleRun } from './scripted-run.ts'
 import { reachGoal } from './until.ts'
 
 const SUFFIX_BYTES = 3
@@ -43,10 +43,8 @@ export class LibraryHost implements Handlers {
   /** The name in the user's file. */
   #writtenName = ''
   #settings: HostSettings = {}
-  /** Whether `stop` takes the testnet down. */
-  #isOwned = false
-  /** Marks its testnet, because another one may get the same name. */
-  readonly #owner = randomUUID()
+  /** The testnet that `stop` takes down; undefined when it was only attached, or is kept. */
+  #owned: StartedTestnet | undefined
   readonly #scripts = new Map<number, ScriptedRun>()
   readonly #running = new Set<AbortController>()
 
@@ -61,24 +59,23 @@ export class LibraryHost implements Handlers {
       if (cluster)
         throw new UsageError('`simulated` works only on this machine', 'leave out `cluster`', 'invalid-input')
       this.#testnet = original.testnet
-      this.#runner = simulatedDriver(simulated === true ? undefined : simulated.seed)
-      await this.#runner.up({ ...original, file }, silent, signal)
+      this.#runner = simulatedDriver(process.env)
+      await this.#runner.up({ ...original, file, lifetime: 'temporary' }, silent, signal)
       return { name: this.#writtenName, chainId: '', parameters: {}, accounts: [], nodes: [] }
     }
     const name = options.name ?? withRandomSuffix(this.#writtenName)
     const from = await openSavedIfNamed(options.from)
     const seed = seedOf(from ? continuing(original.testnet, from.manifest.testnet) : original.testnet)
-    const own = asOwn(readTestnetFile(file, name, documents), seed, this.#owner)
+    const own = withSeedOfFile(readTestnetFile(file, name, documents), seed)
     this.#testnet = own.testnet
     this.#runner = this.#driver = await openDriver(options, own.written)
     await assertFreeName(this.#driver, name)
-    this.#isOwned = keep !== 'always'
+    const timeoutMs = within === undefined ? undefined : milliseconds(within)
+    const lifetime = keep === 'always' ? 'detached' : 'temporary'
+    const started = await this.#driver.up({ ...own, file, from, timeLapse, timeoutMs, lifetime }, silent, signal)
+    if (keep !== 'always') this.#owned = started
     try {
-      await this.#driver.up(
-        { ...own, file, from, timeLapse, timeoutMs: within === undefined ? undefined : milliseconds(within) },
-        silent,
-        signal,
-      )
+      await started.ready()
     } catch (error) {
       if (!signal.aborted) this.#noteFailure()
       throw error
@@ -103,7 +100,7 @@ export class LibraryHost implements Handlers {
 
   async logs({ node, tail }: Request<'logs'>, signal: AbortSignal): Promise<string[]> {
     const lines: string[] = []
-    await this.#driver.logs({ names: [this.#name, node], tail, follow: false }, (_, line) => lines.push(line), signal)
+    await this.#driver.logs({ testnet: this.#name, node, tail, follow: false }, (_, line) => lines.push(line), signal)
     return lines
   }
 
@@ -150,7 +147,10 @@ export class LibraryHost implements Handlers {
   }
 
   async reports({ record, verdict }: Request<'reports'>): Promise<ReturnType<HostCalls['reports']>> {
-    return { report: verdictHtml(record, verdict), junit: verdictJunit(verdict, secondsOf(record.phases)) }
+    return {
+      report: record && verdictHtml(record, verdict),
+      junit: verdictJunit(verdict, secondsOf(record?.phases ?? [])),
+    }
   }
 
   async explore({ testnet, options }: Request<'explore'>, signal: AbortSignal): Promise<SearchReport> {
@@ -168,22 +168,15 @@ export class LibraryHost implements Handlers {
   }
 
   async keep(): Promise<void> {
-    this.#isOwned = false
+    this.#owned?.detach?.()
+    this.#owned = undefined
   }
 
   /** Lifts the faults of scripts, and takes the testnet down unless it is kept. No other call may be in progress. */
   async stop(): Promise<void> {
     await Promise.all(this.#scripts.values().map(script => script.cancel()))
     try {
-      if (this.#isOwned)
-        await this.#driver.down(
-          { name: this.#name, keepData: false, timeoutMs: undefined, owner: this.#owner },
-          () => {},
-          new AbortController().signal,
-        )
-    } catch (error) {
-      // It never started, or `trellis down` or its ttl has ended it.
-      if (describeFailure(error).code !== 'not-found') throw error
+      await this.#owned?.stop()
     } finally {
       this.#runner?.close()
     }
@@ -199,11 +192,21 @@ export class LibraryHost implements Handlers {
     return this.#testnet.metadata.name
   }
 
-  async #run(request: Omit<RunRequest, 'testnet'>, signal: AbortSignal): Promise<RunResult> {
+  async #run({ experiment: { parsed, written }, file, script }: SingleRun, signal: AbortSignal): Promise<RunResult> {
     const own = new AbortController()
+    const either = AbortSignal.any([signal, own.signal])
+    const { simulated } = this.#settings
+    const seed = typeof simulated === 'object' ? simulated.seed : undefined
     this.#running.add(own)
     try {
-      return await this.#runner!.run({ ...request, testnet: this.#name }, silent, AbortSignal.any([signal, own.signal]))
+      const [planned] = await this.#runner!.plan(
+        { document: parsed, file, on: simulated ? this.#testnet : this.#name },
+        either,
+      )
+      const result = await run(this.#runner!, { ...planned!, written, script, seed }, silent, either)
+      // Without a record the user's checks cannot run, so only a failure stands.
+      if (result.record || (result.verdict.result === 'failed' && !script)) return result
+      throw new UsageError(result.verdict.reason, `there is no record: ${result.whyNoRecord}`)
     } finally {
       this.#running.delete(own)
     }
@@ -221,7 +224,11 @@ export class LibraryHost implements Handlers {
     return { name, chainId, parameters, accounts, nodes }
   }
 
-  #judged({ record, verdict }: RunResult, signal: AbortSignal, experiment?: ExperimentFile): JudgedRun {
+  #judged(
+    { record, verdict }: Pick<RunResult, 'record' | 'verdict'>,
+    signal: AbortSignal,
+    experiment?: ExperimentFile,
+  ): JudgedRun {
     if (verdict.result !== 'passed' && !signal.aborted) this.#noteFailure()
     const judged = { record, verdict, text: verdictText(verdict, { color: false }) }
     if (!experiment) return judged
@@ -231,7 +238,7 @@ export class LibraryHost implements Handlers {
   }
 
   #noteFailure(): void {
-    if (this.#settings.keep === 'on-failure') this.#isOwned = false
+    if (this.#settings.keep === 'on-failure') void this.keep()
   }
 }
 
@@ -260,11 +267,8 @@ async function assertFreeName(driver: Driver, name: string): Promise<void> {
 const withRandomSuffix = (name: string): string =>
   `${name.slice(0, MAX_TESTNET_NAME - 2 * SUFFIX_BYTES - 1)}-${randomBytes(SUFFIX_BYTES).toString('hex')}`
 
-/** Marks the testnet with its owner, and gives it the seed of the file: otherwise its keys would follow from the random name. */
-function asOwn({ testnet, written }: TestnetFile, seed: string, owner: string): TestnetFile {
-  const metadata = { ...testnet.metadata, annotations: { ...testnet.metadata.annotations, [OWNER_ANNOTATION]: owner } }
-  return {
-    testnet: { ...testnet, metadata, spec: { ...testnet.spec, seed } },
-    written: { metadata, spec: { ...(written.spec as object), seed } },
-  }
-}
+/** Gives the testnet the seed of its file, because otherwise its keys would follow from the random name. */
+const withSeedOfFile = ({ testnet, written }: TestnetFile, seed: string): TestnetFile => ({
+  testnet: { ...testnet, spec: { ...testnet.spec, seed } },
+  written: { ...written, spec: { ...(written.spec as object), seed } },
+})

@@ -11,13 +11,12 @@ import { expand } from '../../testnet/expand.ts'
 import { testnetFacts } from '../../testnet/facts.ts'
 import { targetsOf } from '../cluster/chaos-progress.ts'
 import type { ExperimentFile } from '../documents.ts'
-import type { RunRequest } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { planRuns } from '../experiment-plan.ts'
 import type { HostCalls, ScriptSettings } from '../library/protocol.ts'
 import { withPrograms } from '../local/programs.ts'
 import { checkWithoutCluster } from '../local/run.ts'
-import type { RunResult } from '../recorded-run.ts'
+import type { RunResult } from '../run.ts'
 import { Script } from '../script.ts'
 import { checkArguments, readSingleRun, withinSchema } from './inputs.ts'
 
@@ -27,11 +26,14 @@ const ownSettings = z.object({ within: withinSchema.default('10m'), limits: limi
 /** A fault as the user wrote it, with a name. */
 type WrittenFault = Partial<FaultSpec> & { readonly name: string }
 
+export type SingleRun = ReturnType<typeof readSingleRun> & { readonly script?: Script }
+
 interface ScriptExecutor {
   readonly testnet: Testnet
   /** Whether programs that faults name are files of this machine. */
   readonly isLocal: boolean
-  run(request: Omit<RunRequest, 'testnet'>, signal: AbortSignal): Promise<RunResult>
+  /** Resolves only with a result that has a record. */
+  run(request: SingleRun, signal: AbortSignal): Promise<RunResult>
 }
 
 export class ScriptedRun {
@@ -68,7 +70,8 @@ export class ScriptedRun {
       { ...modelTime(this.#written.length, false), ...written },
     ])
     if (isLocal) checkWithoutCluster(experiment.parsed)
-    const checked = planRuns(experiment.parsed, { testnet, file }, Date.now())[0]!.experiment
+    const checked = planRuns(experiment.parsed, { testnet, world: isLocal ? 'local' : 'cluster' }, Date.now())[0]!
+      .experiment
     const { spec } = isLocal ? withPrograms(checked, testnet, file, process.env) : checked
     const step = { ...spec.faults.at(-1)!, at: undefined, duration: written.duration }
     if (this.#started) this.#started.script.add(step, spec.limits)
@@ -85,10 +88,10 @@ export class ScriptedRun {
     if (ended)
       throw new UsageError(
         `${name} was not injected, because the run has ended: ${ended.verdict.reason}`,
-        ended.record.steady
+        ended.record!.steady
           ? 'correct that and run it again'
           : 'read the logs of the nodes, or raise `steadyState.within`',
-        ended.record.steady ? 'interrupted' : 'not-ready',
+        ended.record!.steady ? 'interrupted' : 'not-ready',
       )
     const { nodes } = testnetFacts(expand(testnet), () => '', Date.now())
     const choices = [{ name, picked: this.#started.script.picked.get(name) }]
@@ -109,7 +112,7 @@ export class ScriptedRun {
     const result = await this.#started.result
     // A limit on a fault that never came was not judged, so it is refused before the run could pass without it.
     const isWhole = result.verdict.result === 'passed'
-    const { experiment } = this.#experimentWith(withRecordedTimes(this.#written, result.record), isWhole)
+    const { experiment } = this.#experimentWith(withRecordedTimes(this.#written, result.record!), isWhole)
     return { result, experiment }
   }
 

@@ -1,13 +1,19 @@
 // Helm command lines for the operator's release.
 
-import type { PlaceOptions } from '../../cli/commands/place.ts'
 import { shellLine } from '../shell-line.ts'
 
 export const RELEASE = 'trellis'
 export const INSTALL_NAMESPACE = 'trellis-system'
 
+export interface HelmPlace {
+  /** True means the current one. */
+  readonly context?: string | true
+  readonly namespace?: string
+  readonly kubeconfig?: string
+}
+
 /** `words`, with Helm's options for this cluster and namespace. */
-export const helmLine = ({ context, namespace, kubeconfig }: PlaceOptions, words: readonly string[]): string =>
+export const helmLine = ({ context, namespace, kubeconfig }: HelmPlace, words: readonly string[]): string =>
   shellLine(
     'helm',
     ...words,

@@ -1,12 +1,11 @@
 // The steps of `trellis install`: images, Helm, and the wait for the operator.
 import { join } from 'node:path'
-import type { PlaceOptions } from '../../cli/commands/place.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import type { Cluster } from '../cluster/connect.ts'
 import { UsageError } from '../errors.ts'
 import { findInPath, runShellLine } from '../shell-line.ts'
 import { shownPath } from '../shown-path.ts'
-import { helmLine, INSTALL_NAMESPACE, imageValues, RELEASE } from './helm.ts'
+import { type HelmPlace, helmLine, INSTALL_NAMESPACE, imageValues, RELEASE } from './helm.ts'
 import { candidatePrograms, chooseDelivery } from './image-delivery.ts'
 import { builtImages, type ImagesByName, imageOrigin } from './image-origin.ts'
 import { clusterMachines } from './machines.ts'
@@ -14,7 +13,7 @@ import { waitForOperator } from './operator-start.ts'
 
 const READY_MS = 120_000
 
-export interface InstallOptions extends PlaceOptions {
+export interface InstallOptions extends HelmPlace {
   /** `HOST/PATH` to push the images to. */
   readonly registry?: string
   /** A command that loads the archive after it. */

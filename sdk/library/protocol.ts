@@ -28,7 +28,8 @@ export type SearchSettings = Omit<ExploreOptions, 'signal' | 'limits'> & { reado
 export type TestnetLayout = Pick<RunningTestnet, 'name' | 'chainId' | 'parameters' | 'accounts' | 'nodes'>
 
 export interface JudgedRun {
-  readonly record: RunRecord
+  /** Absent only for a run that has failed, as when a node crashed in a simulation. */
+  readonly record?: RunRecord | undefined
   readonly verdict: Verdict
   /** The verdict as the command prints it. */
   readonly text: string
@@ -53,7 +54,7 @@ export interface HostCalls {
   finish(request: { script: number }): JudgedRun
   cancel(request: { script: number; hasFailed: boolean }): void
   judge(request: { record: HostInput; own: readonly Finding[] }): JudgedRun
-  reports(request: Pick<JudgedRun, 'record' | 'verdict'>): { report: string; junit: string }
+  reports(request: Pick<JudgedRun, 'record' | 'verdict'>): { report: string | undefined; junit: string }
   explore(request: { testnet: HostInput; options: SearchSettings }): SearchReport
   shrink(request: { experiment: HostInput; testnet: HostInput; options: SearchSettings }): SearchReport
   save(request: { path: string }): { height: number }

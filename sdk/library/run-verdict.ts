@@ -12,17 +12,22 @@ import type { JudgeOptions, OwnCheck, RunVerdict, VerdictFiles } from './types.t
 export async function withChecks(host: HostProcess, run: JudgedRun, options: JudgeOptions): Promise<RunVerdict> {
   const { record } = run
   const own: Finding[] = []
-  for (const [title, check] of Object.entries(options.checks ?? {})) {
-    const outcome = await runCheck(check, structuredClone(record))
+  for (const [title, check] of Object.entries((record && options.checks) ?? {})) {
+    const outcome = await runCheck(check, structuredClone(record!))
     own.push({ id: `own-${own.length + 1}`, title, limit: '', needed: true, figures: {}, evidence: [], ...outcome })
   }
-  const judged = own.length === 0 ? run : { ...run, ...(await host.call('judge', { record, own }, options.signal)) }
+  const judged =
+    own.length === 0 ? run : { ...run, ...(await host.call('judge', { record: record!, own }, options.signal)) }
   // Not enumerable, so that a verdict can be printed and compared without megabytes of samples.
   return Object.defineProperties(judged.verdict, {
-    record: { value: record },
+    record: { get: () => record ?? refuseRecord(judged) },
     toString: { value: () => judged.text },
     save: { value: (files: VerdictFiles) => save(judged, files) },
   }) as RunVerdict
+}
+
+function refuseRecord({ verdict }: JudgedRun): never {
+  throw new TrellisError('not-found', `the run left no record: ${verdict.reason}`)
 }
 
 async function runCheck(
@@ -46,13 +51,14 @@ async function save({ record, verdict, yaml }: JudgedRun, files: VerdictFiles): 
     throw new TrellisError('refused', 'a record that is judged again has no experiment file; save it after the run')
   const needsHost = files.report !== undefined || files.junit !== undefined
   const reports = needsHost ? await withHost(host => host.call('reports', { record, verdict })) : undefined
-  const texts = { ...reports, record: `${JSON.stringify(record)}\n`, experiment: yaml }
+  const texts = { ...reports, record: record && `${JSON.stringify(record)}\n`, experiment: yaml }
   for (const kind of ['report', 'junit', 'record', 'experiment'] as const) {
     const file = files[kind]
-    if (file === undefined) continue
+    const text = texts[kind]
+    if (file === undefined || text === undefined) continue
     try {
       await mkdir(dirname(file), { recursive: true })
-      await writeFile(file, texts[kind]!)
+      await writeFile(file, text)
     } catch (error) {
       throw new TrellisError('refused', `${file} cannot be written: ${(error as Error).message}; name another path`)
     }

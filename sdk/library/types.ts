@@ -238,6 +238,7 @@ export interface VerdictFiles {
 
 /** The verdict as `trellis chaos run -o json` prints it, and the run that it is about. */
 export interface RunVerdict extends Verdict {
+  /** Throws for a run that failed without a record, as when a node crashed in a simulation. `save` then skips record and report. */
   readonly record: RunRecord
   /** Returns the findings as the command prints them. */
   toString(): string

@@ -1,83 +1,72 @@
 // Testnets on this machine, read from the records of their supervisors, the status of their nodes, and log files.
 
-import { resolve } from 'node:path'
 import { nearestOf } from '../../api/explain.ts'
 import { joinsText } from '../../api/join-time.ts'
 import type { Testnet } from '../../api/testnet.ts'
+import { planAddresses } from '../../local/addresses.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
-import { LocalError } from '../../local/errors.ts'
+import { readProgress } from '../../local/experiment-progress.ts'
 import { tailLog } from '../../local/log-file.ts'
 import { followLogs } from '../../local/log-follow.ts'
-import { provision } from '../../local/provision.ts'
-import { readyTimeoutMs } from '../../local/ready-timeout.ts'
-import { cannotRun, pendingJoins } from '../../local/record.ts'
+import { usedHosts } from '../../local/provision.ts'
+import { pendingJoins } from '../../local/record.ts'
 import { restartNode } from '../../local/restart-node.ts'
-import { nodeLogFile, rootOfStateFolders, supervisorLog } from '../../local/state-folder.ts'
+import { nodeLogFile, rootOfStateFolders, supervisorLog, testnetFolder } from '../../local/state-folder.ts'
 import { takeDown } from '../../local/take-down.ts'
 import { chooseTestnet, type LocalTestnet, listTestnets } from '../../local/testnets.ts'
 import { localConditions } from '../../testnet/convergence.ts'
+import { expand } from '../../testnet/expand.ts'
 import { assertNoNamespace } from '../documents.ts'
-import { assertOwner, type Driver } from '../driver.ts'
+import type { Driver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
-import { localSiteOf } from '../experiment-plan.ts'
 import { withoutAccess } from '../model/access.ts'
+import { localRow } from '../model/experiment-rows.ts'
 import { type NodeRow, nodeRows } from '../model/node-rows.ts'
 import { nodeTroubles } from '../model/node-troubles.ts'
-import { startLine } from '../model/start-line.ts'
+import { previewTestnet } from '../model/testnet-preview.ts'
 import { summarize, type TestnetReport } from '../model/testnet-summary.ts'
 import type { WithNotes } from '../model/with-notes.ts'
+import { abortHere, busyTestnets } from './abort.ts'
 import { localAccess } from './access.ts'
 import { localLiveDriver } from './live.ts'
 import { observeNodes } from './node-status.ts'
-import { programsOf } from './programs.ts'
-import { acquireTestnet, assertRunning, checkWithoutCluster, planLocalRuns, runOn } from './run.ts'
-import { runDetached } from './up.ts'
+import { planHere, recordHere, runningTestnet } from './run.ts'
+import { upHere } from './up.ts'
 
 const SUPERVISOR = 'supervisor'
 
-/** Lines of the log of a node that cannot run. */
-const FAILURE_LINES = 10
-
 export function localDriver(env: NodeJS.ProcessEnv): Driver {
   const root = rootOfStateFolders(env)
+  /** The state roots of the private testnets that this driver has started, by name. */
+  const privateRoots = new Map<string, string>()
   return {
     ...localLiveDriver(root, env),
     place: 'this machine',
-    up: async ({ testnet, file, timeoutMs, from, timeLapse }, progress, signal) => {
+    up: async (request, progress, signal) => {
+      const started = await upHere(request, env, progress, signal)
+      privateRoots.set(request.testnet.metadata.name, started.root)
+      return started
+    },
+    plan: async request => planHere(request, env),
+    record: (request, progress, signal) =>
+      recordHere(privateRoots.get(request.testnet.metadata.name) ?? root, request, progress, signal),
+    abort: name => abortHere(root, name),
+    experiments: async () =>
+      busyTestnets(root).map(({ name, folder, claim }) => localRow(name, claim, readProgress(folder), Date.now())),
+    preview: async ({ testnet }) => {
       assertNoNamespace(testnet)
-      const options = { root, testnet, file: resolve(file), ...programsOf(testnet, file, env), from, timeLapse, signal }
-      const provisioned = await provision(options, text => progress.line(text))
-      const { folder } = provisioned
-      const limitMs = timeoutMs ?? readyTimeoutMs(testnet)
-      const { nodes } = await runDetached(root, provisioned, limitMs, signal, now => progress.update(startLine(now)))
-      const unable = nodes.find(cannotRun)
-      if (!unable) return
-      const log = tailLog(nodeLogFile(folder, unable.name), FAILURE_LINES)
-      throw new LocalError(
-        'node-failed',
-        `${unable.name} cannot run: ${unable.reason}`,
-        'fix that and run it again',
-        log,
-      )
+      const expanded = expand(testnet)
+      const { name } = testnet.metadata
+      const names = expanded.nodes.map(node => node.name)
+      const addresses = await planAddresses(names, testnetFolder(root, name), usedHosts(root, name))
+      return { value: previewTestnet(expanded, addresses), notes: [] }
     },
-    run: async (request, progress, signal) => {
-      const { parsed } = request.experiment
-      checkWithoutCluster(parsed)
-      const site = localSiteOf(request.testnet, env)
-      const { experiment } = planLocalRuns(parsed, request.file, site, env)[0]!
-      const release = await acquireTestnet(site.local, experiment, progress, signal)
-      try {
-        signal.throwIfAborted()
-        return await runOn(site.local, experiment, request, progress, signal)
-      } finally {
-        release?.()
-      }
+    dump: async name => {
+      const testnet = chooseTestnet(root, name)
+      const { dumpLocal } = await import('../dump/local.ts')
+      return { name: testnet.name, place: 'this machine', fill: (...rest) => dumpLocal(testnet, ...rest) }
     },
-    testnet: async name => {
-      const { testnet, local } = localSiteOf(name, env)
-      assertRunning(local)
-      return testnet
-    },
+    testnet: async name => runningTestnet(root, name).record.testnet as Testnet,
     reports: async (name): Promise<WithNotes<TestnetReport[]>> => {
       const testnets = name === undefined ? listTestnets(root) : [chooseTestnet(root, name)]
       const reports = await Promise.all(testnets.map(report))
@@ -91,33 +80,24 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
       const nodes = await listNodes(testnet)
       return testnet.record ? await localAccess(testnet.record, nodes) : withoutAccess(testnet.name, nodes)
     },
-    logs: async ({ names: [first, second], tail, follow }, onLine, signal) => {
-      const { testnet, node } = chooseNode(root, first, second)
-      const files = logFiles(testnet, node)
+    logs: async ({ testnet, node, tail, follow }, onLine, signal) => {
+      const files = logFiles(chooseTestnet(root, testnet), node)
       const labelled = (label: string): string | undefined => (files.length > 1 ? label : undefined)
       for (const { label, path } of files) for (const line of tailLog(path, tail)) onLine(labelled(label), line)
       if (follow) await followLogs(files, signal, (label, line) => onLine(labelled(label), line))
       return []
     },
-    down: async ({ name, keepData, owner }, onProgress) => {
+    down: async ({ name, keepData }, onProgress) => {
       const testnet = chooseTestnet(root, name)
-      assertOwner((testnet.record?.testnet as Testnet | undefined)?.metadata.annotations, owner)
       const orphans = await takeDown(testnet, keepData, onProgress)
-      const rest = orphans > 0 ? ` (ended node processes without a supervisor: ${orphans})` : ''
-      return `${testnet.name} is down${keepData ? `, its data is kept in ${testnet.folder}` : ''}${rest}`
+      return { name: testnet.name, orphans, ...(keepData && { keptIn: testnet.folder }) }
     },
-    restart: async ({ names: [first, second], wipe, force }, onProgress, signal) => {
-      const { testnet, node } = chooseNode(root, first, second)
-      const { name, record } = testnet
-      if (node === undefined)
-        throw new UsageError(
-          'no node is named',
-          `write \`trellis restart ${name} NODE\`; \`trellis nodes ${name}\` lists them`,
-        )
-      checkNode(testnet, node, record?.nodes.map(each => each.name) ?? [])
+    restart: async ({ testnet: name, node, wipe, force }, onProgress, signal) => {
+      const testnet = chooseTestnet(root, name)
+      checkNode(testnet, node, testnet.record?.nodes.map(each => each.name) ?? [])
       onProgress(`restarting ${node}${wipe ? ' without its data' : ''}`)
       await restartNode(testnet, node, { wipe, force }, signal)
-      return `${node} is ready again${wipe ? ' and syncs from the others' : ''}`
+      return {}
     },
     save: async ({ name, path }, onProgress, signal) => {
       const { saveTestnet } = await import('../../local/saved/save.ts')
@@ -136,17 +116,6 @@ async function listNodes(testnet: LocalTestnet): Promise<WithNotes<NodeRow[]>> {
   return { value, notes: [...deadNote(testnet), ...troubles] }
 }
 
-/** The testnet and node that the arguments name. With one running testnet its name may be left out. */
-function chooseNode(
-  root: string,
-  first?: string,
-  second?: string,
-): { testnet: LocalTestnet; node: string | undefined } {
-  const isTestnet = first === undefined || listTestnets(root).some(({ name }) => name === first)
-  const only = !isTestnet && second === undefined ? onlyTestnetWith(root, first) : undefined
-  return only ? { testnet: only, node: first } : { testnet: chooseTestnet(root, first), node: second }
-}
-
 const deadNote = ({ name, standing, record }: LocalTestnet): string[] =>
   standing === 'dead'
     ? [`the supervisor of ${name} is gone; ${upAdvice({ file: 'FILE', ...record, name })}, ${downAdvice(name)}`]
@@ -163,11 +132,6 @@ async function report(testnet: LocalTestnet): Promise<WithNotes<TestnetReport>> 
     conditions: localConditions(now, record.chain, joinsText(pendingJoins(record.nodes))),
   }
   return { value, notes: nodeTroubles(name, nodeRows(record.nodes, now.nodes)) }
-}
-
-function onlyTestnetWith(root: string, node: string): LocalTestnet | undefined {
-  const [only, ...others] = listTestnets(root).filter(testnet => testnet.standing === 'running')
-  return others.length === 0 && only?.record?.nodes.some(({ name }) => name === node) ? only : undefined
 }
 
 function logFiles(testnet: LocalTestnet, node: string | undefined): { label: string; path: string }[] {

@@ -1,9 +1,7 @@
 // last-run.json: the record and the verdict of the last experiment on a testnet, from which the page makes its report.
 import { join } from 'node:path'
 import { readJson, writeFileWhole } from '../../local/state-folder.ts'
-import type { RunResult } from '../recorded-run.ts'
-
-type FinishedRun = Pick<RunResult, 'record' | 'verdict'>
+import type { FinishedRun } from '../driver.ts'
 
 const fileIn = (folder: string): string => join(folder, 'last-run.json')
 

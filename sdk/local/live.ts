@@ -1,18 +1,18 @@
 // The testnets of this machine, for the dashboard and the page.
+
 import { browserTransports } from '../../api/browser-transports.ts'
 import { type NodeConfig, nodeConfigSchema } from '../../api/node-config.ts'
 import { boundedText } from '../../foundation/bounded-text.ts'
-import { abortExperiment, claimed } from '../../local/experiment-claim.ts'
 import { nodeConfigFile, readJson, testnetFolder } from '../../local/state-folder.ts'
 import { chooseTestnet, listTestnets } from '../../local/testnets.ts'
 import { fetchPeers } from '../../operator/read-api/node-http.ts'
 import type { BrowserAccess, LiveDriver } from '../driver.ts'
 import { library } from '../watch/library.ts'
 import { startHere } from '../watch/start-experiment.ts'
+import { abortHere } from './abort.ts'
 import { localFeed } from './feed.ts'
 import { readLastRun } from './last-run.ts'
 
-const ABORT_TIMEOUT_MS = 30_000
 /** Twice the largest block in hex. */
 const MAX_RESPONSE_BYTES = 16 * 1024 * 1024
 
@@ -23,7 +23,7 @@ export function localLiveDriver(root: string, env: NodeJS.ProcessEnv): LiveDrive
       return name !== undefined || running.length === 1 ? chooseTestnet(root, name).name : undefined
     },
     control: {
-      abort: testnet => abortHere(testnetFolder(root, testnet)),
+      abort: async testnet => `${(await abortHere(root, testnet)).name} is aborted, and its faults are lifted`,
       start: (testnet, file) => startHere(root, testnet, file, env),
       library,
     },
@@ -65,13 +65,4 @@ function browserAccess(root: string): BrowserAccess {
       return answer.address
     },
   }
-}
-
-async function abortHere(folder: string): Promise<string> {
-  const running = claimed(folder)
-  if (!running) return 'no experiment is running'
-  const ended = await abortExperiment(folder, running, ABORT_TIMEOUT_MS)
-  return ended
-    ? `${running.experiment} is aborted, and its faults are lifted`
-    : `${running.experiment} is still running`
 }

@@ -2,6 +2,7 @@
 
 import type { ParsedDocument } from '../../api/parse.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
+import type { Verdict } from '../../api/verdict.ts'
 import { checkForMachine, checkWithoutKernel } from '../../chaos/check.ts'
 import type { ChaosExperiment, FaultSpec } from '../../chaos/experiment/schema.ts'
 import { compile } from '../../chaos/link-rules.ts'
@@ -9,19 +10,19 @@ import { runLength } from '../../chaos/run-length.ts'
 import { onOtherClock } from '../../chaos/runner/progress.ts'
 import { recordExperiment } from '../../chaos/runner/run.ts'
 import { type ScriptSource, withAnyCut } from '../../chaos/runner/script.ts'
-import { judge } from '../../chaos/verdict/judge.ts'
 import { toTrueTime } from '../../foundation/time-lapse.ts'
 import { upAdvice } from '../../local/advice.ts'
 import { chaosTarget } from '../../local/chaos-target.ts'
 import { claimTestnet, type ExperimentClaim, queueForTestnet } from '../../local/experiment-claim.ts'
 import { ProgressWriter } from '../../local/experiment-progress.ts'
-import type { LocalTestnet } from '../../local/testnets.ts'
+import type { TestnetRecord } from '../../local/record.ts'
+import { rootOfStateFolders } from '../../local/state-folder.ts'
+import { chooseTestnet, type LocalTestnet } from '../../local/testnets.ts'
 import { experimentOn } from '../../testnet/heal-time.ts'
 import { assertNoNamespace, refuse } from '../documents.ts'
-import type { RunRequest, StepListener } from '../driver.ts'
+import type { PlanRequest, Recording, RunRequest, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
-import { type ExperimentSite, type PlannedRun, planRuns } from '../experiment-plan.ts'
-import type { RunResult } from '../recorded-run.ts'
+import { assertNotAborted, type PlannedRun, planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
 import { localCommands } from './commands.ts'
 import { keepLastRun } from './last-run.ts'
 import { withPrograms } from './programs.ts'
@@ -30,31 +31,35 @@ const READ_SCRIPT_MS = 20
 
 /** @throws InputError or UsageError when the experiment needs a cluster; called before any testnet is looked at */
 export function checkWithoutCluster(document: ParsedDocument<ChaosExperiment>): void {
-  const { metadata, spec } = document.value
-  if (spec.abort)
-    throw new UsageError(`${metadata.name} has \`abort: true\`, which ends it before it begins`, 'remove that line')
+  assertNotAborted(document.value)
   refuse(document, checkForMachine(document.value))
 }
 
-/** @throws UsageError when the testnet does not run */
-export function assertRunning({ name, record, standing }: LocalTestnet): void {
-  if (record === undefined || standing !== 'running') {
-    const what = standing === 'dead' ? `the supervisor of testnet ${name} is gone` : `testnet ${name} does not run`
-    throw new UsageError(what, upAdvice({ file: 'FILE', ...record, name }))
-  }
+/** Returns the named testnet. @throws UsageError or LocalError when it does not run */
+export function runningTestnet(root: string, name: string): LocalTestnet & { readonly record: TestnetRecord } {
+  const { record, ...local } = chooseTestnet(root, name)
+  if (record && local.standing === 'running') return { ...local, record }
+  const what = local.standing === 'dead' ? `the supervisor of testnet ${name} is gone` : `testnet ${name} does not run`
+  throw new UsageError(what, upAdvice({ file: 'FILE', ...record, name }))
+}
+
+/** Returns the given testnet, or the one of this machine that has the name. That one need not run. @throws UsageError, LocalError */
+export function localTestnetUnderTest(on: string | Testnet, env: NodeJS.ProcessEnv): TestnetUnderTest {
+  if (typeof on !== 'string') return { testnet: on, world: 'local' }
+  const { record } = chooseTestnet(rootOfStateFolders(env), on)
+  // Written by `up` from a checked document.
+  if (record) return { testnet: record.testnet as Testnet, world: 'local', running: record }
+  throw new UsageError(`testnet ${on} does not run`, 'start it with `trellis up FILE`')
 }
 
 /** Returns the runs of the experiment, with absolute paths. @throws InputError or UsageError when one cannot run here */
-export function planLocalRuns(
-  document: ParsedDocument<ChaosExperiment>,
-  file: string,
-  site: ExperimentSite,
-  env: NodeJS.ProcessEnv,
-): PlannedRun[] {
-  if (!runsClients(site.testnet.spec)) refuse(document, checkWithoutKernel(document.value))
-  assertNoNamespace(document.value, site.testnet)
-  if ('local' in site) assertRunning(site.local)
-  return planRuns(document, site, Date.now()).map(run => ({
+export function planHere({ document, file, on }: PlanRequest, env: NodeJS.ProcessEnv): PlannedRun[] {
+  checkWithoutCluster(document)
+  const place = localTestnetUnderTest(on, env)
+  if (!runsClients(place.testnet.spec)) refuse(document, checkWithoutKernel(document.value))
+  assertNoNamespace(document.value, place.testnet)
+  if (typeof on === 'string') runningTestnet(rootOfStateFolders(env), on)
+  return planRuns(document, place, Date.now()).map(run => ({
     ...run,
     experiment: withPrograms(run.experiment, run.testnet, file, env),
   }))
@@ -64,7 +69,7 @@ export function planLocalRuns(
  * Claims the testnet and returns the function that releases it. While another experiment runs there it waits or throws
  * UsageError, depending on `whenBusy`; undefined when the signal aborts the wait.
  */
-export async function acquireTestnet(
+async function acquireTestnet(
   { name, folder }: LocalTestnet,
   { metadata, spec }: ChaosExperiment,
   progress: StepListener,
@@ -84,29 +89,36 @@ export async function acquireTestnet(
   )
 }
 
-/** Returns the run with its verdict. An abort lifts the faults and judges what was recorded. Throws PreflightFailed. */
-export async function runOn(
-  { folder, record }: LocalTestnet,
-  experiment: ChaosExperiment,
-  { script, onProgress }: Pick<RunRequest, 'script' | 'onProgress'>,
+/** Runs the experiment on the testnet, which stays claimed until the recording is closed. @throws PreflightFailed, UsageError */
+export async function recordHere(
+  root: string,
+  { testnet, experiment, script, onProgress }: RunRequest,
   progress: StepListener,
   signal: AbortSignal,
-): Promise<RunResult> {
-  if (record === undefined) throw new UsageError('the testnet does not run', 'start it with `trellis up FILE`')
-  const resolve = (faults: FaultSpec[]) =>
-    experimentOn({ ...experiment, spec: { ...experiment.spec, faults } }, record.testnet as Testnet)
-  const values = resolve(experiment.spec.faults)
-  const source: ScriptSource | undefined = script && {
-    read: async () => script.state,
-    everyMs: READ_SCRIPT_MS,
-    resolve,
+): Promise<Recording> {
+  const { name } = testnet.metadata
+  const release = await acquireTestnet(runningTestnet(root, name), experiment, progress, signal)
+  let writer: ProgressWriter | undefined
+  const close = (verdict?: Verdict): void => {
+    writer?.close(verdict, signal.aborted)
+    release?.()
   }
-  const { target, note } = await chaosTarget(folder, record, script ? withAnyCut(values) : values)
-  if (note !== undefined) progress.line(note)
-  const length = runLength(values, compile(values, target.testnet.nodes), target.testnet)
-  const writer = new ProgressWriter(folder, experiment.metadata.name, length, target.fidelity)
-  let result: RunResult | undefined
   try {
+    signal.throwIfAborted()
+    // It may have changed while the run waited for its turn.
+    const { folder, record } = runningTestnet(root, name)
+    const resolve = (faults: FaultSpec[]) =>
+      experimentOn({ ...experiment, spec: { ...experiment.spec, faults } }, record.testnet as Testnet)
+    const values = resolve(experiment.spec.faults)
+    const source: ScriptSource | undefined = script && {
+      read: async () => script.state,
+      everyMs: READ_SCRIPT_MS,
+      resolve,
+    }
+    const { target, note } = await chaosTarget(folder, record, script ? withAnyCut(values) : values)
+    if (note !== undefined) progress.line(note)
+    const length = runLength(values, compile(values, target.testnet.nodes), target.testnet)
+    writer = new ProgressWriter(folder, experiment.metadata.name, length, target.fidelity)
     const recorded = await recordExperiment({
       target: { ...target, commands: localCommands(record, process.env) },
       experiment: values,
@@ -114,16 +126,21 @@ export async function runOn(
       signal,
       onProgress: inChainTime => {
         const now = onOtherClock(inChainTime, time => toTrueTime(record.timeLapse, time))
-        writer.update(now)
+        writer?.update(now)
         onProgress?.(now)
         for (const { name, state, picked } of now.faults)
           if (state === 'active' || state === 'over') script?.report(name, { isOver: state === 'over', picked })
       },
     })
-    result = { record: recorded, verdict: judge(recorded) }
-    keepLastRun(folder, result)
-    return result
-  } finally {
-    writer.close(result?.verdict, signal.aborted)
+    return {
+      record: recorded,
+      close: verdict => {
+        if (verdict) keepLastRun(folder, { record: recorded, verdict })
+        close(verdict)
+      },
+    }
+  } catch (error) {
+    close()
+    throw error
   }
 }

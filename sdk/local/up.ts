@@ -1,35 +1,146 @@
-// Starts a testnet on this machine under a supervisor that outlives the caller.
-import { resolve } from 'node:path'
-import { superviseDetached } from '../../local/detach.ts'
-import type { ProvisionedTestnet } from '../../local/provision.ts'
-import type { TestnetRecord } from '../../local/record.ts'
-import { discardUnused } from '../../local/state-folder.ts'
-import { stopTestnet } from '../../local/stop-testnet.ts'
+// Starts a testnet on this machine, under a supervisor in a process of its own.
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { plural } from '../../foundation/format.ts'
+import { pause } from '../../foundation/pause.ts'
+import { downAdvice, upAdvice } from '../../local/advice.ts'
+import { LocalError } from '../../local/errors.ts'
+import { tailLog } from '../../local/log-file.ts'
+import { type ProvisionedTestnet, provision } from '../../local/provision.ts'
+import { readyTimeoutMs } from '../../local/ready-timeout.ts'
+import { cannotRun, type TestnetRecord } from '../../local/record.ts'
+import {
+  discardUnused,
+  nodeLogFile,
+  removalOptions,
+  rootOfStateFolders,
+  targetsFile,
+} from '../../local/state-folder.ts'
+import { SupervisorProcess } from '../../local/supervisor-process.ts'
+import { takeDown } from '../../local/take-down.ts'
 import { findTestnet } from '../../local/testnets.ts'
+import { localConditions } from '../../testnet/convergence.ts'
+import { assertNoNamespace } from '../documents.ts'
+import type { StartedTestnet, StepListener, UpRequest } from '../driver.ts'
+import { troubleReporter } from '../model/node-troubles.ts'
+import { startLine } from '../model/start-line.ts'
+import { shownPath } from '../shown-path.ts'
+import { observeNodes } from './node-status.ts'
+import { programsOf } from './programs.ts'
 
-/**
- * Runs the program of this process again as the supervisor (supervisor-process.ts), and returns the record once the nodes are
- * ready. Throws LocalError, and then no process is left.
- */
-export async function runDetached(
-  root: string,
-  { folder, record: { name } }: ProvisionedTestnet,
-  readyTimeoutMs: number,
-  stop: AbortSignal,
-  onChange: (record: TestnetRecord) => void,
-): Promise<TestnetRecord> {
-  const entry = resolve(process.argv[1] ?? '')
-  const command = [process.execPath, entry, 'supervise', name, String(readyTimeoutMs)]
+/** Lines of the log of a node that cannot run. */
+const FAILURE_LINES = 10
+const CONVERGE_TIMEOUT_MS = 90_000
+const CONVERGE_POLL_MS = 500
+
+/** Prepares the testnet's folder and starts its supervisor. Also returns its state root. @throws LocalError, UsageError */
+export async function upHere(
+  request: UpRequest,
+  env: NodeJS.ProcessEnv,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<StartedTestnet & { readonly root: string }> {
+  const { testnet, file, from, timeLapse, lifetime } = request
+  const { name } = testnet.metadata
+  assertNoNamespace(testnet)
+  const options = { testnet, file: resolve(file), ...programsOf(testnet, file, env), from, timeLapse, signal }
+  const root = lifetime === 'private' ? mkdtempSync(join(tmpdir(), 'trellis-own-')) : rootOfStateFolders(env)
+  const removeRoot = (): void => void (lifetime === 'private' && rmSync(root, removalOptions))
   try {
-    return await superviseDetached(command, folder, stop, onChange)
+    const provisioned = await provision({ root, ...options }, text => progress.line(text))
+    if (provisioned.resumed) progress.line(`${name} continues from the data in ${provisioned.folder}`)
+    if (from) progress.line(`${name} continues from height ${from.manifest.height} of ${shownPath(from.path)}`)
+    const started = startSupervisor(root, provisioned, request, progress, signal)
+    return { ...started, root, stop: () => started.stop().finally(removeRoot) }
   } catch (error) {
-    // The supervisor ends its nodes itself, unless it was killed, perhaps before it took over from this process.
-    const left = findTestnet(root, name)
-    const isOurs = left?.record?.supervisor?.pid === process.pid
-    if (left?.record && (isOurs || left.standing === 'dead')) {
-      await stopTestnet({ ...left, record: { ...left.record, supervisor: null } }, () => {})
-      discardUnused(folder)
-    }
+    removeRoot()
     throw error
+  }
+}
+
+function startSupervisor(
+  root: string,
+  { folder, record }: ProvisionedTestnet,
+  { testnet, lifetime, timeoutMs = readyTimeoutMs(testnet), allowsFailedNodes, force }: UpRequest,
+  progress: StepListener,
+  signal: AbortSignal,
+): StartedTestnet {
+  const { name } = record
+  const interrupted = new LocalError('interrupted', 'interrupted', 'run it again')
+  let onChange = (now: TestnetRecord): void => progress.update(startLine(now))
+  const supervisor = new SupervisorProcess(
+    { root, name, readyTimeoutMs: timeoutMs, lifetime },
+    now => signal.aborted || onChange(now),
+    message => progress.line(message),
+  )
+  const stop = (): void => supervisor.stop()
+  signal.addEventListener('abort', stop)
+  if (signal.aborted) stop()
+  force?.addEventListener('abort', () => supervisor.order('kill'))
+  /** Ends what the supervisor has left, unless another testnet has taken the name. */
+  const clear = async (keepData: boolean): Promise<void> => {
+    const left = findTestnet(root, name)
+    if (left?.record?.createdAt !== record.createdAt) return
+    await takeDown({ ...left, record: { ...left.record, supervisor: null } }, keepData, () => {})
+    discardUnused(folder)
+  }
+  const ended = async () => {
+    const end = await supervisor.ended
+    if (!(end instanceof LocalError)) return end
+    if (end.code !== 'supervisor-gone') throw end
+    // It was killed, perhaps before it took over from this process.
+    await clear(true)
+    throw signal.aborted ? interrupted : end
+  }
+  return {
+    ready: async () => {
+      const { nodes } = await Promise.race([supervisor.ready, supervisor.ended.then(() => undefined)]).then(
+        now => now ?? ended().then(() => Promise.reject(interrupted)),
+      )
+      onChange = troubleReporter(name, nodes, line => progress.line(line))
+      if (lifetime !== 'foreground') signal.removeEventListener('abort', stop)
+      if (lifetime === 'detached') supervisor.order('detach')
+      const unable = allowsFailedNodes ? undefined : nodes.find(cannotRun)
+      if (!unable) return undefined
+      const log = tailLog(nodeLogFile(folder, unable.name), FAILURE_LINES)
+      throw new LocalError(
+        'node-failed',
+        `${unable.name} cannot run: ${unable.reason}`,
+        'fix that and run it again',
+        log,
+      )
+    },
+    converged: async finalizing => await awaitConvergence(await supervisor.ready, finalizing, progress, signal),
+    stop: async () => {
+      supervisor.stop()
+      await supervisor.ended
+      await clear(false)
+    },
+    detach: () => supervisor.order('detach'),
+    local: {
+      metricsTargets: targetsFile(folder),
+      ended,
+      dataAdvice: () => (existsSync(folder) ? `${upAdvice(record)}, ${downAdvice(name)}` : undefined),
+    },
+  }
+}
+
+async function awaitConvergence(
+  record: TestnetRecord,
+  finalizing: boolean,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<void> {
+  const nodes = record.nodes.filter(({ joins }) => !joins)
+  progress.line(`${record.name}: ${plural(nodes.length, 'node')} ready`)
+  for (const deadline = Date.now() + CONVERGE_TIMEOUT_MS; !signal.aborted && Date.now() < deadline; ) {
+    const conditions = localConditions(await observeNodes({ name: record.name, nodes }), record.chain).filter(
+      ({ name }) => name !== 'Ready' && (finalizing || name !== 'Finalizing'),
+    )
+    const missing = conditions.find(({ holds }) => !holds)
+    if (!missing) return progress.line(`converged: ${conditions.map(({ reason }) => reason).join(', ')}`)
+    progress.update(`waiting for ${missing.name}: ${missing.reason}`)
+    await pause(CONVERGE_POLL_MS, signal)
   }
 }

@@ -25,3 +25,30 @@ export function nodeTroubles(testnet: string, nodes: readonly NodeState[]): stri
   const shown = all.slice(0, MAX_SHOWN)
   return rest > 0 ? [...shown, `${plural(rest, 'more node')} cannot run; see \`trellis nodes ${testnet}\``] : shown
 }
+
+/** Returns a function that takes each later state of the nodes, and reports those that crash, cannot run or are ready again. */
+export function troubleReporter(
+  testnet: string,
+  first: readonly NodeState[],
+  report: (line: string) => void,
+): (now: { readonly nodes: readonly NodeState[] }) => void {
+  const known = new Map(first.map(node => [node.name, troubleOf(node)]))
+  return ({ nodes }) => {
+    const changed = nodes.filter(
+      node => troubleOf(node) !== undefined && troubleOf(node) !== (known.get(node.name) ?? ''),
+    )
+    for (const line of nodeTroubles(testnet, changed)) report(line)
+    for (const node of changed) {
+      known.set(node.name, troubleOf(node))
+      if (node.state === 'waiting') report(`${node.name} restarts: ${node.reason}`)
+      if (node.state === 'ready') report(`${node.name} is ready again`)
+    }
+  }
+}
+
+/** Returns an empty text for a node that is ready, and undefined for one that is between states. */
+function troubleOf(node: NodeState): string | undefined {
+  if (node.state === 'ready') return ''
+  if (cannotRun(node)) return `cannot run: ${node.reason}`
+  return node.state === 'waiting' ? `restarts: ${node.reason}` : undefined
+}

@@ -1,39 +1,56 @@
 // Testnets in virtual time. Each run starts its testnet anew, so the same seed gives the same run.
-
 import type { ParsedDocument } from '../../api/parse.ts'
 import { protocolOf, seedOf, type Testnet } from '../../api/testnet.ts'
 import { checkWithoutKernel } from '../../chaos/check.ts'
 import { type ChaosExperiment, hasCommands } from '../../chaos/experiment/schema.ts'
-import { judge } from '../../chaos/verdict/judge.ts'
+import { PreflightFailed } from '../../chaos/runner/preflight.ts'
+import { truncated } from '../../foundation/truncated.ts'
 import { assertNoNamespace, refuse } from '../documents.ts'
 import type { RunDriver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { planRuns } from '../experiment-plan.ts'
 import { checkWithoutCluster } from '../local/run.ts'
-import { withSimulator } from './with-simulator.ts'
+import { verdictWithoutRecord } from '../run.ts'
+import { findSimulatedTestnet } from './find-testnet.ts'
+import { SimulationEnded, Simulator, simulatorScript } from './simulator.ts'
 
-/** `seed`: of all random choices; by default that of the testnet. */
-export function simulatedDriver(seed?: string): RunDriver {
-  const testnets = new Map<string, Testnet>()
+const MAX_REASON_CHARS = 1_000
+
+export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
+  /** Simulators are used again, because a first run takes up to twice as long. */
+  const idle: Simulator[] = []
   return {
     up: async ({ testnet }) => {
       assertSimulated(testnet)
-      testnets.set(testnet.metadata.name, testnet)
+      return { ready: async () => undefined, stop: async () => {} }
     },
-    run: async ({ testnet: name, experiment: { parsed }, file, onProgress }, _progress, signal) => {
-      const testnet = testnets.get(name)!
-      assertSimulatedFaults(parsed)
-      assertNoNamespace(parsed.value, testnet)
-      const { experiment } = planRuns(parsed, { testnet, file, isSimulated: true }, Date.now())[0]!
-      const job = { testnet, experiment, seed: seed ?? seedOf(testnet) }
-      const record = await withSimulator(simulator => simulator.run(job, signal, onProgress))
-      return { record, verdict: judge(record) }
+    plan: async ({ document, file, on }) => {
+      assertSimulatedFaults(document)
+      const testnet = typeof on === 'string' ? findSimulatedTestnet(on, file, env) : on
+      assertNoNamespace(document.value, testnet)
+      assertSimulated(testnet)
+      return planRuns(document, { testnet, world: 'simulated' }, Date.now())
     },
-    down: async ({ name = '' }) => {
-      testnets.delete(name)
-      return `${name} is down`
+    record: async ({ testnet, experiment, seed = seedOf(testnet), logFile, onProgress }, _progress, signal) => {
+      const simulator = idle.pop() ?? new Simulator(simulatorScript())
+      try {
+        return { record: await simulator.run({ testnet, experiment, seed, logFile }, signal, onProgress) }
+      } catch (error) {
+        signal.throwIfAborted()
+        if (error instanceof PreflightFailed)
+          throw new UsageError(error.message, 'correct the experiment, or run it without --simulated')
+        if (!(error instanceof SimulationEnded)) throw error
+        const reason = truncated(error.message, MAX_REASON_CHARS)
+        const result = error.isDefect ? 'failed' : 'inconclusive'
+        const reported = verdictWithoutRecord(experiment, { result, reason, fidelity: 'simulated' })
+        return { reported, whyNoRecord: 'the simulation did not reach its end', crashLog: error.log }
+      } finally {
+        idle.push(simulator)
+      }
     },
-    close: () => {},
+    close: () => {
+      for (const simulator of idle) simulator.stop()
+    },
   }
 }
 

@@ -1,11 +1,15 @@
 // Runs simulations in a process of its own, because they replace Node's clock.
-import { type ChildProcess, fork } from 'node:child_process'
+
+import { type ChildProcess, fork, spawn } from 'node:child_process'
 import { on } from 'node:events'
+import { existsSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { parseRunRecord, type RunRecord } from '../../chaos/record.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { onOtherClock, type RunProgress } from '../../chaos/runner/progress.ts'
 import type { SimulationJob, SimulatorMessage } from '../../chaos/runner/simulation-job.ts'
 import { placements } from '../../testnet/expand.ts'
+import { UsageError } from '../errors.ts'
 
 const flags = [
   // A simulation makes many objects that live for a moment.
@@ -28,15 +32,28 @@ const MAX_SAID_CHARS = 4_096
 /** The most runs of one process. It bounds what libraries keep of the nodes of earlier runs, which are never stopped. */
 const MAX_RUNS = 50
 
-/** The simulator's process ended before the run did, as it does when a node throws. */
-export class SimulationCrashed extends Error {
-  override readonly name = 'SimulationCrashed'
+/** A simulation is taken to hang when its virtual time stands still for so many seconds, and one more for each node. */
+const SILENT_SECONDS = 120
+const HUNG = 'the simulation hung: virtual time stood still, as it does when a node loops forever'
+
+/** The simulation did not reach its end, because a node threw or hung, or another process ended the simulator. */
+export class SimulationEnded extends Error {
+  override readonly name = 'SimulationEnded'
   /** False when another process ended it, which says nothing about the nodes. A full heap is a defect. */
   readonly isDefect: boolean
-  constructor(message: string, isDefect = true) {
+  /** The last lines of the nodes' logs, and the error. */
+  readonly log: readonly string[]
+  constructor(message: string, isDefect: boolean, log: readonly string[] = []) {
     super(message)
     this.isDefect = isDefect
+    this.log = log
   }
+}
+
+/** Only a bundle can simulate. A command that runs from source is newer than the one in dist/. */
+export function simulatorScript(here = import.meta.dirname): string {
+  if (basename(here) === 'dist' && existsSync(join(here, 'sim.js'))) return join(here, 'sim.js')
+  throw new UsageError('the simulator is older than the source', 'run `npm run build`')
 }
 
 /** Runs one job at a time. Later jobs use the same process, whose code is compiled by then; their records do not depend on that. */
@@ -51,7 +68,7 @@ export class Simulator {
     this.#script = script
   }
 
-  /** @throws PreflightFailed when the run cannot begin, AbortError when the signal aborts, SimulationCrashed */
+  /** @throws PreflightFailed when the run cannot begin, AbortError when the signal aborts, SimulationEnded */
   async run(
     job: SimulationJob,
     signal?: AbortSignal,
@@ -60,23 +77,44 @@ export class Simulator {
     if (this.#runs >= MAX_RUNS || !this.#child?.connected) this.stop()
     const child = this.#child ?? this.#start(job)
     this.#runs++
+    const hung = new AbortController()
+    const limit = SILENT_SECONDS + placements(job.testnet).length
+    // It counts ticks, because a command that was suspended has not waited for its simulator.
+    let ticks = 0
+    const watchdog = setInterval(() => ++ticks >= limit && hung.abort(), 1_000)
+    let hasBegun = false
     try {
       // It fails only when the process has ended, which is reported below.
       child.send(job, () => {})
-      const messages = on(child, 'message', { signal, close: ['close'] }) as AsyncIterable<[SimulatorMessage]>
-      for await (const [message] of messages) {
+      const options = { signal: AbortSignal.any([hung.signal, ...(signal ? [signal] : [])]), close: ['close'] }
+      for await (const [message] of on(child, 'message', options) as AsyncIterable<[SimulatorMessage]>) {
+        ticks = 0
+        hasBegun = true
         if (message.kind === 'record') return parseRunRecord(message.json)
         if (message.kind === 'refused') throw new PreflightFailed(message.problems)
-        onProgress?.(onOtherClock(message.progress, ms => Date.now() + ms))
+        if (message.kind === 'progress') onProgress?.(onOtherClock(message.progress, ms => Date.now() + ms))
       }
-      throw new SimulationCrashed(
-        `the simulation ended with ${child.signalCode ?? `code ${child.exitCode}`}: ${this.#said.trim()}`,
-        child.signalCode === null || child.signalCode === 'SIGABRT',
-      )
+      throw this.#whyEnded(child, hasBegun)
     } catch (error) {
       this.stop()
-      throw error
+      if (!hung.signal.aborted) throw error
+      throw new SimulationEnded(hasBegun ? HUNG : 'the simulator did not start', hasBegun)
+    } finally {
+      clearInterval(watchdog)
     }
+  }
+
+  /** A simulator that ends before it has begun the job has not run any node. */
+  #whyEnded({ signalCode, exitCode }: ChildProcess, hasBegun: boolean): SimulationEnded {
+    const lines = this.#said.trim().split('\n')
+    // Before the error it prints the last lines of the logs, which are JSON. The first may be cut.
+    const error = lines.slice(lines.findLastIndex(line => line.endsWith('}')) + 1).join(' ')
+    if (hasBegun && (signalCode === null || signalCode === 'SIGABRT'))
+      return new SimulationEnded(`the simulation crashed: ${error}`, true, lines)
+    return new SimulationEnded(
+      `the simulator ended with ${signalCode ?? `code ${exitCode}`}${error && `: ${error}`}`,
+      false,
+    )
   }
 
   /** Ends the process. A later job starts another. */
@@ -94,9 +132,19 @@ export class Simulator {
     child.stderr!.setEncoding('utf8').on('data', text => {
       this.#said = (this.#said + text).slice(-MAX_SAID_CHARS)
     })
+    killWithThisProcess(child)
     this.#child = child
     this.#runs = 0
     this.#said = ''
     return child
   }
+}
+
+/** A simulator that loops forever cannot notice that its parent is gone. So a shell waits for the end of a pipe from the parent. */
+function killWithThisProcess(child: ChildProcess): void {
+  const guard = spawn('sh', ['-c', 'read -r _; kill -s KILL "$1"', 'trellis-guard', `${child.pid}`], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+  })
+  guard.on('error', () => {})
+  child.once('exit', () => guard.kill('SIGKILL'))
 }

@@ -98,14 +98,14 @@ test('a run that uses a real timer stops and names the caller', async () => {
     const send = process.send?.bind(process)
     if (send) process.send = function culprit(...args) { setTimeout(() => {}, 1); return send(...args) }`,
   )
-  const { code, stderr } = await cli.start(['chaos', 'run', file, '--simulated'], {
+  const { code, stdout } = await cli.start(['chaos', 'run', file, '--simulated', '-o', 'json'], {
     NODE_OPTIONS: `--require ${join(cli.folder, culprit)}`,
   }).ended
-  expect(stderr).toMatch(/used a real timer .*culprit/s)
+  expect(JSON.parse(stdout).reason).toMatch(/used a real timer .*culprit/s)
   expect(code).not.toBe(0)
 })
 
-test('a simulator that crashes costs only its seed, and the result is inconclusive', async () => {
+test('a simulator that is killed costs only its seed, and the result is inconclusive', async () => {
   const { child, ended } = cli.start(['chaos', 'run', file, '--simulated', '--seeds', '2', '--jobs', '1', '-o', 'json'])
   const simulator = await until('a simulator', { withinMs: 30_000 }, async () => {
     const { stdout } = await $({ quiet: true, nothrow: true })`pgrep -P ${child.pid} -f sim.js`
@@ -113,8 +113,11 @@ test('a simulator that crashes costs only its seed, and the result is inconclusi
   })
   process.kill(simulator, 'SIGKILL')
   const { code, stdout, stderr } = await ended
-  expect(stderr).toMatch(/ended with SIGKILL.*Crashed: `trellis chaos run .* --simulated --seed small-1`/s)
-  expect(JSON.parse(stdout)).toMatchObject({ result: 'inconclusive', runs: [{ values: { seed: 'small-2' } }] })
+  expect(stderr).toMatch(/Inconclusive: `trellis chaos run .* --simulated --seed small-1`/s)
+  expect(JSON.parse(stdout)).toMatchObject({
+    result: 'inconclusive',
+    runs: [{ verdict: { reason: 'the simulator ended with SIGKILL' } }, { verdict: { result: 'passed' } }],
+  })
   expect(code).toBe(2)
 })
 

@@ -1,0 +1,199 @@
+// trellis chaos run FILE, in all three worlds: plans the runs, gives them to the loop of sdk/run-all.ts, and reports the results.
+import { availableParallelism } from 'node:os'
+import { valuesOf } from '../../api/experiment-matrix.ts'
+import { seedOf } from '../../api/testnet.ts'
+import type { ComparedRun } from '../../api/verdict.ts'
+import { isSeries } from '../../chaos/experiment/schema.ts'
+import { compare, figureOf, valuesText } from '../../chaos/report/comparison.ts'
+import { resultWords } from '../../chaos/verdict/wording.ts'
+import { type ExperimentFile, readExperimentFile, readTestnetOrName } from '../../sdk/documents.ts'
+import type { RunDriver, RunRequest } from '../../sdk/driver.ts'
+import { UsageError } from '../../sdk/errors.ts'
+import type { PlannedRun } from '../../sdk/experiment-plan.ts'
+import { listenForInterrupts } from '../../sdk/interrupts.ts'
+import { openSavedIfNamed } from '../../sdk/local/saved.ts'
+import { runWarnings } from '../../sdk/model/run-warnings.ts'
+import { numbered } from '../../sdk/recorded-run.ts'
+import type { RunResult } from '../../sdk/run.ts'
+import { runAll } from '../../sdk/run-all.ts'
+import { shellLine } from '../../sdk/shell-line.ts'
+import { exitCode, type SetExit } from '../exit-codes.ts'
+import { stderrProgress } from '../progress.ts'
+import { RunDisplay } from '../run-display.ts'
+import type { Terminal } from '../terminal.ts'
+import { runWarningText } from '../views/experiment-plan.ts'
+import { checkReports, type ReportOptions, report, reportComparison } from './chaos-reports.ts'
+import { clusterOf, driverOf, type PlaceOptions } from './place.ts'
+
+export interface RunOptions extends PlaceOptions, ReportOptions {
+  /** A file, or the name of a testnet; the one that the experiment names when absent. */
+  readonly on?: string
+  readonly from?: string
+  readonly timeLapse?: number
+  readonly simulated?: boolean
+  readonly seed?: string
+  readonly seeds?: number
+  readonly jobs?: number
+  readonly log?: string
+  readonly detach?: boolean
+  readonly replace?: boolean
+}
+
+type NumberedRun = RunRequest & Pick<ComparedRun, 'values'> & { readonly index: number }
+
+/** Returns false when it was interrupted before there was a result. */
+export async function chaosRun(
+  file: string,
+  options: RunOptions,
+  terminal: Terminal,
+  setExit: SetExit,
+): Promise<boolean> {
+  const { simulated = false, replace = false, detach = false } = options
+  const chosen = await clusterOf(options, terminal)
+  checkWorld(options, chosen !== undefined)
+  const document = readExperimentFile(file)
+  const { value: experiment } = document.parsed
+  const cluster = chosen?.withNamespaceOf(document.written)
+  if (cluster) assertFollowable(document, options)
+  const on = readTestnetOrName(options.on ?? experiment.spec.testnet)
+  const start = await startOf(options, typeof on !== 'string')
+  const driver: RunDriver = simulated
+    ? (await import('../../sdk/simulated/driver.ts')).simulatedDriver(terminal.env)
+    : await driverOf(cluster, terminal)
+  const progress = stderrProgress(terminal.live)
+  const { stop, force, release } = listenForInterrupts(() => {
+    const next = cluster ? 'stop waiting' : 'stop immediately'
+    if (!simulated)
+      progress.line(`aborting: lifting the faults, then judging what was recorded; press Ctrl-C again to ${next}`)
+  })
+  const display = new RunDisplay(progress, terminal, { isSimulated: simulated })
+  try {
+    const planned = await driver.plan({ document: document.parsed, file, on }, stop)
+    const isCompared = experiment.spec.matrix !== undefined || options.seeds !== undefined
+    const requests = requestsOf(planned, options, isCompared, {
+      written: document.written,
+      keep: { replace, detach },
+      force,
+      onProgress: simulated && isCompared ? undefined : now => display.update(now),
+    })
+    checkReports({ ...options, record: requests[0]?.recordFile })
+    const inCluster = cluster && (await import('./chaos-in-cluster.ts'))
+    // An experiment that runs already is only followed.
+    if (replace || !(await inCluster?.exists(cluster!, experiment, stop))) warn(planned, progress)
+    if (inCluster && (detach || isSeries(experiment))) {
+      const request = { ...requests[0]!, experiment, recordFile: options.record }
+      await inCluster.handOver(cluster, request, { options, terminal, setExit, progress, display, stop })
+      return true
+    }
+    const runs: ComparedRun[] = []
+    let only: RunResult | undefined
+    const onResult = ({ index, values }: NumberedRun, result: RunResult): void => {
+      display.reset()
+      const { seconds, verdict } = result
+      runs[index] = { values, seconds, verdict }
+      const count = `${runs.filter(Boolean).length} of ${requests.length}`
+      if (!isCompared) only = result
+      else if (simulated) progress.update(`${count} runs simulated`)
+      else progress.line(`run ${count}, ${valuesText(values)}: ${resultWords[verdict.result]}: ${verdict.reason}`)
+    }
+    const jobs = simulated ? (options.jobs ?? availableParallelism()) : 1
+    await runAll(driver, requests, { start: start && { ...start, force }, jobs, onResult }, progress, stop)
+    progress.clear()
+    const done = runs.filter(Boolean)
+    const about = { experiment: experiment.metadata.name, testnet: planned[0]!.testnet.metadata.name }
+    if (only) report(only, options, terminal, setExit)
+    else if (done.length === 0) setExit(exitCode.interrupted)
+    else reportComparison(compare({ ...about, combinations: requests.length }, done), options, terminal, setExit)
+    if (options.seeds !== undefined) for (const line of replays(done, file, options, terminal)) terminal.err(line)
+    return done.length > 0
+  } finally {
+    display.close()
+    release()
+    driver.close()
+  }
+}
+
+function checkWorld(options: RunOptions, isInCluster: boolean): void {
+  const refuse = (flags: readonly (keyof RunOptions)[], why: string, fix: string): void => {
+    const flag = flags.find(name => options[name] !== undefined)
+    if (flag) throw new UsageError(`--${flag.replace('timeLapse', 'time-lapse')} ${why}`, fix)
+  }
+  if (isInCluster) refuse(['simulated'], 'works only on this machine', 'leave out --context')
+  if (!options.simulated) refuse(['seed', 'seeds', 'jobs', 'log'], 'needs --simulated', 'add it')
+  if (isInCluster) refuse(['on', 'from', 'timeLapse'], 'works only on this machine', 'leave it out')
+  else refuse(['detach', 'replace'], 'works only in a cluster', 'add --context, or leave it out')
+}
+
+/** A schedule without a number of runs has no end to wait for. */
+function assertFollowable({ parsed: { value } }: ExperimentFile, { detach, report, record }: RunOptions): void {
+  const { name } = value.metadata
+  if (!isSeries(value) || detach) return
+  const { schedule, repeat, matrix } = value.spec
+  if (schedule && repeat === undefined)
+    throw new UsageError(`${name} has a schedule without an end, so there is nothing to wait for`, 'add --detach')
+  if (!matrix && (report !== undefined || record !== undefined))
+    throw new UsageError(
+      `${name} makes ${repeat} runs, but --report and --record write only one`,
+      `leave them out; afterwards \`chaos report ${name}\` compares the runs, and \`chaos report ${name}-1\` shows the first`,
+    )
+}
+
+/** Returns how the testnet is started for the runs; undefined when it runs already, or is simulated. */
+async function startOf({ on, from, timeLapse, simulated }: RunOptions, isFile: boolean) {
+  if (isFile && !simulated) return { file: on!, timeLapse, from: await openSavedIfNamed(from) }
+  const flag = from ? '--from' : timeLapse && '--time-lapse'
+  if (flag) throw new UsageError(`${flag} needs a testnet that is started for the run`, 'name its file with --on')
+  return undefined
+}
+
+/** Makes a request for each combination of the matrix and each seed. */
+function requestsOf(
+  planned: readonly PlannedRun[],
+  { simulated, seed: given, seeds, record, log }: RunOptions,
+  isCompared: boolean,
+  shared: Partial<RunRequest>,
+): NumberedRun[] {
+  const flag = record !== undefined ? '--record' : log !== undefined && '--log'
+  if (flag && simulated && isCompared)
+    throw new UsageError(
+      `${flag} is for a single run, and this command simulates several`,
+      'leave it out; `--seed SEED` runs one of them again',
+    )
+  const first = simulated ? (given ?? seedOf(planned[0]!.testnet)) : undefined
+  const all = seeds === undefined ? [first] : Array.from({ length: seeds }, (_, index) => `${first}-${index + 1}`)
+  return planned
+    .flatMap(run => all.map(seed => ({ ...run, seed })))
+    .map(({ testnet, experiment, assignments, seed }, index) => ({
+      ...shared,
+      testnet,
+      experiment,
+      seed,
+      index,
+      values: { ...valuesOf(assignments), ...(seeds !== undefined && { seed: seed! }) },
+      recordFile: record && isCompared ? numbered(record, index + 1) : record,
+      logFile: log,
+    }))
+}
+
+/** Prints before the first run what may make one inconclusive. Throws UsageError when a run could not prove anything. */
+function warn(runs: readonly PlannedRun[], progress: { line(text: string): void }): void {
+  const warnings = runWarnings(runs)
+  const fatal = warnings.find(warning => warning.fatal)
+  if (fatal) throw new UsageError(runWarningText(fatal).replace(/^error: /, ''), 'see `trellis plan EXPERIMENT`')
+  for (const warning of warnings) progress.line(runWarningText(warning))
+}
+
+/** Says how to repeat the slowest run, and each that did not pass. */
+function replays(runs: readonly ComparedRun[], file: string, { on }: RunOptions, { program }: Terminal): string[] {
+  const command = `${program} chaos run ${shellLine(file, ...(on ? ['--on', on] : []))} --simulated`
+  const tookMs = ({ verdict }: ComparedRun): number => figureOf(verdict, 'one-head', 'tookMs') ?? 0
+  const [slowest] = runs.toSorted((a, b) => tookMs(b) - tookMs(a))
+  return runs
+    .filter(run => run === slowest || run.verdict.result !== 'passed')
+    .map(({ values: { seed, ...combination }, verdict: { result } }) => {
+      const why = result === 'passed' ? 'the slowest to heal' : resultWords[result]
+      // The command runs every combination of a matrix, so the line names this one.
+      const which = Object.keys(combination).length > 0 ? ` with ${valuesText(combination)}` : ''
+      return `${why}${which}: \`${command} --seed ${shellLine(String(seed))}\``
+    })
+}

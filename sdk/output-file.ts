@@ -1,0 +1,30 @@
+// Writes the files that the user has asked for.
+import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs'
+import { fromSystemError } from '../local/errors.ts'
+import { UsageError } from './errors.ts'
+
+/** Throws now what writing the file would throw after a long run. It leaves the file as it was. */
+export function assertWritable(file: string): void {
+  const known = existsSync(file)
+  attempt(file, () => closeSync(openSync(file, 'a')))
+  if (!known) rmSync(file, { force: true })
+}
+
+/** @throws LocalError, UsageError */
+export const writeReport = (file: string, text: string): void => attempt(file, () => writeFileSync(file, text))
+
+/** @throws LocalError, UsageError */
+export const makeFolder = (folder: string): void => attempt(folder, () => mkdirSync(folder, { recursive: true }))
+
+function attempt(file: string, write: () => unknown): void {
+  try {
+    write()
+  } catch (error) {
+    const known = fromSystemError(error, file)
+    if (known !== error) throw known
+    throw new UsageError(
+      `${file} cannot be written: ${(error as Error).message}`,
+      'name a file in a folder that exists',
+    )
+  }
+}

@@ -1,0 +1,64 @@
+// The loop above `up` and `run`: the runs of a matrix or of many seeds, or a single one.
+
+import pLimit from 'p-limit'
+import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from './driver.ts'
+import { UsageError } from './errors.ts'
+import { describeFailure } from './failure.ts'
+import { type RunResult, run, verdictWithoutRecord } from './run.ts'
+
+export interface RunAllOptions<Request> {
+  /** When it is given, each testnet of the runs is started for them, and deleted afterwards. */
+  readonly start?: Omit<UpRequest, 'testnet' | 'lifetime'> | undefined
+  /** How many runs go on at a time. */
+  readonly jobs: number
+  readonly onResult: (request: Request, result: RunResult) => void
+}
+
+/**
+ * Carries out the runs until the signal aborts. One that cannot be carried out is inconclusive, and the others go on.
+ * @throws the first error when no run could be carried out
+ */
+export async function runAll<Request extends RunRequest>(
+  driver: RunDriver,
+  requests: readonly Request[],
+  { start, jobs, onResult }: RunAllOptions<Request>,
+  progress: StepListener,
+  signal: AbortSignal,
+): Promise<void> {
+  const errors: unknown[] = []
+  let hasResult = false
+  const fail = (request: Request, error: unknown): void => {
+    // Among several runs, one that an interrupt has ended counts as not run. An error of the judge names its record.
+    if (signal.aborted && requests.length > 1 && !(error instanceof UsageError && error.code === 'internal')) return
+    errors.push(error)
+    const { problems, detail } = describeFailure(error)
+    const reason = [...problems, ...detail].join('; ').replaceAll('\n', '; ')
+    const fidelity = request.seed === undefined ? 'userspace' : 'simulated'
+    const verdict = verdictWithoutRecord(request.experiment, { result: 'inconclusive', reason, fidelity })
+    onResult(request, { verdict, seconds: 0 })
+  }
+  const runOne = async (request: Request): Promise<void> => {
+    if (signal.aborted) return
+    try {
+      onResult(request, await run(driver, request, progress, signal))
+      hasResult = true
+    } catch (error) {
+      fail(request, error)
+    }
+  }
+  for (const [testnet, its] of Map.groupBy(requests, ({ testnet }) => start && testnet)) {
+    if (signal.aborted) break
+    let started: StartedTestnet | undefined
+    try {
+      started = testnet && (await driver.up({ ...start!, testnet, lifetime: 'private' }, progress, signal))
+      await started?.ready()
+      await started?.converged?.(its.every(({ experiment }) => experiment.spec.steadyState.finalizing !== false))
+      await pLimit(jobs).map(its, runOne)
+    } catch (error) {
+      for (const request of its) fail(request, error)
+    }
+    if (started) progress.update(`taking ${testnet?.metadata.name} down`)
+    await started?.stop().catch(error => progress.line(describeFailure(error).problems.join('; ')))
+  }
+  if (errors.length > 0 && !hasResult) throw errors[0]
+}

@@ -1,0 +1,41 @@
+// Finds the Testnet that a simulated experiment names. It need not run.
+import { globSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { isDocument, parseAllDocuments } from 'yaml'
+import { MAX_INPUT_CHARS } from '../../api/parse.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { rootOfStateFolders } from '../../local/state-folder.ts'
+import { findTestnet } from '../../local/testnets.ts'
+import { readTestnet } from '../documents.ts'
+import { UsageError } from '../errors.ts'
+
+/** Returns the testnet of this machine, or the one in a file beside the experiment's file or one folder up. @throws UsageError */
+export function findSimulatedTestnet(name: string, file: string, env: NodeJS.ProcessEnv): Testnet {
+  const local = findTestnet(rootOfStateFolders(env), name)?.record?.testnet as Testnet | undefined
+  if (local) return local
+  for (const folder of [dirname(file), join(dirname(file), '..')]) {
+    const found = globSync('*.{yaml,yml}', { cwd: folder })
+      .sort()
+      .find(other => declares(join(folder, other), name))
+    if (found) return readTestnet(join(folder, found), undefined)
+  }
+  throw new UsageError(
+    `there is no testnet ${name} on this machine, nor in a file beside ${file} or one folder up`,
+    'name its file with --on',
+  )
+}
+
+/** False for a file that cannot be read: it may be anybody's. */
+function declares(file: string, name: string): boolean {
+  let text: string
+  try {
+    text = readFileSync(file, 'utf8')
+  } catch {
+    return false
+  }
+  if (!text.includes(name) || text.length > MAX_INPUT_CHARS) return false
+  return parseAllDocuments(text).some(document => {
+    if (!isDocument(document) || document.errors.length > 0) return false
+    return document.get('kind') === 'Testnet' && document.getIn(['metadata', 'name']) === name
+  })
+}
