@@ -50,8 +50,6 @@ export interface Page {
   /** Into the field that has the focus. */
   type(text: string): Promise<void>
   close(): Promise<void>
-  /** PNG of the whole page. */
-  screenshot(): Promise<Buffer>
   pdf(): Promise<Buffer>
 }
 
@@ -117,7 +115,6 @@ async function openPage(context: BrowserContext, url: string): Promise<Page> {
       await page.setViewportSize({ width, height: 900 })
       await page.emulateMedia({ media: print ? 'print' : 'screen', colorScheme: dark ? 'dark' : 'light' })
     },
-    screenshot: () => page.screenshot({ fullPage: true, caret: 'initial' }),
     pdf: () => page.pdf({ preferCSSPageSize: true, printBackground: true }),
   }
 }
