@@ -9,6 +9,7 @@ import { sidecarConfigSchema } from '../../api/sidecar-config.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { parseResources } from '../../chaos/resources.ts'
 import { ethereumAddress } from '../../clients/presets/ethereum.ts'
+import { identities } from '../../testnet/cached-identities.ts'
 import { expand } from '../../testnet/expand.ts'
 import { operatorConfigSchema } from '../config.ts'
 import type { NetworkPolicy, StatefulSet } from '../runtime/resource.ts'
@@ -17,12 +18,13 @@ import type { BuildInput } from './input.ts'
 import { podConfigs } from './node-configs.ts'
 import { testnetObjects } from './testnet-objects.ts'
 
+const derive = identities()
 const inputOf = (yaml: string, more: Partial<BuildInput> = {}): BuildInput => {
   const [parsed] = parseResources(yaml, 'test.yaml')
   if (parsed?.value.kind !== 'Testnet') throw new Error('no Testnet')
   return {
     spec: parsed.value.spec,
-    expanded: expand(parsed.value),
+    expanded: expand(parsed.value, { derive }),
     namespace: 'lab',
     owner: {
       apiVersion: 'trellis.dev/v1alpha1',
