@@ -10,7 +10,7 @@ import type { RunDisplay } from '../run-display.ts'
 import type { Terminal } from '../terminal.ts'
 import { type ReportOptions, report, reportComparison } from './chaos-reports.ts'
 
-interface HandOverOptions {
+interface SeriesOptions {
   readonly options: ReportOptions
   readonly terminal: Terminal
   readonly setExit: SetExit
@@ -23,10 +23,10 @@ export const exists = async (cluster: Cluster, { metadata }: ChaosExperiment, si
   (await findExperiment(cluster, metadata.name, signal)) !== undefined
 
 /** Gives the whole experiment to the operator. Without --detach it waits for the end, and reports the runs. */
-export async function handOver(
+export async function leaveToOperator(
   cluster: Cluster,
   request: RunRequest,
-  { options, terminal, setExit, progress, display, stop }: HandOverOptions,
+  { options, terminal, setExit, progress, display, stop }: SeriesOptions,
 ): Promise<void> {
   const { experiment, keep, recordFile, force = stop } = request
   const stored = await submitExperiment(cluster, request, progress, force)

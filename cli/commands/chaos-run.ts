@@ -82,7 +82,7 @@ export async function chaosRun(
     if (replace || !(await inCluster?.exists(cluster!, experiment, stop))) warn(planned, progress)
     if (inCluster && (detach || isSeries(experiment))) {
       const request = { ...requests[0]!, experiment, recordFile: options.record }
-      await inCluster.handOver(cluster, request, { options, terminal, setExit, progress, display, stop })
+      await inCluster.leaveToOperator(cluster, request, { options, terminal, setExit, progress, display, stop })
       return true
     }
     const runs: ComparedRun[] = []

@@ -95,7 +95,8 @@ export function clusterDriver(
       return {
         name: testnet.metadata.name,
         place: `namespace ${cluster.namespace} of context ${cluster.context}`,
-        fill: (archive, onProgress) => dumpCluster(cluster, testnet, archive, env, onProgress, stop),
+        fill: (archive, onProgress) =>
+          dumpCluster(cluster, testnet, () => listNodes(testnet), archive, env, onProgress, stop),
       }
     },
     testnet: async name => (await clusterTestnetUnderTest(cluster, name, signal)).testnet,

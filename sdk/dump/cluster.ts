@@ -11,11 +11,11 @@ import { type ApiResource, objectPath, resources } from '../../operator/runtime/
 import { checkStored } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import type { Cluster } from '../cluster/connect.ts'
-import { clusterDriver } from '../cluster/driver.ts'
 import { OPERATOR_LABEL, operatorServices } from '../cluster/operator-service.ts'
 import { listTestnetPods, type TestnetPod } from '../cluster/pods.ts'
 import { listAll } from '../cluster/testnet-objects.ts'
 import { fetchText } from '../cluster/text.ts'
+import type { Driver } from '../driver.ts'
 import { clusterReport } from '../model/cluster-report.ts'
 import type { Archive } from './archive.ts'
 import { chooseNodes } from './choose-nodes.ts'
@@ -41,6 +41,7 @@ const kinds: readonly ApiResource[] = [
 export async function dumpCluster(
   cluster: Cluster,
   testnet: StoredTestnet,
+  listNodes: () => ReturnType<Driver['nodes']>,
   archive: Archive,
   env: NodeJS.ProcessEnv,
   onProgress: (text: string) => void,
@@ -89,7 +90,7 @@ export async function dumpCluster(
   )
   const known = { runs: new Set(ours.map(({ metadata }) => metadata.name)), objects: names }
   if (events) keep('events.yaml', eventsAbout(testnet, known, events))
-  const rows = await attempt('nodes.json', () => clusterDriver(unclosable(cluster), { env }).nodes(name))
+  const rows = await attempt('nodes.json', () => listNodes())
   if (rows) {
     archive.value('nodes.json', rows.value)
     for (const note of rows.notes) archive.lacks('nodes.json', note)
@@ -183,6 +184,3 @@ async function textFrom(
   if (status === 200 || status === 204) return text
   throw new Error((tryParseJson(text) as { message?: string } | undefined)?.message ?? `code ${status}`)
 }
-
-/** A copy that a source cannot close. */
-const unclosable = (cluster: Cluster): Cluster => ({ ...cluster, close: () => {} })

@@ -30,7 +30,7 @@ import { abortHere, busyTestnets } from './abort.ts'
 import { localAccess } from './access.ts'
 import { localLiveDriver } from './live.ts'
 import { observeNodes } from './node-status.ts'
-import { planHere, recordHere, runningTestnet } from './run.ts'
+import { planHere, recordHere, requireRunning } from './run.ts'
 import { upHere } from './up.ts'
 
 const SUPERVISOR = 'supervisor'
@@ -66,7 +66,7 @@ export function localDriver(env: NodeJS.ProcessEnv): Driver {
       const { dumpLocal } = await import('../dump/local.ts')
       return { name: testnet.name, place: 'this machine', fill: (...rest) => dumpLocal(testnet, ...rest) }
     },
-    testnet: async name => runningTestnet(root, name).record.testnet as Testnet,
+    testnet: async name => requireRunning(root, name).record.testnet as Testnet,
     reports: async (name): Promise<WithNotes<TestnetReport[]>> => {
       const testnets = name === undefined ? listTestnets(root) : [chooseTestnet(root, name)]
       const reports = await Promise.all(testnets.map(report))

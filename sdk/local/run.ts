@@ -36,7 +36,7 @@ export function checkWithoutCluster(document: ParsedDocument<ChaosExperiment>): 
 }
 
 /** Returns the named testnet. @throws UsageError or LocalError when it does not run */
-export function runningTestnet(root: string, name: string): LocalTestnet & { readonly record: TestnetRecord } {
+export function requireRunning(root: string, name: string): LocalTestnet & { readonly record: TestnetRecord } {
   const { record, ...local } = chooseTestnet(root, name)
   if (record && local.standing === 'running') return { ...local, record }
   const what = local.standing === 'dead' ? `the supervisor of testnet ${name} is gone` : `testnet ${name} does not run`
@@ -58,7 +58,7 @@ export function planHere({ document, file, on }: PlanRequest, env: NodeJS.Proces
   const place = localTestnetUnderTest(on, env)
   if (!runsClients(place.testnet.spec)) refuse(document, checkWithoutKernel(document.value))
   assertNoNamespace(document.value, place.testnet)
-  if (typeof on === 'string') runningTestnet(rootOfStateFolders(env), on)
+  if (typeof on === 'string') requireRunning(rootOfStateFolders(env), on)
   return planRuns(document, place, Date.now()).map(run => ({
     ...run,
     experiment: withPrograms(run.experiment, run.testnet, file, env),
@@ -97,7 +97,7 @@ export async function recordHere(
   signal: AbortSignal,
 ): Promise<Recording> {
   const { name } = testnet.metadata
-  const release = await acquireTestnet(runningTestnet(root, name), experiment, progress, signal)
+  const release = await acquireTestnet(requireRunning(root, name), experiment, progress, signal)
   let writer: ProgressWriter | undefined
   const close = (verdict?: Verdict): void => {
     writer?.close(verdict, signal.aborted)
@@ -106,7 +106,7 @@ export async function recordHere(
   try {
     signal.throwIfAborted()
     // It may have changed while the run waited for its turn.
-    const { folder, record } = runningTestnet(root, name)
+    const { folder, record } = requireRunning(root, name)
     const resolve = (faults: FaultSpec[]) =>
       experimentOn({ ...experiment, spec: { ...experiment.spec, faults } }, record.testnet as Testnet)
     const values = resolve(experiment.spec.faults)
