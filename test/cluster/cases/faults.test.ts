@@ -11,6 +11,7 @@ import { Experiments } from '../experiments.ts'
 import { boot, miners, type RunningTestnet, TestNamespace } from '../testnets.ts'
 import { given, notInstallable } from '../under-test.ts'
 
+const groups = [boot, miners(3, { expose: {} }), { name: 'twin', role: 'twin', twinOf: 'miner' }]
 const node = (script: string) => ({ image: given.nodeImage, command: ['/usr/local/bin/node', '--eval', script] })
 
 describe.skipIf(notInstallable)('in pods', () => {
@@ -21,9 +22,8 @@ describe.skipIf(notInstallable)('in pods', () => {
   beforeAll(async () => {
     await installed()
     space = await TestNamespace.create('faults')
-    const twin = { name: 'twin', role: 'twin', twinOf: 'miner' }
     const attacker = { name: 'x', role: 'attacker', identities: 2 }
-    testnet = await space.testnet('net', [boot, miners(3, { expose: {} }), twin, attacker])
+    testnet = await space.testnet('net', [...groups, attacker])
     chaos = new Experiments(testnet)
     // A dormant twin keeps no testnet from being ready.
     await testnet.untilReady(240_000)
@@ -62,6 +62,9 @@ describe.skipIf(notInstallable)('in pods', () => {
   })
 
   test('a twin runs and signs during its fault', async () => {
+    // Attackers would relay around its partition.
+    await testnet.change({ groups })
+    await testnet.untilReady(180_000)
     const faults = [{ name: 'twins', duration: '12s', twins: {} }]
     const { findings } = judge(await chaos.untilRecorded('twins', { ...withoutWaiting, faults }))
     expect(findings.find(({ id }) => id === 'effect')!.value).toMatch(/twin-0 signed [1-9]/)
