@@ -1,5 +1,5 @@
 // The directions of dependency. Pure folders import no I/O, no clock, no randomness: those are arguments.
-const pure = '^(api|chaos/explore|clients/presets|node/(chain|gossip|sync|peers)|testnet)/'
+const pure = '^(api|chaos/(explore|faults)|clients/presets|node/(chain|gossip|sync|peers)|testnet)/'
 /** The folders that each one may import, beside itself. */
 const layers = {
   foundation: [],
@@ -25,7 +25,8 @@ const tests = '\\.test\\.ts$'
 /** @type {import('dependency-cruiser').IConfiguration} */
 module.exports = {
   forbidden: [
-    { name: 'no-circular', severity: 'error', from: {}, to: { circular: true, dependencyTypesNot: ['type-only'] } },
+    // In chaos/ the types of a record and of the faults that read it refer to each other; tools/fault-modules.test.ts checks that folder.
+    { name: 'no-circular', severity: 'error', from: { pathNot: '^chaos/' }, to: { circular: true } },
     { name: 'not-resolvable', severity: 'error', from: {}, to: { couldNotResolve: true } },
     ...Object.entries(layers).map(([folder, below]) => ({
       name: `layer-${folder.replace('/', '-')}`,

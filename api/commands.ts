@@ -1,5 +1,6 @@
 // The user's own commands: steps among the faults, and checks after the heal (docs/commands.md).
 import { z } from 'zod'
+import type { Rule } from './check/rules.ts'
 import { image } from './pod-settings.ts'
 import { duration, milliseconds } from './units.ts'
 
@@ -20,6 +21,14 @@ export const commandFields = {
     .default('60s')
     .describe('After this time the command and all its processes are killed, and the run is inconclusive.'),
 }
+
+/** Returns the rule by which an API server refuses a command at this path that has no image. */
+export const needsImage = (path: string): Rule => ({
+  path,
+  rule: 'has(self.image)',
+  message: 'is missing: in a cluster, name the image in which the command runs',
+  fieldPath: '.image',
+})
 
 export interface UserCommand {
   readonly command: readonly string[]

@@ -1,27 +1,8 @@
 // The result of a search for failing experiments (docs/explore.md).
 import type { Result, Verdict } from './verdict.ts'
 
-/** The faults that a search draws. `wipe` is a `kill` with `wipe: true`, and `damage` is `disk.damage`. */
-export const searchKinds = [
-  'partition',
-  'kill',
-  'wipe',
-  'restart',
-  'pause',
-  'powerLoss',
-  'disk',
-  'damage',
-  'clock',
-  'cpu',
-  'latency',
-  'loss',
-  'bandwidth',
-  'corruption',
-  'reorg',
-  'twins',
-  'attack',
-] as const
-export type SearchKind = (typeof searchKinds)[number]
+/** The name of a fault that a search draws. `wipe` is a `kill` with `wipe: true`, and `damage` is `disk.damage`. */
+export type SearchKind = string
 
 /** A failure, and the folder with its testnet, experiment and report. */
 export interface ReportedFailure {

@@ -6,18 +6,19 @@ import type { Path, RuleViolation } from '../api/errors.ts'
 import { didYouMean } from '../api/explain.ts'
 import { isTwin, roleWords } from '../api/roles.ts'
 import { milliseconds } from '../api/units.ts'
-import { pluralIs, secondsText } from '../foundation/format.ts'
-import { checkAttacks } from './check-attacks.ts'
-import { checkTwinFault } from './check-twins.ts'
+import { secondsText } from '../foundation/format.ts'
+import { compile, whyOnlyKernel } from './compile.ts'
+import { brokenRules } from './experiment/check-faults.ts'
 import { violationsInRuns } from './experiment/document.ts'
 import type { ChaosExperiment } from './experiment/schema.ts'
-import { MAX_FAULT_MS } from './experiment/schema.ts'
 import { isFirst, resolveExperiment, writtenName } from './experiment/values.ts'
-import { nameOfAction } from './faults/table.ts'
-import { type CompiledFault, compile, endOf, lengthOf, staggerOf, whyOnlyKernel } from './link-rules.ts'
+import type { FaultRule } from './faults/fault-type.ts'
+import { faultTypeOf, resolveAction } from './faults/table.ts'
+import { actsOnProcesses } from './faults/traits.ts'
+import { actsOnLinks, type CompiledFault, endOf, lengthOf, staggerOf } from './link-rules.ts'
 import { MAX_RUN_NODES } from './record.ts'
+import { MAX_FAULT_MS } from './run-length.ts'
 import { matchingNodes, type SelectableNode } from './select.ts'
-import { fewestNodes, namedNodes } from './shapes/index.ts'
 import { plannedSpan } from './timeline.ts'
 
 /** Violations of any run of the experiment on these nodes. The document must have passed `experimentKind`. */
@@ -77,39 +78,26 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
   }
   const all = compile(resolveExperiment(experiment), nodes)
   const compiled = all.filter(({ fault }) => isFirst(fault))
-  violations.push(...checkAttacks(compiled, nodes, spec.expect === 'apart'))
   for (const [index, fault] of spec.faults.entries()) {
     const path: Path = ['spec', 'faults', index]
     const before = violations.length
     violations.push(...unknownIn(fault.select ?? {}, [...path, 'select']))
     violations.push(...unknownIn(fault.when?.nodes ?? {}, [...path, 'when', 'nodes']))
-    for (const [side, list] of (fault.partition?.groups ?? []).entries()) {
-      for (const [position, group] of list.entries()) {
-        if (!known.groups.includes(group) && !known.names.includes(group))
-          violations.push(
-            unknown([...path, 'partition', 'groups', side, position], 'group or node', group, [
-              ...known.groups,
-              ...known.names,
-            ]),
-          )
-      }
+    const { action } = compiled[index]!.fault
+    const { nodeNames, testnetRules } = faultTypeOf(action)
+    const named = [...known.groups, ...known.names]
+    for (const [field, name] of nodeNames?.(action) ?? []) {
+      const { message, fix } = unknown(path, 'group or node', name, named)
+      violations.push(...brokenRules([[!named.includes(name), field, message, fix]], index))
     }
-    for (const [position, name] of (fault.twins?.with ?? []).entries())
-      if (!known.groups.includes(name) && !known.names.includes(name))
-        violations.push(unknown([...path, 'twins', 'with', position], 'group or node', name, known.names))
-    if (fault.twins && violations.length === before) violations.push(...checkTwinFault(index, compiled, nodes))
-    violations.push(...onTwoSides(fault.partition?.groups ?? [], nodes, path))
+    if (violations.length > before) continue
+    const setting = { nodes, earlier: compiled.slice(0, index), staysApart: spec.expect === 'apart' }
+    const rules = [...attackerRules(compiled[index]!, nodes), ...(testnetRules?.(compiled[index]!, setting) ?? [])]
+    violations.push(...brokenRules(rules, index).slice(0, 1))
     if (violations.length > before) continue
     const { selected, targets } = compiled[index]!
-    const fewest = fault.partition ? fewestNodes[fault.partition.shape] : 1
     if (selected.size === 0) {
       violations.push(noMatch(path))
-    } else if (selected.size < fewest) {
-      violations.push({
-        path: [...path, 'select'],
-        message: `${pluralIs(selected.size, 'node')} too few for shape \`${fault.partition?.shape}\`, which needs ${fewest}`,
-        fix: 'select more nodes or choose another shape',
-      })
     } else if (targets.length === 0) {
       violations.push({
         path,
@@ -135,7 +123,7 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
     if (staggerOf(compiled[index]!) > 0 && end > bound) {
       const run = spec.duration ?? '24h'
       violations.push({
-        path: [...path, nameOfAction(compiled[index]!.fault.action), 'stagger'],
+        path: [...path, action.kind, 'stagger'],
         message: `with ${targets.length} targets the fault ends ${secondsText(end)} after the start, but the run allows ${run}`,
         fix: `choose a smaller stagger or fewer targets${spec.duration === undefined ? '' : ', or raise spec.duration'}`,
       })
@@ -143,6 +131,21 @@ function checkRun(experiment: ChaosExperiment, testnet: string, nodes: readonly 
   }
   return [...violations, ...(violations.length === 0 ? buildClashes(all) : [])]
 }
+
+const attackerRules = (compiled: CompiledFault, nodes: readonly SelectableNode[]): FaultRule[] => [
+  [
+    actsOnLinks(compiled) && !nodes.every(isHonest),
+    compiled.fault.action.kind,
+    'the attackers of the testnet would relay around this fault',
+    'set delay, rate or loss in `spec.network.links` of the testnet, which attackers obey, or remove the attackers',
+  ],
+  [
+    actsOnProcesses(compiled.traits) && nodes.some(node => !isHonest(node) && node.weight),
+    compiled.fault.action.kind,
+    'the verdict cannot tell who has the quorum while attackers vote',
+    'remove the `weight` of the attackers',
+  ],
+]
 
 const noMatch = (path: Path): RuleViolation => ({
   path: [...path, 'select'],
@@ -158,23 +161,22 @@ function buildClashes(all: readonly CompiledFault[]): RuleViolation[] {
   const names = unique(all.map(({ fault }) => writtenName(fault)))
   const compiled = all.filter(({ isTentative }) => !isTentative)
   return compiled.flatMap((fault, index) => {
-    const { action } = fault.fault
     const name = writtenName(fault.fault)
-    if (action.kind !== 'replace') return []
+    if (!fault.traits.changesBuild) return []
     const time = plannedSpan(fault)
     return compiled.flatMap((other, position) => {
       const node = other.targets.find(target => fault.targets.includes(target))
       const { from, to } = plannedSpan(other)
       if (other === fault || node === undefined || to <= time.from || time.to <= from) return []
-      const theirs = other.fault.action
+      const theirs = other.traits
       const clashes =
-        (theirs.kind === 'replace' && position > index) ||
-        (theirs.kind === 'pause' && (from <= time.from || time.to < to)) ||
-        (theirs.kind === 'kill' && theirs.how === 'pod')
+        (theirs.changesBuild && position > index) ||
+        (theirs.freezesProcess && (from <= time.from || time.to < to)) ||
+        theirs.replacesPod
       if (!clashes) return []
       return [
         {
-          path: ['spec', 'faults', names.indexOf(writtenName(other.fault)), theirs.kind],
+          path: ['spec', 'faults', names.indexOf(writtenName(other.fault)), other.fault.action.kind],
           message: `acts on ${node} while \`${name}\` changes its build`,
           fix: 'choose another time or other nodes',
         },
@@ -183,31 +185,8 @@ function buildClashes(all: readonly CompiledFault[]): RuleViolation[] {
   })
 }
 
-/** Nodes that are on two sides, once by name and once by their group. */
-function onTwoSides(
-  groups: readonly (readonly string[])[],
-  nodes: readonly SelectableNode[],
-  path: Path,
-): RuleViolation[] {
-  const sideOf = new Map<string, number>()
-  return groups.flatMap((list, side) =>
-    namedNodes(list, nodes).flatMap(name => {
-      const other = sideOf.get(name)
-      sideOf.set(name, other ?? side)
-      if (other === undefined) return []
-      return [
-        {
-          path: [...path, 'partition', 'groups', side],
-          message: `\`${name}\` is already on side ${other + 1}`,
-          fix: 'a node can be on one side only: name it, or its group, once',
-        },
-      ]
-    }),
-  )
-}
-
-/** Fields of the experiment that work in clusters only. */
-export function checkForMachine(document: ChaosExperiment): RuleViolation[] {
+/** Fields of the experiment that work in clusters only, or that cannot be simulated. */
+export function checkForMachine(document: ChaosExperiment, isSimulated = false): RuleViolation[] {
   const violations: RuleViolation[] = []
   for (const field of ['schedule', 'repeat'] as const)
     if (document.spec[field] !== undefined)
@@ -217,26 +196,12 @@ export function checkForMachine(document: ChaosExperiment): RuleViolation[] {
         message: `works in clusters only: this machine has no operator to start the runs`,
         fix: 'remove it for a single run, or apply the experiment to a cluster',
       })
-  return [...violations, ...violationsInRuns(document, ({ experiment }) => checkRunForMachine(experiment))]
-}
-
-function checkRunForMachine({ spec }: ChaosExperiment): RuleViolation[] {
-  const violations: RuleViolation[] = []
-  for (const [index, { replace }] of spec.faults.entries())
-    if (replace?.image !== undefined && replace.command === undefined)
-      violations.push({
-        path: ['spec', 'faults', index, 'replace'],
-        message: 'names no program, and nodes on this machine have no images',
-        fix: 'add `command: ./build/node`',
-      })
-  for (const [index, { kill }] of spec.faults.entries())
-    if (kill?.how === 'pod')
-      violations.push({
-        path: ['spec', 'faults', index, 'kill', 'how'],
-        message: 'there are no pods on this machine',
-        fix: 'write `process`',
-      })
-  return violations
+  const ofFaults = violationsInRuns(document, ({ experiment }) =>
+    experiment.spec.faults
+      .map(resolveAction)
+      .flatMap((action, index) => brokenRules(faultTypeOf(action).localRules?.(action, isSimulated) ?? [], index)),
+  )
+  return [...violations, ...ofFaults]
 }
 
 /** Fields of the experiment that need the kernel, for Trellis' own nodes outside a cluster. */

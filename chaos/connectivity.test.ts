@@ -1,8 +1,11 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { compile } from './compile.ts'
 import { type ConnectedNode, Connectivity, cutUnder, Reachability } from './connectivity.ts'
-import { type Direction, type FaultAction, type Shape, shapes } from './faults/table.ts'
-import { compile } from './link-rules.ts'
+import type { Shape } from './faults/partition/shapes/index.ts'
+import { shapes } from './faults/partition/shapes/index.ts'
+import type { FaultAction } from './faults/table.ts'
+import type { Direction } from './grudge.ts'
 
 const nodesOf = (count: number) =>
   Array.from({ length: count }, (_, index) => ({

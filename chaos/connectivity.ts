@@ -19,8 +19,7 @@ export const cutUnder = (faults: readonly CompiledFault[], from: string, to: str
   })
 
 /** True for faults that block links completely. */
-const cutsLinks = ({ fault: { action } }: Pick<CompiledFault, 'fault'>): boolean =>
-  action.kind === 'partition' || (action.kind === 'loss' && action.loss >= 1)
+const cutsLinks = ({ link: { drop, loss = 0 } }: CompiledFault): boolean => drop || loss >= 1
 
 /** Nodes with the same links, which can hear and be heard by the same nodes. */
 interface NodeClass {
@@ -49,7 +48,7 @@ export class Reachability {
     down: ReadonlySet<string> = new Set(),
     paused: ReadonlySet<string> = new Set(),
   ) {
-    this.#twins = new Map(faults.flatMap(({ twins }) => [...(twins ?? [])]))
+    this.#twins = new Map(faults.flatMap(({ twinNodes }) => [...(twinNodes ?? [])]))
     const nodes = [...judged, ...judged.flatMap(({ twin }) => (twin && this.#twins.has(twin.name) ? [twin] : []))]
     this.#names = nodes.map(({ name }) => name)
     this.#cuts = faults.filter(cutsLinks)

@@ -1,8 +1,19 @@
 // A grudge lists, for each node, the nodes whose traffic it drops. Term and form are Jepsen's.
 // An asymmetric grudge is a one-way cut.
-import type { Direction } from './faults/table.ts'
+
+export const directions = ['both', 'in', 'out'] as const
+export type Direction = (typeof directions)[number]
 
 export type Grudge = ReadonlyMap<string, ReadonlySet<string>>
+
+/** The links that a partition cuts, and the sides that it separates. */
+export interface Cut {
+  readonly grudge: Grudge
+  /** Sides that must not hear each other over any path; absent for shapes in which some nodes hear both sides. */
+  readonly sides?: readonly (readonly string[])[]
+  /** The validators whose twins run, by the names of these twins. Only `grudge` names the twins too. */
+  readonly twinNodes?: ReadonlyMap<string, string>
+}
 
 /** True when traffic from one node to the other is dropped. */
 export const drops = (grudge: Grudge, from: string, to: string): boolean => grudge.get(to)?.has(from) ?? false

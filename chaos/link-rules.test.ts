@@ -1,10 +1,11 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { seededRng } from '../foundation/random.ts'
+import { compile } from './compile.ts'
 import { Reachability } from './connectivity.ts'
 import type { ExperimentFault, Select } from './experiment/values.ts'
 import type { FaultAction } from './faults/table.ts'
-import { compile, endOf, lengthOf, linkBetween, linkUnder, rowsOf } from './link-rules.ts'
+import { endOf, lengthOf, linkBetween, linkUnder, rowsOf } from './link-rules.ts'
 import { selectNodes } from './select.ts'
 import { plannedOutages, plannedSpan } from './timeline.ts'
 

@@ -4,45 +4,27 @@
 import type { UnsupportedFaults } from '../api/host-faults.ts'
 import { isOpen } from '../api/link.ts'
 import { hasRotation, hasSlots, isFinalByVotes } from '../api/promises.ts'
-import { MIN_COMPACT_BLOCK_BYTES } from '../api/stacks.ts'
 import { plural, span } from '../foundation/format.ts'
 import { listed } from '../foundation/listed.ts'
-import { twinWarnings } from './check-twins.ts'
+import { compile } from './compile.ts'
 import type { Reachability } from './connectivity.ts'
 import { type Figure, findLimit } from './experiment/limits.ts'
 import type { TargetPick } from './experiment/schema.ts'
 import { type Experiment, writtenName } from './experiment/values.ts'
-import {
-  type ActionName,
-  abilityFor,
-  endsProcesses,
-  impairsNodes,
-  isProcessAction,
-  keepsNodesDown,
-  nameOfAction,
-  stopsNodes,
-} from './faults/table.ts'
-import {
-  actsOnLinks,
-  type CompiledFault,
-  compile,
-  endOf,
-  isLasting,
-  linkUnder,
-  staggerOf,
-  stopsForGood,
-} from './link-rules.ts'
+import type { FaultOutlook } from './faults/fault-type.ts'
+import { meetingOf } from './faults/partition/effect.ts'
+import type { FaultKind } from './faults/table.ts'
+import { faultTypeOf } from './faults/table.ts'
+import { actsOnProcesses, keepsNodesDown, stopsNodes } from './faults/traits.ts'
+import { actsOnLinks, type CompiledFault, endOf, isLasting, linkUnder, staggerOf, stopsForGood } from './link-rules.ts'
 import { votingPower } from './quorum.ts'
 import type { TestnetFacts } from './record.ts'
-import { whyNoReorg } from './reorg.ts'
 import { runLength, SAMPLE_MS } from './run-length.ts'
 import { matchingNodes } from './select.ts'
 import { plannedConnectivity, plannedOutages, plannedSpan } from './timeline.ts'
 import { triggerText, watchedNodes, whyNeverBegins } from './triggers.ts'
-import { BUSY_SHARE } from './verdict/effect-links.ts'
-import { meetingOf } from './verdict/effect-partition.ts'
 import { inFlightMs } from './verdict/phases.ts'
-import { IMPOSSIBLE, rateText } from './verdict/wording.ts'
+import { IMPOSSIBLE } from './verdict/wording.ts'
 
 export interface PlannedSide {
   readonly nodes: readonly string[]
@@ -55,7 +37,7 @@ export interface PlannedSide {
 
 export interface PlannedFault {
   readonly name: string
-  readonly kind: ActionName
+  readonly kind: FaultKind
   /** Milliseconds after the injection begins; null where only the run shows it. */
   readonly fromMs: number | null
   /** What it waits for, for people. */
@@ -120,12 +102,10 @@ export function planExperiment(
         ...unsupportedWarnings(fault, around),
         ...startWarnings(fault, compiled, testnet),
         ...meetingWarnings(fault, testnet),
-        ...twinWarnings(fault, testnet).map(text => ({ fatal: false, fault: fault.fault.name, text })),
         ...briefWarnings(fault, testnet),
         ...idleWarnings(fault, onSameClock(fault, compiled), testnet),
         ...lagWarnings(fault, experiment),
-        ...lateStepWarnings(fault, compiled),
-        ...rateWarnings(fault, testnet, around),
+        ...ownWarnings(fault, { ...around, testnet, all: compiled }),
       ]),
       ...finalityWarnings(experiment, faults, compiled, testnet),
       ...promiseWarnings(experiment, testnet),
@@ -146,10 +126,10 @@ function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testn
   const overlapping = onSameClock(fault, all).filter(
     other => plannedSpan(other).from < to && plannedSpan(other).to > from,
   )
-  const impaired = new Set(overlapping.flatMap(other => (impairsNodes(other.fault.action) ? other.targets : [])))
+  const impaired = new Set(overlapping.flatMap(other => (other.traits.impairsNodes ? other.targets : [])))
   const withTwins = (nodes: string[]): string[] => [
     ...nodes,
-    ...[...(fault.twins?.keys() ?? [])].filter(twin => network.heardBy(nodes[0]!).has(twin)),
+    ...[...(fault.twinNodes?.keys() ?? [])].filter(twin => network.heardBy(nodes[0]!).has(twin)),
   ]
   const sideOf = (nodes: readonly string[]): PlannedSide => {
     const heard = network.heardBy(nodes[0]!)
@@ -159,10 +139,10 @@ function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testn
   }
   return {
     name,
-    kind: nameOfAction(action),
+    kind: action.kind,
     fromMs: clocksOf(all).get(name) === START ? from : null,
     toMs: isLasting(fault) ? null : to,
-    targets: fault.twins ? [...fault.selected] : fault.targets,
+    targets: fault.twinNodes ? [...fault.selected] : fault.targets,
     sides: network.sides().map(withTwins).map(sideOf),
   }
 }
@@ -223,7 +203,7 @@ function clocksOf(all: readonly CompiledFault[]): ReadonlyMap<string, string> {
       if (
         event ||
         fault.select.pick === 'next-proposer' ||
-        (before && (height || staggerOf(before) > 0 || before.fault.action.kind === 'run'))
+        (before && (height || staggerOf(before) > 0 || before.traits.step))
       )
         return `fault ${fault.name}`
       return before ? clockOf(before) : height ? `height ${height}` : START
@@ -248,10 +228,14 @@ function isBeforeForGood(compiled: CompiledFault, height: number | undefined): b
   return isLasting(compiled) && height !== undefined && atMs === 0 && (!when || (when.height ?? Infinity) < height)
 }
 
+/** Returns why the fault can never begin or be made on this chain, with the fix; undefined when it can. */
+export const whyImpossible = (compiled: CompiledFault, testnet: TestnetFacts): string | undefined =>
+  whyNeverBegins(compiled.fault, testnet) ?? faultTypeOf(compiled.fault.action).whyImpossible?.(compiled, testnet)
+
 /** Events that never come, and targets that cannot be picked. */
 function startWarnings(compiled: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): Warning[] {
   const { fault } = compiled
-  const never = whyNeverBegins(fault, testnet) ?? whyNoReorg(compiled, testnet)
+  const never = whyImpossible(compiled, testnet)
   if (never !== undefined) return [{ fatal: true, fault: fault.name, text: never }]
   if (!fault.when?.event) return []
   const watched = watchedNodes(fault, testnet.nodes).map(({ name }) => name)
@@ -265,17 +249,21 @@ function startWarnings(compiled: CompiledFault, all: readonly CompiledFault[], t
       `it waits for an event at ${listed(watched)}, which another fault has stopped for good: wait at other nodes`,
     )
   const isRestarted = others.some(
-    ({ fault, targets, isTentative }) =>
-      endsProcesses(fault.action) && (isTentative || targets.some(node => watched.includes(node))),
+    ({ traits, targets, isTentative }) =>
+      traits.endsProcess && (isTentative || targets.some(node => watched.includes(node))),
   )
   return fault.when.event !== 'restarted' || isRestarted
     ? []
     : warn('it waits for a restart, and no other fault restarts these nodes: add a `kill` or a `restart`')
 }
 
-function unsupportedWarnings({ fault }: CompiledFault, { unsupported }: TestnetOutlook): Warning[] {
-  const ability = abilityFor(fault.action)
-  const text = ability && unsupported?.[ability]
+const ownWarnings = (compiled: CompiledFault, outlook: FaultOutlook): Warning[] =>
+  (faultTypeOf(compiled.fault.action).warnings?.(compiled, outlook) ?? []).flatMap(text =>
+    text ? { fatal: false, fault: compiled.fault.name, text } : [],
+  )
+
+function unsupportedWarnings({ fault, traits: { needs } }: CompiledFault, { unsupported }: TestnetOutlook): Warning[] {
+  const text = needs && unsupported?.[needs]
   return text ? [{ fatal: true, fault: fault.name, text }] : []
 }
 
@@ -298,9 +286,9 @@ function meetingWarnings(fault: CompiledFault, testnet: TestnetFacts): Warning[]
 const FEWEST_ROUNDS = 4
 
 function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts): Warning[] {
-  const { durationMs, name, action } = fault.fault
-  if (durationMs === null || action.kind === 'restart' || action.kind === 'run') return []
-  const blocks = stopsNodes(action) ? 0 : 3 * blockIntervalMs
+  const { durationMs, name } = fault.fault
+  if (durationMs === null || fault.traits.isMomentary) return []
+  const blocks = stopsNodes(fault.traits) ? 0 : 3 * blockIntervalMs
   const least = Math.max(FEWEST_ROUNDS * SAMPLE_MS, blocks)
   if (durationMs >= least) return []
   const why =
@@ -337,81 +325,43 @@ function unlinkedWarnings(fault: CompiledFault, all: readonly CompiledFault[], {
 
 /** Kills and pauses of nodes that another fault keeps down at the time. */
 function downWarnings(fault: CompiledFault, all: readonly CompiledFault[]): Warning[] {
-  const { action, name } = fault.fault
-  if (!isProcessAction(action)) return []
+  const { name } = fault.fault
+  if (!actsOnProcesses(fault.traits)) return []
   const others = all.filter(
     other =>
       other !== fault &&
       other.fault.name !== fault.fault.when?.after?.fault &&
-      (other.fault.action.kind === 'kill' || other.fault.action.kind === action.kind),
+      (other.traits.killsProcess || fault.traits.freezesProcess),
   )
-  return plannedOutages([{ ...fault, fault: { ...fault.fault, action: { ...action, kind: 'kill' } } }]).flatMap(
-    ({ node, from }) => {
-      // Of two faults at the same time, the first in the list acts first. A fault ends a moment later than planned.
-      const other = others.find(each =>
-        plannedOutages([each]).some(
-          hit => hit.node === node && (hit.from - from || all.indexOf(each) - all.indexOf(fault)) < 0 && from <= hit.to,
-        ),
-      )
-      if (!other) return []
-      return [
-        {
-          fatal: false,
-          fault: name,
-          text: `fault ${other.fault.name} already keeps ${node} down: choose another node or time`,
-        },
-      ]
-    },
-  )
-}
-
-/** The heal is measured from the end of the last fault or step, so a step after all faults makes it look short. */
-function lateStepWarnings(step: CompiledFault, all: readonly CompiledFault[]): Warning[] {
-  if (step.fault.action.kind !== 'run') return []
-  const faults = all.filter(({ fault }) => fault.action.kind !== 'run')
-  if (faults.length === 0 || step.fault.atMs < endOf(faults)) return []
-  const text =
-    'it runs after all faults, and `heal.within` counts from its end: to test the healed chain, use `heal.checks`'
-  return [{ fatal: false, fault: step.fault.name, text }]
+  return plannedOutages([{ ...fault, traits: { ...fault.traits, killsProcess: true } }]).flatMap(({ node, from }) => {
+    // Of two faults at the same time, the first in the list acts first. A fault ends a moment later than planned.
+    const other = others.find(each =>
+      plannedOutages([each]).some(
+        hit => hit.node === node && (hit.from - from || all.indexOf(each) - all.indexOf(fault)) < 0 && from <= hit.to,
+      ),
+    )
+    if (!other) return []
+    return [
+      {
+        fatal: false,
+        fault: name,
+        text: `fault ${other.fault.name} already keeps ${node} down: choose another node or time`,
+      },
+    ]
+  })
 }
 
 /** The lag of a fault is that of its targets, which have to answer for it. */
 function lagWarnings(compiled: CompiledFault, experiment: Experiment): Warning[] {
-  const { action, name } = compiled.fault
-  if (!findLimit(experiment, 'lag', writtenName(compiled.fault)) || !keepsNodesDown(action) || staggerOf(compiled) > 0)
+  const { name } = compiled.fault
+  if (
+    !findLimit(experiment, 'lag', writtenName(compiled.fault)) ||
+    !keepsNodesDown(compiled.traits) ||
+    staggerOf(compiled) > 0
+  )
     return []
   const text = 'limit on lag: stopped nodes report no height; limit the lag of the others with `during: faults`'
   return [{ fatal: false, fault: name, text }]
-}
-
-/** Bytes that an empty block, its votes and its gossip use on a link. Source: the measurement of the stacks in docs/benchmarks.md. */
-const EMPTY_BLOCK_BYTES = 1_000
-
-/** Share of the transactions in blocks that are too small for compact relay. Sizes are exponential, like the times between blocks. */
-function shareInSmallBlocks(meanBlockBytes: number): number {
-  const limit = MIN_COMPACT_BLOCK_BYTES / Math.max(1, meanBlockBytes)
-  return 1 - (1 + limit) * Math.exp(-limit)
-}
-
-function rateWarnings(
-  fault: CompiledFault,
-  { blockIntervalMs }: TestnetFacts,
-  { loadBytes, hasCompactRelay }: TestnetOutlook,
-): Warning[] {
-  const { action, name } = fault.fault
-  if (action.kind !== 'bandwidth' || loadBytes === undefined) return []
-  // A transaction crosses the busiest link by itself, and again if its block is sent whole. With small blocks, simulated testnets
-  // of seven nodes use from a quarter of this (casper) to 1.4 times as much (websocket).
-  const crossings = 1 + (hasCompactRelay ? shareInSmallBlocks((loadBytes * blockIntervalMs) / 1_000) : 1)
-  const needed = (EMPTY_BLOCK_BYTES * 1_000) / blockIntervalMs + crossings * loadBytes
-  if (needed >= action.rate * BUSY_SHARE) return []
-  return [
-    {
-      fatal: false,
-      fault: name,
-      text: `${rateText(action.rate, 6)} will have no effect: a link of this testnet needs about ${rateText(needed)}; choose less than that, or more load`,
-    },
-  ]
 }
 
 /** Limits on finality that the sides cannot keep. */

@@ -19,11 +19,12 @@ import { truncated } from '../foundation/truncated.ts'
 import { figureNames } from './experiment/limits.ts'
 import { MAX_RUN_FAULTS } from './experiment/schema.ts'
 import type { Experiment, ExperimentFault } from './experiment/values.ts'
-import { actionKinds } from './faults/table.ts'
+import { MAX_HOST_COUNTERS } from './faults/families/host.ts'
+import { faultKinds } from './faults/table.ts'
+import { MAX_SAMPLES } from './run-length.ts'
 
 export const RUN_VERSION = 1
 export const MAX_RUN_NODES = 1_000
-export const MAX_SAMPLES = 200_000
 export const MAX_EVENTS = 500_000
 const MAX_CANARIES = 256
 export const MAX_USAGE_SAMPLES = 50_000
@@ -34,8 +35,6 @@ export const HISTORY_PAGE_BLOCKS = 40
 export const MAX_RUN_BYTES = 512 * 1_024 * 1_024
 /** The most entries in `exits`, and in `statusErrors`. */
 export const MAX_NODE_ERRORS = 4_000
-/** The most counters of one fault. A node that keeps restarting has many. */
-export const MAX_HOST_COUNTERS = 2_000
 const MAX_NOTES = 2_000
 const MAX_LINKS = 20_000
 /** Length of NodeStatus.recent. */
@@ -314,7 +313,7 @@ const experimentShape = z.object({
         atMs: millis,
         durationMs: millis.nullable(),
         select: z.object({}).loose(),
-        action: z.object({ kind: z.enum(actionKinds) }).loose(),
+        action: z.object({ kind: z.enum(faultKinds) }).loose(),
       }),
     )
     .max(MAX_RUN_FAULTS),

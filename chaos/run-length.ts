@@ -1,10 +1,14 @@
 // The maximum length of an experiment's run. Pure.
 
 import { blocksToFinalize, checkpointBlocks } from './convergence.ts'
-import { MAX_FAULT_MS } from './experiment/schema.ts'
 import type { Experiment } from './experiment/values.ts'
 import { type CompiledFault, endOf, lengthOf } from './link-rules.ts'
-import { MAX_SAMPLES, type TestnetFacts } from './record.ts'
+import type { TestnetFacts } from './record.ts'
+
+/** Longest fault: nodes refuse link rows that end later. */
+export const MAX_FAULT_MS = 24 * 3_600_000
+/** The record of a run holds so many samples. */
+export const MAX_SAMPLES = 200_000
 
 const OBSERVE_BLOCKS = 10
 const MIN_OBSERVE_MS = 5_000
@@ -23,6 +27,10 @@ const DOUBTFUL_UNKNOWN_BLOCKS = 128
 
 /** A fault may outlive its planned end by this much: time to inject the last target and to lift the fault in order. */
 export const ALLOWANCE_MS = 4_000
+
+/** Leases expire this long after their last renewal: the longest that a fault outlives a runner that was killed. */
+export const LEASE_MS = 10_000
+export const RENEW_MS = 3_000
 
 /** A step or a check may take this long to start, because a cluster has to pull its image. Its timeout counts from then. */
 export const COMMAND_START_MS = 120_000
@@ -67,23 +75,19 @@ export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFa
   if (event === undefined) return 0
   // Other faults may have to cause the event.
   const timed = after ? [] : all.filter(other => !other.fault.when)
-  return withinMs ?? usualWaitMs(pace) + Math.max(0, endOf(timed))
+  return withinMs ?? usualWaitMs(pace) + endOf(timed)
 }
-
-/** The longest time for which twins run before and after their partition. It counts as a later start. */
-const twinsMs = ({ fault: { action } }: CompiledFault): number =>
-  action.kind === 'partition' && action.twins ? action.twins.catchUpWithinMs + action.twins.togetherMs : 0
 
 /** Returns when each fault begins at the latest, by its name: milliseconds after the start of the injection phase. */
 export function latestStarts(all: readonly CompiledFault[], pace: Pace): ReadonlyMap<string, number> {
   const starts = new Map<string, number>()
   const startOf = (compiled: CompiledFault): number => {
-    const { name, atMs, when, select, action } = compiled.fault
+    const { name, atMs, when, select } = compiled.fault
     if (starts.has(name)) return starts.get(name)!
     const before = all.find(({ fault }) => fault.name === when?.after?.fault)
     const since = before ? startOf(before) + Math.max(lengthOf(before) + ALLOWANCE_MS, when?.after?.periodMs ?? 0) : 0
     const awaited = when ? since + longestWaitMs(compiled, all, pace) + when.delayMs : atMs
-    const due = awaited + twinsMs(compiled) + (action.kind === 'run' ? COMMAND_START_MS : 0)
+    const due = awaited + (compiled.traits.extraMs ?? 0)
     starts.set(name, Math.min(MAX_FAULT_MS, due + (select.pick === 'next-proposer' ? usualWaitMs(pace) : 0)))
     return starts.get(name)!
   }

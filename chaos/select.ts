@@ -12,7 +12,7 @@ export interface SelectableNode {
   readonly group: string
   readonly role: string
   readonly region: string
-  /** Needed of attackers (check-attacks.ts), and to pick by weight. */
+  /** Needed of attackers, and to pick by weight. */
   readonly weight?: number
   readonly twin?: { readonly name: string } | undefined
 }

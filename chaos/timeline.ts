@@ -1,7 +1,7 @@
 // The planned faults as times, and which nodes will be able to hear each other at each of them.
 
 import { type ConnectedNode, Connectivity, type Outage, type TimeSpan } from './connectivity.ts'
-import { stopsNodes } from './faults/table.ts'
+import { stopsNodes } from './faults/traits.ts'
 import { actsOnLinks, type CompiledFault, lengthOf, staggerOf } from './link-rules.ts'
 
 /** Planned start and end of the fault, milliseconds after the injection begins; infinite for one that lasts until the end of the run. */
@@ -13,11 +13,16 @@ export const plannedSpan = (compiled: CompiledFault): TimeSpan => ({
 /** Planned times in which kills and pauses keep a node from running. */
 export function plannedOutages(faults: readonly CompiledFault[]): Outage[] {
   return faults.flatMap(compiled => {
-    const { atMs, durationMs, action } = compiled.fault
-    if (!stopsNodes(action)) return []
+    const { atMs, durationMs } = compiled.fault
+    if (!stopsNodes(compiled.traits)) return []
     return compiled.targets.map((node, turn) => {
       const from = atMs + turn * staggerOf(compiled)
-      return { node, from, to: from + (durationMs ?? Number.POSITIVE_INFINITY), isPause: action.kind === 'pause' }
+      return {
+        node,
+        from,
+        to: from + (durationMs ?? Number.POSITIVE_INFINITY),
+        isPause: Boolean(compiled.traits.freezesProcess),
+      }
     })
   })
 }

@@ -7,7 +7,7 @@ import { byteCount, milliseconds } from '../api/units.ts'
 import { checkAgainst } from '../chaos/check.ts'
 import { checkShared, type MatrixRun, testnetOfRun, violationsInRuns } from '../chaos/experiment/document.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
-import { abilityFor } from '../chaos/faults/table.ts'
+import { traitsOf } from '../chaos/faults/table.ts'
 import { type ExperimentPlan, planExperiment, type TestnetOutlook } from '../chaos/plan.ts'
 import { unsupportedHere } from '../local/program.ts'
 import { expand, placements } from '../testnet/expand.ts'
@@ -64,7 +64,7 @@ export function planRuns(
     )
     const experiment = experimentOn(run.experiment, testnet)
     const runsHere = place.world === 'local'
-    const mayLack = runsHere && experiment.faults.some(({ action }) => abilityFor(action))
+    const mayLack = runsHere && experiment.faults.some(({ action }) => traitsOf(action).needs)
     const unsupported = mayLack ? unsupportedHere(runsClients(testnet.spec)) : {}
     const plan = planExperiment(experiment, facts, { ...around, unsupported })
     spentMs += Math.max(0, ...plan.faults.map(({ toMs }) => toMs ?? 0))

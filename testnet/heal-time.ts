@@ -5,6 +5,9 @@ import type { Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import { type Experiment, type ExperimentFault, resolveExperiment } from '../chaos/experiment/values.ts'
+import { traitsOf } from '../chaos/faults/table.ts'
+import type { FaultTraits } from '../chaos/faults/traits.ts'
+import { stopsNodes } from '../chaos/faults/traits.ts'
 import { clientOf } from './expand.ts'
 import { chainPromises } from './promises.ts'
 
@@ -25,9 +28,12 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   const mayDropPackets = values.injector !== 'userspace' && testnet.spec.chaos?.kernel !== false
   // TCP doubles its wait after each retransmission, so the next one comes at most as late again as packets were lost.
   const retransmitMs = mayDropPackets
-    ? Math.min(longestMs(values.faults, ['partition', 'loss', 'corruption']), MAX_RETRANSMIT_MS)
+    ? Math.min(
+        longestMs(values.faults, ({ link }) => link?.drop || link?.loss || link?.corruption),
+        MAX_RETRANSMIT_MS,
+      )
     : 0
-  const silentMs = longestMs(values.faults, ['partition', 'kill', 'pause'])
+  const silentMs = longestMs(values.faults, traits => traits.splitsNetwork || stopsNodes(traits))
   const hasSeeds = testnet.spec.groups.some(({ role }) => role === 'bootstrap')
   const {
     blockInterval,
@@ -38,11 +44,11 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   return { ...values, heal: { ...values.heal, withinMs: Math.max(values.heal.withinMs, ...needs) } }
 }
 
-/** The longest time for which faults of these kinds follow each other without a gap. Faults that never end need no heal. */
-function longestMs(faults: readonly ExperimentFault[], kinds: readonly ExperimentFault['action']['kind'][]): number {
+/** The longest time for which such faults follow each other without a gap. Faults that never end need no heal. */
+function longestMs(faults: readonly ExperimentFault[], counts: (traits: FaultTraits) => unknown): number {
   let [longest, from, to] = [0, 0, 0]
   for (const { action, atMs, durationMs } of faults.toSorted((a, b) => a.atMs - b.atMs)) {
-    if (durationMs === null || !kinds.includes(action.kind)) continue
+    if (durationMs === null || !counts(traitsOf(action))) continue
     if (atMs > to) from = atMs
     to = Math.max(to, atMs + durationMs)
     longest = Math.max(longest, to - from)

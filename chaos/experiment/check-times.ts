@@ -1,32 +1,16 @@
-// Rules for when a fault begins, how it repeats, and targets that are picked while the run goes on.
-import type { Path, RuleViolation } from '../../api/errors.ts'
 import { didYouMean } from '../../api/explain.ts'
 import { milliseconds } from '../../api/units.ts'
-import { durationOf, type FaultSpec, MAX_FAULT_NAME, MAX_RUN_FAULTS } from './schema.ts'
+import type { FaultRule } from '../faults/fault-type.ts'
+import { writtenTraits } from '../faults/table.ts'
+import { durationOf, type FaultSpec, MAX_FAULT_NAME } from './schema.ts'
 import { repetitionName } from './values.ts'
 
-/** Whether the rule is broken, the field of the fault, what is wrong, and the fix. */
-type FaultRule = readonly [isBroken: unknown, field: string, message: string, fix: string]
-
-export function checkFaultTimes(faults: readonly FaultSpec[]): RuleViolation[] {
-  const violations = faults.flatMap((fault, index) =>
-    [...whenRules(fault), ...afterRules(fault, faults), ...repeatRules(fault, faults), ...pickRules(fault)].flatMap(
-      ([isBroken, field, message, fix]): RuleViolation[] => {
-        const path: Path = ['spec', 'faults', index, ...field.split('.')]
-        return isBroken ? [{ path, atKey: true, message, fix }] : []
-      },
-    ),
-  )
-  const count = faults.reduce((sum, { repeat }) => sum + (repeat?.times ?? 1), 0)
-  if (count > MAX_RUN_FAULTS)
-    violations.push({
-      path: ['spec', 'faults'],
-      atKey: true,
-      message: `with their repetitions these are ${count} faults, and a run holds ${MAX_RUN_FAULTS}`,
-      fix: 'lower `repeat.times`, or run the experiment several times',
-    })
-  return violations
-}
+export const timeRules = (fault: FaultSpec, faults: readonly FaultSpec[]): FaultRule[] => [
+  ...whenRules(fault),
+  ...afterRules(fault, faults),
+  ...repeatRules(fault, faults),
+  ...pickRules(fault),
+]
 
 function whenRules({ at, when }: FaultSpec): FaultRule[] {
   if (!when) return []
@@ -66,7 +50,7 @@ function afterRules(fault: FaultSpec, faults: readonly FaultSpec[]): FaultRule[]
 }
 
 function repeatRules(fault: FaultSpec, all: readonly FaultSpec[]): FaultRule[] {
-  const { name, repeat, when, select, attack, run } = fault
+  const { name, repeat, when, select } = fault
   const duration = durationOf(fault)
   if (!repeat) return []
   const { every, times, targets } = repeat
@@ -74,13 +58,12 @@ function repeatRules(fault: FaultSpec, all: readonly FaultSpec[]): FaultRule[] {
   const namesake = all.find(other => names.includes(other.name))
   return [
     [duration === undefined, 'repeat', 'needs a fault that ends', 'add a `duration`'],
-    [attack, 'repeat', 'an experiment has at most one attack', 'remove it, and make the attack longer'],
     [every === undefined && !when?.event, 'repeat', 'needs a period', 'add for example `every: 10s`'],
     [
       every && duration && milliseconds(every) <= milliseconds(duration),
       'repeat.every',
       `${every} leaves no time between repetitions of ${duration}`,
-      `it counts from start to start: make it longer than \`${run ? 'run.timeout' : 'duration'}\``,
+      `it counts from start to start: make it longer than \`${writtenTraits(fault).step ? 'run.timeout' : 'duration'}\``,
     ],
     [
       targets === 'same' && select?.pick,
@@ -98,7 +81,7 @@ function repeatRules(fault: FaultSpec, all: readonly FaultSpec[]): FaultRule[] {
   ]
 }
 
-function pickRules({ select, when, partition, attack }: FaultSpec): FaultRule[] {
+function pickRules({ select, when }: FaultSpec): FaultRule[] {
   if (!select?.pick) return []
   const { pick, percent, count } = select
   return [
@@ -110,12 +93,5 @@ function pickRules({ select, when, partition, attack }: FaultSpec): FaultRule[] 
     ],
     [percent, 'select.percent', 'cannot be combined with `pick`', 'remove it'],
     [count && pick !== 'most-weight', 'select.count', `\`${pick}\` is one node`, 'remove it'],
-    [
-      partition && partition.shape !== 'isolate',
-      'select.pick',
-      `does not apply to shape \`${partition?.shape}\``,
-      'write `shape: isolate`',
-    ],
-    [attack, 'select.pick', 'the victims of an attack must be known before the run', 'remove it'],
   ]
 }

@@ -16,6 +16,7 @@ import {
 import type { Kind } from '../../api/parse.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { atItsValue, type Variation, vary } from '../../api/vary.ts'
+import { typesIn, writtenTraits } from '../faults/table.ts'
 import { checkFaults } from './check-faults.ts'
 import { checkLimits } from './check-limits.ts'
 import { checkSeries } from './check-series.ts'
@@ -47,7 +48,10 @@ const COMMAND_LINE = /^[^\s/]+\s/
 
 const checkCommandWords = ({ spec }: ChaosExperiment): RuleViolation[] =>
   [
-    ...spec.faults.map(({ run }, index) => ({ path: ['spec', 'faults', index, 'run'], command: run?.command ?? [] })),
+    ...spec.faults.map((fault, index) => ({
+      path: ['spec', 'faults', index, typesIn(fault)[0]?.kind ?? ''],
+      command: writtenTraits(fault).step?.command ?? [],
+    })),
     ...(spec.heal.checks ?? []).map(({ command }, index) => ({ path: ['spec', 'heal', 'checks', index], command })),
   ].flatMap(({ path, command }) =>
     command.flatMap((word, index) => {

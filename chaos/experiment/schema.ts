@@ -7,14 +7,13 @@ import { matrixSchema } from '../../api/experiment-matrix.ts'
 import { documentHeader } from '../../api/metadata.ts'
 import { MAX_FAULTS } from '../../api/status.ts'
 import { duration, percent } from '../../api/units.ts'
-import { actionFields, actionKinds } from '../faults/table.ts'
+import { listed } from '../../foundation/listed.ts'
+import { actionFields, faultKinds, lastingKinds, typesIn, writtenTraits } from '../faults/table.ts'
 import { limitListSchema } from './limits.ts'
 
 /** The most faults of a run, with their repetitions. Each has a window in the record and in the resume state. */
 export const MAX_RUN_FAULTS = 256
 export const MAX_FAULT_NAME = 63
-/** Longest fault: nodes refuse link rows that end later. */
-export const MAX_FAULT_MS = 24 * 3_600_000
 /** The default of `heal.within`, unless clients need longer. */
 export const USUAL_HEAL_MS = 30_000
 
@@ -122,7 +121,7 @@ const fault = z.strictObject({
   duration: duration({ min: '100ms', max: '24h' })
     .optional()
     .describe(
-      'How long the fault lasts. Only `kill`, `pause` and `replace` may omit it, and then last until the end of the run. A `run` has a `timeout` instead.',
+      `How long the fault lasts. Only ${listed(lastingKinds.map(kind => `\`${kind}\``))} may omit it, and then last until the end of the run. A \`run\` has a \`timeout\` instead.`,
     ),
   select: select
     .optional()
@@ -191,7 +190,7 @@ export const experimentSpecSchema = z.strictObject({
     .min(1)
     .max(MAX_FAULTS)
     .describe(
-      `What to break, and when. Faults may overlap. Each has exactly one of ${actionKinds.map(kind => `\`${kind}\``).join(', ')}.`,
+      `What to break, and when. Faults may overlap. Each has exactly one of ${faultKinds.map(kind => `\`${kind}\``).join(', ')}.`,
     ),
   limits: limitListSchema,
   expect: z
@@ -331,12 +330,14 @@ export type ChaosExperiment = z.infer<typeof experimentSchema>
 export type FaultSpec = z.infer<typeof fault>
 
 /** Returns how long the fault lasts at most; undefined when it lasts until the end of the run. */
-export const durationOf = ({ run, duration, reorg }: FaultSpec): string | undefined =>
-  run?.timeout ?? duration ?? (reorg && '5m')
+export function durationOf(fault: FaultSpec): string | undefined {
+  const [type] = typesIn(fault)
+  return type?.timeLimit?.of(fault[type.kind], fault.duration) ?? fault.duration
+}
 
 /** True when the experiment has a step or a check of the user. */
 export const hasCommands = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>
-  spec.faults.some(({ run }) => run) || (spec.heal.checks ?? []).length > 0
+  spec.faults.some(fault => writtenTraits(fault).step) || (spec.heal.checks ?? []).length > 0
 
 /** True when the experiment only starts other runs. */
 export const isSeries = ({ spec }: Pick<ChaosExperiment, 'spec'>): boolean =>

@@ -1,17 +1,22 @@
 // The rules of a ChaosExperiment for the API server. Only the operator checks shapes against the testnet's groups, time zones, the
 // units and fault names of limits, and whether a schedule has a date that exists.
 
-import { strategyOfTactic } from '../../api/attack.ts'
 import type { KindRules, Rule } from '../../api/check/rules.ts'
+import { needsImage } from '../../api/commands.ts'
 import { CRON_PATTERN } from '../../api/cron.ts'
 import { onlyOwnTestnets, TESTNET } from '../../api/experiment-matrix.ts'
-import { actionKinds } from '../faults/table.ts'
+import { listed } from '../../foundation/listed.ts'
+import { allFaultTypes, faultKinds, lastingKinds } from '../faults/table.ts'
 import { boundNames, type Figure, figureNames, figures } from './limits.ts'
 import { experimentSpecSchema, MAX_SERIES_NAME } from './schema.ts'
 
 const FAULT = 'spec.faults[]'
 const LIMIT = 'spec.limits[]'
-const given = actionKinds.map(kind => `has(self.${kind})`)
+const given = faultKinds.map(kind => `has(self.${kind})`)
+
+const timeLimits = allFaultTypes.flatMap(({ kind, timeLimit }) => (timeLimit ? [{ kind, ...timeLimit }] : []))
+const ends = ['duration', ...timeLimits.map(({ kind }) => kind)].map(field => `has(self.${field})`).join(' || ')
+const length = `${timeLimits.map(({ kind, inCel }) => `has(self.${kind}) ? ${inCel} : `).join('')}self.duration`
 
 const optional = ['testnetVersion', 'duration', 'seed', 'limits', 'schedule', 'repeat', 'matrix']
 const fixed = Object.keys(experimentSpecSchema.shape)
@@ -21,9 +26,6 @@ const fixed = Object.keys(experimentSpecSchema.shape)
       ? `has(self.${name}) == has(oldSelf.${name}) && (!has(self.${name}) || self.${name} == oldSelf.${name})`
       : `self.${name} == oldSelf.${name}`,
   )
-
-/** The positions of the names that are compared on each side. Comparing all would cost an API server too much; the operator does that. */
-const COMPARED_NAMES = '[0, 1]'
 
 /** Returns the rule that a limit has the field only with the figures for which it makes sense. */
 function onlyForFigures(field: string, applies: (figure: Figure) => boolean): Rule {
@@ -47,7 +49,7 @@ const rules: readonly Rule[] = [
   {
     path: FAULT,
     rule: `[${given.join(', ')}].filter(given, given).size() == 1`,
-    message: `a fault does exactly one thing: give one of ${actionKinds.join(', ')}`,
+    message: `a fault does exactly one thing: give one of ${faultKinds.join(', ')}`,
   },
   {
     path: FAULT,
@@ -57,22 +59,11 @@ const rules: readonly Rule[] = [
   },
   {
     path: FAULT,
-    rule: 'has(self.duration) || has(self.reorg) || has(self.run) || has(self.kill) || has(self.pause) || has(self.replace)',
-    message: 'only a kill, a pause or a replacement may last until the end of the run: add a duration',
+    rule: [ends, ...lastingKinds.map(kind => `has(self.${kind})`)].join(' || '),
+    message: `only ${listed(lastingKinds)} may last until the end of the run: add a duration`,
     fieldPath: '.duration',
   },
-  {
-    path: FAULT,
-    rule: '!has(self.run) || !has(self.duration)',
-    message: 'does not apply to a step, which ends with its command: remove it, or set run.timeout',
-    fieldPath: '.duration',
-  },
-  ...[`${FAULT}.run`, 'spec.heal.checks[]'].map(path => ({
-    path,
-    rule: 'has(self.image)',
-    message: 'is missing: in a cluster, name the image in which the command runs',
-    fieldPath: '.image',
-  })),
+  needsImage('spec.heal.checks[]'),
   {
     path: `${FAULT}.when`,
     rule: 'has(self.height) ? !has(self.event) : has(self.event) || has(self.after)',
@@ -80,7 +71,7 @@ const rules: readonly Rule[] = [
   },
   {
     path: FAULT,
-    rule: '!has(self.repeat) || ((has(self.duration) || has(self.run)) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(has(self.run) ? self.run.timeout : self.duration) : has(self.when) && has(self.when.event)))',
+    rule: `!has(self.repeat) || ((${ends}) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(${length}) : has(self.when) && has(self.when.event)))`,
     message: 'needs a duration, and a longer period in every; only with when.event the period may be omitted',
     fieldPath: '.repeat',
   },
@@ -97,79 +88,9 @@ const rules: readonly Rule[] = [
     fieldPath: '.percent',
   },
   {
-    path: `${FAULT}.reorg`,
-    rule: '!has(self.newBlocks) || self.newBlocks > self.depth',
-    message: 'must be more than depth, because the longer branch wins',
-    fieldPath: '.newBlocks',
-  },
-  {
-    path: `${FAULT}.clock`,
-    rule: 'has(self.ahead) != has(self.behind)',
-    message: 'a clock is either ahead or behind: give one of the two',
-  },
-  {
-    path: `${FAULT}.disk`,
-    rule: 'has(self.damage) != ((has(self.full) && self.full) || has(self.delay) || has(self.errors))',
-    message: 'give either damage, or any of full, delay and errors',
-  },
-  ...Object.entries(strategyOfTactic).map(([tactic, strategy]) => ({
-    path: `${FAULT}.attack`,
-    rule: `!has(self.tactic) || self.tactic != '${tactic}' || self.strategy == '${strategy}'`,
-    message: `${tactic} is a tactic of the strategy ${strategy}`,
-    fieldPath: '.tactic',
-  })),
-  {
-    path: 'spec',
-    rule: "self.faults.filter(f, has(f.attack)).size() <= (self.expect == 'apart' ? 0 : 1)",
-    message: 'an experiment has at most one attack, and none with expect: apart',
-    fieldPath: '.faults',
-  },
-  {
-    path: `${FAULT}.replace`,
-    rule: 'has(self.image)',
-    message: 'is missing: in a cluster, name the image of the other build',
-    fieldPath: '.image',
-  },
-  {
-    path: `${FAULT}.replace`,
-    rule: '!has(self.args)',
-    message: 'works on one machine only, because a pod keeps its arguments: put them into the other image',
-    fieldPath: '.args',
-  },
-  {
-    path: `${FAULT}.replace`,
-    rule: '!has(self.keep) || !self.keep',
-    message: 'works on one machine only, because the operator restores the image: change the image of the Testnet',
-    fieldPath: '.keep',
-  },
-  {
-    path: `${FAULT}.partition`,
-    rule: "(self.shape == 'groups') == has(self.groups)",
-    message: 'shape groups lists its sides under groups, and no other shape does',
-    fieldPath: '.groups',
-  },
-  {
-    path: `${FAULT}.partition`,
-    rule: `!has(self.groups) || self.groups.all(side, ${COMPARED_NAMES}.all(i, i >= size(side) || self.groups.exists_one(other, ${COMPARED_NAMES}.exists(j, j < size(other) && other[j] == side[i]))))`,
-    message: 'a node can be on one side only: name each group once',
-    fieldPath: '.groups',
-  },
-  {
     path: 'spec.schedule.cron',
     rule: `self.lowerAscii().matches('${CRON_PATTERN}')`,
     message: 'write minute, hour, day of month, month and day of week, for example 30 3 * * *',
-  },
-  {
-    path: FAULT,
-    rule: "!has(self.partition) || self.partition.shape != 'groups' || !has(self.select)",
-    message: 'does not apply to shape groups, which lists its sides itself',
-    fieldPath: '.select',
-  },
-  {
-    path: `${FAULT}.partition`,
-    rule: "self.direction == 'both' || (!(self.shape in ['bridge', 'majorities-ring']) && (!has(self.groups) || size(self.groups) == 2))",
-    message: 'a direction needs exactly two sides: write both',
-    fieldPath: '.direction',
   },
   {
     path: 'spec',
@@ -220,10 +141,10 @@ const rules: readonly Rule[] = [
 ]
 
 export const experimentRules: KindRules = {
-  rules,
+  rules: [...rules, ...allFaultTypes.flatMap(({ serverRules }) => serverRules?.rules ?? [])],
   listKeys: {
     'spec.faults': ['name'],
-    'spec.faults[].partition.groups[]': [],
+    ...Object.assign({}, ...allFaultTypes.map(({ serverRules }) => serverRules?.listKeys)),
     'spec.heal.checks': ['name'],
     'spec.matrix': ['field'],
     'status.conditions': ['type'],

@@ -3,7 +3,7 @@
 import { resolveCommand, type UserCommand } from '../../api/commands.ts'
 import type { Criteria } from '../../api/criteria.ts'
 import { milliseconds, percentage } from '../../api/units.ts'
-import { type FaultAction, resolveAction } from '../faults/table.ts'
+import { type FaultAction, resolveAction, traitsOf } from '../faults/table.ts'
 import { type Limit, resolveLimit } from './limits.ts'
 import {
   type ChaosExperiment,
@@ -46,7 +46,7 @@ export interface Repetition {
   readonly hasSameTargets: boolean
 }
 
-export interface ExperimentFault {
+export interface ExperimentFault<Action = FaultAction> {
   readonly name: string
   /** The time after the start of the injection phase. With `when`, the earliest start. */
   readonly atMs: number
@@ -55,7 +55,7 @@ export interface ExperimentFault {
   /** null: until the end of the run. Of a step, its timeout. */
   readonly durationMs: number | null
   readonly select: Select
-  readonly action: FaultAction
+  readonly action: Action
 }
 
 /** Plain JSON: it is stored in the record of a run. */
@@ -118,7 +118,7 @@ export function resolveExperiment({ metadata, spec }: ChaosExperiment, finalizes
 
 /** Returns the commands of the steps and of the checks. */
 export const commandsOf = ({ faults, heal }: Experiment): UserCommand[] => [
-  ...faults.flatMap(({ action }) => (action.kind === 'run' ? [action] : [])),
+  ...faults.flatMap(({ action }) => traitsOf(action).step ?? []),
   ...(heal.checks ?? []),
 ]
 
@@ -147,7 +147,7 @@ function repetitionsOf(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFa
   })
 }
 
-/** `checkFaultTimes` has refused faults that wait for each other. */
+/** `checkFaults` has refused faults that wait for each other. */
 function withEarliestStarts(faults: readonly ExperimentFault[]): ExperimentFault[] {
   const byName = new Map(faults.map(fault => [fault.name, fault]))
   const startOf = ({ atMs, when }: ExperimentFault): number => {

@@ -5,7 +5,6 @@ import type { testnetSchema } from '../../api/testnet.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { limitsFor } from '../experiment/limits.ts'
 import type { experimentSchema } from '../experiment/schema.ts'
-import { type FaultAction, nameOfAction } from '../faults/table.ts'
 import type { CompiledFault } from '../link-rules.ts'
 import type { TestnetFacts } from '../record.ts'
 
@@ -43,14 +42,10 @@ export const withSeed = ({ testnet, experiment }: Candidate, seed: string): Cand
   experiment,
 })
 
-export function kindOf(action: FaultAction): SearchKind | 'replace' | 'run' {
-  if (action.kind === 'kill' && action.wipe) return 'wipe'
-  return action.kind === 'kill' && action.loss?.kind === 'damage' ? 'damage' : nameOfAction(action)
-}
+/** Returns the name under which a search draws and lists the fault. */
+export const searchKindOf = ({ fault, traits }: CompiledFault): SearchKind => traits.searchKind ?? fault.action.kind
 
-export const kindsOf = ({ faults }: CheckedCandidate): string[] => [
-  ...new Set(faults.map(({ fault }) => kindOf(fault.action))),
-]
+export const kindsOf = ({ faults }: CheckedCandidate): string[] => [...new Set(faults.map(searchKindOf))]
 
 /** Writes a duration to a tenth of a second. */
 export const tenthsText = (ms: number): string => secondsText(Math.round(ms / 100) * 100)

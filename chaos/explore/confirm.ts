@@ -2,8 +2,8 @@
 import { endOf } from '../link-rules.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { type Candidate, type CheckedCandidate, tenthsText, withFaults } from './candidate.ts'
+import { SHORTEST_MS } from './choices.ts'
 import { failsAt, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
-import { SHORTEST_MS } from './variants.ts'
 
 const MAX_REPETITIONS = 3
 const MAX_CONTROL_RUNS = 3

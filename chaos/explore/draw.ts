@@ -7,20 +7,20 @@ import { milliseconds } from '../../api/units.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { shuffled } from '../../foundation/random.ts'
 import type { TriggerEvent } from '../experiment/schema.ts'
+import { allVariants, typesIn, writtenTraits } from '../faults/table.ts'
+import type { FaultTraits } from '../faults/traits.ts'
+import { actsOnProcesses } from '../faults/traits.ts'
 import { nameOfKind, tenthsText, type WrittenFault } from './candidate.ts'
-import { standsAlone } from './fault-model.ts'
-import { pairs } from './pairs.ts'
-import { FaultChoices, type FaultDraft, type SearchSpace, SHORTEST_MS, type Variant, variants } from './variants.ts'
+import { FaultChoices, type FaultDraft, type SearchSpace, SHORTEST_MS, type Variant } from './choices.ts'
 
 /** Most failures need at most three events (Yuan et al., OSDI 2014). */
 const FAULT_COUNTS = [1, 2, 2, 2, 3, 3, 3, 4, 5]
 /** A variant that is refused so often does not suit the testnet, and another takes its place. */
 const DEALT_ATTEMPTS = 10
-const FLAPPING: readonly SearchKind[] = ['partition', 'kill', 'restart', 'pause', 'powerLoss']
 
 /** The variants of these kinds, each as often as its weight says. */
 const deckOf = (kinds: readonly SearchKind[]): Variant[] =>
-  [...variants, ...pairs]
+  allVariants
     .filter(({ kind, second }) => kinds.includes(kind) && kinds.includes(second?.kind ?? kind))
     .flatMap(variant => Array(variant.weight ?? 1).fill(variant))
 
@@ -60,7 +60,7 @@ interface Moment {
 
 interface Placed {
   readonly fault: WrittenFault
-  readonly kind: SearchKind
+  readonly traits: FaultTraits
   readonly nodes: readonly string[] | undefined
   /** Undefined where only the run shows it. */
   readonly span: { readonly from: Moment; readonly ms: number } | undefined
@@ -72,29 +72,28 @@ function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance
   /** The fault that ends last among those so far. */
   let latest: Placed | undefined
   const add = (kind: SearchKind, draft: FaultDraft, start: Start, mayFlap = true): void => {
-    const flaps = mayFlap && FLAPPING.includes(kind) && chance.is(0.12)
-    const placed = place(`${nameOfKind(kind)}-${faults.length + 1}`, kind, { ...draft, flaps }, start, space, chance)
+    const traits = writtenTraits(draft.action)
+    const flaps = mayFlap && (traits.splitsNetwork || actsOnProcesses(traits)) && !traits.standsAlone && chance.is(0.12)
+    const placed = place(`${nameOfKind(kind)}-${faults.length + 1}`, traits, { ...draft, flaps }, start, space, chance)
     faults.push(placed.fault)
     const [own, other] = [placed.span, latest?.span]
     const endsSooner = own && other && own.from.after === other.from.after && endOfSpan(own) < endOfSpan(other)
     if (!endsSooner) latest = placed
   }
-  for (const [index, { kind, draw, second }] of chosen.entries()) {
+  for (const [index, { kind, draw, second, afterwards }] of chosen.entries()) {
     const choose = new FaultChoices(chance, space, latest?.nodes)
     const draft = draw(choose)
     // Only the last fault may stay until the end of the run.
     const fits = ({ durationMs }: FaultDraft): boolean => durationMs !== undefined || index === chosen.length - 1
     if (!fits(draft)) continue
-    const start = drawStart(kind, latest, choose, !second)
+    const start = drawStart(writtenTraits(draft.action), latest, choose, !second)
     add(kind, draft, start, !second)
     if (second) {
       const next = second.draw(choose, draft)
       if (fits(next)) add(second.kind, next, { ...start, ms: start.ms + next.offsetMs }, false)
     }
-    const { full, errors } = draft.action.disk ?? {}
-    // A node that ignored the error has to read what it wrote, and one that gave up gets its restart.
-    if ((full || errors) && (!space.recoversFromFailedWrites || chance.is(0.3)))
-      add('kill', { ...draft, action: { kill: {} }, durationMs: SHORTEST_MS }, afterEnd(latest, 1_000))
+    const last = afterwards?.(choose, draft)
+    if (last) add(typesIn(last.action)[0]!.kind, last, afterEnd(latest, 1_000))
   }
   return faults
 }
@@ -114,11 +113,11 @@ function afterEnd(before: Placed | undefined, gapMs: number): Moment {
   return span ? { after: span.from.after, ms: endOfSpan(span) + gapMs } : { after: fault.name, ms: gapMs }
 }
 
-function drawStart(kind: SearchKind, before: Placed | undefined, choose: FaultChoices, mayWait: boolean): Start {
+function drawStart(traits: FaultTraits, before: Placed | undefined, choose: FaultChoices, mayWait: boolean): Start {
   const { chance } = choose
-  if (standsAlone(kind) || (before && standsAlone(before.kind) && !endsProcess(before.kind)))
+  if (traits.standsAlone || (before?.traits.standsAlone && !before.traits.killsProcess))
     return afterEnd(before, choose.blocks(chance.between(4, 8)))
-  if (before?.span && !standsAlone(before.kind) && chance.is(0.4))
+  if (before?.span && !before.traits.standsAlone && chance.is(0.4))
     return { after: before.span.from.after, ms: before.span.from.ms + chance.between(0.1, 1) * before.span.ms }
   if (!mayWait || chance.is(before ? 0.65 : 0.8)) return afterEnd(before, chance.logarithmic(300, choose.blocks(6)))
   const recovery = before ? recoveryEvents(before, choose) : []
@@ -138,21 +137,19 @@ const promisedEvents = ({ testnet: { blocks, finality } }: SearchSpace): Trigger
   ...(isFinalByVotes(finality) ? (['finalized'] as const) : []),
 ]
 
-const endsProcess = (kind: SearchKind): boolean => ['kill', 'wipe', 'powerLoss', 'damage'].includes(kind)
-
 /** Returns the events that its targets are likely to have after it. */
-function recoveryEvents({ kind, nodes, fault }: Placed, { space, present }: FaultChoices): TriggerEvent[] {
+function recoveryEvents({ traits, nodes, fault }: Placed, { space, present }: FaultChoices): TriggerEvent[] {
   const isLong = milliseconds(fault.duration ?? '0s') >= 10 * space.testnet.blockIntervalMs
   const isFew = nodes !== undefined && nodes.length < present.length / 3
-  if (endsProcess(kind)) return kind === 'wipe' || (isLong && isFew) ? ['restarted', 'syncing'] : ['restarted']
-  if (kind !== 'partition' || !isLong || !isFew) return []
+  if (traits.killsProcess) return traits.wipesData || (isLong && isFew) ? ['restarted', 'syncing'] : ['restarted']
+  if (!traits.splitsNetwork || !isLong || !isFew) return []
   const produces = present.some(({ name, weight }) => weight > 0 && nodes.includes(name))
-  return [produces && space.testnet.finality !== 'instant' && !fault.partition?.direction ? 'reorged' : 'syncing']
+  return [produces && space.testnet.finality !== 'instant' && !traits.isOneWay ? 'reorged' : 'syncing']
 }
 
 function place(
   name: string,
-  kind: SearchKind,
+  traits: FaultTraits,
   { action, nodes, durationMs, flaps }: FaultDraft & { readonly flaps: boolean },
   start: Start,
   { testnet }: SearchSpace,
@@ -161,8 +158,7 @@ function place(
   const { after, event, withinMs } = start
   const ms = Math.round(start.ms / 100) * 100
   const isAll = nodes === undefined || nodes.length === testnet.nodes.length
-  const stagger = Object.values(action).map(fields => (fields as { stagger?: string }).stagger)[0]
-  const turnsMs = milliseconds(stagger ?? '0s') * ((nodes?.length ?? 1) - 1)
+  const turnsMs = (traits.staggerMs ?? 0) * ((nodes?.length ?? 1) - 1)
   const times = durationMs && !event && turnsMs === 0 && flaps ? chance.whole(2, 5) : 1
   const onceMs = durationMs && Math.max(SHORTEST_MS, durationMs / Math.sqrt(times))
   const everyMs = (onceMs ?? 0) + chance.between(1_500, 4_000)
@@ -182,7 +178,7 @@ function place(
     ...(!isAll && { select: { names: [...nodes] } }),
     ...action,
   }
-  const isTimed = onceMs !== undefined && !event && kind !== 'reorg' && kind !== 'twins'
+  const isTimed = onceMs !== undefined && !event && !traits.hasOwnLength
   const span = isTimed ? { from: { after, ms }, ms: onceMs + turnsMs + (times - 1) * everyMs } : undefined
-  return { fault, kind, nodes, span }
+  return { fault, traits, nodes, span }
 }

@@ -1,12 +1,12 @@
 // Which faults a chain must survive, by its promises. A failure beyond these bounds is expected, so a search does not look there.
 
 import type { TimeSpan } from '../connectivity.ts'
-import { abilityFor, endsProcesses, failsWrites } from '../faults/table.ts'
 import { actsOnLinks, type CompiledFault, isLasting } from '../link-rules.ts'
 import { isSafeWith, votingPower } from '../quorum.ts'
 import type { TestnetFacts } from '../record.ts'
 import { plannedConnectivity, plannedSpan } from '../timeline.ts'
-import { type CheckedCandidate, kindOf } from './candidate.ts'
+import type { CheckedCandidate } from './candidate.ts'
+import { searchKindOf } from './candidate.ts'
 
 /** What the nodes promise beyond the description of their chain. */
 export interface StoragePromises {
@@ -24,9 +24,6 @@ export interface StoragePromises {
 const BEFORE_WIPE_BLOCKS = 4
 const AFTER_WIPE_BLOCKS = 10
 
-/** Whether no other fault may be in force with this one: it might take the last copy of a block, or change the sides or the victims. */
-export const standsAlone = (kind: string): boolean => ['wipe', 'damage', 'reorg', 'twins', 'attack'].includes(kind)
-
 /** Whether the other validators have the quorum without these nodes. */
 export function canSpare(names: Iterable<string>, testnet: TestnetFacts): boolean {
   return votingPower(new Set(testnet.nodes.map(({ name }) => name)).difference(new Set(names)), testnet).hasQuorum
@@ -40,23 +37,23 @@ export function whyBeyondFaultModel(
   const faulty = new Set(faults.flatMap(fault => (makesFaulty(fault, testnet) ? [...fault.selected] : [])))
   if (testnet.finality !== 'none' && !isSafeWith(new Set(), testnet))
     return 'with a quorum of a half or less, any delay may let two sides finalize different blocks'
-  if (storage.repairs.length === 0 && faults.some(({ fault }) => abilityFor(fault.action) === 'damage'))
+  if (storage.repairs.length === 0 && faults.some(({ traits }) => traits.damagesFiles))
     return 'the clients do not promise to start with damaged files'
   if (isLossBehindCut(faults, testnet, storage)) return undefined
   if (!canSpare(faulty, testnet)) return 'the other validators would not have the quorum without its targets'
-  const forgets = ({ fault }: CompiledFault): boolean =>
-    kindOf(fault.action) === 'wipe' && !storage.signsSafelyAfterWipe && testnet.finality !== 'none'
-  if (faults.some(fault => fault.twins || forgets(fault)) && !isSafeWith(faulty, testnet))
+  const forgets = ({ traits: { wipesData = false } }: CompiledFault): boolean =>
+    wipesData && !storage.signsSafelyAfterWipe && testnet.finality !== 'none'
+  if (faults.some(fault => fault.traits.signsTwice || forgets(fault)) && !isSafeWith(faulty, testnet))
     return `a third of the weight or more could sign twice${testnet.finality === 'reported' ? '; a chain without final blocks can say `promises.finality: none`' : ''}`
   for (const compiled of faults) {
-    const { action } = compiled.fault
+    const { traits } = compiled
     const others = faults.filter(other => other !== compiled)
-    if (standsAlone(kindOf(action)) && others.some(other => overlap(plannedSpan(other), plannedSpan(compiled))))
-      return `\`${kindOf(action)}\` must not overlap with another fault`
+    if (traits.standsAlone && others.some(other => overlap(plannedSpan(other), plannedSpan(compiled))))
+      return `\`${searchKindOf(compiled)}\` must not overlap with another fault`
     if (forgets(compiled) && others.some(other => isNearWipe(other, compiled, testnet)))
       return 'a validator without its data may sign twice, unless the chain moves on and it can catch up'
     if (
-      failsWrites(action) &&
+      traits.failsWrites &&
       !storage.recoversFromFailedWrites &&
       !others.some(other => restartsAfter(other, compiled))
     )
@@ -73,12 +70,10 @@ function isLossBehindCut(
 ): boolean {
   const [loss, cut, third] = faults
   if (!waitTogether || !loss || !cut || third || faults.some(isLasting)) return false
-  const { action } = cut.fault
   return (
-    ['wipe', 'damage'].includes(kindOf(loss.fault.action)) &&
-    action.kind === 'partition' &&
-    kindOf(action) === 'partition' &&
-    action.shape === 'isolate' &&
+    Boolean(loss.traits.wipesData || loss.traits.damagesFiles) &&
+    Boolean(cut.traits.isolates) &&
+    !cut.traits.standsAlone &&
     cut.fault.atMs >= loss.fault.atMs &&
     cut.selected.symmetricDifference(loss.selected).size === 0 &&
     loss.selected.size <= waitTogether.nodes &&
@@ -89,13 +84,10 @@ function isLossBehindCut(
 
 /** Whether its targets may break the protocol's assumptions about correct nodes: they forget, sign twice, or have a wrong time. */
 function makesFaulty(compiled: CompiledFault, { survivesCrash }: TestnetFacts): boolean {
-  const { action } = compiled.fault
-  return (
-    isLasting(compiled) ||
-    failsWrites(action) ||
-    ['wipe', 'damage', 'twins', 'clock'].includes(kindOf(action)) ||
-    (survivesCrash === 'nothing' && endsProcesses(action))
-  )
+  const { traits } = compiled
+  const forgets =
+    traits.failsWrites || traits.wipesData || traits.damagesFiles || (survivesCrash === 'nothing' && traits.endsProcess)
+  return isLasting(compiled) || Boolean(forgets || traits.signsTwice || traits.clockOffsetMs)
 }
 
 const overlap = (a: TimeSpan, b: TimeSpan): boolean => a.from <= b.to && b.from <= a.to
@@ -107,7 +99,7 @@ function isNearWipe(other: CompiledFault, wipe: CompiledFault, { blockIntervalMs
 }
 
 const restartsAfter = (restart: CompiledFault, failure: CompiledFault): boolean =>
-  endsProcesses(restart.fault.action) &&
+  Boolean(restart.traits.endsProcess) &&
   !restart.isTentative &&
   plannedSpan(restart).from >= plannedSpan(failure).to &&
   failure.selected.isSubsetOf(restart.selected)

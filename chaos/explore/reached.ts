@@ -34,7 +34,7 @@ const states: Readonly<Record<string, NotableState>> = {
     isIn: ({ events, injecting, windows, newcomers }) =>
       newcomers.size > 0 ||
       events('block').some(({ event }) => event.height === 1 && event.at > injecting) ||
-      windows.some(({ compiled: { fault } }) => fault.action.kind === 'kill' && fault.action.wipe),
+      windows.some(({ compiled }) => compiled.traits.wipesData),
   },
   'a stall of finality': {
     canHave: ({ finality }) => isFinalByVotes(finality),
@@ -70,10 +70,7 @@ const states: Readonly<Record<string, NotableState>> = {
   'a write that was lost with the power': {
     isIn: ({ windows }) =>
       windows.some(
-        ({ compiled: { fault }, record }) =>
-          fault.action.kind === 'kill' &&
-          fault.action.loss?.kind === 'powerLoss' &&
-          record.hits?.some(({ lost }) => lost?.bytes),
+        ({ compiled, record }) => compiled.traits.dropsUnsyncedWrites && record.hits?.some(({ lost }) => lost?.bytes),
       ),
   },
   'a write that failed': {

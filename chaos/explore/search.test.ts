@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { Finding, Result } from '../../api/verdict.ts'
 import { planCandidate } from '../../sdk/explore/check.ts'
 import { miners, searchOf } from '../../test/fixtures/search.ts'
-import { type CheckedCandidate, kindOf, kindsOf } from './candidate.ts'
+import { type CheckedCandidate, kindsOf } from './candidate.ts'
 import { search } from './search.ts'
 import { simplifications } from './simplify.ts'
 import type { SearchState } from './state.ts'
@@ -72,8 +72,8 @@ async function explore(
 }
 
 const longCut: Bug = ({ faults }) =>
-  faults.some(({ fault }) => kindOf(fault.action) === 'partition' && fault.durationMs! >= 9_000) && 'state'
-const anyCrash: Bug = ({ faults }) => faults.some(({ fault }) => fault.action.kind === 'kill') && 'durability'
+  faults.some(({ fault }) => fault.action.kind === 'partition' && fault.durationMs! >= 9_000) && 'state'
+const anyCrash: Bug = ({ faults }) => faults.some(({ traits }) => traits.killsProcess) && 'durability'
 
 test('a limit goes with its fault, and follows it to a new name', () => {
   const { testnet, experiment } = searchOf(miners(4)).candidateWith([

@@ -3,7 +3,7 @@ import { writtenName } from '../experiment/values.ts'
 import { effectiveFaults } from '../verdict/effect.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { observe } from '../verdict/observations.ts'
-import { type CheckedCandidate, kindOf, kindsOf } from './candidate.ts'
+import { type CheckedCandidate, kindsOf, searchKindOf } from './candidate.ts'
 import { confirm } from './confirm.ts'
 import { statesIn } from './reached.ts'
 import { checkedOf, isUnfinished, REPETITIONS, repeatFind, shrink } from './shrink.ts'
@@ -101,9 +101,7 @@ async function tryDrawn(
   if (drawn.isReduced) state.reducedRuns++
   // An inconclusive run has tested nothing.
   if (observations && run.verdict.result !== 'inconclusive') {
-    const kinds = drawn.faults.flatMap(({ fault }) =>
-      effective.includes(writtenName(fault)) ? kindOf(fault.action) : [],
-    )
+    const kinds = drawn.faults.flatMap(each => (effective.includes(writtenName(each.fault)) ? searchKindOf(each) : []))
     state.reached = [...new Set([...state.reached, ...statesIn(observations), ...kinds])]
   }
   const found = failureIn(run, first)

@@ -3,18 +3,19 @@
 import { isProducer } from '../../api/roles.ts'
 import { milliseconds } from '../../api/units.ts'
 import { isFirst } from '../experiment/values.ts'
-import { actionKinds } from '../faults/table.ts'
+import { faultTypeOf, typesIn } from '../faults/table.ts'
+import { stopsNodes } from '../faults/traits.ts'
 import type { CompiledFault } from '../link-rules.ts'
 import {
   type Candidate,
   type CheckedCandidate,
-  kindOf,
   nameOfKind,
+  searchKindOf,
   tenthsText,
   type WrittenFault,
   withFaults,
 } from './candidate.ts'
-import { SHORTEST_MS } from './variants.ts'
+import { SHORTEST_MS } from './choices.ts'
 
 export interface Simplification {
   /** Names the step. It stays the same while other steps are taken. */
@@ -101,39 +102,30 @@ function without<T extends object>(fields: T, ...names: readonly string[]): T {
 
 type Change = readonly [step: string, simpler: WrittenFault]
 
-function* simplerForms(
-  fault: WrittenFault,
-  { fault: { action, atMs }, sides, selected }: CompiledFault,
-): Generator<Change> {
-  const kind = kindOf(action)
-  const as = (other: 'kill' | 'partition', fields: Partial<WrittenFault>): WrittenFault => ({
-    ...without(fault, ...actionKinds),
-    name: fault.name.replace(new RegExp(`^${nameOfKind(kind)}(?=-\\d+$)`), other),
-    ...fields,
-  })
-  const isolated = (names: readonly string[]): WrittenFault =>
-    as('partition', { select: { names: [...names] }, partition: { shape: 'isolate' } })
+function* simplerForms(fault: WrittenFault, compiled: CompiledFault): Generator<Change> {
+  const { action, atMs } = compiled.fault
+  const { simpler, extras = [] } = faultTypeOf(action)
   if (fault.repeat) yield ['once', without(fault, 'repeat')]
   if (fault.repeat && fault.repeat.times > 2)
     yield ['fewer times', { ...fault, repeat: { ...fault.repeat, times: Math.ceil(fault.repeat.times / 2) } }]
-  if (['wipe', 'damage', 'powerLoss', 'restart'].includes(kind)) yield ['kill', as('kill', { kill: {} })]
-  if (action.kind === 'partition' && (kind !== 'partition' || action.shape !== 'isolate')) {
-    const smallest = kind === 'partition' ? sides?.toSorted((a, b) => a.length - b.length)[0] : [...selected]
-    for (const names of smallest ? [smallest] : [...selected].slice(0, MAX_SINGLES).map(name => [name]))
-      yield [`isolate ${names}`, isolated(names)]
+  const drawnName = new RegExp(`^${nameOfKind(searchKindOf(compiled))}(?=-\\d+$)`)
+  for (const [step, fields] of simpler?.(compiled) ?? []) {
+    const name = fault.name.replace(drawnName, nameOfKind(typesIn(fields)[0]!.kind))
+    yield [step, { ...without(fault, action.kind), name, ...fields }]
   }
-  if (fault.when) yield ['at a time', startingAt({ ...fault, ...(fault.select?.pick && named(selected)) }, atMs)]
-  if (fault.duration === undefined && (fault.kill || fault.pause)) yield ['with an end', { ...fault, duration: '10s' }]
-  for (const field of actionKinds)
-    for (const option of ['stagger', 'direction', 'each', 'jitter', 'correlation', 'reordering', 'newBlocks'])
-      if (option in (fault[field] ?? {})) yield [`no ${option}`, { ...fault, [field]: without(fault[field]!, option) }]
+  if (fault.when)
+    yield ['at a time', startingAt({ ...fault, ...(fault.select?.pick && named(compiled.selected)) }, atMs)]
+  if (fault.duration === undefined && stopsNodes(compiled.traits)) yield ['with an end', { ...fault, duration: '10s' }]
+  const fields = fault[action.kind]!
+  for (const extra of extras)
+    if (extra in fields) yield [`no ${extra}`, { ...fault, [action.kind]: without(fields, extra) }]
 }
 
 const named = (names: Iterable<string>): Pick<WrittenFault, 'select'> => ({ select: { names: [...names] } })
 
-function* fewerTargets(fault: WrittenFault, { selected, sides, isTentative }: CompiledFault): Generator<Change> {
-  if (isTentative || fault.run || (fault.partition && fault.partition.shape !== 'isolate')) return
-  const targets = fault.partition && fault.partition.each !== 'alone' ? (sides?.[0] ?? []) : [...selected]
+function* fewerTargets(fault: WrittenFault, compiled: CompiledFault): Generator<Change> {
+  if (compiled.isTentative) return
+  const targets = faultTypeOf(compiled.fault.action).shrinkableTargets?.(compiled) ?? [...compiled.selected]
   for (const names of smallerLists(targets, MAX_SINGLES)) yield [`only ${names}`, { ...fault, ...named(names) }]
 }
 

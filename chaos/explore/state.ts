@@ -43,7 +43,7 @@ export interface SearchState {
   /** Notable states, and kinds of faults that took effect. */
   reached: string[]
   /** With the reason. */
-  readonly notDrawn: Partial<Record<SearchKind, string>>
+  readonly notDrawn: Record<SearchKind, string>
   readonly toConfirm: UnconfirmedFailure[]
   readonly finds: Confirmed[]
   /** `failsAnyway`: also without faults. */

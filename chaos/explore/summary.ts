@@ -76,7 +76,7 @@ export function reportOf(state: SearchState, { testnet, goals, cutShort, placeOf
       ...goals.states.filter(name => !state.reached.includes(name)),
       ...(idle.length > 0 ? [`an effect of these faults: ${idle.join(', ')}`] : []),
     ],
-    notDrawn: Object.entries(state.notDrawn).map(([kind, why]) => ({ kind: kind as SearchKind, why })),
+    notDrawn: Object.entries(state.notDrawn).map(([kind, why]) => ({ kind, why })),
   }
 }
 

@@ -3,8 +3,9 @@
 import type { LinkRow } from '../../api/link.ts'
 import { listed } from '../../foundation/listed.ts'
 import { missingFor, type Primitive } from '../agent/preflight.ts'
+import { compile, whyOnlyKernel } from '../compile.ts'
 import type { Experiment } from '../experiment/values.ts'
-import { actsOnLinks, compile, rowsOf, whyOnlyKernel } from '../link-rules.ts'
+import { actsOnLinks, rowsOf } from '../link-rules.ts'
 import type { TestnetFacts } from '../record.ts'
 
 export interface AgentStatus {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
+import { compile } from '../compile.ts'
 import type { FaultAction } from '../faults/table.ts'
-import { type CompiledFault, compile } from '../link-rules.ts'
+import type { CompiledFault } from '../link-rules.ts'
 import type { FaultWindow } from '../record.ts'
 import { type FaultContext, runFault } from './fault.ts'
 import type { ChaosTarget } from './target.ts'

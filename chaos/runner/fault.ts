@@ -2,33 +2,28 @@
 // can continue from the window alone.
 // No fault is left behind: rows and faults of machines expire with their leases, and the fault is always lifted before the promise resolves.
 
+import type { HoldOptions } from '../faults/fault-type.ts'
+import { faultTypeOf } from '../faults/table.ts'
 import { type CompiledFault, isLasting, staggerOf } from '../link-rules.ts'
 import type { FaultWindow } from '../record.ts'
-import { ALLOWANCE_MS } from '../run-length.ts'
-import { type ActuatorContext, actuatorOf, type FaultActuator } from './acts.ts'
-import { reasonOf } from './node-client.ts'
+import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../run-length.ts'
+import type { ActuatorContext, FaultActuator } from './actuator.ts'
+import { runStep } from './commands.ts'
+import { leasedActuator } from './leases.ts'
+import { reasonOf } from './reason.ts'
+import type { Session } from './session.ts'
 import { asChainMs, elapse } from './time.ts'
 
-/** Leases expire this long after their last renewal: the longest that a fault outlives a runner that was killed. */
-export const LEASE_MS = 10_000
-/** A node under a CPU limit can need longer than that to handle a renewal. */
-const CPU_LEASE_MS = 60_000
-export const RENEW_MS = 3_000
 /** Length and renewal interval of leases, milliseconds. */
 export interface LeaseTiming {
   readonly lastsMs: number
   readonly renewMs: number
 }
-const leaseFor = ({ fault }: CompiledFault): LeaseTiming => ({
-  lastsMs: asChainMs(fault.action.kind === 'cpu' ? CPU_LEASE_MS : LEASE_MS),
-  renewMs: asChainMs(RENEW_MS),
-})
 
 export interface FaultContext extends ActuatorContext {
+  readonly session: Session
   /** LEASE_MS and RENEW_MS when absent. */
   readonly lease?: LeaseTiming
-  /** Does what the fault needs before it is injected and after it is lifted, and calls `work` in between. */
-  readonly around?: (work: () => Promise<void>, signal: AbortSignal) => Promise<void>
   /** Resolves when the window is stored outside this process. */
   readonly save: () => Promise<void>
   /** Called with a function that injects the fault again into a node that lost it, and with null when the fault ends. */
@@ -39,30 +34,43 @@ export interface FaultContext extends ActuatorContext {
 }
 
 /** Runs the fault and fills in its window, continuing from the state in the window. Lifts at once when the signal aborts. Never rejects. */
-export async function runFault(
+export const runFault = (
   compiled: CompiledFault,
   window: FaultWindow,
   context: FaultContext,
   signal: AbortSignal,
+): Promise<void> =>
+  faultTypeOf(compiled.fault.action).act(compiled, {
+    ...context,
+    signal,
+    hold: (actuator, options) => hold(actuator, compiled, window, context, { signal, ...options }),
+    leased: terms => leasedActuator(terms, context),
+    step: command => runStep(context.session, command, window),
+  })
+
+async function hold(
+  act: FaultActuator,
+  compiled: CompiledFault,
+  window: FaultWindow,
+  context: FaultContext,
+  { signal, around = work => work() }: HoldOptions & { readonly signal: AbortSignal },
 ): Promise<void> {
   if (window.endedAt !== null) return context.onState(window.failures.length > 0 ? 'failed' : 'over', null)
-  const act = actuatorOf(compiled, context)
   const durationMs = compiled.fault.durationMs ?? window.plannedEnd - window.plannedStart
   for (const { node, at, until } of window.hits ?? [])
     if (until === null) act.adopt?.(node, at + durationMs + asChainMs(ALLOWANCE_MS))
   const stagger = staggerOf(compiled)
-  const { around = work => work() } = context
-  const { lease = leaseFor(compiled) } = context
+  const { lease = { lastsMs: asChainMs(act.leaseMs ?? LEASE_MS), renewMs: asChainMs(RENEW_MS) } } = context
   context.onState('injecting', null)
   if (isLasting(compiled)) return await untilTheEnd(act, durationMs, stagger, window, context, signal)
   if (stagger > 0) await oneAfterTheOther(act, durationMs, stagger, window, context, signal)
-  else await around(() => allAtOnce(act, durationMs, window, { ...context, lease }, signal), signal)
+  else await around(() => allAtOnce(act, durationMs, window, { ...context, lease }, signal))
   if (window.injectedAt !== null) window.endedAt = context.now()
   context.onState(window.failures.length > 0 ? 'failed' : 'over', null)
   await context.save()
 }
 
-/** Injects the fault without lifting it: the record ends while it is in force. A signal that aborts spares the targets that are left. */
+/** Injects the fault without lifting it: the record ends while it is in force. A signal that aborts skips the targets that are left. */
 async function untilTheEnd(
   act: FaultActuator,
   durationMs: number,

@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto'
 import { commonHeight } from '../convergence.ts'
 import { HISTORY_PAGE_BLOCKS, HISTORY_PAGES, MAX_HISTORY_NODES, type OldBlock, type RunRecord } from '../record.ts'
-import { type NodeClient, reasonOf } from './node-client.ts'
+import type { NodeClient } from './node-client.ts'
+import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
 
 /** Blocks below the common head that are left out, because an ordinary fork may still replace them. */

@@ -3,17 +3,13 @@
 import type { Connectivity } from '../connectivity.ts'
 import { type CompiledFault, endOf, isLasting, lengthOf, rowId, staggerOf, untilHealOf } from '../link-rules.ts'
 import type { FaultWindow } from '../record.ts'
-import { reorgOf } from '../reorg.ts'
 import { runLength } from '../run-length.ts'
 import { plannedConnectivity } from '../timeline.ts'
 import { type CanaryPlan, sendCanaries } from './canaries.ts'
-import { runStep } from './commands.ts'
 import { type FaultContext, runFault } from './fault.ts'
-import { runReorg } from './reorg.ts'
 import { IMPATIENT_MS } from './sampler.ts'
 import type { Session } from './session.ts'
 import { waitForStart } from './start.ts'
-import { withTwins } from './twins.ts'
 
 /** Nobody knows how many faults a script will have and how long they will last: its first ones get the canaries, early. */
 const SCRIPTED_FAULTS_WITH_CANARIES = 3
@@ -99,10 +95,9 @@ export async function injectFault(
       failures: [],
       counters: [],
     })
-  const { action } = compiled.fault
-  if (action.kind === 'run') return await runStep(session, action, window)
   let sending: Promise<void> | undefined
   const context: FaultContext = {
+    session,
     target,
     processes,
     window,
@@ -113,7 +108,6 @@ export async function injectFault(
     isAwaited: node => recorder.newcomers.isAwaited(node),
     isGone: () => session.gone,
     save: () => session.save(),
-    around: (work, ended) => withTwins(session, compiled, window, work, ended),
     onRenewal: renew => {
       if (renew) session.renewals.set(name, renew)
       else session.renewals.delete(name)
@@ -124,10 +118,7 @@ export async function injectFault(
     },
     onLasting: end => session.lasting.push(end),
   }
-  const either = lifted ? AbortSignal.any([signal, lifted]) : signal
-  const run = (ended: AbortSignal) => runFault(compiled, window, context, ended)
-  const reorg = reorgOf(compiled.fault)
-  await (reorg ? runReorg(session, compiled, reorg, window, run, either) : run(either))
+  await runFault(compiled, window, context, lifted ? AbortSignal.any([signal, lifted]) : signal)
   await sending
 }
 
@@ -141,8 +132,7 @@ async function sendCanariesOf(
   const { target, fullClients: clients, recorder, now, signal } = session
   if (!target.canaries) return
   const from = beginningOf(session, compiled)!
-  // Those of a reorg go into the blocks that are given up.
-  const lastsMs = (reorgOf(compiled.fault)?.depth ?? Number.POSITIVE_INFINITY) * session.testnet.blockIntervalMs
+  const lastsMs = (compiled.traits.canaryBlocks ?? Number.POSITIVE_INFINITY) * session.testnet.blockIntervalMs
   const plan: CanaryPlan = {
     position: session.compiled.findIndex(({ fault }) => fault.name === compiled.fault.name),
     faults: lifted ? SCRIPTED_FAULTS_WITH_CANARIES : session.compiled.length,

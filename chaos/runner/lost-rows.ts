@@ -2,9 +2,9 @@
 // A cut is in the rows of both ends, so it stays closed as long as nodes on its two sides do not start at the same time.
 
 import { pause } from '../../foundation/pause.ts'
+import { addCounters } from '../faults/families/links.ts'
 import { type CompiledFault, linkUnder, rowId } from '../link-rules.ts'
 import type { RunRecord } from '../record.ts'
-import { addCounters } from './acts.ts'
 import type { NodeClient } from './node-client.ts'
 import type { ChaosTarget, Lifecycle } from './target.ts'
 

@@ -225,10 +225,3 @@ async function unlessMissing<T>(schema: z.ZodType<T>, answer: Promise<string>): 
     throw error
   }
 }
-
-/** The error in one line, with its cause: that is where fetch puts the system's error. */
-export function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error)
-  const cause = error.cause instanceof Error ? error.cause : undefined
-  return cause ? `${error.message}: ${cause.message || (cause as { code?: string }).code}` : error.message
-}

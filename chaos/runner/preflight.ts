@@ -4,19 +4,19 @@ import type { JoinTime } from '../../api/join-time.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { pause } from '../../foundation/pause.ts'
-import { commandsOf, isFirst, writtenName } from '../experiment/values.ts'
-import { abilityFor, isHostAction, needsTrueTime } from '../faults/table.ts'
-import { actsOnProcesses, type CompiledFault, rowId, whyOnlyKernel } from '../link-rules.ts'
+import { whyOnlyKernel } from '../compile.ts'
+import { commandsOf, writtenName } from '../experiment/values.ts'
+import { allFaultTypes } from '../faults/table.ts'
+import { actsOnProcesses } from '../faults/traits.ts'
+import { type CompiledFault, rowId } from '../link-rules.ts'
 import { isOverdue } from '../newcomers.ts'
-import { reorgOf, whyNoReorg } from '../reorg.ts'
-import { whyNeverBegins } from '../triggers.ts'
+import { whyImpossible } from '../plan.ts'
 import { blockTimeLagMs } from '../verdict/conditions.ts'
 import { observe } from '../verdict/observations.ts'
-import { reasonOf } from './node-client.ts'
+import { reasonOf } from './reason.ts'
 import type { Session } from './session.ts'
 import type { ChaosTarget } from './target.ts'
 import { asChainMs } from './time.ts'
-import { stopAllTwins } from './twins.ts'
 
 /** The experiment cannot run on this testnet: a problem of usage or environment, not a verdict. */
 export class PreflightFailed extends Error {
@@ -42,8 +42,8 @@ export const NOT_FOLLOWING = 'the client does not follow the time lapse'
  */
 export async function preflight(session: Session): Promise<void> {
   const { signal, now } = session
-  await stopAllTwins(session).catch(error => {
-    throw new PreflightFailed([`a twin of an earlier run cannot be ended: ${reasonOf(error)}`])
+  await Promise.all(allFaultTypes.map(({ cleanUp }) => cleanUp?.(session))).catch(error => {
+    throw new PreflightFailed([reasonOf(error)])
   })
   const deadline = now() + asChainMs(Math.max(STARTING_MS, session.target.startsWithinMs ?? 0))
   for (;;) {
@@ -90,7 +90,7 @@ export async function machineProblems(
 ): Promise<string[]> {
   const problems: string[] = []
   for (const [name, own] of Map.groupBy(compiled, ({ fault }) => writtenName(fault))) {
-    const ability = abilityFor(own[0]!.fault.action)
+    const ability = own[0]!.traits.needs
     if (!ability) continue
     const targets = [...new Set(own.flatMap(each => each.targets))]
     // A node that does not answer is another problem.
@@ -113,29 +113,22 @@ export function faultProblems(target: ChaosTarget, compiled: readonly CompiledFa
   const problems: string[] = []
   for (const { fault, targets } of compiled)
     if (targets.length === 0) problems.push(`fault ${fault.name}: hits no node of the testnet; fix its selection`)
-  // The seed gives each repetition other targets.
   for (const [name, own] of Map.groupBy(compiled, ({ fault }) => writtenName(fault))) {
-    const never = own
-      .map(each => whyNeverBegins(each.fault, target.testnet) ?? whyNoReorg(each, target.testnet))
-      .find(why => why !== undefined)
-    if (never !== undefined) problems.push(`fault ${name}: ${never}`)
+    const { fault, traits, targets } = own[0]!
+    const reasons = [
+      // The seed gives each repetition other targets.
+      own.map(each => whyImpossible(each, target.testnet)).find(Boolean),
+      traits.step && (target.commands ? target.commands.whyNoStep?.(targets) : 'steps cannot run here'),
+      traits.needsTrueTime &&
+        target.timeLapse &&
+        'a time lapse makes no CPU or disk faster, so it has no such fault; run it without one',
+      actsOnProcesses(traits) &&
+        !target.lifecycle &&
+        'it needs access to the processes of the nodes; run the experiment where the testnet was started',
+      target.fidelity === 'userspace' && whyOnlyKernel(fault),
+    ]
+    problems.push(...reasons.flatMap(why => (why ? `fault ${name}: ${why}` : [])))
   }
-  for (const { fault, targets } of compiled.filter(each => each.fault.action.kind === 'run' && isFirst(each.fault))) {
-    const why = target.commands ? target.commands.whyNoStep?.(targets) : 'steps cannot run here'
-    if (why !== undefined) problems.push(`fault ${writtenName(fault)}: ${why}`)
-  }
-  for (const { fault } of compiled)
-    if (target.timeLapse && isFirst(fault) && needsTrueTime(fault.action))
-      problems.push(
-        `fault ${writtenName(fault)}: a time lapse makes no CPU or disk faster, so it has no such fault; run it without one`,
-      )
-  if (!target.lifecycle && compiled.some(actsOnProcesses))
-    problems.push(
-      'kill, pause and restart need access to the processes of the nodes; run the experiment where the testnet was started',
-    )
-  for (const { fault } of compiled)
-    if (target.fidelity === 'userspace' && whyOnlyKernel(fault))
-      problems.push(`fault ${fault.name}: ${whyOnlyKernel(fault)}`)
   return problems
 }
 
@@ -157,10 +150,7 @@ async function inspect(session: Session): Promise<Inspection> {
   const ours = new Set(
     compiled.flatMap(({ fault }) => [fault.name, writtenName(fault)]).map(name => rowId(experiment.name, name)),
   )
-  const stores = [
-    target.links,
-    ...(compiled.some(({ fault }) => isHostAction(fault.action) || reorgOf(fault)) ? [target.machines] : []),
-  ]
+  const stores = [target.links, ...(compiled.some(({ traits }) => traits.leasesHostFault) ? [target.machines] : [])]
   let highest = 0
   const silent: SilentNode[] = []
   const closedPorts = new Map<string, string>()

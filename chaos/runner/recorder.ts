@@ -9,7 +9,6 @@ import {
   type FaultWindow,
   MAX_EVENTS,
   MAX_NODE_ERRORS,
-  MAX_SAMPLES,
   type NodeExit,
   type PhaseName,
   type RecordedEvent,
@@ -17,6 +16,7 @@ import {
   type RunRecord,
   type StatusDigest,
 } from '../record.ts'
+import { MAX_SAMPLES } from '../run-length.ts'
 import type { RunRound } from '../verdict/observations.ts'
 import type { ResumeState } from './resume-state.ts'
 

@@ -1,22 +1,25 @@
 // The state that the phases of one run share: the clients of its nodes, the record, and the progress for display.
 
 import { BranchNames } from '../branches.ts'
+import { compile } from '../compile.ts'
 import { Reachability } from '../connectivity.ts'
 import { type Experiment, writtenName } from '../experiment/values.ts'
-import { impairsNodes } from '../faults/table.ts'
-import { actsOnProcesses, type CompiledFault, compile, stopsForGood } from '../link-rules.ts'
+import { actsOnProcesses, keepsNodesDead } from '../faults/traits.ts'
+import { type CompiledFault, stopsForGood } from '../link-rules.ts'
 import type { PhaseName, RunRecord, TestnetFacts } from '../record.ts'
 import { SAMPLE_MS, sampleIntervalMs } from '../run-length.ts'
 import type { RunRound } from '../verdict/observations.ts'
 import { withLostRowsCovered } from './lost-rows.ts'
-import { NodeClient, reasonOf } from './node-client.ts'
+import { NodeClient } from './node-client.ts'
 import { Processes } from './processes.ts'
 import type { FaultProgress, RunProgress } from './progress.ts'
+import { reasonOf } from './reason.ts'
 import { Recorder } from './recorder.ts'
 import { type ResumeState, resumeStateOf } from './resume-state.ts'
 import { Sampler } from './sampler.ts'
 import { SeenBlocks } from './seen-blocks.ts'
 import type { ChaosTarget } from './target.ts'
+import { asChainMs, elapse } from './time.ts'
 
 /** Interval of `onNote` during faults. */
 const NOTE_MS = 3_000
@@ -47,6 +50,9 @@ export class Session {
   readonly testnet: TestnetFacts
   readonly signal: AbortSignal
   readonly now: () => number
+  /** These two let the modules of faults count in the time of the chain. */
+  readonly elapse = elapse
+  readonly asChainMs = asChainMs
   readonly clients: ReadonlyMap<string, NodeClient>
   readonly processes: Processes
   readonly recorder: Recorder
@@ -124,7 +130,7 @@ export class Session {
 
   #show(compiled: CompiledFault): void {
     const { fault, isTentative, selected } = compiled
-    const isCut = fault.action.kind === 'partition' && !isTentative
+    const isCut = compiled.traits.splitsNetwork && !isTentative
     this.#faults.set(fault.name, {
       name: writtenName(fault),
       state: 'waiting',
@@ -138,6 +144,13 @@ export class Session {
 
   get record(): RunRecord {
     return this.recorder.record
+  }
+
+  /** Returns a client of any node, also of an attacker or a twin, which are not among `clients`. */
+  clientOf(node: string): NodeClient {
+    const endpoint = this.target.nodes.find(({ name }) => name === node)
+    if (!endpoint) throw new Error(`the address of ${node} is unknown`)
+    return new NodeClient(endpoint)
   }
 
   /** Clients of the nodes that have a complete pool: neither light nodes nor those that are still joining. */
@@ -196,13 +209,13 @@ export class Session {
     if (this.recorder.newcomers.isAwaited(node)) return true
     return this.compiled.some(compiled => {
       const window = this.record.windows.find(({ fault }) => fault === compiled.fault.name)
-      if (impairsNodes(compiled.fault.action))
+      if (compiled.traits.impairsNodes)
         return Boolean(window?.injectedAt) && compiled.targets.includes(node) && this.#silent.has(node)
-      if (!actsOnProcesses(compiled)) return false
+      if (!actsOnProcesses(compiled.traits)) return false
       const hit = window?.hits?.find(other => other.node === node)
       if (!hit) return false
       // Another build runs as soon as its process has answered.
-      const isBack = compiled.fault.action.kind === 'replace' && (this.#starts.get(node) ?? 0) >= hit.at
+      const isBack = compiled.traits.changesBuild && (this.#starts.get(node) ?? 0) >= hit.at
       return (hit.until === null && !isBack) || this.#silent.has(node)
     })
   }
@@ -210,9 +223,9 @@ export class Session {
   /** True while a fault keeps the node's process dead, or has stopped it for the rest of the run. */
   isDown(node: string): boolean {
     return this.compiled.some(compiled => {
-      const { action, name } = compiled.fault
+      const { name } = compiled.fault
       const hits = this.record.windows.find(({ fault }) => fault === name)?.hits ?? []
-      const staysDown = stopsForGood(compiled) || (action.kind === 'kill' && action.how !== 'pod')
+      const staysDown = stopsForGood(compiled) || keepsNodesDead(compiled.traits)
       return staysDown && hits.some(hit => hit.node === node && hit.until === null)
     })
   }

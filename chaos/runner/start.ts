@@ -3,12 +3,13 @@
 
 import { span } from '../../foundation/format.ts'
 import type { ExperimentFault, Trigger } from '../experiment/values.ts'
-import { actsOnProcesses, type CompiledFault } from '../link-rules.ts'
+import { actsOnProcesses } from '../faults/traits.ts'
+import type { CompiledFault } from '../link-rules.ts'
 import type { FaultStart, RecordedEvent } from '../record.ts'
 import { longestWaitMs, usualWaitMs } from '../run-length.ts'
 import { heaviestNodes, matchingNodes } from '../select.ts'
 import { eventTypes, isSynced, watchedNodes, watchedText } from '../triggers.ts'
-import { commandRunOf } from '../verdict/commands.ts'
+import { commandRunOf } from '../verdict/command-runs.ts'
 import { hitsAllValidators, isPlannedEnd, isPlannedHalt, unseenBlocks } from '../verdict/exits.ts'
 import { heightAt } from '../verdict/healing.ts'
 import type { Session } from './session.ts'
@@ -66,7 +67,7 @@ export async function waitForStart(session: Session, compiled: CompiledFault, st
     session.retarget(fault.name)
   }
   // Faults on processes store the state themselves before they act.
-  if (!actsOnProcesses(compiled)) await session.save()
+  if (!actsOnProcesses(compiled.traits)) await session.save()
   return !signal.aborted
 }
 
@@ -166,7 +167,7 @@ async function reachHeight(session: Session, compiled: CompiledFault, height: nu
     isPlannedHalt(sampler.rounds.at(-1)?.digests.get(node)?.problem ?? '', height) ||
     recorder.record.exits?.some(exit => exit.node === node && isPlannedEnd(exit, height)) === true
   const haveHalted = (): boolean =>
-    fault.action.kind === 'replace' &&
+    Boolean(compiled.traits.changesBuild) &&
     hitsAllValidators(compiled, testnet.nodes) &&
     highest() >= height - unseenBlocks(testnet.blockIntervalMs) &&
     targets.every(hasHalted)

@@ -2,7 +2,7 @@
 // before it, under a lease. That slows them, so they do it only while a power loss may be near.
 import { pause } from '../../foundation/pause.ts'
 import { type CompiledFault, rowId } from '../link-rules.ts'
-import { RENEW_MS } from './fault.ts'
+import { RENEW_MS } from '../run-length.ts'
 import { NodeRefused } from './node-client.ts'
 import type { Session } from './session.ts'
 
@@ -15,9 +15,6 @@ const WATCH_LEASE_MS = 30_000
 const RETRY_MS = 500
 /** A script announces a power loss only when it is due. Its targets are watched for this long first. */
 const SCRIPTED_WATCH_MS = 3_000
-
-const isPowerLoss = ({ fault: { action } }: CompiledFault): boolean =>
-  action.kind === 'kill' && action.loss?.kind === 'powerLoss'
 
 export class SyncWatch {
   readonly #session: Session
@@ -36,7 +33,7 @@ export class SyncWatch {
 
   /** Does nothing in an experiment without a power loss. */
   start(): void {
-    if (this.#session.compiled.some(isPowerLoss)) this.#keeping ??= this.#keep()
+    if (this.#session.compiled.some(({ traits }) => traits.dropsUnsyncedWrites)) this.#keeping ??= this.#keep()
   }
 
   /** Prepares a fault that a script has just added. Resolves with true when it had to wait. */
@@ -77,7 +74,7 @@ export class SyncWatch {
     const { fault, targets, isTentative } = compiled
     const isOver = record.windows.some(window => window.fault === fault.name && window.endedAt !== null)
     const leftMs = (this.#session.enteredAt('inject') ?? now()) + fault.atMs - now()
-    if (!isPowerLoss(compiled) || isOver || leftMs > WATCH_BEFORE_MS + RENEW_MS) return []
+    if (!compiled.traits.dropsUnsyncedWrites || isOver || leftMs > WATCH_BEFORE_MS + RENEW_MS) return []
     return isTentative ? testnet.nodes.map(({ name }) => name) : targets
   }
 

@@ -14,7 +14,6 @@ import type { DataLoss, HostFault, HostFaultStatus, LostData } from '../../api/h
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import type { TimeLapse } from '../../foundation/time-lapse.ts'
-import type { Build } from '../faults/table.ts'
 import type { NodeExit, TestnetChange, TestnetFacts } from '../record.ts'
 import type { NodeCallOptions, NodeEndpoint } from './node-client.ts'
 
@@ -73,6 +72,16 @@ export interface KillOptions {
   readonly how?: 'pod' | undefined
   /** Done when the process has ended, before the call resolves. Absent when the node keeps its data. */
   readonly loss?: DataLoss | undefined
+}
+
+/** Another build of a node: its program on one machine, its image in a cluster. */
+export interface Build {
+  readonly command?: string | undefined
+  readonly image?: string | undefined
+  /** In place of the arguments that the testnet's file gives the client. */
+  readonly args?: readonly string[] | undefined
+  /** It stays after the run. */
+  readonly keep?: boolean | undefined
 }
 
 interface TimedBuild extends Build {

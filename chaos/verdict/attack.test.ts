@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { FindingId } from '../../api/verdict.ts'
 import { anotherFault, light } from '../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, healthySample, times } from '../../test/fixtures/chaos/recorded-runs.ts'
-import type { AttackAction } from '../faults/table.ts'
+import type { AttackAction } from '../faults/attack.ts'
 import type { RunRecord } from '../record.ts'
 import { judge } from './judge.ts'
 

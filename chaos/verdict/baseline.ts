@@ -5,7 +5,7 @@ import { listed } from '../../foundation/listed.ts'
 import { median, quantile } from '../../foundation/statistics.ts'
 import type { TimeSpan } from '../connectivity.ts'
 import { highestHead } from '../convergence.ts'
-import { disturbsNodes } from '../link-rules.ts'
+import { disturbsNodes } from '../faults/traits.ts'
 import { intervalWith, sumOfWeights } from '../quorum.ts'
 import { PROVING_BLOCKS } from '../run-length.ts'
 import { hiddenFailures, unexpectedExits } from './exits.ts'
@@ -93,7 +93,8 @@ function productionOf(observations: Observations, faultsEndedAt: number, healedA
   const { record, windows, after, ended } = observations
   // Blocks are made whether or not the nodes agree: the rate counts from the end of the faults. There may be none before the
   // nodes agree when finality is instant, or while processes start again.
-  const isLater = record.testnet.finality === 'instant' || windows.some(({ compiled }) => disturbsNodes(compiled))
+  const isLater =
+    record.testnet.finality === 'instant' || windows.some(({ compiled }) => disturbsNodes(compiled.traits))
   const since = isLater ? healedAt : faultsEndedAt
   const to = after.at(-1)?.at ?? ended
   const expected = expectedBlocks(observations, { from: since, to })

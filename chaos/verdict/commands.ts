@@ -1,46 +1,22 @@
 // Findings: one for each step and each check of the user. Only the exit code of a check can fail a run.
 import type { CommandRun, UserCommand } from '../../api/commands.ts'
 import type { Finding } from '../../api/verdict.ts'
-import { span } from '../../foundation/format.ts'
 import { writtenName } from '../experiment/values.ts'
 import type { RunRecord } from '../record.ts'
-import type { FaultEffect } from './effect-seen.ts'
-import { type Observations, observe, type Window } from './observations.ts'
+import { commandEndText, commandRunOf, failedStep } from './command-runs.ts'
+import { type Observations, observe } from './observations.ts'
 import { checkOneHead } from './one-head.ts'
 import { finding } from './wording.ts'
 
 /** As in `git bisect run`, code 125 means "cannot tell". A shell gives 126 and 127 for what it cannot start, and more for signals. */
 const CANNOT_TELL = 125
 
-export const commandRunOf = (
-  { commands }: Pick<RunRecord, 'commands'>,
-  kind: CommandRun['kind'],
-  name: string,
-): CommandRun | undefined => commands?.find(run => run.kind === kind && run.name === name)
-
-/** Returns the first step that began and did not succeed. */
-export const failedStep = ({ commands }: Pick<RunRecord, 'commands'>): CommandRun | undefined =>
-  commands?.find(({ kind, exitCode }) => kind === 'step' && exitCode !== 0)
-
-/** Returns `ended with exit code 1 after 2 s`, or the like. */
-export function commandEndText({ exitCode, problem = 'did not end', startedAt, endedAt }: CommandRun): string {
-  if (exitCode === undefined) return problem
-  if (exitCode === 126 || exitCode === 127) return `could not start a program (exit code ${exitCode})`
-  return `ended with exit code ${exitCode} after ${span((endedAt ?? 0) - (startedAt ?? 0))}`
-}
-
-export function stepEffect({ record }: Observations, window: Window): FaultEffect {
-  const run = commandRunOf(record, 'step', window.record.fault)
-  const how = run ? commandEndText(run) : 'did not run'
-  return { seen: run?.exitCode === 0 || null, why: `the step ${window.record.fault} ${how}`, lines: [], figures: {} }
-}
-
 /**
  * The heal is measured from the end of the last fault or step, so a step that waits for the chain could hide a slow heal. Returns the
  * step that ended last if the heal is too slow when it is measured from the other faults.
  */
 function stepHidingSlowHeal({ record, windows, faults }: Observations): string | undefined {
-  const steps = windows.filter(({ compiled }) => compiled.fault.action.kind === 'run')
+  const steps = windows.filter(({ compiled }) => compiled.traits.step)
   const last = steps.find(({ gone }) => gone === faults?.to)
   if (!last || steps.length === windows.length || record.experiment.expect === 'apart') return undefined
   const others = record.windows.filter(window => !steps.some(step => step.record === window))
@@ -53,7 +29,7 @@ export function checkCommands(observations: Observations): Finding[] {
   const hiding = stepHidingSlowHeal(observations)
   const { faults, heal } = record.experiment
   const steps = Map.groupBy(
-    faults.filter(({ action }) => action.kind === 'run'),
+    faults.filter(({ name }) => observations.compiled.get(name)!.traits.step),
     writtenName,
   )
   return [

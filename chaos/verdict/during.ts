@@ -150,8 +150,7 @@ function restsOf(spans: readonly TimeSpan[], faults: readonly TimeSpan[]): TimeS
 }
 
 /** The targets of a fault, without the rest of the network from which it isolates some nodes. */
-function aimedAt({ fault: { action }, targets, sides }: CompiledFault): readonly string[] {
-  const isolates = action.kind === 'partition' && action.shape === 'isolate'
+function aimedAt({ traits: { isolates }, targets, sides }: CompiledFault): readonly string[] {
   // The rest is the last side.
   return isolates && sides ? sides.slice(0, -1).flat() : targets
 }

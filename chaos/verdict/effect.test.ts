@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import {
   action,
@@ -16,7 +15,6 @@ import {
   silent,
   staggered,
 } from '../../test/fixtures/chaos/record-changes.ts'
-import { actionKinds } from '../faults/table.ts'
 
 /** The supervisor's report about its action on b. */
 const hit =
@@ -327,11 +325,4 @@ describe('the faults took effect', () => {
     if (passed !== true)
       expect(judgeWith(change)).toMatchObject({ result: 'inconclusive', reason: expect.stringContaining('no proof') })
   })
-})
-
-test.each(actionKinds)('docs/verdict.md says when %s took effect', kind => {
-  const page = readFileSync(new URL('../../docs/verdict.md', import.meta.url), 'utf8')
-  const [, table = ''] = page.split('| fault | took effect when |')
-  const kinds = [...table.matchAll(/^\| ([a-zA-Z, ]+) \|/gm)].flatMap(([, names = '']) => names.split(', '))
-  expect(kinds).toContain(kind)
 })

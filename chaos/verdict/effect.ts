@@ -2,45 +2,16 @@
 
 import type { Finding } from '../../api/verdict.ts'
 import { writtenName } from '../experiment/values.ts'
-import type { ActionKind } from '../faults/table.ts'
+import type { FaultEffect } from '../faults/effect.ts'
+import { faultTypeOf } from '../faults/table.ts'
 import { isLasting, stopsForGood } from '../link-rules.ts'
-import { reorgOf } from '../reorg.ts'
 import { ALLOWANCE_MS } from '../run-length.ts'
-import { attackEffect } from './attack.ts'
-import { stepEffect } from './commands.ts'
-import { clockEffect } from './effect-clock.ts'
-import { cpuEffect, diskEffect } from './effect-host.ts'
-import { bandwidthEffect, corruptionEffect, latencyEffect, lossEffect } from './effect-links.ts'
-import { killEffect, pauseEffect, replaceEffect, restartEffect } from './effect-processes.ts'
-import { reorgEffect } from './effect-reorg.ts'
-import type { FaultEffect } from './effect-seen.ts'
 import { exitText, unexpectedExits } from './exits.ts'
 import type { Observations, Window } from './observations.ts'
 import { causeText, missingText, turnOf, turnsSummary, waitedInVain } from './starts.ts'
-import { cutEffect } from './twins.ts'
 import { finding } from './wording.ts'
 
 const { measured, unmeasured } = finding('effect', 'The faults took effect')
-
-const effects: Readonly<Record<ActionKind, (observations: Observations, window: Window) => FaultEffect>> = {
-  partition: (observations, window) => {
-    const reorg = reorgOf(window.compiled.fault)
-    return reorg ? reorgEffect(observations, window, reorg) : cutEffect(observations, window)
-  },
-  latency: latencyEffect,
-  bandwidth: bandwidthEffect,
-  loss: lossEffect,
-  corruption: corruptionEffect,
-  kill: killEffect,
-  pause: pauseEffect,
-  restart: restartEffect,
-  replace: replaceEffect,
-  clock: clockEffect,
-  cpu: cpuEffect,
-  disk: diskEffect,
-  attack: attackEffect,
-  run: stepEffect,
-}
 
 const limit = 'the record shows that every fault acted on its targets'
 
@@ -70,7 +41,7 @@ const effectsOf = (observations: Observations): WindowEffect[] =>
   observations.windows.map(window => ({
     window,
     name: window.compiled.fault.name,
-    ...effects[window.compiled.fault.action.kind](observations, window),
+    ...faultTypeOf(window.compiled.fault.action).effect(observations, window),
   }))
 
 /** Returns the faults that the record shows to have taken effect, by their names in the file. */
@@ -133,8 +104,7 @@ function doubtsAbout(repetitions: readonly WindowEffect[]): WindowEffect[] {
 /** The supervisor ends even a lasting fault after its planned time, in case the runner is gone. A stopped node then answers again. */
 function hasLapsed({ rounds, ended, record: { timeLapse = 1 } }: Observations, { compiled, record }: Window): boolean {
   const lapsedAt = record.plannedEnd + timeLapse * ALLOWANCE_MS
-  const { action } = compiled.fault
-  if (!stopsForGood(compiled))
-    return action.kind === 'replace' && !action.keep && isLasting(compiled) && ended > lapsedAt
+  const { changesBuild = false, outlastsRun } = compiled.traits
+  if (!stopsForGood(compiled)) return changesBuild && !outlastsRun && isLasting(compiled) && ended > lapsedAt
   return rounds.some(({ at, digests }) => at > lapsedAt && compiled.targets.some(node => digests.has(node)))
 }

@@ -38,8 +38,8 @@ export const hitsAllValidators = ({ targets }: CompiledFault, nodes: readonly Ru
 
 /** Returns the targets of a `replace` that ended by themselves, as planned, at the height for which the fault waited. */
 export function haltsOf({ rounds, nodes, record: run }: Observations, { compiled, record, from }: Window): Halt[] {
-  const { action, when: { height } = {} } = compiled.fault
-  if (action.kind !== 'replace' || height === undefined || !run.exits) return []
+  const height = compiled.fault.when?.height
+  if (!compiled.traits.changesBuild || height === undefined || !run.exits) return []
   const { blockIntervalMs } = run.testnet
   const highestUntil = highestSoFar(rounds)
   const isOfAll = hitsAllValidators(compiled, nodes)
@@ -90,9 +90,7 @@ function unplannedExits(observations: Observations): NodeExit[] {
 /** Quotes the consensus failures of processes that others have replaced since, so that the end of the run does not show them. */
 export function hiddenFailures(observations: Observations): string[] {
   const { names, rounds, windows } = observations
-  const swaps = windows.flatMap(({ compiled, record }) =>
-    compiled.fault.action.kind === 'replace' ? (record.hits ?? []) : [],
-  )
+  const swaps = windows.flatMap(({ compiled, record }) => (compiled.traits.changesBuild ? (record.hits ?? []) : []))
   return names.flatMap(node => {
     const last = rounds.findLast(({ digests }) => digests.has(node))?.digests.get(node)
     /** Processes that gave up when they were allowed to, by their start. */
@@ -116,8 +114,7 @@ export const exitText = (observations: Observations, exit: NodeExit): string =>
 function momentOf({ windows, faults }: Observations, { node, at }: NodeExit): string {
   for (const { compiled, record } of windows) {
     const hit = record.hits?.find(other => other.node === node && other.at <= at && at <= (other.until ?? at))
-    if (hit && compiled.fault.action.kind === 'replace')
-      return `${span(at - hit.at)} after ${record.fault} started the other build`
+    if (hit && compiled.traits.changesBuild) return `${span(at - hit.at)} after ${record.fault} started the other build`
   }
   return moment({ faults }, at)
 }

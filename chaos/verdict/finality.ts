@@ -170,7 +170,7 @@ function quorumOf({ connectivity, record, nodes, full, windows }: Observations):
   const weights = new Map(nodes.map(({ name, weight }) => [name, weight]))
   const total = sumOfWeights(nodes)
   return windows.flatMap(({ compiled, from, to }) => {
-    if (compiled.fault.action.kind !== 'partition') return []
+    if (!compiled.traits.splitsNetwork) return []
     const network = connectivity.at((from + to) / 2)
     const weak = full.filter(name => {
       const weight = [...network.heardBy(name)].reduce((sum, other) => sum + (weights.get(other) ?? 0), 0)

@@ -3,9 +3,10 @@
 import { cutUnder } from '../connectivity.ts'
 import { firstStable, highestHead, isOneHead, type SampleRound } from '../convergence.ts'
 import type { TestnetFacts } from '../record.ts'
-import { type Observations, partitions, type RunRound } from './observations.ts'
+import type { Observations, RunRound } from './observations.ts'
 import type { EventOf } from './rounds.ts'
 import { distance } from './slots.ts'
+import { partitions } from './splits.ts'
 
 /** More time than this without one head is a relapse; forks of the last blocks and late answers end sooner. */
 const RELAPSE_MS = 5_000

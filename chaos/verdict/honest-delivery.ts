@@ -3,7 +3,7 @@
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { quantile } from '../../foundation/statistics.ts'
-import { disturbsNodes } from '../link-rules.ts'
+import { disturbsNodes } from '../faults/traits.ts'
 import { type AttackWindow, underAttack } from './attack.ts'
 import { CLOCK_MS } from './block-history.ts'
 import type { Observations } from './observations.ts'
@@ -67,7 +67,7 @@ export const checkHonestDelivery = underAttack((observations, attack) => {
 /** Returns the nodes that have no other reason to be late. Victims of an eclipse have time to recover, unless all nodes are victims. */
 function judgedNodes({ full, windows, newcomers }: Observations, { action, compiled, from }: AttackWindow): string[] {
   const disturbed = windows
-    .filter(window => disturbsNodes(window.compiled) || window.compiled.fault.action.kind === 'clock')
+    .filter(window => disturbsNodes(window.compiled.traits) || window.compiled.traits.clockOffsetMs)
     .flatMap(window => window.compiled.targets)
   const running = full.filter(node => !disturbed.includes(node) && followsFrom(newcomers, node) <= from)
   const bystanders = running.filter(node => !compiled.selected.has(node))

@@ -38,9 +38,9 @@ const killed =
     run.windows.at(-1)!.hits = [{ node: 'b', at, until: at + 2_000, pid: 101, ...hit }]
   }
 const lost = (bytes: number) => ({ lost: { bytes, files: bytes > 0 ? ['1.log'] : [] } })
-const powerLoss = (hit: object): RecordChange => killed({ loss: { kind: 'powerLoss' } }, 25_000, hit)
+const powerLoss = (hit: object): RecordChange => killed({ kind: 'powerLoss' }, 25_000, hit)
 const damage = (bytes = 1): RecordChange =>
-  killed({ loss: { kind: 'damage', file: '*.log', how: 'flip', at: 0.5 } }, 25_000, lost(bytes))
+  killed({ kind: 'disk', damage: { file: '*.log', how: 'flip', at: 0.5 } }, 25_000, lost(bytes))
 
 const exits =
   (...times: number[]): RecordChange =>

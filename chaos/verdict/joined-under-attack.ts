@@ -2,14 +2,14 @@
 
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
-import { disturbsNodes } from '../link-rules.ts'
+import { disturbsNodes } from '../faults/traits.ts'
 import { underAttack } from './attack.ts'
 import { finding } from './wording.ts'
 
 const { measured, unmeasured } = finding('attacked-join', 'Joining under attack')
 
 export const checkJoinedUnderAttack = underAttack(({ newcomers, windows }, { from, to, action }) => {
-  const disturbed = windows.flatMap(({ compiled }) => (disturbsNodes(compiled) ? compiled.targets : []))
+  const disturbed = windows.flatMap(({ compiled }) => (disturbsNodes(compiled.traits) ? compiled.targets : []))
   const joined = [...newcomers].flatMap(([name, { answeredAt, followsAt = Number.POSITIVE_INFINITY }]) =>
     answeredAt !== undefined && followsAt > from && answeredAt < to && !disturbed.includes(name)
       ? [{ name, waitedMs: Math.min(followsAt, to) - Math.max(answeredAt, from), follows: followsAt <= to }]

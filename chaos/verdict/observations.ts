@@ -1,22 +1,25 @@
 // The record in the form that findings need, built once. Contains no judgement.
 
 import { type NodeEvent, type NodeEventKind, UNSEEN } from '../../api/observation.ts'
+import { compile } from '../compile.ts'
 import { Connectivity, type TimeSpan } from '../connectivity.ts'
 import { checkpointBlocks, withoutNodes } from '../convergence.ts'
-import { endsProcesses, keepsNodesDown } from '../faults/table.ts'
-import { actsOnLinks, actsOnProcesses, type CompiledFault, compile, isLasting, staggerOf } from '../link-rules.ts'
+import type { FaultAction } from '../faults/table.ts'
+import { actsOnProcesses, keepsNodesDead, keepsNodesDown, losesData } from '../faults/traits.ts'
+import { actsOnLinks, type CompiledFault, isLasting, staggerOf } from '../link-rules.ts'
 import { type Newcomer, Newcomers } from '../newcomers.ts'
 import type { FaultWindow, RunNode, RunRecord, StatusDigest, TestnetFacts } from '../record.ts'
 import { type BlockHistory, blockHistory, lastChain } from './block-history.ts'
 import { exitsIn, failStopSpans, impairedSpans, type NodeSpan } from './impairments.ts'
 import type { EventOf, RunRound } from './rounds.ts'
+import { startedAgain } from './rounds.ts'
 import { withTrueTimes } from './skewed-blocks.ts'
 import { type ValidatorEra, validatorEras } from './validator-sets.ts'
 
 export type { RunRound }
 
-export interface Window {
-  readonly compiled: CompiledFault
+export interface Window<Action = FaultAction> {
+  readonly compiled: CompiledFault<Action>
   readonly record: FaultWindow
   /** The time in which the fault was in force at every target; a staggered fault counts from its first turn. */
   readonly from: number
@@ -116,8 +119,8 @@ export function observe(record: RunRecord): Observations {
   byKind.set('block', withTrueTimes(events('block'), windows, rounds, nodes))
   const byFaults = interruptionsOf(record, compiled, ended)
   const down = byFaults.filter(({ isDown }) => isDown)
-  const delayed = [...byFaults.filter(({ isPause }) => isPause), ...impairedSpans(record)]
-  const failStops = failStopSpans(record)
+  const delayed = [...byFaults.filter(({ isPause }) => isPause), ...impairedSpans({ record, compiled })]
+  const failStops = failStopSpans({ record, compiled })
   // Shortened, because the times are those of the supervisor's answers: near them the node may have been running.
   const surelyDown = down.map(outage => ({ ...outage, from: outage.from + EDGE_MS, to: outage.to - EDGE_MS }))
   const outages = [...surelyDown.filter(({ from, to }) => from < to), ...beforeJoining(nodes, newcomers)]
@@ -151,7 +154,7 @@ export function observe(record: RunRecord): Observations {
         .flatMap(({ compiled, record, from, to, gone }) => [
           { fault: compiled, from, to },
           // Twins sign and relay before and after their partition too.
-          ...(compiled.twins
+          ...(compiled.twinNodes
             ? [{ fault: { ...compiled, grudge: new Map() }, from: record.plannedStart, to: gone }]
             : []),
         ]),
@@ -238,26 +241,19 @@ function interruptionsOf(
 ): Interruption[] {
   return record.windows.flatMap(window => {
     const of = compiled.get(window.fault)
-    if (!of || !actsOnProcesses(of)) return []
-    const { action } = of.fault
-    const isDown = keepsNodesDown(action)
+    if (!of || !actsOnProcesses(of.traits)) return []
+    const { killsProcess, freezesProcess: isPause = false, changesBuild } = of.traits
+    const isDown = keepsNodesDown(of.traits)
     const end = isLasting(of) ? Number.POSITIVE_INFINITY : ended
-    const isPause = action.kind === 'pause'
     return hitsOf(window).flatMap(({ node, at, until }) => {
-      const back = action.kind === 'kill' ? startedAgain(record, node, at) : undefined
+      const back = killsProcess ? startedAgain(record, node, at) : undefined
       const to = Math.min(until ?? end, back ?? Number.POSITIVE_INFINITY)
-      if (action.kind !== 'replace') return [{ node, from: at, to, isDown, isPause }]
+      if (!changesBuild) return [{ node, from: at, to, isDown, isPause }]
       // The node runs in between.
       const times = until === null ? [at] : [at, until]
       return times.map(time => ({ node, from: time, to: time, isDown, isPause }))
     })
   })
-}
-
-/** When the process after a killed one started: it does so by itself when the runner is gone. */
-export function startedAgain({ samples }: RunRecord, node: string, killedAt: number): number | undefined {
-  const next = samples.find(({ node: name, status }) => name === node && status && status.startedAt > killedAt)
-  return next?.status?.startedAt
 }
 
 function roundsOf({ samples, testnet }: RunRecord, names: readonly string[]): RunRound[] {
@@ -295,10 +291,6 @@ function roundsOf({ samples, testnet }: RunRecord, names: readonly string[]): Ru
   for (const entry of rounds.values()) entry.silent.push(...names.filter(name => !entry.digests.has(name)))
   return [...rounds.values()].sort((a, b) => a.round - b.round)
 }
-
-/** Partitions that were in force, one-way ones included. */
-export const partitions = ({ windows }: Observations): Window[] =>
-  windows.filter(({ compiled }) => compiled.fault.action.kind === 'partition')
 
 /** A process runs for up to this time before the start that it reports; clocks may also differ. */
 const STARTED_MS = 1_000
@@ -339,16 +331,13 @@ export function replacementsOf({ record, compiled, failStops }: Observations): M
   for (const { node, at } of exitsIn(failStops, record))
     replacements.get(node)!.push({ endedAt: at, startsAt: at, pid: null })
   for (const window of record.windows) {
-    const of = compiled.get(window.fault)
-    const action = of?.fault.action
-    if (!action || !endsProcesses(action)) continue
-    // The cluster replaces a killed pod at once.
-    const isAtOnce = action.kind !== 'kill' || action.how === 'pod'
+    const traits = compiled.get(window.fault)?.traits
+    if (!traits?.endsProcess) continue
     for (const { node, at, until, pid = null } of hitsOf(window)) {
-      const startsAt = isAtOnce ? at : until
+      const startsAt = keepsNodesDead(traits) ? until : at
       const own = startsAt === null ? [] : [{ endedAt: at, startsAt, pid }]
       // At the end the node's own build starts again.
-      if (action.kind === 'replace' && until !== null) own.push({ endedAt: until, startsAt: until, pid: null })
+      if (traits.changesBuild && until !== null) own.push({ endedAt: until, startsAt: until, pid: null })
       replacements.set(node, [...(replacements.get(node) ?? []), ...own])
     }
   }
@@ -362,11 +351,11 @@ export function replacementsOf({ record, compiled, failStops }: Observations): M
 export const wasEndedSince = ({ record, compiled, failStops }: Observations, node: string, time: number): boolean =>
   failStops.some(span => span.node === node && span.to >= time) ||
   record.windows.some(window => {
-    const action = compiled.get(window.fault)?.fault.action
-    if (!action || !endsProcesses(action)) return false
+    const traits = compiled.get(window.fault)?.traits
+    if (!traits?.endsProcess) return false
     return hitsOf(window).some(hit => {
       if (hit.node !== node) return false
-      const askedAt = action.kind === 'replace' ? (hit.until ?? hit.at) : hit.at
+      const askedAt = traits.changesBuild ? (hit.until ?? hit.at) : hit.at
       return Math.max(askedAt, startedAgain(record, node, askedAt - STARTED_MS) ?? 0) >= time
     })
   })
@@ -374,9 +363,7 @@ export const wasEndedSince = ({ record, compiled, failStops }: Observations, nod
 /** Whether a fault may have deleted the node's data between these times: a wipe, damage, or the end of a pod without a volume. */
 export const losesDataBetween = ({ record, compiled }: Observations, node: string, from: number, to: number): boolean =>
   record.windows.some(window => {
-    const action = compiled.get(window.fault)?.fault.action
-    if (action?.kind !== 'kill' || !(action.wipe || action.how === 'pod' || action.loss?.kind === 'damage'))
-      return false
+    if (!losesData(compiled.get(window.fault)?.traits ?? {})) return false
     return hitsOf(window).some(hit => hit.node === node && hit.at >= from - STARTED_MS && hit.at <= to + STARTED_MS)
   })
 

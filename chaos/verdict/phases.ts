@@ -45,7 +45,7 @@ export function phasesOf(observations: Observations): PhaseFigures[] {
  * the first to the last. So does an upgrade: the time in which two builds run side by side is what it tests.
  */
 export function heldByAll({ compiled, record, from, to }: Window): TimeSpan {
-  if (compiled.fault.action.kind === 'replace') return { from, to }
+  if (compiled.traits.changesBuild) return { from, to }
   const hits = record.hits ?? []
   const all = {
     from: Math.max(from, ...hits.map(({ at }) => at)),
@@ -57,7 +57,7 @@ export function heldByAll({ compiled, record, from, to }: Window): TimeSpan {
 /** The time in which any of the faults was in force, without overlaps, in order. Steps count only where there is no other fault. */
 export function inForce(windows: readonly Window[]): TimeSpan[] {
   const spans: { from: number; to: number }[] = []
-  const others = windows.filter(({ compiled }) => compiled.fault.action.kind !== 'run')
+  const others = windows.filter(({ compiled }) => !compiled.traits.step)
   for (const { from, to } of (others.length > 0 ? others : windows).map(heldByAll).sort((a, b) => a.from - b.from)) {
     const last = spans.at(-1)
     if (last && from <= last.to) last.to = Math.max(last.to, to)

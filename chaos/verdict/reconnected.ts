@@ -4,7 +4,8 @@ import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { median } from '../../foundation/statistics.ts'
 import { firstAcross, healedRound } from './healing.ts'
-import { type Observations, partitions, type RunRound } from './observations.ts'
+import type { Observations, RunRound } from './observations.ts'
+import { partitions } from './splits.ts'
 import { finding } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('reconnected', 'Sides reconnected')

@@ -1,6 +1,6 @@
 // Times in which a node gave no samples although no fault had stopped it. Figures of such a time may lack their extremes.
 import type { TimeSpan } from '../connectivity.ts'
-import { actsOnProcesses } from '../link-rules.ts'
+import { actsOnProcesses } from '../faults/traits.ts'
 import { allHalts } from './exits.ts'
 import { exitsIn } from './impairments.ts'
 import type { Observations } from './observations.ts'
@@ -42,9 +42,9 @@ export function silencesIn(observations: Observations, { from, to }: TimeSpan): 
 const isByFault = ({ windows }: Observations, { node, from }: Silence): boolean =>
   windows.some(window => {
     const { compiled, record, gone } = window
-    if (!actsOnProcesses(compiled) || !compiled.targets.includes(node)) return false
+    if (!actsOnProcesses(compiled.traits) || !compiled.targets.includes(node)) return false
     const hit = record.hits?.find(hit => hit.node === node)
     const [begin, end] = [hit?.at ?? window.from, hit?.until ?? gone]
-    if (compiled.fault.action.kind === 'replace') return [begin, end].some(at => Math.abs(from - at) <= GONE_MS)
+    if (compiled.traits.changesBuild) return [begin, end].some(at => Math.abs(from - at) <= GONE_MS)
     return from >= begin - GONE_MS && from <= end + GONE_MS
   })

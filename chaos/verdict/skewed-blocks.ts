@@ -32,10 +32,17 @@ export function withTrueTimes(
   rounds: readonly RunRound[],
   nodes: readonly RunNode[],
 ): Report[] {
-  const skews = windows.flatMap(({ compiled: { fault, targets }, record, from, gone }) =>
-    fault.action.kind === 'clock'
-      ? [{ offsetMs: fault.action.offsetMs, targets, from: Math.min(from, record.plannedStart), to: gone }]
-      : [],
+  const skews = windows.flatMap(
+    ({
+      compiled: {
+        traits: { clockOffsetMs },
+        targets,
+      },
+      record,
+      from,
+      gone,
+    }) =>
+      clockOffsetMs ? [{ offsetMs: clockOffsetMs, targets, from: Math.min(from, record.plannedStart), to: gone }] : [],
   )
   if (skews.length === 0) return [...reports]
   const heights = heightsOf(rounds)

@@ -3,7 +3,7 @@
 import { plural, span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import type { ExperimentFault } from '../experiment/values.ts'
-import { endsProcesses, stopsNodes } from '../faults/table.ts'
+import { actsOnProcesses, stopsNodes } from '../faults/traits.ts'
 import type { FaultStart, RunRecord } from '../record.ts'
 import { eventTypes } from '../triggers.ts'
 import type { Observations, Window } from './observations.ts'
@@ -41,7 +41,7 @@ export function turnOf(observations: Observations, window: Window): Turn | undef
   const own = blocks.find(({ maker }) => maker === node)
   if (own) {
     // A block's time may be that of its votes, so one from the time in which its producer was down was proposed before.
-    const isLate = own.madeAt < (stopsNodes(window.compiled.fault.action) ? window.to : window.from)
+    const isLate = own.madeAt < (stopsNodes(window.compiled.traits) ? window.to : window.from)
     return isLate ? of('late', ', and had done so before the fault began') : of('kept', ', and did')
   }
   const other = blocks.find(({ maker }) => maker !== undefined)
@@ -63,8 +63,7 @@ export function turnsSummary(
   if (all >= MIN_ANNOUNCED && right < all / 2)
     return { text: `the clients name the wrong next proposer: ${record}`, isDoubted: true }
   const count = (outcome: Turn['outcome']): number => turns.filter(turn => turn.outcome === outcome).length
-  const { action } = windows[0]!.compiled.fault
-  if (count('late') === turns.length && (stopsNodes(action) || endsProcesses(action)))
+  if (count('late') === turns.length && actsOnProcesses(windows[0]!.compiled.traits))
     return { text: `it came too late: ${turns[0]!.text}`, isDoubted: true }
   const late = count('late') > 0 ? `, and was hit too late for ${count('late')}` : ''
   const text =

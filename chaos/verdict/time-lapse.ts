@@ -5,7 +5,7 @@ import type { Finding } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { median } from '../../foundation/statistics.ts'
 import { highestHead } from '../convergence.ts'
-import { endsProcesses } from '../faults/table.ts'
+import { traitsOf } from '../faults/table.ts'
 import type { RunRecord } from '../record.ts'
 import type { Observations } from './observations.ts'
 
@@ -36,7 +36,7 @@ export function whyTooSlow({ record: { timeLapse, testnet }, blocks, before }: O
 /** Returns why the time lapse may have caused these failures, none of which is an invariant; undefined when it cannot have. */
 export function timeLapseDoubt({ timeLapse, experiment }: RunRecord, failed: readonly Finding[]): string | undefined {
   if (!timeLapse || failed.length === 0 || failed.some(({ figures }) => figures.restarts)) return undefined
-  const starts = experiment.faults.some(({ action }) => endsProcesses(action))
+  const starts = experiment.faults.some(({ action }) => traitsOf(action).endsProcess)
   if (!starts && !failed.every(({ id }) => SPEED_FINDINGS.includes(id))) return undefined
   return `${starts ? 'the start of a process' : 'work'} seems ${timeLapse} times as slow in this time lapse, so repeat the run without it`
 }

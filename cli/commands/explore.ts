@@ -2,9 +2,10 @@
 
 import { type Command, InvalidArgumentError } from 'commander'
 import { nearestOf } from '../../api/explain.ts'
-import { type SearchKind, type SearchReport, searchKinds } from '../../api/search.ts'
+import type { SearchKind, SearchReport } from '../../api/search.ts'
 import { duration } from '../../api/units.ts'
 import { exitCodes } from '../../api/verdict.ts'
+import { searchKinds } from '../../chaos/faults/table.ts'
 import { verdictJson } from '../../chaos/report/json.ts'
 import { searchJunit } from '../../chaos/report/junit.ts'
 import { searchText } from '../../chaos/report/search-text.ts'

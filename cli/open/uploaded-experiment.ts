@@ -2,6 +2,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { writtenTraits } from '../../chaos/faults/table.ts'
 import { parseResources } from '../../chaos/resources.ts'
 import { readExperiment } from '../../sdk/documents.ts'
 import type { ExperimentControl } from '../../sdk/driver.ts'
@@ -15,7 +16,7 @@ export async function startUploaded(
 ): Promise<string> {
   const { spec } = readExperiment(name, parseResources(text, name)).value
   // The token must not be enough to run a program as the user.
-  if (spec.faults.some(({ replace }) => replace !== undefined))
+  if (spec.faults.some(fault => writtenTraits(fault).changesBuild))
     throw new UsageError(
       `${name} has a fault \`replace\`, and the page does not start other programs`,
       'use `trellis chaos run`',

@@ -4,11 +4,11 @@ import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../api/stat
 import { testnetDocument } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { checkAgainst, checkNodeCount } from '../../chaos/check.ts'
+import { compile } from '../../chaos/compile.ts'
 import { checkShared } from '../../chaos/experiment/document.ts'
 import { hasCommands, VERSION_ANNOTATION } from '../../chaos/experiment/schema.ts'
 import { healWithinMs, writtenName } from '../../chaos/experiment/values.ts'
-import { nameOfAction } from '../../chaos/faults/table.ts'
-import { compile, isLasting, lengthOf } from '../../chaos/link-rules.ts'
+import { isLasting, lengthOf } from '../../chaos/link-rules.ts'
 import { latestStarts, runLength } from '../../chaos/run-length.ts'
 import { secondsText } from '../../foundation/format.ts'
 import { placements } from '../../testnet/expand.ts'
@@ -78,7 +78,7 @@ export function planOf(experiment: ValidExperiment, testnet: ValidTestnet, now: 
       const [first, last] = [repetitions[0]!, repetitions.at(-1)!]
       return {
         name,
-        action: nameOfAction(first.fault.action),
+        action: first.fault.action.kind,
         targets: first.targets.length,
         at: secondsText(first.fault.atMs),
         // At the latest: a fault may wait for an event, and one without a duration lasts until the end of the run.

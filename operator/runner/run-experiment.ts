@@ -2,7 +2,6 @@
 
 import { endPhases } from '../../api/status.ts'
 import { commandsOf, writtenName } from '../../chaos/experiment/values.ts'
-import { nameOfAction } from '../../chaos/faults/table.ts'
 import { whyUnsupported } from '../../chaos/injector/injector.ts'
 import { rowId } from '../../chaos/link-rules.ts'
 import type { RunRecord } from '../../chaos/record.ts'
@@ -183,7 +182,7 @@ async function finalStatus(
       ...lapsed,
     ]
     log.info('running', { fidelity: choice.fidelity, notes, takenOver: resumeState !== undefined })
-    const kinds = new Map(experiment.faults.map(fault => [writtenName(fault), nameOfAction(fault.action)]))
+    const kinds = new Map(experiment.faults.map(fault => [writtenName(fault), fault.action.kind]))
     const held = new Map(experiment.faults.map(fault => [rowId(experiment.name, fault.name), writtenName(fault)]))
     meters.testnet = expanded.name
     let startedAt = resumeState?.phases.find(({ phase }) => phase === 'inject')?.at

@@ -3,10 +3,10 @@ import type { Branch } from '../../api/branch.ts'
 import type { NodeView } from '../../api/read-api.ts'
 import type { ExperimentStatus } from '../../api/status.ts'
 import { milliseconds } from '../../api/units.ts'
+import { compile } from '../../chaos/compile.ts'
 import { Reachability } from '../../chaos/connectivity.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { type ExperimentFault, resolveExperiment, writtenName } from '../../chaos/experiment/values.ts'
-import { compile } from '../../chaos/link-rules.ts'
 import type { FaultProgress, RunProgress } from '../../chaos/runner/progress.ts'
 import type { SelectableNode } from '../../chaos/select.ts'
 
@@ -39,7 +39,7 @@ export function targetsOf(
   return new Map(
     compile({ seed, faults }, nodes, starts).map(compiled => {
       const { fault, targets, isTentative } = compiled
-      const sides = fault.action.kind === 'partition' ? new Reachability(nodes, [compiled]).sides() : []
+      const sides = compiled.traits.splitsNetwork ? new Reachability(nodes, [compiled]).sides() : []
       const aim = isTentative ? { targets: [], sides: [] } : { targets, sides }
       return [writtenName(fault), { ...aim, ...(fault.repetition && { repetition: fault.repetition }) }]
     }),

@@ -7,6 +7,7 @@ import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { expectedPeers, MISSING_PEERS_MS } from '../../api/wipe.ts'
 import { checkAgainst, checkForMachine, checkWithoutKernel } from '../../chaos/check.ts'
+import { compile, whyOnlyKernel } from '../../chaos/compile.ts'
 import { checkpointBlocks } from '../../chaos/convergence.ts'
 import { experimentKind } from '../../chaos/experiment/document.ts'
 import { type ChaosExperiment, USUAL_HEAL_MS } from '../../chaos/experiment/schema.ts'
@@ -18,7 +19,7 @@ import {
   type WrittenTestnet,
 } from '../../chaos/explore/candidate.ts'
 import { type StoragePromises, whyBeyondFaultModel } from '../../chaos/explore/fault-model.ts'
-import { compile, endOf, whyOnlyKernel } from '../../chaos/link-rules.ts'
+import { endOf } from '../../chaos/link-rules.ts'
 import { planExperiment, type Warning } from '../../chaos/plan.ts'
 import type { TestnetFacts } from '../../chaos/record.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
@@ -80,7 +81,7 @@ export function planCandidate(candidate: Candidate, { cluster, simulated }: Comm
   const { value: experiment } = checked
   const violations = [
     ...checkAgainst(experiment, facts.name, placements(testnet)),
-    ...(cluster ? [] : checkForMachine(experiment)),
+    ...(cluster ? [] : checkForMachine(experiment, simulated)),
     ...(cluster || runsClients(testnet.spec) ? [] : checkWithoutKernel(experiment)),
   ]
   if (violations.length > 0) return violationText(violations)
@@ -133,10 +134,7 @@ export function withPromisedLimits(planned: PlannedCandidate, given: Partial<Wri
   }
   // A node may not have reached its peers between the faults either, and its backoff has then grown all the time.
   const silence = { name: 'all', duration: tenthsText(spanMs), pause: { stagger: '0s' } }
-  const skewMs = faults.reduce(
-    (sum, { fault: { action } }) => sum + (action.kind === 'clock' ? Math.abs(action.offsetMs) : 0),
-    0,
-  )
+  const skewMs = faults.reduce((sum, { traits }) => sum + Math.abs(traits.clockOffsetMs ?? 0), 0)
   const healMs = Math.max(
     neededMs({}),
     neededMs({ faults: [silence] }),

@@ -1,7 +1,8 @@
 // @module-tag gate
 import { describe, expect, test } from 'vitest'
-import { searchKinds } from '../../api/search.ts'
-import { kindOf, type WrittenFault } from '../../chaos/explore/candidate.ts'
+import type { WrittenFault } from '../../chaos/explore/candidate.ts'
+import { searchKindOf } from '../../chaos/explore/candidate.ts'
+import { searchKinds } from '../../chaos/faults/table.ts'
 import { type CompiledFault, isLasting } from '../../chaos/link-rules.ts'
 import { plannedSpan } from '../../chaos/timeline.ts'
 import { cometbft, miners, searchOf } from '../../test/fixtures/search.ts'
@@ -10,8 +11,7 @@ const drawn = (...given: Parameters<typeof searchOf>) => {
   const { plan } = searchOf(...given)
   return Array.from({ length: 60 }, (_, number) => plan.draw(number) ?? []).flat()
 }
-const kindsIn = (all: ReturnType<typeof drawn>) =>
-  new Set(all.flatMap(({ faults }) => faults.map(({ fault }) => kindOf(fault.action))))
+const kindsIn = (all: ReturnType<typeof drawn>) => new Set(all.flatMap(({ faults }) => faults.map(searchKindOf)))
 const withTwins = <Spec extends { groups: object[] }>(spec: Spec, count = 1) => ({
   ...spec,
   groups: [...spec.groups, { name: 'twin', role: 'twin', twinOf: 'miner', count }],
@@ -80,7 +80,7 @@ test('a deck has a crash on a slow disk, a return behind a cut, and a quorum tha
   const has = (first: string, second: string, holds: (a: CompiledFault, b: CompiledFault) => boolean) =>
     all.some(({ faults }) => {
       const [a, b] = faults.slice(-2)
-      return a && b && kindOf(a.fault.action) === first && kindOf(b.fault.action) === second && holds(a, b)
+      return a && b && searchKindOf(a) === first && searchKindOf(b) === second && holds(a, b)
     })
   const meets = (a: CompiledFault, b: CompiledFault) =>
     b.selected.isSubsetOf(a.selected) && plannedSpan(b).from < plannedSpan(a).to

@@ -2,7 +2,7 @@
 import { testnetKind } from '../../api/check/testnet.ts'
 import { formatPath } from '../../api/errors.ts'
 import { type Assignment, assignmentsText, TESTNET, valuesOf } from '../../api/experiment-matrix.ts'
-import { type SearchKind, searchKinds } from '../../api/search.ts'
+import type { SearchKind } from '../../api/search.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import { milliseconds } from '../../api/units.ts'
 import { vary, withValues } from '../../api/vary.ts'
@@ -14,12 +14,13 @@ import {
   type WrittenTestnet,
   withSeed,
 } from '../../chaos/explore/candidate.ts'
+import type { SearchSpace } from '../../chaos/explore/choices.ts'
 import { drawFaults, drawOne } from '../../chaos/explore/draw.ts'
 import { possibleStates } from '../../chaos/explore/reached.ts'
 import { reducedValues } from '../../chaos/explore/reduce.ts'
 import type { SearchPlan } from '../../chaos/explore/search.ts'
 import type { SearchState } from '../../chaos/explore/state.ts'
-import type { SearchSpace } from '../../chaos/explore/variants.ts'
+import { searchKinds } from '../../chaos/faults/table.ts'
 import { Chance } from '../../foundation/chance.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import { UsageError } from '../errors.ts'

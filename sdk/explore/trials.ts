@@ -3,7 +3,6 @@
 import type { Verdict } from '../../api/verdict.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
-import { needsTrueTime } from '../../chaos/faults/table.ts'
 import { NOT_FOLLOWING } from '../../chaos/runner/preflight.ts'
 import { truncated } from '../../foundation/truncated.ts'
 import { UsageError } from '../errors.ts'
@@ -59,7 +58,7 @@ export function realTrials({ cluster, from, timeLapse: factor }: CommonSettings,
   let hasStarted = false
   return {
     async run({ candidate, faults }, signal, allowsTimeLapse) {
-      const timeLapse = allowsTimeLapse && !faults.some(({ fault }) => needsTrueTime(fault.action)) ? factor : undefined
+      const timeLapse = allowsTimeLapse && !faults.some(({ traits }) => traits.needsTrueTime) ? factor : undefined
       const { testnet, experiment } = cluster ? candidate : withPaths(candidate, origins, path => path)
       const host = new HostProcess()
       try {

@@ -4,7 +4,8 @@ import { MAX_FAULTS } from '../../api/status.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { limitListSchema, limitsFor } from '../../chaos/experiment/limits.ts'
 import type { FaultSpec } from '../../chaos/experiment/schema.ts'
-import { kindsIn } from '../../chaos/faults/table.ts'
+import { nameOfKind } from '../../chaos/explore/candidate.ts'
+import { typesIn, writtenTraits } from '../../chaos/faults/table.ts'
 import type { RunRecord } from '../../chaos/record.ts'
 import { asDuration } from '../../chaos/runner/script.ts'
 import { expand } from '../../testnet/expand.ts'
@@ -55,7 +56,7 @@ export class ScriptedRun {
     const { within } = checkArguments('experiment', ownSettings, this.#settings)
     const written = { ...fault, name: fault.name ?? this.#freeName(fault) }
     assertUntimed(written)
-    if (written.run && !isLocal)
+    if (writtenTraits(written).step && !isLocal)
       throw new UsageError(
         `fault ${written.name} has \`run\`, which a script cannot add to a run in a cluster`,
         'start the command from the script itself',
@@ -79,7 +80,9 @@ export class ScriptedRun {
       const script = new Script(step, spec.limits)
       // The run is planned as if its first fault lasted for the whole script. A pause stands in for a step.
       const plan = this.#experimentWith([
-        written.run ? { name, duration: within, pause: { stagger: '0s' } } : { ...written, duration: within },
+        writtenTraits(written).step
+          ? { name, duration: within, pause: { stagger: '0s' } }
+          : { ...written, duration: within },
       ])
       this.#started = { script, result: this.#executor.run({ ...plan, script }, this.#cancelled.signal) }
     }
@@ -133,13 +136,13 @@ export class ScriptedRun {
     const { name = 'script', within: _within, ...spec } = this.#settings
     if (spec.limits && !isWhole) spec.limits = limitsFor(spec.limits, faults)
     // A step ends with its command.
-    const timed = faults.map(({ duration, ...fault }) => (fault.run ? fault : { ...fault, duration }))
+    const timed = faults.map(({ duration, ...fault }) => (writtenTraits(fault).step ? fault : { ...fault, duration }))
     return readSingleRun({ metadata: { name }, spec: { ...spec, faults: timed } }, this.#executor.testnet.metadata.name)
   }
 
   /** Returns `partition`, then `partition-2`, and so on. A name has no capitals, so `powerLoss` gives `power-loss`. */
   #freeName(fault: Partial<FaultSpec>): string {
-    const kind = (kindsIn(fault)[0] ?? 'fault').replace(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)
+    const kind = nameOfKind(typesIn(fault)[0]?.kind ?? 'fault')
     for (let number = 1; ; number++) {
       const name = number === 1 ? kind : `${kind}-${number}`
       if (!this.#written.some(other => other.name === name)) return name
@@ -163,14 +166,14 @@ function assertUntimed({ name, at, when, repeat, duration, ...action }: WrittenF
   if (at !== undefined || when !== undefined)
     refuse('has `at` or `when`, but begins when it is injected', 'wait in the script, for example with `net.until`')
   if (repeat !== undefined) refuse('has `repeat`, but is injected once', 'inject it in a loop')
-  if (action.run && duration !== undefined) refuse('has `duration`, but ends with its command', 'set `run.timeout`')
-  if (action.replace?.keep)
-    refuse('has `keep`, but a script lifts all its faults', 'run it as an experiment of its own')
+  const traits = writtenTraits(action)
+  if (traits.step && duration !== undefined) refuse('has `duration`, but ends with its command', 'set `run.timeout`')
+  if (traits.outlastsRun) refuse('has `keep`, but a script lifts all its faults', 'run it as an experiment of its own')
   // These undo themselves, so the time until they are lifted would hide a slow recovery.
-  if ((action.restart || action.kill?.how === 'pod') && duration === undefined)
+  if (traits.undoesItself && duration === undefined)
     refuse('is over as soon as the node is back, and cannot be held', 'add a `duration`, after which the heal begins')
-  const isStaggered = Object.values(action).some(fields => (fields as { stagger?: string })?.stagger !== undefined)
-  if (isStaggered && duration === undefined) refuse('has `stagger`, and cannot be lifted early', 'add a `duration`')
+  if (traits.staggerMs && duration === undefined)
+    refuse('has `stagger`, and cannot be lifted early', 'add a `duration`')
 }
 
 /** Gives each fault that the runner began its time after the first one, and its duration. */

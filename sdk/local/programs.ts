@@ -5,6 +5,8 @@ import { placeholdersOf } from '../../api/check/exec.ts'
 import { placeholdersIn } from '../../api/placeholders.ts'
 import { runsClients, type Testnet } from '../../api/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
+import type { ProgramFinder } from '../../chaos/faults/fault-type.ts'
+import { typesIn } from '../../chaos/faults/table.ts'
 import { goClients } from '../../clients/presets/index.ts'
 import { builtProgram } from '../../foundation/cache-folder.ts'
 import { nodeProgram } from '../../local/program.ts'
@@ -39,18 +41,17 @@ export function withPrograms(
     return { ...fields, command: words }
   }
   const faults = experiment.spec.faults.map(fault => {
-    const { name, replace, run } = fault
-    if (run) return { ...fault, run: located(run, `fault ${name}`) }
-    if (!replace) return fault
-    const { command, args } = replace
-    if (args) checkArguments(args, spec, name)
-    const absolute = {
-      ...(command !== undefined && {
-        command: find(command, `fault ${name}`, 'replace.command', runsClients(spec) ? isExecutable : existsSync),
-      }),
-      ...(args && { args: args.map(word => absoluteWord(word, file)) }),
+    const place = `fault ${fault.name}`
+    const { kind, withPrograms: locate } = typesIn(fault)[0]!
+    const finder: ProgramFinder = {
+      command: fields => located(fields, place),
+      build: command => find(command, place, `${kind}.command`, runsClients(spec) ? isExecutable : existsSync),
+      buildArguments: words => {
+        checkArguments(words, spec, fault.name)
+        return words.map(word => absoluteWord(word, file))
+      },
     }
-    return { ...fault, replace: { ...replace, ...absolute } }
+    return locate ? { ...fault, [kind]: locate(fault[kind], finder) } : fault
   })
   const { heal } = experiment.spec
   const checks = heal.checks?.map(check => located(check, `check ${check.name}`))

@@ -1,7 +1,7 @@
 // Testnets in virtual time. Each run starts its testnet anew, so the same seed gives the same run.
 import type { ParsedDocument } from '../../api/parse.ts'
 import { protocolOf, seedOf, type Testnet } from '../../api/testnet.ts'
-import { checkWithoutKernel } from '../../chaos/check.ts'
+import { checkForMachine, checkWithoutKernel } from '../../chaos/check.ts'
 import { type ChaosExperiment, hasCommands } from '../../chaos/experiment/schema.ts'
 import { PreflightFailed } from '../../chaos/runner/preflight.ts'
 import { truncated } from '../../foundation/truncated.ts'
@@ -9,7 +9,6 @@ import { assertNoNamespace, refuse } from '../documents.ts'
 import type { RunDriver } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { planRuns } from '../experiment-plan.ts'
-import { checkWithoutCluster } from '../local/run.ts'
 import { verdictWithoutRecord } from '../run.ts'
 import { findSimulatedTestnet } from './find-testnet.ts'
 import { SimulationEnded, Simulator, simulatorScript } from './simulator.ts'
@@ -56,19 +55,12 @@ export function simulatedDriver(env: NodeJS.ProcessEnv): RunDriver {
 
 /** @throws InputError or UsageError for faults that need processes, a kernel or a cluster */
 export function assertSimulatedFaults(document: ParsedDocument<ChaosExperiment>): void {
-  const replaced = document.value.spec.faults.find(({ replace }) => replace)
-  if (replaced)
-    throw new UsageError(
-      `fault ${replaced.name} runs another build of the nodes, which cannot be simulated`,
-      'leave out --simulated',
-    )
   if (hasCommands(document.value))
     throw new UsageError(
       `${document.value.metadata.name} runs your own commands, which cannot be simulated: they would neither follow virtual time nor reach the nodes`,
       'leave out --simulated',
     )
-  checkWithoutCluster(document)
-  refuse(document, checkWithoutKernel(document.value))
+  refuse(document, [...checkForMachine(document.value, true), ...checkWithoutKernel(document.value)])
 }
 
 /** @throws UsageError for what only runs in processes */

@@ -43,11 +43,6 @@ export function weakness(simulation: Simulation, window: FaultWindow): TrueFindi
     }
     case 'clock':
       return isSeen(simulation, window) ? undefined : finding('maybe', 'a target hardly answered during the fault')
-    case 'attack':
-    case 'run':
-    case 'cpu':
-    case 'disk':
-      throw new Error(`${action.kind} is not drawn`)
     case 'corruption':
       return sum(link => link.delayedBytes) === 0 ? finding('plain', 'damaged nothing') : undefined
     case 'kill':
@@ -58,7 +53,7 @@ export function weakness(simulation: Simulation, window: FaultWindow): TrueFindi
       return missed && finding('plain', `${missed.node} was down already`)
     }
     default:
-      return action satisfies never
+      throw new Error(`${action.kind} is not drawn`)
   }
 }
 

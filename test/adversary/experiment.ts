@@ -1,8 +1,11 @@
 // Draws an experiment for a testnet: one to three faults that may overlap, and what must hold afterwards.
+
 import type { Experiment, ExperimentFault, Select } from '../../chaos/experiment/values.ts'
-import type { ActionKind, FaultAction, ProcessAction, Shape } from '../../chaos/faults/table.ts'
+import type { Shape } from '../../chaos/faults/partition/shapes/index.ts'
+import type { FaultAction } from '../../chaos/faults/table.ts'
 import type { RunNode, TestnetFacts } from '../../chaos/record.ts'
 import type { Chance } from '../../foundation/chance.ts'
+import type { ProcessAction } from './processes.ts'
 import { enoughForFinality } from './testnet.ts'
 
 type Draw = (chance: Chance, nodes: readonly RunNode[]) => Pick<ExperimentFault, 'select' | 'action'>
@@ -56,12 +59,12 @@ const draws = {
     select: named(chance, nodes),
     action: { kind: 'clock', offsetMs: chance.pick([-1, 1]) * chance.whole(500, 5_000) },
   }),
-} satisfies Record<Exclude<ActionKind, 'corruption' | 'replace' | 'attack' | 'run' | 'cpu' | 'disk'>, Draw>
-export type FaultKind = keyof typeof draws
+} satisfies Partial<Record<FaultAction['kind'], Draw>>
+export type DrawnKind = keyof typeof draws
 
 /** More than half of the faults are partitions, because most findings depend on them. */
-function drawFault(chance: Chance, nodes: readonly RunNode[], name: string, kind?: FaultKind): ExperimentFault {
-  const drawn = kind ?? (chance.is(0.55) ? 'partition' : chance.pick(Object.keys(draws) as FaultKind[]))
+function drawFault(chance: Chance, nodes: readonly RunNode[], name: string, kind?: DrawnKind): ExperimentFault {
+  const drawn = kind ?? (chance.is(0.55) ? 'partition' : chance.pick(Object.keys(draws) as DrawnKind[]))
   const fault = {
     name,
     atMs: chance.is(0.6) ? 0 : chance.whole(0, 6_000),
@@ -80,7 +83,7 @@ function drawFault(chance: Chance, nodes: readonly RunNode[], name: string, kind
 export function drawExperiment(
   chance: Chance,
   { nodes, blockIntervalMs, checkpointInterval }: TestnetFacts,
-  kinds?: readonly FaultKind[],
+  kinds?: readonly DrawnKind[],
 ): Experiment {
   const count = kinds?.length ?? (chance.is(0.6) ? 1 : chance.whole(2, 3))
   const faults = Array.from({ length: count }, (_, index) => drawFault(chance, nodes, `fault-${index}`, kinds?.[index]))

@@ -1,14 +1,14 @@
 // Injects the faults of an experiment into the simulated network, and records their windows as the runner does.
 
 import { isOpen } from '../../api/link.ts'
-import type { ProcessAction } from '../../chaos/faults/table.ts'
-import { actsOnProcesses, type CompiledFault, linkUnder, staggerOf } from '../../chaos/link-rules.ts'
+import { actsOnProcesses } from '../../chaos/faults/traits.ts'
+import { type CompiledFault, linkUnder, staggerOf } from '../../chaos/link-rules.ts'
 import type { FaultWindow, RunRecord } from '../../chaos/record.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
 import type { SimulatedNetwork } from './network.ts'
 import type { SimulatedNode } from './node.ts'
-import type { SimulatedProcesses } from './processes.ts'
+import type { ProcessAction, SimulatedProcesses } from './processes.ts'
 import type { Watcher } from './watcher.ts'
 
 /** What can go wrong with a fault. */
@@ -58,7 +58,7 @@ export class Injector {
       counters: [],
     }
     record.windows.push(window)
-    if (actsOnProcesses(compiled)) this.#onProcesses(compiled, window, over)
+    if (actsOnProcesses(compiled.traits)) this.#onProcesses(compiled, window, over)
     else this.#hold(compiled, window, over)
   }
 

@@ -1,16 +1,16 @@
 // The parts from which stories are made: a testnet with an experiment, a moment, a node.
 
 import type { ChainPromises } from '../../api/promises.ts'
-import { isProcessAction } from '../../chaos/faults/table.ts'
+import { actsOnProcesses } from '../../chaos/faults/traits.ts'
 import type { Chance } from '../../foundation/chance.ts'
-import { drawExperiment, type FaultKind } from './experiment.ts'
+import { type DrawnKind, drawExperiment } from './experiment.ts'
 import type { SimulatedNode } from './node.ts'
 import type { Intervention, Simulation, Story } from './simulation.ts'
 import { drawTestnet } from './testnet.ts'
 
 interface Wishes {
   readonly fewest?: number
-  readonly faults?: readonly FaultKind[]
+  readonly faults?: readonly DrawnKind[]
 }
 
 export function story(chance: Chance, rest: Omit<Story, 'testnet' | 'experiment'> = {}, wishes: Wishes = {}): Story {
@@ -41,7 +41,7 @@ export const anytime = ['inject', 'heal', 'observe'] as const
 /** A node that no fault ends or stops, if there is one, so that no fault explains its problems. */
 export function bystander({ compiled, network, chance }: Simulation): SimulatedNode {
   const isHit = ({ name }: SimulatedNode): boolean =>
-    compiled.some(({ fault, targets }) => isProcessAction(fault.action) && targets.includes(name))
+    compiled.some(({ traits, targets }) => actsOnProcesses(traits) && targets.includes(name))
   const missed = network.nodes.filter(node => !isHit(node))
   return chance.pick(missed.length > 0 ? missed : network.nodes)
 }

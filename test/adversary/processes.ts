@@ -1,12 +1,15 @@
 // Processes of the simulated nodes. Faults can overlap: a node is down during any kill, and frozen during any pause otherwise.
 // Nodes can also crash.
-import type { ProcessAction } from '../../chaos/faults/table.ts'
+
+import type { FaultAction } from '../../chaos/faults/table.ts'
 import type { Chance } from '../../foundation/chance.ts'
 import type { Agenda } from './agenda.ts'
 import { ancestorAt } from './ledger.ts'
 import type { SimulatedNetwork } from './network.ts'
 import type { SimulatedNode } from './node.ts'
 import type { Watcher } from './watcher.ts'
+
+export type ProcessAction = Extract<FaultAction, { kind: 'kill' | 'pause' | 'restart' | 'replace' }>
 
 const START_MS = [300, 1_500] as const
 

@@ -1,6 +1,7 @@
 // One simulated run from the start of its testnet to its record: the phases of chaos/runner in virtual time.
 
-import { type CompiledFault, compile } from '../../chaos/link-rules.ts'
+import { compile } from '../../chaos/compile.ts'
+import type { CompiledFault } from '../../chaos/link-rules.ts'
 import { type PhaseName, RUN_VERSION, type RunRecord } from '../../chaos/record.ts'
 import { observeMs, settleMs } from '../../chaos/run-length.ts'
 import { observe } from '../../chaos/verdict/observations.ts'

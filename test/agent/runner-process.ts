@@ -4,14 +4,16 @@
 import { createInterface } from 'node:readline'
 import type { LinkRow } from '../../api/link.ts'
 import { promisesOfProtocol } from '../../api/promises.ts'
+import { compile } from '../../chaos/compile.ts'
 import type { ExperimentFault } from '../../chaos/experiment/values.ts'
 import { AgentClient } from '../../chaos/injector/agent-client.ts'
 import { agentLinks } from '../../chaos/injector/agent-links.ts'
-import { compile, lengthOf } from '../../chaos/link-rules.ts'
+import { lengthOf } from '../../chaos/link-rules.ts'
 import type { FaultWindow } from '../../chaos/record.ts'
 import { type LeaseTiming, runFault } from '../../chaos/runner/fault.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import { Processes } from '../../chaos/runner/processes.ts'
+import type { Session } from '../../chaos/runner/session.ts'
 import type { FaultStore } from '../../chaos/runner/target.ts'
 
 export interface RunnerOrders {
@@ -70,6 +72,8 @@ export async function runFaultOf({ run, fault, nodes, key, lease, notAfter }: Ru
         fidelity: key === undefined ? 'userspace' : 'kernel',
         links,
       },
+      // Faults of links need nothing of the session.
+      session: {} as Session,
       processes: new Processes(undefined),
       window,
       id,

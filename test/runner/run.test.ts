@@ -7,7 +7,7 @@ import type { Experiment, ExperimentFault } from '../../chaos/experiment/values.
 import { parseRunRecord } from '../../chaos/record.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import { verdictText } from '../../chaos/report/text.ts'
-import { LEASE_MS } from '../../chaos/runner/fault.ts'
+import { LEASE_MS } from '../../chaos/run-length.ts'
 import type { RunProgress } from '../../chaos/runner/progress.ts'
 import type { ExperimentOptions } from '../../chaos/runner/run.ts'
 import type { CanarySource, ChaosTarget, Lifecycle } from '../../chaos/runner/target.ts'
@@ -381,7 +381,7 @@ test('preflight names every node that is missing or has another name, and inject
       target: driverless,
       experiment: experiment({ faults: [{ ...halves, action: { kind: 'kill' } }] }),
     }),
-  ).rejects.toThrow('need access to the processes')
+  ).rejects.toThrow('needs access to the processes')
   await expect(
     run(toy, { experiment: experiment({ faults: [{ ...halves, action: { kind: 'clock', offsetMs: 500 } }] }) }),
   ).rejects.toThrow(/fault \S+: a: a toy has no clock/)

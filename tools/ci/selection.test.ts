@@ -64,7 +64,7 @@ describe('a change', () => {
     ['test chart golden defaults.yaml', 'test/chart/templates', 'test/web/page'],
     ['.github workflows ci.yaml', 'test/workflows', 'test/web/page'],
     ['.dockerignore', 'test/cluster/cases/images', 'test/web/page'],
-    ['cli views status.ts', 'local/advice tools/new-fault', 'test/process/hostile'],
+    ['cli views status.ts', 'local/advice tools/names', 'test/process/hostile'],
     ['README.md', 'test/readme test/cluster/cases/quickstart', 'test/web/page'],
   ])('to %s selects the tests that use it', (words, selected, others) => {
     const affected = affectedTests([words.replaceAll(' ', '/')])

@@ -6,13 +6,14 @@ import { testnetSchema } from '../../api/testnet.ts'
 import { RANGE } from '../../api/units.ts'
 import { figures } from '../../chaos/experiment/limits.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
+import { allFaultTypes } from '../../chaos/faults/table.ts'
 import { asCode, type FieldSchema, toDocumentedSchema } from './documented.ts'
 
 /** docs/reference.md: every field of every kind, generated from the schemas. */
 export function referencePage(): string {
   return `# Reference
 
-Generated from the schemas in api/ by \`npm run generate\`. \`kubectl explain\` shows the same texts, and so do editors with the JSON Schemas in
+Generated from the schemas in api/ and chaos/ by \`npm run generate\`. \`kubectl explain\` shows the same texts, and so do editors with the JSON Schemas in
 [schemas/](../schemas), which \`trellis init\` sets up. Fields are optional unless they are marked as required.
 
 Durations are written \`200ms\`, \`5s\`, \`1m30s\`; sizes \`512\`, \`1KiB\`, \`1MiB\`; memory and storage as Kubernetes quantities, \`512Mi\`, \`1Gi\`; rates \`10Mbit/s\` (megabits) or \`10MB/s\` (megabytes); fractions \`2/3\`; shares \`30%\`.
@@ -25,6 +26,14 @@ ${kindSection('Testnet', testnetSchema, testnetStatusSchema)}
 ${unchangeableFields.map(({ path, message, fix }) => `| \`${path}\` | ${message} | ${fix} |`).join('\n')}
 
 ${kindSection('ChaosExperiment', experimentSchema, experimentStatusSchema)}
+### When a fault took effect
+
+A run passes only if its record shows this for every fault ([the verdict](verdict.md#when-a-fault-took-effect)).
+
+| fault | took effect when |
+|---|---|
+${allFaultTypes.map(({ kind, tookEffectWhen }) => `| ${kind} | ${tookEffectWhen} |`).join('\n')}
+
 ### Figures
 
 What an entry of \`spec.limits\` can name. [The verdict](verdict.md#limits) explains how limits are judged.

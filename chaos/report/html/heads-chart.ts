@@ -2,7 +2,6 @@
 
 import { plural } from '../../../foundation/format.ts'
 import type { BranchHistory } from '../../branch-history.ts'
-import { nameOfAction } from '../../faults/table.ts'
 import { staggerOf } from '../../link-rules.ts'
 import type { FaultWindow } from '../../record.ts'
 import type { Observations } from '../../verdict/observations.ts'
@@ -68,7 +67,7 @@ function faultLane(
   const { x } = axis
   const y = 6 + index * LANE
   const action = observations.compiled.get(windows[0]!.fault)?.fault.action
-  const kind = action && nameOfAction(action)
+  const kind = action?.kind
   const bars = windows.flatMap(window => barsOf(observations, window, kind, axis))
   return (
     rowLabel(name, y + 13) +

@@ -2,7 +2,8 @@
 
 import { median } from '../../../foundation/statistics.ts'
 import { cutUnder } from '../../connectivity.ts'
-import { type Observations, partitions } from '../../verdict/observations.ts'
+import type { Observations } from '../../verdict/observations.ts'
+import { partitions } from '../../verdict/splits.ts'
 
 export interface Point {
   readonly at: number

@@ -3,7 +3,7 @@
 import type { Verdict } from '../../../api/verdict.ts'
 import { plural, span } from '../../../foundation/format.ts'
 import { staggerOf } from '../../link-rules.ts'
-import { commandEndText, commandRunOf } from '../../verdict/commands.ts'
+import { commandEndText, commandRunOf } from '../../verdict/command-runs.ts'
 import type { Observations } from '../../verdict/observations.ts'
 
 export const MAX_TIMELINE = 60

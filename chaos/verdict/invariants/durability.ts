@@ -65,7 +65,7 @@ export function checkDurability(observations: Observations): Finding {
 
 /** A client need not sync a block before it is final. But a node that was only killed still has what it wrote. */
 function mayBeUnsynced(observations: Observations, { nodes, at }: LostStretch): boolean {
-  const others = nodes.filter(node => !mayHaveLostWrites(observations.record, node))
+  const others = nodes.filter(node => !mayHaveLostWrites(observations, node))
   return (
     others.length < nodes.length &&
     others.every(node => losesDataBetween(observations, node, at, Number.POSITIVE_INFINITY))

@@ -38,7 +38,7 @@ function firstSetback(observations: Observations, node: string, answers: readonl
   let best:
     | { block: BlockRef; at: number; startedAt: number; isOn: ReturnType<typeof containing>; wasOnChain: boolean }
     | undefined
-  const damagedAt = Math.min(...damages(record).flatMap(hit => (hit.node === node ? [hit.at] : [])))
+  const damagedAt = Math.min(...damages(observations).flatMap(hit => (hit.node === node ? [hit.at] : [])))
   let previous: Setback | undefined
   let doubtful: Setback | undefined
   for (const { at, chain, status } of answers) {

@@ -67,7 +67,7 @@ function testCases(id: Parameters<typeof finding>[0], cases: readonly Case[]): v
   })
 }
 
-const powerLoss = (nodes = names) => anotherFault({ kind: 'kill', loss: { kind: 'powerLoss' } }, nodes, 30_000, 32_000)
+const powerLoss = (nodes = names) => anotherFault({ kind: 'powerLoss' }, nodes, 30_000, 32_000)
 
 describe('finality never goes back', () => {
   const lower = (to: number) => answers(['b'], 55_000, to, () => ({ finalized: { hash: 'm12', height: 12 } }))

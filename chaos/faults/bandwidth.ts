@@ -1,0 +1,75 @@
+// `bandwidth` limits the rate of links.
+
+import { z } from 'zod'
+import { linkWith, RATE_MEANING } from '../../api/link.ts'
+import { MIN_COMPACT_BLOCK_BYTES } from '../../api/stacks.ts'
+import { bytesPerSecond, rate } from '../../api/units.ts'
+import { percentText } from '../../foundation/format.ts'
+import { anySize, faultOn } from '../explore/choices.ts'
+import type { Observations, Window } from '../verdict/observations.ts'
+import { rateText } from '../verdict/wording.ts'
+import type { FaultEffect } from './effect.ts'
+import { countBytes, holdLinks, notCounted } from './families/links.ts'
+import type { FaultType } from './fault-type.ts'
+
+/** On a link that uses less than this part of its rate, hardly a byte has to wait. */
+const BUSY_SHARE = 0.1
+
+const schema = z.strictObject({ rate: rate({ min: '8bit/s' }).describe(RATE_MEANING) })
+
+interface BandwidthAction {
+  readonly kind: 'bandwidth'
+  /** Bytes per second. */
+  readonly rate: number
+}
+
+export const bandwidthFault: FaultType<typeof schema, BandwidthAction> = {
+  meaning: 'Limits the bandwidth of every link to and from the selected nodes.',
+  schema,
+  resolve: fields => ({ kind: 'bandwidth', rate: bytesPerSecond(fields.rate) }),
+  traits: ({ rate }) => ({ link: linkWith({ rate }) }),
+  warnings: ({ fault: { action } }, { testnet: { blockIntervalMs }, loadBytes, hasCompactRelay }) => {
+    if (loadBytes === undefined) return []
+    // A transaction crosses the busiest link by itself, and again if its block is sent whole. With small blocks, simulated testnets
+    // of seven nodes use from a quarter of this (casper) to 1.4 times as much (websocket).
+    const crossings = 1 + (hasCompactRelay ? shareInSmallBlocks((loadBytes * blockIntervalMs) / 1_000) : 1)
+    const needed = (EMPTY_BLOCK_BYTES * 1_000) / blockIntervalMs + crossings * loadBytes
+    return [
+      needed < action.rate * BUSY_SHARE &&
+        `${rateText(action.rate, 6)} will have no effect: a link of this testnet needs about ${rateText(needed)}; choose less than that, or more load`,
+    ]
+  },
+  act: holdLinks,
+  tookEffectWhen: 'the busiest of its links used at least 10 % of the rate',
+  effect: bandwidthEffect,
+  variants: [
+    {
+      kind: 'bandwidth',
+      draw: faultOn(anySize, [5, 20], ({ chance }) => ({
+        bandwidth: { rate: `${Math.round(chance.logarithmic(4, 64))}kbit/s` },
+      })),
+    },
+  ],
+}
+
+/** Bytes that an empty block, its votes and its gossip use on a link. Source: the measurement of the stacks in docs/benchmarks.md. */
+const EMPTY_BLOCK_BYTES = 1_000
+
+/** Share of the transactions in blocks that are too small for compact relay. Sizes are exponential, like the times between blocks. */
+function shareInSmallBlocks(meanBlockBytes: number): number {
+  const limit = MIN_COMPACT_BLOCK_BYTES / Math.max(1, meanBlockBytes)
+  return 1 - (1 + limit) * Math.exp(-limit)
+}
+
+function bandwidthEffect(_observations: Observations, window: Window<BandwidthAction>): FaultEffect {
+  const { action } = window.compiled.fault
+  const bytes = countBytes(window)
+  if (!bytes) return notCounted
+  const needed = bytes.busiest / ((window.to - window.from) / 1_000)
+  const use = needed / action.rate
+  const figures = { delayedBytes: bytes.delayed, usePercent: use * 100 }
+  const line = `the busiest link needed ${percentText(use)} of the ${rateText(action.rate, 6)} it had`
+  if (use >= BUSY_SHARE) return { seen: true, why: line, lines: [bytes.line, line], figures }
+  const why = `${line}, so it slowed nothing: choose at most ${rateText(needed)}`
+  return { seen: false, isIdle: true, why, lines: [bytes.line, line], figures }
+}

@@ -1,0 +1,112 @@
+// A clock fault took effect when the node's clock, as its status reports it, differed from the runner's by the fault's offset. The
+// status of a client counts the client's own timestamps instead, and has the tracer's report for a client that gives none.
+
+import type { TimestampCounts } from '../../../api/observation.ts'
+import { plural, span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { median } from '../../../foundation/statistics.ts'
+import type { Observations, RunRound, Window } from '../../verdict/observations.ts'
+import type { FaultEffect } from '../effect.ts'
+import { both } from '../effect.ts'
+
+/** Allowed difference from the fault's offset: answers take time, and the clocks of machines drift. */
+const TOLERANCE_MS = 50
+const TOLERANCE_SHARE = 0.1
+
+export function clockEffect(observations: Observations, window: Window): FaultEffect {
+  const wanted = window.compiled.traits.clockOffsetMs!
+  const inside = observations.rounds.filter(({ at }) => at > window.from && at < window.to)
+  const tolerance = Math.max(TOLERANCE_MS, Math.abs(wanted) * TOLERANCE_SHARE)
+  const lines: string[] = []
+  let right: boolean | null = true
+  let worst = 0
+  const clients: ReturnType<typeof byTimestamps>[] = []
+  for (const node of window.compiled.targets) {
+    const counts = timestampsOf(inside, node)
+    if (counts) {
+      const client = byTimestamps(node, counts)
+      clients.push(client)
+      lines.push(client.text)
+      right = both(right, client.seen)
+      continue
+    }
+    const before = offset(observations, observations.before, node)
+    const during = offset(observations, inside, node, window)
+    if (before === undefined || during === undefined) {
+      lines.push(`${node}: no sample shows its clock`)
+      right = both(right, null)
+      continue
+    }
+    const seen = during - before
+    worst = Math.max(worst, Math.abs(seen - wanted))
+    lines.push(`${node}: its clock was ${signed(seen)}, expected ${signed(wanted)}`)
+    right = both(right, Math.abs(seen - wanted) <= tolerance)
+  }
+  const names = listed(window.compiled.targets)
+  const why =
+    right === null
+      ? 'the samples do not show the clocks'
+      : right
+        ? `clocks of ${names} were ${signed(wanted)}`
+        : `not all clocks of ${names} were ${signed(wanted)}`
+  const doubt = clients.find(({ seen }) => seen !== true && seen === right)
+  return { seen: right, why: doubt?.text ?? why, lines, figures: { clockErrorMs: Math.round(worst) } }
+}
+
+/** The highest counts of a client in these rounds, and the latest of equal ones; undefined for a node without a client. */
+const timestampsOf = (rounds: readonly RunRound[], node: string): TimestampCounts | undefined =>
+  rounds
+    .flatMap(({ digests }) => digests.get(node)?.timestamps ?? [])
+    .sort((a, b) => a.skewed + a.unskewed - b.skewed - b.unskewed)
+    .at(-1)
+
+/**
+ * The client's own timestamps come first, because the tracer cannot see a program that bypasses the vDSO. Their majority decides,
+ * because the time of a block need not be from its clock.
+ */
+function byTimestamps(node: string, { skewed, unskewed, patched }: TimestampCounts) {
+  if (skewed + unskewed === 0)
+    return patched
+      ? {
+          seen: true,
+          text: `${node}: the tracer changed the clock of all its processes; it reported no time of its own`,
+        }
+      : {
+          seen: null,
+          text: `${node} reported no time, and the tracer did not confirm its clock; print \`now\` in its status`,
+        }
+  const text = `${node}: ${plural(skewed, 'timestamp')} of its own showed the skewed time, and ${unskewed} the true time`
+  return { seen: skewed > unskewed, text }
+}
+
+/** Around the start and the end of a skew, a sample may show either clock for this long. */
+const EDGE_MS = 500
+
+/**
+ * The node's clock minus the runner's, without the offsets of other faults. It is the median, because answers can be late
+ * and a node that restarts has the right clock for a moment.
+ */
+function offset(
+  { windows }: Observations,
+  rounds: readonly RunRound[],
+  node: string,
+  except?: Window,
+): number | undefined {
+  const others = windows.filter(
+    ({ compiled }) => compiled !== except?.compiled && compiled.traits.clockOffsetMs && compiled.targets.includes(node),
+  )
+  const offsets = rounds.flatMap(({ digests, answeredAt }) => {
+    const clock = digests.get(node)?.clock
+    const at = answeredAt.get(node)
+    if (clock === undefined || at === undefined) return []
+    const near = (from: number, to: number): boolean => from - EDGE_MS <= at && at <= to + EDGE_MS
+    if (others.some(({ record, from, to, gone }) => near(record.plannedStart, from) || near(to, gone))) return []
+    const wrong = others
+      .filter(({ from, to }) => from < at && at < to)
+      .reduce((sum, { compiled }) => sum + compiled.traits.clockOffsetMs!, 0)
+    return [clock - at - wrong]
+  })
+  return median(offsets)
+}
+
+const signed = (ms: number): string => `${span(Math.abs(ms))} ${ms < 0 ? 'behind' : 'ahead'}`

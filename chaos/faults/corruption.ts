@@ -1,0 +1,35 @@
+// `corruption` damages packets.
+
+import { z } from 'zod'
+import { linkWith } from '../../api/link.ts'
+import { percent, percentage } from '../../api/units.ts'
+import { anySize, faultOn } from '../explore/choices.ts'
+import { byExpectedHits, countBytes, holdLinks, notCounted } from './families/links.ts'
+import type { FaultType } from './fault-type.ts'
+
+const schema = z.strictObject({
+  percent: percent({ min: '0.01%' }).describe('Share of the packets that are damaged, in each direction.'),
+})
+
+export const corruptionFault: FaultType<typeof schema, { readonly kind: 'corruption'; readonly corruption: number }> = {
+  meaning:
+    'Damages packets to and from the selected nodes. Needs the kernel injector, because TCP retransmits damaged packets and a stream never sees them.',
+  schema,
+  resolve: fields => ({ kind: 'corruption', corruption: percentage(fields.percent) }),
+  traits: ({ corruption }) => ({ link: linkWith({ corruption }) }),
+  act: holdLinks,
+  tookEffectWhen:
+    'its links carried so many bytes that some packets must have been corrupted; there is no counter for them',
+  effect: (_, window) => {
+    const bytes = countBytes(window)
+    if (!bytes) return notCounted
+    const { corruption } = window.compiled.fault.action
+    return byExpectedHits(bytes.delayed, corruption, ['corruption', 'corrupted'], { delayedBytes: bytes.delayed })
+  },
+  variants: [
+    {
+      kind: 'corruption',
+      draw: faultOn(anySize, [8, 20], ({ chance }) => ({ corruption: { percent: `${chance.whole(10, 30)}%` } })),
+    },
+  ],
+}

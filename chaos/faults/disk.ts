@@ -1,0 +1,165 @@
+// `disk` makes the writes of running nodes slow or failing, or kills nodes and damages their files.
+
+import { z } from 'zod'
+import type { FileLoss, HostAction } from '../../api/host-faults.ts'
+import { duration, milliseconds, percent, percentage } from '../../api/units.ts'
+import { plural } from '../../foundation/format.ts'
+import { listed } from '../../foundation/listed.ts'
+import type { WrittenFault } from '../explore/candidate.ts'
+import type { FaultChoices } from '../explore/choices.ts'
+import { anySize, faultOn, SHORTEST_MS } from '../explore/choices.ts'
+import type { Observations, Window } from '../verdict/observations.ts'
+import type { FaultEffect } from './effect.ts'
+import { byCounters, holdCounted } from './families/host.ts'
+import { holdDown, lostDataEffect, plainKill } from './families/processes.ts'
+import type { FaultType } from './fault-type.ts'
+
+/** A relative path with `*` and `?`, no part of which begins with two dots: it cannot leave its folder. */
+const GLOB_PATTERN = /^\.?[\w*?-][\w*?.-]*(\/\.?[\w*?-][\w*?.-]*)*$/
+
+const schema = z.strictObject({
+  full: z.boolean().optional().describe('Writes fail with "no space left on device". Default: `false`.'),
+  delay: duration({ min: '1ms', max: '60s' }).optional().describe('Time that is added to each write and sync.'),
+  errors: percent({ min: '0.01%' }).optional().describe('Share of the writes and syncs that fail with an I/O error.'),
+  damage: z
+    .strictObject({
+      file: z
+        .string()
+        .max(253)
+        .regex(GLOB_PATTERN, "expected a path below the node's data folder")
+        .meta({ examples: ['*.log', 'data/**/*.ldb'] })
+        .describe(
+          "A path below the node's data folder, with `*`, `**` and `?` as wildcards. Every file that matches and is not empty is damaged.",
+        ),
+      how: z
+        .enum(['flip', 'truncate'])
+        .describe('`flip` inverts the bits of one byte. `truncate` removes that byte and all after it.'),
+      at: percent().default('50%').describe('Where in the file that byte is: `0%` is the first, and `100%` the last.'),
+    })
+    .optional()
+    .describe('Kills the nodes, damages files while they are down, and starts them again when the fault ends.'),
+})
+
+type FailingDisk = Extract<HostAction, { kind: 'disk' }>
+type Damage = Omit<Extract<FileLoss, { kind: 'damage' }>, 'kind'>
+type DiskAction = FailingDisk | { readonly kind: 'disk'; readonly damage: Damage }
+
+export const drawDamage = ({ chance, space }: FaultChoices): Partial<WrittenFault> => ({
+  disk: {
+    damage: {
+      file: chance.pick(space.repairs) ?? '*',
+      how: chance.pick(['flip', 'truncate'] as const),
+      at: `${chance.pick([0, chance.whole(1, 99), 100])}%`,
+    },
+  },
+})
+
+export const diskFault: FaultType<typeof schema, DiskAction> = {
+  meaning:
+    'Makes the disks of the selected nodes full, slow or failing, or damages their files. Needs `damage`, or any of `full`, `delay` and `errors`.',
+  schema,
+  resolve: ({ full = false, delay = '0s', errors = '0%', damage }) =>
+    damage
+      ? { kind: 'disk', damage: { ...damage, at: percentage(damage.at) } }
+      : { kind: 'disk', full, delayMs: milliseconds(delay), errors: percentage(errors) },
+  traits: action =>
+    'damage' in action
+      ? {
+          endsProcess: true,
+          killsProcess: true,
+          damagesFiles: true,
+          needs: 'damage',
+          standsAlone: true,
+          searchKind: 'damage',
+        }
+      : {
+          impairsNodes: true,
+          failsWrites: action.full || action.errors > 0,
+          needs: 'disk',
+          needsTrueTime: true,
+          leasesHostFault: true,
+        },
+  rules: ({ damage, full, delay, errors }) => [
+    [
+      !(damage || full || delay || errors),
+      'disk',
+      'does not say what is wrong with the disk',
+      'write `full: true`, `delay: 100ms`, `errors: 50%` or `damage`',
+    ],
+    [
+      damage && (full || delay || errors),
+      'disk.damage',
+      'cannot be combined with `full`, `delay` or `errors`, because the node is down while its files are damaged',
+      'move it into a separate fault',
+    ],
+  ],
+  serverRules: {
+    rules: [
+      {
+        path: 'spec.faults[].disk',
+        rule: 'has(self.damage) != ((has(self.full) && self.full) || has(self.delay) || has(self.errors))',
+        message: 'give either damage, or any of full, delay and errors',
+      },
+    ],
+  },
+  act: (compiled, run) => {
+    const { action } = compiled.fault
+    if ('damage' in action) return holdDown(compiled, run, { loss: { kind: 'damage', ...action.damage } })
+    // A node that cannot write may crash at each start, until its driver gives up. The user asks whether it works once it can.
+    const revive = (node: string) => run.processes.reviveCrashed(node)
+    return holdCounted(compiled, run, action, compiled.traits.failsWrites ? { endsWithLease: true, revive } : {})
+  },
+  tookEffectWhen:
+    'it delayed or failed calls of each target. With only `errors` below 100%, one target is enough, and the finding names those that were not hit. With `damage`: it killed each target and changed at least one of its files',
+  effect: (observations, window) => {
+    const { action } = window.compiled.fault
+    return 'damage' in action ? damageEffect(observations, window, action.damage) : callsEffect(window, action)
+  },
+  variants: [
+    {
+      kind: 'disk',
+      draw: faultOn(['one'], [4, 12], ({ chance }) => ({
+        disk: chance.is(0.6) ? { full: true } : { errors: `${chance.pick([20, 50, 100])}%` },
+      })),
+      // A node that ignored the error has to read what it wrote, and one that gave up gets its restart.
+      afterwards: ({ space, chance }, first) =>
+        !space.recoversFromFailedWrites || chance.is(0.3)
+          ? { ...first, action: { kill: {} }, durationMs: SHORTEST_MS }
+          : undefined,
+    },
+    {
+      kind: 'disk',
+      draw: faultOn(anySize, [4, 16], ({ chance }) => ({
+        disk: { delay: `${Math.round(chance.logarithmic(20, 1_000))}ms` },
+      })),
+    },
+    {
+      kind: 'damage',
+      draw: faultOn(['one'], [5, 8], drawDamage),
+    },
+  ],
+  simpler: ({ traits }) => (traits.damagesFiles ? [plainKill] : []),
+}
+
+function callsEffect(window: Window, { full, errors, delayMs }: FailingDisk): FaultEffect {
+  const isRandom = delayMs === 0 && !full && errors > 0 && errors < 1
+  return byCounters(
+    window,
+    'disk',
+    ['delayedCalls', 'failedCalls'],
+    of =>
+      [
+        ...(delayMs > 0 ? [`${plural(of('delayedCalls'), 'call')} delayed`] : []),
+        ...(full || errors > 0 ? [`${plural(of('failedCalls'), 'call')} failed`] : []),
+      ].join(', '),
+    isRandom,
+  )
+}
+
+function damageEffect(observations: Observations, window: Window, { file, how }: Damage): FaultEffect {
+  const words = { name: `damage to ${file}`, how: how === 'flip' ? 'flipped' : 'cut off', figure: 'damagedBytes' }
+  const effect = lostDataEffect(observations, window, words)
+  const missed = (window.record.hits ?? []).flatMap(({ node, lost }) => (lost?.bytes === 0 ? [node] : []))
+  if (!effect.seen || missed.length === 0) return effect
+  return { ...effect, seen: false, why: `\`${file}\` matches no file with content at ${listed(missed)}` }
+}

@@ -1,0 +1,88 @@
+// What the faults of a CPU and of a running node's disk share. Each node holds them under a lease, and counts what they do.
+import type { HostAction, HostCounters, HostFault, HostFaultStatus } from '../../../api/host-faults.ts'
+import { listed } from '../../../foundation/listed.ts'
+import type { CompiledFault } from '../../link-rules.ts'
+import type { FaultWindow } from '../../record.ts'
+import type { LeaseTerms } from '../../runner/leases.ts'
+import type { ChaosTarget } from '../../runner/target.ts'
+import type { Window } from '../../verdict/observations.ts'
+import type { FaultEffect } from '../effect.ts'
+import { both } from '../effect.ts'
+import type { FaultRun } from '../fault-type.ts'
+
+/** The most counters of one fault. A node that keeps restarting has many. */
+export const MAX_HOST_COUNTERS = 2_000
+
+type Counter = keyof HostCounters
+
+/** Runs the fault, and keeps its counters in the window. */
+export function holdCounted(
+  { targets }: CompiledFault,
+  { target, id, window, now, hold, leased }: FaultRun,
+  fault: HostAction,
+  terms: Pick<LeaseTerms, 'endsWithLease' | 'leaseMs' | 'revive'>,
+): Promise<void> {
+  const end = (): number =>
+    window.injectedAt === null ? now() + window.plannedEnd - window.plannedStart : window.plannedEnd
+  return hold(
+    leased({
+      ...terms,
+      targets,
+      store: withFinalZeros(target.machines),
+      item: (_, until): HostFault => ({
+        ...fault,
+        id,
+        endsAt: terms.endsWithLease ? Math.min(until, Math.ceil(end())) : until,
+      }),
+      counted: (node, status) => setHostCounters(window, node, status),
+    }),
+  )
+}
+
+/** Ignores counters of 0 until the fault ends: only the last ones can show that it has done nothing, and a node may never report them. */
+const withFinalZeros = (store: ChaosTarget['machines']): Omit<ChaosTarget['machines'], 'inForce'> => ({
+  put: async (...args) => {
+    const status = await store.put(...args)
+    return status && status.stoppedMs + status.delayedCalls + status.failedCalls > 0 ? status : undefined
+  },
+  end: (...args) => store.end(...args),
+})
+
+/** Keeps the newest counters of each process of the node. */
+function setHostCounters(window: FaultWindow, node: string, { id: _, ...status }: HostFaultStatus): void {
+  const others = (window.machines ?? []).filter(other => other.node !== node || other.since !== status.since)
+  window.machines = [...others, { node, ...status }].slice(0, MAX_HOST_COUNTERS)
+}
+
+/**
+ * Judges the effect by the counters. `proofs`: the counters of which one must be above 0 for each target. Where the fault hits calls at random, one target is
+ * enough, because chance spares a node that makes few calls.
+ */
+export function byCounters(
+  { compiled: { targets }, record: { machines = [] } }: Window,
+  part: string,
+  proofs: readonly Counter[],
+  text: (of: (counter: Counter) => number) => string,
+  isRandom = false,
+): FaultEffect {
+  const sumOf = (entries: typeof machines) => (counter: Counter) =>
+    Math.round(entries.reduce((sum, entry) => sum + entry[counter], 0))
+  const results = targets.map(node => {
+    const own = machines.filter(entry => entry.node === node)
+    if (own.length === 0) return { node, seen: null, line: `${node}: it reported no counters` }
+    return { node, seen: proofs.some(counter => sumOf(own)(counter) > 0), line: `${node}: ${text(sumOf(own))}` }
+  })
+  const hit = results.filter(({ seen }) => seen).map(({ node }) => node)
+  const needed = isRandom && hit.length > 0 ? results.filter(({ seen }) => seen !== false) : results
+  const seen = needed.reduce<boolean | null>((all, result) => both(all, result.seen), true)
+  const missed = targets.filter(node => !hit.includes(node))
+  const others = missed.length > 0 ? `, and none of ${listed(missed)}` : ''
+  const lacking = results.filter(result => result.seen === seen).map(({ line }) => line)
+  return {
+    seen,
+    isIdle: seen === false,
+    why: seen ? `${part} of ${listed(hit)}: ${text(sumOf(machines))}${others}` : lacking.slice(0, 3).join('; '),
+    lines: results.map(({ line }) => line),
+    figures: Object.fromEntries(proofs.map(counter => [counter, sumOf(machines)(counter)])),
+  }
+}

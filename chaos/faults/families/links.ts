@@ -1,0 +1,91 @@
+// What faults of links share. They give each node a row of link rules under a lease, and they took effect when the nodes or the kernel
+// counted bytes that the row acted on.
+
+import type { FaultStatus } from '../../../api/observation.ts'
+import { byteText } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import type { CompiledFault } from '../../link-rules.ts'
+import { rowsOf } from '../../link-rules.ts'
+import type { FaultWindow } from '../../record.ts'
+import type { FaultActuator } from '../../runner/actuator.ts'
+import type { Window } from '../../verdict/observations.ts'
+import type { FaultEffect } from '../effect.ts'
+import type { FaultRun } from '../fault-type.ts'
+
+/** Payload of an Ethernet packet: what one loss takes away. */
+const PACKET_BYTES = 1_500
+/** With this many expected losses, the probability of none is below 5 %. */
+const SURE_LOSSES = 3
+const MAX_LISTED_LINKS = 20_000
+
+/** Returns the actuator that gives the nodes their rows of the fault. */
+export function linkActuator(compiled: CompiledFault, { target, id, window, leased }: FaultRun): FaultActuator {
+  const rows = rowsOf(compiled, target.testnet.nodes, id, 0)
+  return leased({
+    targets: [...rows.keys()],
+    store: target.links,
+    item: (node, endsAt) => ({ ...rows.get(node)!, endsAt }),
+    counted: (node, status) => {
+      addCounters(window, node, status)
+      if (status.failure !== undefined) window.failures.push({ node, message: status.failure })
+    },
+  })
+}
+
+export const holdLinks = (compiled: CompiledFault, run: FaultRun): Promise<void> =>
+  run.hold(linkActuator(compiled, run))
+
+/** Adds to the counters of the node's earlier processes. */
+export function addCounters({ counters }: FaultWindow, node: string, status: FaultStatus): void {
+  const used = status.links.filter(
+    ({ heldBytes, delayedBytes, leakedBytes }) => heldBytes + delayedBytes + leakedBytes > 0,
+  )
+  const known = counters.find(entry => entry.node === node)
+  const links = [...(known?.links ?? []), ...used.map(link => ({ ...link }))].slice(0, MAX_LISTED_LINKS)
+  if (known) known.links = links
+  else counters.push({ node, links })
+}
+
+interface ByteCounts {
+  readonly delayed: number
+  readonly held: number
+  /** Most bytes that one link carried. */
+  readonly busiest: number
+  readonly line: string
+}
+
+export function countBytes({ record }: Window): ByteCounts | undefined {
+  const links = record.counters.flatMap(({ links }) => links)
+  if (record.counters.length === 0) return undefined
+  const sum = (of: (link: (typeof links)[number]) => number): number =>
+    links.reduce((total, link) => total + of(link), 0)
+  const delayed = sum(({ delayedBytes }) => delayedBytes)
+  const held = sum(({ heldBytes }) => heldBytes)
+  const busiest = Math.max(0, ...links.map(({ delayedBytes }) => delayedBytes))
+  return {
+    delayed,
+    held,
+    busiest,
+    line: `the fault acted on ${byteText(delayed + held)} on links of ${listed(record.targets)}`,
+  }
+}
+
+export const notCounted: FaultEffect = { seen: null, why: 'no node reported its link counters', lines: [], figures: {} }
+
+/** Judges packets that are hit at random and not counted. The fault took effect when it met so many bytes that some must have been hit. */
+export function byExpectedHits(
+  bytes: number,
+  share: number,
+  [cause, outcome]: [string, string],
+  figures: FaultEffect['figures'],
+): FaultEffect {
+  const expected = (bytes / PACKET_BYTES) * share
+  const line = `${byteText(bytes)} exposed to ${cause}, about ${Number(expected.toPrecision(2))} packets ${outcome}`
+  const seen = expected >= SURE_LOSSES ? true : null
+  return {
+    seen,
+    why: seen ? line : `${line}: possibly none`,
+    lines: [line],
+    figures: { ...figures, expectedLosses: expected },
+  }
+}

@@ -1,0 +1,153 @@
+// Kill, pause and restart took effect when the supervisor ended or stopped a process of each target. Where the record does not name
+// the process, the samples decide: no answers while it was down, another process afterwards.
+
+import { plural, span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { isLasting, staggerOf } from '../../link-rules.ts'
+import type { NodeExit } from '../../record.ts'
+import { exitText, unexpectedExits, whySilent } from '../../verdict/exits.ts'
+import type { Observations, Window } from '../../verdict/observations.ts'
+import { startedAgain } from '../../verdict/rounds.ts'
+import type { FaultEffect } from '../effect.ts'
+import { both } from '../effect.ts'
+import { keepsNodesDead, stopsNodes } from '../traits.ts'
+
+type Hit = NonNullable<Window['record']['hits']>[number]
+
+/** What the runner did to the processes. */
+type ProcessChange = 'kill' | 'pause' | 'restart' | 'replace'
+
+export function processEffect(kind: ProcessChange, observations: Observations, window: Window): FaultEffect {
+  const { compiled, record, from, gone } = window
+  const lines: string[] = []
+  const without: string[] = []
+  const crashes = unexpectedExits(observations)
+  const isFreshStart = compiled.traits.changesBuild || compiled.traits.wipesData
+  let seen: boolean | null = true
+  let alreadyDown = 0
+  for (const node of compiled.targets) {
+    const hit = record.hits?.find(other => other.node === node) ?? { node, at: from, until: gone }
+    // The supervisor reports whether there was a process to act on; without its report the other faults show it.
+    const other = hit.pid === undefined || hit.pid === null ? downBy(observations, window, hit) : undefined
+    // Another build, or a node without its data, also starts where the process has ended by itself; restarts.ts judges that end.
+    const startsAnyway = isFreshStart && observations.record.exits?.some(exit => isBefore(exit, hit))
+    const crash = crashes.find(exit => isBefore(exit, hit))
+    const [acted, line] = other
+      ? [false, `was already down, by fault ${other}`]
+      : hit.pid === null && !startsAnyway
+        ? [false, `had no running process${crash ? `: ${exitText(observations, crash)}` : ''}`]
+        : bySamples(kind, observations, window, hit)
+    lines.push(`${node}: ${line}`)
+    if (acted === false) without.push(`${node} ${line}`)
+    if (other) alreadyDown++
+    seen = both(seen, acted)
+  }
+  const stagger = staggerOf(compiled)
+  const turns = stagger > 0 ? `, one after the other, ${span(stagger)} apart` : ''
+  const why =
+    seen === null
+      ? 'the samples do not show it'
+      : seen
+        ? `${kind} of ${listed(compiled.targets)}${turns}`
+        : without.slice(0, 3).join('; ')
+  const isIdle = alreadyDown > 0 && alreadyDown === without.length
+  return { seen, isIdle, why, lines, figures: { [`${kind}s`]: compiled.targets.length } }
+}
+
+const isBefore = ({ node, at }: NodeExit, hit: Hit): boolean => node === hit.node && at <= hit.at
+
+/** Other faults that had killed or paused the node at the time. */
+const holding = ({ record, compiled }: Observations, window: Window, node: string, time: number) =>
+  record.windows.flatMap(({ fault, hits = [] }) => {
+    const traits = compiled.get(fault)?.traits ?? {}
+    if (fault === window.record.fault || !stopsNodes(traits)) return []
+    const isHeld = hits.some(hit => hit.node === node && hit.at < time && time < (hit.until ?? Infinity))
+    return isHeld ? [{ fault, traits }] : []
+  })
+
+/** Name of the fault that had already stopped the node; undefined when none had. */
+const downBy = (observations: Observations, window: Window, { node, at }: Hit): string | undefined =>
+  // A pause does not keep a kill from ending the process.
+  holding(observations, window, node, at).find(
+    ({ traits }) => traits.killsProcess || window.compiled.traits.freezesProcess,
+  )?.fault
+
+/** Time in which an answer sent before the hit may still arrive. */
+const IN_FLIGHT_MS = 1_000
+/** A process that has just started may need so long for its first answer. */
+const FIRST_ANSWER_MS = 2_000
+
+function bySamples(
+  kind: ProcessChange,
+  observations: Observations,
+  window: Window,
+  hit: Hit,
+): [boolean | null, string] {
+  const { rounds, record: run } = observations
+  const { from, to, gone, record } = window
+  const { node } = hit
+  // Another fault may end or restart the process before this one is over.
+  const later = run.windows.flatMap(({ hits = [] }) => hits.filter(other => other.node === node && other.at > hit.at))
+  const end = record.hits ? (hit.until ?? to) : to
+  // Another build stays in force after a kill.
+  const until = kind === 'replace' ? end : Math.min(end, ...later.map(({ at }) => at))
+  const inside = rounds.filter(({ at }) => at > (record.hits ? hit.at : from) && at < until)
+  const silent = inside.filter(round => round.silent.includes(node)).length
+  const silence = `silent in ${silent} of ${plural(inside.length, 'round')}`
+  const digestOf = (list: typeof rounds) => list.findLast(({ digests }) => digests.has(node))?.digests.get(node)
+  const first = digestOf(rounds.filter(({ at }) => at <= hit.at))
+  // Another build has to answer while it is in force.
+  const last = digestOf(kind === 'replace' ? inside : rounds.filter(({ at }) => at >= (hit.until ?? gone)))
+  const replaced = first && last ? first.pid !== last.pid || first.startedAt !== last.startedAt : null
+  const successor = replaced ? 'another process runs' : 'no new process was seen'
+  if (hit.pid !== undefined) {
+    // The supervisor's report counts, unless the same process answered while it should have been down.
+    const answered = inside.some(({ digests, answeredAt }) => {
+      const at = answeredAt.get(node) ?? 0
+      return at > hit.at + IN_FLIGHT_MS && at < until && digests.get(node)?.pid === hit.pid
+    })
+    const what = { kill: 'ended', pause: 'stopped', restart: 'restarted', replace: 'ended' }[kind]
+    const line = hit.pid === null ? 'its process had ended by itself' : `process ${hit.pid} ${what}`
+    if (kind === 'restart') return [replaced !== false, `${line}, ${successor}`]
+    if (kind === 'replace' && inside.length === 0)
+      return [null, `${line}, no sample is from the time of the other build`]
+    // The supervisor's report counts for a node that other faults kept from answering, from its start on.
+    const isHeld = (at: number): boolean => holding(observations, window, node, at).length > 0
+    const hadNoChance = (): boolean =>
+      isHeld(inside.at(-1)!.at) && inside.every(({ at }) => at < hit.at + FIRST_ANSWER_MS || isHeld(at))
+    if (kind === 'replace' && replaced !== true && hadNoChance())
+      return [true, `${line}, the other build was stopped by another fault`]
+    if (kind === 'replace') {
+      const [acted, how] = replaced ? [true, 'the other build runs'] : withoutAnswer(observations, window, node, hit.at)
+      return [acted, `${line}, ${how}`]
+    }
+    if (answered) return [false, `process ${hit.pid} kept answering`]
+    const back = keepsNodesDead(window.compiled.traits) ? startedAgain(run, node, hit.at) : undefined
+    const due = Math.min(record.plannedEnd, hit.until ?? to)
+    if (back !== undefined && back < due - IN_FLIGHT_MS)
+      return [false, `${line}, but a new one started after ${span(back - hit.at)} instead of ${span(due - hit.at)}`]
+    return [true, `${line}, ${silence}`]
+  }
+  const wasSilent = inside.length === 0 ? null : silent > 0
+  switch (kind) {
+    case 'restart':
+    case 'replace':
+      return [replaced, successor]
+    case 'kill':
+      return [both(replaced, wasSilent ?? replaced), `${silence}, ${successor}`]
+    case 'pause':
+      return [wasSilent, silence]
+  }
+}
+
+/** Decides for a target whose other build never answered, and says why. */
+function withoutAnswer(observations: Observations, window: Window, node: string, at: number): [boolean, string] {
+  const { rounds, stopped, record } = observations
+  const until = window.record.hits?.find(hit => hit.node === node)?.until ?? window.to
+  if (record.exits?.some(exit => exit.node === node && exit.at > at && exit.at <= until))
+    return [true, 'the other build was started and ended']
+  // It had all of `heal.within`, and the node is judged at the end. A fault with a duration may just have been too short.
+  const isJudged = isLasting(window.compiled) && !stopped.has(node) && rounds.at(-1)!.silent.includes(node)
+  const why = whySilent(observations, node, at)
+  return [isJudged, `and the other build never answered${why ? `: ${why}` : ''}`]
+}

@@ -1,0 +1,94 @@
+// What faults that end or stop processes share. They have no lease, so the record names each hit before it is made.
+
+import { duration, milliseconds } from '../../../api/units.ts'
+import { plural } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import type { CompiledFault } from '../../link-rules.ts'
+import type { FaultActuator } from '../../runner/actuator.ts'
+import type { KillOptions } from '../../runner/target.ts'
+import type { Observations, Window } from '../../verdict/observations.ts'
+import type { FaultEffect } from '../effect.ts'
+import type { FaultRun, SimplerFault } from '../fault-type.ts'
+import { processEffect } from './process-effect.ts'
+
+export interface Stagger {
+  /** From one target to the next, milliseconds; absent when all are hit at once. */
+  readonly staggerMs?: number | undefined
+}
+
+export const stagger = duration({ max: '1h' })
+  .default('0s')
+  .describe(
+    'Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`.',
+  )
+export const staggered = (fields: { readonly stagger: string }): Stagger => {
+  const staggerMs = milliseconds(fields.stagger)
+  return staggerMs > 0 ? { staggerMs } : {}
+}
+
+/** Runs a fault on processes. It refuses nodes that have not joined yet, because they have none. */
+export function holdProcesses(
+  { targets }: CompiledFault,
+  run: FaultRun,
+  act: Omit<FaultActuator, 'targets'>,
+): Promise<void> {
+  const refused = new Set<string>()
+  return run.hold({
+    ...act,
+    targets,
+    inject: async (node, until) => {
+      if (!run.isAwaited(node)) return await act.inject(node, until)
+      refused.add(node)
+      throw new Error('it has not joined yet: select other nodes, or begin the fault later')
+    },
+    lift: async node => {
+      if (!refused.has(node)) await act.lift(node)
+    },
+  })
+}
+
+/** Runs a fault that keeps its targets killed or paused. A killed node may lose data or its pod, as `options` say. */
+export function holdDown(
+  compiled: CompiledFault,
+  run: FaultRun,
+  options: Pick<KillOptions, 'how' | 'loss'> = {},
+): Promise<void> {
+  const { processes } = run
+  const kills = compiled.traits.killsProcess
+  /** The end tells this fault from others on the same node. */
+  const ends = new Map<string, number>()
+  return holdProcesses(compiled, run, {
+    inject: (node, until) => {
+      ends.set(node, until)
+      return kills ? processes.kill(node, until, options) : processes.pause(node, until)
+    },
+    lift: node => processes[kills ? 'revive' : 'resume'](node, ends.get(node) ?? 0),
+    adopt: (node, until) => {
+      ends.set(node, until)
+      processes.adopt(node, kills ? 'kill' : 'pause', until)
+    },
+  })
+}
+
+/** Shrinking tries a plain kill in place of a fault that ends a process in another way. */
+export const plainKill: SimplerFault = ['kill', { kill: {} }]
+
+/** Returns the effect of a kill that changes files. `name` and `how` describe the change, and `figure` names the count of its bytes. */
+export function lostDataEffect(
+  observations: Observations,
+  window: Window,
+  { name, how, figure }: Record<'name' | 'how' | 'figure', string>,
+): FaultEffect {
+  const kill = processEffect('kill', observations, window)
+  if (kill.seen !== true) return kill
+  const { hits = [] } = window.record
+  const bytes = hits.reduce((sum, { lost }) => sum + (lost?.bytes ?? 0), 0)
+  const lines = hits.flatMap(({ node, lost }) =>
+    lost ? [`${node}: ${plural(lost.bytes, 'byte')} ${how}${lost.bytes > 0 ? ` in ${listed(lost.files)}` : ''}`] : [],
+  )
+  const shown = { lines: [...kill.lines, ...lines], figures: { ...kill.figures, [figure]: bytes } }
+  const unknown = window.compiled.targets.filter(node => !hits.some(hit => hit.node === node && hit.lost))
+  return unknown.length > 0
+    ? { ...shown, seen: null, why: `the record does not show what the files of ${listed(unknown)} lost` }
+    : { ...shown, seen: true, why: `${kill.why.replace(/^kill/, name)}: ${plural(bytes, 'byte')} ${how}` }
+}

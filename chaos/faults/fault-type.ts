@@ -1,0 +1,125 @@
+// What the module of a fault provides. table.ts lists the modules, and the schema of an experiment, its checks, the runner, the judge
+// and the search all derive from that table. A module does no I/O of its own: it gets the means in `FaultRun`.
+
+import type { z } from 'zod'
+import type { KindRules } from '../../api/check/rules.ts'
+import type { UserCommand } from '../../api/commands.ts'
+import type { Rng } from '../../foundation/random.ts'
+import type { FaultSpec } from '../experiment/schema.ts'
+import type { WrittenFault } from '../explore/candidate.ts'
+import type { Variant } from '../explore/choices.ts'
+import type { Cut } from '../grudge.ts'
+import type { CompiledFault } from '../link-rules.ts'
+import type { TestnetOutlook } from '../plan.ts'
+import type { TestnetFacts } from '../record.ts'
+import type { ActuatorContext, FaultActuator } from '../runner/actuator.ts'
+import type { Leased, LeaseTerms } from '../runner/leases.ts'
+import type { Session } from '../runner/session.ts'
+import type { SelectableNode } from '../select.ts'
+import type { Observations, Window } from '../verdict/observations.ts'
+import type { FaultEffect } from './effect.ts'
+import type { FaultAction } from './table.ts'
+import type { FaultTraits } from './traits.ts'
+
+/** `Schema` describes the field that the user writes, and `Action` its values, whose `kind` is the name of that field. */
+export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = FaultAction> {
+  /** Describes the field in the reference. */
+  readonly meaning: string
+  readonly schema: Schema
+  /** Converts units to values. The result is stored in the record, so it must be plain JSON. */
+  resolve(fields: z.infer<Schema>): Action
+  /** True when it may omit `duration`, and then lasts until the end of the run. */
+  readonly mayLast?: true
+  /** Gives the time limit of a fault that needs no `duration`. `inCel` does the same for an API server. */
+  readonly timeLimit?: { of(fields: z.infer<Schema>, duration: string | undefined): string; readonly inCel: string }
+
+  /** Returns what the fault does, which is all that other code knows about it. */
+  traits(action: Action): FaultTraits
+  /** Whether `select` may choose the node. Default: any node. */
+  canSelect?(node: SelectableNode): boolean
+  /** Returns the links that it cuts. Without this, its link acts on all traffic to and from the selected nodes. */
+  cut?(action: Action, selected: readonly SelectableNode[], all: readonly SelectableNode[], rng: Rng): Cut
+
+  /** Returns the rules between its fields, and between them and the other fields of the fault. */
+  rules?(fields: z.infer<Schema>, fault: FaultSpec): FaultRule[]
+  /** The same for an API server, as far as CEL can say it, and the rules that hold only in a cluster. */
+  readonly serverRules?: Partial<KindRules>
+  /** Returns the rules of a run outside a cluster. The traits `needs` and `link` say what it needs of a host or a kernel. */
+  localRules?(action: Action, isSimulated: boolean): FaultRule[]
+  /** Returns the names of groups or nodes in its fields, each with its field. The testnet must have them. */
+  nodeNames?(action: Action): (readonly [field: string, name: string])[]
+  /** Returns the rules about the nodes of the testnet and the other faults. Only the first that is broken is reported. */
+  testnetRules?(fault: CompiledFault<Action>, setting: FaultSetting): FaultRule[]
+  /** Returns why this chain cannot have the fault, with the fix. The plan and the runner both refuse it then. */
+  whyImpossible?(fault: CompiledFault<Action>, testnet: TestnetFacts): string | undefined
+  /** Returns warnings for the plan, each with what to change. */
+  warnings?(fault: CompiledFault<Action>, outlook: FaultOutlook): (string | false)[]
+  /** Returns its fields with the absolute paths of the user's programs that they name. */
+  withPrograms?(fields: z.infer<Schema>, find: ProgramFinder): z.infer<Schema>
+
+  /** Runs the fault from its start to its end, and fills in `run.window`. It continues from that window, and never rejects. */
+  act(fault: CompiledFault<Action>, run: FaultRun): Promise<void>
+  /** Ends what an earlier run may have left that has no lease. It is called before every run, also one without this fault. */
+  cleanUp?(session: Session): Promise<void>
+  /** Completes "it took effect when" in the reference. */
+  readonly tookEffectWhen: string
+  /** Returns what the record shows of its effect. No run passes without that proof. */
+  effect(observations: Observations, window: Window<Action>): FaultEffect
+
+  /** How a search draws it. It is never drawn without any. */
+  readonly variants?: readonly Variant[]
+  /** The fields that shrinking tries to leave out. */
+  readonly extras?: readonly string[]
+  /** Returns other faults that shrinking tries in its place, each with a name for that step. */
+  simpler?(fault: CompiledFault<Action>): SimplerFault[]
+  /** Returns the nodes of which shrinking tries fewer. Default: the selected ones. */
+  shrinkableTargets?(fault: CompiledFault<Action>): readonly string[]
+}
+
+/** Whether the rule is broken, the field below the fault such as `kill.wipe`, what is wrong, and the fix. */
+export type FaultRule = readonly [isBroken: unknown, field: string, message: string, fix: string]
+
+export interface FaultSetting {
+  /** With attackers and twins. */
+  readonly nodes: readonly SelectableNode[]
+  /** The faults that come before this one in the file. */
+  readonly earlier: readonly CompiledFault[]
+  readonly staysApart: boolean
+}
+
+export interface FaultOutlook extends TestnetOutlook {
+  readonly testnet: TestnetFacts
+  /** All faults of the experiment. */
+  readonly all: readonly CompiledFault[]
+}
+
+/** Each function throws when the program does not exist or does not suit the testnet. */
+export interface ProgramFinder {
+  command<Fields extends { command: string[] }>(fields: Fields): Fields
+  /** Finds another build of the nodes. */
+  build(command: string): string
+  buildArguments(words: readonly string[]): string[]
+}
+
+export type SimplerFault = readonly [step: string, fields: Partial<WrittenFault>]
+
+/** What the runner offers to a fault. */
+export interface FaultRun extends ActuatorContext {
+  /** The whole run, for a fault that has to follow the chain or talk to nodes. */
+  readonly session: Session
+  /** Aborts when the fault must end early. */
+  readonly signal: AbortSignal
+  /** Injects the fault, keeps it for its duration, and lifts it. */
+  hold(actuator: FaultActuator, options?: HoldOptions): Promise<void>
+  /** Returns an actuator for something that a store holds for each node, and that expires when the runner is gone. */
+  leased<Item extends Leased, Status>(terms: LeaseTerms<Item, Status>): FaultActuator
+  /** Runs a command of the user, at most once. */
+  step(command: UserCommand): Promise<void>
+}
+
+export interface HoldOptions {
+  /** Replaces the signal of the run. */
+  readonly signal?: AbortSignal
+  /** Does what the fault needs before it is injected and after it is lifted, and calls `work` in between. */
+  readonly around?: (work: () => Promise<void>) => Promise<void>
+}

@@ -1,0 +1,72 @@
+// `kill` ends processes without warning, and may take their pods or their chains too.
+
+import { z } from 'zod'
+import { faultOn, inTurn } from '../explore/choices.ts'
+import { processEffect } from './families/process-effect.ts'
+import type { Stagger } from './families/processes.ts'
+import { holdDown, plainKill, stagger, staggered } from './families/processes.ts'
+import type { FaultType } from './fault-type.ts'
+
+const schema = z.strictObject({
+  stagger,
+  how: z
+    .enum(['process', 'pod'])
+    .default('process')
+    .describe(
+      '`process`: kills the process and keeps its pod. `pod`, on Kubernetes only: deletes the pod, which Kubernetes replaces immediately.',
+    ),
+  wipe: z
+    .boolean()
+    .default(false)
+    .describe('The node comes back without its chain and has to sync again. Needs a `duration`.'),
+})
+
+interface KillAction extends Stagger {
+  readonly kind: 'kill'
+  /** Absent when the process is killed and the pod stays. */
+  readonly how?: 'pod' | undefined
+  /** Absent when the node keeps its chain. */
+  readonly wipe?: true | undefined
+}
+
+export const killFault: FaultType<typeof schema, KillAction> = {
+  meaning: 'Kills the processes of the selected nodes, and starts them again when the fault ends.',
+  schema,
+  resolve: fields => ({
+    kind: 'kill',
+    ...staggered(fields),
+    ...(fields.how === 'pod' && { how: 'pod' }),
+    ...(fields.wipe && { wipe: true }),
+  }),
+  mayLast: true,
+  traits: ({ staggerMs, how, wipe }) => ({
+    endsProcess: true,
+    killsProcess: true,
+    staggerMs,
+    ...(how === 'pod' && { replacesPod: true, undoesItself: true }),
+    ...(wipe && { wipesData: true, standsAlone: true, searchKind: 'wipe' }),
+  }),
+  rules: ({ wipe }, { duration }) => [
+    [
+      wipe && duration === undefined,
+      'kill.wipe',
+      'needs a duration: a node that stays down never comes back without its data',
+      'add a duration, for example `duration: 10s`',
+    ],
+  ],
+  localRules: ({ how }) => [[how === 'pod', 'kill.how', 'there are no pods on this machine', 'write `process`']],
+  act: (compiled, run) => {
+    const { how, wipe } = compiled.fault.action
+    return holdDown(compiled, run, { how, loss: wipe && { kind: 'wipe' } })
+  },
+  tookEffectWhen: 'it killed the process of each target; a node that was already down does not count',
+  effect: (observations, window) => processEffect('kill', observations, window),
+  variants: [
+    { kind: 'kill', weight: 2, draw: faultOn(['one', 'one', 'spare', 'blocking'], [2, 20], () => ({ kill: {} })) },
+    { kind: 'kill', draw: faultOn(['all'], [2, 6], choose => ({ kill: inTurn(choose) })) },
+    { kind: 'kill', draw: choose => ({ action: { kill: {} }, nodes: [choose.validator()] }) },
+    { kind: 'wipe', draw: faultOn(['one', 'one', 'spare'], [5, 12], () => ({ kill: { wipe: true } })) },
+  ],
+  extras: ['stagger'],
+  simpler: ({ fault }) => (fault.action.wipe ? [plainKill] : []),
+}

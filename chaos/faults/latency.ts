@@ -1,0 +1,110 @@
+// `latency` delays traffic.
+
+import { z } from 'zod'
+import { linkWith } from '../../api/link.ts'
+import { duration, milliseconds, percent, percentage } from '../../api/units.ts'
+import { span } from '../../foundation/format.ts'
+import { quantile } from '../../foundation/statistics.ts'
+import { anySize, faultOn } from '../explore/choices.ts'
+import { linkUnder } from '../link-rules.ts'
+import type { Observations, Window } from '../verdict/observations.ts'
+import type { FaultEffect } from './effect.ts'
+import { countBytes, holdLinks, notCounted } from './families/links.ts'
+import type { FaultType } from './fault-type.ts'
+
+/**
+ * A delay of at least VISIBLE_MS must slow half of the blocks by at least VISIBLE_SHARE of it. Smaller delays are lost in
+ * other variation, and a single block can seem faster than it was when the event that dates it is missing.
+ */
+const VISIBLE_MS = 100
+const VISIBLE_SHARE = 0.5
+
+const schema = z.strictObject({
+  delay: duration({ min: '1ms', max: '60s' }).describe(
+    'Delay that is added in each direction, so a round trip grows by twice as much.',
+  ),
+  jitter: duration({ min: '0ms', max: '60s' }).default('0ms').describe('Standard deviation of the delay.'),
+  correlation: percent().default('0%').describe("How much a packet's jitter depends on that of the previous packet."),
+  reordering: percent({ max: '50%' })
+    .default('0%')
+    .describe('Share of the packets that skip the delay and overtake others. TCP still delivers the bytes in order.'),
+})
+
+interface LatencyAction {
+  readonly kind: 'latency'
+  readonly delayMs: number
+  readonly jitterMs: number
+  readonly correlation: number
+  /** 0..1; absent when none. */
+  readonly reordering?: number
+}
+
+export const latencyFault: FaultType<typeof schema, LatencyAction> = {
+  meaning: 'Delays the traffic to and from the selected nodes.',
+  schema,
+  resolve: ({ delay, jitter, correlation, ...fields }) => {
+    const reordering = percentage(fields.reordering)
+    return {
+      kind: 'latency',
+      delayMs: milliseconds(delay),
+      jitterMs: milliseconds(jitter),
+      correlation: percentage(correlation),
+      ...(reordering > 0 && { reordering }),
+    }
+  },
+  traits: ({ kind: _, ...link }) => ({ link: linkWith(link) }),
+  act: holdLinks,
+  tookEffectWhen: 'its links carried bytes, and it delayed some',
+  effect: latencyEffect,
+  variants: [
+    {
+      kind: 'latency',
+      draw: faultOn(anySize, [5, 20], choose => {
+        const delayMs = Math.round(choose.chance.logarithmic(50, Math.min(5_000, choose.blocks(2))))
+        const jitter = `${Math.round(delayMs * choose.chance.between(0.1, 0.5))}ms`
+        return { latency: { delay: `${delayMs}ms`, ...(choose.chance.is(0.5) && { jitter }) } }
+      }),
+    },
+  ],
+  extras: ['jitter', 'correlation', 'reordering'],
+}
+
+function latencyEffect(observations: Observations, window: Window<LatencyAction>): FaultEffect {
+  const bytes = countBytes(window)
+  if (!bytes) return notCounted
+  const figures = { delayedBytes: bytes.delayed }
+  if (bytes.delayed === 0)
+    return { seen: false, isIdle: true, why: 'it delayed no traffic', lines: [bytes.line], figures }
+  // The fastest blocks show the delay best, because others have further delays.
+  const before = delays(observations, window, observations.began, observations.injecting)
+  const during = delays(observations, window, window.from, window.to)
+  const [calm, slow] = [quantile(before, 0.1), quantile(during, 0.1)]
+  if (calm === undefined || slow === undefined) return { seen: true, why: bytes.line, lines: [bytes.line], figures }
+  const line = `the fastest blocks over these links took ${span(slow)}, ${span(calm)} before`
+  const all = { ...figures, delayBeforeMs: calm, delayDuringMs: slow }
+  const { action } = window.compiled.fault
+  const surely = action.delayMs - 2 * action.jitterMs
+  const slowed = during.filter(delay => delay - calm >= surely * VISIBLE_SHARE)
+  // Reordered packets skip the delay.
+  const expected = during.length * (1 - (window.compiled.link.reordering ?? 0))
+  if (surely >= VISIBLE_MS && slowed.length < expected / 2)
+    return { seen: false, why: `${line}: no delay of ${span(surely)}`, lines: [bytes.line, line], figures: all }
+  return { seen: true, why: line, lines: [bytes.line, line], figures: all }
+}
+
+/** Delays of blocks over links of the fault, by the true clock, because a producer's clock may be wrong. */
+function delays(
+  { blocks, events, full, nodeOf }: Observations,
+  { compiled }: Window,
+  from: number,
+  to: number,
+): number[] {
+  return events('block').flatMap(({ node, event }) => {
+    const sender = nodeOf(event.from)
+    const affected =
+      sender && event.at >= from && event.at < to && linkUnder(compiled, sender.name, node).delayMs !== undefined
+    const { madeAt, isDated } = blocks.known.get(event.hash)!
+    // Light nodes fetch headers, and blocks made earlier were already in flight.
+    return affected && isDated && madeAt >= from && full.includes(node) ? [(event.receivedAt ?? event.at) - madeAt] : []
+  })
+}

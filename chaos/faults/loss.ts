@@ -1,0 +1,57 @@
+// `loss` drops packets.
+
+import { z } from 'zod'
+import { linkWith } from '../../api/link.ts'
+import { percent, percentage } from '../../api/units.ts'
+import { byteText, plural } from '../../foundation/format.ts'
+import { anySize, faultOn } from '../explore/choices.ts'
+import type { Observations, Window } from '../verdict/observations.ts'
+import type { FaultEffect } from './effect.ts'
+import { byExpectedHits, countBytes, holdLinks, notCounted } from './families/links.ts'
+import type { FaultType } from './fault-type.ts'
+
+const schema = z.strictObject({
+  percent: percent({ min: '0.01%' }).describe('Share of the packets that are lost, in each direction.'),
+})
+
+interface LossAction {
+  readonly kind: 'loss'
+  /** 0..1 */
+  readonly loss: number
+}
+
+export const lossFault: FaultType<typeof schema, LossAction> = {
+  meaning: 'Drops packets to and from the selected nodes. TCP retransmits them, so data arrives late.',
+  schema,
+  resolve: fields => ({ kind: 'loss', loss: percentage(fields.percent) }),
+  traits: ({ loss }) => ({ link: linkWith({ loss }) }),
+  act: holdLinks,
+  tookEffectWhen: 'its links carried bytes, and it dropped some',
+  effect: lossEffect,
+  variants: [
+    {
+      kind: 'loss',
+      draw: faultOn(anySize, [5, 20], ({ chance }) => ({ loss: { percent: `${chance.whole(5, 40)}%` } })),
+    },
+  ],
+}
+
+function lossEffect(_observations: Observations, window: Window<LossAction>): FaultEffect {
+  const { action } = window.compiled.fault
+  const bytes = countBytes(window)
+  if (!bytes) return notCounted
+  const met = bytes.delayed + bytes.held
+  const figures = { delayedBytes: bytes.delayed, heldBytes: bytes.held }
+  if (met === 0) return { seen: false, isIdle: true, why: 'its links carried no traffic', lines: [bytes.line], figures }
+  if (action.loss >= 1) {
+    const why = `${byteText(met)} lost, nothing got through`
+    return { seen: true, why, lines: [why], figures }
+  }
+  const packets = window.record.counters.flatMap(({ links }) => links).flatMap(({ lostPackets }) => lostPackets ?? [])
+  if (packets.length > 0) {
+    const lost = packets.reduce((sum, count) => sum + count, 0)
+    const line = `${byteText(met)} exposed to loss, ${plural(lost, 'packet')} lost`
+    return { seen: lost > 0, isIdle: lost === 0, why: line, lines: [line], figures: { ...figures, lostPackets: lost } }
+  }
+  return byExpectedHits(met, action.loss, ['loss', 'lost'], figures)
+}

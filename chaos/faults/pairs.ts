@@ -1,0 +1,79 @@
+// Two faults that must meet on the same nodes at the right moment. Independent draws seldom give such a pair.
+import { type FaultChoices, type FaultDraft, faultOn, type Variant } from '../explore/choices.ts'
+import { drawDamage } from './disk.ts'
+import { isolation } from './partition/partition.ts'
+
+const crashes = ['kill', 'powerLoss'] as const
+type Crash = (typeof crashes)[number]
+
+/** Returns a short crash of these nodes in the later part of the first fault, when they have reported its effect. */
+const crashDuring = (crash: Crash, choose: FaultChoices, first: FaultDraft, nodes: readonly string[]) => ({
+  action: { [crash]: {} },
+  nodes,
+  durationMs: choose.blocks(choose.chance.between(2, 4)),
+  offsetMs: choose.chance.between(0.4, 0.7) * first.durationMs!,
+})
+
+const cutAtReturn: NonNullable<Variant['second']> = {
+  kind: 'partition',
+  draw: (choose, { nodes, durationMs }) => ({
+    action: isolation,
+    nodes: nodes!,
+    offsetMs: durationMs! / 2,
+    durationMs: durationMs! / 2 + choose.duration(14, 40),
+  }),
+}
+
+export const pairs: readonly Variant[] = [
+  // A slow disk widens the time between two writes, and between an answer and the write that it depends on.
+  ...crashes.map(
+    (crash): Variant => ({
+      kind: 'disk',
+      draw: faultOn(['one', 'most', 'all'], [12, 20], ({ chance }) => ({
+        disk: { delay: `${Math.round(chance.logarithmic(100, 1_000))}ms` },
+      })),
+      second: { kind: crash, draw: (choose, first) => crashDuring(crash, choose, first, first.nodes!) },
+    }),
+  ),
+  // While no side has the quorum, a validator comes back to the very round in which it has signed.
+  {
+    kind: 'partition',
+    draw: faultOn(['half', 'blocking'], [12, 24], () => isolation),
+    second: { kind: 'kill', draw: (choose, first) => crashDuring('kill', choose, first, choose.nodes('one', 'most')) },
+  },
+  // Nodes come back without the peers that could remind them of what they have signed.
+  {
+    kind: 'powerLoss',
+    draw: faultOn(['one', 'blocking', 'most', 'most'], [2, 4], () => ({ powerLoss: {} })),
+    second: cutAtReturn,
+  },
+  { kind: 'wipe', draw: faultOn(['half'], [3, 5], () => ({ kill: { wipe: true } })), second: cutAtReturn },
+  { kind: 'damage', draw: faultOn(['half'], [3, 5], drawDamage), second: cutAtReturn },
+  // A node catches up over links on which its requests time out.
+  {
+    kind: 'kill',
+    draw: faultOn(['one'], [10, 20], () => ({ kill: {} })),
+    second: {
+      kind: 'latency',
+      draw: (choose, { nodes, durationMs }) => ({
+        action: { latency: { delay: `${Math.round(choose.chance.logarithmic(400, 3_000))}ms` } },
+        nodes: nodes!,
+        offsetMs: durationMs! + choose.chance.between(0, 1_500),
+        durationMs: choose.duration(12, 30),
+      }),
+    },
+  },
+  // A validator that only seems to have recovered shows once the quorum depends on it.
+  {
+    kind: 'partition',
+    draw: choose => ({ action: isolation, nodes: [choose.validator()], durationMs: choose.duration(10, 26) }),
+    second: {
+      kind: 'kill',
+      draw: (choose, { nodes, durationMs }) => ({
+        action: { kill: {} },
+        nodes: choose.spareBesides(nodes!),
+        offsetMs: durationMs! + choose.blocks(6),
+      }),
+    },
+  },
+]

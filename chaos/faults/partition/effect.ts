@@ -1,0 +1,95 @@
+// A partition took effect when its drops held bytes, nothing passed it, and its sides could not hear each other.
+
+import { byteText, plural, span } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import { type BlockFacts, belowMadeAt } from '../../verdict/block-history.ts'
+import type { Observations, Window } from '../../verdict/observations.ts'
+import type { FaultEffect } from '../effect.ts'
+
+/** Events this close to the start or end are ignored: clocks differ, and nodes apply and remove their rows at slightly different times. */
+const EDGE_MS = 250
+/** Longest time between receipt and import, for blocks that are dated by their import alone. */
+const IN_VALIDATION_MS = 1_000
+/** Nodes named as the connection between two sides. */
+const MAX_NAMED = 3
+
+export function partitionEffect(observations: Observations, window: Window): FaultEffect {
+  const { record } = window
+  const links = record.counters.flatMap(({ links }) => links)
+  const held = links.reduce((sum, { heldBytes }) => sum + heldBytes, 0)
+  const leaked = links.reduce((sum, { leakedBytes }) => sum + leakedBytes, 0)
+  const crossed = crossings(observations, window)
+  const met = meeting(observations, window)
+  // The kernel drops what relays hold.
+  const isDropped = observations.record.injector === 'kernel'
+  const stopped = `${byteText(held)} ${isDropped ? 'blocked' : 'held'}`
+  const lines = [
+    `in force for ${span(window.to - window.from)} at ${listed(record.targets)}`,
+    isDropped ? stopped : `${stopped}, ${byteText(leaked)} leaked`,
+    ...crossed.map(({ node, block }) => `block ${block.height} of ${block.maker} reached ${node} across the cut`),
+    ...(met ? [met] : []),
+  ]
+  const figures = { heldBytes: held, leakedBytes: leaked, blocksAcross: crossed.length }
+  const result = (seen: boolean | null, why: string): FaultEffect => ({ seen, why, lines, figures })
+  if (met) return result(false, met)
+  if (record.counters.length === 0) return result(null, 'no node reported its link counters')
+  if (leaked > 0) return result(false, `${byteText(leaked)} leaked through`)
+  if (crossed.length > 0)
+    return result(false, `${plural(new Set(crossed.map(({ block }) => block.hash)).size, 'block')} crossed the cut`)
+  if (held === 0) return { ...result(false, 'it blocked no traffic'), isIdle: true }
+  return result(true, `${stopped}, nothing crossed`)
+}
+
+/** Blocks made while the partition was in force that reached a node without a path from their makers. */
+function crossings(
+  { blocks, connectivity, rounds, full, record }: Observations,
+  { from, to }: Window,
+): { node: string; block: BlockFacts }[] {
+  // With instant finality others may complete a block that its maker proposed before the cut.
+  const sentAfter = (block: BlockFacts): number =>
+    record.testnet.finality === 'instant' ? belowMadeAt(blocks, block) : block.madeAt
+  const last = rounds.findLast(({ at }) => at > from && at < to - EDGE_MS)
+  const made = [...blocks.known.values()].filter(
+    block =>
+      block.maker &&
+      sentAfter(block) >= from + (block.isDated ? EDGE_MS : IN_VALIDATION_MS) &&
+      block.madeAt < to - EDGE_MS,
+  )
+  return made.flatMap(block =>
+    full.flatMap(node => {
+      const listed = last?.views.find(({ name }) => name === node)?.recent.includes(block.hash)
+      const at = Math.min(block.arrivals.get(node)?.receivedAt ?? to, listed ? last!.answeredAt.get(node)! : to)
+      if (at >= to - EDGE_MS || connectivity.reaching(node, Math.min(block.madeAt, at), at).has(block.maker!)) return []
+      return [{ node, block }]
+    }),
+  )
+}
+
+/** The nodes over which the fault's sides could hear each other for most of its time, as a sentence; undefined when they could not. */
+function meeting({ connectivity }: Observations, { compiled, from, to }: Window): string | undefined {
+  const { sides } = compiled
+  if (!sides) return undefined
+  const meet = connectivity
+    .between({ from, to })
+    .map(span => ({ way: meetingOf(sides, node => span.network.heardBy(node)), ms: span.to - span.from }))
+  const apartMs = meet.reduce((sum, { way, ms }) => sum + (way === undefined ? ms : 0), 0)
+  return apartMs * 2 < to - from ? meet.find(({ way }) => way !== undefined)?.way : undefined
+}
+
+/** The first two sides that can still reach each other over nodes of neither, as a sentence; undefined when all are apart. */
+export function meetingOf(
+  sides: readonly (readonly string[])[],
+  heardBy: (node: string) => ReadonlySet<string>,
+): string | undefined {
+  for (const [index, side] of sides.entries()) {
+    for (const other of sides.slice(index + 1)) {
+      const a = side.find(name => other.some(across => heardBy(name).has(across) && heardBy(across).has(name)))
+      if (a === undefined) continue
+      const either = new Set(sides.flat())
+      const over = [...heardBy(a)].filter(name => !either.has(name) && heardBy(name).has(a))
+      const way = over.length > 0 ? ` through ${listed(over, MAX_NAMED)}` : ''
+      return `${listed(side, MAX_NAMED)} and ${listed(other, MAX_NAMED)} can still reach each other${way}`
+    }
+  }
+  return undefined
+}

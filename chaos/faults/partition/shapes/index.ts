@@ -1,0 +1,83 @@
+// The shapes of partitions by name: selected nodes -> grudge.
+
+import { type Rng, sampleInOrder } from '../../../../foundation/random.ts'
+import type { Cut } from '../../../grudge.ts'
+import { grudgeBetween } from '../../../grudge.ts'
+import type { SelectableNode } from '../../../select.ts'
+import type { PartitionAction } from '../partition.ts'
+import { bridge } from './bridge.ts'
+import { halves, randomHalves } from './halves.ts'
+import { MIN_RING_NODES, majoritiesRing } from './majorities-ring.ts'
+import { isolate, minorityThird } from './minority.ts'
+
+export const shapes = [
+  'halves',
+  'random-halves',
+  'isolate',
+  'minority-third',
+  'bridge',
+  'majorities-ring',
+  'groups',
+] as const
+export type Shape = (typeof shapes)[number]
+export const togetherness = ['together', 'alone'] as const
+export type Together = (typeof togetherness)[number]
+
+/** Fewest selected nodes with which a shape cuts anything; `isolate` and `minority-third` cut from the rest of the testnet. */
+export const fewestNodes: Readonly<Record<PartitionAction['shape'], number>> = {
+  halves: 2,
+  'random-halves': 2,
+  isolate: 1,
+  'minority-third': 1,
+  bridge: 3,
+  'majorities-ring': MIN_RING_NODES,
+  groups: 2,
+}
+
+/**
+ * Nodes that are not selected keep all their links, except with `isolate` and `minority-third`, where they are the other
+ * side. `isolate` of all nodes isolates one of them, chosen by the seed. With two selected nodes only the link between them is
+ * cut.
+ */
+export function cutOf(
+  action: Omit<PartitionAction, 'kind'>,
+  selected: readonly SelectableNode[],
+  all: readonly SelectableNode[],
+  rng: Rng,
+): Cut {
+  const targets = selected.map(({ name }) => name)
+  const everyone = all.map(({ name }) => name)
+  const between = (sides: readonly (readonly string[])[]): Cut => ({
+    grudge: grudgeBetween(sides, action.direction),
+    sides,
+  })
+  const dealt = (sides: readonly (readonly string[])[]): Cut =>
+    targets.length === 2 ? { grudge: grudgeBetween(sides, action.direction) } : between(sides)
+  switch (action.shape) {
+    case 'halves':
+      return dealt(halves(targets))
+    case 'random-halves':
+      return dealt(randomHalves(targets, rng))
+    case 'isolate':
+      return between(
+        isolate(targets.length === everyone.length ? sampleInOrder(targets, 1, rng) : targets, everyone, action.each),
+      )
+    case 'minority-third':
+      return between(minorityThird(targets, everyone, rng))
+    case 'bridge':
+      return { grudge: bridge(targets, rng) }
+    case 'majorities-ring':
+      return { grudge: majoritiesRing(targets, rng) }
+    case 'groups': {
+      const named = action.groups ?? []
+      const sides = named.map(list => namedNodes(list, all))
+      // Two nodes by name: only their link is cut, and the others still hear both.
+      const isPair = named.length === 2 && named.every(([name, more]) => !more && everyone.includes(name ?? ''))
+      return isPair ? { grudge: grudgeBetween(sides, action.direction) } : between(sides)
+    }
+  }
+}
+
+/** Nodes that are named themselves or by their group. */
+export const namedNodes = (names: readonly string[], all: readonly SelectableNode[]): string[] =>
+  all.filter(({ name, group }) => names.includes(group) || names.includes(name)).map(({ name }) => name)

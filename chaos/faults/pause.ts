@@ -1,0 +1,23 @@
+// `pause` freezes processes.
+
+import { z } from 'zod'
+import { anySize, faultOn } from '../explore/choices.ts'
+import { processEffect } from './families/process-effect.ts'
+import type { Stagger } from './families/processes.ts'
+import { holdDown, stagger, staggered } from './families/processes.ts'
+import type { FaultType } from './fault-type.ts'
+
+const schema = z.strictObject({ stagger })
+
+export const pauseFault: FaultType<typeof schema, Stagger & { readonly kind: 'pause' }> = {
+  meaning: 'Freezes the processes of the selected nodes until the fault ends. Their connections stay open.',
+  schema,
+  resolve: fields => ({ kind: 'pause', ...staggered(fields) }),
+  mayLast: true,
+  traits: ({ staggerMs }) => ({ freezesProcess: true, staggerMs }),
+  act: holdDown,
+  tookEffectWhen: 'it stopped the process of each target; a node that was already down does not count',
+  effect: (observations, window) => processEffect('pause', observations, window),
+  variants: [{ kind: 'pause', draw: faultOn(anySize, [3, 20], () => ({ pause: {} })) }],
+  extras: ['stagger'],
+}

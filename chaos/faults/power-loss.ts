@@ -1,0 +1,33 @@
+// `powerLoss` kills processes and drops their unsynced writes.
+
+import { z } from 'zod'
+import { faultOn } from '../explore/choices.ts'
+import type { Stagger } from './families/processes.ts'
+import { holdDown, lostDataEffect, plainKill, stagger, staggered } from './families/processes.ts'
+import type { FaultType } from './fault-type.ts'
+
+const schema = z.strictObject({ stagger })
+
+export const powerLossFault: FaultType<typeof schema, Stagger & { readonly kind: 'powerLoss' }> = {
+  meaning:
+    'Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.',
+  schema,
+  resolve: fields => ({ kind: 'powerLoss', ...staggered(fields) }),
+  traits: ({ staggerMs }) => ({
+    endsProcess: true,
+    killsProcess: true,
+    dropsUnsyncedWrites: true,
+    needs: 'powerLoss',
+    needsTrueTime: true,
+    staggerMs,
+  }),
+  act: (compiled, run) => holdDown(compiled, run, { loss: { kind: 'powerLoss' } }),
+  tookEffectWhen: 'it killed the process of each target. The finding says how many bytes were dropped, which may be 0',
+  effect: (observations, window) =>
+    lostDataEffect(observations, window, { name: 'power loss', how: 'dropped', figure: 'droppedBytes' }),
+  variants: [
+    { kind: 'powerLoss', draw: faultOn(['one', 'blocking', 'most', 'all', 'all'], [2, 6], () => ({ powerLoss: {} })) },
+  ],
+  extras: ['stagger'],
+  simpler: () => [plainKill],
+}

@@ -1,0 +1,189 @@
+// Makes a reorg of a given depth. The producers stop on one block; behind a partition each side builds its branch to a given height;
+// then the partition ends. The window holds all the state, so another runner can continue.
+
+import type { BlockRef } from '../../../api/observation.ts'
+import type { NodeChain } from '../../convergence.ts'
+import { type CompiledFault, rowId } from '../../link-rules.ts'
+import type { FaultWindow } from '../../record.ts'
+import { ALLOWANCE_MS, LEASE_MS, RENEW_MS } from '../../run-length.ts'
+import type { Session } from '../../runner/session.ts'
+import { heightAt } from '../../verdict/healing.ts'
+import { inFlightMs } from '../../verdict/phases.ts'
+import { linkActuator } from '../families/links.ts'
+import type { FaultRun } from '../fault-type.ts'
+import type { ReorgAction } from './reorg.ts'
+import { producersAmong, type ReorgRoles, rolesIn } from './roles.ts'
+
+/** The heights at which a producer may produce blocks. */
+interface Heights {
+  readonly from?: number
+  readonly to?: number
+}
+
+export async function runReorg(compiled: CompiledFault<ReorgAction>, run: FaultRun): Promise<void> {
+  const { session, window, signal } = run
+  const { action: size, name, repetition } = compiled.fault
+  const cut = (ended: AbortSignal): Promise<void> => run.hold(linkActuator(compiled, run), { signal: ended })
+  if (window.endedAt !== null) return await cut(signal)
+  const roles = rolesIn(compiled, session.testnet)
+  const producers = new Producers(session, rowId(session.experiment.name, repetition?.of ?? name))
+  const deadline = window.plannedStart + compiled.fault.durationMs!
+  const fork = window.reorg?.fork ?? (await stopOnOneBlock(session, producers, deadline, signal))
+  if (fork) {
+    window.reorg ??= { fork }
+    await session.save()
+    const ended = new AbortController()
+    const either = AbortSignal.any([signal, ended.signal])
+    const steps = [cut(either), buildBranches(session, roles, size, window, producers, deadline, either)]
+    await Promise.all(steps.map(step => step.finally(() => ended.abort())))
+    window.plannedEnd = Math.min(window.plannedEnd, window.liftedAt ?? window.plannedEnd)
+  } else {
+    // As for an event that never came: the run fails if earlier faults have split the network for good.
+    if (!signal.aborted) session.recorder.start(name).failure = 'the nodes did not agree on a block from which to fork'
+    session.setFault(name, { state: 'failed', until: null })
+  }
+  // Until they have the other branch, the losers must not lengthen their own.
+  const lost = window.reorg?.lost
+  await producers.release(lost ? roles.losers : [], { from: (lost?.height ?? 0) + 2 })
+  await session.save()
+}
+
+/** Returns the block on which all running nodes have come to rest. While they differ, one more height is allowed. */
+async function stopOnOneBlock(
+  session: Session,
+  producers: Producers,
+  deadline: number,
+  signal: AbortSignal,
+): Promise<BlockRef | undefined> {
+  const { sampler, now, testnet } = session
+  const names = testnet.nodes.map(({ name }) => name)
+  while (now() < deadline && !signal.aborted) {
+    const to = heightAt(sampler.rounds, Number.POSITIVE_INFINITY) + 1
+    await producers.allow(names, { to })
+    const since = now()
+    const atRest = () => {
+      // Two rounds, because a client may have been producing when its limit came.
+      const [first, last] = sampler.rounds
+        .slice(-2)
+        .map(({ at, views }) => at >= since && headOf(session, names, views))
+      return first && last && first.hash === last.hash && last.height >= to ? last : undefined
+    }
+    await sampler.until(rounds => heightAt(rounds, Number.POSITIVE_INFINITY) >= to || undefined, deadline, signal)
+    const patienceMs = inFlightMs(testnet.blockIntervalMs) + 3 * sampler.intervalMs
+    const fork = await sampler.until(atRest, Math.min(deadline, now() + patienceMs), signal)
+    if (fork) return fork
+  }
+  return undefined
+}
+
+/** Resolves when both branches are complete and noted in the window, at the deadline, or when the signal aborts. */
+async function buildBranches(
+  session: Session,
+  { losers, maker, winners }: ReorgRoles,
+  { depth, newBlocks }: ReorgAction,
+  window: FaultWindow,
+  producers: Producers,
+  deadline: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const { sampler, clients } = session
+  const reorg = window.reorg!
+  const until = <T>(find: (views: readonly NodeChain[]) => T | undefined) =>
+    sampler.until(rounds => find(rounds.at(-1)?.views ?? []), deadline, signal)
+  const workOf = async (node: string): Promise<bigint> => {
+    const status = await clients
+      .get(node)
+      ?.status({ signal })
+      .catch(() => undefined)
+    return BigInt(status?.head.work ?? 0)
+  }
+  await producers.allow([...losers, ...winners], { to: reorg.fork.height })
+  if (!(await until(() => window.injectedAt ?? undefined))) return
+  await producers.allow([maker!], { to: reorg.fork.height + depth })
+  // Where the difficulty adapts, the longer branch may have less work.
+  for (let to = reorg.fork.height + newBlocks; ; to++) {
+    await producers.allow(winners, { to })
+    const tips = await until(views => {
+      const lost = headOf(session, losers, views)
+      const winner = views.find(({ name, height }) => winners.includes(name) && height >= to)
+      return lost && lost.height >= reorg.fork.height + depth && winner ? { lost, winner } : undefined
+    })
+    if (!tips) return
+    const { lost, winner } = tips
+    const [lostWork, work] = await Promise.all([workOf(maker!), workOf(winner.name)])
+    if (lostWork > 0 && work <= lostWork) continue
+    window.reorg = { ...reorg, lost, won: { hash: winner.recent[0]!, height: winner.height } }
+    return
+  }
+}
+
+/** Returns the head that these nodes share, apart from those that a fault has stopped; undefined when there is none. */
+function headOf(session: Session, nodes: readonly string[], views: readonly NodeChain[]): BlockRef | undefined {
+  const byName = new Map(views.map(view => [view.name, view]))
+  const [first, ...others] = nodes.filter(node => !session.isStopped(node)).map(node => byName.get(node))
+  const hash = first?.recent[0]
+  return hash && others.every(view => view?.recent[0] === hash) ? { hash, height: first.height } : undefined
+}
+
+/** Holds the limits of the producers under leases. A node that misses one gets it with the next renewal. */
+class Producers {
+  readonly #session: Session
+  readonly #id: string
+  readonly #limits = new Map<string, Heights>()
+  readonly #released = new AbortController()
+  /** One request at a time for each node, so that an old limit cannot overtake a new one. */
+  readonly #requests = new Map<string, Promise<unknown>>()
+
+  constructor(session: Session, id: string) {
+    this.#session = session
+    this.#id = id
+    void this.#renew()
+  }
+
+  /** Of these nodes, those that produce blocks may do so only at these heights. */
+  async allow(nodes: readonly string[], heights: Heights): Promise<void> {
+    const names = producersAmong(this.#session.testnet.nodes).flatMap(({ name }) => (nodes.includes(name) ? name : []))
+    for (const name of names) this.#limits.set(name, heights)
+    await Promise.all(names.map(name => this.#put(name, this.#session.asChainMs(LEASE_MS))))
+  }
+
+  /** Ends all limits, except that `kept` have one until the heal is over. */
+  async release(kept: readonly string[], heights: Heights): Promise<void> {
+    const { experiment, lasting } = this.#session
+    this.#released.abort()
+    await Promise.all(
+      [...this.#limits.keys()].map(async node => {
+        if (!kept.includes(node)) return await this.#end(node)
+        this.#limits.set(node, heights)
+        await this.#put(node, experiment.heal.withinMs + this.#session.asChainMs(ALLOWANCE_MS))
+        lasting.push(() => this.#end(node))
+      }),
+    )
+  }
+
+  async #renew(): Promise<void> {
+    const { signal } = this.#released
+    const { elapse } = this.#session
+    for (await elapse(RENEW_MS, signal); !signal.aborted; await elapse(RENEW_MS, signal))
+      await Promise.all([...this.#limits.keys()].map(node => this.#put(node, this.#session.asChainMs(LEASE_MS))))
+  }
+
+  #put(node: string, lastsMs: number): Promise<void> {
+    const { target, now } = this.#session
+    return this.#inTurn(node, options => {
+      const limit = { kind: 'production', id: this.#id, ...this.#limits.get(node) } as const
+      return target.machines.put(node, { ...limit, endsAt: Math.ceil(now() + lastsMs) }, options)
+    })
+  }
+
+  #end(node: string): Promise<void> {
+    return this.#inTurn(node, options => this.#session.target.machines.end(node, this.#id, options))
+  }
+
+  async #inTurn(node: string, request: (options: { signal: AbortSignal }) => Promise<unknown>): Promise<void> {
+    const before = this.#requests.get(node) ?? Promise.resolve()
+    const done = before.then(() => request({ signal: new AbortController().signal })).catch(() => {})
+    this.#requests.set(node, done)
+    await done
+  }
+}

@@ -1,0 +1,90 @@
+// `reorg` cuts the selected nodes off, and decides how many blocks each side produces until they meet again.
+
+import { z } from 'zod'
+import { votingPower } from '../../quorum.ts'
+import type { FaultType } from '../fault-type.ts'
+import { isolated } from '../partition/partition.ts'
+import { cutOf } from '../partition/shapes/index.ts'
+import { runReorg } from './act.ts'
+import { reorgEffect } from './effect.ts'
+import { losingSide, whyNoReorg } from './roles.ts'
+
+const MAX_REORG_BLOCKS = 100
+const USUAL_LIMIT = '5m'
+
+const schema = z.strictObject({
+  depth: z.int().min(1).max(MAX_REORG_BLOCKS).describe('Blocks that the selected nodes give up.'),
+  newBlocks: z
+    .int()
+    .min(2)
+    .max(2 * MAX_REORG_BLOCKS)
+    .optional()
+    .describe('Blocks of the branch that replaces them; more than `depth`. Default: one more.'),
+})
+
+export interface ReorgAction {
+  readonly kind: 'reorg'
+  /** Blocks that the selected nodes give up. */
+  readonly depth: number
+  /** Blocks of the other branch, at least. */
+  readonly newBlocks: number
+}
+
+export const reorgFault: FaultType<typeof schema, ReorgAction> = {
+  meaning:
+    'Makes the selected nodes give up exactly `depth` blocks. Only on chains whose blocks Trellis triggers. It ends as soon as both branches are built, and `duration` is the limit for that: 5m by default.',
+  schema,
+  resolve: ({ depth, newBlocks = depth + 1 }) => ({ kind: 'reorg', depth, newBlocks }),
+  timeLimit: {
+    of: (_, written = USUAL_LIMIT) => written,
+    inCel: `(has(self.duration) ? self.duration : '${USUAL_LIMIT}')`,
+  },
+  traits: ({ depth }) => ({
+    link: { drop: true },
+    splitsNetwork: true,
+    isolates: true,
+    leasesHostFault: true,
+    hasOwnLength: true,
+    standsAlone: true,
+    // Its canaries go into the blocks that are given up.
+    canaryBlocks: depth,
+  }),
+  cut: (_, selected, all, rng) => cutOf({ shape: 'isolate', direction: 'both' }, losingSide(selected, all), all, rng),
+  rules: ({ depth, newBlocks }) => [
+    [
+      newBlocks !== undefined && newBlocks <= depth,
+      'reorg.newBlocks',
+      'must be more than `depth`, because the longer branch wins',
+      `write at least ${depth + 1}`,
+    ],
+  ],
+  serverRules: {
+    rules: [
+      {
+        path: 'spec.faults[].reorg',
+        rule: '!has(self.newBlocks) || self.newBlocks > self.depth',
+        message: 'must be more than depth, because the longer branch wins',
+        fieldPath: '.newBlocks',
+      },
+    ],
+  },
+  whyImpossible: whyNoReorg,
+  act: runReorg,
+  tookEffectWhen:
+    'as a partition, and both branches were completed, and each selected node gave up exactly `depth` blocks or kept its branch ([reorgs](reorgs.md))',
+  effect: reorgEffect,
+  variants: [
+    {
+      kind: 'reorg',
+      draw: choose => {
+        const { testnet } = choose.space
+        const [node, depth] = [choose.validator(), choose.chance.whole(2, 6)]
+        // It ends as soon as the branches are built, and a lottery may need several times the mean for that.
+        const meanMs = (depth * testnet.blockIntervalMs) / votingPower(new Set([node]), testnet).weight
+        return { action: { reorg: { depth } }, nodes: [node], durationMs: 3 * meanMs }
+      },
+    },
+  ],
+  extras: ['newBlocks'],
+  simpler: ({ selected }) => [isolated(selected)],
+}

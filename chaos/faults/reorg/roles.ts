@@ -1,0 +1,64 @@
+// Who does what in a `reorg`: a partition in which Trellis decides how many blocks each side produces.
+
+import { plural, span } from '../../../foundation/format.ts'
+import { Reachability } from '../../connectivity.ts'
+import type { CompiledFault } from '../../link-rules.ts'
+import { intervalWith, votingPower } from '../../quorum.ts'
+import type { TestnetFacts } from '../../record.ts'
+import type { SelectableNode } from '../../select.ts'
+import { heaviestNodes } from '../../select.ts'
+import type { ReorgAction } from './reorg.ts'
+
+/** A lottery takes more than twice the mean time for six blocks in 2 % of the runs. */
+const TIME_RESERVE = 2
+
+export const producersAmong = <N extends SelectableNode>(nodes: readonly N[]): N[] =>
+  nodes.filter(({ weight = 0 }) => weight > 0)
+
+/** Returns the nodes that give up their blocks: the selected ones, and the second heaviest producer if none of them is one. */
+export function losingSide<N extends SelectableNode>(selected: readonly N[], all: readonly N[]): N[] {
+  if (producersAmong(selected).length > 0) return [...selected]
+  const [first] = heaviestNodes(producersAmong(all))
+  const [second] = heaviestNodes(producersAmong(all).filter(node => node !== first))
+  return all.filter(node => node === second || selected.includes(node))
+}
+
+export interface ReorgRoles {
+  readonly losers: readonly string[]
+  /** The one loser that produces blocks: two would fork their branch. Undefined when there is none. */
+  readonly maker: string | undefined
+  /** The other nodes. */
+  readonly winners: readonly string[]
+}
+
+export function rolesIn(
+  { sides: [losers = [], winners = []] = [] }: CompiledFault,
+  { nodes }: TestnetFacts,
+): ReorgRoles {
+  const [maker] = heaviestNodes(producersAmong(nodes.filter(({ name }) => losers.includes(name))))
+  return { losers, maker: maker?.name, winners }
+}
+
+/** Returns why the fault's reorg cannot be made on this testnet, with the fix; undefined when it can. */
+export function whyNoReorg(compiled: CompiledFault<ReorgAction>, testnet: TestnetFacts): string | undefined {
+  const size = compiled.fault.action
+  if (!testnet.triggersBlocks)
+    return 'Trellis decides when blocks are produced only on its own chain and with `protocol: bitcoin`: use a `partition`, and limit the depth with `heal.nodes`'
+  if (compiled.selected.size === testnet.nodes.length)
+    return 'it selects every node: select those that shall give up their blocks'
+  const { losers, maker, winners } = rolesIn(compiled, testnet)
+  const power = (names: readonly string[]) => votingPower(new Set(names), testnet)
+  if (maker === undefined || power(winners).weight === 0)
+    return 'each side needs a producer of its own: add one to the testnet, or select fewer'
+  if (testnet.finality !== 'none' && power(losers).hasQuorum)
+    return 'the selected nodes have the quorum, so they would finalize the blocks that they must give up: select fewer'
+  const network = new Reachability(testnet.nodes, [compiled])
+  const unreached = losers.find(node => node !== maker && !network.heardBy(node).has(maker))
+  if (unreached)
+    return `${unreached} has no path to ${maker}, which produces its branch: also select the nodes between them, or another producer`
+  const timeFor = (blocks: number, names: readonly string[]): number =>
+    blocks * intervalWith(power(names).weight, testnet.blockIntervalMs, testnet)
+  const usualMs = Math.max(timeFor(size.depth, [maker]), timeFor(size.newBlocks, winners))
+  if (TIME_RESERVE * usualMs <= (compiled.fault.durationMs ?? 0)) return undefined
+  return `branches of ${size.depth} and ${plural(size.newBlocks, 'block')} take about ${span(usualMs)}: allow at least twice as much in \`duration\``
+}

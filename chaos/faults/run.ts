@@ -1,0 +1,57 @@
+// `run` is a step: a command of the user among the faults.
+
+import { z } from 'zod'
+import type { UserCommand } from '../../api/commands.ts'
+import { commandFields, needsImage, resolveCommand } from '../../api/commands.ts'
+import { endOf } from '../link-rules.ts'
+import { COMMAND_START_MS } from '../run-length.ts'
+import { commandEndText, commandRunOf } from '../verdict/command-runs.ts'
+import type { FaultType } from './fault-type.ts'
+
+const schema = z.strictObject(commandFields)
+
+export const runStepFault: FaultType<typeof schema, UserCommand & { readonly kind: 'run' }> = {
+  meaning:
+    'Runs your own command as a step (docs/commands.md). Its URLs lead to the first of the selected nodes that runs. If it fails, the run is inconclusive. Not with `duration`.',
+  schema,
+  resolve: fields => ({ kind: 'run', ...resolveCommand(fields) }),
+  timeLimit: { of: ({ timeout }) => timeout, inCel: 'self.run.timeout' },
+  traits: step => ({ step, isMomentary: true, extraMs: COMMAND_START_MS }),
+  rules: (_, { duration }) => [
+    [
+      duration,
+      'duration',
+      'does not apply to a step, which ends with its command',
+      'remove it; `run.timeout` limits the time',
+    ],
+  ],
+  serverRules: {
+    rules: [
+      {
+        path: 'spec.faults[]',
+        rule: '!has(self.run) || !has(self.duration)',
+        message: 'does not apply to a step, which ends with its command: remove it, or set run.timeout',
+        fieldPath: '.duration',
+      },
+      needsImage('spec.faults[].run'),
+    ],
+  },
+  // The heal is measured from the end of the last fault or step, so a step after all faults makes it look short.
+  warnings: ({ fault }, { all }) => {
+    const others = all.filter(({ traits }) => !traits.step)
+    return [
+      others.length > 0 &&
+        fault.atMs >= endOf(others) &&
+        'it runs after all faults, and `heal.within` counts from its end: to test the healed chain, use `heal.checks`',
+    ]
+  },
+  withPrograms: (fields, find) => find.command(fields),
+  act: ({ fault }, run) => run.step(fault.action),
+  tookEffectWhen: 'its command ended with code 0 ([commands](commands.md))',
+  effect: ({ record }, { record: { fault } }) => {
+    const run = commandRunOf(record, 'step', fault)
+    const why = `the step ${fault} ${run ? commandEndText(run) : 'did not run'}`
+    return { seen: run?.exitCode === 0 || null, why, lines: [], figures: {} }
+  },
+  shrinkableTargets: () => [],
+}

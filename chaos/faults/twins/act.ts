@@ -1,0 +1,101 @@
+// Runs the twins of a fault around its partition: starts them, waits until they follow the chain, and ends them afterwards.
+// Each twin knows when it has to end, so none outlives its fault when the runner is gone (runtime/lifecycle/dormant.ts).
+
+import { span } from '../../../foundation/format.ts'
+import { highestHead, MAX_LAG_BLOCKS } from '../../convergence.ts'
+import type { CompiledFault } from '../../link-rules.ts'
+import { ALLOWANCE_MS } from '../../run-length.ts'
+import { reasonOf } from '../../runner/reason.ts'
+import type { Session } from '../../runner/session.ts'
+import type { FaultRun } from '../fault-type.ts'
+import type { TwinsAction } from './twins.ts'
+
+const POLL_EVERY_MS = 250
+const ANSWER_WITHIN_MS = 2_000
+/** A client that has synced needs a moment more until it signs, so it must follow the chain for so many new blocks. */
+const FOLLOWED_BLOCKS = 3
+/** The longest that a node takes to shut down. */
+const STOP_WITHIN_MS = 10_000
+
+/** By run, the end of its last fault with twins. The next one waits for it, because twins make a fault longer than planned. */
+const lastEnds = new WeakMap<Session, Promise<void>>()
+
+/** Calls `partition` while the twins run. Never rejects: what goes wrong is in the failures of the window. */
+export async function withTwins(
+  { fault: { action: terms, durationMs }, twinNodes }: CompiledFault<TwinsAction>,
+  { session, window, signal }: FaultRun,
+  partition: () => Promise<void>,
+): Promise<void> {
+  const { elapse, asChainMs } = session
+  const [before, ended] = [lastEnds.get(session), Promise.withResolvers<void>()]
+  lastEnds.set(session, ended.promise)
+  await before
+  const onEach = (what: string, act: (node: string) => Promise<void>) =>
+    Promise.all(
+      [...twinNodes!.keys()].map(node =>
+        act(node).catch(error => window.failures.push({ node, message: `${what}: ${reasonOf(error)}` })),
+      ),
+    )
+  const until = session.now() + terms.catchUpWithinMs + (durationMs ?? 0) + terms.togetherMs + asChainMs(ALLOWANCE_MS)
+  if (window.injectedAt === null) await onEach('did not start', node => startTwin(session, node, terms, until, signal))
+  if (window.injectedAt !== null || (window.failures.length === 0 && !signal.aborted)) await partition()
+  // A script lifts the partition by its signal, and the copies are then still to meet.
+  if (window.failures.length === 0 && window.liftedAt !== null)
+    await elapse(window.liftedAt + terms.togetherMs - session.now(), session.signal)
+  await onEach('could not be ended', node => stopTwin(session, node))
+  ended.resolve()
+}
+
+/** Ends the twins that an earlier run has left running. */
+export async function stopAllTwins(session: Session): Promise<void> {
+  await Promise.all(session.testnet.nodes.map(({ twin }) => twin && stopTwin(session, twin.name))).catch(error => {
+    throw new Error(`a twin of an earlier run cannot be ended: ${reasonOf(error)}`)
+  })
+}
+
+/** Resolves when the twin follows the chain, or when the signal aborts. */
+async function startTwin(
+  session: Session,
+  node: string,
+  { catchUpWithinMs }: TwinsAction,
+  until: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const { sampler, now, elapse } = session
+  const client = session.clientOf(node)
+  const options = { signal, timeoutMs: ANSWER_WITHIN_MS }
+  let [state, caughtUpAt] = ['', Number.POSITIVE_INFINITY]
+  for (const deadline = now() + catchUpWithinMs; !signal.aborted; await elapse(POLL_EVERY_MS, signal)) {
+    if (now() >= deadline)
+      throw new Error(`${state} after ${span(catchUpWithinMs)}; see its log, or raise \`twins.catchUpWithin\``)
+    try {
+      const { height } = (await client.status(options)).head
+      const highest = highestHead(sampler.lastAnswered)
+      if (highest - height <= MAX_LAG_BLOCKS) caughtUpAt = Math.min(caughtUpAt, Math.max(height, highest))
+      if (height >= caughtUpAt + FOLLOWED_BLOCKS) return
+      state = `it was at height ${height} of ${highest}, and had not followed ${FOLLOWED_BLOCKS} new blocks`
+    } catch {
+      // Only a dormant twin accepts this. Its last process may still be ending.
+      state = await client.wakeTwin(Math.ceil(until), options).then(
+        () => 'it did not stay up',
+        error => `it gave no status (${reasonOf(error)})`,
+      )
+    }
+  }
+}
+
+/** The process that follows a restart is dormant. */
+async function stopTwin(session: Session, node: string): Promise<void> {
+  const client = session.clientOf(node)
+  const { elapse, asChainMs } = session
+  const isRunning = (): Promise<boolean> =>
+    client.faults({ signal: AbortSignal.timeout(ANSWER_WITHIN_MS) }).then(
+      () => true,
+      error => error.name === 'TimeoutError',
+    )
+  if (!(await isRunning())) return
+  await session.processes.restart(node)
+  // In a pod the restart has only begun.
+  for (const deadline = session.now() + asChainMs(STOP_WITHIN_MS); await isRunning(); await elapse(POLL_EVERY_MS))
+    if (session.now() >= deadline) throw new Error(`${node} still runs`)
+}

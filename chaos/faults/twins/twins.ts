@@ -1,0 +1,127 @@
+// `twins` runs a second copy of validators, with the same keys, on the other side of a partition.
+
+import { z } from 'zod'
+import { namesSchema } from '../../../api/criteria.ts'
+import { isProducer } from '../../../api/roles.ts'
+import { duration, milliseconds } from '../../../api/units.ts'
+import { percentText } from '../../../foundation/format.ts'
+import { listed } from '../../../foundation/listed.ts'
+import type { CompiledFault } from '../../link-rules.ts'
+import { isSafeWith, votingPower } from '../../quorum.ts'
+import { matchingNodes } from '../../select.ts'
+import { plannedSpan } from '../../timeline.ts'
+import { linkActuator } from '../families/links.ts'
+import type { FaultRule, FaultSetting, FaultType } from '../fault-type.ts'
+import { isolated } from '../partition/partition.ts'
+import { namedNodes } from '../partition/shapes/index.ts'
+import { stopAllTwins, withTwins } from './act.ts'
+import { twinsEffect } from './effect.ts'
+import { twinsCut } from './sides.ts'
+
+const schema = z.strictObject({
+  with: namesSchema
+    .optional()
+    .describe(
+      'The groups or nodes on the side of the twins. Default: half of the other nodes, but so many validators that the side has more than two thirds of them.',
+    ),
+  together: duration({ max: '1h' })
+    .default('5s')
+    .describe('How long the twins still run after the partition, so that nodes hear both copies.'),
+  catchUpWithin: duration({ min: '1s', max: '1h' })
+    .default('2m')
+    .describe('Time limit for the twins to start and follow the chain. The partition begins when they do.'),
+})
+
+export interface TwinsAction {
+  readonly kind: 'twins'
+  /** Groups and nodes on the side of the twins. */
+  readonly with?: readonly string[] | undefined
+  readonly togetherMs: number
+  readonly catchUpWithinMs: number
+}
+
+export const twinsFault: FaultType<typeof schema, TwinsAction> = {
+  meaning:
+    'Starts the twins of the selected validators, which sign with the same keys, and puts the two copies of each on different sides of a partition for the `duration`. The testnet needs a group of role `twin` (docs/twins.md).',
+  schema,
+  resolve: ({ together, catchUpWithin, ...side }) => ({
+    kind: 'twins',
+    ...side,
+    togetherMs: milliseconds(together),
+    catchUpWithinMs: milliseconds(catchUpWithin),
+  }),
+  traits: ({ catchUpWithinMs, togetherMs }) => ({
+    link: { drop: true },
+    splitsNetwork: true,
+    signsTwice: true,
+    hasOwnLength: true,
+    standsAlone: true,
+    extraMs: catchUpWithinMs + togetherMs,
+  }),
+  canSelect: ({ twin }) => twin !== undefined,
+  cut: (action, selected, all) => twinsCut(selected, all, action.with && namedNodes(action.with, all)),
+  nodeNames: action => (action.with ?? []).map((name, position) => [`twins.with.${position}`, name]),
+  testnetRules,
+  warnings: ({ selected, sides }, { testnet }) => [
+    !isSafeWith(selected, testnet) &&
+      `${percentText(votingPower(selected, testnet).weight)} of the weight has twins, and with so much even a sound chain is not safe`,
+    testnet.finality === 'instant' &&
+      !votingPower(selected.union(new Set(sides![1])), testnet).hasQuorum &&
+      'the side of the twins has no quorum, so no block will show that they sign: name more validators in `twins.with`',
+  ],
+  act: (compiled, run) => run.hold(linkActuator(compiled, run), { around: work => withTwins(compiled, run, work) }),
+  cleanUp: stopAllTwins,
+  tookEffectWhen:
+    'as a partition, and both copies of each validator signed, or a node has a proof of that ([twins](twins.md))',
+  effect: twinsEffect,
+  variants: [
+    {
+      kind: 'twins',
+      draw: choose => ({
+        action: { twins: {} },
+        nodes: [(choose.chance.pick(choose.present.filter(({ twin }) => twin)) ?? choose.present[0]!).name],
+        durationMs: choose.duration(12, 26),
+      }),
+    },
+  ],
+  simpler: ({ selected }) => [isolated(selected)],
+}
+
+function testnetRules(compiled: CompiledFault, { nodes, earlier }: FaultSetting): FaultRule[] {
+  const { fault, sides } = compiled
+  const { names = [], count = 1, pick } = fault.select
+  const twinned = nodes.filter(({ twin }) => twin)
+  const twinnedNames = twinned.map(({ name }) => name)
+  const group = nodes.find(isProducer)?.group
+  const { from, to } = plannedSpan(compiled)
+  const other = earlier.find(
+    each => each.twinNodes && !each.fault.when && plannedSpan(each).from < to && from < plannedSpan(each).to,
+  )
+  return [
+    [
+      twinned.length === 0,
+      'twins',
+      'the testnet has no twins',
+      `add the group \`{ name: twins, role: twin, twinOf: ${group} }\` to it`,
+    ],
+    [
+      matchingNodes(twinned, fault.select).length < count || names.some(name => !twinnedNames.includes(name)),
+      'twins',
+      `selects validators without a twin; these have one: ${listed(twinnedNames)}`,
+      'select among them, or raise the `count` of the group of twins',
+    ],
+    [pick, 'twins', 'cannot pick its targets, because a twin needs time to start', 'remove `select.pick`'],
+    [
+      sides?.[1]?.length === 0,
+      'twins',
+      'leaves the twins alone on their side',
+      'select fewer validators, or name other nodes in `with`',
+    ],
+    [
+      other && !fault.when,
+      'twins',
+      `overlaps with the twins of \`${other?.fault.name}\``,
+      'begin it later, or select all in one fault',
+    ],
+  ]
+}

@@ -1,0 +1,110 @@
+// Injects a fault into one node under a lease, and lifts it again. fault.ts decides when.
+
+import { ALLOWANCE_MS } from '../run-length.ts'
+import type { ActuatorContext, FaultActuator } from './actuator.ts'
+import type { FaultStore } from './target.ts'
+import { elapse } from './time.ts'
+
+/** Injection fails when a node has not accepted its row within this time. */
+const INJECT_TIMEOUT_MS = 3_000
+/** Shorter, for nodes that another fault has stopped and that do not answer: they are retried. */
+const STOPPED_TIMEOUT_MS = 1_000
+const RETRY_MS = 200
+
+export interface Leased {
+  readonly id: string
+  readonly endsAt: number
+}
+
+/** Describes link rows, host faults or orders of attacks, which a store holds for each node. */
+export interface LeaseTerms<Item extends Leased = Leased, Status = unknown>
+  extends Pick<FaultActuator, 'targets' | 'endsWithLease' | 'leaseMs'> {
+  readonly store: Omit<FaultStore<Item, Status>, 'inForce'>
+  readonly item: (node: string, endsAt: number) => Item
+  /** Receives the counters that a node reports. */
+  readonly counted?: (node: string, status: Status) => void
+  /** Starts a node that the fault may have ended, so that the fault can be lifted. */
+  readonly revive?: (node: string) => Promise<void>
+}
+
+export function leasedActuator<Item extends Leased, Status>(
+  { store, item, counted = () => {}, revive = async () => {}, ...terms }: LeaseTerms<Item, Status>,
+  { id, now, target, isStopped, isDown, isGone }: ActuatorContext,
+): FaultActuator {
+  const lifting = new AbortController()
+  // Faults must be lifted even when the run was aborted.
+  const always = new AbortController().signal
+  /** By node, the latest end of the fault's lease: after that it need not be lifted. */
+  const lapses = new Map<string, number>()
+  /** Lifting waits for these: a row must not arrive after its removal. */
+  const renewals = new Map<string, Promise<void>>()
+  /** For nodes that were stopped when the fault began: whether they accepted it later. */
+  const late = new Map<string, Promise<boolean>>()
+  const put = async (node: string, until: number, signal: AbortSignal, timeoutMs: number): Promise<void> => {
+    const leased = item(node, Math.ceil(until))
+    lapses.set(node, Math.max(lapses.get(node) ?? 0, Math.min(until, leased.endsAt)))
+    const status = await store.put(node, leased, { signal, timeoutMs })
+    if (status) counted(node, status)
+  }
+  const putWhenBack = async (node: string): Promise<boolean> => {
+    while (!lifting.signal.aborted) {
+      try {
+        await put(node, lapses.get(node) ?? now(), lifting.signal, STOPPED_TIMEOUT_MS)
+        return true
+      } catch {
+        await elapse(RETRY_MS, lifting.signal)
+      }
+    }
+    return false
+  }
+  const end = async (node: string): Promise<void> => {
+    // A node that was stopped for the whole time had no traffic to act on.
+    if ((await late.get(node)) === false && isStopped(node)) return
+    // The row of a node that does not answer ends with its lease: there is no need to retry after that.
+    // No packet of a node that is down waits for it, so the heal must not either. Only a net agent can answer for it.
+    while (!isDown(node) || target.fidelity === 'kernel') {
+      try {
+        const status = await store.end(node, id, { signal: always })
+        if (status) counted(node, status)
+        return
+      } catch {
+        // A node that only the end of its lease sets free needs time to report its counters.
+        const left = (lapses.get(node) ?? 0) + (terms.endsWithLease ? ALLOWANCE_MS : 0) - now()
+        if (left <= 0 || isGone() || isDown(node)) return
+        await revive(node)
+        await elapse(Math.min(RETRY_MS, left), always)
+      }
+    }
+  }
+  return {
+    ...terms,
+    inject: async (node, until) => {
+      if (!isStopped(node)) {
+        try {
+          await put(node, until, always, INJECT_TIMEOUT_MS)
+          return undefined
+        } catch (error) {
+          if (!isStopped(node)) throw error
+        }
+      }
+      lapses.set(node, until)
+      late.set(node, putWhenBack(node))
+      return undefined
+    },
+    renew: async (node, until) => {
+      // One at a time for each node: an answer may take longer than the renewal interval.
+      if (lifting.signal.aborted || renewals.has(node)) return
+      const renewal = put(node, until, lifting.signal, INJECT_TIMEOUT_MS)
+        .catch(() => {})
+        .finally(() => renewals.delete(node))
+      renewals.set(node, renewal)
+      await renewal
+    },
+    lift: async node => {
+      lifting.abort()
+      await renewals.get(node)
+      await end(node)
+      await revive(node)
+    },
+  }
+}
