@@ -42,11 +42,15 @@ export const SAMPLE_MS = 500
 export type Pace = Pick<TestnetFacts, 'blockIntervalMs' | 'checkpointInterval' | 'finalityDistance'> &
   Partial<Pick<TestnetFacts, 'blocks' | 'finality'>>
 
-/** Minimum observation of a healed network, milliseconds. The default is enough for ten blocks and for finality. */
-export function observeMs({ heal, steadyState }: Pick<Experiment, 'heal' | 'steadyState'>, pace: Pace): number {
-  const blocks = steadyState.finalizing ? blocksToFinalize(checkpointBlocks(pace)) : 0
-  return heal.observeMs ?? Math.max(MIN_OBSERVE_MS, Math.max(OBSERVE_BLOCKS, blocks) * pace.blockIntervalMs)
+/** Returns the default of `heal.observe` in milliseconds, which is enough for ten blocks and for finality. */
+export function usualObserveMs(isFinalizing: boolean, pace: Pace): number {
+  const blocks = isFinalizing ? blocksToFinalize(checkpointBlocks(pace)) : 0
+  return Math.max(MIN_OBSERVE_MS, Math.max(OBSERVE_BLOCKS, blocks) * pace.blockIntervalMs)
 }
+
+/** Minimum observation of a healed network, milliseconds. */
+export const observeMs = ({ heal, steadyState }: Pick<Experiment, 'heal' | 'steadyState'>, pace: Pace): number =>
+  heal.observeMs ?? usualObserveMs(steadyState.finalizing, pace)
 
 /** Maximum observation of a healed network while something has not settled, milliseconds. */
 export function settleMs(experiment: Pick<Experiment, 'heal' | 'steadyState'>, pace: Pace): number {

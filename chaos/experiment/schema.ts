@@ -187,10 +187,9 @@ export const experimentSpecSchema = z.strictObject({
     .describe('What must hold before the first fault: all nodes follow one growing chain.'),
   faults: z
     .array(fault)
-    .min(1)
     .max(MAX_FAULTS)
     .describe(
-      `What to break, and when. Faults may overlap. Each has exactly one of ${faultKinds.map(kind => `\`${kind}\``).join(', ')}.`,
+      `What to break, and when. Faults may overlap. Each has exactly one of ${faultKinds.map(kind => `\`${kind}\``).join(', ')}. With an empty list the run only observes the testnet, and judges it as after a heal.`,
     ),
   limits: limitListSchema,
   expect: z

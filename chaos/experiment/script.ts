@@ -8,7 +8,7 @@ export const SCRIPT_ANNOTATION = 'trellis.dev/script'
 
 export const scriptStateSchema = z.object({
   /** The faults, in the order of their injection. One without a duration lasts until it is lifted. */
-  faults: experimentSpecSchema.shape.faults,
+  faults: experimentSpecSchema.shape.faults.min(1),
   /** The limits of the run, without those that name a fault which is still to come. */
   limits: experimentSpecSchema.shape.limits,
   /** Names of the faults that are to end now. */

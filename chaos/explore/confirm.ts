@@ -1,12 +1,17 @@
 // Decides whether a failure is a find: it must happen again, and not happen without the faults.
+
+import { isFinalByVotes } from '../../api/promises.ts'
+import { milliseconds } from '../../api/units.ts'
 import { endOf } from '../link-rules.ts'
+import { usualObserveMs } from '../run-length.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { type Candidate, type CheckedCandidate, tenthsText, withFaults } from './candidate.ts'
-import { SHORTEST_MS } from './choices.ts'
 import { failsAt, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
 
 const MAX_REPETITIONS = 3
 const MAX_CONTROL_RUNS = 3
+/** The maximum of `heal.observe`. */
+const MAX_OBSERVE_MS = 3_600_000
 /** After so many the finding is known to fail without faults, and is followed no more. */
 const CONTROL_FAILURES = 2
 
@@ -43,11 +48,8 @@ async function doubtFromControl(
   finding: string,
 ): Promise<Confirmation | undefined> {
   let [why, failures] = ['', 0]
-  let avoidsLinks = Boolean(checked.testnet.attackers)
   for (let count = 1; count <= MAX_CONTROL_RUNS && failures < CONTROL_FAILURES; count++) {
-    const { verdict, record } = await executor.run(controlOf(checked, avoidsLinks))
-    // Not every kernel can limit bandwidth.
-    avoidsLinks ||= !record
+    const { verdict } = await executor.run(controlOf(checked))
     const same = failedFindings(verdict).find(({ id }) => id === finding)
     const isHealthy = verdict.findings.some(({ id, passed }) => id === 'end' && passed)
     if (same && !wasDisturbed(verdict)) {
@@ -59,14 +61,14 @@ async function doubtFromControl(
   return { why, failsAnyway: failures >= CONTROL_FAILURES }
 }
 
-/**
- * Returns a run of the same length without faults. An experiment needs one, so it has a limit that nothing reaches: on bandwidth, or
- * on CPU time where attackers or the kernel rule that out.
- */
-function controlOf({ candidate, faults, testnet }: CheckedCandidate, avoidsLinks: boolean): Candidate {
-  const limit = avoidsLinks ? { cpu: { limit: '8' } } : { bandwidth: { rate: '10Gbit/s' } }
-  const duration = tenthsText(Math.max(SHORTEST_MS, endOf(faults)))
-  const select = { names: [testnet.nodes.find(({ joins }) => !joins)!.name] }
-  const { testnet: same, experiment } = withFaults(candidate, [{ name: 'control', duration, select, ...limit }])
-  return { testnet: same, experiment: { ...experiment, spec: { ...experiment.spec, expect: 'healed' } } }
+/** Returns the experiment without its faults. It observes the testnet for longer by their time. */
+function controlOf({ candidate, faults, testnet }: CheckedCandidate): Candidate {
+  const control = withFaults(candidate, [])
+  const { heal, ...spec } = control.experiment.spec
+  const usualMs = heal?.observe ? milliseconds(heal.observe) : usualObserveMs(isFinalByVotes(testnet.finality), testnet)
+  const observe = tenthsText(Math.min(MAX_OBSERVE_MS, endOf(faults) + usualMs))
+  return {
+    ...control,
+    experiment: { ...control.experiment, spec: { ...spec, expect: 'healed', heal: { ...heal, observe } } },
+  }
 }

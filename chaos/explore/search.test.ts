@@ -127,7 +127,7 @@ test('a smaller form that fails once by chance does not replace a find', async (
     checked => {
       const hasBoth = ['pause', 'partition'].every(kind => kindsOf(checked).includes(kind))
       const isChance =
-        isFound && !hasFailedAlone && checked.faults.length === 1 && checked.faults[0]!.fault.name !== 'control'
+        isFound && !hasFailedAlone && checked.faults.length === 1
       isFound ||= hasBoth
       hasFailedAlone ||= isChance
       return (hasBoth || isChance) && 'end'
@@ -148,7 +148,7 @@ test('runs that are lost do not count against a find', async () => {
 
 test('shrinking does not slip to another finding', async () => {
   const { finds } = await explore(
-    checked => checked.faults[0]!.fault.name !== 'control' && (checked.faults.length > 1 ? 'state' : 'history'),
+    checked => checked.faults.length > 0 && (checked.faults.length > 1 ? 'state' : 'history'),
   )
   expect(finds.find(({ finding }) => finding === 'state')!.faults.join()).toMatch(/times|,/)
 })

@@ -64,6 +64,7 @@ function phasesFor(limit: Limit, observations: Observations): JudgedPhase[] {
     spans,
   })
   if (during === 'recovery') return [measure('after', [{ from: recoveryStart(limit, observations), to: ended }])]
+  if (observations.compiled.size === 0) return [measure('after', [{ from: observations.faults!.to, to: ended }])]
   const own = windows.filter(({ compiled }) => writtenName(compiled.fault) === during)
   if (during !== 'faults' && own.length === 0) return []
   const [name, spans] = during === 'faults' ? ['during', inForce(windows)] : [during, own.map(heldByAll)]

@@ -17,6 +17,7 @@ const limit = 'the record shows that every fault acted on its targets'
 
 export function checkEffect(observations: Observations): Finding {
   const { record, windows } = observations
+  if (observations.compiled.size === 0) return measured(true, { value: 'the experiment has no faults', limit })
   const failures = record.windows.flatMap(window =>
     window.failures.map(({ node, message }) => `${window.fault}: ${node}: ${message}`),
   )

@@ -159,6 +159,7 @@ function conclude(record: RunRecord, findings: readonly Finding[]): { result: Re
   if (open.length > 0) return of('inconclusive', `not measured: ${named(open)}`)
   const unknown = findings.flatMap(({ id, passed }) => (passed === null ? (entryOf(id)?.subject ?? []) : []))
   const parts = [
+    ...(experiment.faults.length === 0 ? ['no faults'] : []),
     experiment.expect === 'apart' ? find('apart').value : `one head on all nodes ${find('one-head').value}`,
     ...(fair.figures.overloaded ? ['the machine was overloaded, so times may be too long'] : []),
     ...(unknown.length > 0 ? [`not measured: ${unknown.join(', ')}`] : []),

@@ -47,7 +47,7 @@ export interface Observations {
   readonly rounds: readonly RunRound[]
   /** Nodes that join later, by name, with their progress at the end. */
   readonly newcomers: ReadonlyMap<string, Newcomer>
-  /** Start of the first fault, and start of the heal; null when no fault was injected. */
+  /** Start of the first fault, and start of the heal; null when no fault was injected. An experiment without faults has an empty span. */
   readonly faults: { readonly from: number; readonly to: number } | null
   /** Rounds of the steady state, before the first fault. */
   readonly before: readonly RunRound[]
@@ -104,10 +104,10 @@ export function observe(record: RunRecord): Observations {
     const turns = staggerOf(fault) > 0 ? (window.hits ?? []).map(({ at }) => at) : []
     return [{ compiled: fault, record: window, from: Math.min(window.injectedAt, ...turns), to, gone }]
   })
-  const faults = faultTime(windows)
+  const injectAt = record.phases.find(({ phase }) => phase === 'inject')?.at
+  const faults = compiled.size === 0 && injectAt !== undefined ? { from: injectAt, to: injectAt } : faultTime(windows)
   // The baseline ends at the start of the injection phase, because the first targets have a fault before all have it.
-  const injecting =
-    record.phases.find(({ phase }) => phase === 'inject')?.at ?? faults?.from ?? Number.POSITIVE_INFINITY
+  const injecting = injectAt ?? faults?.from ?? Number.POSITIVE_INFINITY
   const byKind = new Map<string, { node: string; event: NodeEvent }[]>()
   for (const entry of record.events) {
     const list = byKind.get(entry.event.kind)

@@ -35,7 +35,7 @@ export function phasesOf(observations: Observations): PhaseFigures[] {
   const missedSlots = emptySlotsIn({ ...observations, finalChain, ended: injecting }, steady)?.length ?? null
   return [
     { ...of('before', steady), missedSlots },
-    of('during', inForce(windows)),
+    ...(windows.length > 0 ? [of('during', inForce(windows))] : []),
     of('after', [{ from: faults.to, to: ended }]),
   ]
 }

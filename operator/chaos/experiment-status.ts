@@ -95,7 +95,9 @@ export function noticesOf({ status: before = {} }: StoredExperiment, after: Expe
   if (after.plan && !before.plan) {
     const { faults, endsBy, seed } = after.plan
     const targets = faults.map(({ name, targets }) => `fault ${name} on ${plural(targets, 'node')}`).join(', ')
-    return [{ type: 'Normal', reason: 'Planned', note: `${targets}; seed ${seed}; the run ends by ${endsBy}` }]
+    return [
+      { type: 'Normal', reason: 'Planned', note: `${targets || 'no faults'}; seed ${seed}; the run ends by ${endsBy}` },
+    ]
   }
   if (after.phase === 'Pending' && after.reason !== before.reason && after.reason !== 'RunnerStarting')
     return [{ type: 'Normal', reason: after.reason ?? 'Pending', note }]

@@ -42,6 +42,11 @@ const halves = { partition: { shape: 'halves' } }
 describe.skipIf(tier.missing !== undefined)('the kinds', () => {
   beforeAll(() => installDefinitions(tier.address!))
 
+  test('the server takes an experiment without faults', async () => {
+    const { status, body } = await create(experiment({}, { faults: [] }), 'ChaosExperiment')
+    expect(status, body.message).toBe(201)
+  })
+
   test.each(documents)('%s holds what the server takes, or lacks the image of its client', async (file, document) => {
     const { status, body } = await create(document, document.kind)
     // A cluster replaces images, and that example replaces arguments.

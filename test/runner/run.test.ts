@@ -5,6 +5,7 @@ import { expect, test, vi } from 'vitest'
 import type { FindingId, Verdict } from '../../api/verdict.ts'
 import type { Experiment, ExperimentFault } from '../../chaos/experiment/values.ts'
 import { parseRunRecord } from '../../chaos/record.ts'
+import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { runJson } from '../../chaos/report/json.ts'
 import { verdictText } from '../../chaos/report/text.ts'
 import { LEASE_MS } from '../../chaos/run-length.ts'
@@ -52,6 +53,25 @@ const run = (toy: ToyNetwork, { nodes, lifecycle, gone, ...options }: Options = 
 const passed = (verdict: Verdict): Partial<Record<FindingId, boolean | null>> =>
   Object.fromEntries(verdict.findings.map(finding => [finding.id, finding.passed]))
 const rowsLeft = (toy: ToyNetwork): number => toy.nodes.reduce((sum, { rows }) => sum + rows.size, 0)
+
+test('an experiment without faults passes on a sound chain, and has a record and a report', async () => {
+  const limits = [{ figure: 'lag', during: 'faults', atMost: 3 }] as const
+  const { record, verdict } = await run(startToyNetwork(), { experiment: experiment({ faults: [], limits }) })
+  expect(verdict.result, verdictText(verdict, { color: false, verbose: true })).toBe('passed')
+  expect(passed(verdict)).toMatchObject({ end: true, during: true, canaries: true })
+  expect(judge(parseRunRecord(runJson(record)))).toEqual(verdict)
+  expect(verdictHtml(record, verdict)).not.toMatch(/NaN|Infinity/)
+})
+
+test('an experiment without faults fails when a node dies by itself', async () => {
+  const toy = startToyNetwork()
+  const { verdict } = await run(toy, {
+    experiment: experiment({ faults: [] }),
+    onProgress: ({ phase }) => void (phase === 'observe' && toy.nodes[0]!.kill()),
+  })
+  expect(verdict.result, verdictText(verdict, { color: false, verbose: true })).toBe('failed')
+  expect(passed(verdict).end).toBe(false)
+})
 
 test('a partition into halves heals, and its record gives the same verdict', async () => {
   const toy = startToyNetwork()

@@ -24,7 +24,7 @@ export function delaySpreads(observations: Observations): DelaySpread[] {
   const healed = healedRound(observations)?.at
   return [
     spread(observations, 'before', began, Math.min(injecting, ended)),
-    ...(faults
+    ...(faults && windows.length > 0
       ? [spread(observations, 'during', faults.from, Math.max(faults.to, ...windows.map(({ to }) => to)))]
       : []),
     ...(faults && healed !== undefined ? [spread(observations, 'after', healed, ended)] : []),

@@ -72,7 +72,10 @@ function header(record: RunRecord, verdict: Verdict, { ended, faults, windows }:
         ? 'not sent'
         : `${figures('canaries').lost} of ${figures('canaries').sent}`,
     ],
-    ['faults lasted', faults ? span(Math.max(...windows.map(({ gone }) => gone)) - faults.from) : 'not injected'],
+    [
+      'faults lasted',
+      faults ? span(Math.max(faults.from, ...windows.map(({ gone }) => gone)) - faults.from) : 'not injected',
+    ],
     ['nodes', String(record.testnet.nodes.length)],
     ...attackNumbers(verdict),
   ]
