@@ -13,7 +13,7 @@ const sourcesIn = (folders: string): string[] =>
 const KIND = `(?:${[...new Set([...faultKinds, ...searchKinds])].join('|')})`
 const asksForKind = new RegExp(
   [
-    String.raw`action\??\.kind [!=]==`,
+    String.raw`action\??\.kind [!=]== '${KIND}'`,
     String.raw`(?:switch |includes|has)\([\w.]*action\.kind\)`,
     String.raw`searchKindOf\(\w+\) [!=]==`,
     String.raw`'${KIND}' in \w*(?:fault|action|written)`,

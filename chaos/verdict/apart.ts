@@ -5,8 +5,8 @@ import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { headGroups } from '../convergence.ts'
 import type { StatusDigest } from '../record.ts'
+import { partitions } from './healing.ts'
 import type { Observations, RunRound } from './observations.ts'
-import { partitions } from './splits.ts'
 import { finding } from './wording.ts'
 
 const { measured, unmeasured } = finding('apart', 'Two chains that stay apart')

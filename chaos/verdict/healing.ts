@@ -3,10 +3,9 @@
 import { cutUnder } from '../connectivity.ts'
 import { firstStable, highestHead, isOneHead, type SampleRound } from '../convergence.ts'
 import type { TestnetFacts } from '../record.ts'
-import type { Observations, RunRound } from './observations.ts'
+import type { Observations, RunRound, Window } from './observations.ts'
 import type { EventOf } from './rounds.ts'
 import { distance } from './slots.ts'
-import { partitions } from './splits.ts'
 
 /** More time than this without one head is a relapse; forks of the last blocks and late answers end sooner. */
 const RELAPSE_MS = 5_000
@@ -162,3 +161,7 @@ function givenUp(observations: Observations, until: number | undefined): number 
     .map(({ event }) => event.at)
   return times.length > 0 ? Math.max(...times) : undefined
 }
+
+/** Partitions that were in force, one-way ones included. */
+export const partitions = ({ windows }: Observations): Window[] =>
+  windows.filter(({ compiled }) => compiled.traits.splitsNetwork)

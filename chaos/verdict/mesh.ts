@@ -2,10 +2,9 @@
 import type { Finding } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { cutUnder, Reachability } from '../connectivity.ts'
-import { healedRound } from './healing.ts'
+import { healedRound, partitions } from './healing.ts'
 import type { Observations } from './observations.ts'
 import { checkOneHead } from './one-head.ts'
-import { partitions } from './splits.ts'
 import { finding } from './wording.ts'
 
 const { measured, unknown } = finding('mesh', 'Gossip mesh across the cut')

@@ -3,9 +3,8 @@ import type { Finding } from '../../api/verdict.ts'
 import { span } from '../../foundation/format.ts'
 import { listed } from '../../foundation/listed.ts'
 import { median } from '../../foundation/statistics.ts'
-import { firstAcross, healedRound } from './healing.ts'
+import { firstAcross, healedRound, partitions } from './healing.ts'
 import type { Observations, RunRound } from './observations.ts'
-import { partitions } from './splits.ts'
 import { finding } from './wording.ts'
 
 const { measured, unmeasured, unknown } = finding('reconnected', 'Sides reconnected')

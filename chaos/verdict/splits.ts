@@ -4,7 +4,7 @@ import { span } from '../../foundation/format.ts'
 import { quantile } from '../../foundation/statistics.ts'
 import { isLasting } from '../link-rules.ts'
 import { healedRounds, isApart } from './healing.ts'
-import type { Observations, RunRound, Window } from './observations.ts'
+import type { Observations, RunRound } from './observations.ts'
 
 /** Holds, does not hold, or null when the record does not show it. */
 export type Answer = readonly [holds: boolean | null, text: string]
@@ -67,7 +67,3 @@ function lateBlocks({ blocks, deliveries, began, injecting }: Observations, heal
     .sort((a, b) => a - b)
   return late.filter((at, index) => index === 0 || at - late[index - 1]! > ONE_SPLIT_MS).length
 }
-
-/** Partitions that were in force, one-way ones included. */
-export const partitions = ({ windows }: Observations): Window[] =>
-  windows.filter(({ compiled }) => compiled.traits.splitsNetwork)

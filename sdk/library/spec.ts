@@ -1469,9 +1469,8 @@ export interface ExperimentDocument {
       finalizing?: boolean
     }
     /**
-     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `reorg`, `twins`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`, `run`. From 1 to 64 items.
+     * What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `run`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
      *
-     * @minItems 1
      * @maxItems 64
      */
     faults: {
@@ -1559,7 +1558,7 @@ export interface ExperimentDocument {
         targets?: 'new' | 'same'
       }
       /**
-       * How long the fault lasts. Only `kill`, `pause` and `replace` may omit it, and then last until the end of the run. A `run` has a `timeout` instead. A duration, from `100ms` to `24h`.
+       * How long the fault lasts. Only `kill`, `pause`, `replace` may omit it, and then last until the end of the run. A `run` has a `timeout` instead. A duration, from `100ms` to `24h`.
        */
       duration?: string
       /**
@@ -1632,87 +1631,6 @@ export interface ExperimentDocument {
         each?: 'together' | 'alone'
       }
       /**
-       * Makes the selected nodes give up exactly `depth` blocks. Only on chains whose blocks Trellis triggers. It ends as soon as both branches are built, and `duration` is the limit for that: 5m by default.
-       */
-      reorg?: {
-        /**
-         * Blocks that the selected nodes give up. From 1 to 100.
-         */
-        depth: number
-        /**
-         * Blocks of the branch that replaces them; more than `depth`. Default: one more. From 2 to 200.
-         */
-        newBlocks?: number
-      }
-      /**
-       * Starts the twins of the selected validators, which sign with the same keys, and puts the two copies of each on different sides of a partition for the `duration`. The testnet needs a group of role `twin` (docs/twins.md).
-       */
-      twins?: {
-        /**
-         * The groups or nodes on the side of the twins. Default: half of the other nodes, but so many validators that the side has more than two thirds of them. From 1 to 1024 items.
-         *
-         * @minItems 1
-         * @maxItems 1024
-         */
-        with?: string[]
-        /**
-         * How long the twins still run after the partition, so that nodes hear both copies. Default: `5s`. A duration, at most `1h`.
-         */
-        together?: string
-        /**
-         * Time limit for the twins to start and follow the chain. The partition begins when they do. Default: `2m`. A duration, from `1s` to `1h`.
-         */
-        catchUpWithin?: string
-      }
-      /**
-       * Delays the traffic to and from the selected nodes.
-       */
-      latency?: {
-        /**
-         * Delay that is added in each direction, so a round trip grows by twice as much. A duration, from `1ms` to `60s`.
-         */
-        delay: string
-        /**
-         * Standard deviation of the delay. Default: `0ms`. A duration, from `0ms` to `60s`.
-         */
-        jitter?: string
-        /**
-         * How much a packet's jitter depends on that of the previous packet. Default: `0%`. A percentage, at most `100%`.
-         */
-        correlation?: string
-        /**
-         * Share of the packets that skip the delay and overtake others. TCP still delivers the bytes in order. Default: `0%`. A percentage, at most `50%`.
-         */
-        reordering?: string
-      }
-      /**
-       * Limits the bandwidth of every link to and from the selected nodes.
-       */
-      bandwidth?: {
-        /**
-         * Bandwidth from one node to one other node, headers included and over all their connections. Each direction has its own limit. A rate, from `8bit/s` to `100Gbit/s`.
-         */
-        rate: string
-      }
-      /**
-       * Drops packets to and from the selected nodes. TCP retransmits them, so data arrives late.
-       */
-      loss?: {
-        /**
-         * Share of the packets that are lost, in each direction. A percentage, from `0.01%` to `100%`.
-         */
-        percent: string
-      }
-      /**
-       * Damages packets to and from the selected nodes. Needs the kernel injector, because TCP retransmits damaged packets and a stream never sees them.
-       */
-      corruption?: {
-        /**
-         * Share of the packets that are damaged, in each direction. A percentage, from `0.01%` to `100%`.
-         */
-        percent: string
-      }
-      /**
        * Kills the processes of the selected nodes, and starts them again when the fault ends.
        */
       kill?: {
@@ -1730,9 +1648,9 @@ export interface ExperimentDocument {
         wipe?: boolean
       }
       /**
-       * Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.
+       * Shuts the selected nodes down gracefully and starts them again immediately.
        */
-      powerLoss?: {
+      restart?: {
         /**
          * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
          */
@@ -1748,62 +1666,13 @@ export interface ExperimentDocument {
         stagger?: string
       }
       /**
-       * Shuts the selected nodes down gracefully and starts them again immediately.
+       * Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.
        */
-      restart?: {
+      powerLoss?: {
         /**
          * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
          */
         stagger?: string
-      }
-      /**
-       * Restarts the selected nodes with another build and the same keys and data, to test an upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.
-       */
-      replace?: {
-        /**
-         * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
-         */
-        stagger?: string
-        /**
-         * On one machine: the other binary, a name in PATH or a path relative to this file. At most 4096 characters.
-         */
-        command?: string
-        /**
-         * On Kubernetes, where it is required: the other container image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
-         */
-        image?: string
-        /**
-         * On one machine only: arguments that replace `client.args`, or all words of `exec.command` after the first. At most 63 items.
-         *
-         * @maxItems 63
-         */
-        args?: string[]
-        /**
-         * On one machine only: the nodes keep the other build after the run. Not with a `duration`. Default: `false`.
-         */
-        keep?: boolean
-      }
-      /**
-       * Skews the wall clocks of the selected nodes. Needs either `ahead` or `behind`, and for clients of other projects Linux on x86-64.
-       */
-      clock?: {
-        /**
-         * How far the clock is ahead. A duration, from `100ms` to `1h`.
-         */
-        ahead?: string
-        /**
-         * How far the clock is behind. A duration, from `100ms` to `1h`.
-         */
-        behind?: string
-      }
-      /**
-       * Gives each of the selected nodes only a share of a core.
-       */
-      cpu?: {
-        /**
-         * The most CPU time that a node gets: `50m` is a twentieth of a core. An amount of CPU, from `10m` to `8`.
-         */
-        limit: number | string
       }
       /**
        * Makes the disks of the selected nodes full, slow or failing, or damages their files. Needs `damage`, or any of `full`, `delay` and `errors`.
@@ -1840,6 +1709,109 @@ export interface ExperimentDocument {
         }
       }
       /**
+       * Skews the wall clocks of the selected nodes. Needs either `ahead` or `behind`, and for clients of other projects Linux on x86-64.
+       */
+      clock?: {
+        /**
+         * How far the clock is ahead. A duration, from `100ms` to `1h`.
+         */
+        ahead?: string
+        /**
+         * How far the clock is behind. A duration, from `100ms` to `1h`.
+         */
+        behind?: string
+      }
+      /**
+       * Gives each of the selected nodes only a share of a core.
+       */
+      cpu?: {
+        /**
+         * The most CPU time that a node gets: `50m` is a twentieth of a core. An amount of CPU, from `10m` to `8`.
+         */
+        limit: number | string
+      }
+      /**
+       * Delays the traffic to and from the selected nodes.
+       */
+      latency?: {
+        /**
+         * Delay that is added in each direction, so a round trip grows by twice as much. A duration, from `1ms` to `60s`.
+         */
+        delay: string
+        /**
+         * Standard deviation of the delay. Default: `0ms`. A duration, from `0ms` to `60s`.
+         */
+        jitter?: string
+        /**
+         * How much a packet's jitter depends on that of the previous packet. Default: `0%`. A percentage, at most `100%`.
+         */
+        correlation?: string
+        /**
+         * Share of the packets that skip the delay and overtake others. TCP still delivers the bytes in order. Default: `0%`. A percentage, at most `50%`.
+         */
+        reordering?: string
+      }
+      /**
+       * Drops packets to and from the selected nodes. TCP retransmits them, so data arrives late.
+       */
+      loss?: {
+        /**
+         * Share of the packets that are lost, in each direction. A percentage, from `0.01%` to `100%`.
+         */
+        percent: string
+      }
+      /**
+       * Limits the bandwidth of every link to and from the selected nodes.
+       */
+      bandwidth?: {
+        /**
+         * Bandwidth from one node to one other node, headers included and over all their connections. Each direction has its own limit. A rate, from `8bit/s` to `100Gbit/s`.
+         */
+        rate: string
+      }
+      /**
+       * Damages packets to and from the selected nodes. Needs the kernel injector, because TCP retransmits damaged packets and a stream never sees them.
+       */
+      corruption?: {
+        /**
+         * Share of the packets that are damaged, in each direction. A percentage, from `0.01%` to `100%`.
+         */
+        percent: string
+      }
+      /**
+       * Makes the selected nodes give up exactly `depth` blocks. Only on chains whose blocks Trellis triggers. It ends as soon as both branches are built, and `duration` is the limit for that: 5m by default.
+       */
+      reorg?: {
+        /**
+         * Blocks that the selected nodes give up. From 1 to 100.
+         */
+        depth: number
+        /**
+         * Blocks of the branch that replaces them; more than `depth`. Default: one more. From 2 to 200.
+         */
+        newBlocks?: number
+      }
+      /**
+       * Starts the twins of the selected validators, which sign with the same keys, and puts the two copies of each on different sides of a partition for the `duration`. The testnet needs a group of role `twin` (docs/twins.md).
+       */
+      twins?: {
+        /**
+         * The groups or nodes on the side of the twins. Default: half of the other nodes, but so many validators that the side has more than two thirds of them. From 1 to 1024 items.
+         *
+         * @minItems 1
+         * @maxItems 1024
+         */
+        with?: string[]
+        /**
+         * How long the twins still run after the partition, so that nodes hear both copies. Default: `5s`. A duration, at most `1h`.
+         */
+        together?: string
+        /**
+         * Time limit for the twins to start and follow the chain. The partition begins when they do. Default: `2m`. A duration, from `1s` to `1h`.
+         */
+        catchUpWithin?: string
+      }
+      /**
        * All nodes of role `attacker` attack the selected nodes (docs/attacks.md). An experiment may have one attack.
        */
       attack?: {
@@ -1863,6 +1835,33 @@ export interface ExperimentDocument {
          * Time limit for each victim to drop an identity that attacks it. Default: no limit. A duration, from `1s` to `1h`.
          */
         dropWithin?: string
+      }
+      /**
+       * Restarts the selected nodes with another build and the same keys and data, to test an upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.
+       */
+      replace?: {
+        /**
+         * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
+         */
+        stagger?: string
+        /**
+         * On one machine: the other binary, a name in PATH or a path relative to this file. At most 4096 characters.
+         */
+        command?: string
+        /**
+         * On Kubernetes, where it is required: the other container image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+         */
+        image?: string
+        /**
+         * On one machine only: arguments that replace `client.args`, or all words of `exec.command` after the first. At most 63 items.
+         *
+         * @maxItems 63
+         */
+        args?: string[]
+        /**
+         * On one machine only: the nodes keep the other build after the run. Not with a `duration`. Default: `false`.
+         */
+        keep?: boolean
       }
       /**
        * Runs your own command as a step (docs/commands.md). Its URLs lead to the first of the selected nodes that runs. If it fails, the run is inconclusive. Not with `duration`.

@@ -2,8 +2,8 @@
 
 import { median } from '../../../foundation/statistics.ts'
 import { cutUnder } from '../../connectivity.ts'
+import { partitions } from '../../verdict/healing.ts'
 import type { Observations } from '../../verdict/observations.ts'
-import { partitions } from '../../verdict/splits.ts'
 
 export interface Point {
   readonly at: number

@@ -137,7 +137,6 @@ spec:
                       description: "Also waits for a final block, and demands new ones after the heal. Clients that report final blocks must keep finalizing in any case. Default: `true` for chains that finalize by votes, otherwise `false`."
                       type: boolean
                 faults:
-                  minItems: 1
                   maxItems: 64
                   type: array
                   items:
@@ -273,7 +272,7 @@ spec:
                         required:
                           - times
                       duration:
-                        description: How long the fault lasts. Only `kill`, `pause` and `replace` may omit it, and then last until the end of the run. A `run` has a `timeout` instead. A duration, from `100ms` to `24h`.
+                        description: How long the fault lasts. Only `kill`, `pause`, `replace` may omit it, and then last until the end of the run. A `run` has a `timeout` instead. A duration, from `100ms` to `24h`.
                         type: string
                         maxLength: 32
                         pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -408,153 +407,6 @@ spec:
                           - rule: self.direction == 'both' || (!(self.shape in ['bridge', 'majorities-ring']) && (!has(self.groups) || size(self.groups) == 2))
                             message: "a direction needs exactly two sides: write both"
                             fieldPath: .direction
-                      reorg:
-                        description: "Makes the selected nodes give up exactly `depth` blocks. Only on chains whose blocks Trellis triggers. It ends as soon as both branches are built, and `duration` is the limit for that: 5m by default."
-                        type: object
-                        properties:
-                          depth:
-                            type: integer
-                            minimum: 1
-                            maximum: 100
-                            description: Blocks that the selected nodes give up. From 1 to 100.
-                          newBlocks:
-                            description: "Blocks of the branch that replaces them; more than `depth`. Default: one more. From 2 to 200."
-                            type: integer
-                            minimum: 2
-                            maximum: 200
-                        required:
-                          - depth
-                        x-kubernetes-validations:
-                          - rule: "!has(self.newBlocks) || self.newBlocks > self.depth"
-                            message: must be more than depth, because the longer branch wins
-                            fieldPath: .newBlocks
-                      twins:
-                        description: Starts the twins of the selected validators, which sign with the same keys, and puts the two copies of each on different sides of a partition for the `duration`. The testnet needs a group of role `twin` (docs/twins.md).
-                        type: object
-                        properties:
-                          with:
-                            description: "The groups or nodes on the side of the twins. Default: half of the other nodes, but so many validators that the side has more than two thirds of them. From 1 to 1024 items."
-                            minItems: 1
-                            maxItems: 1024
-                            type: array
-                            items:
-                              type: string
-                              minLength: 1
-                              maxLength: 253
-                            x-kubernetes-list-type: atomic
-                          together:
-                            default: 5s
-                            description: "How long the twins still run after the partition, so that nodes hear both copies. Default: `5s`. A duration, at most `1h`."
-                            type: string
-                            maxLength: 32
-                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                            x-kubernetes-validations:
-                              - rule: duration(self) <= duration('1h')
-                                message: must be at most 1h
-                          catchUpWithin:
-                            default: 2m
-                            description: "Time limit for the twins to start and follow the chain. The partition begins when they do. Default: `2m`. A duration, from `1s` to `1h`."
-                            type: string
-                            maxLength: 32
-                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                            x-kubernetes-validations:
-                              - rule: duration(self) >= duration('1s')
-                                message: must be at least 1s
-                              - rule: duration(self) <= duration('1h')
-                                message: must be at most 1h
-                      latency:
-                        description: Delays the traffic to and from the selected nodes.
-                        type: object
-                        properties:
-                          delay:
-                            type: string
-                            maxLength: 32
-                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                            description: Delay that is added in each direction, so a round trip grows by twice as much. A duration, from `1ms` to `60s`.
-                            x-kubernetes-validations:
-                              - rule: duration(self) >= duration('1ms')
-                                message: must be at least 1ms
-                              - rule: duration(self) <= duration('60s')
-                                message: must be at most 60s
-                          jitter:
-                            default: 0ms
-                            description: "Standard deviation of the delay. Default: `0ms`. A duration, from `0ms` to `60s`."
-                            type: string
-                            maxLength: 32
-                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                            x-kubernetes-validations:
-                              - rule: duration(self) >= duration('0ms')
-                                message: must be at least 0ms
-                              - rule: duration(self) <= duration('60s')
-                                message: must be at most 60s
-                          correlation:
-                            default: 0%
-                            description: "How much a packet's jitter depends on that of the previous packet. Default: `0%`. A percentage, at most `100%`."
-                            type: string
-                            maxLength: 32
-                            pattern: ^\d{1,3}(\.\d+)?%$
-                            x-kubernetes-validations:
-                              - rule: double(self.replace('%', '')) <= double('100')
-                                message: must be at most 100%
-                          reordering:
-                            default: 0%
-                            description: "Share of the packets that skip the delay and overtake others. TCP still delivers the bytes in order. Default: `0%`. A percentage, at most `50%`."
-                            type: string
-                            maxLength: 32
-                            pattern: ^\d{1,3}(\.\d+)?%$
-                            x-kubernetes-validations:
-                              - rule: double(self.replace('%', '')) <= double('50')
-                                message: must be at most 50%
-                        required:
-                          - delay
-                      bandwidth:
-                        description: Limits the bandwidth of every link to and from the selected nodes.
-                        type: object
-                        properties:
-                          rate:
-                            type: string
-                            maxLength: 32
-                            pattern: ^\d+(\.\d+)?(bit|kbit|Mbit|Gbit|B|kB|KB|MB|GB|KiB|MiB|GiB)\/s$
-                            description: Bandwidth from one node to one other node, headers included and over all their connections. Each direction has its own limit. A rate, from `8bit/s` to `100Gbit/s`.
-                            x-kubernetes-validations:
-                              - rule: "self.endsWith('bit/s') ? quantity(self.replace('bit/s', '')).compareTo(quantity('8')) >= 0 : quantity(self.replace('/s', '').replace('KB', 'kB').replace('B', '')).compareTo(quantity('1')) >= 0"
-                                message: must be at least 8bit/s
-                              - rule: "self.endsWith('bit/s') ? quantity(self.replace('bit/s', '')).compareTo(quantity('100000000000')) <= 0 : quantity(self.replace('/s', '').replace('KB', 'kB').replace('B', '')).compareTo(quantity('12500000000')) <= 0"
-                                message: must be at most 100Gbit/s
-                        required:
-                          - rate
-                      loss:
-                        description: Drops packets to and from the selected nodes. TCP retransmits them, so data arrives late.
-                        type: object
-                        properties:
-                          percent:
-                            type: string
-                            maxLength: 32
-                            pattern: ^\d{1,3}(\.\d+)?%$
-                            description: Share of the packets that are lost, in each direction. A percentage, from `0.01%` to `100%`.
-                            x-kubernetes-validations:
-                              - rule: double(self.replace('%', '')) >= double('0.01')
-                                message: must be at least 0.01%
-                              - rule: double(self.replace('%', '')) <= double('100')
-                                message: must be at most 100%
-                        required:
-                          - percent
-                      corruption:
-                        description: Damages packets to and from the selected nodes. Needs the kernel injector, because TCP retransmits damaged packets and a stream never sees them.
-                        type: object
-                        properties:
-                          percent:
-                            type: string
-                            maxLength: 32
-                            pattern: ^\d{1,3}(\.\d+)?%$
-                            description: Share of the packets that are damaged, in each direction. A percentage, from `0.01%` to `100%`.
-                            x-kubernetes-validations:
-                              - rule: double(self.replace('%', '')) >= double('0.01')
-                                message: must be at least 0.01%
-                              - rule: double(self.replace('%', '')) <= double('100')
-                                message: must be at most 100%
-                        required:
-                          - percent
                       kill:
                         description: Kills the processes of the selected nodes, and starts them again when the fault ends.
                         type: object
@@ -579,8 +431,8 @@ spec:
                             default: false
                             description: "The node comes back without its chain and has to sync again. Needs a `duration`. Default: `false`."
                             type: boolean
-                      powerLoss:
-                        description: Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.
+                      restart:
+                        description: Shuts the selected nodes down gracefully and starts them again immediately.
                         type: object
                         properties:
                           stagger:
@@ -605,8 +457,8 @@ spec:
                             x-kubernetes-validations:
                               - rule: duration(self) <= duration('1h')
                                 message: must be at most 1h
-                      restart:
-                        description: Shuts the selected nodes down gracefully and starts them again immediately.
+                      powerLoss:
+                        description: Kills the processes of the selected nodes, and drops what they wrote to their files and did not sync. They start again when the fault ends.
                         type: object
                         properties:
                           stagger:
@@ -618,97 +470,6 @@ spec:
                             x-kubernetes-validations:
                               - rule: duration(self) <= duration('1h')
                                 message: must be at most 1h
-                      replace:
-                        description: Restarts the selected nodes with another build and the same keys and data, to test an upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.
-                        type: object
-                        properties:
-                          stagger:
-                            default: 0s
-                            description: "Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`."
-                            type: string
-                            maxLength: 32
-                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                            x-kubernetes-validations:
-                              - rule: duration(self) <= duration('1h')
-                                message: must be at most 1h
-                          command:
-                            description: "On one machine: the other binary, a name in PATH or a path relative to this file. At most 4096 characters."
-                            type: string
-                            minLength: 1
-                            maxLength: 4096
-                          image:
-                            description: "On Kubernetes, where it is required: the other container image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
-                            type: string
-                            minLength: 1
-                            maxLength: 512
-                            pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
-                          args:
-                            description: "On one machine only: arguments that replace `client.args`, or all words of `exec.command` after the first. At most 63 items."
-                            maxItems: 63
-                            type: array
-                            items:
-                              type: string
-                              minLength: 1
-                              maxLength: 4096
-                            x-kubernetes-list-type: atomic
-                          keep:
-                            description: "On one machine only: the nodes keep the other build after the run. Not with a `duration`. Default: `false`."
-                            type: boolean
-                        x-kubernetes-validations:
-                          - rule: has(self.image)
-                            message: "is missing: in a cluster, name the image of the other build"
-                            fieldPath: .image
-                          - rule: "!has(self.args)"
-                            message: "works on one machine only, because a pod keeps its arguments: put them into the other image"
-                            fieldPath: .args
-                          - rule: "!has(self.keep) || !self.keep"
-                            message: "works on one machine only, because the operator restores the image: change the image of the Testnet"
-                            fieldPath: .keep
-                      clock:
-                        description: Skews the wall clocks of the selected nodes. Needs either `ahead` or `behind`, and for clients of other projects Linux on x86-64.
-                        type: object
-                        properties:
-                          ahead:
-                            description: How far the clock is ahead. A duration, from `100ms` to `1h`.
-                            type: string
-                            maxLength: 32
-                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                            x-kubernetes-validations:
-                              - rule: duration(self) >= duration('100ms')
-                                message: must be at least 100ms
-                              - rule: duration(self) <= duration('1h')
-                                message: must be at most 1h
-                          behind:
-                            description: How far the clock is behind. A duration, from `100ms` to `1h`.
-                            type: string
-                            maxLength: 32
-                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
-                            x-kubernetes-validations:
-                              - rule: duration(self) >= duration('100ms')
-                                message: must be at least 100ms
-                              - rule: duration(self) <= duration('1h')
-                                message: must be at most 1h
-                        x-kubernetes-validations:
-                          - rule: has(self.ahead) != has(self.behind)
-                            message: "a clock is either ahead or behind: give one of the two"
-                      cpu:
-                        description: Gives each of the selected nodes only a share of a core.
-                        type: object
-                        properties:
-                          limit:
-                            description: "The most CPU time that a node gets: `50m` is a twentieth of a core. An amount of CPU, from `10m` to `8`."
-                            minimum: 0
-                            maximum: 9007199254740991
-                            maxLength: 32
-                            pattern: ^(\d+m|\d+(\.\d{1,3})?)$
-                            x-kubernetes-int-or-string: true
-                            x-kubernetes-validations:
-                              - rule: quantity(string(self)).compareTo(quantity('10m')) >= 0
-                                message: must be at least 10m
-                              - rule: quantity(string(self)).compareTo(quantity('8')) <= 0
-                                message: must be at most 8
-                        required:
-                          - limit
                       disk:
                         description: Makes the disks of the selected nodes full, slow or failing, or damages their files. Needs `damage`, or any of `full`, `delay` and `errors`.
                         type: object
@@ -766,6 +527,198 @@ spec:
                         x-kubernetes-validations:
                           - rule: has(self.damage) != ((has(self.full) && self.full) || has(self.delay) || has(self.errors))
                             message: give either damage, or any of full, delay and errors
+                      clock:
+                        description: Skews the wall clocks of the selected nodes. Needs either `ahead` or `behind`, and for clients of other projects Linux on x86-64.
+                        type: object
+                        properties:
+                          ahead:
+                            description: How far the clock is ahead. A duration, from `100ms` to `1h`.
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('100ms')
+                                message: must be at least 100ms
+                              - rule: duration(self) <= duration('1h')
+                                message: must be at most 1h
+                          behind:
+                            description: How far the clock is behind. A duration, from `100ms` to `1h`.
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('100ms')
+                                message: must be at least 100ms
+                              - rule: duration(self) <= duration('1h')
+                                message: must be at most 1h
+                        x-kubernetes-validations:
+                          - rule: has(self.ahead) != has(self.behind)
+                            message: "a clock is either ahead or behind: give one of the two"
+                      cpu:
+                        description: Gives each of the selected nodes only a share of a core.
+                        type: object
+                        properties:
+                          limit:
+                            description: "The most CPU time that a node gets: `50m` is a twentieth of a core. An amount of CPU, from `10m` to `8`."
+                            minimum: 0
+                            maximum: 9007199254740991
+                            maxLength: 32
+                            pattern: ^(\d+m|\d+(\.\d{1,3})?)$
+                            x-kubernetes-int-or-string: true
+                            x-kubernetes-validations:
+                              - rule: quantity(string(self)).compareTo(quantity('10m')) >= 0
+                                message: must be at least 10m
+                              - rule: quantity(string(self)).compareTo(quantity('8')) <= 0
+                                message: must be at most 8
+                        required:
+                          - limit
+                      latency:
+                        description: Delays the traffic to and from the selected nodes.
+                        type: object
+                        properties:
+                          delay:
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            description: Delay that is added in each direction, so a round trip grows by twice as much. A duration, from `1ms` to `60s`.
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('1ms')
+                                message: must be at least 1ms
+                              - rule: duration(self) <= duration('60s')
+                                message: must be at most 60s
+                          jitter:
+                            default: 0ms
+                            description: "Standard deviation of the delay. Default: `0ms`. A duration, from `0ms` to `60s`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('0ms')
+                                message: must be at least 0ms
+                              - rule: duration(self) <= duration('60s')
+                                message: must be at most 60s
+                          correlation:
+                            default: 0%
+                            description: "How much a packet's jitter depends on that of the previous packet. Default: `0%`. A percentage, at most `100%`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^\d{1,3}(\.\d+)?%$
+                            x-kubernetes-validations:
+                              - rule: double(self.replace('%', '')) <= double('100')
+                                message: must be at most 100%
+                          reordering:
+                            default: 0%
+                            description: "Share of the packets that skip the delay and overtake others. TCP still delivers the bytes in order. Default: `0%`. A percentage, at most `50%`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^\d{1,3}(\.\d+)?%$
+                            x-kubernetes-validations:
+                              - rule: double(self.replace('%', '')) <= double('50')
+                                message: must be at most 50%
+                        required:
+                          - delay
+                      loss:
+                        description: Drops packets to and from the selected nodes. TCP retransmits them, so data arrives late.
+                        type: object
+                        properties:
+                          percent:
+                            type: string
+                            maxLength: 32
+                            pattern: ^\d{1,3}(\.\d+)?%$
+                            description: Share of the packets that are lost, in each direction. A percentage, from `0.01%` to `100%`.
+                            x-kubernetes-validations:
+                              - rule: double(self.replace('%', '')) >= double('0.01')
+                                message: must be at least 0.01%
+                              - rule: double(self.replace('%', '')) <= double('100')
+                                message: must be at most 100%
+                        required:
+                          - percent
+                      bandwidth:
+                        description: Limits the bandwidth of every link to and from the selected nodes.
+                        type: object
+                        properties:
+                          rate:
+                            type: string
+                            maxLength: 32
+                            pattern: ^\d+(\.\d+)?(bit|kbit|Mbit|Gbit|B|kB|KB|MB|GB|KiB|MiB|GiB)\/s$
+                            description: Bandwidth from one node to one other node, headers included and over all their connections. Each direction has its own limit. A rate, from `8bit/s` to `100Gbit/s`.
+                            x-kubernetes-validations:
+                              - rule: "self.endsWith('bit/s') ? quantity(self.replace('bit/s', '')).compareTo(quantity('8')) >= 0 : quantity(self.replace('/s', '').replace('KB', 'kB').replace('B', '')).compareTo(quantity('1')) >= 0"
+                                message: must be at least 8bit/s
+                              - rule: "self.endsWith('bit/s') ? quantity(self.replace('bit/s', '')).compareTo(quantity('100000000000')) <= 0 : quantity(self.replace('/s', '').replace('KB', 'kB').replace('B', '')).compareTo(quantity('12500000000')) <= 0"
+                                message: must be at most 100Gbit/s
+                        required:
+                          - rate
+                      corruption:
+                        description: Damages packets to and from the selected nodes. Needs the kernel injector, because TCP retransmits damaged packets and a stream never sees them.
+                        type: object
+                        properties:
+                          percent:
+                            type: string
+                            maxLength: 32
+                            pattern: ^\d{1,3}(\.\d+)?%$
+                            description: Share of the packets that are damaged, in each direction. A percentage, from `0.01%` to `100%`.
+                            x-kubernetes-validations:
+                              - rule: double(self.replace('%', '')) >= double('0.01')
+                                message: must be at least 0.01%
+                              - rule: double(self.replace('%', '')) <= double('100')
+                                message: must be at most 100%
+                        required:
+                          - percent
+                      reorg:
+                        description: "Makes the selected nodes give up exactly `depth` blocks. Only on chains whose blocks Trellis triggers. It ends as soon as both branches are built, and `duration` is the limit for that: 5m by default."
+                        type: object
+                        properties:
+                          depth:
+                            type: integer
+                            minimum: 1
+                            maximum: 100
+                            description: Blocks that the selected nodes give up. From 1 to 100.
+                          newBlocks:
+                            description: "Blocks of the branch that replaces them; more than `depth`. Default: one more. From 2 to 200."
+                            type: integer
+                            minimum: 2
+                            maximum: 200
+                        required:
+                          - depth
+                        x-kubernetes-validations:
+                          - rule: "!has(self.newBlocks) || self.newBlocks > self.depth"
+                            message: must be more than depth, because the longer branch wins
+                            fieldPath: .newBlocks
+                      twins:
+                        description: Starts the twins of the selected validators, which sign with the same keys, and puts the two copies of each on different sides of a partition for the `duration`. The testnet needs a group of role `twin` (docs/twins.md).
+                        type: object
+                        properties:
+                          with:
+                            description: "The groups or nodes on the side of the twins. Default: half of the other nodes, but so many validators that the side has more than two thirds of them. From 1 to 1024 items."
+                            minItems: 1
+                            maxItems: 1024
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                            x-kubernetes-list-type: atomic
+                          together:
+                            default: 5s
+                            description: "How long the twins still run after the partition, so that nodes hear both copies. Default: `5s`. A duration, at most `1h`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) <= duration('1h')
+                                message: must be at most 1h
+                          catchUpWithin:
+                            default: 2m
+                            description: "Time limit for the twins to start and follow the chain. The partition begins when they do. Default: `2m`. A duration, from `1s` to `1h`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) >= duration('1s')
+                                message: must be at least 1s
+                              - rule: duration(self) <= duration('1h')
+                                message: must be at most 1h
                       attack:
                         description: All nodes of role `attacker` attack the selected nodes (docs/attacks.md). An experiment may have one attack.
                         type: object
@@ -838,6 +791,52 @@ spec:
                           - rule: "!has(self.tactic) || self.tactic != 'always-new' || self.strategy == 'lie'"
                             message: always-new is a tactic of the strategy lie
                             fieldPath: .tactic
+                      replace:
+                        description: Restarts the selected nodes with another build and the same keys and data, to test an upgrade. They return to their own build when the fault ends. Needs `command`, `image` or `args`.
+                        type: object
+                        properties:
+                          stagger:
+                            default: 0s
+                            description: "Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`."
+                            type: string
+                            maxLength: 32
+                            pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
+                            x-kubernetes-validations:
+                              - rule: duration(self) <= duration('1h')
+                                message: must be at most 1h
+                          command:
+                            description: "On one machine: the other binary, a name in PATH or a path relative to this file. At most 4096 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 4096
+                          image:
+                            description: "On Kubernetes, where it is required: the other container image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters."
+                            type: string
+                            minLength: 1
+                            maxLength: 512
+                            pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
+                          args:
+                            description: "On one machine only: arguments that replace `client.args`, or all words of `exec.command` after the first. At most 63 items."
+                            maxItems: 63
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 4096
+                            x-kubernetes-list-type: atomic
+                          keep:
+                            description: "On one machine only: the nodes keep the other build after the run. Not with a `duration`. Default: `false`."
+                            type: boolean
+                        x-kubernetes-validations:
+                          - rule: has(self.image)
+                            message: "is missing: in a cluster, name the image of the other build"
+                            fieldPath: .image
+                          - rule: "!has(self.args)"
+                            message: "works on one machine only, because a pod keeps its arguments: put them into the other image"
+                            fieldPath: .args
+                          - rule: "!has(self.keep) || !self.keep"
+                            message: "works on one machine only, because the operator restores the image: change the image of the Testnet"
+                            fieldPath: .keep
                       run:
                         description: Runs your own command as a step (docs/commands.md). Its URLs lead to the first of the selected nodes that runs. If it fails, the run is inconclusive. Not with `duration`.
                         type: object
@@ -877,18 +876,15 @@ spec:
                     required:
                       - name
                     x-kubernetes-validations:
-                      - rule: "[has(self.partition), has(self.reorg), has(self.twins), has(self.latency), has(self.bandwidth), has(self.loss), has(self.corruption), has(self.kill), has(self.powerLoss), has(self.pause), has(self.restart), has(self.replace), has(self.clock), has(self.cpu), has(self.disk), has(self.attack), has(self.run)].filter(given, given).size() == 1"
-                        message: "a fault does exactly one thing: give one of partition, reorg, twins, latency, bandwidth, loss, corruption, kill, powerLoss, pause, restart, replace, clock, cpu, disk, attack, run"
+                      - rule: "[has(self.partition), has(self.kill), has(self.restart), has(self.pause), has(self.powerLoss), has(self.disk), has(self.clock), has(self.cpu), has(self.latency), has(self.loss), has(self.bandwidth), has(self.corruption), has(self.reorg), has(self.twins), has(self.attack), has(self.replace), has(self.run)].filter(given, given).size() == 1"
+                        message: "a fault does exactly one thing: give one of partition, kill, restart, pause, powerLoss, disk, clock, cpu, latency, loss, bandwidth, corruption, reorg, twins, attack, replace, run"
                       - rule: "!has(self.at) || !has(self.when)"
                         message: "cannot be combined with at: keep one of the two"
                         fieldPath: .when
                       - rule: has(self.duration) || has(self.reorg) || has(self.run) || has(self.kill) || has(self.pause) || has(self.replace)
-                        message: "only a kill, a pause or a replacement may last until the end of the run: add a duration"
+                        message: "only kill, pause, replace may last until the end of the run: add a duration"
                         fieldPath: .duration
-                      - rule: "!has(self.run) || !has(self.duration)"
-                        message: "does not apply to a step, which ends with its command: remove it, or set run.timeout"
-                        fieldPath: .duration
-                      - rule: "!has(self.repeat) || ((has(self.duration) || has(self.run)) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(has(self.run) ? self.run.timeout : self.duration) : has(self.when) && has(self.when.event)))"
+                      - rule: "!has(self.repeat) || ((has(self.duration) || has(self.reorg) || has(self.run)) && (has(self.repeat.every) ? duration(self.repeat.every) > duration(has(self.reorg) ? (has(self.duration) ? self.duration : '5m') : has(self.run) ? self.run.timeout : self.duration) : has(self.when) && has(self.when.event)))"
                         message: needs a duration, and a longer period in every; only with when.event the period may be omitted
                         fieldPath: .repeat
                       - rule: "!has(self.select) || !has(self.select.pick) || self.select.pick != 'event-node' || (has(self.when) && has(self.when.event))"
@@ -897,7 +893,10 @@ spec:
                       - rule: "!has(self.partition) || self.partition.shape != 'groups' || !has(self.select)"
                         message: does not apply to shape groups, which lists its sides itself
                         fieldPath: .select
-                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `reorg`, `twins`, `latency`, `bandwidth`, `loss`, `corruption`, `kill`, `powerLoss`, `pause`, `restart`, `replace`, `clock`, `cpu`, `disk`, `attack`, `run`. From 1 to 64 items.
+                      - rule: "!has(self.run) || !has(self.duration)"
+                        message: "does not apply to a step, which ends with its command: remove it, or set run.timeout"
+                        fieldPath: .duration
+                  description: What to break, and when. Faults may overlap. Each has exactly one of `partition`, `kill`, `restart`, `pause`, `powerLoss`, `disk`, `clock`, `cpu`, `latency`, `loss`, `bandwidth`, `corruption`, `reorg`, `twins`, `attack`, `replace`, `run`. With an empty list the run only observes the testnet, and judges it as after a heal. At most 64 items.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -1249,9 +1248,6 @@ spec:
                 - faults
               description: The faults, and the conditions for passing.
               x-kubernetes-validations:
-                - rule: "self.faults.filter(f, has(f.attack)).size() <= (self.expect == 'apart' ? 0 : 1)"
-                  message: "an experiment has at most one attack, and none with expect: apart"
-                  fieldPath: .faults
                 - rule: "self.faults.all(f, duration(has(f.at) ? f.at : '0s') + duration(has(f.duration) ? f.duration : '0s') <= duration(has(self.duration) ? self.duration : '24h'))"
                   message: "a fault ends after the run: end it earlier or raise spec.duration"
                   fieldPath: .faults
@@ -1266,6 +1262,9 @@ spec:
                 - rule: "!oldSelf.abort || self.abort"
                   message: "cannot be undone: the run has ended; create a new experiment"
                   fieldPath: .abort
+                - rule: "self.faults.filter(f, has(f.attack)).size() <= (self.expect == 'apart' ? 0 : 1)"
+                  message: "an experiment has at most one attack, and none with expect: apart"
+                  fieldPath: .faults
             status:
               type: object
               properties:
@@ -1406,25 +1405,8 @@ spec:
                             description: Name of the fault. At most 63 characters.
                           action:
                             type: string
-                            enum:
-                              - partition
-                              - reorg
-                              - twins
-                              - latency
-                              - bandwidth
-                              - loss
-                              - corruption
-                              - kill
-                              - powerLoss
-                              - pause
-                              - restart
-                              - replace
-                              - clock
-                              - cpu
-                              - disk
-                              - attack
-                              - run
-                            description: Kind of the fault.
+                            maxLength: 63
+                            description: Kind of the fault. At most 63 characters.
                           targets:
                             type: integer
                             minimum: 0
