@@ -2,7 +2,8 @@
 // that obeys link rows. Longest chain wins; one block per turn; held messages arrive when the row ends.
 
 import { createHash } from 'node:crypto'
-import { setTimeout as delay } from 'node:timers/promises'
+import { syncBuiltinESMExports } from 'node:module'
+import timers, { setTimeout as delay } from 'node:timers/promises'
 import { onTestFinished, vi } from 'vitest'
 import type { LinkRow } from '../../api/link.ts'
 import type { NodeStatus } from '../../api/observation.ts'
@@ -11,6 +12,7 @@ import type { TestnetFacts } from '../../chaos/record.ts'
 import type { NodeEndpoint } from '../../chaos/runner/node-client.ts'
 import { nodeFaultStores } from '../../chaos/runner/node-fault-stores.ts'
 import type { ChaosTarget, ProcessAct } from '../../chaos/runner/target.ts'
+import { setTimeout as virtualDelay } from '../../sim/stubs/timers.ts'
 
 const TURN_MS = 100
 const CHECKPOINT = 4
@@ -237,6 +239,10 @@ function startVirtualTime(): void {
     toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'Date', 'performance'],
   })
   vi.setTimerTickMode('nextTimerAsync')
+  // Node loads the runner itself, so `vi.mock` does not reach its timers.
+  const realDelay = timers.setTimeout
+  Object.assign(timers, { setTimeout: virtualDelay })
+  syncBuiltinESMExports()
   const { timeout } = AbortSignal
   AbortSignal.timeout = ms => {
     const controller = new AbortController()
@@ -245,6 +251,8 @@ function startVirtualTime(): void {
   }
   onTestFinished(() => {
     AbortSignal.timeout = timeout
+    Object.assign(timers, { setTimeout: realDelay })
+    syncBuiltinESMExports()
     vi.setTimerTickMode('manual')
     vi.useRealTimers()
     vi.unstubAllGlobals()
