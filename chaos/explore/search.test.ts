@@ -126,8 +126,7 @@ test('a smaller form that fails once by chance does not replace a find', async (
   const { finds } = await explore(
     checked => {
       const hasBoth = ['pause', 'partition'].every(kind => kindsOf(checked).includes(kind))
-      const isChance =
-        isFound && !hasFailedAlone && checked.faults.length === 1
+      const isChance = isFound && !hasFailedAlone && checked.faults.length === 1
       isFound ||= hasBoth
       hasFailedAlone ||= isChance
       return (hasBoth || isChance) && 'end'

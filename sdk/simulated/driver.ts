@@ -60,6 +60,7 @@ export function assertSimulatedFaults(document: ParsedDocument<ChaosExperiment>)
       `${document.value.metadata.name} runs your own commands, which cannot be simulated: they would neither follow virtual time nor reach the nodes`,
       'leave out --simulated',
     )
+  assertNotAborted(document.value)
   refuse(document, [...checkForMachine(document.value, true), ...checkWithoutKernel(document.value)])
 }
 

@@ -56,7 +56,10 @@ const rowsLeft = (toy: ToyNetwork): number => toy.nodes.reduce((sum, { rows }) =
 
 test('an experiment without faults passes on a sound chain, and has a record and a report', async () => {
   const limits = [{ figure: 'lag', during: 'faults', atMost: 3 }] as const
-  const { record, verdict } = await run(startToyNetwork(), { experiment: experiment({ faults: [], limits }) })
+  // The first twelve accounts are for canaries during faults.
+  const addresses = Array.from({ length: 16 }, (_, index) => `a${index.toString(16)}`)
+  const target = startToyNetwork().target({ canaries: { ...canaries, addresses } })
+  const { record, verdict } = await runAndJudge({ experiment: experiment({ faults: [], limits }), target })
   expect(verdict.result, verdictText(verdict, { color: false, verbose: true })).toBe('passed')
   expect(passed(verdict)).toMatchObject({ end: true, during: true, canaries: true })
   expect(judge(parseRunRecord(runJson(record)))).toEqual(verdict)
