@@ -1,14 +1,10 @@
 // Keys of ed25519 in the form that Node's cryptography takes, from their raw bytes.
-import { createPrivateKey, createPublicKey, hkdfSync, type KeyObject, sign } from 'node:crypto'
+import { createPrivateKey, createPublicKey, type KeyObject, sign } from 'node:crypto'
 
 const KEY_BYTES = 32
 /** DER of a key up to its raw bytes (RFC 8410): PKCS #8 and SubjectPublicKeyInfo. */
 const PRIVATE_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex')
 const PUBLIC_PREFIX = Buffer.from('302a300506032b6570032100', 'hex')
-
-/** Derives the seed of a key, 64 hex digits, from a secret with HKDF-SHA256 (RFC 5869). */
-export const deriveKeySeed = (secret: string, salt: string | Uint8Array, purpose: string): string =>
-  Buffer.from(hkdfSync('sha256', secret, salt, purpose, KEY_BYTES)).toString('hex')
 
 /** `seed`: 64 hex digits. */
 export const privateKeyOf = (seed: string): KeyObject =>

@@ -7,7 +7,6 @@ import { isFinalByVotes } from '../api/promises.ts'
 import { milliCores } from '../api/quantity.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
-import { identities } from '../testnet/cached-identities.ts'
 import { expand } from '../testnet/expand.ts'
 import { CHAIN_ID_ANNOTATION } from '../testnet/genesis.ts'
 import { processConfigs } from '../testnet/process-configs.ts'
@@ -73,7 +72,7 @@ export async function provision(
   }
   checkResourceLimits(testnet)
   if (timeLapse) checkTimeLapse(testnet)
-  const expanded = expand(testnet, { derive: identities() })
+  const expanded = expand(testnet)
   for (const node of expanded.nodes) for (const program of programsOf(node)) clientCommand(node, [program])
   const { direct, place } = await chooseNetwork(testnet, expanded, progress)
   makeRoot(root)

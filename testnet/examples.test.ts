@@ -6,11 +6,9 @@ import { nodeConfigSchema } from '../api/node-config.ts'
 import type { ParsedDocument } from '../api/parse.ts'
 import { checkAgainst } from '../chaos/check.ts'
 import { parseResources, type Resource } from '../chaos/resources.ts'
-import { identities } from './cached-identities.ts'
 import { expand, placements } from './expand.ts'
 import { type NodeAddresses, nodeConfigs } from './node-config.ts'
 
-const derive = identities()
 const folder = new URL('../examples/', import.meta.url)
 const files = ['', 'chaos/', 'attacks/'].flatMap(sub =>
   readdirSync(new URL(sub, folder))
@@ -35,7 +33,7 @@ describe.each(files)('examples/%s', file => {
 
 function expectConfigured({ value }: ParsedDocument<Resource>): void {
   if (value.kind !== 'Testnet') return
-  const expanded = expand(value, { derive })
+  const expanded = expand(value)
   const addresses = new Map(
     expanded.nodes.map(({ name }, index): [string, NodeAddresses] => [
       name,

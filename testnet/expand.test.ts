@@ -2,15 +2,15 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { describe, expect, test } from 'vitest'
 import { testnetKind } from '../api/check/testnet.ts'
-import { genesisSchema } from '../api/node-config.ts'
+import { type Genesis, genesisSchema } from '../api/node-config.ts'
 import { parseDocuments } from '../api/parse.ts'
 import { CANARY_ACCOUNTS } from '../api/testnet.ts'
 import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
-import { DEFAULT_REGION, type ExpandOptions, expand } from './expand.ts'
+import { DEFAULT_REGION, expand } from './expand.ts'
 import { publicKey } from './identity.ts'
 
-const expanded = (spec: Record<string, unknown> = {}, name = 'demo', options: ExpandOptions = {}) =>
-  expand(parseDocuments(testnetText(spec, { metadata: { name } }), 'demo.yaml', [testnetKind])[0]!.value, options)
+const expanded = (spec: Record<string, unknown> = {}, name = 'demo', genesis?: Genesis) =>
+  expand(parseDocuments(testnetText(spec, { metadata: { name } }), 'demo.yaml', [testnetKind])[0]!.value, genesis)
 const nodeOf = (result: ReturnType<typeof expand>, name: string) =>
   result.nodes.find(node => node.name === name) ??
   expect.fail(`no node ${name} among ${result.nodes.map(node => node.name)}`)
@@ -212,7 +212,7 @@ test.each([
 describe('a given genesis', () => {
   const first = expanded({ seed: 's', groups: [boot, miners, load] })
   const later = (groups: object[], spec: object = {}) =>
-    expanded({ seed: 's', groups, ...spec }, 'demo', { genesis: first.genesis })
+    expanded({ seed: 's', groups, ...spec }, 'demo', first.genesis)
 
   test('is kept when the document changes, with the weights of its members', () => {
     const scaled = later([boot, { ...miners, count: 5 }, { ...load, count: 3 }])

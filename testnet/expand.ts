@@ -24,7 +24,7 @@ import { anyProgram, withExec } from '../clients/presets/exec.ts'
 import { clients } from '../clients/presets/index.ts'
 import { seededRng } from '../foundation/random.ts'
 import { genesisOf } from './genesis.ts'
-import { type Derive, derive as deriveIdentity } from './identity.ts'
+import { derive } from './identity.ts'
 import { chainPromises } from './promises.ts'
 import type { ExpandedTestnet, FundedAccount, NodeSpec, RegionLink } from './spec.ts'
 import { stackParameters } from './stack-parameters.ts'
@@ -33,17 +33,11 @@ import { followings, peerings, twinPeerings, withListedPeers } from './topology.
 /** The region of every node in a testnet without regions. */
 export const DEFAULT_REGION = 'default'
 
-export interface ExpandOptions {
-  /** The genesis that the testnet began with; when undefined, it is made from the document. */
-  readonly genesis?: Genesis | undefined
-  readonly derive?: Derive
-}
-
-/** Expands a parsed testnet (chaos/resources.ts). Nodes are in the order of its groups. */
-export function expand(
-  testnet: Testnet,
-  { genesis: given, derive = deriveIdentity }: ExpandOptions = {},
-): ExpandedTestnet {
+/**
+ * Expands a parsed testnet (chaos/resources.ts). Nodes are in the order of its groups.
+ * `given` is the genesis that the testnet began with; without it, one is made from the document.
+ */
+export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
   const { metadata, spec } = testnet
   const seed = seedOf(testnet)
   const regions = regionsOf(testnet)

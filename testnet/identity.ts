@@ -1,15 +1,18 @@
 // Derives identities from a testnet's seed, so that they are known before any node exists and are the same on every machine.
+
 import { publicKeyFromRaw } from '@libp2p/crypto/keys'
 import { peerIdFromPublicKey } from '@libp2p/peer-id'
-import { ed25519 } from '@noble/curves/ed25519.js'
 import { hkdf } from '@noble/hashes/hkdf.js'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
+import { dropOldest } from '../foundation/bounded-map.ts'
+import { signingKey } from '../foundation/ed25519.ts'
 
 /** Changing it changes every identity of every testnet. */
-export const IDENTITY_SALT = 'trellis.dev/v1alpha1'
-const SALT = utf8ToBytes(IDENTITY_SALT)
-export const KEY_BYTES = 32
+const SALT = utf8ToBytes('trellis.dev/v1alpha1')
+const KEY_BYTES = 32
+/** About 20 MB. A testnet of 5,000 nodes with 4,096 miners has 9,200 and the accounts of its load nodes. */
+const MAX_IDENTITIES = 50_000
 
 /** The purpose and the owner of a key. */
 export type Purpose = `network/${string}` | `validator/${string}` | `load/${string}/${number}` | `canary/${number}`
@@ -21,7 +24,7 @@ function keySeed(testnetSeed: string, purpose: Purpose): string {
 
 /** Public key of an ed25519 seed (RFC 8032), both as 64 lowercase hex digits. It is also the address of an account. */
 export function publicKey(seed: string): string {
-  return bytesToHex(ed25519.getPublicKey(hexToBytes(seed)))
+  return bytesToHex(signingKey(seed).publicKey)
 }
 
 /** The libp2p peer id (`12D3KooW...`) of a network key's public part. */
@@ -30,28 +33,32 @@ export function peerIdOf(publicKey: string): string {
 }
 
 /** The keys for one purpose. Public parts are derived when they are first read. */
-export interface DerivedIdentity {
+class DerivedIdentity {
   readonly seed: string
-  readonly publicKey: string
-  readonly peerId: string
-}
-/** Returns the same as `derive`, but may be faster. */
-export type Derive = (testnetSeed: string, purpose: Purpose) => DerivedIdentity
+  #publicKey: string | undefined
+  #peerId: string | undefined
 
-export const derive: Derive = (testnetSeed, purpose) => {
-  const seed = keySeed(testnetSeed, purpose)
-  let key: string | undefined
-  const ofSeed = (): string => {
-    key ??= publicKey(seed)
-    return key
+  constructor(seed: string) {
+    this.seed = seed
   }
-  return {
-    seed,
-    get publicKey() {
-      return ofSeed()
-    },
-    get peerId() {
-      return peerIdOf(ofSeed())
-    },
+
+  get publicKey(): string {
+    this.#publicKey ??= publicKey(this.seed)
+    return this.#publicKey
   }
+
+  get peerId(): string {
+    this.#peerId ??= peerIdOf(this.publicKey)
+    return this.#peerId
+  }
+}
+
+/** Large testnets are expanded repeatedly. The cache contains secrets, so it must not leave the process. */
+const known = new Map<string, DerivedIdentity>()
+
+export function derive(testnetSeed: string, purpose: Purpose): DerivedIdentity {
+  const key = JSON.stringify([testnetSeed, purpose])
+  const identity = known.get(key) ?? new DerivedIdentity(keySeed(testnetSeed, purpose))
+  dropOldest(known.set(key, identity), MAX_IDENTITIES)
+  return identity
 }

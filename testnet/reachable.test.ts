@@ -4,9 +4,7 @@ import { checkReachable } from '../api/check/reachable.ts'
 import { testnetSchema } from '../api/testnet.ts'
 import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
 import { expand } from './expand.ts'
-import { derive } from './identity.ts'
 
-const identity = derive('reachable', 'network/any')
 const group = fc.record({
   count: fc.constantFrom(1, 1, 2),
   reachable: fc.boolean(),
@@ -20,9 +18,7 @@ test('a static topology is refused exactly when it has a peering in which neithe
       const full: object[] = drawn.map((fields, index) => ({ name: `full${index}`, role: 'full', ...fields }))
       const groups = full.toSpliced(at, 0, { name: 'miner', role: 'miner' }, { name: 'light', role: 'light' })
       const testnet = testnetSchema.parse(JSON.parse(testnetText({ groups, network: { topology: { shape } } })))
-      const undialled = expand(testnet, { derive: () => identity }).nodes.filter(
-        ({ reachable, role }) => reachable === false || role === 'light',
-      )
+      const undialled = expand(testnet).nodes.filter(({ reachable, role }) => reachable === false || role === 'light')
       const isImpossible = undialled.some(a => undialled.some(b => a.network.static.includes(b.name)))
       expect(checkReachable(testnet).length > 0).toBe(isImpossible)
     }),

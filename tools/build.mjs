@@ -152,7 +152,6 @@ const simulated = stubs('sim/stubs', {
   '@libp2p/peer-id': 'peer-id',
   '@libp2p/tcp': 'tcp',
   '@multiformats/multiaddr': 'multiaddr',
-  '@noble/curves/ed25519.js': 'curve',
   'node:fs/promises': 'files',
   'node:timers/promises': 'timers',
   'foundation/ed25519.ts': 'signing-key',

@@ -9,7 +9,6 @@ import { sidecarConfigSchema } from '../../api/sidecar-config.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { parseResources } from '../../chaos/resources.ts'
 import { ethereumAddress } from '../../clients/presets/ethereum.ts'
-import { identities } from '../../testnet/cached-identities.ts'
 import { expand } from '../../testnet/expand.ts'
 import { operatorConfigSchema } from '../config.ts'
 import type { NetworkPolicy, StatefulSet } from '../runtime/resource.ts'
@@ -18,13 +17,12 @@ import type { BuildInput } from './input.ts'
 import { podConfigs } from './node-configs.ts'
 import { testnetObjects } from './testnet-objects.ts'
 
-const derive = identities()
 const inputOf = (yaml: string, more: Partial<BuildInput> = {}): BuildInput => {
   const [parsed] = parseResources(yaml, 'test.yaml')
   if (parsed?.value.kind !== 'Testnet') throw new Error('no Testnet')
   return {
     spec: parsed.value.spec,
-    expanded: expand(parsed.value, { derive }),
+    expanded: expand(parsed.value),
     namespace: 'lab',
     owner: {
       apiVersion: 'trellis.dev/v1alpha1',
@@ -173,7 +171,7 @@ describe('the objects of a testnet', () => {
       )
     const first = inputOf(yaml(2))
     const [smaller] = parseResources(yaml(1), 'test.yaml')
-    const expanded = expand(smaller!.value as Testnet, { genesis: first.expanded.genesis })
+    const expanded = expand(smaller!.value as Testnet, first.expanded.genesis)
     const [before, after] = [first, inputOf(yaml(1), { expanded })].map(
       input => (podConfigs(input).find(({ name }) => name.endsWith('m-0')) as ExecutionConfig).client,
     )

@@ -72,7 +72,7 @@ async function readTestnet(
   const document = testnetDocument({ metadata, spec })
   return {
     testnet: document,
-    expanded: expand(document, { genesis: genesis.data }),
+    expanded: expand(document, genesis.data),
     testnetUid: metadata.uid ?? '',
     testnetGeneration: metadata.generation,
     startedAt: madeAt(checked.valid),

@@ -3,8 +3,7 @@
 import { API_VERSION } from '../../api/metadata.ts'
 import { type Genesis, genesisSchema } from '../../api/node-config.ts'
 import { testnetDocument } from '../../api/testnet.ts'
-import { identities } from '../../testnet/cached-identities.ts'
-import { type ExpandOptions, expand } from '../../testnet/expand.ts'
+import { expand } from '../../testnet/expand.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
 import { TESTNET_FILE, TooLargeError } from '../build/configuration.ts'
 import { type Group, groupsOf } from '../build/input.ts'
@@ -51,7 +50,6 @@ interface CacheEntry {
 export class Blueprints {
   readonly #settings: OperatorConfig
   readonly #kept = new Map<string, CacheEntry>()
-  readonly #derive = identities()
 
   constructor(settings: OperatorConfig) {
     this.#settings = settings
@@ -68,7 +66,7 @@ export class Blueprints {
       // After the first apply the pinned text is the one that this process generated.
       (known.pinned === pinned || (pinned !== undefined && pinned === textOf(known.blueprint)))
     const genesis = known?.genesis ?? (pinned === undefined ? undefined : genesisIn(pinned))
-    const blueprint = same ? known.blueprint : draw(world, { genesis, derive: this.#derive }, this.#settings)
+    const blueprint = same ? known.blueprint : draw(world, genesis, this.#settings)
     this.#kept.delete(uid)
     this.#kept.set(uid, { spec, pinned, genesis, adminToken: world.adminToken, blueprint })
     this.#forget()
@@ -86,11 +84,11 @@ export class Blueprints {
   }
 }
 
-function draw(world: TestnetWorld, options: ExpandOptions, settings: OperatorConfig): Blueprint {
+function draw(world: TestnetWorld, genesis: Genesis | undefined, settings: OperatorConfig): Blueprint {
   const { metadata, spec } = world.testnet
   const { name, namespace = '' } = metadata
   const owner = controlledBy({ apiVersion: API_VERSION, kind: 'Testnet', metadata })
-  const expanded = expand(testnetDocument(world.testnet), options)
+  const expanded = expand(testnetDocument(world.testnet), genesis)
   const input = { spec, expanded, namespace, owner, settings, adminToken: world.adminToken }
   let objects: WantedObject[] | undefined
   let blocked: Blueprint['blocked']
