@@ -1,9 +1,9 @@
 import { exactly } from './meaning.ts'
 import { headAges } from './overview.ts'
 import { type DashboardSource, heat, lines, states } from './panel.ts'
-import { histogramQuantile, max, node, orNone, perPoint, perSecond, sum } from './series.ts'
+import { histogramQuantile, max, node, perPoint, perSecond, ratesOrNone, sum } from './series.ts'
 
-const alive = node.gauge('trellis_node_info')
+const rates = ratesOrNone(node.gauge('trellis_node_info'))
 const importing = node.buckets('trellis_node_block_import_seconds')
 
 export const chain: DashboardSource = {
@@ -110,16 +110,8 @@ export const chain: DashboardSource = {
           description: 'Per second, by the rule that they broke.',
           unit: '/s',
           of: {
-            'vote: {{reason}}': orNone(
-              'reason',
-              sum('reason', perSecond(node.counter('trellis_node_votes_rejected_total'))),
-              alive,
-            ),
-            'block: {{reason}}': orNone(
-              'reason',
-              sum('reason', perSecond(node.counter('trellis_node_blocks_rejected_total'))),
-              alive,
-            ),
+            'vote: {{reason}}': rates('reason', node.counter('trellis_node_votes_rejected_total')),
+            'block: {{reason}}': rates('reason', node.counter('trellis_node_blocks_rejected_total')),
           },
         }),
         lines({
@@ -174,13 +166,7 @@ export const chain: DashboardSource = {
           description: 'Requests per second from the selected nodes, by method and outcome.',
           unit: 'req/s',
           width: 12,
-          of: {
-            '{{method}} {{outcome}}': orNone(
-              'method',
-              sum('method, outcome', perSecond(node.counter('trellis_node_sync_requests_total'))),
-              alive,
-            ),
-          },
+          of: { '{{method}} {{outcome}}': rates('method, outcome', node.counter('trellis_node_sync_requests_total')) },
         }),
         lines({
           title: 'Requests served',
@@ -188,11 +174,7 @@ export const chain: DashboardSource = {
           unit: 'req/s',
           width: 12,
           of: {
-            '{{method}} {{outcome}}': orNone(
-              'method',
-              sum('method, outcome', perSecond(node.counter('trellis_node_served_requests_total'))),
-              alive,
-            ),
+            '{{method}} {{outcome}}': rates('method, outcome', node.counter('trellis_node_served_requests_total')),
           },
         }),
         lines({
@@ -200,13 +182,7 @@ export const chain: DashboardSource = {
           description: 'Requests per second from peers that exceeded the rate limit, by method.',
           unit: 'req/s',
           width: 12,
-          of: {
-            '{{method}}': orNone(
-              'method',
-              sum('method', perSecond(node.counter('trellis_node_rate_limited_total'))),
-              alive,
-            ),
-          },
+          of: { '{{method}}': rates('method', node.counter('trellis_node_rate_limited_total')) },
         }),
       ],
     },
@@ -231,16 +207,11 @@ export const chain: DashboardSource = {
             'Transactions per second that reached the pools, by source and outcome. For clients of other projects also the results of the load in blocks.',
           unit: 'tx/s',
           of: {
-            '{{source}} {{outcome}}': orNone(
-              'source',
-              sum('source, outcome', perSecond(node.counter('trellis_node_transactions_received_total'))),
-              alive,
+            '{{source}} {{outcome}}': rates(
+              'source, outcome',
+              node.counter('trellis_node_transactions_received_total'),
             ),
-            'load {{result}}': orNone(
-              'result',
-              sum('result', perSecond(node.counter('trellis_node_load_transactions_total'))),
-              alive,
-            ),
+            'load {{result}}': rates('result', node.counter('trellis_node_load_transactions_total')),
           },
         }),
       ],

@@ -1,6 +1,6 @@
 import { atLeast, exactly } from './meaning.ts'
 import { activeFaults, partitionMap } from './overview.ts'
-import { type DashboardSource, heat, lines, number, states } from './panel.ts'
+import { type DashboardSource, heat, lines, number, onlyIf, states } from './panel.ts'
 import {
   agent,
   everyNode,
@@ -169,13 +169,12 @@ export const chaos: DashboardSource = {
     {
       title: 'Runner, in a cluster',
       collapsed: true,
-      panels: [
+      panels: onlyIf(byRunner, [
         lines({
           title: 'Targets',
           description: 'Target nodes of each fault, by state of the injection.',
           unit: 'count',
           width: 6,
-          shows: byRunner,
           of: { '{{fault}} {{state}}': max('fault, state', runner.gauge('trellis_runner_targets')) },
         }),
         lines({
@@ -183,7 +182,6 @@ export const chaos: DashboardSource = {
           description: 'Active faults according to the runner, by kind.',
           unit: 'count',
           width: 6,
-          shows: byRunner,
           of: { '{{fault}} ({{kind}})': max('fault, kind', runner.gauge('trellis_runner_faults_active')) },
         }),
         lines({
@@ -191,7 +189,6 @@ export const chaos: DashboardSource = {
           description: 'Time between the first and the last injection of a fault.',
           unit: 's',
           width: 6,
-          shows: byRunner,
           of: { '{{fault}}': max('fault', runner.gauge('trellis_runner_injection_skew_seconds')) },
         }),
         lines({
@@ -199,21 +196,19 @@ export const chaos: DashboardSource = {
           description: 'Lease renewals per second, by outcome. A fault ends by itself when its leases are not renewed.',
           unit: '/s',
           width: 6,
-          shows: byRunner,
           of: { '{{outcome}}': sum('outcome', perSecond(runner.counter('trellis_runner_lease_renewals_total'))) },
         }),
-      ],
+      ]),
     },
     {
       title: 'Net agents, in a cluster with faults through the kernel',
       collapsed: true,
-      panels: [
+      panels: onlyIf(byAgent, [
         lines({
           title: 'Fault rules in kernels',
           description: 'Fault rules that are active in each node’s kernel.',
           unit: 'count',
           width: 6,
-          shows: byAgent,
           of: { '{{node}}': max('node', agent.gauge('trellis_agent_rows')) },
         }),
         lines({
@@ -222,7 +217,6 @@ export const chaos: DashboardSource = {
           unit: 's',
           signed: true,
           width: 6,
-          shows: byAgent,
           of: { '{{node}}': `(${max('node', agent.gauge('trellis_agent_lease_end_timestamp_seconds'))} > 0) - time()` },
         }),
         lines({
@@ -230,7 +224,6 @@ export const chaos: DashboardSource = {
           description: 'Packets per second that kernel rules dropped or shaped.',
           unit: 'packets/s',
           width: 6,
-          shows: byAgent,
           of: {
             'dropped {{direction}}': sum('direction', perSecond(agent.counter('trellis_agent_packets_dropped_total'))),
             shaped: sum('', perSecond(agent.counter('trellis_agent_packets_shaped_total'))),
@@ -241,7 +234,6 @@ export const chaos: DashboardSource = {
           description: 'Leases per second that were renewed, and that expired without a renewal.',
           unit: '/s',
           width: 6,
-          shows: byAgent,
           of: {
             renewed: sum('', perSecond(agent.counter('trellis_agent_lease_renewals_total'))),
             lapsed: sum('', perSecond(agent.counter('trellis_agent_leases_lapsed_total'))),
@@ -252,7 +244,6 @@ export const chaos: DashboardSource = {
           description: 'Time until a fault rule is active in the kernel.',
           unit: 's',
           width: 12,
-          shows: byAgent,
           of: {
             median: histogramQuantile(0.5, '', agent.buckets('trellis_agent_apply_seconds')),
             '95th percentile': histogramQuantile(0.95, '', agent.buckets('trellis_agent_apply_seconds')),
@@ -263,21 +254,19 @@ export const chaos: DashboardSource = {
           description: 'Requests per second that agents refused, by error code.',
           unit: 'req/s',
           width: 12,
-          shows: byAgent,
           of: { '{{code}}': sum('code', perSecond(agent.counter('trellis_agent_requests_refused_total'))) },
         }),
-      ],
+      ]),
     },
     {
       title: 'Last attack',
       collapsed: true,
-      panels: [
+      panels: onlyIf(attacked, [
         number({
           title: 'Victim off the chain',
           description: 'Longest time that a victim was off the honest chain.',
           unit: 's',
           width: 6,
-          shows: attacked,
           of: { longest: max('', seen.gauge('trellis_attack_off_chain_seconds')) },
         }),
         number({
@@ -285,7 +274,6 @@ export const chaos: DashboardSource = {
           description: 'Deliveries of honest blocks during the attack, and those that were in time.',
           unit: 'count',
           width: 6,
-          shows: attacked,
           of: { '{{state}}': max('state', seen.gauge('trellis_attack_deliveries')) },
         }),
         number({
@@ -293,7 +281,6 @@ export const chaos: DashboardSource = {
           description: 'Attacking peers of all victims, and those that were dropped for their score.',
           unit: 'count',
           width: 6,
-          shows: attacked,
           of: { '{{state}}': max('state', seen.gauge('trellis_attack_peers')) },
         }),
         number({
@@ -301,10 +288,9 @@ export const chaos: DashboardSource = {
           description: 'Payload that attackers sent, and that victims served to them.',
           unit: 'bytes',
           width: 6,
-          shows: attacked,
           of: { '{{side}}': max('side', seen.gauge('trellis_attack_cost_bytes')) },
         }),
-      ],
+      ]),
     },
   ],
 }

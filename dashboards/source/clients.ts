@@ -1,9 +1,10 @@
 import { exactly } from './meaning.ts'
 import { currentState, headAges, partitionMap } from './overview.ts'
 import { type DashboardSource, lines, type PanelSource, type PanelUnit, states, table } from './panel.ts'
-import { clientSeries, max, node, orNone, perPoint, perSecond, sum } from './series.ts'
+import { clientSeries, max, node, perPoint, perSecond, ratesOrNone, sum } from './series.ts'
 
 const alive = node.gauge('trellis_node_info')
+const rates = ratesOrNone(alive)
 const ofMetrics = { client: 'The client serves no metrics, or Prometheus does not scrape them' }
 const ofProcess = { client: 'The client does not serve this metric' }
 const ofCometbft = { client: 'No data from CometBFT' }
@@ -75,13 +76,7 @@ export const otherClients: DashboardSource = {
             'Transactions of `spec.load` per second that succeeded or failed in a block, or were skipped because the client was too slow.',
           unit: 'tx/s',
           stacked: true,
-          of: {
-            '{{result}}': orNone(
-              'result',
-              sum('result', perSecond(node.counter('trellis_node_load_transactions_total'))),
-              alive,
-            ),
-          },
+          of: { '{{result}}': rates('result', node.counter('trellis_node_load_transactions_total')) },
         }),
         table({
           title: 'Nodes',

@@ -1,7 +1,7 @@
 import { type DashboardSource, heat, lines } from './panel.ts'
-import { avg, histogramQuantile, max, min, node, orNone, perPoint, perSecond, sum } from './series.ts'
+import { avg, histogramQuantile, max, min, node, perPoint, perSecond, ratesOrNone, sum } from './series.ts'
 
-const alive = node.gauge('trellis_node_info')
+const rates = ratesOrNone(node.gauge('trellis_node_info'))
 const delivery = node.buckets('trellis_node_block_delivery_seconds')
 const messages = node.counter('trellis_node_gossip_messages_total')
 const duplicates = node.counter('trellis_node_gossip_duplicates_total')
@@ -62,13 +62,9 @@ export const gossip: DashboardSource = {
           description: 'Gossip messages per second that were ignored or rejected, by topic.',
           unit: 'msg/s',
           of: {
-            '{{topic}} {{verdict}}': orNone(
-              'topic',
-              sum(
-                'topic, verdict',
-                perSecond(node.counter('trellis_node_gossip_messages_total', { verdict: '~ignore|reject' })),
-              ),
-              alive,
+            '{{topic}} {{verdict}}': rates(
+              'topic, verdict',
+              node.counter('trellis_node_gossip_messages_total', { verdict: '~ignore|reject' }),
             ),
           },
         }),
@@ -94,16 +90,8 @@ export const gossip: DashboardSource = {
             'Mesh changes per second. Many grafts are normal after a partition; many of both all the time mean an unstable mesh.',
           unit: '/s',
           of: {
-            'graft {{direction}}': orNone(
-              'direction',
-              sum('direction', perSecond(node.counter('trellis_node_mesh_grafts_total'))),
-              alive,
-            ),
-            'prune {{direction}}': orNone(
-              'direction',
-              sum('direction', perSecond(node.counter('trellis_node_mesh_prunes_total'))),
-              alive,
-            ),
+            'graft {{direction}}': rates('direction', node.counter('trellis_node_mesh_grafts_total')),
+            'prune {{direction}}': rates('direction', node.counter('trellis_node_mesh_prunes_total')),
           },
         }),
         lines({
@@ -130,21 +118,13 @@ export const gossip: DashboardSource = {
           title: 'Offences',
           description: 'Offences of peers per second, by kind.',
           unit: '/s',
-          of: {
-            '{{offence}}': orNone(
-              'offence',
-              sum('offence', perSecond(node.counter('trellis_node_offences_total'))),
-              alive,
-            ),
-          },
+          of: { '{{offence}}': rates('offence', node.counter('trellis_node_offences_total')) },
         }),
         lines({
           title: 'Bans',
           description: 'Banned peers per second, by reason.',
           unit: '/s',
-          of: {
-            '{{reason}}': orNone('reason', sum('reason', perSecond(node.counter('trellis_node_bans_total'))), alive),
-          },
+          of: { '{{reason}}': rates('reason', node.counter('trellis_node_bans_total')) },
         }),
       ],
     },

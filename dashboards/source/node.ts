@@ -1,8 +1,9 @@
 import { exactly } from './meaning.ts'
 import { type DashboardSource, heat, lines, states, table } from './panel.ts'
-import { max, node, nodeProcess, orNone, perPoint, perSecond, sum } from './series.ts'
+import { max, node, nodeProcess, perPoint, perSecond, ratesOrNone, sum } from './series.ts'
 
 const alive = node.gauge('trellis_node_info')
+const rates = ratesOrNone(alive)
 
 export const nodes: DashboardSource = {
   uid: 'trellis-node',
@@ -36,13 +37,7 @@ export const nodes: DashboardSource = {
           description: 'Connection attempts per second of the selected nodes, by outcome.',
           unit: '/s',
           width: 12,
-          of: {
-            '{{outcome}}': orNone(
-              'outcome',
-              sum('outcome', perSecond(node.counter('trellis_node_dials_total'))),
-              alive,
-            ),
-          },
+          of: { '{{outcome}}': rates('outcome', node.counter('trellis_node_dials_total')) },
         }),
         heat({
           title: 'Dial backoff',
@@ -56,13 +51,7 @@ export const nodes: DashboardSource = {
           description: 'Per second, by reason.',
           unit: '/s',
           width: 12,
-          of: {
-            '{{reason}}': orNone(
-              'reason',
-              sum('reason', perSecond(node.counter('trellis_node_disconnects_total'))),
-              alive,
-            ),
-          },
+          of: { '{{reason}}': rates('reason', node.counter('trellis_node_disconnects_total')) },
         }),
       ],
     },
@@ -155,29 +144,15 @@ export const nodes: DashboardSource = {
           description: 'Bytes per second that the selected nodes held for a drop, or delayed.',
           unit: 'Bps',
           of: {
-            'held {{direction}}': orNone(
-              'direction',
-              sum('direction', perSecond(node.counter('trellis_node_link_held_bytes_total'))),
-              alive,
-            ),
-            'delayed {{direction}}': orNone(
-              'direction',
-              sum('direction', perSecond(node.counter('trellis_node_link_delayed_bytes_total'))),
-              alive,
-            ),
+            'held {{direction}}': rates('direction', node.counter('trellis_node_link_held_bytes_total')),
+            'delayed {{direction}}': rates('direction', node.counter('trellis_node_link_delayed_bytes_total')),
           },
         }),
         lines({
           title: 'Leaked bytes',
           description: 'Bytes per second that passed despite a drop. Any value above 0 is a bug in Trellis.',
           unit: 'Bps',
-          of: {
-            '{{direction}}': orNone(
-              'direction',
-              sum('direction', perSecond(node.counter('trellis_node_link_leaked_bytes_total'))),
-              alive,
-            ),
-          },
+          of: { '{{direction}}': rates('direction', node.counter('trellis_node_link_leaked_bytes_total')) },
         }),
       ],
     },

@@ -1,10 +1,11 @@
 import { exactly } from './meaning.ts'
-import { type DashboardSource, lines, states } from './panel.ts'
-import { histogramQuantile, max, operator, operatorProcess, orNone, perSecond, sum } from './series.ts'
+import { type DashboardSource, lines, onlyIf, states } from './panel.ts'
+import { histogramQuantile, max, operator, operatorProcess, perSecond, ratesOrNone, sum } from './series.ts'
 
 /** Applies to every panel, as there is no operator outside a cluster. */
 const byOperator = { cluster: 'No data: the operator exists only in a cluster' }
 const alive = operator.gauge('leader_election_master_status')
+const rates = ratesOrNone(alive)
 
 export const operators: DashboardSource = {
   uid: 'trellis-operator',
@@ -14,12 +15,11 @@ export const operators: DashboardSource = {
   rows: [
     {
       title: 'Leader and reconciliations',
-      panels: [
+      panels: onlyIf(byOperator, [
         states({
           title: 'Leader',
           description: 'Replicas of the operator, of which one is the leader.',
           unit: 'count',
-          shows: byOperator,
           of: { '{{instance}}': max('instance', operator.gauge('leader_election_master_status')) },
           meanings: [exactly(0, 'standby', 'gray'), exactly(1, 'leader', 'blue')],
         }),
@@ -28,7 +28,6 @@ export const operators: DashboardSource = {
           description: 'Per second, by controller and result.',
           unit: '/s',
           width: 12,
-          shows: byOperator,
           of: {
             '{{controller}} {{result}}': sum(
               'controller, result',
@@ -42,17 +41,11 @@ export const operators: DashboardSource = {
             'Per second, by controller: failures that are retried, and permanent ones, which wait for a change.',
           unit: '/s',
           width: 12,
-          shows: byOperator,
           of: {
-            '{{controller}} failed': orNone(
+            '{{controller}} failed': rates('controller', operator.counter('controller_runtime_reconcile_errors_total')),
+            '{{controller}} permanent': rates(
               'controller',
-              sum('controller', perSecond(operator.counter('controller_runtime_reconcile_errors_total'))),
-              alive,
-            ),
-            '{{controller}} permanent': orNone(
-              'controller',
-              sum('controller', perSecond(operator.counter('controller_runtime_terminal_reconcile_errors_total'))),
-              alive,
+              operator.counter('controller_runtime_terminal_reconcile_errors_total'),
             ),
           },
         }),
@@ -61,7 +54,6 @@ export const operators: DashboardSource = {
           description: 'Duration of reconciliations, by controller (95th percentile).',
           unit: 's',
           width: 12,
-          shows: byOperator,
           of: {
             '{{controller}}': histogramQuantile(
               0.95,
@@ -75,23 +67,21 @@ export const operators: DashboardSource = {
           description: 'Running reconciliations, and the maximum at a time.',
           unit: 'count',
           width: 12,
-          shows: byOperator,
           of: {
             '{{controller}} active': sum('controller', operator.gauge('controller_runtime_active_workers')),
             '{{controller}} maximum': max('controller', operator.gauge('controller_runtime_max_concurrent_reconciles')),
           },
         }),
-      ],
+      ]),
     },
     {
       title: 'Queues',
-      panels: [
+      panels: onlyIf(byOperator, [
         lines({
           title: 'Waiting keys',
           description: 'Objects that wait for a worker, by queue.',
           unit: 'count',
           width: 12,
-          shows: byOperator,
           of: { '{{name}}': sum('name', operator.gauge('workqueue_depth')) },
         }),
         lines({
@@ -99,14 +89,9 @@ export const operators: DashboardSource = {
           description: 'Per second, by queue, and those added again after a failure.',
           unit: '/s',
           width: 12,
-          shows: byOperator,
           of: {
             '{{name}} added': sum('name', perSecond(operator.counter('workqueue_adds_total'))),
-            '{{name}} retried': orNone(
-              'name',
-              sum('name', perSecond(operator.counter('workqueue_retries_total'))),
-              alive,
-            ),
+            '{{name}} retried': rates('name', operator.counter('workqueue_retries_total')),
           },
         }),
         lines({
@@ -114,7 +99,6 @@ export const operators: DashboardSource = {
           description: 'Time that keys wait and are worked on, by queue (95th percentile).',
           unit: 's',
           width: 12,
-          shows: byOperator,
           of: {
             '{{name}} queue': histogramQuantile(0.95, 'name', operator.buckets('workqueue_queue_duration_seconds')),
             '{{name}} work': histogramQuantile(0.95, 'name', operator.buckets('workqueue_work_duration_seconds')),
@@ -126,29 +110,26 @@ export const operators: DashboardSource = {
             'How long unfinished work has been running: in total, and the longest. Keeps growing when work hangs.',
           unit: 's',
           width: 12,
-          shows: byOperator,
           of: {
             '{{name}} total': sum('name', operator.gauge('workqueue_unfinished_work_seconds')),
             '{{name}} longest': max('name', operator.gauge('workqueue_longest_running_processor_seconds')),
           },
         }),
-      ],
+      ]),
     },
     {
       title: 'API server',
-      panels: [
+      panels: onlyIf(byOperator, [
         lines({
           title: 'Requests',
           description: 'Per second, by method and status code; `<error>` without an answer.',
           unit: 'req/s',
-          shows: byOperator,
           of: { '{{method}} {{code}}': sum('method, code', perSecond(operator.counter('rest_client_requests_total'))) },
         }),
         lines({
           title: 'Request time',
           description: 'Duration of requests, by method (95th percentile). Excludes watches.',
           unit: 's',
-          shows: byOperator,
           of: {
             '{{method}}': histogramQuantile(0.95, 'method', operator.buckets('rest_client_request_duration_seconds')),
           },
@@ -157,19 +138,16 @@ export const operators: DashboardSource = {
           title: 'Watch silence',
           description: 'Time since the last data from the server, by resource. More than a minute means a dead watch.',
           unit: 's',
-          shows: byOperator,
           of: { '{{resource}}': max('resource', operator.gauge('trellis_operator_watch_silent_seconds')) },
         }),
         lines({
           title: 'Broken watches and lists',
           description: 'Lists and watches per second that broke, by reason and next step, and completed lists.',
           unit: '/s',
-          shows: byOperator,
           of: {
-            '{{resource}} {{reason}} {{next}}': orNone(
-              'resource',
-              sum('resource, reason, next', perSecond(operator.counter('trellis_operator_watch_breaks_total'))),
-              alive,
+            '{{resource}} {{reason}} {{next}}': rates(
+              'resource, reason, next',
+              operator.counter('trellis_operator_watch_breaks_total'),
             ),
             '{{resource}} listed': sum('resource', perSecond(operator.counter('trellis_operator_lists_total'))),
           },
@@ -178,33 +156,24 @@ export const operators: DashboardSource = {
           title: 'Cached objects',
           description: 'By resource.',
           unit: 'count',
-          shows: byOperator,
           of: { '{{resource}}': max('resource', operator.gauge('trellis_operator_cached_objects')) },
         }),
         lines({
           title: 'Dropped events',
           description: 'Kubernetes events per second that were not written, by reason.',
           unit: '/s',
-          shows: byOperator,
-          of: {
-            '{{reason}}': orNone(
-              'reason',
-              sum('reason', perSecond(operator.counter('trellis_operator_events_dropped_total'))),
-              alive,
-            ),
-          },
+          of: { '{{reason}}': rates('reason', operator.counter('trellis_operator_events_dropped_total')) },
         }),
-      ],
+      ]),
     },
     {
       title: 'Process',
-      panels: [
+      panels: onlyIf(byOperator, [
         lines({
           title: 'CPU',
           description: 'Share of one core that each replica uses.',
           unit: 'percentunit',
           width: 12,
-          shows: byOperator,
           of: {
             '{{instance}}': `${sum('instance', perSecond(operatorProcess.counter('process_cpu_seconds_total')))} and on(instance) ${alive}`,
           },
@@ -214,12 +183,11 @@ export const operators: DashboardSource = {
           description: 'Resident memory of each replica.',
           unit: 'bytes',
           width: 12,
-          shows: byOperator,
           of: {
             '{{instance}}': `${max('instance', operatorProcess.gauge('process_resident_memory_bytes'))} and on(instance) ${alive}`,
           },
         }),
-      ],
+      ]),
     },
   ],
 }

@@ -95,3 +95,7 @@ export const states = panel('states', 24)
 export const heat = panel('heat', 8)
 /** The labels of series as rows. */
 export const table = panel('table', 24)
+
+/** Returns the panels of a row that has data only in the given case. */
+export const onlyIf = (shows: Shows, panels: readonly PanelSource[]): PanelSource[] =>
+  panels.map(each => ({ ...each, shows }))

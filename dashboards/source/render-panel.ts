@@ -65,6 +65,8 @@ const grafanaUnit = (unit: PanelUnit): string =>
   unit === 'count' ? 'locale' : unit === 'blocks' || unit.endsWith('/s') ? `suffix:${unit}` : unit
 
 const fixedColor = (color: string) => new FieldColorBuilder().mode(FieldColorModeId.Fixed).fixedColor(color)
+const legendBelow = () =>
+  new VizLegendOptionsBuilder().displayMode(LegendDisplayMode.List).placement(LegendPlacement.Bottom).showLegend(true)
 const hasOneSeries = ({ targets }: PanelSource): boolean => targets.length === 1 && !targets[0]?.legend.includes('{{')
 
 const builders = { lines: ofLines, number: ofNumber, states: ofStates, heat: ofHeat, table: ofTable }
@@ -83,12 +85,7 @@ function ofLines(source: PanelSource): timeseries.PanelBuilder {
     .lineWidth(1)
     .fillOpacity(source.stacked ? 25 : 0)
     .showPoints(VisibilityMode.Never)
-    .legend(
-      new VizLegendOptionsBuilder()
-        .displayMode(LegendDisplayMode.List)
-        .placement(LegendPlacement.Bottom)
-        .showLegend(true),
-    )
+    .legend(legendBelow())
     .tooltip(new VizTooltipOptionsBuilder().mode(TooltipDisplayMode.Multi).sort(SortOrder.Descending))
   if (source.stacked) builder.stacking(new StackingConfigBuilder().mode(StackingMode.Normal))
   if (hasOneSeries(source)) builder.colorScheme(fixedColor('blue'))
@@ -122,12 +119,7 @@ function ofStates(source: PanelSource): statetimeline.PanelBuilder {
     .showValue(VisibilityMode.Auto)
     .rowHeight(0.85)
     .fillOpacity(75)
-    .legend(
-      new VizLegendOptionsBuilder()
-        .displayMode(LegendDisplayMode.List)
-        .placement(LegendPlacement.Bottom)
-        .showLegend(true),
-    )
+    .legend(legendBelow())
     .dataLinks(source.targets.some(({ legend }) => legend === '{{node}}') ? [toNode()] : [])
 }
 

@@ -104,3 +104,9 @@ export const histogramQuantile = (share: number, by: string, buckets: Series<'co
  */
 export const orNone = (label: string, expression: string, alive: string): string =>
   `(${expression}) or on() label_replace(0 * count(${alive}), "${label}", "none", "", "")`
+
+/** Returns a function that gives the rates of a counter by labels, with a 0 called `none` under the first (see `orNone`). */
+export const ratesOrNone =
+  (alive: string) =>
+  (by: string, counter: Series<'counter'>): string =>
+    orNone(by.split(',')[0]!, sum(by, perSecond(counter)), alive)
