@@ -6,7 +6,6 @@ import type { MetricDefinition } from '../../foundation/metric-definition.ts'
 import { clientMetrics } from './client-metrics.ts'
 import { dashboardFiles, dashboards } from './dashboards.ts'
 import { expressions } from './expressions.ts'
-import { notShown } from './not-shown.ts'
 import { faultWindows, panelsOf, renderDashboard } from './render.ts'
 
 const catalogue = new Map<string, MetricDefinition>(
@@ -33,13 +32,8 @@ const panels = dashboards.flatMap(({ title, rows }) =>
 describe('the catalogue', () => {
   const shown = new Set([...targets.map(({ expression }) => expression), faultWindows].flatMap(metricsOf))
 
-  test('every metric is on a dashboard or in the list of exceptions', () => {
-    expect([...catalogue.keys()].filter(name => !shown.has(name) && !(name in notShown))).toEqual([])
-  })
-  test('the exceptions exist, are not shown, and have a reason', () => {
-    for (const [name, reason] of Object.entries(notShown)) {
-      expect([name, catalogue.has(name), shown.has(name), reason.length > 10]).toEqual([name, true, false, true])
-    }
+  test('every metric is on a dashboard', () => {
+    expect([...catalogue.keys()].filter(name => !shown.has(name))).toEqual([])
   })
   test('every shown metric is in the catalogue or from prom-client', () => {
     expect([...shown].filter(name => !catalogue.has(name) && !ofProcess.test(name))).toEqual([])
