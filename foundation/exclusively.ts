@@ -1,8 +1,10 @@
 // A lock between processes: a folder with the pid of its holder, by which a dead holder is recognized. Two processes that find
 // the same dead holder at one moment may both get the lock, so running the work twice must be harmless.
-import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+
+import { existsSync } from 'node:fs'
+import { mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { uptime } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 
 const POLL_EVERY_MS = 200
@@ -55,5 +57,33 @@ export function alive(pid: number): boolean {
     return true
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'EPERM'
+  }
+}
+
+/**
+ * Creates a folder once for this machine. `fill` gets the path of a folder that does not exist yet, which becomes `folder` when
+ * it is complete. Resolves with the reason when that fails.
+ */
+export async function createOnce(
+  folder: string,
+  withinMs: number,
+  fill: (partial: string) => Promise<unknown>,
+): Promise<string | undefined> {
+  if (existsSync(folder)) return undefined
+  const partial = `${folder}.partial-${process.pid}`
+  try {
+    await mkdir(dirname(folder), { recursive: true })
+    await exclusively(`${folder}.lock`, withinMs, async () => {
+      if (existsSync(folder)) return
+      try {
+        await fill(partial)
+        await rename(partial, folder)
+      } finally {
+        await rm(partial, { recursive: true, force: true })
+      }
+    })
+    return undefined
+  } catch (error) {
+    return (error as Error).message.slice(0, 500)
   }
 }

@@ -2,13 +2,11 @@
 // kept in the cache, beside the Kubernetes binaries.
 
 import { execFile } from 'node:child_process'
-import { existsSync } from 'node:fs'
-import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { goVersion, withTimeLimit } from './build-cache.ts'
 import { builtProgram, cacheFolder, toolPrefix } from './cache-folder.ts'
-import { exclusively } from './exclusively.ts'
+import { createOnce } from './exclusively.ts'
 import { packageFolder } from './package-folder.ts'
 
 export interface GoModule {
@@ -38,35 +36,23 @@ export async function goProgram(
   if (built !== undefined) return { program: built }
   if (go === null) return { missing: `no ${name} ${version} in ${cacheFolder()}, and no Go to build it` }
   const target = join(cacheFolder(), toolPrefix(name, version) + go)
-  await mkdir(cacheFolder(), { recursive: true })
-  try {
-    await exclusively(`${target}.lock`, MAX_BUILD_MS, async () => {
-      if (existsSync(target)) return
-      log(`building ${name} ${version} with ${go}, once for this machine: ${takes} or more`)
-      await build(path, version, target)
-    })
-  } catch (error) {
-    return { missing: `${name} ${version} could not be built: ${(error as Error).message.slice(0, 500)}` }
-  }
-  return { program: join(target, name) }
+  const problem = await createOnce(target, MAX_BUILD_MS, partial => {
+    log(`building ${name} ${version} with ${go}, once for this machine: ${takes} or more`)
+    return build(path, version, partial)
+  })
+  return problem ? { missing: `${name} ${version} could not be built: ${problem}` } : { program: join(target, name) }
 }
 
 async function build(path: string, version: string, target: string): Promise<void> {
-  const partial = `${target}.partial-${process.pid}`
-  try {
-    // Replaces GOFLAGS of the environment, so that the binary is the same wherever it is built.
-    // The linker drops the debug information anyway, and the compiler takes less time if it collects garbage less often.
-    const GOFLAGS = '-p=2 -buildvcs=false -gcflags=all=-dwarf=false'
-    const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS, GOGC: '400', GOBIN: partial }
-    // `go install` refuses a version of a module whose go.mod replaces others, as those of the Cosmos SDK do.
-    const [cwd, module] = path.startsWith('./')
-      ? [join(packageFolder(), path), '.']
-      : [cacheFolder(), `${path}@${version}`]
-    const args = ['-n', '10', 'go', 'install', '-trimpath', '-ldflags', '-s -w', module]
-    const options = { env, timeout: MAX_BUILD_MS, cwd }
-    await withTimeLimit(MAX_BUILD_MS, () => promisify(execFile)('nice', args, options))
-    await rename(partial, target)
-  } finally {
-    await rm(partial, { recursive: true, force: true })
-  }
+  // Replaces GOFLAGS of the environment, so that the binary is the same wherever it is built.
+  // The linker drops the debug information anyway, and the compiler takes less time if it collects garbage less often.
+  const GOFLAGS = '-p=2 -buildvcs=false -gcflags=all=-dwarf=false'
+  const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS, GOGC: '400', GOBIN: target }
+  // `go install` refuses a version of a module whose go.mod replaces others, as those of the Cosmos SDK do.
+  const [cwd, module] = path.startsWith('./')
+    ? [join(packageFolder(), path), '.']
+    : [cacheFolder(), `${path}@${version}`]
+  const args = ['-n', '10', 'go', 'install', '-trimpath', '-ldflags', '-s -w', module]
+  const options = { env, timeout: MAX_BUILD_MS, cwd }
+  await withTimeLimit(MAX_BUILD_MS, () => promisify(execFile)('nice', args, options))
 }

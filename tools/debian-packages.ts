@@ -1,11 +1,12 @@
 // Debian packages: installed as root, or only unpacked into the cache, which needs no root and runs no install scripts.
+
 import { execFile } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
-import { appendFile, mkdir, mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises'
+import { appendFile, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { cacheFolder } from '../foundation/cache-folder.ts'
-import { exclusively } from '../foundation/exclusively.ts'
+import { createOnce } from '../foundation/exclusively.ts'
 
 const execute = promisify(execFile)
 /** A working package server delivers the largest of our packages in less. */
@@ -81,21 +82,10 @@ export async function cachedPackages(
   if (!hasApt()) return { missing: `${wanted} of Debian: there is no apt-get on this machine` }
   const release = readFileSync('/etc/debian_version', 'utf8').trim().replaceAll('/', '-')
   const folder = join(cacheFolder(), `debian-${release}-${process.arch}-${packages.join('-')}`)
-  if (existsSync(folder)) return { folder }
-  const partial = `${folder}.partial-${process.pid}`
-  try {
-    await mkdir(cacheFolder(), { recursive: true })
-    await exclusively(`${folder}.lock`, MAX_FETCH_MS, async () => {
-      if (existsSync(folder)) return
-      log(`downloading ${wanted} of Debian ${release}, once for this machine`)
-      await mkdir(partial, { recursive: true })
-      await unpack(packages, partial)
-      await rename(partial, folder)
-    })
-    return { folder }
-  } catch (error) {
-    return { missing: `${wanted} of Debian cannot be downloaded: ${(error as Error).message.slice(0, 500)}` }
-  } finally {
-    await rm(partial, { recursive: true, force: true })
-  }
+  const problem = await createOnce(folder, MAX_FETCH_MS, async partial => {
+    log(`downloading ${wanted} of Debian ${release}, once for this machine`)
+    await mkdir(partial, { recursive: true })
+    await unpack(packages, partial)
+  })
+  return problem ? { missing: `${wanted} of Debian cannot be downloaded: ${problem}` } : { folder }
 }

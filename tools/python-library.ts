@@ -1,11 +1,10 @@
 // Python with one library of a pinned version, for tests that talk to a node through another implementation of its protocols.
 // Installed once per machine, in the cache.
-import { existsSync } from 'node:fs'
-import { mkdir, rename, rm } from 'node:fs/promises'
+
 import { join } from 'node:path'
 import { $ } from 'zx'
 import { cacheFolder } from '../foundation/cache-folder.ts'
-import { exclusively } from '../foundation/exclusively.ts'
+import { createOnce } from '../foundation/exclusively.ts'
 import type { FoundTool } from '../foundation/go-tool.ts'
 
 const versions = { websockets: '17.4', 'grpcio-tools': '1.86.0' } as const
@@ -23,27 +22,12 @@ export async function pythonWith(library: PythonLibrary): Promise<FoundTool> {
   })`python3 -c ${'import sys; print(*sys.version_info[:2], sep=".")'}`
   if (python.exitCode !== 0) return { missing: 'no python3' }
   const folder = join(cacheFolder(), `python${python.stdout.trim()}-${library}-${version}`)
-  const program = join(folder, 'bin', 'python')
-  try {
-    await mkdir(cacheFolder(), { recursive: true })
-    await exclusively(`${folder}.lock`, MAX_INSTALL_MS, async () => {
-      if (!existsSync(program)) await install(folder, `${library}==${version}`)
-    })
-  } catch (error) {
-    return { missing: `${library} ${version} could not be installed: ${(error as Error).message.slice(0, 500)}` }
-  }
-  return { program }
-}
-
-/** Installs into a temporary folder and renames it, which the environment's interpreter allows, unlike its scripts. */
-async function install(folder: string, requirement: string): Promise<void> {
-  const partial = `${folder}.partial-${process.pid}`
   const run = $({ quiet: true, timeout: MAX_INSTALL_MS })
-  try {
+  // The environment's interpreter allows that its folder is renamed, unlike its scripts.
+  const problem = await createOnce(folder, MAX_INSTALL_MS, async partial => {
     await run`python3 -m venv ${partial}`
-    await run`${partial}/bin/python -m pip install --quiet --disable-pip-version-check ${requirement}`
-    await rename(partial, folder)
-  } finally {
-    await rm(partial, { recursive: true, force: true })
-  }
+    await run`${partial}/bin/python -m pip install --quiet --disable-pip-version-check ${`${library}==${version}`}`
+  })
+  if (problem) return { missing: `${library} ${version} could not be installed: ${problem}` }
+  return { program: join(folder, 'bin', 'python') }
 }
