@@ -1,21 +1,18 @@
 // Debian packages: installed as root, or only unpacked into the cache, which needs no root and runs no install scripts.
 
 import { execFile } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { appendFile, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { cacheFolder } from '../foundation/cache-folder.ts'
-import { createOnce } from '../foundation/exclusively.ts'
 
 const execute = promisify(execFile)
-/** A working package server delivers the largest of our packages in less. */
-const MAX_FETCH_MS = 5 * 60_000
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024
 /** Another program, such as an automatic upgrade, may hold the lock of the package database. */
 const waitForLock = ['-o', 'DPkg::Lock::Timeout=300']
 
-const hasApt = (): boolean => existsSync('/usr/bin/apt-get')
+export const hasApt = (): boolean => existsSync('/usr/bin/apt-get')
 export const canInstall = (): boolean => process.getuid?.() === 0 && hasApt()
 
 interface AptPlace {
@@ -66,26 +63,4 @@ export async function unpack(packages: readonly string[], folder: string, { reco
   } finally {
     await rm(work, { recursive: true, force: true })
   }
-}
-
-export type FoundPackages = { readonly folder: string } | { readonly missing: string }
-
-/**
- * A folder of the cache with these packages unpacked: `<folder>/usr/bin/...`. `missing` says why there is none. Calls `log`
- * before a download.
- */
-export async function cachedPackages(
-  packages: readonly string[],
-  log: (line: string) => void = () => {},
-): Promise<FoundPackages> {
-  const wanted = packages.join(', ')
-  if (!hasApt()) return { missing: `${wanted} of Debian: there is no apt-get on this machine` }
-  const release = readFileSync('/etc/debian_version', 'utf8').trim().replaceAll('/', '-')
-  const folder = join(cacheFolder(), `debian-${release}-${process.arch}-${packages.join('-')}`)
-  const problem = await createOnce(folder, MAX_FETCH_MS, async partial => {
-    log(`downloading ${wanted} of Debian ${release}, once for this machine`)
-    await mkdir(partial, { recursive: true })
-    await unpack(packages, partial)
-  })
-  return problem ? { missing: `${wanted} of Debian cannot be downloaded: ${problem}` } : { folder }
 }

@@ -1,8 +1,9 @@
 // Rules for how the dashboards look, checked on their JSON.
 import type { Dashboard, Panel, RowPanel } from '@grafana/grafana-foundation-sdk/dashboard'
 import { expect, test } from 'vitest'
+import { panelsOf } from '../../test/fixtures/dashboards/panels.ts'
 import { dashboards } from './dashboards.ts'
-import { panelsOf, renderDashboard } from './render.ts'
+import { renderDashboard } from './render.ts'
 
 const rendered = dashboards.map(renderDashboard)
 const expressionsOf = ({ targets = [] }: Panel): string[] =>

@@ -3,10 +3,11 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { catalogues } from '../../api/metrics/catalogue.ts'
 import type { MetricDefinition } from '../../foundation/metric-definition.ts'
+import { expressions } from '../../test/fixtures/dashboards/expressions.ts'
+import { panelsOf } from '../../test/fixtures/dashboards/panels.ts'
 import { clientMetrics } from './client-metrics.ts'
 import { dashboardFiles, dashboards } from './dashboards.ts'
-import { expressions } from './expressions.ts'
-import { faultWindows, panelsOf, renderDashboard } from './render.ts'
+import { faultWindows, renderDashboard } from './render.ts'
 
 const catalogue = new Map<string, MetricDefinition>(
   [...catalogues, { metrics: clientMetrics }].flatMap(({ metrics }) => Object.entries(metrics)),

@@ -6,8 +6,9 @@ import { join } from 'node:path'
 import type { Dashboard, Panel } from '@grafana/grafana-foundation-sdk/dashboard'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { panelsOf } from '../../test/fixtures/dashboards/panels.ts'
 import { dashboards } from './dashboards.ts'
-import { panelsOf, renderDashboard } from './render.ts'
+import { renderDashboard } from './render.ts'
 
 interface Finding {
   readonly dashboard: string

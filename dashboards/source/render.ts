@@ -8,10 +8,8 @@ import {
   DashboardLinkBuilder,
   DashboardLinkType,
   DatasourceVariableBuilder,
-  type Panel,
   QueryVariableBuilder,
   RowBuilder,
-  type RowPanel,
   VariableRefresh,
   VariableSort,
 } from '@grafana/grafana-foundation-sdk/dashboard'
@@ -56,10 +54,6 @@ export function renderDashboard(source: DashboardSource): Dashboard {
   place(source, builder)
   return inSight(builder.build())
 }
-
-/** Returns all panels that are not rows, also those of collapsed rows. */
-export const panelsOf = ({ panels = [] }: Dashboard): Panel[] =>
-  panels.flatMap(panel => (panel.type === 'row' ? (panel as RowPanel).panels : [panel as Panel]))
 
 const sources: Record<Variable, { metric: string; label: string; several: boolean }> = {
   namespace: { metric: 'trellis_testnet_nodes', label: 'Namespace', several: false },

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { FakeCluster, settings } from '../../test/fixtures/operator/cluster.ts'
 import type { KubeObject } from '../runtime/resource.ts'
-import { invalidPlan, planTestnet } from './plan.ts'
+import { invalidPlan, Planner } from './plan.ts'
 import { checkStored } from './stored-testnet.ts'
 
 const bootstrap = { name: 'b', role: 'bootstrap' }
@@ -36,7 +36,7 @@ describe('a plan', () => {
     cluster.settle()
     cluster.growing = false
     cluster.tick()
-    const again = planTestnet(cluster.world(), settings, cluster.now)
+    const again = new Planner(settings).plan(cluster.world(), cluster.now)
     expect([again.apply, again.remove, again.notices]).toEqual([[], [], []])
   })
 
@@ -60,7 +60,10 @@ describe('a plan', () => {
   test('keeps the stored status until a new process has polled the nodes', () => {
     const cluster = settled()
     const rounds = { latest: new Map(), earlier: new Map() }
-    const { status } = planTestnet({ ...cluster.world(), rounds, statusWrittenAt: undefined }, settings, cluster.now)
+    const { status } = new Planner(settings).plan(
+      { ...cluster.world(), rounds, statusWrittenAt: undefined },
+      cluster.now,
+    )
     expect(status).toBeUndefined()
   })
 
@@ -69,12 +72,11 @@ describe('a plan', () => {
     const genesis = () => JSON.parse(testnetJson(cluster)).genesis
     const first = genesis()
     cluster.edit(spec(miners({ count: 5 }), { name: 'x', role: 'miner' }))
-    cluster.execute(planTestnet(cluster.world(), settings, cluster.now))
+    cluster.execute(new Planner(settings).plan(cluster.world(), cluster.now))
     expect(genesis()).toEqual(first)
     expect(first.validators).toHaveLength(3)
-    const { notices } = planTestnet(
+    const { notices } = new Planner(settings).plan(
       { ...cluster.world(), testnet: { ...cluster.testnet, status: {} } },
-      settings,
       cluster.now,
     )
     expect(notices).toContainEqual({
@@ -155,7 +157,7 @@ describe('a plan', () => {
     const labels = { 'trellis.dev/testnet': 't', 'trellis.dev/group': 'm' }
     const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 't-m', uid: 'old' }]
     const claim = { metadata: { name: 'data-t-m-0', labels, ownerReferences } }
-    const { apply } = planTestnet({ ...cluster.world(), claims: [claim] }, settings, cluster.now)
+    const { apply } = new Planner(settings).plan({ ...cluster.world(), claims: [claim] }, cluster.now)
     const sets = apply.filter(({ object }) => object.kind === 'StatefulSet').map(({ object }) => object.metadata.name)
     expect(sets).toEqual(['t-b'])
   })
@@ -165,7 +167,7 @@ describe('a plan', () => {
     const { genesis, ...rest } = JSON.parse(testnetJson(cluster))
     const accounts = Array.from({ length: 12_000 }, () => ({ address: 'a'.repeat(64), balance: 1 }))
     cluster.stored.set(TESTNET_MAP, withData(cluster, JSON.stringify({ ...rest, genesis: { ...genesis, accounts } })))
-    const { apply, remove, status } = planTestnet(cluster.world(), settings, cluster.now)
+    const { apply, remove, status } = new Planner(settings).plan(cluster.world(), cluster.now)
     expect([apply, remove]).toEqual([[], []])
     expect(status?.conditions?.[0]).toMatchObject({
       reason: 'TooLarge',
@@ -176,13 +178,13 @@ describe('a plan', () => {
   test('deletes a testnet at the end of its ttl, and ignores one that is being deleted', () => {
     const cluster = new FakeCluster({ ...spec(miners()), ttl: '10m' })
     cluster.settle()
-    const at = (minutes: number) => planTestnet(cluster.world(), settings, cluster.now + minutes * 60_000)
+    const at = (minutes: number) => new Planner(settings).plan(cluster.world(), cluster.now + minutes * 60_000)
     expect([at(9).expire, at(10).expire]).toEqual([false, true])
     expect(at(9).requeueAfterMs).toBeLessThanOrEqual(60_000)
     const { metadata } = cluster.testnet
     const going = { ...cluster.testnet, metadata: { ...metadata, deletionTimestamp: '2026-06-01T01:00:00Z' } }
     const world = { ...cluster.world(), testnet: going, stored: new Map() }
-    expect(planTestnet(world, settings, cluster.now)).toMatchObject({ apply: [], remove: [], expire: false })
+    expect(new Planner(settings).plan(world, cluster.now)).toMatchObject({ apply: [], remove: [], expire: false })
   })
 
   test('reports an invalid spec once, and changes nothing else', () => {
@@ -229,7 +231,7 @@ describe('a group that joins later', () => {
     expect(provisioned(cluster)).toEqual(['6/6', expect.objectContaining({ message: '6 nodes are ready' })])
     // Another process has not polled any node yet.
     const unheard = { ...cluster.world(), rounds: { latest: new Map(), earlier: new Map() } }
-    const { apply, remove } = planTestnet(unheard, settings, cluster.now)
+    const { apply, remove } = new Planner(settings).plan(unheard, cluster.now)
     expect([apply, remove]).toEqual([[], []])
   })
 
@@ -289,7 +291,7 @@ test.each([
   cluster.edit(withClass('fast'))
   const labels = { 'trellis.dev/group': 'm' }
   const claims = [{ metadata: { name: 'data-t-m-0', labels }, status: { phase } }]
-  const { remove, apply } = planTestnet({ ...cluster.world(), claims, pods: [] }, settings, cluster.now)
+  const { remove, apply } = new Planner(settings).plan({ ...cluster.world(), claims, pods: [] }, cluster.now)
   expect(remove.map(({ name }) => name)).toEqual(removed)
   expect(apply.map(({ object }) => object.metadata.name)).toEqual(applied)
   cluster.stored.delete('statefulsets/t-m')
@@ -358,7 +360,7 @@ describe('after any changes and interruptions of the operator', () => {
         }
         cluster.settle()
         expect(normal(cluster)).toEqual(normal(undisturbed))
-        const { apply, remove } = planTestnet(cluster.world(), settings, cluster.now)
+        const { apply, remove } = new Planner(settings).plan(cluster.world(), cluster.now)
         expect([apply, remove]).toEqual([[], []])
       }),
       { numRuns: RUNS },

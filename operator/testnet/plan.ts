@@ -83,10 +83,6 @@ export class Planner {
   }
 }
 
-/** A single plan, without a cache. */
-export const planTestnet = (world: TestnetWorld, settings: OperatorConfig, now: number): TestnetPlan =>
-  new Planner(settings).plan(world, now)
-
 /** Reports in the status that the spec is invalid to this operator, and changes nothing else. */
 export function invalidPlan(
   testnet: StoredTestnet,

@@ -5,7 +5,7 @@ import { runnerPodOptions } from '../build/pod-options.ts'
 import { withRunnerPlace } from '../refused-place.ts'
 import type { Secret, StatefulSet } from '../runtime/resource.ts'
 import { ChainAccesses } from './exposure.ts'
-import { planTestnet } from './plan.ts'
+import { Planner } from './plan.ts'
 import { checkStored } from './stored-testnet.ts'
 import type { TestnetWorld } from './world.ts'
 
@@ -17,7 +17,7 @@ const specWith = (group: object, more: object = {}) => ({
   ...more,
 })
 const plan = (cluster: FakeCluster, world: Partial<TestnetWorld> = {}, config = settings) =>
-  planTestnet({ ...cluster.world(), ...world }, config, cluster.now)
+  new Planner(config).plan({ ...cluster.world(), ...world }, cluster.now)
 const provisioned = ({ status }: ReturnType<typeof plan>) => {
   const { reason, message } = status!.conditions!.find(({ type }) => type === 'Provisioned')!
   return `${reason}: ${message}`

@@ -1,5 +1,5 @@
 // The input and the output of a reconciliation of a Testnet. `observe` makes the `World` from informer stores and the node
-// poller, the pure `planTestnet` makes a `Plan` of it, and `applyPlan` writes that.
+// poller, the pure `Planner` makes a `Plan` of it, and `applyPlan` writes that.
 import type { ChainAccess } from '../../api/access.ts'
 import type { TestnetStatus } from '../../api/status.ts'
 import type { Testnet } from '../../api/testnet.ts'

@@ -14,9 +14,9 @@ import { goProgram } from '../../foundation/go-tool.ts'
 import { findObstacle } from '../../local/network/support.ts'
 import { findByArgument } from '../../local/process-identity.ts'
 import { findInPath } from '../../sdk/shell-line.ts'
-import { cachedPackages } from '../../tools/debian-packages.ts'
 import installTools from '../agent/tools.setup.ts'
 import type { CommandLine } from '../local/command-line.ts'
+import { cachedPackages } from '../support/cached-packages.ts'
 
 /** The version that runs beside the pinned one in a testnet of two versions. */
 export const NEWEST_COMETBFT = 'v0.40.1'

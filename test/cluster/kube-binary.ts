@@ -8,7 +8,7 @@ import { $ } from 'zx'
 import { goVersion, withTimeLimit } from '../../foundation/build-cache.ts'
 import { cacheFolder } from '../../foundation/cache-folder.ts'
 import { exclusively } from '../../foundation/exclusively.ts'
-import { condaPrograms } from '../../tools/conda-packages.ts'
+import { condaPrograms } from '../support/conda-packages.ts'
 
 const source = join(import.meta.dirname, 'kube')
 const sourceFiles = ['go.mod', 'go.sum', 'main.go']

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { stringify } from 'yaml'
 import { $ } from 'zx'
-import { expressions } from '../../dashboards/source/expressions.ts'
+import { expressions } from '../fixtures/dashboards/expressions.ts'
 import { prometheusPrograms } from './debian-prometheus.ts'
 
 const found = await prometheusPrograms()

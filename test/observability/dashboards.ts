@@ -1,5 +1,5 @@
 // Asks a Prometheus for what the dashboards show.
-import { expressions, type PlainExpression, type VariableValues } from '../../dashboards/source/expressions.ts'
+import { expressions, type PlainExpression, type VariableValues } from '../fixtures/dashboards/expressions.ts'
 import type { Prometheus } from './prometheus.ts'
 
 /** From and to, milliseconds since the epoch. */

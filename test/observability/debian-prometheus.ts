@@ -1,6 +1,6 @@
 // Debian's Prometheus, server and promtool, unpacked into the cache: nothing is installed, no service starts.
 import { join } from 'node:path'
-import { cachedPackages } from '../../tools/debian-packages.ts'
+import { cachedPackages } from '../support/cached-packages.ts'
 
 export interface PrometheusPrograms {
   readonly prometheus: string

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { cachedPackages } from '../../tools/debian-packages.ts'
+import { cachedPackages } from '../support/cached-packages.ts'
 
 const launcher = resolve(import.meta.dirname, '../../bin/trellis')
 const shells = ['bash', 'zsh', 'fish'] as const

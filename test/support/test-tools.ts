@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type FoundTool, type GoModule, goProgram } from '../../foundation/go-tool.ts'
-import { condaPrograms } from '../../tools/conda-packages.ts'
+import { condaPrograms } from './conda-packages.ts'
 
 interface TestTool extends GoModule {
   readonly program: string

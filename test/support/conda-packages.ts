@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs'
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { $, which } from 'zx'
-import { cacheFolder } from '../foundation/cache-folder.ts'
-import { exclusively } from '../foundation/exclusively.ts'
-import type { FoundPackages } from './debian-packages.ts'
+import { cacheFolder } from '../../foundation/cache-folder.ts'
+import { exclusively } from '../../foundation/exclusively.ts'
+import type { FoundPackages } from './cached-packages.ts'
 
 /** Several times what a slow connection needs for Kubernetes, the largest. */
 const MAX_INSTALL_MS = 10 * 60_000

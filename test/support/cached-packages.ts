@@ -1,0 +1,32 @@
+// Debian packages that tests need, unpacked into the cache once for this machine.
+import { readFileSync } from 'node:fs'
+import { mkdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { cacheFolder } from '../../foundation/cache-folder.ts'
+import { createOnce } from '../../foundation/exclusively.ts'
+import { hasApt, unpack } from '../../tools/debian-packages.ts'
+
+/** A working package server delivers the largest of our packages in less. */
+const MAX_FETCH_MS = 5 * 60_000
+
+export type FoundPackages = { readonly folder: string } | { readonly missing: string }
+
+/**
+ * A folder of the cache with these packages unpacked: `<folder>/usr/bin/...`. `missing` says why there is none. Calls `log`
+ * before a download.
+ */
+export async function cachedPackages(
+  packages: readonly string[],
+  log: (line: string) => void = () => {},
+): Promise<FoundPackages> {
+  const wanted = packages.join(', ')
+  if (!hasApt()) return { missing: `${wanted} of Debian: there is no apt-get on this machine` }
+  const release = readFileSync('/etc/debian_version', 'utf8').trim().replaceAll('/', '-')
+  const folder = join(cacheFolder(), `debian-${release}-${process.arch}-${packages.join('-')}`)
+  const problem = await createOnce(folder, MAX_FETCH_MS, async partial => {
+    log(`downloading ${wanted} of Debian ${release}, once for this machine`)
+    await mkdir(partial, { recursive: true })
+    await unpack(packages, partial)
+  })
+  return problem ? { missing: `${wanted} of Debian cannot be downloaded: ${problem}` } : { folder }
+}
