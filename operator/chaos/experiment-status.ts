@@ -3,12 +3,12 @@
 import { type Condition, conditionMessage } from '../../api/conditions.ts'
 import { type ExperimentStatus, experimentConditions } from '../../api/status.ts'
 import { plural } from '../../foundation/format.ts'
-import { type ObjectCondition, setCondition } from '../runtime/conditions.ts'
+import { type ConditionContent, withConditions } from '../runtime/conditions.ts'
 import { digest } from '../runtime/drift.ts'
 import { type ObjectProgress, progressCondition, progressConditions } from '../runtime/progress.ts'
 import type { Notice } from '../testnet/world.ts'
 import { experimentProgress } from './progress.ts'
-import { isOver, type OperatorStatus } from './run.ts'
+import { isOver, type OperatorStatus, storedStatus } from './run.ts'
 import type { StoredExperiment } from './stored-experiment.ts'
 
 /** The operator's fields; undefined when the stored ones are equal. `now`: milliseconds since the epoch. */
@@ -23,18 +23,8 @@ export function statusOf(
   const cut: OperatorStatus = { ...said, ...(message !== undefined && { message }) }
   const conditions = conditionsOf(status, cut, experimentProgress(experiment, cut), generation, now)
   const after: ExperimentStatus = { observedGeneration: generation, conditions, ...given(cut) }
-  const {
-    observedGeneration,
-    conditions: before,
-    phase,
-    reason,
-    message: words,
-    endedAt,
-    waitingSince,
-    plan,
-    runs,
-  } = status
-  const stored = given({ phase, reason, message: words, endedAt, waitingSince, plan, runs })
+  const { observedGeneration, conditions: before } = status
+  const stored = given(storedStatus(experiment))
   return digest(after) === digest({ observedGeneration, conditions: before, ...stored }) ? undefined : after
 }
 
@@ -52,10 +42,7 @@ function conditionsOf(
   const over = isOver({ status: said })
   const reason = said.reason || said.phase || 'Pending'
   const message = said.message ?? ''
-  const verdicts: Record<
-    (typeof experimentConditions)[number],
-    Omit<ObjectCondition, 'type' | 'observedGeneration' | 'lastTransitionTime'>
-  > = {
+  const verdicts: Record<(typeof experimentConditions)[number], ConditionContent> = {
     Accepted:
       said.plan || (said.runs && said.reason !== 'Invalid')
         ? { status: 'True', reason: 'Planned', message: '' }
@@ -70,13 +57,11 @@ function conditionsOf(
     Ready: {
       status: progress.state === 'Done' ? 'True' : 'False',
       reason: progress.reason,
-      message: conditionMessage(progress.message),
+      message: progress.message,
     },
   }
-  const conditions = experimentConditions.flatMap(type => {
-    const before = (status.conditions ?? []).filter(condition => condition.type === type) as ObjectCondition[]
-    return setCondition(before, { type, observedGeneration, ...verdicts[type] }, new Date(now))
-  })
+  const contents = experimentConditions.map(type => ({ type, ...verdicts[type] }))
+  const conditions = withConditions(status.conditions ?? [], contents, observedGeneration, now)
   const earlier = progressCondition(status.conditions, observedGeneration)
   const since = earlier?.type === progress.state ? Date.parse(earlier.lastTransitionTime) : now
   return [...conditions, ...progressConditions(progress, observedGeneration, since)]

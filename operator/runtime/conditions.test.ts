@@ -1,42 +1,27 @@
-import { describe, expect, test } from 'vitest'
-import { MAX_MESSAGE, type ObjectCondition, setCondition } from './conditions.ts'
+import { expect, test } from 'vitest'
+import { MAX_CONDITION_MESSAGE_CHARS } from '../../api/conditions.ts'
+import { withConditions } from './conditions.ts'
 
-const noon = new Date('2026-11-20T12:00:00.123Z')
-const one = new Date('2026-11-20T13:00:00.456Z')
-const ready = { type: 'Ready', status: 'True' as const, reason: 'AllReady', message: 'all', observedGeneration: 1 }
+const noon = Date.parse('2026-11-20T12:00:00.123Z')
+const ready = { type: 'Ready', status: 'True' as const, reason: 'AllReady', message: 'all' }
 
-describe('setCondition', () => {
-  test.each([
-    ['a first condition', [], ready, ['12:00:00Z']],
-    ['the same status keeps its time', [['Ready', 'True']], { ...ready, reason: 'Still' }, ['11:00:00Z']],
-    ['another status moves it', [['Ready', 'False']], ready, ['12:00:00Z']],
-    ['another type is left alone', [['Connected', 'False']], ready, ['11:00:00Z', '12:00:00Z']],
-    [
-      'the order stays',
-      [
-        ['Ready', 'False'],
-        ['Connected', 'True'],
-      ],
-      ready,
-      ['12:00:00Z', '11:00:00Z'],
-    ],
-  ] as const)('%s', (_, before, next, times) => {
-    const conditions = before.map(
-      ([type, status]): ObjectCondition => ({
-        ...ready,
-        type,
-        status,
-        lastTransitionTime: '2026-11-20T11:00:00Z',
-      }),
-    )
-    const after = setCondition(conditions, next, noon)
-    expect(after.map(({ lastTransitionTime }) => lastTransitionTime.slice(11))).toEqual(times)
-    expect(after.find(({ type }) => type === next.type)).toMatchObject(next)
-  })
+test.each([
+  ['a first condition has the present time', [], '12:00:00Z'],
+  ['the same status keeps its time', [['Ready', 'True']], '11:00:00Z'],
+  ['another status moves it', [['Ready', 'False']], '12:00:00Z'],
+  ['the time of another type does not count', [['Connected', 'True']], '12:00:00Z'],
+] as const)('%s', (_, before, time) => {
+  const earlier = { reason: 'Earlier', message: '', lastTransitionTime: '2026-11-20T11:00:00Z' }
+  const previous = before.map(([type, status]) => ({ ...earlier, type, status }))
+  expect(withConditions(previous, [ready], 1, noon)).toEqual([
+    { ...ready, observedGeneration: 1, lastTransitionTime: `2026-11-20T${time}` },
+  ])
+})
 
-  test('cuts a message that is too long, and refuses an invalid reason', () => {
-    const [long] = setCondition([], { ...ready, message: 'x'.repeat(MAX_MESSAGE + 1) }, one)
-    expect(long?.message.length).toBe(MAX_MESSAGE)
-    expect(() => setCondition([], { ...ready, reason: 'two words' }, one)).toThrow('"two words" is not a valid reason')
-  })
+test('cuts a message that is too long, and refuses an invalid reason', () => {
+  const [long] = withConditions([], [{ ...ready, message: 'x'.repeat(MAX_CONDITION_MESSAGE_CHARS + 1) }], 1, noon)
+  expect(long?.message.length).toBe(MAX_CONDITION_MESSAGE_CHARS)
+  expect(() => withConditions([], [{ ...ready, reason: 'two words' }], 1, noon)).toThrow(
+    '"two words" is not a valid reason',
+  )
 })

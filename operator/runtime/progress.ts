@@ -27,7 +27,7 @@ export function progressConditions(
       reason,
       message: conditionMessage(message),
       observedGeneration,
-      lastTransitionTime: transitionTime(new Date(since)),
+      lastTransitionTime: transitionTime(since),
     },
   ]
 }

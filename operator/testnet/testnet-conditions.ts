@@ -1,17 +1,16 @@
 // The conditions of a Testnet as they are stored in its status. What holds has a message without numbers, so that a healthy
 // network causes no writes.
-import { type Condition, conditionMessage, type TestnetCondition } from '../../api/conditions.ts'
+
+import type { Condition, TestnetCondition } from '../../api/conditions.ts'
 import { pluralIs } from '../../foundation/format.ts'
 import { type ChainTerms, healthy, networkConditions } from '../../testnet/convergence.ts'
-import { type NewCondition, setCondition } from '../runtime/conditions.ts'
+import { type ConditionContent, withConditions } from '../runtime/conditions.ts'
 import type { PollAnswers } from './answers.ts'
 import type { Cause } from './causes.ts'
 import { connectionFix } from './connection-fix.ts'
 import { EXPERIMENT_RUNNING } from './experiment-hold.ts'
 import type { RolloutProgress } from './rollout.ts'
 import type { TestnetWorld } from './world.ts'
-
-export type ConditionContent = Pick<Condition, 'status' | 'reason' | 'message'>
 
 export interface Provision {
   /** The experiment for which changes wait; undefined when none do. */
@@ -126,30 +125,6 @@ const steadyMessages: Partial<Record<TestnetCondition, string>> = {
 function unchanged(before: Condition | undefined): ConditionContent {
   if (before && before.reason !== 'Suspended') return before
   return { status: 'Unknown', reason: 'NotAsked', message: 'no node has been polled yet' }
-}
-
-/** The conditions with this content; times move only where a status does. */
-export function withConditions(
-  previous: readonly Condition[],
-  contents: readonly (ConditionContent & { readonly type: TestnetCondition })[],
-  observedGeneration: number,
-  now: number,
-): Condition[] {
-  const known = previous as Parameters<typeof setCondition>[0]
-  return contents.flatMap(({ type, status, reason, message }) => {
-    const next: NewCondition = {
-      type,
-      status,
-      reason,
-      message: conditionMessage(message),
-      observedGeneration,
-    }
-    return setCondition(
-      known.filter(condition => condition.type === type),
-      next,
-      new Date(now),
-    )
-  })
 }
 
 function some(names: readonly string[]): string {
