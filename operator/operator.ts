@@ -1,11 +1,14 @@
 // Assembles the operator: informers, controllers, poller, leader election and the two servers. `main.ts` runs it as a
 // process.
+
 import { operatorMetrics } from '../api/metrics/operator.ts'
 import { testnetMetrics } from '../api/metrics/testnet.ts'
 import { registerMetrics } from '../foundation/metrics-registry.ts'
 import type { Log } from '../runtime/observe/log.ts'
 import { OutsideMetrics, type OutsideView } from '../testnet/outside-metrics.ts'
-import { chaosParts } from './chaos/start.ts'
+import { ChaosController } from './chaos/controller.ts'
+import { experiments } from './chaos/stored-experiment.ts'
+import { openChaosStores } from './chaos/stores.ts'
 import type { OperatorConfig } from './config.ts'
 import { outsideView } from './outside-view.ts'
 import { serveReadApi } from './read-api/server.ts'
@@ -15,6 +18,7 @@ import type { ElectionTimes } from './runtime/election.ts'
 import { EventRecorder } from './runtime/events.ts'
 import { serveHealth } from './runtime/health.ts'
 import type { InformerNote } from './runtime/informer.ts'
+import type { InformerSet, WatchTimes } from './runtime/informer-set.ts'
 import { Leader, type LeaderNote } from './runtime/leader.ts'
 import { countAnswers, countNotes, observeInformer, runtimeMetrics, showLeader } from './runtime/metrics.ts'
 import { informerChecks, operate } from './runtime/operate.ts'
@@ -24,7 +28,7 @@ import { batchMs } from './testnet/batching.ts'
 import { TestnetController } from './testnet/controller.ts'
 import { NodePoller, type PollTimes } from './testnet/poller.ts'
 import { TestnetReadSource } from './testnet/read-source.ts'
-import { openStores, type WatchTimes } from './testnet/stores.ts'
+import { openStores } from './testnet/stores.ts'
 
 export interface OperatorOptions {
   readonly config: OperatorConfig
@@ -84,16 +88,14 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     countNotes(metrics, resource)(note)
     logInformer(name, note)
   }
-  const stores = openStores(api, {
-    namespaces: config.namespaces,
-    watchTimes,
+  const watching = { api, namespaces: config.namespaces, watchTimes, onNote }
+  const stores = openStores({
+    ...watching,
     onTestnet: key => {
       changed(key)
       chaos?.controller.add(key)
     },
     onDeleted: (resource, object) => testnets.memory.removed(resource, object),
-    onNote,
-    now,
   })
   const testnets = new TestnetController({
     config,
@@ -103,7 +105,7 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     stores,
     poller,
     pollTimes,
-    experimentOn: key => chaos?.experimentOn(key),
+    experimentOn: key => chaos?.reconciler.experimentOn(key),
     rng,
     now,
   })
@@ -117,37 +119,51 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     onError: (key, error, retryInMs) => log.warn('reconciliation failed', { testnet: key, error, retryInMs }),
   })
 
-  const chaos = chaosParts({
-    config,
-    api,
-    writer,
-    recorder,
-    metrics,
-    testnetStores: stores,
-    watchTimes,
-    onNote,
-    onError: (key, error, retryInMs) =>
-      log.warn('reconciliation of experiments failed', { testnet: key, error, retryInMs }),
-    onOutcome: outcome => outside.count(outcome),
-    onTestnet: key => controller.add(key),
-    now,
-  })
+  const chaosParts = (runner: NonNullable<OperatorConfig['runner']>) => {
+    const ofChaos: InformerSet = openChaosStores({
+      ...watching,
+      onTestnet: key => {
+        queue.add(key)
+        controller.add(key)
+      },
+      onDeleted: (resource, object) => reconciler.memory.removed(resource, object),
+    })
+    const reconciler: ChaosController = new ChaosController({
+      runner,
+      api,
+      writer,
+      recorder,
+      stores: ofChaos,
+      testnetStores: stores,
+      onOutcome: outcome => outside.count(outcome),
+    })
+    const queue: Controller = new Controller({
+      name: 'chaos',
+      reconcile: (key, signal) => reconciler.reconcile(key, signal),
+      metrics,
+      concurrency: config.concurrency,
+      onError: (key, error, retryInMs) =>
+        log.warn('reconciliation of experiments failed', { testnet: key, error, retryInMs }),
+    })
+    return { controller: queue, reconciler, stores: ofChaos }
+  }
+  const chaos = config.runner && chaosParts(config.runner)
 
   const controllers = [controller, ...(chaos ? [chaos.controller] : [])]
-  const required = stores.places.flat()
-  const optional = [...stores.optional, ...(chaos?.informers ?? [])]
+  const required = stores.required.places.flat()
+  const optional = [...stores.optional, ...(chaos?.stores.places.flat() ?? [])]
   const informers = [...required, ...optional]
   registered.onScrape(() => {
     for (const each of controllers) each.observe()
     for (const informer of informers) observeInformer(metrics, informer)
     // Only the leader exports these series; otherwise sums over all replicas would be wrong.
-    const view = leader.isLeader ? outsideView(source, chaos?.stores.experiments() ?? []) : nothing
+    const view = leader.isLeader ? outsideView(source, chaos?.stores.list(experiments) ?? []) : nothing
     outside.show(view)
   })
   const health = await serveHealth({
     host: config.listen.host,
     port: config.listen.health,
-    ...informerChecks(...stores.places),
+    ...informerChecks(...stores.required.places),
     scrape: () => registered.scrape(),
   })
   const readApi = await serveReadApi({
@@ -159,13 +175,7 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     await health.close()
     throw error
   })
-  const parts = {
-    informers: required,
-    optionalInformers: optional,
-    controllers,
-    leader,
-    recorder,
-  }
+  const parts = { informers: required, optionalInformers: optional, controllers, leader, recorder }
   const ended = operate(parts, stop).finally(async () => {
     closed.abort()
     await Promise.all([readApi.close(), health.close()])

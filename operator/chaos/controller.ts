@@ -11,11 +11,12 @@ import type { Api } from '../runtime/api.ts'
 import { isConflict, isNotFound } from '../runtime/api-error.ts'
 import type { ReconcileResult } from '../runtime/controller.ts'
 import type { EventRecorder } from '../runtime/events.ts'
+import { BY_TESTNET, type InformerSet } from '../runtime/informer-set.ts'
 import { type ApiResource, type KubeObject, nameOf, type ObjectName, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
 import { isRefusal } from '../testnet/apply.ts'
 import { testnets } from '../testnet/stored-testnet.ts'
-import { BY_NAMESPACE, BY_TESTNET, type Stores } from '../testnet/stores.ts'
+import { BY_NAMESPACE, type Stores } from '../testnet/stores.ts'
 import type { ExperimentHold } from '../testnet/world.ts'
 import { WriteMemory } from '../testnet/write-memory.ts'
 import { enforcedSince } from './command-policy.ts'
@@ -24,11 +25,12 @@ import { observeChaos } from './observe.ts'
 import { planChaos } from './plan.ts'
 import { isOver } from './run.ts'
 import { checkStoredExperiment, experiments } from './stored-experiment.ts'
-import { BY_TARGET, type ChaosStores } from './stores.ts'
 import type { ChaosWorld, ExperimentChanges } from './world.ts'
 
 /** Retry interval until the informers have listed. */
 const NOT_SYNCED_MS = 1_000
+/** Testnets wait no longer for the list of experiments, because their definition may be missing. */
+const LISTED_WITHIN_MS = 10_000
 /** Retry interval for refused objects, because quotas and roles may change. */
 const REFUSED_MS = 5_000
 const MAX_REFUSALS = 1_024
@@ -38,7 +40,7 @@ export interface ChaosControllerParts {
   readonly api: Api
   readonly writer: Writer
   readonly recorder: EventRecorder
-  readonly stores: ChaosStores
+  readonly stores: InformerSet
   readonly testnetStores: Stores
   /** Called when this process is the first to report the end of a run. */
   readonly onOutcome: (outcome: RunOutcome) => void
@@ -47,6 +49,7 @@ export interface ChaosControllerParts {
 export class ChaosController {
   readonly memory = new WriteMemory()
   readonly #parts: ChaosControllerParts
+  readonly #startedAt = performance.now()
   /** The server's reasons by uid of the experiment. */
   readonly #refusals = new Map<string, string>()
 
@@ -58,7 +61,7 @@ export class ChaosController {
   async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult> {
     const { stores, testnetStores, runner } = this.#parts
     const { namespace = '', name } = nameOf(key)
-    if (!stores.synced(namespace)) return { requeueAfterMs: NOT_SYNCED_MS }
+    if (!stores.hasListed(namespace)) return { requeueAfterMs: NOT_SYNCED_MS }
     const world = observeChaos(
       { namespace, testnet: name },
       {
@@ -73,15 +76,20 @@ export class ChaosController {
     const { experiments: plans, requeueAfterMs } = planChaos({ ...world, policySince }, { runner }, Date.now())
     let refused = false
     for (const plan of plans) refused = (await this.#carryOut(plan, signal)) || refused
-    if (!this.runningOn(key)) await this.#restoreImages(key, signal)
+    if (!this.#runningOn(key)) await this.#restoreImages(key, signal)
     const after = [requeueAfterMs, ...(refused ? [REFUSED_MS] : [])].filter(time => time !== undefined)
     return after.length > 0 ? { requeueAfterMs: Math.min(...after) } : {}
   }
 
-  /** The experiment that runs on the testnet; undefined when none does. */
-  runningOn(key: string): ExperimentHold | undefined {
+  /** The experiment that runs on the testnet; `unknown` until the experiments have been listed. */
+  experimentOn(key: string): ExperimentHold | 'unknown' | undefined {
+    const isListed = this.#parts.stores.hasListed(nameOf(key).namespace ?? '')
+    return isListed || performance.now() - this.#startedAt > LISTED_WITHIN_MS ? this.#runningOn(key) : 'unknown'
+  }
+
+  #runningOn(key: string): ExperimentHold | undefined {
     const { namespace = '' } = nameOf(key)
-    for (const stored of this.#parts.stores.of(experiments, namespace)?.by(BY_TARGET, key) ?? []) {
+    for (const stored of this.#parts.stores.of(experiments, namespace)?.by(BY_TESTNET, key) ?? []) {
       const hold = holdBy(this.memory.newest(experiments, stored.metadata, stored) ?? stored)
       if (hold) return hold
     }

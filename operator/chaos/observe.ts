@@ -1,5 +1,7 @@
 // Makes a world from the stores and from the recent writes of this process. Reads caches only; sends no requests.
+
 import { experimentStatusSchema } from '../../api/status.ts'
+import { BY_TESTNET, type InformerSet } from '../runtime/informer-set.ts'
 import { type ApiResource, type Event, type Job, type KubeObject, resources } from '../runtime/resource.ts'
 import type { ReadStore } from '../runtime/store.ts'
 import { withReadableStatus } from '../stored-document.ts'
@@ -8,14 +10,14 @@ import type { StoredTestnet } from '../testnet/world.ts'
 import type { WriteMemory } from '../testnet/write-memory.ts'
 import { TARGET_LABEL } from './names.ts'
 import { experiments, type StoredExperiment } from './stored-experiment.ts'
-import { BY_TARGET, type ChaosStores, experimentKey } from './stores.ts'
+import { experimentKey } from './stores.ts'
 import type { ChaosWorld } from './world.ts'
 
 /** A plan gets at most so many warnings, the newest. */
 const MAX_WARNINGS = 64
 
 export interface ChaosSources {
-  readonly stores: ChaosStores
+  readonly stores: InformerSet
   readonly memory: WriteMemory
   readonly testnet: StoredTestnet | undefined
   /** Warnings of the namespace. */
@@ -30,7 +32,7 @@ export function observeChaos(
   const key = `${namespace}/${testnet}`
   const known = <T extends KubeObject>(resource: ApiResource<T>, ofTarget: (object: T) => boolean): T[] => {
     const store: ReadStore<T> | undefined = stores.of(resource, namespace)
-    const stored = new Map((store?.by(BY_TARGET, key) ?? []).map(object => [object.metadata.name, object]))
+    const stored = new Map((store?.by(BY_TESTNET, key) ?? []).map(object => [object.metadata.name, object]))
     // Created recently, and not in the store yet.
     for (const written of memory.all(resource as unknown as ApiResource, namespace) as T[])
       if (ofTarget(written) && !stored.has(written.metadata.name)) stored.set(written.metadata.name, written)
@@ -44,7 +46,7 @@ export function observeChaos(
       withReadableStatus(each, experimentStatusSchema),
     ),
     jobs: known<Job>(resources.jobs, ({ metadata }) => metadata.labels?.[TARGET_LABEL] === testnet),
-    pods: stores.of(resources.pods, namespace)?.by(BY_TARGET, key) ?? [],
+    pods: stores.of(resources.pods, namespace)?.by(BY_TESTNET, key) ?? [],
     warnings: events
       .filter(({ regarding }) => regarding?.kind === resources.jobs.kind)
       .sort((a, b) => eventTime(a) - eventTime(b))

@@ -71,7 +71,7 @@ export class TestnetController {
 
   /** Brings the testnet nearer to its spec. */
   async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult> {
-    if (!this.#parts.stores.hasListed(nameOf(key).namespace ?? '')) return { requeueAfterMs: REQUEUE_MS }
+    if (!this.#parts.stores.required.hasListed(nameOf(key).namespace ?? '')) return { requeueAfterMs: REQUEUE_MS }
     const stored = this.#stored(key)
     // The garbage collector deletes its objects, because it owns them.
     if (!stored || stored.metadata.deletionTimestamp) {

@@ -3,11 +3,12 @@ import { randomBytes } from 'node:crypto'
 import { nodeConfigSchema } from '../../api/node-config.ts'
 import { ADMIN_TOKEN } from '../build/configuration.ts'
 import { testnetObject } from '../build/names.ts'
+import { BY_TESTNET } from '../runtime/informer-set.ts'
 import { isForeign } from '../runtime/owner.ts'
 import { type ApiResource, type Event, type KubeObject, type Pod, resources, type Secret } from '../runtime/resource.ts'
 import { eventTime } from './event-time.ts'
 import { testnets } from './stored-testnet.ts'
-import { BY_NAMESPACE, BY_TESTNET, regardable, routes, type Stores, testnetKey } from './stores.ts'
+import { BY_NAMESPACE, regardable, routes, type Stores, testnetKey } from './stores.ts'
 import type { ObjectRefusal, Rounds, TestnetWorld } from './world.ts'
 import type { WriteMemory } from './write-memory.ts'
 
@@ -88,7 +89,7 @@ export function observeTestnet(
     adminToken: storedToken(testnet, stored) ?? token,
     refusals,
     statusWrittenAt,
-    served: stores.testnets().length,
+    served: stores.required.list(testnets).length,
   }
 }
 

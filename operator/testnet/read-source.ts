@@ -50,7 +50,7 @@ export class TestnetReadSource implements ReadSource {
   }
 
   unready(): string | undefined {
-    const unlisted = this.#stores.places.map(place => place.find(({ hasSynced }) => !hasSynced))
+    const unlisted = this.#stores.required.places.map(place => place.find(({ hasSynced }) => !hasSynced))
     const pending = unlisted.find(informer => informer && informer.problem === undefined)
     if (pending) return `${pending.name} are not listed yet`
     // Answers for the other namespaces when the objects of one cannot be listed.
@@ -59,7 +59,7 @@ export class TestnetReadSource implements ReadSource {
   }
 
   testnets(): readonly TestnetView[] {
-    return this.#stores.testnets().map(stored => this.#view(stored))
+    return this.#stores.required.list(testnets).map(stored => this.#view(stored))
   }
 
   testnet({ namespace, name }: TestnetName): TestnetView | undefined {

@@ -1,52 +1,31 @@
 // The informers of the Testnet controller: one set for all namespaces, or one for each served namespace.
 
 import { OWN_IMAGE_ANNOTATION, TESTNET_LABEL } from '../build/names.ts'
-import type { Api } from '../runtime/api.ts'
-import { Informer, type InformerNote, type InformerOptions, type StoreChange } from '../runtime/informer.ts'
+import type { Informer } from '../runtime/informer.ts'
+import { InformerSet, type InformerSetOptions } from '../runtime/informer-set.ts'
 import {
   type ApiResource,
   type Event,
   type KubeNode,
   type KubeObject,
+  keyOf,
   type Pod,
   resources,
 } from '../runtime/resource.ts'
-import type { ReadStore } from '../runtime/store.ts'
 import { Machines } from './machines.ts'
 import { testnets, withReadableTestnetStatus } from './stored-testnet.ts'
-import type { StoredTestnet } from './world.ts'
 
 /** Namespace of the kubelets' heartbeat leases. */
 const NODE_LEASES = 'kube-node-lease'
 
-type AnyInformer = Informer<KubeObject>
-
-export interface Stores {
-  /** The store of a resource: Testnets, or objects with the label of a testnet. */
-  of<T extends KubeObject>(resource: ApiResource<T>, namespace: string): ReadStore<T> | undefined
-  testnets(): readonly StoredTestnet[]
-  /** The required informers, one list for each served namespace or one for all. */
-  readonly places: readonly (readonly AnyInformer[])[]
-  /** Whether all required informers of the namespace have listed. No testnet in it is reconciled before. */
-  hasListed(namespace: string): boolean
+export interface Stores extends Pick<InformerSet, 'of'> {
+  /** Testnets, and objects with the label of one. No testnet is reconciled before those of its namespace are listed. */
+  readonly required: InformerSet
   /** Informers that are only needed to find causes, and those of routes. */
-  readonly optional: readonly AnyInformer[]
+  readonly optional: readonly Informer<KubeObject>[]
   /** Undefined when this operator may not read the cluster's Nodes. */
   readonly nodes: Informer<KubeNode> | undefined
   readonly machines: Machines
-}
-
-export type WatchTimes = Required<Pick<InformerOptions<KubeObject>, 'watchSeconds' | 'watchGraceMs'>>
-
-export interface StoresOptions {
-  /** All when empty. */
-  readonly namespaces: readonly string[]
-  /** Called when a testnet or one of its objects changed; `key` is `namespace/name`. */
-  readonly onTestnet: (key: string) => void
-  readonly onNote: (informer: string, resource: ApiResource, note: InformerNote) => void
-  readonly onDeleted: (resource: ApiResource, object: KubeObject) => void
-  readonly watchTimes?: WatchTimes | undefined
-  readonly now: () => number
 }
 
 /** Kinds of objects that have the label of their testnet. */
@@ -64,8 +43,6 @@ export const labelled = [
 /** These have the label too. No testnet waits for their informers, because a cluster may lack the kind. */
 export const routes: readonly ApiResource[] = [resources.ingresses, resources.httpRoutes]
 
-/** Index of labelled objects by `namespace/testnet`. */
-export const BY_TESTNET = 'testnet'
 /** Index of events by namespace. */
 export const BY_NAMESPACE = 'namespace'
 
@@ -74,129 +51,71 @@ export function testnetKey({ metadata }: KubeObject): string | undefined {
   return name && metadata.namespace ? `${metadata.namespace}/${name}` : undefined
 }
 
-export function openStores(api: Api, options: StoresOptions): Stores {
-  const { namespaces, onTestnet, onNote, onDeleted, watchTimes, now } = options
-  const everywhere = namespaces.length === 0
-  const places = new Map<string | undefined, AnyInformer[]>()
-  const optional: AnyInformer[] = []
-  const byPlace = new Map<string, AnyInformer>()
-  const open = <T extends KubeObject>(
-    resource: ApiResource<T>,
-    into: AnyInformer[],
-    more: InformerOptions<T>,
-    onListening?: () => void,
-  ): Informer<T> => {
-    let broken = false
-    const informer: Informer<T> = new Informer<T>(api, resource, {
-      now,
-      ...watchTimes,
-      ...more,
-      onNote: note => {
-        // A cluster without the Gateway API is healthy. A Testnet that needs it says so in its status.
-        const isAbsent = routes.includes(resource) && note.kind === 'broke' && ['404', 'NotFound'].includes(note.reason)
-        if (!isAbsent) onNote(informer.name, resource, note)
-        if (note.kind === 'broke') broken = true
-        else if (broken || note.kind === 'listed') {
-          broken = false
-          onListening?.()
-        }
-      },
+export function openStores(options: InformerSetOptions): Stores {
+  const required = new InformerSet(options)
+  const optional = new InformerSet({
+    ...options,
+    onNote: (informer, resource, note) => {
+      // A cluster without the Gateway API is healthy. A Testnet that needs it says so in its status.
+      const isAbsent = routes.includes(resource) && note.kind === 'broke' && ['404', 'NotFound'].includes(note.reason)
+      if (!isAbsent) options.onNote(informer, resource, note)
+    },
+  })
+  required.addByTestnet(testnets, ({ metadata }) => keyOf(metadata), { trim: withReadableTestnetStatus })
+  const selection = { labelSelector: TESTNET_LABEL }
+  for (const resource of labelled)
+    required.addByTestnet(resource as ApiResource, testnetKey, {
+      selection,
+      ...(resource === resources.pods && { trim: trimPod as (object: KubeObject) => KubeObject }),
     })
-    into.push(informer as unknown as AnyInformer)
-    return informer
-  }
-
-  for (const namespace of everywhere ? [undefined] : new Set(namespaces)) {
-    const required: AnyInformer[] = []
-    places.set(namespace, required)
-    const keep = (resource: ApiResource, informer: unknown) =>
-      byPlace.set(place(resource, namespace), informer as AnyInformer)
-    keep(
-      testnets,
-      open(testnets, required, {
-        selection: { namespace },
-        trim: withReadableTestnetStatus,
-        onChange: change => {
-          if (change.kind === 'deleted') onDeleted(testnets, change.object)
-          const { namespace: of, name } = change.object.metadata
-          onTestnet(`${of}/${name}`)
-        },
-      }),
-    )
-    for (const resource of [...labelled, ...routes])
-      keep(
-        resource,
-        open(resource as ApiResource<KubeObject>, routes.includes(resource) ? optional : required, {
-          selection: { namespace, labelSelector: TESTNET_LABEL },
-          indexes: { [BY_TESTNET]: object => [testnetKey(object) ?? ''] },
-          ...(resource === resources.pods && { trim: trimPod as (object: KubeObject) => KubeObject }),
-          onChange: (change: StoreChange<KubeObject>) => {
-            if (change.kind === 'deleted') onDeleted(resource, change.object)
-            const key = testnetKey(change.object)
-            if (key !== undefined) onTestnet(key)
-          },
-        }),
-      )
-    keep(
-      resources.events,
-      open(resources.events, optional, {
-        selection: { namespace, fieldSelector: 'type=Warning' },
-        indexes: { [BY_NAMESPACE]: ({ metadata }) => [metadata.namespace ?? ''] },
-        trim: trimEvent,
-        onChange: ({ kind, object }) => {
-          const key = kind === 'deleted' ? undefined : testnetOf(object)
-          if (key !== undefined) onTestnet(key)
-        },
-      }),
-    )
-  }
-
-  const of = <T extends KubeObject>(resource: ApiResource<T>, namespace: string) =>
-    byPlace.get(place(resource, everywhere ? undefined : namespace))?.store as unknown as ReadStore<T> | undefined
-  /** The testnet that a warning concerns; undefined when it concerns none. */
-  const testnetOf = ({ regarding }: Event): string | undefined => {
-    const found = regarding?.namespace && regardable.find(({ kind }) => kind === regarding.kind)
-    if (!found) return undefined
-    const about = of(found as ApiResource<KubeObject>, regarding.namespace!)?.get(
-      `${regarding.namespace}/${regarding.name}`,
-    )
-    return about && testnetKey(about)
-  }
+  for (const resource of routes) optional.addByTestnet(resource, testnetKey, { selection })
+  optional.add(resources.events, {
+    selection: { fieldSelector: 'type=Warning' },
+    indexes: { [BY_NAMESPACE]: ({ metadata }) => [metadata.namespace ?? ''] },
+    trim: trimEvent,
+    onChange: ({ kind, object }) => {
+      const key = kind === 'deleted' ? undefined : testnetOf(object, required)
+      if (key !== undefined) options.onTestnet(key)
+    },
+  })
 
   const machines = new Machines()
-  let nodes: Informer<KubeNode> | undefined
-  if (everywhere) {
-    nodes = open(resources.nodes, optional, { trim: trimNode })
-    open(
-      resources.leases,
-      optional,
-      {
-        selection: { namespace: NODE_LEASES },
-        onChange: ({ kind, object }) =>
-          kind === 'deleted' ? machines.removed(object) : machines.renewed(object, now()),
-      },
-      () => machines.listening(now()),
-    )
-  }
+  const nodes = options.namespaces.length === 0 ? watchMachines(optional, machines) : undefined
   return {
-    of,
-    testnets: () =>
-      [...byPlace].flatMap(([key, informer]) =>
-        key.startsWith(`${testnets.plural} `) ? (informer.store.list() as StoredTestnet[]) : [],
-      ),
-    places: [...places.values()],
-    hasListed: namespace =>
-      places.get(everywhere ? undefined : namespace)?.every(({ hasSynced }) => hasSynced) ?? false,
-    optional,
+    of: (resource, namespace) => required.of(resource, namespace) ?? optional.of(resource, namespace),
+    required,
+    optional: optional.places.flat(),
     nodes,
     machines,
   }
 }
 
+/** Returns the key of the testnet that a warning concerns; undefined when it concerns none. */
+function testnetOf({ regarding }: Event, stores: InformerSet): string | undefined {
+  const found = regarding?.namespace && regardable.find(({ kind }) => kind === regarding.kind)
+  if (!found) return undefined
+  const about = stores.of(found as ApiResource, regarding.namespace!)?.get(`${regarding.namespace}/${regarding.name}`)
+  return about && testnetKey(about)
+}
+
+/** Returns the informer of the cluster's Nodes. */
+function watchMachines(informers: InformerSet, machines: Machines): Informer<KubeNode> | undefined {
+  let broken = false
+  const [nodes] = informers.add(resources.nodes, { trim: trimNode })
+  informers.add(resources.leases, {
+    selection: { namespace: NODE_LEASES },
+    onChange: ({ kind, object }) =>
+      kind === 'deleted' ? machines.removed(object) : machines.renewed(object, performance.now()),
+    onNote: ({ kind }) => {
+      if (kind !== 'broke' && (broken || kind === 'listed')) machines.listening(performance.now())
+      broken = kind === 'broke'
+    },
+  })
+  return nodes
+}
+
 /** Kinds whose warnings matter to a testnet. */
 export const regardable = [resources.statefulSets, resources.pods, resources.persistentVolumeClaims] as const
-
-const place = ({ plural }: ApiResource, namespace: string | undefined) => `${plural} ${namespace ?? ''}`
 
 type PodContainer = NonNullable<Pod['spec']>['containers'][number]
 
