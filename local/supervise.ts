@@ -49,7 +49,6 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
     folder,
     record,
     network,
-    random: Math.random,
     warn,
     ...(options.onChange && { onChange: options.onChange }),
   })

@@ -67,7 +67,6 @@ export interface SupervisedNodeOptions {
   /** The nice value of the node's processes. */
   readonly nice: number
   readonly onChange: () => void
-  readonly random: () => number
 }
 
 export class SupervisedNode {
@@ -337,7 +336,7 @@ export class SupervisedNode {
       failure ?? this.#outOfMemory ?? (signal ? `ended by ${signal}` : `exit code ${code}${words ? `: ${words}` : ''}`)
     const decision =
       failure === undefined
-        ? decideRestart(this.#crashes, now, code, this.#options.random)
+        ? decideRestart(this.#crashes, now, code, Math.random)
         : ({ kind: 'give-up', reason: 'could not be started' } as const)
     this.#crashes = [...this.#crashes.filter(at => now - at < CRASH_WINDOW_MS), now]
     if (decision.kind === 'give-up') {

@@ -30,7 +30,6 @@ export interface SupervisorOptions {
   readonly folder: string
   readonly record: TestnetRecord
   readonly network?: Namespaces | undefined
-  readonly random: () => number
   /** Called after every change of a node. */
   readonly onChange?: (record: TestnetRecord) => void
   /** Called for problems that stop nothing, for example when the record cannot be written. */
@@ -63,7 +62,6 @@ export class Supervisor {
           network: options.network,
           timeLapse: options.record.timeLapse,
           nice: options.network ? niceValue(options.record.nodes.length, availableParallelism()) : 0,
-          random: options.random,
           onChange: () => this.#changed(),
         }),
       ]),

@@ -59,8 +59,6 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
   const metrics = runtimeMetrics(registered)
   const outside = new OutsideMetrics(registered)
   const api = new Api(kubeConfig, { onAnswer: countAnswers(metrics) })
-  const now = () => performance.now()
-  const rng = Math.random
   const closed = new AbortController()
   const { namespace, lease } = config
 
@@ -106,8 +104,6 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     poller,
     pollTimes,
     experimentOn: key => chaos?.reconciler.experimentOn(key),
-    rng,
-    now,
   })
   const source = new TestnetReadSource(stores, testnets, poller)
   const controller: Controller = new Controller({

@@ -26,10 +26,6 @@ export class NodeEvents {
     this.#source = source
   }
 
-  get followed(): number {
-    return this.#followed.size
-  }
-
   /** Returns the function that ends it. @throws ReadError 503 when too many nodes are followed */
   listen(of: TestnetName, nodes: readonly string[], listener: Listener): () => void {
     const keys = nodes.map(node => ({ node, key: `${of.namespace}/${of.name}/${node}` }))

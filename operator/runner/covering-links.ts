@@ -20,7 +20,6 @@ export class CoveringLinks implements FaultStore<LinkRow> {
   readonly #inner: FaultStore<LinkRow>
   readonly #addresses: NodeHosts
   readonly #signal: AbortSignal
-  readonly #now: () => number
   /** The rows in force, by node and id. */
   readonly #rows = new Map<string, Map<string, LinkRow>>()
   /** Requests to each node are sent one after the other, so that no row arrives after its removal. */
@@ -29,11 +28,10 @@ export class CoveringLinks implements FaultStore<LinkRow> {
   readonly #versions = new Map<string, number>()
 
   /** Works until the signal aborts. */
-  constructor(inner: FaultStore<LinkRow>, addresses: NodeHosts, signal: AbortSignal, now: () => number = Date.now) {
+  constructor(inner: FaultStore<LinkRow>, addresses: NodeHosts, signal: AbortSignal) {
     this.#inner = inner
     this.#addresses = addresses
     this.#signal = signal
-    this.#now = now
     addresses.onChange(node => {
       for (const [holder, rows] of this.#rows)
         if (holder === node || [...rows.values()].some(row => names(row, node))) void this.#again(holder)
@@ -64,7 +62,7 @@ export class CoveringLinks implements FaultStore<LinkRow> {
         await this.#next(node, async () => {
           const row = this.#rows.get(node)?.get(id)
           // The row or its lease has ended in the meantime.
-          if (!row || row.endsAt <= this.#now()) return void due.delete(id)
+          if (!row || row.endsAt <= Date.now()) return void due.delete(id)
           try {
             await this.#inner.put(node, this.#addressed(row), { signal: this.#signal, timeoutMs: PUT_TIMEOUT_MS })
             due.delete(id)

@@ -41,11 +41,6 @@ export class NotLeaderError extends Error {
   override readonly name = 'NotLeaderError'
 }
 
-/** A retry cannot help before the object is changed; the message says how. */
-export class TerminalError extends Error {
-  override readonly name = 'TerminalError'
-}
-
 export const isNotFound = (error: unknown): boolean => error instanceof ApiError && error.status === 404
 export const isConflict = (error: unknown): boolean => error instanceof ApiError && error.status === 409
 /** The resource version is no longer in the server's history. */
@@ -61,8 +56,7 @@ const terminal = new Set([400, 405, 406, 413, 415, 422])
 const UNTYPED = 'failed to create typed patch object'
 
 export const isTerminal = (error: unknown): boolean =>
-  error instanceof TerminalError ||
-  (error instanceof ApiError && (terminal.has(error.status) || error.message.includes(UNTYPED)))
+  error instanceof ApiError && (terminal.has(error.status) || error.message.includes(UNTYPED))
 
 /** The error for an answer's status code and body. The body is a metav1.Status unless a proxy answered. */
 export function apiError(status: number, body: unknown, retryAfter: number | undefined): ApiError {

@@ -1,6 +1,3 @@
-// Processes a queue of keys with a limited number of workers. A key is only a name: each reconciliation reads the present
-// state.
-import type { Rng } from '../../foundation/random.ts'
 import { isTerminal, NotLeaderError } from './api-error.ts'
 import type { RuntimeMetrics } from './metrics.ts'
 import { QueueState } from './queue-state.ts'
@@ -27,18 +24,12 @@ export interface ControllerOptions {
   readonly concurrency?: number
   /** Whether the key needs few writes. One worker takes only such keys, so that they do not wait for many large ones. */
   readonly isSmall?: (key: string) => boolean
-  readonly timeoutMs?: number
-  /** Monotonic milliseconds. */
-  readonly now?: () => number
-  readonly rng?: Rng
 }
 
 export class Controller {
   readonly name: string
   readonly #options: ControllerOptions
   readonly #queue: QueueState
-  readonly #now: () => number
-  readonly #rng: Rng
   readonly #running = new Set<Promise<void>>()
   /** Keys being processed that are not small. */
   #large = 0
@@ -50,20 +41,18 @@ export class Controller {
     this.name = options.name
     this.#options = options
     this.#queue = new QueueState(undefined, options.isSmall)
-    this.#now = options.now ?? (() => performance.now())
-    this.#rng = options.rng ?? Math.random
     options.metrics.maxConcurrent.set({ controller: this.name }, options.concurrency ?? DEFAULT_CONCURRENCY)
   }
 
   /** May be called before `run`, and after its end, when it has no effect. */
   add(key: string): void {
-    if (this.#queue.add(key, this.#now())) this.#options.metrics.queueAdds.inc({ name: this.name })
+    if (this.#queue.add(key, performance.now())) this.#options.metrics.queueAdds.inc({ name: this.name })
     this.#turn()
   }
 
   /** Adds the key after the delay, or earlier if an earlier call said so. */
   addAfter(key: string, delayMs: number): void {
-    this.#queue.addAt(key, this.#now() + delayMs)
+    this.#queue.addAt(key, performance.now() + delayMs)
     this.#turn()
   }
 
@@ -80,7 +69,7 @@ export class Controller {
   /** Sets the gauges that change with time; to be called before a scrape. */
   observe(): void {
     const { metrics } = this.#options
-    const times = [...this.#queue.working.values()].map(since => (this.#now() - since) / 1_000)
+    const times = [...this.#queue.working.values()].map(since => (performance.now() - since) / 1_000)
     metrics.queueDepth.set({ name: this.name }, this.#queue.depth)
     metrics.activeWorkers.set({ controller: this.name }, times.length)
     metrics.unfinishedSeconds.set(
@@ -93,11 +82,11 @@ export class Controller {
   #turn(): void {
     const { concurrency = DEFAULT_CONCURRENCY, isSmall = () => true, metrics } = this.#options
     if (!this.#signal || this.#signal.aborted) return
-    const added = this.#queue.wake(this.#now())
+    const added = this.#queue.wake(performance.now())
     if (added > 0) metrics.queueAdds.inc({ name: this.name }, added)
     while (this.#running.size < concurrency) {
       const isReserved = concurrency > 1 && this.#large >= concurrency - 1
-      const taken = this.#queue.take(this.#now(), isReserved)
+      const taken = this.#queue.take(performance.now(), isReserved)
       if (!taken) break
       metrics.queueSeconds.observe({ name: this.name }, taken.waitedMs / 1_000)
       const large = isSmall(taken.key) ? 0 : 1
@@ -120,7 +109,7 @@ export class Controller {
     this.#timerDue = due
     if (due === Number.POSITIVE_INFINITY) return
     // setTimeout may fire a little early by this clock, and fires at once for more than 2^31 ms.
-    const inMs = Math.min(2 ** 31 - 1, Math.max(0, Math.ceil(due - this.#now())))
+    const inMs = Math.min(2 ** 31 - 1, Math.max(0, Math.ceil(due - performance.now())))
     this.#timer = setTimeout(() => {
       this.#timer = undefined
       this.#turn()
@@ -128,18 +117,18 @@ export class Controller {
   }
 
   async #work(key: string, signal: AbortSignal): Promise<void> {
-    const { metrics, reconcile, timeoutMs = RECONCILE_TIMEOUT_MS, onError } = this.#options
+    const { metrics, reconcile, onError } = this.#options
     const controller = this.name
-    const started = this.#now()
+    const started = performance.now()
     const late = new AbortController()
     const timer = setTimeout(
-      () => late.abort(new Error(`reconciliation of ${key} took longer than ${timeoutMs} ms`)),
-      timeoutMs,
+      () => late.abort(new Error(`reconciliation of ${key} took longer than ${RECONCILE_TIMEOUT_MS} ms`)),
+      RECONCILE_TIMEOUT_MS,
     )
     try {
       const { requeueAfterMs } = await reconcile(key, late.signal)
       this.#queue.forget(key)
-      if (requeueAfterMs !== undefined) this.#queue.addAt(key, this.#now() + requeueAfterMs)
+      if (requeueAfterMs !== undefined) this.#queue.addAt(key, performance.now() + requeueAfterMs)
       metrics.reconciles.inc({ controller, result: requeueAfterMs === undefined ? 'success' : 'requeue_after' })
     } catch (error) {
       // The new leader does the work, and an abort at the end of the process is not a failure.
@@ -151,14 +140,14 @@ export class Controller {
         metrics.terminalErrors.inc({ controller })
         onError?.(key, error, undefined)
       } else {
-        const pause = this.#queue.retry(key, this.#now(), this.#rng)
+        const pause = this.#queue.retry(key, performance.now(), Math.random)
         metrics.queueRetries.inc({ name: controller })
         onError?.(key, error, pause)
       }
     } finally {
       clearTimeout(timer)
-      this.#queue.done(key, this.#now())
-      const seconds = (this.#now() - started) / 1_000
+      this.#queue.done(key, performance.now())
+      const seconds = (performance.now() - started) / 1_000
       metrics.reconcileSeconds.observe({ controller }, seconds)
       metrics.workSeconds.observe({ name: controller }, seconds)
     }

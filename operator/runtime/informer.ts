@@ -2,7 +2,6 @@
 // one ended. It notices a dead connection within a minute, because every stream ends after WATCH_SECONDS or is ended after
 // a grace period. `silentMs` is the time since the last answer.
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Rng } from '../../foundation/random.ts'
 import type { Api, Selection, WatchEvent } from './api.ts'
 import { ApiError, ConnectionError, isGone } from './api-error.ts'
 import { type InformerStep, initialStanding, planRetry, SHORT_WATCH_MS, type StreamResult } from './informer-plan.ts'
@@ -44,7 +43,6 @@ export interface InformerOptions<T extends KubeObject> {
   readonly trim?: (object: T) => T
   /** Monotonic milliseconds. */
   readonly now?: () => number
-  readonly rng?: Rng
   readonly pageSize?: number
   readonly watchSeconds?: number
   readonly watchGraceMs?: number
@@ -56,7 +54,6 @@ export class Informer<T extends KubeObject> {
   readonly #options: InformerOptions<T>
   readonly #store: ObjectStore<T>
   readonly #now: () => number
-  readonly #rng: Rng
   readonly #synced = Promise.withResolvers<void>()
   readonly #settled = Promise.withResolvers<void>()
   #hasSynced = false
@@ -72,7 +69,6 @@ export class Informer<T extends KubeObject> {
     this.#options = options
     this.#store = new ObjectStore<T>(options.indexes)
     this.#now = options.now ?? (() => performance.now())
-    this.#rng = options.rng ?? Math.random
     this.#contactAt = this.#now()
   }
 
@@ -142,7 +138,7 @@ export class Informer<T extends KubeObject> {
         outcome = failure(error, progressed || this.#now() - openedAt >= SHORT_WATCH_MS)
         if (error instanceof ApiError) this.#refused(error, watching)
       }
-      next = planRetry(next.standing, outcome, watching, this.#rng)
+      next = planRetry(next.standing, outcome, watching, Math.random)
       if (outcome.kind !== 'listed' && !(outcome.kind === 'ended' && next.delayMs === 0)) {
         const reason = outcome.kind === 'failed' ? outcome.reason : outcome.kind
         this.#options.onNote?.({ kind: 'broke', reason, next: next.action, delayMs: Math.round(next.delayMs) })
@@ -200,7 +196,7 @@ export class Informer<T extends KubeObject> {
   async #watch(signal: AbortSignal, on: { onOpen: () => void; onProgress: () => void }): Promise<StreamResult> {
     const { selection = {}, watchSeconds = WATCH_SECONDS, watchGraceMs = WATCH_GRACE_MS, onNote } = this.#options
     // Spreads the requests of informers that start together.
-    const timeoutSeconds = Math.max(1, Math.round(watchSeconds * (1 - 0.2 * this.#rng())))
+    const timeoutSeconds = Math.max(1, Math.round(watchSeconds * (1 - 0.2 * Math.random())))
     const started = this.#now()
     const stop = new AbortController()
     let disordered = false

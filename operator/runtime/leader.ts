@@ -3,7 +3,6 @@
 // One write can still arrive late: the one that was being sent when the whole process was stopped. The API server cannot
 // refuse it; the next leader sees the change and corrects it.
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Rng } from '../../foundation/random.ts'
 import type { Api } from './api.ts'
 import { isConflict, isNotFound, NotLeaderError } from './api-error.ts'
 import {
@@ -25,6 +24,8 @@ import type { WriteGuard } from './writer.ts'
 
 /** Spreads the requests of followers; client-go's factor. */
 const JITTER = 1.2
+/** Monotonic milliseconds, which must advance while the process is stopped (SIGSTOP). */
+const now = (): number => performance.now()
 
 export type LeaderNote =
   | { readonly kind: 'leading'; readonly transitions: number }
@@ -38,16 +39,12 @@ export interface LeaderOptions {
   readonly identity: string
   readonly times?: ElectionTimes
   readonly onNote?: (note: LeaderNote) => void
-  /** Monotonic milliseconds, which must advance while the process is stopped (SIGSTOP). */
-  readonly now?: () => number
-  readonly rng?: Rng
 }
 
 export class Leader implements WriteGuard {
   readonly #api: Api
   readonly #options: LeaderOptions
   readonly #times: ElectionTimes
-  readonly #now: () => number
   readonly #term = new AbortController()
   readonly #elected = Promise.withResolvers<void>()
   #state: Election
@@ -61,7 +58,6 @@ export class Leader implements WriteGuard {
     this.#api = api
     this.#options = options
     this.#times = options.times ?? electionTimes
-    this.#now = options.now ?? (() => performance.now())
     this.#state = newElection(options.identity, this.#times)
   }
 
@@ -76,7 +72,7 @@ export class Leader implements WriteGuard {
   }
 
   get isLeader(): boolean {
-    return this.#leading && !this.#term.signal.aborted && mayWrite(this.#state, this.#now())
+    return this.#leading && !this.#term.signal.aborted && mayWrite(this.#state, now())
   }
 
   /**
@@ -96,7 +92,7 @@ export class Leader implements WriteGuard {
    * writes are done.
    */
   async run(signal: AbortSignal): Promise<void> {
-    const { rng = Math.random, onNote } = this.#options
+    const { onNote } = this.#options
     const until = AbortSignal.any([signal, this.#term.signal])
     while (!until.aborted) {
       try {
@@ -106,7 +102,7 @@ export class Leader implements WriteGuard {
         if (!until.aborted && !isConflict(error)) onNote?.({ kind: 'failed', message: (error as Error).message })
       }
       this.#expire()
-      const pause = this.#times.retryMs * (this.#leading ? 1 : 1 + (JITTER - 1) * rng())
+      const pause = this.#times.retryMs * (this.#leading ? 1 : 1 + (JITTER - 1) * Math.random())
       await delay(pause, undefined, { signal: until }).catch(() => {})
     }
   }
@@ -123,32 +119,32 @@ export class Leader implements WriteGuard {
     } catch (error) {
       if (!isConflict(error)) throw error
       // A renewal that was in flight may have succeeded and changed the lease.
-      const now = await this.#read(signal)
-      if (now?.record.holderIdentity === this.#options.identity) await this.#write(record, now, signal)
+      const seen = await this.#read(signal)
+      if (seen?.record.holderIdentity === this.#options.identity) await this.#write(record, seen, signal)
     }
   }
 
   async #step(signal: AbortSignal): Promise<void> {
     if (!this.#leading || !this.#fresh) {
-      this.#state = observed(this.#state, await this.#read(signal), this.#now())
+      this.#state = observed(this.#state, await this.#read(signal), now())
       this.#fresh = true
       // Another process took the lease, so this one was paused for longer than it knew.
       if (this.#leading && this.#state.heldSince === undefined) return this.#lose()
     }
-    const sentAt = this.#now()
+    const sentAt = now()
     if (this.#leading && !mayWrite(this.#state, sentAt)) return this.#lose()
     const step = decide(this.#state, sentAt, new Date())
     if (step.kind === 'wait') return this.#follow(step.holder)
     const seen = await this.#write(step.record, this.#state.seen, signal)
     // A leader whose answer came too late has lost, even if it is still the holder.
-    if (this.#leading && !mayWrite(this.#state, this.#now())) return this.#lose()
-    this.#state = afterWrite(this.#state, seen, sentAt, this.#now())
-    if (mayWrite(this.#state, this.#now())) this.#lead()
+    if (this.#leading && !mayWrite(this.#state, now())) return this.#lose()
+    this.#state = afterWrite(this.#state, seen, sentAt, now())
+    if (mayWrite(this.#state, now())) this.#lead()
   }
 
   #lead(): void {
     clearTimeout(this.#watchdog)
-    this.#watchdog = setTimeout(() => this.#expire(), Math.max(0, mayWriteUntil(this.#state) - this.#now()) + 1)
+    this.#watchdog = setTimeout(() => this.#expire(), Math.max(0, mayWriteUntil(this.#state) - now()) + 1)
     this.#watchdog.unref()
     if (this.#leading) return
     this.#leading = true
@@ -158,7 +154,7 @@ export class Leader implements WriteGuard {
 
   /** Ends the term when its time is over. */
   #expire(): void {
-    if (this.#leading && !mayWrite(this.#state, this.#now())) this.#lose()
+    if (this.#leading && !mayWrite(this.#state, now())) this.#lose()
   }
 
   #follow(holder: string): void {

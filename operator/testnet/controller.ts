@@ -36,9 +36,6 @@ export interface ControllerParts {
   readonly pollTimes?: PollTimes | undefined
   /** The experiment that runs on a testnet; `unknown` until the experiments have been listed. */
   readonly experimentOn: (key: string) => ExperimentHold | 'unknown' | undefined
-  readonly rng: () => number
-  /** Monotonic milliseconds. */
-  readonly now: () => number
 }
 
 /** What this process remembers of a testnet between two reconciliations. All of it may be lost. */
@@ -51,9 +48,9 @@ interface Memory {
 }
 
 export class TestnetController {
-  readonly memory: WriteMemory
+  readonly memory = new WriteMemory()
   readonly #parts: ControllerParts
-  readonly #planner: Planner
+  readonly planner: Planner
   readonly #checked = new StoredTestnets()
   readonly #held = new HeldSpecs()
   readonly #chains = new ChainAccesses()
@@ -61,12 +58,7 @@ export class TestnetController {
 
   constructor(parts: ControllerParts) {
     this.#parts = parts
-    this.#planner = new Planner(parts.config)
-    this.memory = new WriteMemory(parts.now)
-  }
-
-  get planner(): Planner {
-    return this.#planner
+    this.planner = new Planner(parts.config)
   }
 
   /** Brings the testnet nearer to its spec. */
@@ -96,20 +88,19 @@ export class TestnetController {
       return {}
     }
     this.#parts.poller.follow(key, this.following(world))
-    const { writer, now, rng } = this.#parts
     const outcome = await applyPlan(plan, {
-      writer,
+      writer: this.#parts.writer,
       memory: this.memory,
       world,
-      standing: wanted => of.refusals.standing(wanted, now()),
+      standing: wanted => of.refusals.standing(wanted, performance.now()),
       signal,
     })
-    const learned = of.refusals.learn(outcome, plan.apply, now(), rng)
+    const learned = of.refusals.learn(outcome, plan.apply, performance.now(), Math.random)
     // The status that says Ready must also have the addresses of what was just exposed.
     const hasExposed = outcome.taken.length > 0 && world.testnet.spec.groups.some(({ expose }) => expose)
     const written = hasExposed ? this.#observe(checked.valid, of, []).stored : []
     const after = { ...world, stored: new Map([...world.stored, ...written]), refusals: of.refusals.list() }
-    const final = learned || hasExposed ? this.#planner.plan(after, Date.now()) : plan
+    const final = learned || hasExposed ? this.planner.plan(after, Date.now()) : plan
     await this.#report(
       stored,
       { ...final, notices: [...final.notices, ...outcome.altered.map(alteration)] },
@@ -117,7 +108,8 @@ export class TestnetController {
       signal,
     )
     if (outcome.transient !== undefined) throw outcome.transient
-    const refusedMs = of.refusals.nextDue === undefined ? undefined : Math.max(0, of.refusals.nextDue - now())
+    const refusedMs =
+      of.refusals.nextDue === undefined ? undefined : Math.max(0, of.refusals.nextDue - performance.now())
     return { requeueAfterMs: earliest(final.requeueAfterMs, refusedMs) }
   }
 
@@ -179,7 +171,7 @@ export class TestnetController {
     of: Memory,
     found: readonly { resource: ApiResource; object: KubeObject }[],
   ): TestnetWorld {
-    const { stores, poller, now, experimentOn } = this.#parts
+    const { stores, poller, experimentOn } = this.#parts
     const { namespace, name } = testnet.metadata
     const experiment = experimentOn(`${namespace}/${name}`)
     const held = this.#held.hold(testnet, experiment === 'unknown' ? undefined : experiment, Date.now())
@@ -192,7 +184,7 @@ export class TestnetController {
       token: of.token,
       found,
       now: Date.now(),
-      monotonic: now(),
+      monotonic: performance.now(),
     })
     of.token = world.adminToken
     return world
@@ -210,14 +202,14 @@ export class TestnetController {
     const observed = this.#observe(testnet, of, [])
     const chain = await this.#chains.of(observed)
     const world = { ...observed, chain }
-    const plan = this.#planner.plan(world, Date.now())
+    const plan = this.planner.plan(world, Date.now())
     const found = await this.#getUnlisted(
       plan.apply.filter(({ resource, object }) => !world.stored.has(worldKey(resource, object.metadata.name))),
       signal,
     )
     if (found.length === 0) return { world, plan }
     const whole = { ...this.#observe(testnet, of, found), chain }
-    return { world: whole, plan: this.#planner.plan(whole, Date.now()) }
+    return { world: whole, plan: this.planner.plan(whole, Date.now()) }
   }
 
   /** Returns those of the objects that exist on the API server. */

@@ -1,7 +1,6 @@
 // Polls the nodes of testnets for their status, in rounds. Independent of Kubernetes: `follow` sets which nodes to poll.
 import type { Branch } from '../../api/branch.ts'
 import { BranchNames } from '../../chaos/branches.ts'
-import type { Rng } from '../../foundation/random.ts'
 import { askNode, type NodeAnswer, type PollTarget } from '../../runtime/http/request-status.ts'
 import { statusBranches } from '../../testnet/head-groups.ts'
 import type { Rounds } from './world.ts'
@@ -75,7 +74,6 @@ export interface PollerOptions {
   readonly signal: AbortSignal
   /** Monotonic milliseconds. */
   readonly now?: () => number
-  readonly rng?: Rng
 }
 
 /** Rounds kept of a testnet. */
@@ -89,14 +87,12 @@ export class NodePoller {
   readonly #options: PollerOptions
   readonly #courses = new Map<string, Course>()
   readonly #now: () => number
-  readonly #rng: Rng
   #asked = 0
   readonly #waiting: (() => void)[] = []
 
   constructor(options: PollerOptions) {
     this.#options = options
     this.#now = options.now ?? (() => performance.now())
-    this.#rng = options.rng ?? Math.random
     options.signal.addEventListener('abort', () => {
       for (const key of [...this.#courses.keys()]) this.forget(key)
     })
@@ -166,7 +162,7 @@ export class NodePoller {
     clearTimeout(course.timer)
     const intervalMs = course.following.intervalMs * slowdown(this.#courses.values().map(({ following }) => following))
     // Spreads the rounds of testnets that were created together.
-    const jittered = intervalMs * (0.9 + 0.2 * this.#rng())
+    const jittered = intervalMs * (0.9 + 0.2 * Math.random())
     const latest = course.history.at(-1)
     const inMs = latest ? latest.at + jittered - this.#now() : 0
     course.timer = setTimeout(

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, inject, test } from 'vitest'
 import { operatorMetrics } from '../../api/metrics/operator.ts'
 import { registerMetrics } from '../../foundation/metrics-registry.ts'
-import { type ApiError, isTerminal, TerminalError } from '../../operator/runtime/api-error.ts'
+import { ApiError, isTerminal } from '../../operator/runtime/api-error.ts'
 import { Controller, type ReconcileResult } from '../../operator/runtime/controller.ts'
 import { marked, matchesIntent } from '../../operator/runtime/drift.ts'
 import { EventRecorder } from '../../operator/runtime/events.ts'
@@ -56,7 +56,7 @@ function copier(identity: string, { concurrency = 4 } = {}) {
       if (!source) return {}
       if (source.data?.bad) {
         recorder.record(source, { type: 'Warning', reason: 'Bad', action: 'Copy', note: source.data.bad })
-        throw new TerminalError(source.data.bad)
+        throw new ApiError(422, source.data.bad)
       }
       const { name } = nameOf(key)
       const wanted: ConfigMap = marked({
