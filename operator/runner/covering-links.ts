@@ -1,5 +1,6 @@
 // Keeps link rows up to date with the pods. Rows contain the addresses of nodes. When a pod is replaced and has another
 // address, every row with that node is put again, and the new pod gets its own rows. The runner does not notice.
+import pLimit, { type LimitFunction } from 'p-limit'
 import type { LinkRow } from '../../api/link.ts'
 import type { FaultStatus } from '../../api/observation.ts'
 import type { NodeCallOptions } from '../../chaos/runner/node-client.ts'
@@ -23,7 +24,7 @@ export class CoveringLinks implements FaultStore<LinkRow> {
   /** The rows in force, by node and id. */
   readonly #rows = new Map<string, Map<string, LinkRow>>()
   /** Requests to each node are sent one after the other, so that no row arrives after its removal. */
-  readonly #turns = new Map<string, Promise<unknown>>()
+  readonly #turns = new Map<string, LimitFunction>()
   /** Counts the changes of addresses in each node's rows, so that an outdated attempt stops. */
   readonly #versions = new Map<string, number>()
 
@@ -85,13 +86,8 @@ export class CoveringLinks implements FaultStore<LinkRow> {
     }
   }
 
-  async #next<T>(node: string, work: () => Promise<T>): Promise<T> {
-    const turn = (this.#turns.get(node) ?? Promise.resolve()).then(work)
-    this.#turns.set(
-      node,
-      turn.catch(() => {}),
-    )
-    return await turn
+  #next<T>(node: string, work: () => Promise<T>): Promise<T> {
+    return this.#turns.getOrInsertComputed(node, () => pLimit(1))(work)
   }
 }
 

@@ -1,7 +1,9 @@
 // ConfigMaps in which a runner stores its run. They are owned by the experiment. The resume state is for the runner's
 // successor, the record for people and for `trellis chaos judge`.
+
 import { promisify } from 'node:util'
 import { gunzip, gzip } from 'node:zlib'
+import pLimit from 'p-limit'
 import type { RunRecord } from '../../chaos/record.ts'
 import { type ResumeState, resumeStateSchema } from '../../chaos/runner/resume-state.ts'
 import { MAX_DATA_BYTES } from '../build/configuration.ts'
@@ -34,7 +36,7 @@ export class RunStorage {
   readonly #writer: Writer
   readonly #owner: StoredExperiment
   readonly #claim: ResumeStateClaim
-  #saving: Promise<void> = Promise.resolve()
+  readonly #inTurn = pLimit(1)
   #noting = false
 
   /** `holder`: the unique name of this runner. */
@@ -72,23 +74,20 @@ export class RunStorage {
 
   /** Resolves when the resume state is stored. Calls are queued. @throws SupersededError, the last error of the API server */
   async saveResumeState(resumeState: ResumeState, signal: AbortSignal): Promise<void> {
-    const saved = this.#saving.then(async () => {
+    await this.#inTurn(async () => {
       const data = await resumeStateData(resumeState)
       await persistently(RESUME_STATE_WITHIN_MS, signal, () => this.#claim.write(data, signal))
     })
-    this.#saving = saved.catch(() => {})
-    await saved
   }
 
   /** Tries once to store the resume state, unless another one is being stored. */
   noteResumeState(resumeState: ResumeState, signal: AbortSignal): void {
     if (this.#noting) return
     this.#noting = true
-    this.#saving = this.#saving
-      .then(async () => {
-        const soon = AbortSignal.any([signal, AbortSignal.timeout(NOTE_WITHIN_MS)])
-        await this.#claim.write(await resumeStateData(resumeState), soon)
-      })
+    this.#inTurn(async () => {
+      const soon = AbortSignal.any([signal, AbortSignal.timeout(NOTE_WITHIN_MS)])
+      await this.#claim.write(await resumeStateData(resumeState), soon)
+    })
       // A newer resume state follows soon, and a replaced runner learns of that elsewhere.
       .catch(() => {})
       .finally(() => {

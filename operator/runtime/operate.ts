@@ -1,5 +1,7 @@
 // The lifecycle of an operator process: start the informers, wait for the lease, reconcile, and shut down in an order in
 // which nothing is written after the lease is released.
+import { setTimeout as delay } from 'node:timers/promises'
+import { unlessAborted } from '../../foundation/unless-aborted.ts'
 import type { Controller } from './controller.ts'
 import type { EventRecorder } from './events.ts'
 import type { HealthCheck } from './health.ts'
@@ -87,17 +89,8 @@ export function informerChecks(...places: readonly Informers[]): {
 }
 
 /** Resolves when the promise settles or the signal aborts. */
-async function unless(signal: AbortSignal, promise: Promise<unknown>): Promise<void> {
-  if (signal.aborted) return
-  const { promise: aborted, resolve } = Promise.withResolvers<void>()
-  signal.addEventListener('abort', () => resolve(), { once: true })
-  await Promise.race([promise, aborted])
-}
+const unless = (signal: AbortSignal, promise: Promise<unknown>): Promise<unknown> =>
+  unlessAborted(promise, signal).catch(() => {})
 
-async function within(ms: number, promise: Promise<unknown>): Promise<void> {
-  let timer: NodeJS.Timeout | undefined
-  const late = new Promise<void>(resolve => {
-    timer = setTimeout(resolve, ms)
-  })
-  await Promise.race([promise, late]).finally(() => clearTimeout(timer))
-}
+const within = (ms: number, promise: Promise<unknown>): Promise<unknown> =>
+  Promise.race([promise, delay(ms, undefined, { ref: false })])

@@ -1,4 +1,5 @@
 // Polls the nodes of testnets for their status, in rounds. Independent of Kubernetes: `follow` sets which nodes to poll.
+import pLimit from 'p-limit'
 import type { Branch } from '../../api/branch.ts'
 import { BranchNames } from '../../chaos/branches.ts'
 import { askNode, type NodeAnswer, type PollTarget } from '../../runtime/http/request-status.ts'
@@ -87,8 +88,7 @@ export class NodePoller {
   readonly #options: PollerOptions
   readonly #courses = new Map<string, Course>()
   readonly #now: () => number
-  #asked = 0
-  readonly #waiting: (() => void)[] = []
+  readonly #limit = pLimit(MAX_ASKED_IN_ALL)
 
   constructor(options: PollerOptions) {
     this.#options = options
@@ -183,23 +183,10 @@ export class NodePoller {
     const began = this.#now()
     course.asking = true
     const maxRecent = targets.length > RECENT_BLOCKS.above ? RECENT_BLOCKS.many : RECENT_BLOCKS.few
-    const queue = targets[Symbol.iterator]()
-    const ask = async () => {
-      for (const target of queue) {
-        if (this.#courses.get(key) !== course) return
-        await this.#slot()
-        try {
-          answers.set(
-            target.name,
-            await askNode(target, { testnet: following.testnet, maxRecent, withinMs: ANSWER_WITHIN_MS }),
-          )
-        } finally {
-          this.#asked--
-          this.#waiting.shift()?.()
-        }
-      }
-    }
-    await Promise.all(Array.from({ length: Math.min(MAX_CONCURRENT_POLLS, targets.length) }, ask))
+    const options = { testnet: following.testnet, maxRecent, withinMs: ANSWER_WITHIN_MS }
+    await pLimit(MAX_CONCURRENT_POLLS).map(targets, async target => {
+      if (this.#courses.get(key) === course) answers.set(target.name, await this.#limit(askNode, target, options))
+    })
     course.asking = false
     if (this.#courses.get(key) !== course) return
     course.history.push({ at: began, endedAt: Date.now(), answers })
@@ -210,11 +197,5 @@ export class NodePoller {
     this.#arm(key, course)
     course.first.resolve()
     this.#options.onRound(key)
-  }
-
-  /** Resolves when one more request may be sent, and reserves it. */
-  async #slot(): Promise<void> {
-    while (this.#asked >= MAX_ASKED_IN_ALL) await new Promise<void>(resolve => this.#waiting.push(resolve))
-    this.#asked++
   }
 }
