@@ -1,6 +1,7 @@
 // The ChaosExperiment controller. A key is a testnet: all experiments on it are reconciled together.
 
 import { hasCommands } from '../../chaos/experiment/schema.ts'
+import { RecentMap } from '../../foundation/bounded-map.ts'
 import type { RunOutcome } from '../../testnet/outside-metrics.ts'
 import { OWN_IMAGE_ANNOTATION } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
@@ -8,11 +9,11 @@ import type { WantedObject } from '../build/testnet-objects.ts'
 import type { OperatorConfig } from '../config.ts'
 import { outcomeOf } from '../outside-view.ts'
 import type { Api } from '../runtime/api.ts'
-import { isConflict, isNotFound } from '../runtime/api-error.ts'
+import { ifFound, isConflict, isNotFound } from '../runtime/api-error.ts'
 import type { ReconcileResult } from '../runtime/controller.ts'
 import type { EventRecorder } from '../runtime/events.ts'
 import { BY_TESTNET, type InformerSet } from '../runtime/informer-set.ts'
-import { type ApiResource, type KubeObject, nameOf, type ObjectName, resources } from '../runtime/resource.ts'
+import { type ApiResource, type KubeObject, nameOf, resources } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
 import { isRefusal } from '../testnet/apply.ts'
 import { testnets } from '../testnet/stored-testnet.ts'
@@ -51,7 +52,7 @@ export class ChaosController {
   readonly #parts: ChaosControllerParts
   readonly #startedAt = performance.now()
   /** The server's reasons by uid of the experiment. */
-  readonly #refusals = new Map<string, string>()
+  readonly #refusals = new RecentMap<string, string>(MAX_REFUSALS)
 
   constructor(parts: ChaosControllerParts) {
     this.#parts = parts
@@ -128,15 +129,12 @@ export class ChaosController {
     const { experiment, status, create, remove, notices } = plan
     const { namespace, name, uid = '', resourceVersion } = experiment.metadata
     if (status) {
-      try {
-        // With its version, because the runner may have written the verdict since.
-        const metadata = { namespace, name, uid, resourceVersion }
-        this.memory.wrote(experiments, await writer.applyStatus(experiments, { metadata, status }, signal))
-      } catch (error) {
-        // The experiment was deleted in the meantime.
-        if (isNotFound(error)) return false
-        throw error
-      }
+      // With its version, because the runner may have written the verdict since.
+      const metadata = { namespace, name, uid, resourceVersion }
+      const written = await ifFound(writer.applyStatus(experiments, { metadata, status }, signal))
+      // The experiment was deleted in the meantime.
+      if (!written) return false
+      this.memory.wrote(experiments, written)
       const outcome = outcomeOf(experiment, status)
       if (outcome) this.#parts.onOutcome(outcome)
     }
@@ -145,7 +143,7 @@ export class ChaosController {
       recorder.record({ ...experiment, apiVersion, kind }, { ...notice, action: 'Reconcile' })
     const refusal = await this.#create(create, uid, signal)
     if (refusal === undefined) this.#refusals.delete(uid)
-    else this.#remember(uid, refusal)
+    else this.#refusals.set(uid, refusal)
     for (const { resource, name, uid, atOnce } of remove) {
       try {
         // Keeps the Job until its pods are gone, so that others can see that the network is still healing.
@@ -165,7 +163,7 @@ export class ChaosController {
     for (const { resource, object } of wanted) {
       const { name, namespace } = object.metadata
       try {
-        const found = await this.#find(resource, { namespace, name }, signal)
+        const found = await ifFound(this.#parts.api.get(resource, { namespace, name }, signal))
         if (found?.metadata.ownerReferences?.some(({ uid }) => uid === owner)) continue
         if (found)
           return `${resource.kind} ${name} already exists, and belongs to another owner or to an experiment that is being deleted: delete it, or choose another name`
@@ -176,21 +174,5 @@ export class ChaosController {
       }
     }
     return undefined
-  }
-
-  async #find(resource: ApiResource, name: ObjectName, signal: AbortSignal): Promise<KubeObject | undefined> {
-    try {
-      return await this.#parts.api.get(resource, name, signal)
-    } catch (error) {
-      if (isNotFound(error)) return undefined
-      throw error
-    }
-  }
-
-  #remember(uid: string, refusal: string): void {
-    this.#refusals.delete(uid)
-    this.#refusals.set(uid, refusal)
-    if (this.#refusals.size > MAX_REFUSALS)
-      for (const oldest of this.#refusals.keys()) return void this.#refusals.delete(oldest)
   }
 }

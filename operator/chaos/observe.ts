@@ -22,7 +22,7 @@ export interface ChaosSources {
   readonly testnet: StoredTestnet | undefined
   /** Warnings of the namespace. */
   readonly events: readonly Event[]
-  readonly refusals: ReadonlyMap<string, string>
+  readonly refusals: Pick<ReadonlyMap<string, string>, 'get'>
 }
 
 export function observeChaos(

@@ -19,7 +19,7 @@ export interface ChaosWorld {
   /** Warnings about Jobs of the namespace, newest last. */
   readonly warnings: readonly Event[]
   /** Why the server refused an object of a run, by uid of the experiment. */
-  readonly refusals: ReadonlyMap<string, string>
+  readonly refusals: Pick<ReadonlyMap<string, string>, 'get'>
   /** The time since when the API server checks the authors of steps and checks; read only while an experiment has some. */
   readonly policySince?: number | undefined
 }

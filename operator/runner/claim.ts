@@ -2,8 +2,9 @@
 // machine cannot reach the API server. The resume state's ConfigMap names the runner that holds it, and a later runner takes
 // it over. Every write has the version that was read last, so a replaced runner fails to save a resume state. It learns from
 // that that it was replaced, and does nothing that needs a resume state first.
+
 import type { Api } from '../runtime/api.ts'
-import { isConflict, isNotFound } from '../runtime/api-error.ts'
+import { ifFound, isConflict } from '../runtime/api-error.ts'
 import { type ConfigMap, type ObjectName, resources } from '../runtime/resource.ts'
 import type { Intent, Writer } from '../runtime/writer.ts'
 
@@ -76,12 +77,7 @@ export class ResumeStateClaim {
 
   async #read(signal: AbortSignal): Promise<ConfigMap | undefined> {
     const { api, name } = this.#options
-    try {
-      return await api.get(resources.configMaps, name, signal)
-    } catch (error) {
-      if (isNotFound(error)) return undefined
-      throw error
-    }
+    return await ifFound(api.get(resources.configMaps, name, signal))
   }
 
   async #put(signal: AbortSignal): Promise<void> {

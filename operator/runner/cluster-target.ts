@@ -1,4 +1,5 @@
 // The chaos runner's ChaosTarget for a testnet of pods.
+
 import type { LinkRow } from '../../api/link.ts'
 import { AgentClient } from '../../chaos/injector/agent-client.ts'
 import { agentExperiment, agentLinks } from '../../chaos/injector/agent-links.ts'
@@ -22,7 +23,7 @@ import { longestStartMs } from '../../testnet/start-timeout.ts'
 import { AGENT_PORT, OWN_IMAGE_ANNOTATION, ports } from '../build/names.ts'
 import { NODE_CONTAINER } from '../build/stateful-set.ts'
 import type { Api } from '../runtime/api.ts'
-import { isNotFound } from '../runtime/api-error.ts'
+import { ifFound } from '../runtime/api-error.ts'
 import { objectPath, resources } from '../runtime/resource.ts'
 import { testnets } from '../testnet/stored-testnet.ts'
 import { doneUntil, heldUntil } from './absolute-end.ts'
@@ -229,11 +230,6 @@ async function whyGone(
   uid: string,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  try {
-    const { metadata } = await api.get(testnets, { namespace, name }, signal)
-    if (metadata.uid === uid && !metadata.deletionTimestamp) return undefined
-  } catch (error) {
-    if (!isNotFound(error)) throw error
-  }
-  return `testnet ${name} was deleted`
+  const found = await ifFound(api.get(testnets, { namespace, name }, signal))
+  return found?.metadata.uid === uid && !found.metadata.deletionTimestamp ? undefined : `testnet ${name} was deleted`
 }

@@ -42,6 +42,11 @@ export class NotLeaderError extends Error {
 }
 
 export const isNotFound = (error: unknown): boolean => error instanceof ApiError && error.status === 404
+
+/** Resolves with undefined when the object of the request does not exist. */
+export const ifFound = <T>(request: Promise<T>): Promise<T | undefined> =>
+  request.catch(error => (isNotFound(error) ? undefined : Promise.reject(error)))
+
 export const isConflict = (error: unknown): boolean => error instanceof ApiError && error.status === 409
 /** The resource version is no longer in the server's history. */
 export const isGone = (error: unknown): boolean =>

@@ -1,5 +1,6 @@
 // Decides which events are written: repeated ones become a series, and the number for each object is limited. Pure, except
 // for its own bounded table.
+import { RecentMap } from '../../foundation/bounded-map.ts'
 
 export interface ObjectEvent {
   /** Uid of the object that the event is about. */
@@ -36,8 +37,8 @@ interface Series {
 }
 
 export class EventSeries {
-  readonly #series = new Map<string, Series>()
-  readonly #tokens = new Map<string, { left: number; at: number }>()
+  readonly #series = new RecentMap<string, Series>(MAX_SERIES)
+  readonly #tokens = new RecentMap<string, { left: number; at: number }>(MAX_SERIES)
   #next = 0
 
   get size(): number {
@@ -51,7 +52,7 @@ export class EventSeries {
     if (known && now - known.lastAt < SERIES_MS) {
       known.count++
       known.lastAt = now
-      remember(this.#series, key, known)
+      this.#series.set(key, known)
       if (known.count < known.writtenCount * GROWTH) return { kind: 'hold' }
       if (!this.#spend(uid, now)) return { kind: 'drop' }
       known.writtenCount = known.count
@@ -59,7 +60,7 @@ export class EventSeries {
     }
     if (!this.#spend(uid, now)) return { kind: 'drop' }
     const series: Series = { id: this.#next++, at: now, lastAt: now, count: 1, writtenCount: 1 }
-    remember(this.#series, key, series)
+    this.#series.set(key, series)
     return { kind: 'create', id: series.id, at: series.at }
   }
 
@@ -67,14 +68,7 @@ export class EventSeries {
     const before = this.#tokens.get(uid) ?? { left: BURST, at: now }
     const left = Math.min(BURST, before.left + (now - before.at) / REFILL_MS)
     const spent = left >= 1
-    remember(this.#tokens, uid, { left: spent ? left - 1 : left, at: now })
+    this.#tokens.set(uid, { left: spent ? left - 1 : left, at: now })
     return spent
   }
-}
-
-/** Sets the entry as the newest, and removes the oldest when there are too many. */
-function remember<V>(map: Map<string, V>, key: string, value: V): void {
-  map.delete(key)
-  map.set(key, value)
-  if (map.size > MAX_SERIES) for (const oldest of map.keys()) return void map.delete(oldest)
 }

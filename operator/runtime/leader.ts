@@ -2,9 +2,10 @@
 // A process that loses the lease never leads again: the signal of its term aborts, and it should exit.
 // One write can still arrive late: the one that was being sent when the whole process was stopped. The API server cannot
 // refuse it; the next leader sees the change and corrects it.
+
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Api } from './api.ts'
-import { isConflict, isNotFound, NotLeaderError } from './api-error.ts'
+import { ifFound, isConflict, NotLeaderError } from './api-error.ts'
 import {
   afterWrite,
   decide,
@@ -173,13 +174,8 @@ export class Leader implements WriteGuard {
   }
 
   async #read(signal: AbortSignal): Promise<SeenLease | undefined> {
-    try {
-      const path = objectPath(resources.leases, this.#options.lease)
-      return seenLease(await this.#api.send({ method: 'GET', path, signal, deadlineMs: this.#deadlineMs }))
-    } catch (error) {
-      if (isNotFound(error)) return undefined
-      throw error
-    }
+    const path = objectPath(resources.leases, this.#options.lease)
+    return await ifFound(this.#api.send({ method: 'GET', path, signal, deadlineMs: this.#deadlineMs }).then(seenLease))
   }
 
   /** @throws ApiError with status 409 when the lease has changed */

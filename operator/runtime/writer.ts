@@ -1,6 +1,7 @@
 // All writes of the operator except that of the Lease: server-side apply with one field manager, create and delete.
+
 import type { Api } from './api.ts'
-import { isNotFound } from './api-error.ts'
+import { ifFound } from './api-error.ts'
 import { type ApiResource, collectionPath, type KubeObject, type ObjectName, objectPath } from './resource.ts'
 
 /** Field manager of the fields that the operator applies. */
@@ -83,13 +84,7 @@ export class Writer {
       propagationPolicy: propagation,
       ...(uid && { preconditions: { uid } }),
     }
-    try {
-      await this.#send({ method: 'DELETE', path: objectPath(kind, name), body, signal })
-      return true
-    } catch (error) {
-      if (isNotFound(error)) return false
-      throw error
-    }
+    return (await ifFound(this.#send({ method: 'DELETE', path: objectPath(kind, name), body, signal }))) !== undefined
   }
 
   async #apply<T>(path: string, body: unknown, signal: AbortSignal): Promise<T> {

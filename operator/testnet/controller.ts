@@ -1,11 +1,12 @@
 // The Testnet controller: observe, plan, apply, report. It is level-based: a key is only a name, and each reconciliation
 // plans from the present state.
+
 import { milliseconds } from '../../api/units.ts'
 import { ports } from '../build/names.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { Api } from '../runtime/api.ts'
-import { isNotFound } from '../runtime/api-error.ts'
+import { ifFound, isNotFound } from '../runtime/api-error.ts'
 import type { ReconcileResult } from '../runtime/controller.ts'
 import type { EventRecorder } from '../runtime/events.ts'
 import { type ApiResource, type KubeObject, nameOf, type Pod } from '../runtime/resource.ts'
@@ -239,14 +240,12 @@ export class TestnetController {
     const { writer, recorder } = this.#parts
     if (status) {
       const { namespace, name, uid } = testnet.metadata
-      try {
-        const intent = { metadata: { namespace, name, uid }, status }
-        this.memory.wrote(testnets, withReadableTestnetStatus(await writer.applyStatus(testnets, intent, signal)))
-      } catch (error) {
-        // The Testnet was deleted in the meantime.
-        if (isNotFound(error)) return
-        throw error
-      }
+      const written = await ifFound(
+        writer.applyStatus(testnets, { metadata: { namespace, name, uid }, status }, signal),
+      )
+      // The Testnet was deleted in the meantime.
+      if (!written) return
+      this.memory.wrote(testnets, withReadableTestnetStatus(written))
       of.statusWrittenAt = Date.now()
     }
     const { apiVersion, kind } = testnets
