@@ -39,8 +39,6 @@ export function configuration(input: BuildInput): Configuration {
   })
   const own = metadata(testnetObject(expanded.name), commonLabels(expanded.name))
   const config: ConfigMap = {
-    apiVersion: 'v1',
-    kind: 'ConfigMap',
     metadata: own,
     data: { [TESTNET_FILE]: JSON.stringify(of(expanded.nodes[0]!.name).testnet) },
   }
@@ -54,8 +52,6 @@ export function configuration(input: BuildInput): Configuration {
     const meta = metadata(groupObject(expanded.name, name), groupLabels(expanded.name, name, role))
     const file = (node: string) => `${podName(expanded.name, node)}.json`
     const config: ConfigMap = {
-      apiVersion: 'v1',
-      kind: 'ConfigMap',
       metadata: meta,
       data: {
         [GROUP_FILE]: JSON.stringify(of(nodes[0]!.name).group),
@@ -80,8 +76,6 @@ export function configuration(input: BuildInput): Configuration {
 const agentKey = (adminToken: string): string => createHmac('sha256', adminToken).update('net agent').digest('hex')
 
 export const secret = (metadata: Secret['metadata'], texts: Readonly<Record<string, string>>): Secret => ({
-  apiVersion: 'v1',
-  kind: 'Secret',
   metadata,
   type: 'Opaque',
   data: Object.fromEntries(Object.entries(texts).map(([file, text]) => [file, Buffer.from(text).toString('base64')])),

@@ -29,8 +29,6 @@ const ownedMetadata = (nameFor: (testnet: string) => string, { expanded, namespa
 export function nodesService(input: BuildInput): Service {
   const { expanded } = input
   return {
-    apiVersion: 'v1',
-    kind: 'Service',
     metadata: ownedMetadata(headlessService, input),
     spec: {
       clusterIP: 'None',
@@ -46,8 +44,6 @@ export function bootstrapEntry(input: BuildInput): Service | undefined {
   const { expanded } = input
   if (!expanded.nodes.some(({ role }) => role === 'bootstrap')) return undefined
   return {
-    apiVersion: 'v1',
-    kind: 'Service',
     metadata: ownedMetadata(bootstrapService, input),
     spec: {
       type: 'ClusterIP',
@@ -61,8 +57,6 @@ export function bootstrapEntry(input: BuildInput): Service | undefined {
 export function disruptionBudget(input: BuildInput): PodDisruptionBudget {
   const { expanded } = input
   return {
-    apiVersion: 'policy/v1',
-    kind: 'PodDisruptionBudget',
     metadata: ownedMetadata(testnetObject, input),
     spec: {
       maxUnavailable: 1,
@@ -99,8 +93,6 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
   const metrics = each([ports.http, ...clients.flatMap(({ metrics }) => metrics?.port ?? [])])
   const runners = { podSelector: { matchLabels: { 'app.kubernetes.io/name': RUNNER_APP } } }
   return {
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'NetworkPolicy',
     metadata: ownedMetadata(testnetObject, input),
     spec: {
       podSelector: selector,

@@ -54,8 +54,6 @@ export function statefulSet(input: BuildInput, group: Group): StatefulSet {
     spec: podSpec(input, group, workload, pod),
   }
   return {
-    apiVersion: 'apps/v1',
-    kind: 'StatefulSet',
     metadata: {
       name: groupObject(expanded.name, group.name),
       namespace,

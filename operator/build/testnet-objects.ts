@@ -57,7 +57,13 @@ export function withPartition(wanted: WantedObject, partition: number): WantedOb
   return want<StatefulSet>(resources.statefulSets, { ...set, spec: { ...spec!, updateStrategy } })
 }
 
-export function want<T extends KubeObject>({ type: _, ...resource }: ApiResource<T>, object: T): WantedObject {
+/** Returns the object with the `apiVersion` and `kind` of its resource. */
+export function typed<T extends KubeObject>({ type: _, ...resource }: ApiResource<T>, object: T): WantedObject {
   const { apiVersion, kind } = resource
-  return { resource, object: { ...marked(object), apiVersion, kind } }
+  return { resource, object: { apiVersion, kind, ...object } }
+}
+
+export function want<T extends KubeObject>(resource: ApiResource<T>, object: T): WantedObject {
+  const wanted = typed(resource, object)
+  return { ...wanted, object: marked(wanted.object) }
 }

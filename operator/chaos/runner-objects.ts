@@ -7,17 +7,10 @@ import { scrapeAnnotations, testnetObject } from '../build/names.ts'
 import { placement } from '../build/pod-options.ts'
 import { withoutRights } from '../build/security.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
+import { typed } from '../build/testnet-objects.ts'
 import type { OperatorConfig } from '../config.ts'
 import { controlledBy } from '../runtime/owner.ts'
-import {
-  type ApiResource,
-  type Job,
-  type KubeObject,
-  type NetworkPolicy,
-  type RoleBinding,
-  resources,
-  type ServiceAccount,
-} from '../runtime/resource.ts'
+import { type Job, type NetworkPolicy, type RoleBinding, resources, type ServiceAccount } from '../runtime/resource.ts'
 import { BACKOFF_LIMIT, GRACE_SECONDS } from './deadlines.ts'
 import {
   commandsObject,
@@ -52,13 +45,13 @@ export function runnerObjects(input: RunnerInput): WantedObject[] {
   const { experiment, runner } = input
   const forCommands = hasCommands(experiment) ? runner.commands : undefined
   return [
-    want(resources.networkPolicies, networkPolicy(input)),
-    ...(runner.pod?.serviceAccountName ? [] : [want(resources.serviceAccounts, serviceAccount(input))]),
-    want(resources.roleBindings, roleBinding(input, runnerObject, runner.role)),
+    typed(resources.networkPolicies, networkPolicy(input)),
+    ...(runner.pod?.serviceAccountName ? [] : [typed(resources.serviceAccounts, serviceAccount(input))]),
+    typed(resources.roleBindings, roleBinding(input, runnerObject, runner.role)),
     ...(forCommands
-      ? [want(resources.roleBindings, roleBinding(input, commandsObject, { kind: 'ClusterRole', name: forCommands }))]
+      ? [typed(resources.roleBindings, roleBinding(input, commandsObject, { kind: 'ClusterRole', name: forCommands }))]
       : []),
-    want(resources.jobs, job(input)),
+    typed(resources.jobs, job(input)),
   ]
 }
 
@@ -78,8 +71,6 @@ function metadata({ experiment }: RunnerInput) {
  * server, and its port differs between clusters.
  */
 const networkPolicy = (input: RunnerInput): NetworkPolicy => ({
-  apiVersion: 'networking.k8s.io/v1',
-  kind: 'NetworkPolicy',
   metadata: metadata(input),
   spec: {
     podSelector: { matchLabels: runnerLabels(input.experiment.metadata.name) },
@@ -90,8 +81,6 @@ const networkPolicy = (input: RunnerInput): NetworkPolicy => ({
 })
 
 const serviceAccount = (input: RunnerInput): ServiceAccount => ({
-  apiVersion: 'v1',
-  kind: 'ServiceAccount',
   metadata: metadata(input),
   // Only the runner's pod mounts the token.
   automountServiceAccountToken: false,
@@ -108,8 +97,6 @@ function roleBinding(
 ): RoleBinding {
   const { namespace } = metadata(input)
   return {
-    apiVersion: 'rbac.authorization.k8s.io/v1',
-    kind: 'RoleBinding',
     metadata: { ...metadata(input), name: nameFor(input.experiment.metadata.name) },
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', ...role },
     subjects: [{ kind: 'ServiceAccount', name: accountName(input), namespace }],
@@ -125,8 +112,6 @@ function job(input: RunnerInput): Job {
     ...(input.runner.scrapeAnnotations && scrapeAnnotations(RUNNER_METRICS_PORT)),
   }
   return {
-    apiVersion: 'batch/v1',
-    kind: 'Job',
     metadata: { ...own, labels },
     spec: {
       backoffLimit: BACKOFF_LIMIT,
@@ -199,8 +184,3 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
     volumes: [{ name: 'testnet', secret: { secretName: testnetObject(experiment.spec.testnet), defaultMode: 0o440 } }],
   }
 }
-
-const want = <T extends KubeObject>({ type: _, ...resource }: ApiResource<T>, object: T): WantedObject => ({
-  resource,
-  object: { ...object, apiVersion: resource.apiVersion, kind: resource.kind },
-})
