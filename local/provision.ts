@@ -1,18 +1,20 @@
 // Prepares a testnet's folder for its supervisor: claims the name, chooses addresses and writes the configurations.
+
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { joinTimeOf } from '../api/join-time.ts'
 import { isFinalByVotes } from '../api/promises.ts'
 import { milliCores } from '../api/quantity.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { milliseconds } from '../api/units.ts'
+import { exclusively, LockBusy } from '../foundation/exclusively.ts'
 import { expand } from '../testnet/expand.ts'
 import { CHAIN_ID_ANNOTATION } from '../testnet/genesis.ts'
 import { processConfigs } from '../testnet/process-configs.ts'
 import { clientPorts } from '../testnet/sidecar-config.ts'
 import type { ExpandedTestnet, NodeSpec } from '../testnet/spec.ts'
-import { withAddressLock } from './address-lock.ts'
 import { planAddresses } from './addresses.ts'
 import { downAdvice } from './advice.ts'
 import { fromSystemError, LocalError } from './errors.ts'
@@ -28,6 +30,9 @@ import { claimFolder, discardUnused, keepFromNowOn, makeRoot, nodeConfigFile, te
 import { endOrphans, leaveStopped } from './stop-testnet.ts'
 import { findTestnet, type LocalTestnet, listTestnets } from './testnets.ts'
 import { checkTimeLapse } from './time-lapse.ts'
+
+/** Choosing addresses takes well below a second, but many testnets may wait for their turn. */
+const ADDRESSES_WITHIN_MS = 120_000
 
 export interface ProvisionOptions {
   readonly root: string
@@ -118,6 +123,15 @@ export async function provision(
       throw otherChain(from, 'the saved chain has another genesis file')
     await setUp(configs, signal)
     return { folder, record, resumed }
+  })
+}
+
+/** Lets only one `up` at a time choose addresses, because two would find the same ones free. Throws LocalError. */
+function withAddressLock<T>(root: string, choose: () => Promise<T>): Promise<T> {
+  const lock = join(root, '.addresses.lock')
+  return exclusively(lock, ADDRESSES_WITHIN_MS, choose).catch(error => {
+    if (error instanceof LockBusy) throw new LocalError('no-addresses', error.message, 'end or continue that process')
+    throw fromSystemError(error, lock)
   })
 }
 
