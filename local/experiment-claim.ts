@@ -23,7 +23,7 @@ export type ExperimentClaim = z.infer<typeof claim>
 
 /** The claim of the experiment that runs on the testnet; undefined when none does. */
 export function claimed(folder: string): ExperimentClaim | undefined {
-  const found = read(folder)
+  const found = read(experimentFile(folder))
   return found && isAlive(found) ? found : undefined
 }
 
@@ -100,18 +100,17 @@ function setAside(file: string): void {
   const aside = `${file}.${process.pid}.old`
   try {
     renameSync(file, aside)
-    const moved = claim.safeParse(JSON.parse(readFileSync(aside, 'utf8')))
-    if (moved.success && isAlive(moved.data)) linkSync(aside, file)
+    if (isAlive(read(aside) ?? null)) linkSync(aside, file)
   } catch {
-    // Another process has removed it, or it is not a claim.
+    // Another process has removed it, or has made a newer claim.
   } finally {
     rmSync(aside, { force: true })
   }
 }
 
-function read(folder: string): ExperimentClaim | undefined {
+function read(file: string): ExperimentClaim | undefined {
   try {
-    return claim.parse(JSON.parse(readFileSync(experimentFile(folder), 'utf8')))
+    return claim.parse(JSON.parse(readFileSync(file, 'utf8')))
   } catch {
     // There is none, or it is invalid, so it does not block.
     return undefined
@@ -119,10 +118,6 @@ function read(folder: string): ExperimentClaim | undefined {
 }
 
 function release(file: string, own: ExperimentClaim): void {
-  try {
-    const now = claim.parse(JSON.parse(readFileSync(file, 'utf8')))
-    if (now.pid === own.pid && now.since === own.since) rmSync(file, { force: true })
-  } catch {
-    // The testnet's folder is gone already.
-  }
+  const now = read(file)
+  if (now?.pid === own.pid && now.since === own.since) rmSync(file, { force: true })
 }

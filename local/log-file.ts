@@ -1,6 +1,6 @@
 // Log files of node processes. The node writes to its file directly, in append mode, so that a slow or dead supervisor
 // cannot block it. The supervisor limits the size by copying the file and truncating it, which works in append mode.
-import { closeSync, copyFileSync, fstatSync, openSync, readSync, statSync, truncateSync } from 'node:fs'
+import { closeSync, copyFileSync, openSync, readSync, statSync, truncateSync } from 'node:fs'
 
 /** The file is truncated beyond this size. One older copy (.1) is kept, so a node's logs take about twice this. */
 const MAX_LOG_BYTES = 16 * 1024 * 1024
@@ -11,8 +11,7 @@ const TAIL_BYTES = 64 * 1024
  * truncated.
  */
 export function boundLog(path: string, maxBytes: number = MAX_LOG_BYTES): boolean {
-  const stat = statSync(path, { throwIfNoEntry: false })
-  if (stat === undefined || stat.size <= maxBytes) return false
+  if (sizeOf(path) <= maxBytes) return false
   try {
     copyFileSync(path, `${path}.1`)
   } catch {
@@ -24,25 +23,37 @@ export function boundLog(path: string, maxBytes: number = MAX_LOG_BYTES): boolea
 
 /** Returns the last complete lines of a log, oldest first; none without a log. `from`: an earlier size, to skip what it had then. */
 export function tailLog(path: string, lines: number, from = 0): string[] {
-  let fd: number
+  const size = sizeOf(path)
+  // A smaller file has been truncated since.
+  const added = size < from ? size : size - from
+  const length = Math.min(added, Math.max(TAIL_BYTES, lines * 512))
+  const text = readAt(path, size - length, length).toString('utf8')
+  const all = text.split('\n').filter(line => line !== '')
+  // The first line may be incomplete.
+  if (length < added) all.shift()
+  return all.slice(-lines)
+}
+
+/** Returns 0 when the file cannot be read. */
+export function sizeOf(path: string): number {
   try {
-    fd = openSync(path, 'r')
+    return statSync(path).size
   } catch {
-    return []
+    return 0
   }
+}
+
+/** Returns nothing when the file cannot be read. */
+export function readAt(path: string, offset: number, length: number): Buffer {
   try {
-    const size = fstatSync(fd).size
-    // A smaller file has been truncated since.
-    const added = size < from ? size : size - from
-    const length = Math.min(added, Math.max(TAIL_BYTES, lines * 512))
-    const buffer = Buffer.alloc(length)
-    const read = readSync(fd, buffer, 0, length, size - length)
-    const text = buffer.subarray(0, read).toString('utf8')
-    const all = text.split('\n').filter(line => line !== '')
-    // The first line may be incomplete.
-    if (length < added) all.shift()
-    return all.slice(-lines)
-  } finally {
-    closeSync(fd)
+    const fd = openSync(path, 'r')
+    try {
+      const buffer = Buffer.alloc(length)
+      return buffer.subarray(0, readSync(fd, buffer, 0, length, offset))
+    } finally {
+      closeSync(fd)
+    }
+  } catch {
+    return Buffer.alloc(0)
   }
 }

@@ -1,5 +1,7 @@
 // Follows log files, which grow and are sometimes truncated (log-file.ts).
-import { closeSync, openSync, readSync, statSync } from 'node:fs'
+
+import { pause } from '../foundation/pause.ts'
+import { readAt, sizeOf } from './log-file.ts'
 
 const POLL_MS = 200
 /** Most bytes read from one file in a round. */
@@ -28,30 +30,6 @@ export async function followLogs(
       if (state.rest.length > MAX_LINE_CHARS) state.rest = state.rest.slice(MAX_LINE_CHARS)
       for (const line of lines) onLine(state.label, line)
     }
-    await new Promise<void>(resolve => {
-      const done = (): void => {
-        clearTimeout(timer)
-        signal.removeEventListener('abort', done)
-        resolve()
-      }
-      const timer = setTimeout(done, POLL_MS)
-      signal.addEventListener('abort', done)
-    })
-  }
-}
-
-const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0
-
-function readAt(path: string, offset: number, length: number): Uint8Array {
-  try {
-    const fd = openSync(path, 'r')
-    try {
-      const buffer = Buffer.alloc(length)
-      return buffer.subarray(0, readSync(fd, buffer, 0, length, offset))
-    } finally {
-      closeSync(fd)
-    }
-  } catch {
-    return new Uint8Array()
+    await pause(POLL_MS, signal)
   }
 }

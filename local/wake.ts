@@ -1,5 +1,7 @@
 // Resumes a paused node even if its supervisor has died in the meantime.
+
 import { spawn } from 'node:child_process'
+import { sendSignal } from '../foundation/signals.ts'
 
 /** Delay that lets the supervisor resume it first. */
 const LATE_MS = 500
@@ -26,10 +28,6 @@ export function wakeAt(pid: number, until: number): () => void {
   child.unref()
   return () => {
     if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return
-    try {
-      process.kill(-child.pid, 'SIGKILL')
-    } catch {
-      // The process has ended.
-    }
+    sendSignal(-child.pid, 'SIGKILL')
   }
 }
