@@ -1,10 +1,13 @@
 // The supervisor's control endpoint: HTTP on loopback with a token that only this user can read (control.json, 0600).
 // Not a Unix socket, because its path is limited to about 100 bytes and that of a state folder may be longer.
-import { randomBytes, timingSafeEqual } from 'node:crypto'
+
+import { randomBytes } from 'node:crypto'
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http'
+import { unescape as decodeLeniently } from 'node:querystring'
 import { fileLossSchema } from '../api/host-faults.ts'
 import { boundedText } from '../foundation/bounded-text.ts'
 import { listen, type RunningServer } from '../foundation/http-listener.ts'
+import { isSameSecret } from '../foundation/same-secret.ts'
 import type { LocalError } from './errors.ts'
 import type { Namespaces } from './network/namespaces.ts'
 import { linkCalls } from './network/protocol.ts'
@@ -34,7 +37,8 @@ export async function serveControl(
 ): Promise<RunningServer> {
   const token = randomBytes(32).toString('hex')
   const handler: RequestListener = (request, response) => {
-    if (!isAllowed(request, token)) return answer(response, 401, { error: 'token missing or wrong' })
+    if (!isSameSecret(request.headers.authorization ?? '', `Bearer ${token}`))
+      return answer(response, 401, { error: 'token missing or wrong' })
     void route(request, response, supervisor, onStop, network)
   }
   // No idle timeout: the answer is sent when the action is done, and each action has its own time limit.
@@ -52,7 +56,7 @@ async function route(
   network: Namespaces | undefined,
 ): Promise<void> {
   const url = new URL(request.url ?? '/', 'http://control')
-  const [kind, name, action, ...rest] = url.pathname.split('/').slice(1).map(decodeURIComponentSafe)
+  const [kind, name, action, ...rest] = url.pathname.split('/').slice(1).map(decodeLeniently)
   if (request.method === 'GET' && kind === 'status') return answer(response, 200, supervisor.record)
   if (request.method === 'POST' && kind === 'stop') {
     answer(response, 202, {})
@@ -91,21 +95,7 @@ async function route(
   answer(response, 404, { error: `no ${request.method} ${url.pathname} here` })
 }
 
-function isAllowed(request: IncomingMessage, token: string): boolean {
-  const given = Buffer.from(request.headers.authorization ?? '')
-  const wanted = Buffer.from(`Bearer ${token}`)
-  return given.length === wanted.length && timingSafeEqual(given, wanted)
-}
-
 const isAction = (text: string | undefined): text is NodeAction => nodeActions.some(action => action === text)
-
-function decodeURIComponentSafe(text: string): string {
-  try {
-    return decodeURIComponent(text)
-  } catch {
-    return text
-  }
-}
 
 function answer(response: ServerResponse, status: number, body: unknown): void {
   response.writeHead(status, { 'content-type': 'application/json', connection: 'close' })

@@ -1,9 +1,8 @@
 // Who may use the page's server. Other users of the machine, and any site in the browser, can reach its port.
-import { hash, randomBytes, timingSafeEqual } from 'node:crypto'
-import type { IncomingHttpHeaders } from 'node:http'
 
-const isSame = (a: string, b: string): boolean =>
-  timingSafeEqual(hash('sha256', a, 'buffer'), hash('sha256', b, 'buffer'))
+import { randomBytes } from 'node:crypto'
+import type { IncomingHttpHeaders } from 'node:http'
+import { isSameSecret } from '../../foundation/same-secret.ts'
 
 /** False for a site whose name resolves to loopback (DNS rebinding). Any port is allowed, for `ssh -L`. */
 export const isLoopbackHost = ({ host = '' }: IncomingHttpHeaders): boolean =>
@@ -17,12 +16,12 @@ export class PageAccess {
   /** Returns the experiment whose report the path asks for; undefined for other paths. */
   reportIn(path: string): string | undefined {
     const [, folder = '', name] = /^(.*\/)([a-z0-9][-a-z0-9.]{0,252})$/.exec(path) ?? []
-    return isSame(folder, this.reports) ? name : undefined
+    return isSameSecret(folder, this.reports) ? name : undefined
   }
 
   /** Whether a WebSocket may be opened. Its subprotocol is the token, as browsers can set no other header. */
   admits(headers: IncomingHttpHeaders): boolean {
     if (!isLoopbackHost(headers) || headers.origin !== `http://${headers.host}`) return false
-    return isSame(headers['sec-websocket-protocol'] ?? '', this.token)
+    return isSameSecret(headers['sec-websocket-protocol'] ?? '', this.token)
   }
 }

@@ -1,8 +1,9 @@
 // Decides who may use the administration port: clients with the token or, without a token, programs of this machine but no
 // web page.
-import { createHash, timingSafeEqual } from 'node:crypto'
+
 import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
+import { isSameSecret } from '../../foundation/same-secret.ts'
 import { HttpError } from './errors.ts'
 
 /** The check of a request; it throws HttpError for one that is not allowed. */
@@ -26,15 +27,9 @@ function namesMachine(host: string): boolean {
 }
 
 function bearer(token: string): (request: IncomingMessage) => void {
-  const expected = digest(token)
   return ({ headers }) => {
     const given = /^Bearer (.+)$/.exec(headers.authorization ?? '')?.[1]
-    // Digests of equal length compared in constant time: the response time does not reveal the token.
-    const right = given !== undefined && timingSafeEqual(digest(given), expected)
-    if (!right) throw new HttpError('unauthorized', 'authorization: expected "Bearer" and the administration token')
+    if (given === undefined || !isSameSecret(given, token))
+      throw new HttpError('unauthorized', 'authorization: expected "Bearer" and the administration token')
   }
-}
-
-function digest(text: string): Buffer {
-  return createHash('sha256').update(text).digest()
 }
